@@ -27,7 +27,7 @@ fn a_report_writes_all_pages_or_none() {
         std::fs::write(folder.path().join(in_the_way), "precious").unwrap();
         let mut report = highwater();
         report.arg("report").args(regressions()).arg("--out").arg(folder.path());
-        report.assert().code(2).stdout("").stderr(contains(format!("{in_the_way}: is there")));
+        report.assert().code(2).stdout("").stderr(contains(format!("{in_the_way}: exists")));
         assert_eq!(names(folder.path()), [in_the_way]);
         let content = std::fs::read_to_string(folder.path().join(in_the_way)).unwrap();
         assert_eq!(content, "precious");
@@ -46,7 +46,7 @@ fn replay_checks_all_output_paths_first() {
     std::fs::write(folder.path().join("kip-279-weak-isr.html"), "precious").unwrap();
     let mut replay = highwater();
     replay.arg("replay").args(regressions()).arg("--html").arg(folder.path());
-    replay.assert().code(2).stdout("").stderr(contains("kip-279-weak-isr.html: is there"));
+    replay.assert().code(2).stdout("").stderr(contains("kip-279-weak-isr.html: exists"));
     assert_eq!(names(folder.path()), ["kip-279-weak-isr.html"]);
 }
 

@@ -412,11 +412,11 @@ fn commands_write_pages_and_overwrite_nothing_else() {
     let page = std::fs::read_to_string(path("page.html")).unwrap();
     assert_eq!(data_of(&page)["violations"][0]["invariant"], "weak-isr");
     std::fs::copy(&file, path("mine.json")).unwrap();
-    replay(&path("mine.json"), 2).stderr(contains("mine.json").and(contains("no page")));
+    replay(&path("mine.json"), 2).stderr(contains("mine.json").and(contains("not a page")));
     assert_eq!(std::fs::read(path("mine.json")).unwrap(), std::fs::read(&file).unwrap());
     replay(&path("page.html/under"), 2).stderr(contains("under"));
     if Path::new("/dev/full").exists() {
-        replay(Path::new("/dev/full"), 2).stderr(contains("no page"));
+        replay(Path::new("/dev/full"), 2).stderr(contains("not a page"));
     }
     // Two files of the same name get two pages.
     std::fs::create_dir(path("other")).unwrap();

@@ -141,14 +141,11 @@ fn options_that_mean_nothing_are_refused() {
     let [nothing, no_fault] = [knows(""), knows(r#""write", "read""#)];
     let driver = ["--out", out, "--driver", "sh"];
     refused(&[&driver[..], &["--", "-c", &nothing]].concat(), "the driver has no step `write`");
-    refused(
-        &[&driver[..], &["--", "-c", &no_fault]].concat(),
-        "has a fault that the driver can do",
-    );
+    refused(&[&driver[..], &["--", "-c", &no_fault]].concat(), "must name a fault");
     // `crash` is the model's name for `kill`.
     let kills = knows(r#""write", "read", "kill", "start""#);
     let left_out = ["--leave-out", "crash", "--", "-c", &kills];
-    refused(&[&driver[..], &left_out].concat(), "has a fault that the driver can do");
+    refused(&[&driver[..], &left_out].concat(), "must name a fault");
     let left_out = ["--leave-out", "crash,nap", "--", "-c", &no_fault];
     refused(&[&driver[..], &left_out].concat(), "unknown step nap; known are write, read, kill");
 }

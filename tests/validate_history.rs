@@ -51,7 +51,7 @@ INFO  jepsen.util - 1\t:ok\t:read\tnil
             "VIOLATED read() of process 1, which returned null (lines {lines}), fits into no order"
         );
         assert!(out.contains(&expected), "{out}");
-        assert!(out.contains("the state is then: 1"), "{out}");
+        assert!(out.contains("the state after them: 1"), "{out}");
     }
 }
 

@@ -103,7 +103,7 @@ INFO [2017-03-30 15:28:18,325] jepsen worker 0 - jepsen.util 0  :ok :write 2
         assert_eq!(verdict(format!("{text}7 :invoke :read nil\n7 :ok :read 2\n")), "clean");
         let stale = register(format!("{text}7 :invoke :read nil\n7 :ok :read nil\n"));
         assert_eq!(stale.report.verdict(), "violated", "{text}");
-        assert!(stale.to_text().contains("the state is then: 2\n"), "{}", stale.to_text());
+        assert!(stale.to_text().contains("the state after them: 2\n"), "{}", stale.to_text());
     }
 }
 
@@ -318,9 +318,12 @@ fn a_counter_read_lies_between_certain_and_possible_sums() {
                 .starts_with("clean")
         );
         let back = decide(Model::Counter, &(adds.clone() + &read(&sum(3)) + &read(&sum(2))));
-        assert!(back.contains(&format!("the state is then: {}\n", sum(3))), "{back}");
+        assert!(back.contains(&format!("the state after them: {}\n", sum(3))), "{back}");
         let low = decide(Model::Counter, &(adds + &read(&sum(1))));
-        assert!(low.contains(&format!("the state is then: {} or {}\n", sum(2), sum(3))), "{low}");
+        assert!(
+            low.contains(&format!("the state after them: {} or {}\n", sum(2), sum(3))),
+            "{low}"
+        );
     }
     let mixed = operation(0, "add", "2", "2") + &operation(0, "add", "3", "3");
     assert!(decide(Model::Counter, &(mixed.clone() + &read("5"))).starts_with("clean"));
