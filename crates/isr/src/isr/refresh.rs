@@ -201,6 +201,20 @@ mod tests {
         assert_eq!(trace.records().len(), events);
     }
 
+    /// Checkers skip a state whose revision they have seen.
+    #[test]
+    fn removing_a_lagging_follower_counts_as_a_change() {
+        let mut state = Partition::new(Settings::DEFAULTS, &mut Untraced);
+        let (key, value) = (Settings::PROBE_KEY, Settings::PROBE_VALUE);
+        state.slow = state.peers(state.current_leader());
+        state.settings.rules = Rules::of(Variant::Hardened);
+        state.apply(Op::Write { ack: AckLevel::Leader, key, value }, &mut Untraced);
+        let before = state.revision();
+        (0..9).for_each(|_| state.tick(&mut Untraced));
+        assert_eq!((state.isr().len(), state.high_watermark()), (1, Offset::ZERO));
+        assert_ne!(state.revision(), before);
+    }
+
     /// This is why a waiting `ALL_ISR` write refreshes once, and not twice as in PROTOCOL.md section 5: nothing happens
     /// between the two refreshes.
     #[test]

@@ -34,17 +34,14 @@ impl Controller {
     /// Returns whether `node` was not yet a member.
     #[inline]
     pub fn join_isr(&mut self, node: NodeId) -> bool {
-        let joined = self.isr.insert(node);
-        self.revision += u64::from(joined);
-        joined
+        !self.isr.contains(node) && self.changed().isr.insert(node)
     }
 
     /// Returns whether `node` was a member.
     #[inline]
     pub fn leave_isr(&mut self, node: NodeId) -> bool {
-        let left = self.isr.remove(node);
-        self.revision += u64::from(left);
-        left
+        // Rust 1.95 miscompiles `revision += u64::from(left)` here (rust-lang/rust#158206).
+        self.isr.contains(node) && self.changed().isr.remove(node)
     }
 
     /// Counts a change, and returns the controller to be changed.
