@@ -62,6 +62,29 @@ fn outcomes_follow_from_the_partition() {
     assert!(refused > 1_000 && halted > 5 && applied > 1_000, "{refused} {halted} {applied}");
 }
 
+/// An exploration does not try these operations.
+#[test]
+fn operations_that_are_refused_at_once_change_nothing() {
+    let mut refused = 0;
+    for index in 0..500 {
+        let Scenario { model, operations, .. } = Generator::default().draw(5, index, Vec::new());
+        let mut state = model.start(0).unwrap();
+        for operation in &operations {
+            let before = model.refuses_at_once(&state, operation).then(|| format!("{state:?}"));
+            let outcome = model.apply(&mut state, operation);
+            if outcome.is_halted() {
+                break;
+            }
+            if let Some(before) = before {
+                assert!(outcome.is_refused(), "{operation:?}");
+                assert_eq!(format!("{state:?}"), before);
+                refused += 1;
+            }
+        }
+    }
+    assert!(refused > 500, "{refused}");
+}
+
 #[test]
 fn search_and_exploration_count_the_same_refusals() {
     // If the protocol refuses a write at admission, that is an answer, so the operation counts as applied.

@@ -2,10 +2,9 @@
 
 use crate::canonical::{Canonical, Sink};
 use crate::ledger::Ledger;
-use crate::properties::{GENERAL, Ghosts, INVARIANT_COUNT, InvariantId, OPTIONAL, SPECIFIED};
+use crate::properties::{GENERAL, Ghosts, InvariantId, OPTIONAL, SPECIFIED};
 use crate::property::{Findings, Selection, Violation};
 use crate::vocabulary::{Event, Evidence, Observer, Renaming, View};
-use arrayvec::ArrayVec;
 
 /// Ghost state of a partition's invariants during a run: the ledger, and the memory of each invariant. Violations are
 /// added to [`Findings`].
@@ -68,23 +67,6 @@ impl Checker {
     pub fn ledger(&self) -> &Ledger {
         &self.ledger
     }
-
-    #[cold]
-    fn settle(
-        &mut self,
-        found: ArrayVec<(InvariantId, Finding), INVARIANT_COUNT>,
-        findings: &mut Findings,
-    ) {
-        for (property, finding) in found {
-            self.active = self.active.without(property);
-            match finding {
-                Finding::Violated(evidence) => {
-                    findings.violations.push(Violation { property, evidence });
-                }
-                Finding::Undecided => findings.undecided = findings.undecided.with(property),
-            }
-        }
-    }
 }
 
 /// Why an invariant has not passed its check.
@@ -96,6 +78,23 @@ pub enum Finding {
     Undecided,
 }
 
+impl Finding {
+    /// Adds it to `findings`, and ends the checks of `property`.
+    #[cold]
+    pub(crate) fn record(
+        self,
+        property: InvariantId,
+        active: &mut Selection,
+        findings: &mut Findings,
+    ) {
+        *active = active.without(property);
+        match self {
+            Self::Violated(evidence) => findings.violations.push(Violation { property, evidence }),
+            Self::Undecided => findings.undecided = findings.undecided.with(property),
+        }
+    }
+}
+
 impl From<Evidence> for Finding {
     fn from(evidence: Evidence) -> Self {
         Self::Violated(evidence)
@@ -104,39 +103,47 @@ impl From<Evidence> for Finding {
 
 impl Checker {
     /// Checks `event`. `view` shows the partition directly after it.
-    #[inline]
+    #[expect(
+        clippy::inline_always,
+        reason = "the caller knows the kind of event, so most branches disappear"
+    )]
+    #[inline(always)]
     pub fn observe<V: View>(&mut self, event: Event, view: &V, findings: &mut Findings) {
-        // Skip authorized packets, which are frequent, and all events if there is nothing to check. The ledger keeps
-        // recording losses even after every invariant was violated.
-        let is_over = self.active.is_empty() && !self.keeps_ledger;
-        if is_over || event.is_arrival_from_the_leader(view) {
+        if event.is_state_check() && !self.active.and(SPECIFIED).is_empty() {
+            Ghosts::check_specified(&self.ledger, view, &mut self.active, findings);
+        }
+        // The ledger keeps recording losses even after every invariant was violated.
+        if !self.keeps_ledger || event.is_arrival_from_the_leader(view) {
             return;
         }
-        if !self.active.and(SPECIFIED).is_empty() && event.is_state_check() {
-            let (active, mut found) = (self.active, ArrayVec::new());
-            let (ledger, tested) = (&self.ledger, &mut findings.tested);
-            Ghosts::check_specified(ledger, event, view, active, tested, &mut found);
-            if !found.is_empty() {
-                self.settle(found, findings);
+        if !event.is_state_check() {
+            self.ledger.take_note(event, view);
+            if self.has_optional || !self.ghosts.ignore(event) {
+                self.check_event(&event, view, findings);
             }
+        } else if !event.is_routine() || self.ledger.may_have_changed(view) {
+            self.check_state(&event, view, findings);
         }
-        if !self.keeps_ledger {
-            return;
+    }
+
+    #[inline(never)]
+    fn check_event<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
+        let Self { ledger, ghosts, active, .. } = self;
+        ghosts.check_general::<V, false>(ledger, *event, view, active, findings);
+        if self.has_optional {
+            ghosts.check_optional(ledger, *event, view, active, findings);
         }
-        let says_nothing_else = matches!(event, Event::Ticked | Event::OperationEnded);
-        if says_nothing_else && !self.ledger.may_have_changed(view) {
-            return;
+    }
+
+    #[inline(never)]
+    fn check_state<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
+        let Self { ledger, ghosts, active, .. } = self;
+        ledger.take_note(*event, view);
+        ghosts.check_general::<V, true>(ledger, *event, view, active, findings);
+        if self.has_optional || !event.is_routine() {
+            self.check_event(event, view, findings);
         }
-        self.ledger.take_note(event, view);
-        let active = self.active;
-        let mut found = ArrayVec::<_, INVARIANT_COUNT>::new();
-        self.ghosts.check_all(&self.ledger, event, view, active, &mut findings.tested, &mut found);
-        if !found.is_empty() {
-            self.settle(found, findings);
-        }
-        if event.is_state_check() {
-            self.ledger.turn_page();
-        }
+        self.ledger.turn_page();
     }
 }
 
@@ -150,7 +157,8 @@ pub struct Watch<'w> {
 }
 
 impl Observer for Watch<'_> {
-    #[inline]
+    #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
+    #[inline(always)]
     fn observe<V: View>(&mut self, event: Event, view: &V) {
         self.checker.observe(event, view, self.findings);
     }

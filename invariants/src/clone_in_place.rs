@@ -3,18 +3,19 @@
 /// Implements `Clone` with a `clone_from` that overwrites each field in place.
 ///
 /// An engine that copies a million states a second must not allocate memory for them. Fields in `copied` are lists of
-/// `Copy` values, copied as a block; fields in `plain` are arrays of such values; all others are `cloned`. A missing
-/// field is a compile error.
+/// `Copy` values, copied as a block; fields in `plain` are arrays of such values; fields in `each` are other lists,
+/// whose length rarely changes; all others are `cloned`. A missing field is a compile error.
 #[macro_export]
 macro_rules! clone_in_place {
     ($type:ident $(<$parameter:ident: $bound:ident>)?: $(plain { $($plain:ident),* $(,)? })?
-        copied { $($copied:ident),* $(,)? } cloned { $($cloned:ident),* $(,)? }) => {
+        copied { $($copied:ident),* $(,)? } $(each { $($each:ident),* })? cloned { $($cloned:ident),* $(,)? }) => {
         impl $(<$parameter: $bound>)? Clone for $type $(<$parameter>)? {
             #[inline]
             fn clone(&self) -> Self {
                 Self {
                     $($($plain: self.$plain,)*)?
                     $($copied: self.$copied.clone(),)*
+                    $($($each: self.$each.clone(),)*)?
                     $($cloned: self.$cloned.clone(),)*
                 }
             }
@@ -29,6 +30,15 @@ macro_rules! clone_in_place {
                         self.$copied.extend_from_slice(&other.$copied);
                     }
                 )*
+                $($(
+                    if self.$each.len() == other.$each.len() {
+                        for (place, own) in self.$each.iter_mut().enumerate() {
+                            own.clone_from(&other.$each[place]);
+                        }
+                    } else {
+                        self.$each.clone_from(&other.$each);
+                    }
+                )*)?
                 $(self.$cloned.clone_from(&other.$cloned);)*
             }
         }

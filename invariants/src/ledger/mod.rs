@@ -23,21 +23,14 @@ pub struct Ledger {
     served_at_last: Option<bool>,
     high_watermark: Offset,
     alive: NodeSet,
+    changed: NodeSet,
     /// On the heap, so that moving a checker does not copy them.
     replicas: Vec<Stamped<Shadow>>,
     revision: Option<u64>,
 }
 
 crate::clone_in_place!(Ledger:
-copied {}
-cloned {
-    given,
-    served_at_last,
-    high_watermark,
-    alive,
-    replicas,
-    revision
-});
+    copied {} each { replicas } cloned { given, served_at_last, high_watermark, alive, changed, revision });
 
 /// Committed entries and acknowledged writes.
 #[derive(Debug, Default)]
@@ -60,6 +53,7 @@ impl Ledger {
             served_at_last: None,
             high_watermark: Offset::ZERO,
             alive: view.alive(),
+            changed: NodeSet::EMPTY,
             replicas: view
                 .nodes()
                 .iter()
@@ -118,18 +112,27 @@ impl Ledger {
         self.high_watermark
     }
 
+    /// The replicas that may have changed since the previous state check.
+    #[inline]
+    pub fn changed(&self) -> NodeSet {
+        self.changed
+    }
+
     /// The observations of `node` at this check and the previous one.
+    #[inline]
     pub fn replica(&self, node: NodeId) -> &Shadow {
         &self.replicas[node.index()]
     }
 
     /// Whether some committed entry is in no replica's log. Logs of stopped nodes count.
     pub fn has_lost_an_entry<V: View>(&self, view: &V) -> bool {
-        (0..self.given.history.len()).any(|index| {
-            view.nodes()
-                .iter()
-                .all(|node| view.log(node).get(index) != Some(&self.given.history[index]))
-        })
+        let has_all = |node| self.is_history_in(view.log(node));
+        !view.nodes().iter().any(has_all)
+            && (0..self.given.history.len()).any(|index| {
+                view.nodes()
+                    .iter()
+                    .all(|node| view.log(node).get(index) != Some(&self.given.history[index]))
+            })
     }
 
     /// Whether anything that `view` shows may have changed since the last state check.
@@ -139,7 +142,8 @@ impl Ledger {
     }
 
     /// Records `event`, before the invariants are checked.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
+    #[inline(always)]
     pub(crate) fn take_note<V: View>(&mut self, event: Event, view: &V) {
         self.commit(view);
         match event {
@@ -176,6 +180,7 @@ impl Ledger {
 
     /// Extends the committed history up to the high watermark. The entries come from the live leader's log. If there is
     /// no live leader, they come from a live ISR member whose log is long enough.
+    #[inline(never)]
     fn extend_history<V: View>(&mut self, view: &V) {
         let high_watermark = view.high_watermark();
         let reaches = |&member: &NodeId| view.log_end_offset(member) >= high_watermark;
@@ -194,6 +199,7 @@ impl Ledger {
             let replica = &mut self.replicas[node.index()];
             if replica.may_have_changed(view, node) {
                 replica.look_at(view, node);
+                self.changed.insert(node);
             }
         }
         self.look_for_copies(view);
@@ -205,7 +211,8 @@ impl Ledger {
     #[inline]
     fn look_for_copies<V: View>(&mut self, view: &V) {
         let (mut kept, mut unchanged) = (usize::MAX, usize::MAX);
-        for replica in &self.replicas {
+        for node in self.changed.iter() {
+            let replica = self.replica(node);
             if let Some(from) = replica.log_change().first_changed() {
                 unchanged = unchanged.min(from);
             }
@@ -230,6 +237,7 @@ impl Ledger {
     /// Makes the checked state the previous one.
     #[inline]
     pub(crate) fn turn_page(&mut self) {
+        self.changed = NodeSet::EMPTY;
         for replica in self.replicas.iter_mut().filter(|replica| replica.has_page_to_turn()) {
             replica.turn_page();
         }

@@ -129,8 +129,10 @@ impl Shadow {
         } else if kept < now.len() {
             self.change = LogChange::Appended { from: kept };
         }
-        self.log.extend_from_slice(&now[kept..]);
-        self.data.apply_all(&now[kept..]);
+        for &entry in &now[kept..] {
+            self.log.push(entry);
+            self.data.apply(entry);
+        }
 
         let applied_now = view.applied_high_watermark(node);
         let applied_was = self.applied_high_watermark.entries();

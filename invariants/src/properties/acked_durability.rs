@@ -26,16 +26,17 @@ impl Invariant for AckedDurability {
     type Ghost = Verified;
     const NAME: &'static str = "acked-durability";
     const STATEMENT: &'static str = "an accepted ALL_ISR entry stays in the committed history and in every later live leader's log";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         ghost: &mut Verified,
         ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if !event.is_state_check() || ledger.acknowledged().is_empty() {
+        if ledger.acknowledged().is_empty() {
             return Ok(());
         }
         let acknowledged = ledger.acknowledged();

@@ -47,7 +47,7 @@ pub struct Explanations {
     submitted: u32,
 }
 
-crate::clone_in_place!(Explanations: copied {} cloned { waiting, registers, submitted });
+crate::clone_in_place!(Explanations: copied {} each { registers } cloned { waiting, submitted });
 
 /// The state of one key, without waiting writes.
 #[derive(Debug)]
@@ -59,7 +59,14 @@ struct Register {
     spare: SmallVec<[Spare; 8]>,
 }
 
-crate::clone_in_place!(Register: copied { candidates, spare } cloned {});
+impl Clone for Register {
+    /// Copies the lists as blocks; a derived `clone` would copy item by item.
+    #[inline]
+    fn clone(&self) -> Self {
+        let Self { candidates, spare } = self;
+        Self { candidates: SmallVec::from_slice(candidates), spare: SmallVec::from_slice(spare) }
+    }
+}
 
 /// A possible current value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -14,23 +14,18 @@ impl Invariant for CommittedDataReplay {
     type Ghost = ();
     const NAME: &'static str = "committed-data-replay";
     const STATEMENT: &'static str = "committed data equals the replay of the log up to the applied HW; data equals the replay of the whole log";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         (): &mut (),
         ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if !event.is_state_check() {
-            return Ok(());
-        }
-        for node in view.nodes().iter() {
+        for node in ledger.changed().iter() {
             let replica = ledger.replica(node);
-            if !replica.changed() {
-                continue;
-            }
             if let Some(data) = view.data(node) {
                 *tested += u64::from(!view.log(node).is_empty());
                 if data != replica.expected_data() {

@@ -1,11 +1,11 @@
 //! `committed-prefix-agreement`: replicas agree on committed entries.
 
-use super::{Invariant, LONG};
+use super::Invariant;
 use crate::canonical::{Canonical, Sink};
 use crate::checker::Finding;
-use crate::ledger::Ledger;
+use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{
-    Entry, Event, Evidence, Fact, NodeId, NodeSet, Offset, View, entry_at, first_difference,
+    Entry, Event, Evidence, Fact, MAX_NODE_IDS, NodeId, NodeSet, Offset, View, entry_at, first_difference,
 };
 
 /// Up to the high watermark, any two live ISR members have the same entry at every offset that both logs reach. Any two
@@ -17,9 +17,9 @@ use crate::vocabulary::{
 #[derive(Debug)]
 pub struct CommittedPrefixAgreement;
 
-/// For long logs, the length of each node's verified common prefix with the committed history.
-#[derive(Clone, Debug, Default)]
-pub struct Compared(Option<Box<[usize]>>);
+/// The length of each node's verified common prefix with the committed history.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Compared([u32; MAX_NODE_IDS]);
 
 /// Empty, because this is only a cache: it follows from the logs.
 impl Canonical for Compared {
@@ -27,27 +27,46 @@ impl Canonical for Compared {
 }
 
 impl Compared {
-    /// Compares new entries with the committed history. Returns whether each replica has its required part of it, which
-    /// proves agreement. Otherwise, the replicas may still agree.
-    fn all_have_history<V: View>(&mut self, ledger: &Ledger, view: &V) -> bool {
-        let (history, nodes, live_isr) = (ledger.history(), view.nodes(), view.live_isr());
-        let known = self.0.get_or_insert_with(|| vec![0; nodes.len()].into());
-        let mut all_have_it = true;
-        for node in nodes.iter() {
-            let (log, known) = (view.log(node), &mut known[node.index()]);
-            if let Some(from) = ledger.replica(node).log_change().first_changed() {
-                *known = from.min(*known);
+    /// Compares new entries with the committed history. If each replica has its required part of it, they all agree,
+    /// and this returns the number of checks that [`compare_all`] would count. Otherwise, the replicas may still agree.
+    #[inline]
+    fn all_have_history<V: View>(&mut self, ledger: &Ledger, view: &V) -> Option<u64> {
+        for node in ledger.changed().iter() {
+            if let LogChange::Rewritten { from } = ledger.replica(node).log_change() {
+                self.0[node.index()] = self.0[node.index()].min(from as u32);
             }
-            let common = log.len().min(history.len());
-            while *known < common && log[*known] == history[*known] {
+        }
+        let (history, committed) = (ledger.history(), view.high_watermark().entries());
+        let (isr, leader) = (view.isr(), view.leader());
+        // Numbers of nodes with entries to compare, and of their pairs.
+        let (mut members, mut appliers, mut checks, mut pairs_of_appliers) = (0, 0, 0, 0);
+        let mut applied_matters = view.alive() != view.live_isr();
+        for node in view.alive().iter() {
+            let (log, applied) = (view.log(node), view.applied_high_watermark(node).entries());
+            applied_matters |= applied > committed;
+            let mut needed = applied.min(log.len());
+            if needed > 0 {
+                pairs_of_appliers += appliers;
+                appliers += 1;
+            }
+            if isr.contains(node) && committed.min(log.len()) > 0 {
+                needed = needed.max(committed.min(log.len()));
+                checks += members;
+                members += 1;
+            }
+            if leader == Some(node) && !history.is_empty() {
+                needed = needed.max(history.len());
+                checks += 1;
+            }
+            let known = &mut self.0[node.index()];
+            while (*known as usize) < needed {
+                if log.get(*known as usize)? != history.get(*known as usize)? {
+                    return None;
+                }
                 *known += 1;
             }
-            let applied = view.applied_high_watermark(node).entries();
-            let committed = view.high_watermark().entries();
-            let needed = if live_isr.contains(node) { applied.max(committed) } else { applied };
-            all_have_it &= !view.alive().contains(node) || *known >= needed.min(log.len());
         }
-        all_have_it && view.live_leader().is_none_or(|leader| known[leader.index()] == history.len())
+        Some(checks + if applied_matters { pairs_of_appliers } else { 0 })
     }
 }
 
@@ -55,46 +74,52 @@ impl Invariant for CommittedPrefixAgreement {
     type Ghost = Compared;
     const NAME: &'static str = "committed-prefix-agreement";
     const STATEMENT: &'static str = "live ISR members hold the same entry at every offset <= HW that both have; live replicas agree on entries that both have applied; the live leader's log contains the whole committed history, unchanged";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         ghost: &mut Compared,
         ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if !event.is_state_check() {
-            return Ok(());
-        }
-        // The checks are counted even if the cache has the result.
-        let is_known = ledger.history().len() >= LONG && ghost.all_have_history(ledger, view);
-        if !ledger.history().is_empty()
-            && let Some(leader) = view.live_leader()
-        {
-            *tested += 1;
-            if !is_known && !ledger.is_history_in(view.log(leader)) {
-                return Err(leader_lacks_history(ledger, view.log(leader), leader).into());
-            }
-        }
-        let high_watermark = view.high_watermark();
-        let committed = |node| through(high_watermark, view.log(node));
-        if !agree(view.live_isr(), committed, is_known, tested) {
-            let words = isr_members_disagree(high_watermark);
-            return Err(disagreement(view.live_isr(), committed, words).into());
-        }
-        let is_part_of_that = view.alive() == view.live_isr()
-            && view.alive().iter().all(|node| view.applied_high_watermark(node) <= high_watermark);
-        if is_part_of_that {
-            return Ok(());
-        }
-        let applied = |node| through(view.applied_high_watermark(node), view.log(node));
-        if !agree(view.alive(), applied, is_known, tested) {
-            let words = replicas_disagree(high_watermark);
-            return Err(disagreement(view.alive(), applied, words).into());
-        }
+        let Some(checks) = ghost.all_have_history(ledger, view) else {
+            return compare_all(ledger, view, tested);
+        };
+        *tested += checks;
         Ok(())
     }
+}
+
+/// Compares the logs in full.
+#[inline(never)]
+fn compare_all<V: View>(ledger: &Ledger, view: &V, tested: &mut u64) -> Result<(), Finding> {
+    if !ledger.history().is_empty()
+        && let Some(leader) = view.live_leader()
+    {
+        *tested += 1;
+        if !ledger.is_history_in(view.log(leader)) {
+            return Err(leader_lacks_history(ledger, view.log(leader), leader).into());
+        }
+    }
+    let high_watermark = view.high_watermark();
+    let committed = |node| through(high_watermark, view.log(node));
+    if !agree(view.live_isr(), committed, tested) {
+        let words = isr_members_disagree(high_watermark);
+        return Err(disagreement(view.live_isr(), committed, words).into());
+    }
+    let is_part_of_that = view.alive() == view.live_isr()
+        && view.alive().iter().all(|node| view.applied_high_watermark(node) <= high_watermark);
+    if is_part_of_that {
+        return Ok(());
+    }
+    let applied = |node| through(view.applied_high_watermark(node), view.log(node));
+    if !agree(view.alive(), applied, tested) {
+        let words = replicas_disagree(high_watermark);
+        return Err(disagreement(view.alive(), applied, words).into());
+    }
+    Ok(())
 }
 
 /// The entries of `log` up to `offset`, or up to its end.
@@ -105,19 +130,17 @@ fn through(offset: Offset, log: &[Entry]) -> &[Entry] {
 
 /// Whether any two of `nodes` have the same entries, up to the end of the shorter log.
 ///
-/// It suffices to compare each log with the longest one so far, because all earlier logs are prefixes of that one. If
-/// `is_known`, the nodes are known to agree, and only the count is updated.
+/// It suffices to compare each log with the longest one so far, because all earlier logs are prefixes of that one.
 #[inline]
 fn agree<'v>(
     nodes: NodeSet,
     held: impl Fn(NodeId) -> &'v [Entry],
-    is_known: bool,
     tested: &mut u64,
 ) -> bool {
     let (mut longest, mut holders): (&[Entry], u64) = (&[], 0);
     for node in nodes.iter() {
         let entries = held(node);
-        if !is_known && first_difference(longest, entries).is_some() {
+        if first_difference(longest, entries).is_some() {
             *tested += 1;
             return false;
         }
@@ -311,7 +334,7 @@ mod tests {
             let pairs = || nodes.iter().flat_map(|a| nodes.iter().map(move |b| (a, b)));
             let expected = pairs().all(|(a, b)| first_difference(held(a), held(b)).is_none());
             let mut tested = 0;
-            assert_eq!(agree(nodes, held, false, &mut tested), expected, "{logs:?}");
+            assert_eq!(agree(nodes, held, &mut tested), expected, "{logs:?}");
             let both = |&(a, b): &(NodeId, NodeId)| {
                 a < b && !held(a).is_empty() && !held(b).is_empty()
             };

@@ -16,25 +16,20 @@ impl Invariant for DurablePrefix {
     type Ghost = ();
     const NAME: &'static str = "durable-prefix";
     const STATEMENT: &'static str = "the synced copy of a log is never longer than the log, and is a prefix of some log that the node had since its last truncation";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         (): &mut (),
         ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if !event.is_state_check() {
-            return Ok(());
-        }
-        for node in view.nodes().iter() {
+        for node in ledger.changed().iter() {
             let Some(durable) = view.durable(node).filter(|image| !image.is_empty()) else {
                 continue;
             };
-            if !ledger.replica(node).changed() {
-                continue;
-            }
             *tested += 1;
             if view.is_surely_durable(node) {
                 continue;

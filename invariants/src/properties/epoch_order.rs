@@ -100,19 +100,17 @@ impl Invariant for EpochOrder {
     type Ghost = Stamped<NamedEntries>;
     const NAME: &'static str = "epoch-order";
     const STATEMENT: &'static str = "epochs never decrease along a log; an epoch and an offset identify one entry in the whole history";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         ghost: &mut Stamped<NamedEntries>,
         ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if !event.is_state_check() {
-            return Ok(());
-        }
-        for node in view.nodes().iter() {
+        for node in ledger.changed().iter() {
             let log = view.log(node);
             if let Some(from) = ledger.replica(node).log_change().first_changed() {
                 let entry = |index: usize| log.get(index).copied();

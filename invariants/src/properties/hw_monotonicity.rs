@@ -14,18 +14,16 @@ impl Invariant for HwMonotonicity {
     type Ghost = ();
     const NAME: &'static str = "hw-monotonicity";
     const STATEMENT: &'static str = "the partition's HW never decreases; a replica's applied HW decreases only if the replica loses data in a crash";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         (): &mut (),
         ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if !event.is_state_check() {
-            return Ok(());
-        }
         let now = view.high_watermark();
         let before = ledger.high_watermark();
         if before > Offset::ZERO {
@@ -34,7 +32,7 @@ impl Invariant for HwMonotonicity {
         if now < before {
             return Err(partition_went_back(before, now).into());
         }
-        for node in view.nodes().iter() {
+        for node in ledger.changed().iter() {
             let replica = ledger.replica(node);
             let (before, now) = (replica.applied_before(), view.applied_high_watermark(node));
             if now < before {

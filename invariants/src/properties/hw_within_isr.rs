@@ -13,17 +13,18 @@ impl Invariant for HwWithinIsr {
     type Ghost = ();
     const NAME: &'static str = "hw-within-isr";
     const STATEMENT: &'static str = "HW <= log end of every live ISR member";
+    const CHECKS_STATES: bool = true;
 
     #[inline]
     fn check<V: View>(
         (): &mut (),
         _ledger: &Ledger,
-        event: Event,
+        _event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
         let high_watermark = view.high_watermark();
-        if !event.is_state_check() || high_watermark == Offset::ZERO {
+        if high_watermark == Offset::ZERO {
             return Ok(());
         }
         for member in view.live_isr().iter() {

@@ -1,6 +1,6 @@
 //! `min-insync-admission`: a write is acknowledged only if all in-sync replicas have it.
 
-use super::{Invariant, LONG};
+use super::Invariant;
 use crate::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::digest::Digest;
@@ -17,6 +17,9 @@ pub struct MinInsyncAdmission;
 /// The leader's log when the last write was submitted. It is needed only for a refusal within the same operation.
 #[derive(Clone, Debug, Default)]
 pub struct LogAtSubmission(Option<(WriteId, NodeId, LogIdentity)>);
+
+/// Minimum length of a log whose digest would take too long.
+const LONG: usize = 256;
 
 /// A log's length and digest, which detect changes without a copy. For a long log, the model's number of rewrites
 /// replaces the digest, if available.

@@ -6,9 +6,8 @@
 use crate::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::Ledger;
-use crate::property::{PROPERTIES_MAX, PropertyId, Selection};
+use crate::property::{Findings, PropertyId, Selection};
 use crate::vocabulary::{Event, View};
-use arrayvec::ArrayVec;
 use std::fmt::Debug;
 
 /// A requirement that must hold for a partition at all times.
@@ -19,6 +18,9 @@ pub trait Invariant {
     const NAME: &'static str;
     /// The statement, in a sentence.
     const STATEMENT: &'static str;
+    /// Whether it checks the state after each operation, tick and phase. Otherwise it checks all other events, and the
+    /// ends of phases. Optional invariants receive both.
+    const CHECKS_STATES: bool = false;
 
     /// Checks `event` and the partition after it. Adds to `tested` whenever the premise of the statement is satisfied,
     /// that is, whenever a violation would be detected.
@@ -30,10 +32,6 @@ pub trait Invariant {
         tested: &mut u64,
     ) -> Result<(), Finding>;
 }
-
-/// Minimum length of logs for which comparisons are cached. For shorter logs, such as in an exploration, a cache costs
-/// more than it saves.
-const LONG: usize = 256;
 
 /// Names an invariant of a replicated partition.
 pub type InvariantId = PropertyId;
@@ -47,6 +45,19 @@ pub const OPTIONAL: Selection = Selection::of(&InvariantId::OPTIONAL);
 
 const fn identify<I: Invariant>(number: Number) -> InvariantId {
     InvariantId::new(number as usize, I::NAME, I::STATEMENT)
+}
+
+/// Checks an invariant if it is in `$checked`.
+macro_rules! check {
+    ($name:ident in $checked:ident, $ghost:expr, $ledger:ident, $event:ident, $view:ident, $active:ident, $findings:ident) => {
+        let number = Number::$name as usize;
+        if $checked.contains_index(number)
+            && let Err(finding) =
+                $name::check($ghost, $ledger, $event, $view, &mut $findings.tested[number])
+        {
+            finding.record(InvariantId::$name, $active, $findings);
+        }
+    };
 }
 
 macro_rules! invariants {
@@ -113,58 +124,51 @@ macro_rules! invariants {
             copied {} cloned { $($module,)* $($optional_module),* });
 
         impl Ghosts {
+            /// Whether `event` ends the handling of an authorized packet, which no general invariant checks.
             #[inline]
-            pub(crate) fn check_all<V: View>(
+            pub(crate) fn ignore(&self, event: Event) -> bool {
+                matches!(event, Event::PacketHandled(_)) && !self.stale_epoch_rejection.is_watching()
+            }
+
+            /// Checks the general invariants of states, or else those of events.
+            #[inline]
+            pub(crate) fn check_general<V: View, const OF_STATES: bool>(
                 &mut self,
                 ledger: &Ledger,
                 event: Event,
                 view: &V,
-                active: Selection,
-                tested: &mut [u64; PROPERTIES_MAX],
-                findings: &mut ArrayVec<(InvariantId, Finding), INVARIANT_COUNT>,
+                active: &mut Selection,
+                findings: &mut Findings,
             ) {
-                $(
-                    let id = InvariantId::$name;
-                    if active.contains(id)
-                        && let Err(finding) =
-                            $name::check(&mut self.$module, ledger, event, view, &mut tested[id.index()])
-                    {
-                        findings.push((id, finding));
-                    }
-                )*
-                if active.and(OPTIONAL).is_empty() {
-                    return;
-                }
-                $(
-                    let id = InvariantId::$optional;
-                    if active.contains(id)
-                        && let Err(finding) =
-                            $optional::check(&mut self.$optional_module, ledger, event, view, &mut tested[id.index()])
-                    {
-                        findings.push((id, finding));
-                    }
-                )*
+                let checked = *active;
+                $(if const { $name::CHECKS_STATES == OF_STATES } {
+                    check!($name in checked, &mut self.$module, ledger, event, view, active, findings);
+                })*
             }
 
-            /// Like `check_all`, for the invariants of specifications, which check only states.
-            #[inline]
-            pub(crate) fn check_specified<V: View>(
+            /// Checks the optional invariants.
+            #[inline(never)]
+            pub(crate) fn check_optional<V: View>(
+                &mut self,
                 ledger: &Ledger,
                 event: Event,
                 view: &V,
-                active: Selection,
-                tested: &mut [u64; PROPERTIES_MAX],
-                findings: &mut ArrayVec<(InvariantId, Finding), INVARIANT_COUNT>,
+                active: &mut Selection,
+                findings: &mut Findings,
             ) {
-                $(
-                    let id = InvariantId::$specified;
-                    if active.contains(id)
-                        && let Err(finding) =
-                            $specified::check(&mut (), ledger, event, view, &mut tested[id.index()])
-                    {
-                        findings.push((id, finding));
-                    }
-                )*
+                $(check!($optional in active, &mut self.$optional_module, ledger, event, view, active, findings);)*
+            }
+
+            /// Checks the invariants of specifications, which check only states.
+            #[inline(never)]
+            pub(crate) fn check_specified<V: View>(
+                ledger: &Ledger,
+                view: &V,
+                active: &mut Selection,
+                findings: &mut Findings,
+            ) {
+                let event = Event::OperationEnded;
+                $(check!($specified in active, &mut (), ledger, event, view, active, findings);)*
             }
         }
 

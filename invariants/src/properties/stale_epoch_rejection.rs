@@ -15,6 +15,14 @@ pub struct StaleEpochRejection;
 #[derive(Clone, Debug, Default)]
 pub struct ReceiverBefore(Option<(Packet, Digest)>);
 
+impl ReceiverBefore {
+    /// Whether an unauthorized packet is being handled.
+    #[inline]
+    pub(crate) fn is_watching(&self) -> bool {
+        self.0.is_some()
+    }
+}
+
 impl Canonical for ReceiverBefore {
     fn encode(&self, _sink: &mut impl Sink) {}
 }

@@ -180,6 +180,12 @@ impl Event {
         matches!(self, Self::PacketArrived(packet) if packet.has_authority(view))
     }
 
+    /// Whether the event says only that the state may have changed.
+    #[inline]
+    pub(crate) const fn is_routine(self) -> bool {
+        matches!(self, Self::Ticked | Self::OperationEnded)
+    }
+
     /// Whether the whole state is checked at this event.
     #[inline]
     pub(crate) const fn is_state_check(self) -> bool {

@@ -76,7 +76,12 @@ impl NodeSet {
     /// Number of members.
     #[inline]
     pub const fn len(self) -> usize {
-        self.0.count_ones() as usize
+        // The baseline of x86-64 has no instruction that counts bits. This constant has the counts for four nodes.
+        if self.0 < 16 {
+            (0x4332_3221_3221_2110_u64 >> (4 * self.0) & 7) as usize
+        } else {
+            self.0.count_ones() as usize
+        }
     }
 
     /// Whether the set has no member.
@@ -99,6 +104,13 @@ impl NodeSet {
         Self(self.0 & !other.0)
     }
 
+    /// All members but `node`.
+    #[must_use]
+    #[inline]
+    pub const fn except(self, node: NodeId) -> Self {
+        Self(self.0 & !(1 << node.0))
+    }
+
     /// The nodes of a bit mask, node 0 in the lowest bit.
     #[inline]
     pub const fn from_bits(bits: u16) -> Self {
@@ -114,7 +126,7 @@ impl NodeSet {
     /// Members in configuration order.
     #[inline]
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        let mut rest = self.0;
+        let mut rest = u32::from(self.0);
         std::iter::from_fn(move || {
             if rest == 0 {
                 return None;

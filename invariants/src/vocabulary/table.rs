@@ -45,7 +45,11 @@ impl Table {
             *first = value;
             return;
         }
-        let index = key - FIRST;
+        self.set_other(key - FIRST, value);
+    }
+
+    #[inline(never)]
+    fn set_other(&mut self, index: usize, value: u16) {
         if index >= self.others.len() {
             self.others.resize(index + 1, 0);
         }
@@ -89,6 +93,9 @@ fn value(number: u16) -> Option<ValueId> {
 impl PartialEq for Table {
     #[inline]
     fn eq(&self, other: &Self) -> bool {
+        if self.others.is_empty() && other.others.is_empty() {
+            return self.first == other.first;
+        }
         let (short, long) =
             if self.others.len() < other.others.len() { (self, other) } else { (other, self) };
         let (head, tail) = long.others.split_at(short.others.len());

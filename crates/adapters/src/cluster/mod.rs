@@ -27,7 +27,7 @@ mod story;
 mod trace;
 
 #[doc(hidden)]
-pub use crate::{details, events, group_model, parameters, profiles, properties, rules};
+pub use crate::{details, events, group_model, offer, parameters, profiles, properties, rules};
 pub use bytes::Bytes;
 pub use detail::Detail;
 #[doc(hidden)]

@@ -62,3 +62,29 @@ impl Offers {
         }
     }
 }
+
+/// Adds operations of the type `Op` to a list, row by row. A row has a kind, the values of each field, and optionally a
+/// condition. The last field changes fastest. Kinds in the bit mask after `unless` are skipped.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! offer {
+    ($list:ident, unless $left_out:expr; $($kind:ident { $($field:ident in $values:expr),* } $(if $condition:expr)?;)*) => {$(
+        'row: {
+            $crate::offer!(@each $($field in $values,)* {
+                let operation = Op::$kind { $($field),* };
+                if $left_out >> operation.kind().0 & 1 != 0 {
+                    break 'row;
+                }
+                $(if $condition)? {
+                    $list.push(operation);
+                }
+            });
+        }
+    )*};
+    (@each $field:ident in $values:expr, $($rest:tt)*) => {
+        for $field in Clone::clone(&$values) {
+            $crate::offer!(@each $($rest)*);
+        }
+    };
+    (@each $body:block) => { $body };
+}

@@ -5,8 +5,8 @@ pub use crate::cluster::{
     Field, FieldVisitor, GoldenCluster, Granted, Group, GroupCluster, HasFields, History, Hosts,
     IS_CUT_OFF, IS_REACHABLE, InLog, InTurn, Index, KEYS_MAX, News, Numbered, OF_NETWORK, Offers,
     PerNode, RESTARTS, ReadAnswer, Refusal, Rules, Trace, TraceNames, Variant, count_nodes,
-    details, events, group_model, number, only_known, only_links, parameters, profiles, properties,
-    renamed, rules, without_node,
+    details, events, group_model, number, offer, only_known, only_links, parameters, profiles,
+    properties, renamed, rules, without_node,
 };
 pub use crate::model::{
     BadOperation, BadParameter, Class, Identity, Kind, Model, Operation, Outcome, Parameter, Rule,

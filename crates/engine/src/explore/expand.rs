@@ -252,6 +252,11 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             if !self.space.allows(node, operation) || is_left_out.is_some_and(|it| it(choice)) {
                 continue;
             }
+            if M::REFUSAL_CHANGES_STATE && self.space.model.refuses_at_once(&node.state, operation)
+            {
+                expanded.counts.generated += 1;
+                continue;
+            }
             if !is_copied {
                 next.clone_from(node);
             }

@@ -201,6 +201,15 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// Whether a refused operation may change the state.
     const REFUSAL_CHANGES_STATE: bool = false;
 
+    /// Whether `operation` is sure to be refused without any change of `state`. An exploration then does not copy the
+    /// state to try it. Only asked if [`Model::REFUSAL_CHANGES_STATE`].
+    #[doc(hidden)]
+    #[inline]
+    fn refuses_at_once(&self, state: &Self::State, operation: &Self::Operation) -> bool {
+        let _ = (state, operation);
+        false
+    }
+
     /// Adds [`Model::operations`] to `offered`. Override it to avoid creating a list.
     #[inline]
     fn offer(&self, state: &Self::State, offered: &mut Vec<Self::Operation>) {

@@ -39,6 +39,10 @@ impl<E: Copy> Scheduler<E> {
         let order = self.scheduled;
         self.scheduled += 1;
         self.make_room();
+        if self.queue.last().is_none_or(|last| last.due <= due) {
+            self.queue.push(Due { due, order, event });
+            return order;
+        }
         let behind = self.waiting().iter().rposition(|other| other.due <= due);
         let place = self.head + behind.map_or(0, |index| index + 1);
         self.queue.insert(place, Due { due, order, event });
@@ -86,7 +90,7 @@ impl<E: Copy> Scheduler<E> {
     /// Number of scheduled events.
     #[inline]
     pub fn len(&self) -> usize {
-        self.waiting().len()
+        self.queue.len() - self.head
     }
 
     /// Iterates over the scheduled events in order of time.
@@ -101,6 +105,7 @@ impl<E: Copy> Scheduler<E> {
     }
 
     /// Discards taken events before the queue would grow. So taking an event moves nothing, and memory is reused.
+    #[inline]
     fn make_room(&mut self) {
         if self.queue.len() == self.queue.capacity() && self.head > 0 {
             self.queue.drain(..self.head);

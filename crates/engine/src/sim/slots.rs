@@ -14,7 +14,7 @@ pub struct Slots<T> {
     free: Vec<Slot>,
 }
 
-clone_in_place!(Slots<T: Clone>: copied {} cloned { slots, free });
+clone_in_place!(Slots<T: Clone>: copied { free } each { slots } cloned {});
 
 impl<T: Clone + Default> Slots<T> {
     /// Returns a slot to fill. It may contain old data.

@@ -25,7 +25,6 @@ impl Checked for IsrModel {
         Checker::new(selection, state)
     }
 
-    #[inline]
     fn apply_watched(
         &self,
         state: &mut Partition,
@@ -102,7 +101,6 @@ impl Checked for IsrModel {
         }
     }
 
-    #[inline]
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
         checker.encode(words);
     }
@@ -191,7 +189,7 @@ impl Lively for IsrModel {
         // No message is in flight to a follower whose log equals the leader's.
         eventually_always("it-comes-to-rest", |_, state: &Partition| {
             let mut receivers = state.network.messages().map(|(_, message)| message.destination);
-            !receivers.any(|receiver| state.has_the_same_log(receiver))
+            !receivers.any(|receiver| state.equal_to_leader.contains(receiver))
         }),
     ];
 

@@ -65,7 +65,9 @@ impl Partition {
 
     fn append_to_leader(&mut self, entry: Entry, out: &mut impl Recorder) -> Offset {
         let (leader, leader_epoch) = (self.current_leader(), self.leader_epoch());
-        self.replica_mut(leader).append(entry, true);
+        self.replica_mut(leader).append(entry);
+        self.compare_logs(self.nodes());
+        self.catch_up_modes[leader.index()] = CatchUpMode::Streaming;
         if self.keeps_append_times() {
             self.appended_at.push(self.now());
         }

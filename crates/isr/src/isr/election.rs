@@ -3,16 +3,13 @@
 use crate::isr::prelude::*;
 
 impl Partition {
-    /// Makes `node`, a live ISR member, the leader of a new epoch.
-    pub(super) fn elect(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+    /// Refuses to elect `node` unless it is a live follower in the ISR.
+    pub(super) fn require_candidate(&self, node: NodeId) -> Granted<()> {
         self.require_up(node)?;
         if self.has(Guard::ElectFromIsr) && !self.isr().contains(node) {
             return Err(IsrError::NotInIsr(node));
         }
-        if node == self.current_leader() {
-            return Err(IsrError::AlreadyLeader(node));
-        }
-        self.begin_epoch(node, out)
+        if node == self.current_leader() { Err(IsrError::AlreadyLeader(node)) } else { Ok(()) }
     }
 
     /// Replaces a leader that lost entries in a crash and restarted. Candidates are live nodes that have all committed
@@ -46,7 +43,7 @@ impl Partition {
 
     /// Starts a new epoch with `node` as leader. Truncates its log to the high watermark, unless nodes learn high
     /// watermarks only from packets. Applies no entries and does not refresh.
-    fn begin_epoch(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+    pub(super) fn begin_epoch(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
         let old_leader = self.current_leader();
         let controller = self.controller.changed();
         controller.leader = node;
@@ -59,6 +56,7 @@ impl Partition {
         if cuts {
             self.replica_mut(node).truncate(high_watermark);
         }
+        self.compare_logs(self.nodes());
         self.have_led.insert(old_leader);
         self.controller.leave_isr(old_leader);
         self.prepare_leader(node);
@@ -112,11 +110,11 @@ mod tests {
         let node = NodeId::new(1);
         let [first, second] = [0, 1]
             .map(|index| Entry::new(LeaderEpoch(1), KeyId(0), ValueId::from_index(index).unwrap()));
-        partition.replica_mut(node).append(first, false);
-        partition.replica_mut(node).append(second, false);
+        partition.replica_mut(node).append(first);
+        partition.replica_mut(node).append(second);
         partition.controller.high_watermark = Offset(1);
 
-        partition.elect(node, &mut Untraced).unwrap();
+        partition.begin_epoch(node, &mut Untraced).unwrap();
         let replica = partition.replica(node);
         assert_eq!((&replica.log, &replica.data), (&vec![first], &Table::replay(&[first])));
         assert_eq!(replica.applied_high_watermark, Offset::ZERO);

@@ -36,7 +36,6 @@ impl Partition {
 }
 
 impl Identity for Partition {
-    #[inline]
     fn identify(&self, words: &mut Words) {
         encode_cluster(Past(0), self, words);
         self.replicas.iter().for_each(|replica| replica.encode(words));
@@ -138,7 +137,6 @@ impl Canonical for Replica {
     }
 }
 
-/// Omits the catch-up mode, which influences no behaviour.
 fn encode_replica(past: Past, replica: &Replica, sink: &mut impl Sink) {
     past.rest(&replica.log).encode(sink);
     replica.data.encode(sink);

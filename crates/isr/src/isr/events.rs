@@ -134,7 +134,8 @@ impl<O> KernelTrace<ShownPayload> for Observed<'_, O> {
 }
 
 impl<O: Observer> Recorder for Observed<'_, O> {
-    #[inline]
+    #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
+    #[inline(always)]
     fn observe(&mut self, event: Event, partition: &Partition) {
         self.0.observe(event, partition);
     }

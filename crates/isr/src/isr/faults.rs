@@ -1,5 +1,5 @@
 //! Slow followers, syncs, crashes and partitions (PROTOCOL.md section 8), and faults of single messages and of one
-//! direction of a link (section 11).
+//! direction of a link (section 11). [`Partition::admit`] has checked their preconditions.
 
 use crate::isr::prelude::*;
 
@@ -12,10 +12,6 @@ impl Partition {
         slow: bool,
         out: &mut impl Recorder,
     ) -> Granted<()> {
-        if node == self.current_leader() {
-            return Err(IsrError::LeaderCannotBeSlow);
-        }
-        self.require_up(node)?;
         if slow {
             self.slow.insert(node);
         } else {
@@ -27,22 +23,14 @@ impl Partition {
     }
 
     /// Makes the current log of `node` durable.
-    pub(super) fn fsync(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
-        self.require_up(node)?;
+    pub(super) fn fsync(&mut self, node: NodeId, out: &mut impl Recorder) {
         self.replica_mut(node).fsync();
         let offset = self.durable_offset(node);
         self.trace(out, || IsrEvent::NodeFsynced { node, offset });
-        Ok(())
     }
 
     /// Crashes `node`. With `loses`, its log reverts to the durable image.
-    pub(super) fn crash(
-        &mut self,
-        node: NodeId,
-        loses: bool,
-        out: &mut impl Recorder,
-    ) -> Granted<()> {
-        self.require_up(node)?;
+    pub(super) fn crash(&mut self, node: NodeId, loses: bool, out: &mut impl Recorder) {
         let is_leader = node == self.current_leader();
         let has_lost = loses && self.durable_offset(node) < self.log_end_offset(node);
         self.reach_if(is_leader, Branch::LeaderCrashes);
@@ -56,6 +44,7 @@ impl Partition {
             }
             let high_watermark = self.known_high_watermark(node);
             self.replica_mut(node).restore_durable_image();
+            self.compare_logs(self.nodes());
             let end = self.applicable_end(node, high_watermark);
             self.replica_mut(node).rebuild_committed(end);
             let restored_offset = self.log_end_offset(node);
@@ -67,14 +56,10 @@ impl Partition {
         self.refresh(out);
         self.trace(out, || IsrEvent::NodeCrashed { node, lost_unfsynced: loses });
         out.observe(Event::Crashed { node, lost_unfsynced: loses }, self);
-        Ok(())
     }
 
     /// Restarts a node that is down, and catches it up. If catch-up fails, returns the error, but the node stays up.
     pub(super) fn restart(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
-        if self.alive().contains(node) {
-            return Err(IsrError::AlreadyRunning(node));
-        }
         self.controller.changed().alive.insert(node);
         self.reconnect(node, out);
         self.trace(out, || IsrEvent::NodeRestarted { node });
@@ -87,18 +72,15 @@ impl Partition {
     }
 
     /// Cuts `node` off from every peer.
-    pub(super) fn isolate(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
-        self.require_up(node)?;
+    pub(super) fn isolate(&mut self, node: NodeId, out: &mut impl Recorder) {
         self.network.isolate(node, self.nodes(), out);
         self.controller.leave_isr(node);
         self.refresh(out);
         self.trace(out, || IsrEvent::NodeIsolated { node });
-        Ok(())
     }
 
     /// Heals all links of `node`, including those to isolated and crashed peers.
     pub(super) fn heal(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
-        self.require_up(node)?;
         self.reconnect(node, out);
         self.trace(out, || IsrEvent::NodeHealed { node });
         self.synchronize_unless_leader(node, out)

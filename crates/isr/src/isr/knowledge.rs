@@ -39,15 +39,26 @@ fn epoch_at(log: &[Entry], offset: usize) -> Option<LeaderEpoch> {
 }
 
 impl Partition {
-    /// The end of the prefix that `node` shares with the leader.
-    #[inline]
-    pub(super) fn matching_end(&self, node: NodeId) -> Offset {
-        let (log, leader) = (self.log(node), self.log(self.current_leader()));
-        let mut end = log.len().min(leader.len());
-        while end > 0 && log[end - 1].leader_epoch() != leader[end - 1].leader_epoch() {
-            end -= 1;
+    /// Compares the logs of `nodes` with the leader's. Must be called after one of these logs has changed.
+    pub(super) fn compare_logs(&mut self, nodes: NodeSet) {
+        let leader = &self.replicas[self.controller.leader.index()].log;
+        self.equal_to_leader = self.equal_to_leader.without(nodes);
+        for node in nodes.iter() {
+            let log = &self.replicas[node.index()].log;
+            let mut end = log.len().min(leader.len());
+            while end > 0 && log[end - 1].leader_epoch() != leader[end - 1].leader_epoch() {
+                end -= 1;
+            }
+            self.matching_ends[node.index()] = Offset(end as u32);
+            if end == log.len() && end == leader.len() {
+                self.equal_to_leader.insert(node);
+            }
         }
-        Offset(end as u32)
+    }
+
+    /// The end of the prefix that `node` shares with the leader.
+    pub(super) fn matching_end(&self, node: NodeId) -> Offset {
+        self.matching_ends[node.index()]
     }
 
     /// Whether the log of `node` is a prefix of the leader's.

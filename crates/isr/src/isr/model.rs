@@ -76,12 +76,10 @@ impl Model for IsrModel {
         all
     }
 
-    #[inline]
     fn offer(&self, state: &Partition, offered: &mut Vec<Operation>) {
         self.offers.offer(state, offered);
     }
 
-    #[inline]
     fn apply(&self, state: &mut Partition, operation: &Operation) -> model::Outcome<Outcome> {
         state.apply(*operation, &mut Untraced).of_run(state)
     }
@@ -142,6 +140,10 @@ impl Model for IsrModel {
     /// A refused write refreshes the ISR first, which can remove a follower.
     const REFUSAL_CHANGES_STATE: bool = true;
 
+    fn refuses_at_once(&self, state: &Partition, operation: &Operation) -> bool {
+        state.admit(*operation).is_err()
+    }
+
     fn classes() -> &'static [&'static str] {
         &CLASSES
     }
@@ -171,7 +173,6 @@ impl Model for IsrModel {
         state.branches
     }
 
-    #[inline]
     fn identify(&self, state: &Partition, words: &mut Words) {
         let are_fresh = self.offers.values.is_none();
         if are_fresh && !state.pending.has_repeated {

@@ -1,8 +1,6 @@
 //! The operations offered in a state.
 
 use crate::isr::prelude::*;
-use crate::isr::spelled::{Lossy, Named, Slow};
-use crate::model::rows::{Every, NoValue, Numbers, Plain, Supplies};
 
 /// Selects the offered operations, with only a few keys, values and delays.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -68,61 +66,36 @@ impl Offers {
         offers
     }
 
-    /// Adds all operations that are offered in `state`: kind by kind, and the last field's values change fastest.
-    #[inline]
+    /// Adds all operations that are offered in `state`.
     pub(super) fn offer(self, state: &Partition, all: &mut Vec<Op>) {
         let fresh = state.pending.submitted as usize;
         let values = self.values.map_or(fresh..fresh + 1, |number| 0..number.into());
         let is_full = self.backlog_max < Self::ANY_BACKLOG
             && state.backlog(self.has_losses()) >= self.backlog_max;
-        let of_field = |field| match field {
-            "key" => 0..self.keys.into(),
-            "value" if is_full => 0..0,
-            "value" => values.clone(),
-            "ack" | "slow" | "lose_unfsynced" => 0..2,
-            "level" => 0..3,
-            "message" => 0..state.in_flight(),
-            "ticks" => 1..self.delay_ticks_max as usize + 1,
-            _ => 0..state.settings.nodes,
-        };
-        let mut every = Every::new(of_field);
-        for kind in (0..Op::NAMES.len()).filter(|kind| self.left_out >> kind & 1 == 0) {
-            every.make_all(all, |every| Op::supplied(Kind(kind), every));
-            if let Some(Op::Read { .. }) = all.last() {
-                // Only local reads name a node. Others were added once per node; the first is kept.
-                all.retain_mut(|operation| match operation {
-                    Op::Read {
-                        level: ReadLevel::Leader | ReadLevel::Linearizable, node, ..
-                    } => node.take().is_none_or(|node| node.index() == 0),
-                    _ => true,
-                });
-            }
+        let values = if is_full { 0..0 } else { values }.filter_map(ValueId::from_index);
+        let (keys, nodes) = ((0..self.keys).map(KeyId), (0..state.settings.nodes).map(NodeId::new));
+        let (acks, messages) = ([AckLevel::Leader, AckLevel::AllIsr], 0..state.in_flight());
+        offer! { all, unless self.left_out;
+            Write { ack in acks, key in keys, value in values };
+            Submit { ack in acks, key in keys, value in values };
+            Read { level in [ReadLevel::Local], key in keys, node in nodes.clone().map(Some) };
+            Read { level in [ReadLevel::Leader, ReadLevel::Linearizable], key in keys, node in [None] };
+            LeaseRead { node in nodes, key in keys };
+            Tick {};
+            RunUntilIdle {};
+            SetReplicaSlow { node in nodes, slow in [true, false] };
+            Fsync { node in nodes };
+            Crash { node in nodes, lose_unfsynced in [false, true] };
+            Restart { node in nodes };
+            Isolate { node in nodes };
+            Heal { node in nodes };
+            ControllerElect { node in nodes };
+            DropMessage { message in messages };
+            DuplicateMessage { message in messages };
+            DelayMessage { message in messages, ticks in 1..=self.delay_ticks_max };
+            ReorderMessage { message in messages };
+            CutLink { node in nodes, peer in nodes };
+            HealLink { node in nodes, peer in nodes };
         }
     }
-}
-
-/// Maps numbers to values of fields, so that [`Every`] can enumerate operations.
-macro_rules! numbered {
-    ($($type:ty as $domain:ident: $number:ident => $value:expr;)*) => {$(
-        impl<N: Numbers> Supplies<$type, $domain> for Every<N> {
-            #[inline]
-            fn supply(&mut self, field: &'static str) -> Result<$type, NoValue> {
-                let $number: usize = Supplies::<usize, Plain>::supply(self, field)?;
-                Ok($value)
-            }
-        }
-    )*};
-}
-
-numbered! {
-    NodeId as Named: node => NodeId::new(node);
-    Option<NodeId> as Named: node => Some(NodeId::new(node));
-    KeyId as Named: key => KeyId(key as u16);
-    ValueId as Named: value => ValueId::from_index(value).ok_or(NoValue)?;
-    AckLevel as Named: place => [AckLevel::Leader, AckLevel::AllIsr][place];
-    ReadLevel as Named: place => [ReadLevel::Local, ReadLevel::Leader, ReadLevel::Linearizable][place];
-    bool as Slow: place => place == 0;
-    bool as Lossy: place => place == 1;
-    usize as Named: message => message;
-    u64 as Named: ticks => ticks as u64;
 }

@@ -192,12 +192,32 @@ impl Partition {
         outcome.unwrap_or_else(Outcome::Refused)
     }
 
+    /// Checks the preconditions of an operation on a node. An operation that fails them changes nothing.
+    #[inline]
+    pub(super) fn admit(&self, operation: Op) -> Granted<()> {
+        let leader = self.current_leader();
+        match operation {
+            Op::SetReplicaSlow { node, .. } if node == leader => Err(IsrError::LeaderCannotBeSlow),
+            Op::SetReplicaSlow { node, .. }
+            | Op::Fsync { node }
+            | Op::Crash { node, .. }
+            | Op::Isolate { node }
+            | Op::Heal { node } => self.require_up(node),
+            Op::Restart { node } if self.alive().contains(node) => {
+                Err(IsrError::AlreadyRunning(node))
+            }
+            Op::ControllerElect { node } => self.require_candidate(node),
+            _ => Ok(()),
+        }
+    }
+
     pub(super) fn try_to_apply(
         &mut self,
         operation: Operation,
         out: &mut impl Recorder,
     ) -> Granted<Outcome> {
         use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend, Reorder};
+        self.admit(operation)?;
         match operation {
             Op::Write { key, value, ack } => {
                 return self.write(key, value, ack, out).map(Outcome::Written);
@@ -216,12 +236,12 @@ impl Partition {
             Op::RunUntilIdle => return self.run_until_idle(out).map(Outcome::Idle),
             Op::Tick => self.tick(out),
             Op::SetReplicaSlow { node, slow } => self.set_replica_slow(node, slow, out)?,
-            Op::Fsync { node } => self.fsync(node, out)?,
-            Op::Crash { node, lose_unfsynced } => self.crash(node, lose_unfsynced, out)?,
+            Op::Fsync { node } => self.fsync(node, out),
+            Op::Crash { node, lose_unfsynced } => self.crash(node, lose_unfsynced, out),
             Op::Restart { node } => self.restart(node, out)?,
-            Op::Isolate { node } => self.isolate(node, out)?,
+            Op::Isolate { node } => self.isolate(node, out),
             Op::Heal { node } => self.heal(node, out)?,
-            Op::ControllerElect { node } => self.elect(node, out)?,
+            Op::ControllerElect { node } => self.begin_epoch(node, out)?,
             Op::DropMessage { message } => self.suffer(Drop(message), out)?,
             Op::DuplicateMessage { message } => self.suffer(Duplicate(message), out)?,
             Op::DelayMessage { message, ticks } => self.suffer(Delay(message, ticks), out)?,

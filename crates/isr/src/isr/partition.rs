@@ -22,6 +22,9 @@ pub struct Partition {
     pub(super) retained: Vec<(Offset, Entry)>,
     /// On the heap, so that moving a state does not copy them.
     pub(super) replicas: Vec<Stamped<Replica>>,
+    /// The results of [`Partition::compare_logs`].
+    pub(super) matching_ends: [Offset; MAX_NODES],
+    pub(super) equal_to_leader: NodeSet,
     pub(super) snapshots: Slots<Snapshot>,
     pub(super) pending: PendingWrites,
     /// The leader lost entries in a crash, so it must not continue in its epoch.
@@ -32,6 +35,8 @@ pub struct Partition {
     pub(super) appended_at: Vec<Tick>,
     /// When the last catch-up of each follower was started.
     pub(super) catch_up_started: [Option<Tick>; MAX_NODES],
+    /// Influences no behaviour.
+    pub(super) catch_up_modes: [CatchUpMode; MAX_NODES],
     /// Number of messages sent directly by operations since the network was last idle, without reactions to messages or
     /// time.
     pub(super) sent_by_operations: usize,
@@ -51,10 +56,10 @@ pub struct Partition {
 }
 
 clone_in_place!(Partition:
-plain { last_caught_up, catch_up_started }
-copied { appended_at, retained }
+plain { last_caught_up, catch_up_started, catch_up_modes, matching_ends, equal_to_leader }
+copied { appended_at, retained } each { replicas }
 cloned {
-    settings, network, controller, lease_expiry, slow, replicas, snapshots, pending, leader_is_fenced,
+    settings, network, controller, lease_expiry, slow, snapshots, pending, leader_is_fenced,
     committed_epoch, sent_by_operations, is_reacting, halted, refreshed, branches, isr_at_refresh, have_led
 });
 
@@ -72,12 +77,15 @@ impl Partition {
             last_caught_up: [Tick(0); MAX_NODES],
             retained: Vec::new(),
             replicas: nodes.iter().map(|_| Stamped::default()).collect(),
+            matching_ends: Default::default(),
+            equal_to_leader: nodes,
             snapshots: Slots::default(),
             pending: PendingWrites::default(),
             leader_is_fenced: false,
             committed_epoch: LeaderEpoch(0),
             appended_at: Vec::new(),
             catch_up_started: [None; MAX_NODES],
+            catch_up_modes: Default::default(),
             sent_by_operations: 0,
             is_reacting: false,
             halted: None,
@@ -214,13 +222,6 @@ impl Partition {
         }
     }
 
-    /// No part ever decreases, so the sum changes if and only if a part does.
-    #[inline]
-    pub(super) fn current_revision(&self) -> u64 {
-        let replicas: u64 = self.replicas.iter().map(|replica| replica.revision).sum();
-        self.controller.revision + replicas
-    }
-
     #[inline]
     pub(super) fn has(&self, guard: Guard) -> bool {
         self.settings.rules.guards.has(guard)
@@ -251,9 +252,7 @@ impl Partition {
 
     /// All nodes but `node`, in configuration order.
     pub(super) fn peers(&self, node: NodeId) -> NodeSet {
-        let mut peers = self.nodes();
-        peers.remove(node);
-        peers
+        self.nodes().except(node)
     }
 
     #[inline]
@@ -261,8 +260,10 @@ impl Partition {
         &self.replicas[node.index()]
     }
 
+    /// Counts a change, and returns the replica to be changed.
     #[inline]
     pub(super) fn replica_mut(&mut self, node: NodeId) -> &mut Replica {
+        self.controller.revision += 1;
         &mut self.replicas[node.index()]
     }
 
@@ -276,7 +277,7 @@ impl Partition {
 
 impl View for Partition {
     fn nodes(&self) -> NodeSet {
-        NodeSet::first(self.settings.nodes)
+        self.controller.nodes
     }
     fn alive(&self) -> NodeSet {
         self.controller.alive
@@ -319,7 +320,7 @@ impl View for Partition {
     }
     #[inline]
     fn revision(&self) -> Option<u64> {
-        Some(self.current_revision())
+        Some(self.controller.revision)
     }
     #[inline]
     fn node_revision(&self, node: NodeId) -> Option<u64> {

@@ -71,12 +71,12 @@ impl Partition {
             let _ = self.restart(node, out);
         }
         for node in nodes.iter() {
-            if self.peers(node).iter().any(|peer| self.is_cut(node, peer)) {
+            if !self.network.cut_from(node).is_empty() {
                 let _ = self.heal(node, out);
             }
         }
         for node in self.slow.iter() {
-            let _ = self.set_replica_slow(node, false, out);
+            let _ = self.try_to_apply(Op::SetReplicaSlow { node, slow: false }, out);
         }
         self.check_message_budget(out);
     }

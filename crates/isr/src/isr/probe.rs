@@ -133,7 +133,7 @@ impl<R> IsrGroup<R> {
             durable_offset: partition.durable_offset(node).0,
             data: table(&replica.data),
             committed_data: table(&replica.committed_data),
-            catch_up_mode: replica.catch_up_mode,
+            catch_up_mode: partition.catch_up_modes[node.index()],
         }
     }
 }

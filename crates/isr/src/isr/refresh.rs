@@ -5,14 +5,16 @@ use crate::isr::prelude::*;
 impl Partition {
     /// Updates everything that follows from the replicas' logs. Does nothing while the leader is down or fenced.
     pub(super) fn refresh(&mut self, out: &mut impl Recorder) {
-        if !self.leader_serves() {
-            return;
-        }
         // A refresh depends only on these values, and a second one changes nothing.
-        let before = Some((self.now(), self.current_revision(), self.slow));
-        if self.refreshed == before {
-            return;
+        if self.refreshed != Some((self.now(), self.controller.revision, self.slow))
+            && self.leader_serves()
+        {
+            self.refresh_all(out);
         }
+    }
+
+    #[inline(never)]
+    fn refresh_all(&mut self, out: &mut impl Recorder) {
         self.refresh_isr(out);
         self.refresh_high_watermark(out);
         self.isr_at_refresh = self.isr();
@@ -24,26 +26,27 @@ impl Partition {
         if self.has_min_insync() {
             self.renew_lease();
         }
-        self.refreshed = Some((self.now(), self.current_revision(), self.slow));
+        self.refreshed = Some((self.now(), self.controller.revision, self.slow));
     }
 
     /// Updates the ISR. Lag decides membership; `min.insync.replicas` never prevents removal.
     fn refresh_isr(&mut self, out: &mut impl Recorder) {
         let leader = self.current_leader();
         for node in self.peers(leader).iter() {
-            let log_end_offset = self.log_end_offset(node);
+            let end = |state: &Self| state.log_end_offset(node);
             if !self.alive().contains(node) {
                 self.controller.leave_isr(node);
             } else if self.is_caught_up(node) {
                 self.last_caught_up[node.index()] = self.now();
                 if !self.slow.contains(node) && self.controller.join_isr(node) {
                     self.reach(Branch::Rejoins);
-                    self.trace(out, || IsrEvent::MemberAdded { node, log_end_offset });
+                    self.trace(out, || IsrEvent::MemberAdded { node, log_end_offset: end(self) });
                 }
-            } else if self.lags(node) && self.controller.leave_isr(node) {
+            } else if self.isr().contains(node) && self.lags(node) {
+                self.controller.leave_isr(node);
                 self.reach(Branch::IsrShrinks);
                 self.reach_if(!self.has_min_insync(), Branch::IsrBelowMinInsync);
-                let lag = self.log_end_offset(leader).0.saturating_sub(log_end_offset.0);
+                let lag = self.log_end_offset(leader).0.saturating_sub(end(self).0);
                 self.trace(out, || IsrEvent::MemberRemoved { node, lag });
             }
         }
@@ -51,17 +54,19 @@ impl Partition {
     }
 
     /// Whether a follower may join the ISR.
+    #[inline]
     fn is_caught_up(&self, follower: NodeId) -> bool {
         if !self.has(Guard::RejoinCaughtUp) {
             return true;
         }
         if self.has(Guard::MatchBeforeJoin) {
-            return self.has_the_same_log(follower);
+            return self.equal_to_leader.contains(follower);
         }
         self.log_end_offset(follower) >= self.log_end_offset(self.current_leader())
     }
 
     /// Whether a follower that is not caught up has lagged for too long.
+    #[inline]
     fn lags(&self, follower: NodeId) -> bool {
         let timeout = self.settings.replica_lag_timeout_ticks;
         if !self.has(Guard::LagByFirstMissing) {
@@ -110,15 +115,12 @@ impl Partition {
         }
     }
 
-    /// Applies committed entries on `node`, as far as allowed. If none is new, the logs are not compared, and the
-    /// replica is unchanged.
+    /// Applies committed entries on `node`, as far as allowed. If none is new, the replica is unchanged.
     #[inline]
     pub(super) fn apply_through(&mut self, node: NodeId, high_watermark: Offset) {
-        if self.replica(node).would_apply(high_watermark) {
-            let end = self.applicable_end(node, high_watermark);
-            if self.replica(node).would_apply(end) {
-                self.replica_mut(node).apply_through(end);
-            }
+        let end = self.applicable_end(node, high_watermark).min(self.log_end_offset(node));
+        if end > self.applied_high_watermark(node) {
+            self.replica_mut(node).apply_through(end);
         }
     }
 
@@ -151,18 +153,12 @@ impl Partition {
         if !self.has(Guard::RetryCatchUp) || !self.leader_serves() {
             return NodeSet::EMPTY;
         }
-        let followers = self.peers(self.current_leader()).and(self.alive()).without(self.slow);
-        followers.iter().filter(|&follower| !self.has_the_same_log(follower)).collect()
-    }
-
-    #[inline]
-    pub(super) fn has_the_same_log(&self, follower: NodeId) -> bool {
-        let end = self.log_end_offset(follower);
-        end == self.log_end_offset(self.current_leader()) && self.is_prefix_of_leader(follower)
+        self.alive().without(self.slow).without(self.equal_to_leader)
     }
 
     /// Age in ticks of the first entry that a follower lacks. If it lacks none, but has entries that the leader does
     /// not have, the ticks since it was last caught up.
+    #[inline]
     fn ticks_behind(&self, follower: NodeId) -> u64 {
         let since = self.appended_at.get(self.matching_end(follower).entries());
         self.now().since(*since.unwrap_or(&self.last_caught_up[follower.index()]))
@@ -234,7 +230,7 @@ mod tests {
                     state.refreshed = None;
                     state.refresh(&mut trace);
                     let events = trace.records().len();
-                    (state.current_revision(), state.lease_expiry, state.last_caught_up, events)
+                    (state.controller.revision, state.lease_expiry, state.last_caught_up, events)
                 });
                 assert_eq!(once, twice, "{operation:?}");
             }

@@ -61,7 +61,7 @@ impl Partition {
     /// Sends every retained entry after `end`, in the order of the window. They may be unsorted, and beyond the
     /// leader's log end.
     fn replay_retained(&mut self, follower: NodeId, end: Offset, out: &mut impl Recorder) {
-        self.replica_mut(follower).catch_up_mode = CatchUpMode::Incremental;
+        self.catch_up_modes[follower.index()] = CatchUpMode::Incremental;
         let has_more = self.retained_offsets().any(|offset| offset > end);
         self.reach_if(has_more, Branch::IncrementalCatchUp);
         self.reach_if(!has_more, Branch::IncrementalCatchUpOfNothing);
@@ -76,7 +76,7 @@ impl Partition {
 
     /// Sends a snapshot, even to a slow follower.
     fn send_snapshot(&mut self, follower: NodeId, out: &mut impl Recorder) {
-        self.replica_mut(follower).catch_up_mode = CatchUpMode::Full;
+        self.catch_up_modes[follower.index()] = CatchUpMode::Full;
         self.reach(Branch::FullCatchUp);
         self.reach_if(self.slow.contains(follower), Branch::SnapshotToSlowNode);
         let leader = self.current_leader();
@@ -116,6 +116,7 @@ impl Partition {
             self.reach(branch);
             self.trace(out, || IsrEvent::AppendRejected { node: receiver, reason, leader_epoch });
         } else if self.take_in(receiver, content, out) {
+            self.compare_logs(NodeSet::from_iter([receiver]));
             self.learn(receiver, high_watermark);
             self.refresh(out);
         }
@@ -148,7 +149,10 @@ impl Partition {
         let next = self.log_end_offset(receiver).next();
         let is_next = offset == next || !self.has(Guard::NextOffset);
         if is_next && (!self.has(Guard::MatchBeforeAppend) || last == after) {
-            self.replica_mut(receiver).append(entry, false);
+            self.replica_mut(receiver).append(entry);
+            if self.catch_up_modes[receiver.index()] != CatchUpMode::Incremental {
+                self.catch_up_modes[receiver.index()] = CatchUpMode::Streaming;
+            }
             let leader_epoch = entry.leader_epoch();
             self.trace(out, || IsrEvent::EntryAppended { node: receiver, leader_epoch, offset });
             return true;
@@ -169,6 +173,8 @@ impl Partition {
         if never_back && held >= sent && self.is_prefix_of_leader(receiver) {
             return;
         }
+        self.controller.changed();
+        self.catch_up_modes[receiver.index()] = CatchUpMode::Full;
         let replica = &mut *self.replicas[receiver.index()];
         let applied = if never_back { replica.applied_high_watermark } else { Offset::ZERO };
         replica.install(&snapshot.log, &snapshot.data, snapshot.high_watermark.max(applied));

@@ -8,6 +8,7 @@ use highwater_invariants::first_difference;
 /// Leader, epochs, ISR and high watermark, and which nodes are up.
 #[derive(Clone, Debug)]
 pub struct Controller {
+    pub nodes: NodeSet,
     pub leader: NodeId,
     pub leader_epoch: LeaderEpoch,
     /// Starts at 1; each election increments it.
@@ -15,12 +16,14 @@ pub struct Controller {
     pub isr: NodeSet,
     pub high_watermark: Offset,
     pub alive: NodeSet,
+    /// Counts the changes of the controller and of all replicas.
     pub revision: u64,
 }
 
 impl Controller {
     pub fn new(nodes: NodeSet, leader: NodeId) -> Self {
         Self {
+            nodes,
             leader,
             leader_epoch: LeaderEpoch(1),
             controller_epoch: 1,
@@ -32,20 +35,17 @@ impl Controller {
     }
 
     /// Returns whether `node` was not yet a member.
-    #[inline]
     pub fn join_isr(&mut self, node: NodeId) -> bool {
         !self.isr.contains(node) && self.changed().isr.insert(node)
     }
 
     /// Returns whether `node` was a member.
-    #[inline]
     pub fn leave_isr(&mut self, node: NodeId) -> bool {
         // Rust 1.95 miscompiles `revision += u64::from(left)` here (rust-lang/rust#158206).
         self.isr.contains(node) && self.changed().isr.remove(node)
     }
 
     /// Counts a change, and returns the controller to be changed.
-    #[inline]
     pub fn changed(&mut self) -> &mut Self {
         self.revision += 1;
         self
@@ -76,8 +76,6 @@ pub struct Replica {
     pub applied_high_watermark: Offset,
     pub durable_log: Log,
     pub durable_data: Table,
-    /// Influences no behaviour, and its changes are not counted.
-    pub catch_up_mode: CatchUpMode,
     pub revision: u64,
     /// How often the log changed other than by growing.
     pub rewrites: u64,
@@ -85,44 +83,26 @@ pub struct Replica {
 
 clone_in_place!(Replica:
     copied { log, durable_log }
-    cloned { data, committed_data, applied_high_watermark, durable_data, catch_up_mode, revision, rewrites });
+    cloned { data, committed_data, applied_high_watermark, durable_data, revision, rewrites });
 
 impl Replica {
-    #[inline]
-    fn log_end_offset(&self) -> Offset {
-        Offset(self.log.len() as u32)
-    }
-
-    /// Appends an entry. The catch-up mode becomes streaming, except on a follower in incremental catch-up.
-    #[inline]
-    pub fn append(&mut self, entry: Entry, is_leader: bool) {
+    /// Appends an entry.
+    pub fn append(&mut self, entry: Entry) {
         self.revision += 1;
         self.log.push(entry);
         self.data.apply(entry);
-        if is_leader || self.catch_up_mode != CatchUpMode::Incremental {
-            self.catch_up_mode = CatchUpMode::Streaming;
-        }
     }
 
-    /// Whether the log has unapplied entries through `high_watermark`.
-    #[inline]
-    pub fn would_apply(&self, high_watermark: Offset) -> bool {
-        high_watermark.min(self.log_end_offset()) > self.applied_high_watermark
-    }
-
-    /// Applies committed entries through `high_watermark`.
-    #[inline]
-    pub fn apply_through(&mut self, high_watermark: Offset) {
-        let end = high_watermark.min(self.log_end_offset());
+    /// Applies committed entries through `end`.
+    #[inline(never)]
+    pub fn apply_through(&mut self, end: Offset) {
         self.revision += 1;
         let fresh = self.applied_high_watermark.entries()..end.entries();
         self.committed_data.apply_all(&self.log[fresh]);
         self.applied_high_watermark = end;
     }
 
-    /// Truncates the log to `end` and rebuilds the data. Committed data, the durable image and the catch-up mode are
-    /// unchanged (PROTOCOL.md section 7).
-    #[inline]
+    /// Truncates the log to `end` and rebuilds the data. Committed data and the durable image stay as they are.
     pub fn truncate(&mut self, end: Offset) {
         if self.log.len() > end.entries() {
             self.revision += 1;
@@ -137,12 +117,10 @@ impl Replica {
         self.rewrites += 1;
         self.log.clone_from(log);
         self.data.clone_from(data);
-        self.catch_up_mode = CatchUpMode::Full;
         self.rebuild_committed(high_watermark);
     }
 
     /// Copies log and data to the durable image.
-    #[inline]
     pub fn fsync(&mut self) {
         self.revision += 1;
         self.durable_log.clone_from(&self.log);
@@ -150,7 +128,6 @@ impl Replica {
     }
 
     /// Restores log and data from the durable image. The caller must rebuild committed data.
-    #[inline]
     pub fn restore_durable_image(&mut self) {
         self.revision += 1;
         self.rewrites += 1;
@@ -171,7 +148,7 @@ impl Replica {
     /// Rebuilds committed data through `high_watermark` or the log end, whichever is lower.
     pub fn rebuild_committed(&mut self, high_watermark: Offset) {
         self.revision += 1;
-        let end = high_watermark.min(self.log_end_offset());
+        let end = high_watermark.min(Offset(self.log.len() as u32));
         self.committed_data = Table::replay(&self.log[..end.entries()]);
         self.applied_high_watermark = end;
     }
@@ -190,7 +167,7 @@ mod tests {
     fn append(replica: &mut Replica, values: std::ops::Range<usize>) {
         for value in values {
             let value = ValueId::from_index(value).unwrap();
-            replica.append(Entry::new(LeaderEpoch(1), KeyId(0), value), false);
+            replica.append(Entry::new(LeaderEpoch(1), KeyId(0), value));
         }
     }
 

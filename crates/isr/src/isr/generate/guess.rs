@@ -21,17 +21,18 @@ pub(super) fn draw(
     let (leader, keys) = (settings.leader, dice.pick(&[1, 1, 2, 3]));
     let (alive, cut, slow) = (nodes, none, none);
     let mut guess = Guess { dice, nodes, alive, cut, slow, leader, keys, values: 0 };
-    let total = weights.iter().sum();
+    // Each kind has a part of the numbers below `total`, which ends at the sum of the weights so far.
+    let (mut ends, mut total) = (*weights, 0);
+    for end in &mut ends {
+        total += *end;
+        *end = total;
+    }
     operations.clear();
     operations.extend((0..length).map(|_| {
-        let mut rest = guess.dice.below(total);
-        let kind = weights.iter().position(|&weight| {
-            let is_drawn = rest < weight;
-            rest = rest.saturating_sub(weight);
-            is_drawn
-        });
-        // `kind` is `None` if all weights are zero.
-        DRAWN[kind.unwrap_or(0)](&mut guess)
+        let drawn = guess.dice.below(total);
+        let kind: u32 = ends.iter().map(|&end| u32::from(end <= drawn)).sum();
+        // No kind is drawn if all weights are zero.
+        DRAWN.get(kind as usize).unwrap_or(&DRAWN[0])(&mut guess)
     }));
 }
 
@@ -108,7 +109,7 @@ struct Guess<'d> {
 
 impl Guess<'_> {
     fn followers(&self) -> NodeSet {
-        self.alive.without(NodeSet::from_iter([self.leader]))
+        self.alive.except(self.leader)
     }
 
     /// Usually a node of `likely`; sometimes, or if `likely` is empty, any node.
@@ -125,7 +126,7 @@ impl Guess<'_> {
 
     fn link(&mut self) -> (NodeId, NodeId) {
         let node = self.likely_leader();
-        (node, self.mostly(self.nodes.without(NodeSet::from_iter([node]))))
+        (node, self.mostly(self.nodes.except(node)))
     }
 
     /// Usually the next message to arrive, because few are in flight.
