@@ -19,7 +19,16 @@ pub fn threads() -> usize {
 
 /// Applies `work` to each number below `count` in parallel, and returns the results in order.
 pub fn map<R: Send>(count: usize, work: impl Fn(usize) -> R + Sync) -> Vec<R> {
-    map_with(count, || (), |(), number| work(number))
+    collect(count, &work)
+}
+
+/// Applies `work` to each item and its index in parallel, and returns the results in order.
+pub fn map_mut<T: Send, R: Send>(
+    items: &mut [T],
+    work: impl Fn(usize, &mut T) -> R + Sync,
+) -> Vec<R> {
+    let items: Vec<_> = items.iter_mut().map(Mutex::new).collect();
+    map(items.len(), |number| work(number, &mut open(&items[number])))
 }
 
 /// Like [`map`], with a value from `new` that each thread reuses for all its numbers.
@@ -31,15 +40,21 @@ pub fn map_with<T: Send, R: Send>(
     new: impl Fn() -> T + Sync,
     work: impl Fn(&mut T, usize) -> R + Sync,
 ) -> Vec<R> {
-    let results: Vec<_> = (0..count).map(|_| Mutex::new(None)).collect();
     let idle = Mutex::new(Vec::new());
-    for_each(count, &|number| {
+    map(count, |number| {
         let in_hand = open(&idle).pop();
         let mut in_hand = in_hand.unwrap_or_else(&new);
         let result = work(&mut in_hand, number);
-        *open(&results[number]) = Some(result);
         open(&idle).push(in_hand);
-    });
+        result
+    })
+}
+
+/// Compiled once for each type of result.
+#[inline(never)]
+fn collect<R: Send>(count: usize, work: &(dyn Fn(usize) -> R + Sync)) -> Vec<R> {
+    let results: Vec<_> = (0..count).map(|_| Mutex::new(None)).collect();
+    for_each(count, &|number| *open(&results[number]) = Some(work(number)));
     let results =
         results.into_iter().map(|one| one.into_inner().unwrap_or_else(PoisonError::into_inner));
     results.map(|one| one.expect("each number had its turn, or there was a panic")).collect()

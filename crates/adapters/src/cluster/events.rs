@@ -141,7 +141,7 @@ pub(super) const fn kernel_kind<P>(event: &KernelEvent<P>) -> &'static str {
 }
 
 /// The details of the event.
-pub(super) fn kernel_details<P: Carried>(event: &KernelEvent<P>, names: &dyn TraceNames) -> Value {
+pub(super) fn kernel_details(event: &KernelEvent<&dyn Carried>, names: &dyn TraceNames) -> Value {
     match event {
         KernelEvent::MessageSent { id, source, destination, payload }
         | KernelEvent::MessageDelivered { id, source, destination, payload } => json!({

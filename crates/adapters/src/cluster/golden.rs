@@ -31,7 +31,7 @@ pub fn apply_golden<C: Cluster>(
 
 /// Applies an operation that all protocols have; `None` if it is another.
 fn common(
-    cluster: &mut impl Cluster,
+    cluster: &mut dyn Cluster,
     fields: &mut Fields,
 ) -> Result<Option<Answered>, BadOperation> {
     let done = |result: Result<(), Fault>| result.map(|()| json!({}));

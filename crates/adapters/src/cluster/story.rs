@@ -51,8 +51,8 @@ event_kinds! {
 }
 
 /// Describes messages and links.
-pub(super) fn tell_kernel<P: Carried>(
-    event: &KernelEvent<P>,
+pub(super) fn tell_kernel(
+    event: &KernelEvent<&dyn Carried>,
     names: &dyn TraceNames,
     story: &mut Story,
 ) {

@@ -43,14 +43,14 @@ impl<S: Carried, E: Told> Told for TraceEvent<S, E> {
 
     fn details(&self, names: &dyn TraceNames) -> Value {
         match self {
-            Self::Kernel(event) => kernel_details(event, names),
+            Self::Kernel(event) => kernel_details(&event.map(|it| it as _), names),
             Self::Protocol(event) => event.details(names),
         }
     }
 
     fn tell(&self, names: &dyn TraceNames, story: &mut Story) {
         match self {
-            Self::Kernel(event) => tell_kernel(event, names, story),
+            Self::Kernel(event) => tell_kernel(&event.map(|it| it as _), names, story),
             Self::Protocol(event) => event.tell(names, story),
         }
     }
@@ -126,15 +126,7 @@ impl<S: Carried, E: Told> Trace<S, E> {
     /// The events from number `since` on, in the form of golden runs.
     pub fn as_golden(&self, since: usize, names: &dyn TraceNames) -> Vec<Value> {
         let records = self.records().iter().enumerate().skip(since);
-        let told = records.map(|(sequence, TraceRecord { tick, event })| {
-            json!({
-                "sequence": sequence,
-                "tick": tick.0,
-                "kind": event.kind(),
-                "details": event.details(names),
-            })
-        });
-        told.collect()
+        records.map(|(sequence, it)| as_golden(sequence, it.tick, &it.event, names)).collect()
     }
 
     /// Reports the events as records or as a story.
@@ -145,14 +137,22 @@ impl<S: Carried, E: Told> Trace<S, E> {
     /// Reports the events from number `since` on. Returns the total number of events.
     pub fn report_since(&self, since: usize, names: &dyn TraceNames, story: &mut Story) -> usize {
         for TraceRecord { tick, event } in &self.records()[since..] {
-            if story.wants_records() {
-                let details = event.details(names);
-                story.record(Record { tick: tick.0, kind: event.kind(), details });
-            } else {
-                story.at(tick.0);
-                event.tell(names, story);
-            }
+            report(*tick, event, names, story);
         }
         self.records().len()
+    }
+}
+
+fn as_golden(sequence: usize, tick: Tick, event: &dyn Told, names: &dyn TraceNames) -> Value {
+    json!({"sequence": sequence, "tick": tick.0, "kind": event.kind(), "details": event.details(names)})
+}
+
+fn report(tick: Tick, event: &dyn Told, names: &dyn TraceNames, story: &mut Story) {
+    if story.wants_records() {
+        let details = event.details(names);
+        story.record(Record { tick: tick.0, kind: event.kind(), details });
+    } else {
+        story.at(tick.0);
+        event.tell(names, story);
     }
 }

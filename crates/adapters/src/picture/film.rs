@@ -12,6 +12,7 @@ use crate::picture::state::{ActorState, Change, State};
 use crate::run::{Failure, NO_PANIC, Phase, Run, Verdict, careful_if_it_panics, caught};
 use crate::scenario::{Expectation, ScenarioFile};
 use crate::text::typed;
+use highwater_base::order::Order as _;
 use highwater_invariants::{Fact, NodeId, PropertyId, Selection};
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::HashMap;
@@ -261,7 +262,7 @@ impl<'m, M: Checked> Film<'m, M> {
             Some(Expectation::Clean) | None => None,
         };
         let mut failures: Vec<_> = verdict.failures.iter().collect();
-        failures.sort_by_key(|failure| Some(failure.property()) != expected);
+        failures.order_by_key(|failure| Some(failure.property()) != expected);
         let notice = |(notice, step, phase): (Notice, usize, Phase)| NoticePicture {
             heading: notice.heading.into(),
             words: notice.words,
@@ -332,7 +333,7 @@ fn violation_picture<M: Checked>(
             _ => {}
         }
     }
-    actors.sort_unstable();
+    actors.order();
     actors.dedup();
     ViolationPicture {
         invariant: failure.property().name().into(),

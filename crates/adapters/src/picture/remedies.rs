@@ -5,6 +5,7 @@ use crate::panel::{Difference, EventKind};
 use crate::picture::{Picture, RemedyPicture, State};
 use crate::run::{Remedy, Verdict, caught, remedies};
 use crate::scenario::ScenarioFile;
+use highwater_base::order::Order as _;
 
 /// Number of changes named by a remedy.
 const CHANGES_MAX: usize = 3;
@@ -43,7 +44,7 @@ impl Picture {
         let failure = verdict.failures.iter().find(|one| one.property().name() == first.invariant);
         let found = failure.map_or(Vec::new(), |failure| remedies(&file.scenario, failure));
         let mut remedies: Vec<_> = found.iter().map(|one| self.remedy(file, one)).collect();
-        remedies.sort_by_key(|remedy| remedy.step.unwrap_or(usize::MAX));
+        remedies.order_by_key(|remedy| remedy.step.unwrap_or(usize::MAX));
         self.remedies = remedies;
         self
     }

@@ -4,6 +4,7 @@ use crate::report::search::{GroupResult, SearchResult};
 use crate::run::Phase;
 use crate::scenario::ScenarioError;
 use crate::search::CANDIDATES_MAX;
+use highwater_base::order::Order as _;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -27,7 +28,7 @@ pub fn merge(
             return Err(format!("{file}: at {place}: {reason}"));
         }
     }
-    shards.sort_by_key(|(_, shard)| shard.ranges.first().copied());
+    shards.order_by_key(|(_, shard)| shard.ranges.first().copied());
     let mut shards = shards.into_iter();
     let Some((first, mut whole)) = shards.next() else {
         return Err("there is nothing to merge".into());
@@ -132,7 +133,7 @@ fn merge_groups(
                 there.count = there.count.saturating_add(group.count);
                 there.first_sequence = there.first_sequence.min(group.first_sequence);
                 there.candidates.extend(group.candidates);
-                there.candidates.sort_by_key(|one| (one.operation, one.sequence));
+                there.candidates.order_by_key(|one| (one.operation, one.sequence));
                 there.candidates.truncate(CANDIDATES_MAX);
             }
         }

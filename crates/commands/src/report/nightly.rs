@@ -5,6 +5,7 @@ use crate::picture::{Picture, TEXT_WIDTH};
 use crate::report::coverage::{coverage_nonsense, coverage_text, not_covered, undecided_in};
 use crate::report::{Confidence, Finding, NightlyVerdict, Searched};
 use crate::text::{counted, typed};
+use highwater_base::order::Order as _;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -235,7 +236,7 @@ impl NightlyResult {
     /// Invariants that some shard's searches did not test, or gave up on.
     pub fn not_covered(&self) -> Vec<String> {
         let mut open: Vec<_> = self.coverage.iter().flat_map(not_covered).collect();
-        open.sort();
+        open.order();
         open.dedup();
         open
     }

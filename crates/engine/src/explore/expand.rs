@@ -54,16 +54,6 @@ impl Hit {
     ) -> Self {
         Self { state, choice, phase, property: violation.property, violation: Some(violation) }
     }
-
-    /// One hit for each violation, same position.
-    fn all(
-        violations: impl Iterator<Item = Violation>,
-        state: usize,
-        choice: Option<Choice>,
-        phase: Phase,
-    ) -> impl Iterator<Item = Self> {
-        violations.map(move |violation| Self::new(state, choice, phase, violation))
-    }
 }
 
 /// The result of expanding states.
@@ -82,6 +72,21 @@ pub struct Expanded {
     pub(super) unsound: Option<String>,
     /// Whether all states were expanded; false after a request to stop.
     pub(super) is_whole: bool,
+}
+
+impl Expanded {
+    /// An empty result, with room for the successors of this many states.
+    fn new(states: usize, counts: Counts) -> Self {
+        Self {
+            successors: (0..SEGMENTS).map(|_| Vec::with_capacity(states / 4)).collect(),
+            of_states: Vec::new(),
+            of_operations: Vec::new(),
+            counts,
+            again: Vec::new(),
+            unsound: None,
+            is_whole: true,
+        }
+    }
 }
 
 /// Whether to skip an operation.
@@ -142,15 +147,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         room: &mut Room<M>,
         is_careful: bool,
     ) -> Expanded {
-        let mut expanded = Expanded {
-            successors: (0..SEGMENTS).map(|_| Vec::with_capacity(range.len() / 4)).collect(),
-            of_states: Vec::new(),
-            of_operations: Vec::new(),
-            counts: Counts::new::<M>(),
-            again: Vec::new(),
-            unsound: None,
-            is_whole: true,
-        };
+        let mut expanded = Expanded::new(range.len(), Counts::new::<M>());
         let Room { words, recent, way, offered, chosen, refusals } = room;
         // `recent` may hold successors from a later range. They must not be skipped here, because a state belongs to
         // its first parent.
@@ -277,9 +274,13 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             counts.halted += u64::from(outcome.is_halted());
             let violates = !findings.violations.is_empty();
             if violates {
-                let new = findings.violations.drain(..);
-                let hits = Hit::all(new, index, Some(choice), Phase::Operations);
-                note(&mut expanded.of_operations, hits);
+                note_all(
+                    &mut expanded.of_operations,
+                    findings,
+                    index,
+                    Some(choice),
+                    Phase::Operations,
+                );
             }
             // A state after a limit is not visited.
             if outcome.is_halted() || (violates && !self.go_on) {
@@ -317,18 +318,27 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
     ) {
         next.clone_from(node);
         let (model, Node { state, ghost, .. }) = (self.space.model, next);
-        let mut note_all = |findings: &mut Findings, phase| {
-            let new = findings.violations.drain(..);
-            note(&mut expanded.of_states, Hit::all(new, index, None, phase));
-        };
         let mut halted = model.settle(state, ghost, findings);
-        note_all(findings, Phase::Quiescence);
+        note_all(&mut expanded.of_states, findings, index, None, Phase::Quiescence);
         if halted.is_none() {
             halted = model.recover(state, ghost, findings);
-            note_all(findings, Phase::Recovery);
+            note_all(&mut expanded.of_states, findings, index, None, Phase::Recovery);
         }
         // If a limit ended the phase, the check is incomplete.
         expanded.counts.halted += u64::from(halted.is_some());
+    }
+}
+
+/// Moves the violations from `findings` to `hits`, at one position.
+fn note_all(
+    hits: &mut Vec<Hit>,
+    findings: &mut Findings,
+    state: usize,
+    choice: Option<Choice>,
+    phase: Phase,
+) {
+    if !findings.violations.is_empty() {
+        note(hits, findings.violations.drain(..).map(|it| Hit::new(state, choice, phase, it)));
     }
 }
 

@@ -26,6 +26,7 @@ use crate::explore::trouble::Result;
 use crate::parallel;
 use crate::run::NO_PANIC;
 use crate::team::Team;
+use highwater_base::order::Order as _;
 use insert::{New, insert};
 use std::ops::Range;
 pub(super) use together::share_of;
@@ -280,7 +281,7 @@ impl Frontier<'_> {
         while levels.last() == Some(&0) {
             levels.pop();
         }
-        self.counterexamples.sort_by_key(Shown::rank);
+        self.counterexamples.order_by_key(Shown::rank);
         self.agree_on_soundness()?;
         Ok(Ended {
             extent,

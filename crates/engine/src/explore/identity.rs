@@ -31,16 +31,7 @@ impl Identity {
         bounds: &Bounds,
         others: impl IntoIterator<Item = (&'static str, Value)>,
     ) -> Self {
-        let common = [
-            ("format", format.into()),
-            ("highwater", env!("CARGO_PKG_VERSION").into()),
-            // Another build may have changed the model, so the behaviour is compared as well.
-            ("program", program_digest().into()),
-            ("model", model.name().into()),
-            ("parameters", json!(parameters(model))),
-            ("without", json!(rules_off(model))),
-            ("bounds", bounds.to_string().into()),
-        ];
+        let common = common(format, model.name(), &parameters(model), &rules_off(model), bounds);
         let (mut rules, mut usual) = (Vec::new(), Vec::new());
         for rule in model.own_rules() {
             rules.push(rule.name());
@@ -134,4 +125,24 @@ fn parameters<M: Model>(model: &M) -> BTreeMap<String, String> {
     }
     all.insert("title".to_owned(), model.title());
     all
+}
+
+/// The fields that all identities have.
+fn common(
+    format: &str,
+    model: &str,
+    parameters: &BTreeMap<String, String>,
+    without: &[&str],
+    bounds: &Bounds,
+) -> [(&'static str, Value); 7] {
+    [
+        ("format", format.into()),
+        ("highwater", env!("CARGO_PKG_VERSION").into()),
+        // Another build may have changed the model, so the behaviour is compared as well.
+        ("program", program_digest().into()),
+        ("model", model.into()),
+        ("parameters", json!(parameters)),
+        ("without", json!(without)),
+        ("bounds", bounds.to_string().into()),
+    ]
 }

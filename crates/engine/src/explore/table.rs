@@ -15,7 +15,7 @@ mod shape;
 pub use marks::Marks;
 
 use crate::explore::fingerprint::Fingerprint;
-use rayon::prelude::*;
+use crate::parallel;
 use segment::{BATCH, Number, Place, Segment, fetch};
 use shape::Size;
 
@@ -179,11 +179,9 @@ impl Table {
         I: Iterator<Item = &'i [T]>,
     {
         with_segments!(&mut self.segments, all => {
-            let segments = all.par_iter_mut().enumerate();
-            let new = segments.map(|(number, segment)| {
+            parallel::map_mut(all, |number, segment| {
                 segment.insert_new(items(number), |item| in_segment(of(item)))
-            });
-            new.collect()
+            })
         })
     }
 

@@ -80,6 +80,14 @@ pub struct Run<'m, M: Checked> {
     is_careful: bool,
 }
 
+/// [`Checked::settle`] or [`Checked::recover`].
+type Pass<M> = fn(
+    &M,
+    &mut <M as Model>::State,
+    &mut <M as Checked>::Ghost,
+    &mut Findings,
+) -> Option<&'static str>;
+
 /// The reason given if a panic of the model ends a run.
 const PANICKED: &str = "the model panics";
 
@@ -206,11 +214,7 @@ impl<'m, M: Checked> Run<'m, M> {
     }
 
     /// Executes a later phase.
-    fn pass(
-        &mut self,
-        phase: Phase,
-        pass: impl Fn(&M, &mut M::State, &mut M::Ghost, &mut Findings) -> Option<&'static str>,
-    ) {
+    fn pass(&mut self, phase: Phase, pass: Pass<M>) {
         if self.is_halted() {
             return;
         }
@@ -287,10 +291,17 @@ impl<'m, M: Checked> Run<'m, M> {
 
     #[inline]
     fn take_note(&mut self, phase: Phase) {
-        for violation in &self.findings.violations[self.failures.len()..] {
-            let violation = violation.clone();
-            self.failures.push(Failure { violation, operation: self.operations, phase });
+        if self.findings.violations.len() > self.failures.len() {
+            add_failures(&mut self.failures, &self.findings, self.operations, phase);
         }
+    }
+}
+
+/// Adds the violations that `failures` lacks.
+#[cold]
+fn add_failures(failures: &mut Vec<Failure>, findings: &Findings, operation: usize, phase: Phase) {
+    for violation in &findings.violations[failures.len()..] {
+        failures.push(Failure { violation: violation.clone(), operation, phase });
     }
 }
 

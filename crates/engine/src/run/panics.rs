@@ -26,6 +26,12 @@ const STATE_MAX: usize = 600;
 /// Calls `work`. If it panics, calls it again in careful mode, to locate the panic. So work that does not panic has no
 /// overhead.
 pub fn careful_if_it_panics<T>(mut work: impl FnMut(bool) -> T) -> T {
+    twice(&mut work)
+}
+
+/// Dynamic dispatch compiles `work` once, instead of once for each attempt.
+#[inline(never)]
+fn twice<T>(work: &mut dyn FnMut(bool) -> T) -> T {
     caught(|| work(false)).unwrap_or_else(|_| work(true))
 }
 
@@ -47,10 +53,11 @@ pub(crate) fn panicked<M: Model>(
     operation: Option<&M::Operation>,
     why: &str,
 ) -> Violation {
-    let what = operation.map_or_else(
-        || "the model".into(),
-        |operation| format!("the operation `{}`", model.operation_in_words(operation)),
-    );
+    violation(operation.map(|operation| model.operation_in_words(operation)), state, why)
+}
+
+fn violation(operation: Option<String>, state: &dyn std::fmt::Debug, why: &str) -> Violation {
+    let what = operation.map_or("the model".into(), |words| format!("the operation `{words}`"));
     let mut state = format!("{state:?}");
     if let Some((end, _)) = state.char_indices().nth(STATE_MAX) {
         state.truncate(end);

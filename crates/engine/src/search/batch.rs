@@ -1,7 +1,9 @@
 //! Sources of sequences, and a batch of sequences on one thread.
 
 use crate::model::{Checked, Model, Operation};
-use crate::run::{Breach, Room, Run, Scenario, Verdict, caught, first_breach};
+use crate::run::{
+    Breach, Room, Run, Scenario, Verdict, careful_if_it_panics, caught, first_breach,
+};
 use crate::search::groups::Groups;
 use crate::search::unseen::Course;
 use crate::search::{Answered, Tally};
@@ -50,6 +52,10 @@ pub(super) fn drawn<M: Model>(
         },
     }
 }
+
+/// [`drawn`], for a certain source and seed.
+type Draw<'d, M> =
+    dyn Fn(u64, Vec<<M as Model>::Operation>) -> Result<(Scenario<M>, bool), String> + 'd;
 
 /// A sequence without a valid result, because the model breaks its contract.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -118,6 +124,12 @@ impl Job {
         source: &(impl Source<M> + ?Sized),
         range: Range<u64>,
     ) -> Batch {
+        self.run_drawn(&|sequence, room| drawn(source, self.seed, sequence, room), range)
+    }
+
+    /// Compiled once for all sources of a model.
+    #[inline(never)]
+    fn run_drawn<M: Checked>(&self, draw: &Draw<'_, M>, range: Range<u64>) -> Batch {
         let mut batch = Batch::new::<M>();
         let (mut room, mut course) = (Room::default(), Course::default());
         let mut operations = Vec::new();
@@ -125,7 +137,7 @@ impl Job {
             if stop::is_requested() {
                 break;
             }
-            let (scenario, panics) = match drawn(source, self.seed, sequence, operations) {
+            let (scenario, panics) = match draw(sequence, operations) {
                 Ok(drawn) => drawn,
                 Err(why) => {
                     batch.unsound = Some(Unsound { sequence, flaw: Flaw::Panic(why) });
@@ -140,14 +152,18 @@ impl Job {
                 return batch;
             }
             let tally = &mut batch.tally;
-            course.begin(sequence, self.selection);
             // Careful mode lists the operations in each state, as drawing did, so that the same panic occurs.
-            let verdict =
-                caught(|| self.run_one(&scenario, &mut room, tally, &mut course, panics, false))
-                    .unwrap_or_else(|_| {
-                        course.begin(sequence, self.selection);
-                        self.run_one(&scenario, &mut room, tally, &mut course, true, true)
-                    });
+            let verdict = careful_if_it_panics(|is_repeated| {
+                course.begin(sequence, self.selection);
+                self.run_one(
+                    &scenario,
+                    &mut room,
+                    tally,
+                    &mut course,
+                    panics || is_repeated,
+                    is_repeated,
+                )
+            });
             course.end(&mut tally.seen);
             batch.groups.count(sequence, &verdict.failures);
             operations = scenario.operations;
@@ -156,7 +172,7 @@ impl Job {
         batch
     }
 
-    #[inline]
+    #[inline(never)]
     fn run_one<M: Checked>(
         &self,
         scenario: &Scenario<M>,

@@ -3,6 +3,7 @@
 use crate::model::{BRANCHES_MAX, Checked, Kind, Model, Operation, Outcome};
 use crate::run::Verdict;
 use crate::search::unseen::Seen;
+use highwater_base::order::Order as _;
 use highwater_invariants::PROPERTIES_MAX;
 use std::fmt;
 use xxhash_rust::xxh3::xxh3_64;
@@ -151,7 +152,7 @@ impl Answers {
         let ways = self.ways.iter().copied().zip(&self.counts);
         let mut counts: Vec<_> = ways.map(|(way, counts)| (way, counts[kind.0])).collect();
         counts.retain(|&(_, count)| count > 0);
-        counts.sort_unstable();
+        counts.order();
         counts
     }
 

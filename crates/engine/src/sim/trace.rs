@@ -104,6 +104,36 @@ pub enum KernelEvent<P> {
     },
 }
 
+impl<P> KernelEvent<P> {
+    /// The same event with a converted payload.
+    pub fn map<'p, Q>(&'p self, convert: fn(&'p P) -> Q) -> KernelEvent<Q> {
+        use KernelEvent as To;
+        match *self {
+            Self::MessageSent { id, source, destination, ref payload } => {
+                To::MessageSent { id, source, destination, payload: convert(payload) }
+            }
+            Self::MessageDelivered { id, source, destination, ref payload } => {
+                To::MessageDelivered { id, source, destination, payload: convert(payload) }
+            }
+            Self::MessageDropped { id, source, destination, reason } => {
+                To::MessageDropped { id, source, destination, reason }
+            }
+            Self::MessageDuplicated { id, source, destination } => {
+                To::MessageDuplicated { id, source, destination }
+            }
+            Self::MessageMoved { id, due } => To::MessageMoved { id, due },
+            Self::EventScheduled { id, due, order } => To::EventScheduled { id, due, order },
+            Self::EventStarted { id, due, order } => To::EventStarted { id, due, order },
+            Self::PartitionAdded { source, destination, bidirectional } => {
+                To::PartitionAdded { source, destination, bidirectional }
+            }
+            Self::PartitionHealed { source, destination, bidirectional } => {
+                To::PartitionHealed { source, destination, bidirectional }
+            }
+        }
+    }
+}
+
 /// Listens to the kernel.
 pub trait KernelTrace<P> {
     /// Whether events can be recorded at all. If false, none is even created.

@@ -5,6 +5,7 @@ use crate::dice::Dice;
 use crate::family::drawn::{Ask, LEVELS, Trouble, draw};
 use crate::family::protocol::Setup;
 use crate::family::watched::{Contender, Seen};
+use highwater_base::order::Order as _;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -43,9 +44,9 @@ impl Odds {
             (index, contender.watch(&setup, &asks))
         });
         let mut seen: Vec<_> = watched.collect();
-        seen.sort_by_key(|&(index, _)| index);
+        seen.order_by_key(|&(index, _)| index);
         let mut back_ticks: Vec<_> = seen.iter().filter_map(|(_, seen)| seen.back_ticks).collect();
-        back_ticks.sort_unstable();
+        back_ticks.order();
         Self { seen, back_ticks }
     }
 

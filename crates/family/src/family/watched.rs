@@ -5,6 +5,7 @@ use crate::family::drawn::{Ask, KEYS, LEVELS, Trouble};
 use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup, Variant};
 use crate::picture::Picture;
+use highwater_base::order::Order as _;
 use serde_json::{Value, json};
 
 /// Time limit for recovery after the last fault, in ticks.
@@ -234,7 +235,7 @@ impl Watch {
     fn come_back(&mut self) -> Option<u64> {
         let leader = self.cluster.leader();
         let mut nodes = self.nodes.clone();
-        nodes.sort_by_key(|node| Some(*node) != leader.as_deref());
+        nodes.order_by_key(|node| Some(*node) != leader.as_deref());
         for node in &nodes {
             self.at("restart", node, |cluster| cluster.restart(node));
         }

@@ -1,4 +1,4 @@
-//! The fuzz targets of the partition.
+//! The fuzz targets of the partition. They are inline, so that only programs which call them compile them.
 
 use crate::fuzz::{self, Bug, Codec, Fuzzed, MODEL_VARIABLE};
 use crate::isr::fuzz_input::{decode, encode};
@@ -39,6 +39,7 @@ pub fn rules_from_environment() -> Result<Rules, String> {
 ///
 /// # Errors
 /// A violation.
+#[inline]
 pub fn fuzz(bytes: &[u8], rules: Rules) -> Result<Fuzzed, Bug> {
     thread_local! {
         static ROOM: RefCell<Room<IsrModel>> = RefCell::default();
@@ -52,6 +53,7 @@ pub fn fuzz(bytes: &[u8], rules: Rules) -> Result<Fuzzed, Bug> {
 ///
 /// # Errors
 /// If two states differ.
+#[inline]
 pub fn differential(bytes: &[u8]) -> Result<Fuzzed, Bug> {
     let Ok(input) = decode(bytes) else { return Ok(Fuzzed::NotAnInput) };
     let Scenario { model, operations, start } = &input;

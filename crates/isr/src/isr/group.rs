@@ -1,6 +1,7 @@
 //! The API for callers, with names, byte strings and typed errors.
 
 use crate::isr::prelude::*;
+use highwater_base::order::Order as _;
 
 /// A replicated partition: a leader, its followers, a controller, a clock and a network, all
 /// simulated, all deterministic.
@@ -110,7 +111,7 @@ impl<R> IsrGroup<R> {
     pub fn isr(&self) -> Vec<&str> {
         let mut names: Vec<_> =
             self.partition.isr().iter().map(|node| self.names.node_name(node)).collect();
-        names.sort_unstable();
+        names.order();
         names
     }
 

@@ -3,6 +3,7 @@
 
 use crate::history::asked::Asked;
 use crate::history::object::{Act, Found, Table};
+use highwater_base::order::Order as _;
 use std::collections::BTreeSet;
 
 /// Reads that have not returned yet.
@@ -38,7 +39,7 @@ impl Ahead {
         let returned = |place: &usize| asked[*place].operation.returned;
         let finds = (0..asked.len()).filter(|place| matches!(asked[*place].act, Act::Find(_)));
         let mut finds: Vec<_> = finds.filter(|place| returned(place).is_some()).collect();
-        finds.sort_unstable_by_key(|place| std::cmp::Reverse(returned(place)));
+        finds.order_by_key(|place| std::cmp::Reverse(returned(place)));
         Some(Self { finds, around: Table::default() })
     }
 
@@ -85,7 +86,7 @@ impl Ahead {
                 }
             }
             let returned = |place: &usize| asked[*place].operation.returned.unwrap_or(usize::MAX);
-            beginnings.sort_unstable_by_key(|place| std::cmp::Reverse(returned(place)));
+            beginnings.order_by_key(|place| std::cmp::Reverse(returned(place)));
             Around { beginnings, others }
         });
         let is_over =

@@ -9,6 +9,7 @@ use crate::history::read::{Problem, Stop, each_operation};
 use crate::history::report::{KeyReport, Report};
 use crate::history::verdict::{Limits, Verdict};
 use crate::history::{edn, equal};
+use highwater_base::order::Order as _;
 use highwater_base::parallel;
 use serde_json::Value;
 use std::path::Path;
@@ -126,7 +127,7 @@ fn operations(file: &Path) -> Result<(Vec<Operation>, bool), HistoryError> {
         operations.push(operation);
         Ok(())
     })?;
-    operations.sort_unstable_by_key(|operation| operation.called);
+    operations.order_by_key(|operation| operation.called);
     Ok((operations, has_memory))
 }
 
@@ -168,7 +169,7 @@ const AROUND_MAX: usize = 60;
 fn around(operations: &[Operation], one: &Operation) -> Vec<Operation> {
     let end = one.returned.unwrap_or(usize::MAX);
     let mut before: Vec<_> = operations.iter().filter(|other| other.called < end).collect();
-    before.sort_unstable_by_key(|other| other.called);
+    before.order_by_key(|other| other.called);
     let mut around = before.split_off(before.len().saturating_sub(AROUND_MAX));
     // A slow operation may have been called before all of these.
     if !around.iter().any(|other| other.lines == one.lines) {

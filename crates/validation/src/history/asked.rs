@@ -3,6 +3,7 @@
 use crate::history::object::{Act, Found, Model, Objects, Table};
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
+use highwater_base::order::Order as _;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ pub(super) fn asked<'h>(
             asked.push(Asked { operation, act, number, slot: 0 });
         }
     }
-    asked.sort_unstable_by_key(|one: &Asked<'_>| one.operation.called);
+    asked.order_by_key(|one: &Asked<'_>| one.operation.called);
     let is_unknown = |one: &Asked<'_>| one.operation.returned.is_none();
     if asked.iter().any(is_unknown) {
         let seen = Seen::of(&asked);

@@ -22,6 +22,7 @@ use crate::history::order::{Order, Orders};
 use crate::history::read::Problem;
 use crate::history::verdict::{Limits, Verdict};
 use highwater_base::memory;
+use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -76,7 +77,7 @@ fn search_with(
         moments.push((one.operation.called, place));
         moments.extend(one.operation.returned.map(|returned| (returned, place)));
     }
-    moments.sort_unstable();
+    moments.order();
     let initial = objects.initial(model, initial);
     let ahead = Ahead::of(&asked);
     let mut decision = Decision {
@@ -116,7 +117,7 @@ fn search_with(
         };
         if configurations.is_empty() {
             let mut states: Vec<_> = before.iter().map(|one| one.state).collect();
-            states.sort_unstable();
+            states.order();
             states.dedup();
             let could_be =
                 states.into_iter().map(|state| decision.objects.in_words(model, state)).collect();

@@ -4,6 +4,7 @@ use crate::history::consumers::Position;
 use crate::history::findings::Findings;
 use crate::history::object::Table;
 use crate::history::sends::{Wrong, WrongLog};
+use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -125,7 +126,7 @@ impl Log {
             while let Some(((_, value), record)) = records.next_if(|((it, _), _)| it == offset) {
                 here.push((record.line(), value, record));
             }
-            here.sort_unstable_by_key(|(line, ..)| *line);
+            here.order_by_key(|(line, ..)| *line);
             if let [(line, value, record), (other_line, other, _), ..] = here[..] {
                 findings.add_gone(*offset, true, record.acknowledged > 0, || {
                     format!("at offset {offset} is {value} in line {line} and {other} in line {other_line}")

@@ -1,6 +1,7 @@
 //! An operation: a call with its outcome.
 
 use crate::history::read::Problem;
+use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -108,7 +109,7 @@ impl Pairs {
     /// Operations that never returned, by process.
     pub(super) fn never_returned(self) -> impl Iterator<Item = Operation> {
         let mut left: Vec<_> = self.open.into_values().collect();
-        left.sort_unstable_by(|one, other| one.process.cmp(&other.process));
+        left.order_by(|one, other| one.process.cmp(&other.process));
         left.into_iter()
     }
 }

@@ -10,6 +10,7 @@ use crate::history::error::HistoryError;
 use crate::history::log::Log;
 use crate::history::operation::Operation;
 use crate::history::read::{Problem, each_operation};
+use highwater_base::order::Order as _;
 use serde_json::{Value, json};
 use std::collections::HashMap;
 use std::path::Path;
@@ -202,7 +203,7 @@ impl Clients {
             report.polled += log.polled();
             report.wrong.extend(log.judge(name));
         }
-        report.wrong.sort_by(|one, other| {
+        report.wrong.order_by(|one, other| {
             (&one.log, one.offset, one.what).cmp(&(&other.log, other.offset, other.what))
         });
         report

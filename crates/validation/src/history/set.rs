@@ -11,6 +11,7 @@ use crate::history::object::Objects;
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
+use highwater_base::order::Order as _;
 use std::collections::HashSet;
 
 /// The known state of an element.
@@ -61,7 +62,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Verdict, Problem> {
         }
         returns.extend(operation.returned.map(|returned| (returned, place)));
     }
-    returns.sort_unstable();
+    returns.order();
     for &(now, place) in &returns {
         let operation = &operations[place];
         if operation.is_refused {
@@ -97,7 +98,7 @@ impl Sets {
                 let found = found.as_array().ok_or("a set is read as a set or a list")?;
                 // Ignore duplicates in a list.
                 let mut found: Vec<_> = found.iter().map(element).collect();
-                found.sort_unstable();
+                found.order();
                 found.dedup();
                 Ok(Some(Act::Read(found)))
             }

@@ -9,6 +9,7 @@ use crate::kafka::metadata::{METADATA_LOG, Registry};
 use crate::kafka::replica::Replica;
 use crate::kafka::report::PartitionReport;
 use crate::kafka::topics::{one_topic, topics};
+use highwater_base::order::Order as _;
 
 /// Reads the replicas of a partition in these folders and compares them.
 ///
@@ -64,7 +65,7 @@ fn compare(
     let quorum = is_metadata.then(|| replicas.len() / 2 + 1);
     let committed = Committed { below: committed, quorum };
     let mut starts: Vec<_> = replicas.iter().map(|replica| replica.report.log_start).collect();
-    starts.sort_unstable();
+    starts.order();
     if let [_, second, ..] = starts[..] {
         report.compared.get_or_insert((second, committed.below));
     }

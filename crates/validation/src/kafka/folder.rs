@@ -1,6 +1,7 @@
 //! The data folder of a broker.
 
 use crate::kafka::checkpoint;
+use highwater_base::order::Order as _;
 use std::collections::HashMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -81,7 +82,7 @@ impl Folder {
         let names = folders.filter_map(|entry| entry.file_name().into_string().ok());
         let mut partitions: Vec<_> =
             names.filter_map(|name| PartitionName::of_folder(&name)).collect();
-        partitions.sort_unstable();
+        partitions.order();
         let meta = std::fs::read_to_string(path.join("meta.properties")).ok();
         if meta.is_none() && partitions.is_empty() {
             let reason = "not a broker's data folder: expected a file meta.properties, or a partition's folder such \

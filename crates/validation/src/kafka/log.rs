@@ -2,6 +2,7 @@
 
 use crate::kafka::batch::{Batch, Next, read_batch};
 use crate::kafka::finding::Place;
+use highwater_base::order::Order as _;
 use std::fs::File;
 use std::io::{self, BufReader};
 use std::path::Path;
@@ -47,7 +48,7 @@ impl Log {
                 segments.push((base, Arc::from(path)));
             }
         }
-        segments.sort_unstable();
+        segments.order();
         Ok(Self {
             segments,
             broker: broker.into(),

@@ -2,6 +2,7 @@
 
 use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::replica::Replica;
+use highwater_base::order::Order as _;
 
 /// The replicas of each topic that had the name. The current topic comes first; if unknown, the one with the most
 /// replicas. Replicas without an id, which brokers before Kafka 2.8 write, are added to the first topic.
@@ -20,7 +21,7 @@ pub(super) fn topics(
     }
     // The sort is stable, so equal topics keep their order.
     topics
-        .sort_by_key(|topic| std::cmp::Reverse((id(topic).is_some_and(&is_current), topic.len())));
+        .order_by_key(|topic| std::cmp::Reverse((id(topic).is_some_and(&is_current), topic.len())));
     match topics.first_mut() {
         Some(first) => first.extend(without),
         None => topics.push(without),

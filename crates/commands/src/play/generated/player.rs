@@ -11,6 +11,7 @@ use crate::play::logs::Logs;
 use crate::play::manner::{Manner, Told};
 use crate::play::report::{Played, Verdict};
 use crate::run::Scenario;
+use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -210,7 +211,7 @@ fn is_same_setup(one: &Value, other: &Value) -> bool {
     let without_order = |settings: &Value| {
         let mut settings = settings.clone();
         if let Some(replicas) = settings.get_mut("replicas").and_then(Value::as_array_mut) {
-            replicas.sort_by_key(ToString::to_string);
+            replicas.order_by_key(ToString::to_string);
         }
         settings
     };

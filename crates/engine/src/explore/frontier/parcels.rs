@@ -118,7 +118,7 @@ impl Found {
     /// for all states, on all its threads.
     pub(super) fn read_all(parcels: &[Vec<u8>]) -> Vec<(u32, Choice)> {
         let mut found =
-            parcels.par_iter().map(|parcel| Self::read(parcel)).collect::<Vec<_>>().concat();
+            crate::parallel::map(parcels.len(), |worker| Self::read(&parcels[worker])).concat();
         found.par_sort();
         found
     }

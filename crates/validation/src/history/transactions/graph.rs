@@ -2,6 +2,7 @@
 
 use super::order::{Orders, reads};
 use super::transaction::{Fate, Transactions};
+use highwater_base::order::Order as _;
 
 /// Why one transaction precedes another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,7 +48,7 @@ impl Graph {
             builder.time(transactions);
         }
         let Builder { nodes, mut edges } = builder;
-        edges.sort_by_key(|edge| edge.from);
+        edges.order_by_key(|edge| edge.from);
         let mut starts = vec![0; nodes as usize + 1];
         for edge in &edges {
             starts[edge.from as usize + 1] += 1;
@@ -146,7 +147,7 @@ impl Builder {
         let numbered = || transactions.all.iter().zip(0..);
         let returned = numbered().filter_map(|(it, number)| Some((it.returned?, number)));
         let mut returned: Vec<(usize, u32)> = returned.collect();
-        returned.sort_unstable();
+        returned.order();
         let first = self.nodes;
         for &(_, transaction) in &returned {
             let helper = self.helper();

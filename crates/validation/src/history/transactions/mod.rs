@@ -18,6 +18,7 @@ pub use report::{Found, Isolated};
 use crate::history::ask::NO_MEMORY;
 use crate::history::error::HistoryError;
 use crate::history::read::each_operation;
+use highwater_base::order::Order as _;
 use order::Orders;
 use std::path::Path;
 use transaction::Transactions;
@@ -46,6 +47,6 @@ pub fn ask_transactions(
         None => report.undecided = Some("it was stopped"),
     }
     report.found.retain(|found| found.anomaly.breaks() <= level);
-    report.found.sort_by_key(|found| found.anomaly);
+    report.found.order_by_key(|found| found.anomaly);
     Ok(report)
 }
