@@ -8,6 +8,7 @@ mod batch;
 mod campaign;
 mod findings;
 mod groups;
+mod known;
 mod lots;
 mod priorities;
 mod queue;

@@ -9,9 +9,9 @@
 
 use crate::dice::Dice;
 use crate::model::Operation;
+use crate::search::known::Known;
 use crate::search::lots::Lots;
-use crate::search::queue::Queue;
-use hashbrown::HashTable;
+use crate::search::queue::{Queue, ones};
 use std::mem;
 
 /// Maximum weight. Greater weights are reduced to this.
@@ -26,17 +26,15 @@ const KNOWN_MAX: usize = 1 << 12;
 
 /// The priorities of a walk, and the operations still to be tried at the current step. The next walk reuses the known
 /// operations, which saves most of the work.
-#[derive(Clone, Debug)]
-pub(super) struct Priorities<O> {
+#[derive(Clone, Debug, Default)]
+pub(super) struct Priorities {
     /// The steps at which the first operation moves to the end; `None` for independent random choices.
     changes: Option<Vec<u32>>,
     is_change: bool,
     /// Whether the walk has not begun.
     is_new: bool,
-    /// Known operations, in the order of their first occurrence.
-    known: Vec<Known<O>>,
-    /// Their indices, by hash.
-    places: HashTable<usize>,
+    /// By the number of an operation in [`Known`].
+    known: Vec<Priority>,
     /// For each operation of the last offered list, its index in `known`; [`WITHOUT_WEIGHT`] if it is never taken.
     offered: Vec<u32>,
     /// Whether `offered` is up to date. Independent choices do not update it.
@@ -56,10 +54,8 @@ pub(super) struct Priorities<O> {
 }
 
 #[derive(Clone, Debug)]
-struct Known<O> {
-    operation: O,
-    /// [`Operation::mark`].
-    mark: u64,
+struct Priority {
+    weight: u32,
     /// The last list that contained it.
     met: u64,
     /// Its waiting time: the lowest comes first.
@@ -72,27 +68,12 @@ const FORGOTTEN: u64 = u64::MAX;
 /// Replaces the index of an operation without weight.
 const WITHOUT_WEIGHT: u32 = u32::MAX;
 
-impl<O> Default for Priorities<O> {
-    fn default() -> Self {
-        Self {
-            changes: None,
-            is_change: false,
-            is_new: true,
-            known: Vec::new(),
-            places: HashTable::new(),
-            offered: Vec::new(),
-            are_offered_known: false,
-            lists: 0,
-            queue: Queue::default(),
-            forgotten: Vec::new(),
-            is_plain: false,
-            has_twins: false,
-            lots: Lots::default(),
-        }
+impl Priorities {
+    /// Whether so many operations are known that the next walk should start without any.
+    pub(super) fn knows_too_many(&self) -> bool {
+        self.known.len() > KNOWN_MAX
     }
-}
 
-impl<O: Operation> Priorities<O> {
     /// Starts a walk of `steps` steps. One walk in eight has no priorities.
     pub(super) fn draw(&mut self, steps: u32, dice: &mut Dice) {
         self.renew(match dice.pick(&[0, 1, 2, 3, 4, 6, 8, u32::MAX]) {
@@ -104,21 +85,17 @@ impl<O: Operation> Priorities<O> {
     /// Starts a walk with changes at these steps; `None` for independent random choices.
     pub(super) fn renew(&mut self, changes: Option<Vec<u32>>) {
         (self.changes, self.is_new) = (changes, true);
-        if self.known.len() > KNOWN_MAX {
-            self.known.clear();
-            self.places.clear();
-            self.are_offered_known = false;
-        }
         self.known.iter_mut().for_each(|one| one.wait = FORGOTTEN);
         self.forgotten.clear();
     }
 
     /// Starts the next step. `the_same` tells whether the last step offered the same operations. Operations with
     /// greater weights come sooner; those without weight are omitted.
-    pub(super) fn begin(
+    pub(super) fn begin<O: Operation>(
         &mut self,
         step: u32,
         offered: &[O],
+        known: &mut Known<O>,
         the_same: bool,
         weight: impl Fn(&O) -> u32,
         dice: &mut Dice,
@@ -136,18 +113,23 @@ impl<O: Operation> Priorities<O> {
         self.is_change = changes.contains(&step);
         if !self.are_offered_known {
             self.forget();
-            self.know_all(offered, weight);
+            self.know_all(offered, known, weight);
         } else if !is_new && !self.has_twins {
-            return self.draw_again(offered, weight, dice);
+            return self.draw_again(dice);
         }
+        self.fill_queue(dice);
+    }
+
+    /// Queues all offered operations, and draws the priorities that are missing.
+    fn fill_queue(&mut self, dice: &mut Dice) {
         self.forgotten.clear();
-        self.forgotten.resize(offered.len().div_ceil(64), 0);
-        self.queue.clear(offered.len());
+        self.forgotten.resize(self.offered.len().div_ceil(64), 0);
+        self.queue.clear(self.offered.len());
         for (place, &known) in self.offered.iter().enumerate() {
             if known != WITHOUT_WEIGHT {
                 let one = &mut self.known[known as usize];
                 if one.wait == FORGOTTEN {
-                    one.wait = wait(weight(&offered[place]), dice);
+                    one.wait = wait(one.weight, dice);
                 }
                 self.queue.push(one.wait, place);
             }
@@ -164,7 +146,12 @@ impl<O: Operation> Priorities<O> {
     }
 
     /// Finds the index in `known` of each offered operation with a weight, and adds new operations.
-    fn know_all(&mut self, offered: &[O], weight: impl Fn(&O) -> u32) {
+    fn know_all<O: Operation>(
+        &mut self,
+        offered: &[O],
+        numbers: &mut Known<O>,
+        weight: impl Fn(&O) -> u32,
+    ) {
         self.offered.clear();
         (self.has_twins, self.are_offered_known) = (false, true);
         self.lists += 1;
@@ -175,7 +162,10 @@ impl<O: Operation> Priorities<O> {
                 self.offered.push(WITHOUT_WEIGHT);
                 continue;
             }
-            let known = self.know(operation, next);
+            let known = numbers.number(operation, next);
+            if known == self.known.len() {
+                self.known.push(Priority { weight: weight(operation), met: 0, wait: FORGOTTEN });
+            }
             let one = &mut self.known[known];
             self.has_twins |= one.met == self.lists;
             one.met = self.lists;
@@ -185,61 +175,44 @@ impl<O: Operation> Priorities<O> {
     }
 
     /// Starts a step with the same operations as the last one. Only operations with a new priority move in the queue.
-    fn draw_again(&mut self, offered: &[O], weight: impl Fn(&O) -> u32, dice: &mut Dice) {
+    fn draw_again(&mut self, dice: &mut Dice) {
         self.is_plain = !self.is_change;
         let Self { known, offered: places, queue, forgotten, .. } = self;
         for place in ones(forgotten) {
-            let wait = wait(weight(&offered[place]), dice);
-            known[places[place] as usize].wait = wait;
+            let one = &mut known[places[place] as usize];
+            one.wait = wait(one.weight, dice);
             queue.remove(place);
-            queue.push(wait, place);
+            queue.push(one.wait, place);
         }
         forgotten.fill(0);
         queue.begin();
     }
 
-    /// The index of an operation in `known`, which is probably `likely`. Adds a new operation.
-    fn know(&mut self, operation: &O, likely: usize) -> usize {
-        let Self { known, places, .. } = self;
-        if known.get(likely).is_some_and(|one| one.operation == *operation) {
-            return likely;
-        }
-        let mark = operation.mark();
-        let is_it = |&place: &usize| known[place].operation == *operation;
-        if let Some(&place) = places.find(mark, is_it) {
-            return place;
-        }
-        let place = known.len();
-        known.push(Known { operation: operation.clone(), mark, wait: FORGOTTEN, met: 0 });
-        places.insert_unique(mark, place, |&place| known[place].mark);
-        place
-    }
-
-    /// Returns the index of the next offered operation. Each is returned once per step; `None` if no operation with a
-    /// weight is left.
-    #[inline]
-    pub(super) fn next(
-        &mut self,
-        offered: &[O],
-        weight: impl Fn(&O) -> u32,
-        dice: &mut Dice,
-    ) -> Option<usize> {
-        if !self.is_plain {
-            return self.next_otherwise(offered, weight, dice);
-        }
-        let first = self.queue.next()?;
-        self.forgotten[first / 64] |= u64::from(dice.chance(1, FORGOTTEN_ONE_IN)) << (first % 64);
-        Some(first)
-    }
-
-    /// Like [`Self::next`], for steps at which the queue alone does not decide.
+    /// Calls `attempt` with the index of one offered operation after the other, until it returns something. `None` if
+    /// no operation with a weight is left.
     #[inline(never)]
-    fn next_otherwise(
+    pub(super) fn find<T>(
         &mut self,
-        offered: &[O],
-        weight: impl Fn(&O) -> u32,
         dice: &mut Dice,
-    ) -> Option<usize> {
+        mut attempt: impl FnMut(usize) -> Option<T>,
+    ) -> Option<T> {
+        while !self.is_plain {
+            if let Some(found) = attempt(self.next(dice)?) {
+                return Some(found);
+            }
+        }
+        // A copy stays in registers. Hundreds of operations may be refused here.
+        let (mut own, forgotten) = (dice.clone(), &mut self.forgotten[..]);
+        let found = self.queue.find(|place| {
+            maybe_forget(forgotten, place, &mut own);
+            attempt(place)
+        });
+        *dice = own;
+        found
+    }
+
+    /// Returns the index of the next offered operation, at a step where the queue alone does not decide.
+    fn next(&mut self, dice: &mut Dice) -> Option<usize> {
         if self.changes.is_none() {
             return self.lots.draw(dice);
         }
@@ -254,13 +227,16 @@ impl<O: Operation> Priorities<O> {
         }
         if !self.has_twins {
             self.is_plain = true;
-            return self.next(offered, weight, dice);
+            return self
+                .queue
+                .next()
+                .inspect(|&first| maybe_forget(&mut self.forgotten, first, dice));
         }
         // An operation offered twice needs a new priority at once if its last one was discarded.
         let known = |place: usize| &self.known[self.offered[place] as usize];
         let twin = self.queue.places().find(|&place| known(place).wait == FORGOTTEN);
         if let Some(twin) = twin {
-            let weight = weight(&offered[twin]).min(WEIGHT_MAX);
+            let weight = known(twin).weight;
             self.let_wait(twin, wait(weight, dice));
         }
         let first = self.queue.next()?;
@@ -272,7 +248,7 @@ impl<O: Operation> Priorities<O> {
     }
 
     /// The entry of the operation that is offered at an index.
-    fn known_at(&mut self, place: usize) -> &mut Known<O> {
+    fn known_at(&mut self, place: usize) -> &mut Priority {
         &mut self.known[self.offered[place] as usize]
     }
 
@@ -293,19 +269,10 @@ impl<O: Operation> Priorities<O> {
     }
 }
 
-/// The indices of all bits that are set.
+/// Discards the priority of a tried operation, by chance.
 #[inline]
-fn ones(words: &[u64]) -> impl Iterator<Item = usize> {
-    let (mut word, mut left) = (0, words.first().copied().unwrap_or_default());
-    std::iter::from_fn(move || {
-        while left == 0 {
-            word += 1;
-            left = *words.get(word)?;
-        }
-        let bit = left.trailing_zeros() as usize;
-        left &= left - 1;
-        Some(word * 64 + bit)
-    })
+fn maybe_forget(forgotten: &mut [u64], place: usize, dice: &mut Dice) {
+    forgotten[place / 64] |= u64::from(dice.chance(1, FORGOTTEN_ONE_IN)) << (place % 64);
 }
 
 #[inline]

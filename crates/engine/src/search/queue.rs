@@ -74,7 +74,8 @@ impl Queue {
     }
 
     /// Adds an index, which must not be in the queue.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "a call takes as long as the work")]
+    #[inline(always)]
     pub(super) fn push(&mut self, wait: u64, place: usize) {
         let bucket = bucket(wait, self.fine_bits);
         let (filled, first) = (&mut self.filled[bucket / 64], &mut self.first[bucket]);
@@ -94,7 +95,8 @@ impl Queue {
     }
 
     /// Removes an index, which must be in the queue.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "a call takes as long as the work")]
+    #[inline(always)]
     pub(super) fn remove(&mut self, place: usize) {
         let (wait, next) = self.places[place];
         let bucket = bucket(wait, self.fine_bits);
@@ -122,31 +124,55 @@ impl Queue {
     }
 
     /// Returns the next index, which stays in the queue.
-    #[inline]
     pub(super) fn next(&mut self) -> Option<usize> {
-        if self.next == END {
-            let (word, buckets) = &mut self.turn;
-            while *buckets == 0 {
-                *word += 1;
-                *buckets = *self.filled.get(*word)?;
+        self.find(Some)
+    }
+
+    /// Calls `attempt` with the next indices, until it returns something. They stay in the queue.
+    #[inline]
+    pub(super) fn find<T>(&mut self, mut attempt: impl FnMut(usize) -> Option<T>) -> Option<T> {
+        let (mut next, (mut word, mut buckets)) = (self.next, self.turn);
+        loop {
+            // `END` is beyond all places.
+            while let Some(&(_, after)) = self.places.get(next as usize) {
+                if let Some(found) = attempt(next as usize) {
+                    (self.next, self.turn) = (after, (word, buckets));
+                    return Some(found);
+                }
+                next = after;
             }
-            self.next = self.first[*word * 64 + buckets.trailing_zeros() as usize];
-            *buckets &= *buckets - 1;
+            while buckets == 0 {
+                word += 1;
+                buckets = *self.filled.get(word)?;
+            }
+            next = self.first[word * 64 + buckets.trailing_zeros() as usize];
+            buckets &= buckets - 1;
         }
-        let place = self.next as usize;
-        self.next = self.places[place].1;
-        Some(place)
     }
 
     /// All indices in the queue, in any order.
     pub(super) fn places(&self) -> impl Iterator<Item = usize> {
-        let is_filled = |&bucket: &usize| self.filled[bucket / 64] >> (bucket % 64) & 1 == 1;
-        let buckets = (0..self.first.len()).filter(is_filled);
+        let buckets = ones(&self.filled);
         let next = |&place: &u32| Some(self.places[place as usize].1).filter(|&next| next != END);
         let places =
             buckets.flat_map(move |bucket| std::iter::successors(Some(self.first[bucket]), next));
         places.map(|place| place as usize)
     }
+}
+
+/// The indices of all bits that are set.
+#[inline]
+pub(super) fn ones(words: &[u64]) -> impl Iterator<Item = usize> {
+    let (mut word, mut left) = (0, words.first().copied().unwrap_or_default());
+    std::iter::from_fn(move || {
+        while left == 0 {
+            word += 1;
+            left = *words.get(word)?;
+        }
+        let bit = left.trailing_zeros() as usize;
+        left &= left - 1;
+        Some(word * 64 + bit)
+    })
 }
 
 #[cfg(test)]

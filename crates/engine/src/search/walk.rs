@@ -3,6 +3,7 @@
 use crate::dice::Dice;
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
 use crate::run::{Scenario, caught};
+use crate::search::known::Known;
 use crate::search::priorities::Priorities;
 use crate::search::{Batch, Job, Source};
 use std::mem;
@@ -53,32 +54,34 @@ impl<M: Model> Walk<M> {
         dice: &mut Dice,
     ) -> Option<(M::Operation, bool)> {
         let weight = |operation: &M::Operation| self.weights[operation.kind().0];
-        let Room { offered, priorities, .. } = room;
+        let Room { offered, known, priorities, .. } = room;
         let are_the_same = are_equal(offered, &room.offered_before);
-        priorities.begin(step, offered, are_the_same, weight, dice);
+        priorities.begin(step, offered, known, are_the_same, weight, dice);
         let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
-        let mut place = None;
+        let (mut place, offered) = (0, offered.as_slice());
         // `caught` surrounds the whole loop, not each operation, because many operations are refused.
         let applied = caught(|| {
-            loop {
-                let next = priorities.next(offered, weight, dice)?;
-                place = Some(next);
+            priorities.find(dice, |next| {
+                place = next;
                 match self.model.apply(state, &offered[next]) {
                     Outcome::Applied(_) => return Some(true),
                     Outcome::Halted(_) => return Some(false),
                     Outcome::Refused(_) => {}
                 }
-                if let Some(before) = &before {
+                if M::REFUSAL_CHANGES_STATE
+                    && let Some(before) = &before
+                {
                     state.clone_from(before);
                 }
                 if refused.is_none() {
                     *refused = Some(offered[next].clone());
                 }
-            }
+                None
+            })
         });
         // A panic is reported when the sequence is run.
         let goes_on = applied.unwrap_or(Some(false))?;
-        Some((offered[place?].clone(), goes_on))
+        Some((offered[place].clone(), goes_on))
     }
 
     /// Lists the operations in `state`. `None` if the model panics in careful mode.
@@ -94,18 +97,17 @@ impl<M: Model> Walk<M> {
     }
 }
 
-/// Whether two lists are equal. Branches once per 64 operations instead of at each, which is faster.
+/// Whether two lists are equal. Branches once per 32 operations instead of at each, which is faster.
 fn are_equal<O: PartialEq>(one: &[O], other: &[O]) -> bool {
-    let mut parts = one.chunks(64).enumerate();
-    one.len() == other.len()
-        && parts.all(|(part, one)| {
-            let other = &other[part * 64..][..one.len()];
-            let mut are_equal = true;
-            for (place, operation) in one.iter().enumerate() {
-                are_equal &= *operation == other[place];
-            }
-            are_equal
-        })
+    let ((parts, rest), (others, other_rest)) = (one.as_chunks::<32>(), other.as_chunks::<32>());
+    let are_equal = |(one, other): (&[O; 32], &[O; 32])| {
+        let mut are_equal = true;
+        for (place, operation) in one.iter().enumerate() {
+            are_equal &= *operation == other[place];
+        }
+        are_equal
+    };
+    one.len() == other.len() && rest == other_rest && parts.iter().zip(others).all(are_equal)
 }
 
 /// Buffers that successive walks reuse. They do not affect the drawn operations.
@@ -114,7 +116,8 @@ struct Room<M: Model> {
     offered: Vec<M::Operation>,
     /// The operations that were offered at the last step.
     offered_before: Vec<M::Operation>,
-    priorities: Priorities<M::Operation>,
+    known: Known<M::Operation>,
+    priorities: Priorities,
 }
 
 impl<M: Model> Room<M> {
@@ -123,6 +126,7 @@ impl<M: Model> Room<M> {
             initial: model.initial().into_iter().collect(),
             offered: Vec::new(),
             offered_before: Vec::new(),
+            known: Known::default(),
             priorities: Priorities::default(),
         }
     }
@@ -185,6 +189,9 @@ impl<M: Model> Walk<M> {
         let mut refused = None;
         operations.clear();
         let length = dice.within(&self.operations);
+        if room.priorities.knows_too_many() {
+            (room.known, room.priorities) = Default::default();
+        }
         match self.choice {
             Choice::Anew => room.priorities.renew(None),
             Choice::ByPriority => room.priorities.draw(length, &mut dice),

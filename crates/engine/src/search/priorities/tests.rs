@@ -3,19 +3,19 @@ use crate::operations;
 use std::cell::Cell;
 
 /// Priorities with changes at these steps.
-fn changing<O: Operation>(changes: Option<Vec<u32>>) -> Priorities<O> {
+fn changing(changes: Option<Vec<u32>>) -> Priorities {
     let mut priorities = Priorities::default();
     priorities.renew(changes);
     priorities
 }
 
 /// The operation selected at each step, if four are always enabled.
-fn taken(priorities: &mut Priorities<u8>, steps: u32, weights: [u32; 4]) -> Vec<usize> {
+fn taken(priorities: &mut Priorities, steps: u32, weights: [u32; 4]) -> Vec<usize> {
     let mut dice = Dice::new(1, 1);
     let weight = |&one: &u8| weights[usize::from(one)];
     let mut take = |step| {
-        priorities.begin(step, &[0, 1, 2, 3], step > 0, weight, &mut dice);
-        priorities.next(&[0, 1, 2, 3], weight, &mut dice).unwrap()
+        priorities.begin(step, &[0, 1, 2, 3], &mut Known::default(), step > 0, weight, &mut dice);
+        priorities.find(&mut dice, Some).unwrap()
     };
     (0..steps).map(&mut take).collect()
 }
@@ -24,10 +24,7 @@ fn taken(priorities: &mut Priorities<u8>, steps: u32, weights: [u32; 4]) -> Vec<
 fn a_demoted_operation_comes_last() {
     let take = |changes| {
         let mut priorities = changing(Some(changes));
-        for (operation, wait) in [(0, 4), (1, 1), (2, 2), (3, 3)] {
-            let known = priorities.know(&operation, 0);
-            priorities.known[known].wait = wait;
-        }
+        priorities.known = [4, 1, 2, 3].map(|wait| Priority { weight: 1, met: 0, wait }).into();
         taken(&mut priorities, 1, [1; 4])
     };
     assert_eq!(take(vec![]), [1]);
@@ -49,8 +46,8 @@ fn weights_decide_the_order() {
             let mut priorities = changing(Some(vec![]));
             let weight = |&one: &u8| [0, 1, 8, 1][usize::from(one)];
             let dice = &mut Dice::new(3, index);
-            priorities.begin(0, &[0, 1, 2, 3], false, weight, dice);
-            priorities.next(&[0, 1, 2, 3], weight, dice).unwrap()
+            priorities.begin(0, &[0, 1, 2, 3], &mut Known::default(), false, weight, dice);
+            priorities.find(dice, Some).unwrap()
         })
         .collect();
     let count = |one| firsts.iter().filter(|&&first| first == one).count();
@@ -113,7 +110,7 @@ fn weight(&one: &u8) -> u32 {
 fn each_turn_is_that_of_who_goes_through_the_list_for_each_choice() {
     let (mut turns, mut repetitions) = (0, 0);
     let mut priorities = Priorities::default();
-    let mut before = Vec::new();
+    let (mut before, mut known) = (Vec::new(), Known::default());
     for seed in 0..1_000 {
         let mut dice = Dice::new(seed, 1);
         let changes: Vec<_> = (0..dice.below(4)).map(|_| dice.below(12)).collect();
@@ -128,12 +125,12 @@ fn each_turn_is_that_of_who_goes_through_the_list_for_each_choice() {
                 offered.clone_from(&before);
             }
             repetitions += u32::from(offered == before);
-            priorities.begin(step, &offered, offered == before, weight, &mut dice_here);
+            priorities.begin(step, &offered, &mut known, offered == before, weight, &mut dice_here);
             let mut left: Vec<_> = offered.iter().copied().enumerate().collect();
             let mut is_change = literally.changes.contains(&step);
             for _ in 0..=offers.below(9) {
                 let there = literally.next(&mut left, is_change, &mut dice_there);
-                let here = priorities.next(&offered, weight, &mut dice_here);
+                let here = priorities.find(&mut dice_here, Some);
                 assert_eq!(here, there, "step {step} of {seed}: {offered:?}");
                 if there.is_none() {
                     break;
@@ -174,10 +171,10 @@ operations! {
 fn offers_are_compared_once_a_step_however_many_are_refused() {
     let offered: Vec<_> = (0..500).map(|number| Step::Send { message: Compared(number) }).collect();
     let mut priorities = changing(Some(Vec::new()));
-    let dice = &mut Dice::new(0, 0);
+    let (dice, mut known) = (&mut Dice::new(0, 0), Known::default());
     for step in 0..40 {
-        priorities.begin(step, &offered, false, |_| 1, dice);
-        let turns = std::iter::from_fn(|| priorities.next(&offered, |_| 1, dice));
+        priorities.begin(step, &offered, &mut known, false, |_| 1, dice);
+        let turns = std::iter::from_fn(|| priorities.find(dice, Some));
         assert_eq!(turns.count(), offered.len());
     }
     let comparisons = COMPARISONS.get();
