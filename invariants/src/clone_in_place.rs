@@ -7,6 +7,23 @@
 /// whose length rarely changes; all others are `cloned`. A missing field is a compile error.
 #[macro_export]
 macro_rules! clone_in_place {
+    (@field $own:expr, $other:expr) => { $own.clone_from(&$other) };
+    (@field $own:expr, $other:expr, copied) => {
+        $own.clear();
+        // Most lists of a small state are empty.
+        if !$other.is_empty() {
+            $own.extend_from_slice(&$other);
+        }
+    };
+    (@field $own:expr, $other:expr, each) => {
+        if $own.len() == $other.len() {
+            for (place, own) in $own.iter_mut().enumerate() {
+                own.clone_from(&$other[place]);
+            }
+        } else {
+            $own.clone_from(&$other);
+        }
+    };
     ($type:ident $(<$parameter:ident: $bound:ident>)?: $(plain { $($plain:ident),* $(,)? })?
         copied { $($copied:ident),* $(,)? } $(each { $($each:ident),* })? cloned { $($cloned:ident),* $(,)? }) => {
         impl $(<$parameter: $bound>)? Clone for $type $(<$parameter>)? {
@@ -23,22 +40,8 @@ macro_rules! clone_in_place {
             #[inline]
             fn clone_from(&mut self, other: &Self) {
                 $($(self.$plain = other.$plain;)*)?
-                $(
-                    self.$copied.clear();
-                    // Most lists of a small state are empty.
-                    if !other.$copied.is_empty() {
-                        self.$copied.extend_from_slice(&other.$copied);
-                    }
-                )*
-                $($(
-                    if self.$each.len() == other.$each.len() {
-                        for (place, own) in self.$each.iter_mut().enumerate() {
-                            own.clone_from(&other.$each[place]);
-                        }
-                    } else {
-                        self.$each.clone_from(&other.$each);
-                    }
-                )*)?
+                $($crate::clone_in_place!(@field self.$copied, other.$copied, copied);)*
+                $($($crate::clone_in_place!(@field self.$each, other.$each, each);)*)?
                 $(self.$cloned.clone_from(&other.$cloned);)*
             }
         }

@@ -3,8 +3,8 @@
 pub mod isr;
 
 pub(crate) use highwater_adapters::{cluster, conform, fuzz, guest, plan, trace};
-pub(crate) use highwater_base::{dice, text};
-pub(crate) use highwater_engine::{live, model, operations, panel, run, search, sim};
+pub(crate) use highwater_base::dice;
+pub(crate) use highwater_engine::{live, model, panel, run, search, sim};
 
 /// The model of this crate for a lab. Inline, so that only programs which call it compile its engines.
 #[inline]

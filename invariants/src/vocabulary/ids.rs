@@ -125,7 +125,7 @@ impl NodeSet {
 
     /// Members in configuration order.
     #[inline]
-    pub fn iter(self) -> impl Iterator<Item = NodeId> {
+    pub fn iter(self) -> impl Iterator<Item = NodeId> + Clone {
         let mut rest = u32::from(self.0);
         std::iter::from_fn(move || {
             if rest == 0 {

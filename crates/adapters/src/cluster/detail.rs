@@ -4,7 +4,7 @@ use crate::cluster::{TraceNames, ack_level, read_level};
 use crate::panel;
 use crate::sim::{MessageId, Tick};
 use highwater_invariants::{
-    AckLevel, Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ReadLevel, ValueId,
+    AckLevel, Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ReadLevel, Table, ValueId,
 };
 use serde_json::{Map, Value, json};
 
@@ -26,6 +26,27 @@ pub trait Detail {
     fn put(&self, name: &str, names: &dyn TraceNames, details: &mut Map<String, Value>) {
         details.insert(name.to_owned(), self.to_json(names));
     }
+}
+
+/// A JSON object of [`Detail`]s. A field without `=` takes the variable of its name.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! object {
+    ($names:ident: $($field:ident $(= $value:expr)?),* $(,)?) => {
+        $crate::cluster::object_of(&[$((stringify!($field), &$crate::object!(@value $field $($value)?))),*], $names)
+    };
+    (@value $field:ident) => { $field };
+    (@value $field:ident $value:expr) => { $value };
+}
+
+/// The work of [`object!`](crate::object).
+#[doc(hidden)]
+pub fn object_of(fields: &[(&str, &dyn Detail)], names: &dyn TraceNames) -> Value {
+    let mut object = Map::new();
+    for (name, field) in fields {
+        field.put(name, names, &mut object);
+    }
+    object.into()
 }
 
 /// Types of fields, one per row: the JSON, and the text if it differs.
@@ -53,6 +74,9 @@ details! {
     usize: it, _names => it;
     (u64, u64): it, _names => it;
     String: it, _names => it;
+    str: it, _names => it;
+    Value: it, _names => it;
+    Table: it, names => names.table(it);
     Tick: it, _names => it.0;
     MessageId: it, _names => it.0;
     Offset: it, _names => it.0;
@@ -79,7 +103,11 @@ impl<T: Detail> Detail for Option<T> {
     }
 }
 
-impl<T: Detail> Detail for &T {
+impl<T: Detail + ?Sized> Detail for &T {
+    fn put(&self, name: &str, names: &dyn TraceNames, details: &mut Map<String, Value>) {
+        T::put(self, name, names, details);
+    }
+
     fn to_json(&self, names: &dyn TraceNames) -> Value {
         T::to_json(self, names)
     }

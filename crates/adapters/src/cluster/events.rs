@@ -104,14 +104,8 @@ macro_rules! events {
             }
         }
     };
-    (@json $names:ident { $($field:ident)* }) => {{
-        let mut details = $crate::cluster::written::serde_json::Map::new();
-        $($crate::cluster::written::Detail::put($field, stringify!($field), $names, &mut details);)*
-        details.into()
-    }};
-    (@json $names:ident { $($field:ident)* } { $($json:tt)* }) => {
-        $crate::cluster::written::serde_json::json!({ $($json)* })
-    };
+    (@json $names:ident { $($field:ident)* }) => { $crate::object!($names: $($field = *$field),*) };
+    (@json $names:ident { $($field:ident)* } { $($json:tt)* }) => { $crate::object!($names: $($json)*) };
     (@guard) => { true };
     (@guard $guard:expr) => { $guard };
     (@base) => { EventKind::new("", "") };

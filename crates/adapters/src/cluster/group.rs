@@ -34,6 +34,8 @@ pub trait Group: Sized {
     type Shown: Carried;
     /// The events of the protocol.
     type Event: Told;
+    /// The rules of the protocol.
+    type Rule;
 
     /// The name of the protocol.
     const PROTOCOL: &'static str;
@@ -59,6 +61,8 @@ pub trait Group: Sized {
     /// The state, in the format of golden runs.
     fn to_golden(&self, names: &ClusterNames) -> Value;
 
+    /// Whether a rule is enabled.
+    fn has(&self, rule: Self::Rule) -> bool;
     /// The nodes and their network.
     fn hosts(&self) -> &Hosts<Self::Message, Self::Shown, Self::Event>;
     /// The leader, up or down, ignoring `excluded`.

@@ -2,7 +2,7 @@
 
 use crate::cluster::{Granted, HasFields, Refusal, Trace, draw_links};
 use crate::model::Outcome;
-use crate::panel::{Actor, Panel};
+use crate::panel::{Actor, Look, Looks, Panel};
 use crate::sim::{Arrival, Message, Network, NetworkFault, Tick};
 use highwater_invariants::{NodeId, NodeSet};
 use smallvec::SmallVec;
@@ -148,6 +148,12 @@ impl<P: Copy, S, E> Hosts<P, S, E> {
     /// Whether all links of `node` are cut, in both directions.
     pub fn is_isolated(&self, node: NodeId) -> bool {
         self.all.len() > 1 && self.network.is_isolated(node, self.all)
+    }
+
+    /// How a node is drawn: as leader, down, or cut off.
+    pub fn looks(&self, node: NodeId, leads: bool) -> Looks {
+        let (is_down, is_cut_off) = (!self.up.contains(node), self.is_isolated(node));
+        Looks::of([(Look::Leads, leads), (Look::Down, is_down), (Look::CutOff, is_cut_off)])
     }
 
     /// Draws the clock, the cut links, and each node: its name, and the details that `draw` adds.

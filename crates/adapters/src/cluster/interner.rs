@@ -3,6 +3,9 @@
 use highwater_invariants::{KeyId, ValueId};
 use std::collections::HashMap;
 
+/// The value of the writes that test whether a cluster has recovered: the last id, which no scenario reaches.
+pub const PROBE_VALUE: ValueId = ValueId::from_index(u16::MAX as usize - 1).unwrap();
+
 /// There are no ids left (65,534 keys and as many values).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("more distinct keys or values than the 65534 that a cluster can hold")]

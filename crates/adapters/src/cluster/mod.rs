@@ -15,21 +15,29 @@ mod hosts;
 mod in_turn;
 mod interner;
 mod levels;
+pub mod losses;
 mod model;
+mod named;
 mod names;
 mod news;
 mod nodes;
 mod offers;
 #[doc(hidden)]
 pub mod prelude;
+mod requests;
 mod rules;
+mod scenario_names;
 mod story;
+mod tables;
 mod trace;
 
 #[doc(hidden)]
-pub use crate::{details, events, group_model, offer, parameters, profiles, properties, rules};
+pub use crate::{
+    answers, branches, cluster_model, configuration, details, events, group_model, group_requests,
+    has_fields, log_model, object, offer, parameters, profiles, properties, rules, settings, state,
+};
 pub use bytes::Bytes;
-pub use detail::Detail;
+pub use detail::{Detail, object_of};
 #[doc(hidden)]
 pub use events::written;
 use events::{kernel_details, kernel_kind};
@@ -39,18 +47,23 @@ pub use group::{GoldenCluster, Group, GroupCluster, ReadAnswer};
 pub use history::{EntryId, History, InLog, Index};
 pub use hosts::{Hosts, PerNode};
 pub use in_turn::InTurn;
-pub use interner::{Interner, InternerFull};
+pub use interner::{Interner, InternerFull, PROBE_VALUE};
 pub use levels::{ack_level, ack_level_named, read_level, read_level_named};
-pub use names::{ClusterNames, Numbered, TraceNames, count_nodes, field_name};
+pub use named::{Lossy, NUMBER_MAX, Named, Renamer, Slow};
+pub use names::{
+    ClusterNames, Numbered, TraceNames, count_nodes, field_name, has_twins, joined, node_in_words,
+    node_name, value_name,
+};
 pub use news::News;
 pub use nodes::{
-    ByName, ByNumber, Field, FieldVisitor, HasFields, KEYS_MAX, only_known, only_links, renamed,
-    without_node,
+    ByName, ByNumber, Field, FieldVisitor, HasFields, KEYS_MAX, number_of, only_known, only_links,
+    renamed, without_node,
 };
 pub use offers::{OF_NETWORK, Offers};
-pub use rules::{Parameter, ProtocolRule, Rules, Variant};
+pub use rules::{Parameter, ProtocolRule, Rules, VARIANTS, Variant};
+pub use scenario_names::ScenarioNames;
 use story::tell_kernel;
-pub use story::{CRASHES, DELIVERY, IS_CUT_OFF, IS_REACHABLE, LINKS, RESTARTS, draw_links};
+pub use story::{CRASHES, DELIVERY, IS_CUT_OFF, IS_REACHABLE, LINKS, RESTARTS, SYNCED, draw_links};
 pub use trace::{Carried, Told, Trace, TraceEvent, TraceRecord};
 
 use highwater_invariants::{AckLevel, ReadLevel};

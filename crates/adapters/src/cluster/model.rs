@@ -1,11 +1,11 @@
 //! Common methods of the models of simulated groups.
 
-/// The methods of [`Model`](crate::model::Model) that are the same for all simulated groups. `$in_rust` is the type in
-/// the public library; the modules `$drawn` and `$operation` define the functions called here. A model has `settings`
-/// with `nodes` and `rules`, and `begin` starts its group. The rows of its operations begin with their weights.
+/// The methods of [`Model`](crate::model::Model) that are the same for all simulated clusters. `$in_rust` is the type in
+/// the public library; the modules `$drawn` and `$operation` define the items used here. A model has `settings` with
+/// `nodes` and `rules`.
 #[doc(hidden)]
 #[macro_export]
-macro_rules! group_model {
+macro_rules! cluster_model {
     ($name:literal, $in_rust:literal, $drawn:ident, $operation:ident) => {
         fn name(&self) -> &'static str {
             $name
@@ -15,47 +15,20 @@ macro_rules! group_model {
             concat!("highwater::", $in_rust, "::default()").into()
         }
 
-        fn initial(&self) -> impl IntoIterator<Item = Self::State> {
-            [self.begin(Trace::default())]
-        }
-
         fn operations(&self, state: &Self::State) -> impl IntoIterator<Item = Self::Operation> {
             let mut offered = Vec::new();
             self.offer(state, &mut offered);
             offered
         }
 
-        #[inline]
-        fn apply(
-            &self,
-            state: &mut Self::State,
-            operation: &Self::Operation,
-        ) -> Outcome<Self::Answer> {
-            state.apply(*operation)
-        }
-
         fn under_rules_of(&self, other: &Self) -> Self {
-            let mut model = *self;
+            let mut model = self.clone();
             model.settings.rules = other.settings.rules;
             model
         }
 
-        fn weight(kind: Kind) -> u32 {
-            Self::Operation::ROWS[kind.0].0
-        }
-
         fn parts(&self) -> usize {
             self.settings.nodes
-        }
-
-        fn rules() -> Vec<Rule<Self>> {
-            Rules::rules_of(|it: &mut Self| &mut it.settings.rules)
-        }
-
-        fn mended(&self) -> Vec<Self> {
-            let mut mended = *self;
-            mended.settings.rules = Rules::of(Variant::Hardened);
-            vec![mended]
         }
 
         fn take_over(&self, state: &mut Self::State) {
@@ -70,16 +43,107 @@ macro_rules! group_model {
             $operation::simplify(*operation, simpler);
         }
 
+        #[inline]
         fn answer_in_short(answer: &Self::Answer) -> &'static str {
             answer.in_short()
         }
 
-        fn answer_in_words(&self, answer: &Self::Answer) -> String {
-            answer.in_words()
-        }
-
         fn legend() -> Legend {
             $drawn::LEGEND
+        }
+    };
+}
+
+/// Further methods for a model of a replicated log that records its `branches`, and whose `crash` has the field
+/// `lose_unfsynced`. Such crashes form the class `crash_losing`, which `$lossy` describes.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! log_model {
+    ($branch:ty, $lossy:literal) => {
+        fn classes() -> &'static [&'static str] {
+            const CLASSES: [&str; Op::NAMES.len() + 1] = {
+                let mut classes = ["crash_losing"; Op::NAMES.len() + 1];
+                classes.split_at_mut(Op::NAMES.len()).0.copy_from_slice(Op::NAMES);
+                classes
+            };
+            &CLASSES
+        }
+
+        fn says_of_class(_class: Class) -> &'static str {
+            $lossy
+        }
+
+        #[inline]
+        fn class(operation: &Op) -> Class {
+            Class(match operation {
+                Op::Crash { lose_unfsynced: true, .. } => Op::NAMES.len(),
+                other => other.kind().0,
+            })
+        }
+
+        fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> Self {
+            let is_offered = |kind: Class| {
+                is_offered(kind)
+                    || Op::NAMES[kind.0] == "crash" && is_offered(Class(Op::NAMES.len()))
+            };
+            let mut model = self.clone();
+            model.offers.left_out =
+                $crate::cluster::Offers::ALL.of_kinds::<Op>(is_offered).left_out;
+            model
+        }
+
+        fn branches() -> &'static [&'static str] {
+            <$branch>::WORDS
+        }
+
+        fn reached(state: &Self::State) -> u64 {
+            state.branches
+        }
+
+        /// Merges operations that only advance time.
+        fn merged(first: &Op, second: &Op) -> Option<Op> {
+            let is_time = |it: &Op| matches!(it, Op::Tick | Op::RunUntilIdle);
+            (is_time(first) && is_time(second)).then_some(Op::RunUntilIdle)
+        }
+    };
+}
+
+/// [`cluster_model!`], and the methods for a model of a [`Group`](crate::cluster::Group). The model's method `begin`
+/// starts its group. The rows of its operations begin with their weights.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! group_model {
+    ($name:literal, $in_rust:literal, $drawn:ident, $operation:ident) => {
+        $crate::cluster_model!($name, $in_rust, $drawn, $operation);
+
+        fn initial(&self) -> impl IntoIterator<Item = Self::State> {
+            [self.begin(Trace::default())]
+        }
+
+        fn apply(
+            &self,
+            state: &mut Self::State,
+            operation: &Self::Operation,
+        ) -> Outcome<Self::Answer> {
+            state.apply(*operation)
+        }
+
+        fn weight(kind: Kind) -> u32 {
+            Self::Operation::ROWS[kind.0].0
+        }
+
+        fn rules() -> Vec<Rule<Self>> {
+            Rules::rules_of(|it: &mut Self| &mut it.settings.rules)
+        }
+
+        fn mended(&self) -> Vec<Self> {
+            let mut mended = *self;
+            mended.settings.rules = Rules::of(Variant::Hardened);
+            vec![mended]
+        }
+
+        fn answer_in_words(&self, answer: &Self::Answer) -> String {
+            answer.in_words()
         }
 
         fn draw(&self, state: &Self::State, panel: &mut Panel) {

@@ -76,7 +76,7 @@ pub fn field_name(key: &[u8]) -> String {
 
 /// The number of nodes with these names. An error if names repeat, or if there are too many.
 pub fn count_nodes(names: &[String]) -> Result<usize, Fault> {
-    if (1..names.len()).any(|later| names[..later].contains(&names[later])) {
+    if has_twins(names) {
         return Err(FaultKind::Nonsense.says("node IDs must be unique"));
     }
     if names.len() > MAX_NODES {
@@ -165,6 +165,31 @@ impl TraceNames for ClusterNames {
     fn bytes_of_value(&self, value: ValueId) -> Vec<u8> {
         self.value_bytes(value).into()
     }
+}
+
+/// The default name of a node: `node-1` for the first.
+pub fn node_name(node: NodeId) -> String {
+    format!("node-{}", node.index() + 1)
+}
+
+/// A node within a sentence: `node 1` for the first.
+pub fn node_in_words(node: NodeId) -> String {
+    format!("node {}", node.index() + 1)
+}
+
+/// The default name of a value: `v1` for the first.
+pub fn value_name(value: ValueId) -> String {
+    format!("v{}", value.index() + 1)
+}
+
+/// Joins words with `between`; `none` if there are none.
+pub fn joined(words: impl Iterator<Item = String>, between: &str, none: &str) -> String {
+    words.reduce(|all, word| all + between + &word).unwrap_or_else(|| none.into())
+}
+
+/// Whether a name occurs twice.
+pub fn has_twins(names: &[String]) -> bool {
+    (1..names.len()).any(|later| names[..later].contains(&names[later]))
 }
 
 /// Numbered names, for scenarios without names of their own.

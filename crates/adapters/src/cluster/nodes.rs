@@ -165,6 +165,19 @@ pub trait HasFields: Copy {
     }
 }
 
+/// Implements [`HasFields`] for a type of operations.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! has_fields {
+    ($type:ty) => {
+        impl HasFields for $type {
+            fn show(&mut self, visitor: &mut FieldVisitor<'_>) {
+                self.change(visitor);
+            }
+        }
+    };
+}
+
 /// Removes a node and the operations that name it. Later nodes move up by one.
 pub fn without_node<O: HasFields>(operations: &[O], gone: usize) -> Vec<O> {
     let moved_up = |_, node: usize| (node != gone).then(|| node - usize::from(node > gone));
@@ -174,13 +187,7 @@ pub fn without_node<O: HasFields>(operations: &[O], gone: usize) -> Vec<O> {
 /// Renumbers nodes in the order of their first use. The `first` nodes keep their numbers.
 pub fn renamed<O: HasFields>(operations: &[O], first: usize) -> Vec<O> {
     let mut met: Vec<_> = (0..first).collect();
-    let mut number = |_, node: usize| {
-        let known = met.iter().position(|&other| other == node);
-        Some(known.unwrap_or_else(|| {
-            met.push(node);
-            met.len() - 1
-        }))
-    };
+    let mut number = |_, node| Some(number_of(node, &mut met));
     operations.iter().filter_map(|operation| operation.placed(&mut number)).collect()
 }
 
@@ -207,4 +214,12 @@ pub fn only_links<O: HasFields>(operation: O) -> Result<O, BadOperation> {
     });
     let reason = "a node has no link to itself: name two nodes";
     if is_loop { Err(BadOperation::new("peer", reason)) } else { Ok(operation) }
+}
+
+/// The number of `thing` in the order of first use.
+pub fn number_of<T: PartialEq>(thing: T, met: &mut Vec<T>) -> usize {
+    met.iter().position(|other| *other == thing).unwrap_or_else(|| {
+        met.push(thing);
+        met.len() - 1
+    })
 }

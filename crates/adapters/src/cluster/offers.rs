@@ -49,28 +49,17 @@ impl Offers {
     pub const fn has_faults_of_network(self) -> bool {
         self.left_out & OF_NETWORK != OF_NETWORK
     }
-
-    /// Removes operations of excluded kinds from `offered`, beginning at `start`.
-    #[inline]
-    pub fn select<O: Operation>(self, offered: &mut Vec<O>, start: usize) {
-        if self.left_out != 0 {
-            let mut place = 0;
-            offered.retain(|operation| {
-                place += 1;
-                place <= start || self.left_out & 1 << operation.kind().0 == 0
-            });
-        }
-    }
 }
 
-/// Adds operations of the type `Op` to a list, row by row. A row has a kind, the values of each field, and optionally a
-/// condition. The last field changes fastest. Kinds in the bit mask after `unless` are skipped.
+/// Adds operations of the type `Op` to a list, row by row. A row has a kind, its fields, and optionally a
+/// condition. A field takes each value after `in`, the last field fastest, or else the variable of its name. Kinds in
+/// the bit mask after `unless` are skipped.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! offer {
-    ($list:ident, unless $left_out:expr; $($kind:ident { $($field:ident in $values:expr),* } $(if $condition:expr)?;)*) => {$(
+    ($list:ident, unless $left_out:expr; $($kind:ident { $($field:ident $(in $values:expr)?),* } $(if $condition:expr)?;)*) => {$(
         'row: {
-            $crate::offer!(@each $($field in $values,)* {
+            $crate::offer!(@each $($field $(in $values)?,)* {
                 let operation = Op::$kind { $($field),* };
                 if $left_out >> operation.kind().0 & 1 != 0 {
                     break 'row;
@@ -81,6 +70,16 @@ macro_rules! offer {
             });
         }
     )*};
+    // For each link from `$node`: heal it if it is cut, else cut it.
+    ($list:ident, unless $left_out:expr, links of $node:ident in $hosts:expr) => {
+        for peer in $hosts.peers($node) {
+            $crate::offer! { $list, unless $left_out;
+                HealLink { $node, peer } if $hosts.network.is_cut($node, peer);
+                CutLink { $node, peer } if !$hosts.network.is_cut($node, peer);
+            }
+        }
+    };
+    (@each $field:ident, $($rest:tt)*) => { $crate::offer!(@each $($rest)*) };
     (@each $field:ident in $values:expr, $($rest:tt)*) => {
         for $field in Clone::clone(&$values) {
             $crate::offer!(@each $($rest)*);

@@ -33,6 +33,12 @@ impl Variant {
     }
 }
 
+/// The usual descriptions of the variants.
+pub const VARIANTS: &[(&str, &str)] = &[
+    ("published", "exactly the reference simulator's protocol, including its bugs"),
+    ("hardened", "with every rule of `list rules`: no known violation"),
+];
+
 impl fmt::Display for Variant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
@@ -96,6 +102,25 @@ impl<R: ProtocolRule> Rules<R> {
         let whole = Self::of(self.variant);
         let all = R::ALL.iter().map(|&(rule, ..)| rule);
         all.filter(move |&rule| whole.has(rule) && !self.has(rule))
+    }
+
+    /// The name of the variant, then `without` and the name of each disabled rule.
+    pub fn joined(self, without: &str) -> String {
+        self.taken_away()
+            .fold(self.variant.to_string(), |all, rule| all + without + R::ALL[rule.number()].1)
+    }
+
+    /// Parses the name of a variant, then `-without-RULE` for each disabled rule. An error names the unknown part.
+    pub fn from_name(name: &str) -> Result<Self, String> {
+        let mut parts = name.split("-without-");
+        let name = parts.next().unwrap_or_default();
+        let unknown = || format!("unknown variant {name:?}; known are published, hardened");
+        let whole = Self::of(Variant::from_name(name).ok_or_else(unknown)?);
+        parts.try_fold(whole, |rules, off| {
+            let row = R::ALL.iter().find(|&&(rule, name, ..)| name == off && whole.has(rule));
+            let unknown = || format!("{name} has no guard {off:?}; see highwater list rules");
+            Ok(rules.without(row.ok_or_else(unknown)?.0))
+        })
     }
 
     /// The parameter `variant` of a model that stores its rules in this field.

@@ -1,7 +1,7 @@
 //! Kernel events in words.
 
 use crate::cluster::{Carried, TraceNames};
-use crate::panel::{EventKind, Look, Panel, Story, Tone, event_kinds};
+use crate::panel::{EventKind, Look, Mark, Panel, Story, Tone, event_kinds};
 use crate::sim::{DropReason, KernelEvent, Network};
 use highwater_invariants::NodeSet;
 
@@ -94,3 +94,10 @@ pub fn draw_links<P: Copy>(network: &Network<P>, nodes: NodeSet, panel: &mut Pan
         panel.cut_links.extend(cut.map(|peer| (node.index(), peer.index())));
     }
 }
+
+/// The mark of the durable part of a log.
+pub const SYNCED: Mark = Mark {
+    name: "synced",
+    meaning: "the last offset that survives a power loss",
+    is_usually_the_end: true,
+};

@@ -13,13 +13,17 @@
 pub mod scenario_file;
 
 mod coverage;
+mod differential;
 mod minimize;
+mod records;
 mod target;
 mod target_list;
 
 pub use crate::bytes::{Choices, Codec};
 pub use coverage::{Coverage, Feature, features_of};
+pub use differential::differential;
 pub use minimize::minimize;
+pub use records::Records;
 pub use target::{MODEL_VARIABLE, check, fuzz, fuzz_within};
 pub use target_list::FuzzTarget;
 

@@ -1,24 +1,6 @@
 //! Branches of the protocol that a good search must reach.
-//!
-//! Each is a coverage mark: reports say whether a search reached it. Marks influence no behaviour and are not part of a
-//! state's identity.
 
-macro_rules! branches {
-    ($($name:ident: $words:literal),* $(,)?) => {
-        /// A branch of the protocol.
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-        pub enum Branch { $(#[doc = concat!("`", $words, "`")] $name),* }
-
-        impl Branch {
-            /// The description of each branch, by number.
-            pub const WORDS: &'static [&'static str] = &[$($words),*];
-            /// Every branch.
-            pub const ALL: &'static [Self] = &[$(Self::$name),*];
-        }
-    };
-}
-
-branches! {
+crate::cluster::branches! { Branch:
     IncrementalCatchUp: "incremental catch-up with entries to replay",
     IncrementalCatchUpOfNothing: "incremental catch-up with nothing to replay",
     FullCatchUp: "full catch-up by snapshot",
@@ -64,5 +46,3 @@ branches! {
     LinkCutOneWay: "one direction of a link cut",
     RetentionOverflows: "retained window drops its oldest entry",
 }
-
-const _: () = assert!(Branch::ALL.len() <= 64);

@@ -1,12 +1,12 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
+use crate::cluster::losses;
 use crate::isr::prelude::*;
 use crate::live::{Fairness, Lively, Promise, eventually_always, leads_to, weakly};
-use crate::panel::{Notice, Notices};
+use crate::panel::Notices;
 use crate::trace::Traced;
-use highwater_invariants::ledger::Promises;
 use highwater_invariants::{
-    Checker, Evidence, Fact, Findings, GENERAL, InvariantId, PropertyId, Selection, Watch,
+    Checker, Evidence, Findings, GENERAL, InvariantId, PropertyId, Selection, Watch,
 };
 
 impl Checked for IsrModel {
@@ -78,65 +78,22 @@ impl Checked for IsrModel {
         evidence.in_words(self.names())
     }
 
-    /// Reports accepted writes that no replica has any more. This is not a violation: if every node loses its unsynced
-    /// data, all copies of an entry can be lost although every rule was kept.
     fn take_notice(&self, _state: &Partition, checker: &Checker, notices: &mut Notices) {
-        let ledger = checker.ledger();
-        let served = ledger.served_at_last();
-        let revision = u64::from(ledger.losses()) << 2 | served.map_or(2, u64::from);
-        let Some(notices) = notices.renew(revision) else { return };
-        for (ack, heading) in GONE {
-            for (offset, entry) in ledger.promises(ack).into_iter().flat_map(Promises::gone) {
-                let entry = Fact::Entry(Some(entry)).in_words(self.names());
-                notices.push(Notice { heading, words: format!("{entry} at offset {offset}") });
-            }
-        }
-        if let Some(served) = served.filter(|_| !notices.is_empty()) {
-            let words = if served {
-                "the partition serves on without it"
-            } else {
-                "the partition refuses to serve, although faults have stopped"
-            };
-            notices.push(Notice { heading: "AND THEN", words: words.into() });
-        }
+        losses::report(checker.ledger(), self.names(), notices);
     }
 
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
         checker.encode(words);
     }
 
-    /// Counts accepted writes that no replica has at the end.
     fn count(&self, _state: &Partition, checker: &Checker, counts: &mut [u64]) {
-        let ledger = checker.ledger();
-        if ledger.losses() == 0 {
-            return;
-        }
-        let refuses = ledger.served_at_last() == Some(false);
-        for ((ack, _), counts) in GONE.into_iter().zip(counts.chunks_mut(3)) {
-            let writes = ledger.promises(ack).map_or(0, |promises| promises.gone().count());
-            counts[0] += writes as u64;
-            counts[1] += u64::from(writes > 0);
-            counts[2] += u64::from(writes > 0 && refuses);
-        }
+        losses::count(checker.ledger(), counts);
     }
 
     fn counted() -> &'static [&'static str] {
-        &[
-            "gone.ALL_ISR.writes",
-            "gone.ALL_ISR.sequences",
-            "gone.ALL_ISR.refusing_sequences",
-            "gone.LEADER.writes",
-            "gone.LEADER.sequences",
-            "gone.LEADER.refusing_sequences",
-        ]
+        losses::COUNTED
     }
 }
-
-/// Headings of the notices about lost writes, by ack level.
-const GONE: [(AckLevel, &str); 2] = [
-    (AckLevel::AllIsr, "GONE: every copy of what was acknowledged here is lost"),
-    (AckLevel::Leader, "GONE: accepted by the leader alone, which promises nothing, and lost"),
-];
 
 impl Traced for IsrModel {
     fn called(&self) -> &dyn Names {

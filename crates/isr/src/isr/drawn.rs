@@ -3,22 +3,12 @@
 use crate::cluster::draw_links;
 use crate::isr::prelude::*;
 
-/// Labels of a partition's panel.
-pub(super) const LEGEND: Legend = Legend {
-    group: "ISR",
-    committed: "HW",
-    marks: &[
-        Mark {
-            name: "HW",
-            meaning: "the last offset that the node has applied",
-            is_usually_the_end: false,
-        },
-        Mark {
-            name: "synced",
-            meaning: "the last offset that survives a power loss",
-            is_usually_the_end: true,
-        },
-    ],
+pub(super) const LEGEND: Legend =
+    Legend { group: "ISR", committed: "HW", marks: &[APPLIED, SYNCED] };
+const APPLIED: Mark = Mark {
+    name: "HW",
+    meaning: "the last offset that the node has applied",
+    is_usually_the_end: false,
 };
 
 pub(super) fn draw(partition: &Partition, names: &dyn Names, panel: &mut Panel) {

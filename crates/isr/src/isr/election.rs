@@ -15,7 +15,6 @@ impl Partition {
     /// Replaces a leader that lost entries in a crash and restarted. Candidates are live nodes that have all committed
     /// entries, ISR members first. Without a candidate, every copy of a committed entry may be lost, and the partition
     /// refuses to serve.
-    #[inline]
     pub(super) fn replace_fenced_leader(&mut self, out: &mut impl Recorder) {
         if let Some(node) = self.fit_to_replace_fenced_leader() {
             self.reach(Branch::LeaderReplaced);
@@ -25,13 +24,11 @@ impl Partition {
     }
 
     /// The replacement for a fenced leader, if the rules allow one and there is a candidate.
-    #[inline]
     pub(super) fn fit_to_replace_fenced_leader(&self) -> Option<NodeId> {
         if self.has(Guard::ReplaceFencedLeader) { self.fit_to_lead_instead() } else { None }
     }
 
     /// The candidate to replace a fenced leader, whether or not the rules allow it.
-    #[inline]
     pub(super) fn fit_to_lead_instead(&self) -> Option<NodeId> {
         let alive = self.alive();
         if !self.leader_is_fenced || !alive.contains(self.current_leader()) {

@@ -16,11 +16,7 @@ pub enum RejectReason {
     NonCurrentLeader,
 }
 
-impl Detail for RejectReason {
-    fn to_json(&self, _names: &dyn TraceNames) -> Value {
-        json!(self)
-    }
-}
+details! { RejectReason: it, _names => it; }
 
 fn why(reason: RejectReason, epoch: LeaderEpoch) -> String {
     match reason {
@@ -38,12 +34,8 @@ events! {
         GroupCreated "isr_group_created"
             { leader: NodeId, leader_epoch: LeaderEpoch, isr: NodeSet, min_insync_replicas: usize, seed: u64 }
             as {
-                "nodes": isr.iter().map(|node| names.node(node)).collect::<Vec<_>>(),
-                "leader": names.node(*leader),
-                "leader_epoch": leader_epoch.0,
-                "isr": names.node_set(*isr),
-                "min_insync_replicas": min_insync_replicas,
-                "seed": seed,
+                nodes = isr.iter().map(|node| names.node(node)).collect::<Value>(), leader, leader_epoch, isr,
+                min_insync_replicas, seed,
             }
             => leader "leads, in epoch {}"(leader_epoch) { labels: &[""] };
         EntryAppended "isr_entry_appended" { node: NodeId, leader_epoch: LeaderEpoch, offset: Offset }

@@ -3,8 +3,7 @@
 use crate::fuzz::{self, Bug, Codec, Fuzzed, MODEL_VARIABLE};
 use crate::isr::fuzz_input::{decode, encode};
 use crate::isr::prelude::*;
-use crate::run::{Room, Run};
-use highwater_invariants::GENERAL;
+use crate::run::Room;
 use std::cell::RefCell;
 
 /// The format of [`crate::isr::fuzz_input`], which includes configuration and rules.
@@ -55,41 +54,5 @@ pub fn fuzz(bytes: &[u8], rules: Rules) -> Result<Fuzzed, Bug> {
 /// If two states differ.
 #[inline]
 pub fn differential(bytes: &[u8]) -> Result<Fuzzed, Bug> {
-    let Ok(input) = decode(bytes) else { return Ok(Fuzzed::NotAnInput) };
-    let Scenario { model, operations, start } = &input;
-    let (mut run, mut story) = (Run::of(&input, GENERAL), Story::default());
-    let mut told = model.tell_start(*start, &mut story).ok_or("there is no such beginning")?;
-    let identity = |state: &Partition| {
-        let mut words = Words::default();
-        model.identify(state, &mut words);
-        words.hash()
-    };
-    for place in 0_usize.. {
-        if identity(run.state()) != identity(&told) {
-            let settings = model.settings;
-            return Err(format!(
-                "tracing changes operation {place} (0: the start) of\n{settings:?}\n{operations:#?}"
-            ));
-        }
-        if run.is_halted() {
-            break;
-        }
-        // Quiescence and recovery follow the last operation.
-        match place.checked_sub(operations.len()) {
-            None => {
-                run.apply(&operations[place]);
-                model.tell(&mut told, &operations[place], &mut story);
-            }
-            Some(0) => {
-                run.settle();
-                model.tell_settling(&mut told, &mut story);
-            }
-            Some(1) => {
-                run.recover();
-                model.tell_recovery(&mut told, &mut story);
-            }
-            Some(_) => break,
-        }
-    }
-    Ok(Fuzzed::Ran)
+    decode(bytes).map_or(Ok(Fuzzed::NotAnInput), |input| fuzz::differential(&input))
 }

@@ -108,23 +108,13 @@ impl Rules {
     /// # Errors
     /// Names the unknown variant or guard.
     pub fn from_name(name: &str) -> Result<Self, String> {
-        let mut parts = name.split("-without-");
-        let name = parts.next().unwrap_or_default();
-        let unknown = || format!("unknown variant {name:?}; known are published, hardened");
-        let whole = Self::of(Variant::from_name(name).ok_or_else(unknown)?);
-        parts.try_fold(whole, |rules, off| {
-            let mut guards = Guard::ALL.iter().filter(|&&guard| whole.guards.has(guard));
-            let guard = guards.find(|guard| guard.name() == off);
-            let unknown = || format!("{name} has no guard {off:?}; see highwater list rules");
-            Ok(rules.without(*guard.ok_or_else(unknown)?))
-        })
+        Ok(Self { guards: cluster::Rules::from_name(name)?, ..Self::default() })
     }
 }
 
 impl fmt::Display for Rules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.guards.variant())?;
-        self.guards.taken_away().try_for_each(|guard| write!(f, "-without-{guard}"))
+        f.write_str(&self.guards.joined("-without-"))
     }
 }
 

@@ -17,11 +17,6 @@ const PROFILES: &[Profile] = profiles! {
     "chaos", "everything at once";
 };
 
-const VARIANTS: &[(&str, &str)] = &[
-    ("published", "exactly the reference simulator's protocol, including its bugs"),
-    ("hardened", "with every rule of `list rules`: no known violation"),
-];
-
 /// The targets of the crate `fuzz/`.
 pub const TARGETS: &[FuzzTarget] = &[
     FuzzTarget { name: "isr_ops", quarters: 2, seeds: "isr_ops", takes_operations: true },

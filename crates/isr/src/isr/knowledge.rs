@@ -62,13 +62,11 @@ impl Partition {
     }
 
     /// Whether the log of `node` is a prefix of the leader's.
-    #[inline]
     pub(super) fn is_prefix_of_leader(&self, node: NodeId) -> bool {
         self.matching_end(node) == self.log_end_offset(node)
     }
 
     /// The epoch of the leader's entry at `offset`; 0 if there is none.
-    #[inline]
     pub(super) fn leaders_epoch_at(&self, offset: usize) -> LeaderEpoch {
         epoch_at(self.log(self.current_leader()), offset).unwrap_or(LeaderEpoch(0))
     }
@@ -79,13 +77,11 @@ impl Partition {
         end == 0 || epoch_at(self.log(node), end) == Some(self.committed_epoch)
     }
 
-    #[inline]
     pub(super) fn learns_by_packets(&self) -> bool {
         self.settings.rules.hw == Hw::KnownPerNode
     }
 
     /// The high watermark that `node` knows.
-    #[inline]
     pub(super) fn known_high_watermark(&self, node: NodeId) -> Offset {
         if self.learns_by_packets() {
             self.applied_high_watermark(node)
@@ -95,7 +91,6 @@ impl Partition {
     }
 
     /// Updates `node` from a received high watermark.
-    #[inline]
     pub(super) fn learn(&mut self, node: NodeId, told: Offset) {
         if self.learns_by_packets() {
             self.apply_through(node, told);

@@ -62,18 +62,11 @@ impl Model for IsrModel {
     type Operation = Operation;
     type Answer = Outcome;
 
-    fn name(&self) -> &'static str {
-        "isr"
-    }
+    cluster_model!("isr", "isr::IsrModel", drawn, simplify);
+    log_model!(Branch, "a crash that loses unsynced entries; `crash` then loses none");
 
     fn initial(&self) -> impl IntoIterator<Item = Partition> {
         [Partition::new(self.settings, &mut Untraced)]
-    }
-
-    fn operations(&self, state: &Partition) -> impl IntoIterator<Item = Operation> {
-        let mut all = Vec::new();
-        self.offer(state, &mut all);
-        all
     }
 
     fn offer(&self, state: &Partition, offered: &mut Vec<Operation>) {
@@ -98,10 +91,6 @@ impl Model for IsrModel {
         vec![self.with(Settings { rules, ..self.settings })]
     }
 
-    fn take_over(&self, state: &mut Partition) {
-        state.settings.rules = self.settings.rules;
-    }
-
     fn rules() -> Vec<Rule<Self>> {
         parameters::rules()
     }
@@ -110,23 +99,10 @@ impl Model for IsrModel {
         self.settings.rules.to_string()
     }
 
-    fn under_rules_of(&self, other: &Self) -> Self {
-        self.with(Settings { rules: other.settings.rules, ..self.settings })
-    }
-
     /// Small numbers, writes of fresh values, and no faults of single messages or link directions.
     fn for_exploration(&self) -> Self {
         let settings = Settings { rules: self.settings.rules, ..Settings::SMALL };
         self.with(settings).offering(Offers::FRESH)
-    }
-
-    fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> Self {
-        let is_offered = |kind: Class| {
-            let is_a_crash = Operation::NAMES[kind.0] == "crash";
-            is_offered(kind) || is_a_crash && is_offered(Class(CRASH_LOSING))
-        };
-        let left_out = cluster::Offers::ALL.of_kinds::<Operation>(is_offered).left_out;
-        self.clone().offering(Offers { left_out, ..self.offers })
     }
 
     fn offering_like(&self, operations: &[Operation]) -> Self {
@@ -142,35 +118,6 @@ impl Model for IsrModel {
 
     fn refuses_at_once(&self, state: &Partition, operation: &Operation) -> bool {
         state.admit(*operation).is_err()
-    }
-
-    fn classes() -> &'static [&'static str] {
-        &CLASSES
-    }
-
-    fn says_of_class(_class: Class) -> &'static str {
-        "a crash that loses unsynced entries; `crash` then loses none"
-    }
-
-    #[inline]
-    fn class(operation: &Operation) -> Class {
-        Class(match operation {
-            Operation::Crash { lose_unfsynced: true, .. } => CRASH_LOSING,
-            other => other.kind().0,
-        })
-    }
-
-    #[inline]
-    fn answer_in_short(answer: &Outcome) -> &'static str {
-        answer.in_short()
-    }
-
-    fn branches() -> &'static [&'static str] {
-        Branch::WORDS
-    }
-
-    fn reached(state: &Partition) -> u64 {
-        state.branches
     }
 
     fn identify(&self, state: &Partition, words: &mut Words) {
@@ -202,26 +149,8 @@ impl Model for IsrModel {
             .into())
     }
 
-    fn complexity(&self, operations: &[Operation]) -> u64 {
-        simplify::complexity(&self.settings, operations)
-    }
-
-    fn simpler_operations(operation: &Operation, simpler: &mut Vec<Operation>) {
-        simplify::simpler(*operation, simpler);
-    }
-
-    /// Merges operations that only advance time.
-    fn merged(first: &Operation, second: &Operation) -> Option<Operation> {
-        let is_time = |it: &Operation| matches!(it, Operation::Tick | Operation::RunUntilIdle);
-        (is_time(first) && is_time(second)).then_some(Operation::RunUntilIdle)
-    }
-
     fn simpler(&self, simpler: &mut Vec<Self>) {
         simpler.extend(simplify::settings(&self.settings).map(|settings| self.with(settings)));
-    }
-
-    fn parts(&self) -> usize {
-        self.settings.nodes
     }
 
     fn without_part(
@@ -284,14 +213,6 @@ impl Model for IsrModel {
         &[FormerFormat { name: "isr-scenario/1", model: Some("isr"), at_the_top: &["variant"] }]
     }
 
-    fn in_rust(&self) -> String {
-        "highwater::isr::IsrModel::default()".into()
-    }
-
-    fn legend() -> Legend {
-        drawn::LEGEND
-    }
-
     fn draw(&self, state: &Partition, panel: &mut Panel) {
         drawn::draw(state, self.names(), panel);
     }
@@ -311,11 +232,3 @@ impl Model for IsrModel {
         outcome.of_run(state)
     }
 }
-
-/// The kinds of operations, with lossy crashes as a separate class.
-const CLASSES: [&str; CRASH_LOSING + 1] = {
-    let mut classes = ["crash_losing"; CRASH_LOSING + 1];
-    classes.split_at_mut(CRASH_LOSING).0.copy_from_slice(Operation::NAMES);
-    classes
-};
-const CRASH_LOSING: usize = Operation::NAMES.len();

@@ -1,8 +1,7 @@
 //! The operations of a scenario, one per row, and their answers.
 
+use crate::cluster::{Lossy, Named, Renamer, Slow};
 use crate::isr::prelude::*;
-use crate::isr::spelled::{Lossy, Named, Slow};
-use crate::operations;
 
 operations! {
     /// An operation of a client, an operator or a fault.
@@ -90,6 +89,23 @@ pub enum Outcome {
     Refused(IsrError<NodeId>),
 }
 
+answers! { Outcome(names):
+    Self::Done => "done";
+    Self::Written(WriteResult { offset, reason: WriteReason::LeaderAppended, .. })
+        => "write accepted by the leader alone", format!("accepted at {offset} by the leader alone");
+    Self::Written(WriteResult { offset, reason: WriteReason::IsrAcknowledged, .. })
+        => "write accepted by all ISR members", format!("accepted at {offset} by the ISR");
+    Self::Written(WriteResult { reason: WriteReason::BelowMinInsync, .. })
+        => "write refused at admission: ISR below min.insync.replicas", "refused: ISR below min.insync";
+    Self::Written(WriteResult { offset, reason: WriteReason::NotAcknowledged, .. })
+        => "write appended and not acknowledged", format!("appended at {offset}, not acknowledged");
+    Self::Submitted(offset) => "write submitted and waiting", format!("appended at {offset}, waits");
+    Self::Read(ReadAnswer { node, offset, value }) => "read served",
+        format!("{} (through {offset}, {})", value.map_or("nothing".into(), |it| names.value(it)), names.node(node));
+    Self::Idle(ticks) => "idle", format!("idle after {ticks} ticks");
+    Self::Refused(error) => error.in_short().1, format!("refused: {}", error.map_node(|node| names.node(node)));
+}
+
 impl Operation {
     /// Number of the first fault of a single message or link direction. The others follow.
     pub(super) const FIRST_OF_NETWORK: usize = 13;
@@ -98,36 +114,13 @@ impl Operation {
     #[must_use]
     pub fn renamed(
         mut self,
-        mut node: impl FnMut(NodeId) -> Option<NodeId>,
+        node: impl FnMut(NodeId) -> Option<NodeId>,
         key: impl FnOnce(KeyId) -> KeyId,
         value: impl FnOnce(ValueId) -> ValueId,
     ) -> Option<Self> {
-        match &mut self {
-            Self::Write { key: of, value: new, .. } | Self::Submit { key: of, value: new, .. } => {
-                (*of, *new) = (key(*of), value(*new));
-            }
-            Self::Read { key: of, node: None, .. } => *of = key(*of),
-            Self::Read { key: of, node: Some(at), .. } | Self::LeaseRead { key: of, node: at } => {
-                (*of, *at) = (key(*of), node(*at)?);
-            }
-            Self::SetReplicaSlow { node: at, .. }
-            | Self::Fsync { node: at }
-            | Self::Crash { node: at, .. }
-            | Self::Restart { node: at }
-            | Self::Isolate { node: at }
-            | Self::Heal { node: at }
-            | Self::ControllerElect { node: at } => *at = node(*at)?,
-            Self::CutLink { node: from, peer } | Self::HealLink { node: from, peer } => {
-                (*from, *peer) = (node(*from)?, node(*peer)?);
-            }
-            Self::Tick
-            | Self::RunUntilIdle
-            | Self::DropMessage { .. }
-            | Self::DuplicateMessage { .. }
-            | Self::DelayMessage { .. }
-            | Self::ReorderMessage { .. } => {}
-        }
-        Some(self)
+        let mut renamer = Renamer { node, key: Some(key), value: Some(value), has_all: true };
+        self.change(&mut renamer);
+        renamer.has_all.then_some(self)
     }
 }
 
@@ -139,45 +132,6 @@ impl Outcome {
             (Some(limit), _) => model::Outcome::Halted(limit),
             (None, Self::Refused(_)) => model::Outcome::Refused(self.in_short()),
             (None, _) => model::Outcome::Applied(self),
-        }
-    }
-
-    /// A one-line description with names.
-    pub(super) fn in_words(&self, names: &dyn Names) -> String {
-        match *self {
-            Self::Done => "done".into(),
-            Self::Written(WriteResult { offset, reason, .. }) => match reason {
-                WriteReason::LeaderAppended => format!("accepted at {offset} by the leader alone"),
-                WriteReason::IsrAcknowledged => format!("accepted at {offset} by the ISR"),
-                WriteReason::BelowMinInsync => "refused: ISR below min.insync".into(),
-                WriteReason::NotAcknowledged => format!("appended at {offset}, not acknowledged"),
-            },
-            Self::Submitted(offset) => format!("appended at {offset}, waits"),
-            Self::Read(ReadAnswer { node, offset, value }) => {
-                let value = value.map_or("nothing".into(), |value| names.value(value));
-                format!("{value} (through {offset}, {})", names.node(node))
-            }
-            Self::Idle(ticks) => format!("idle after {ticks} ticks"),
-            Self::Refused(error) => format!("refused: {}", error.map_node(|node| names.node(node))),
-        }
-    }
-
-    /// A short description without names.
-    pub const fn in_short(&self) -> &'static str {
-        match self {
-            Self::Done => "done",
-            Self::Written(WriteResult { reason, .. }) => match reason {
-                WriteReason::LeaderAppended => "write accepted by the leader alone",
-                WriteReason::IsrAcknowledged => "write accepted by all ISR members",
-                WriteReason::BelowMinInsync => {
-                    "write refused at admission: ISR below min.insync.replicas"
-                }
-                WriteReason::NotAcknowledged => "write appended and not acknowledged",
-            },
-            Self::Submitted(_) => "write submitted and waiting",
-            Self::Read(_) => "read served",
-            Self::Idle(_) => "idle",
-            Self::Refused(error) => error.in_short().1,
         }
     }
 }

@@ -3,9 +3,6 @@
 use crate::isr::prelude::*;
 use std::sync::Arc;
 
-/// Largest timeout, delay or retention, so that a scenario ends within seconds.
-pub(super) const NUMBER_MAX: u64 = 100_000;
-
 /// The names of [`Hw`] and [`Reads`], in order.
 const HW: &[&str] = &["shared", "known-per-node"];
 const READS: &[&str] = &["settled", "own-epoch", "below-hw"];

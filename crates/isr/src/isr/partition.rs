@@ -5,104 +5,67 @@
 
 use crate::isr::prelude::*;
 
-/// A replicated partition (PROTOCOL.md section 3). Callers with names and byte strings use [`crate::isr::IsrGroup`].
-#[derive(Debug)]
-pub struct Partition {
-    /// The configuration.
-    pub settings: Settings,
-    pub(super) network: Network<Payload>,
-    pub(super) controller: Controller,
-    /// The last tick at which authoritative reads are served. It may be in the past, or before the start.
-    pub lease_expiry: i64,
-    /// Nodes marked slow.
-    pub slow: NodeSet,
-    pub(super) last_caught_up: [Tick; MAX_NODES],
-    /// The latest entries that leaders appended, oldest first, for replay to followers. After an election, their
-    /// offsets may be neither contiguous nor sorted, and entries truncated from the leader's log may remain.
-    pub(super) retained: Vec<(Offset, Entry)>,
-    /// On the heap, so that moving a state does not copy them.
-    pub(super) replicas: Vec<Stamped<Replica>>,
-    /// The results of [`Partition::compare_logs`].
-    pub(super) matching_ends: [Offset; MAX_NODES],
-    pub(super) equal_to_leader: NodeSet,
-    pub(super) snapshots: Slots<Snapshot>,
-    pub(super) pending: PendingWrites,
-    /// The leader lost entries in a crash, so it must not continue in its epoch.
-    pub(super) leader_is_fenced: bool,
-    /// The leader epoch of the last committed entry; with its offset, it identifies the entry.
-    pub(super) committed_epoch: LeaderEpoch,
-    /// When each entry of the leader's log was appended; for older entries, when the leader was elected.
-    pub(super) appended_at: Vec<Tick>,
-    /// When the last catch-up of each follower was started.
-    pub(super) catch_up_started: [Option<Tick>; MAX_NODES],
-    /// Influences no behaviour.
-    pub(super) catch_up_modes: [CatchUpMode; MAX_NODES],
-    /// Number of messages sent directly by operations since the network was last idle, without reactions to messages or
-    /// time.
-    pub(super) sent_by_operations: usize,
-    /// Whether messages are sent in reaction to a message or to time, not to an operation.
-    pub(super) is_reacting: bool,
-    /// The limit of the run that was exceeded; see [`Partition::is_halted`].
-    pub(super) halted: Option<&'static str>,
-    /// Tick, revision and slow nodes at the last refresh. Until one of them changes, another refresh would have no
-    /// effect.
-    pub(super) refreshed: Option<(Tick, u64, NodeSet)>,
-    /// Bit mask of the reached [branches](Branch).
-    pub(super) branches: u64,
-    /// The ISR at the last refresh, which explains changes of the high watermark. For `branches` only.
-    pub(super) isr_at_refresh: NodeSet,
-    /// Nodes that led an earlier epoch. For `branches` only.
-    pub(super) have_led: NodeSet,
+state! {
+    /// A replicated partition (PROTOCOL.md section 3). Callers with names and byte strings use [`crate::isr::IsrGroup`].
+    pub struct Partition(settings: Settings, nodes: NodeSet) {
+        /// The configuration.
+        pub settings: Settings = settings,
+        pub(super) network: Network<Payload> = Network::new(settings.replication_delay_ticks),
+        pub(super) controller: Controller = Controller::initial(nodes, settings.leader),
+        /// The last tick at which authoritative reads are served. It may be in the past, or before the start.
+        pub lease_expiry: i64 = settings.lease_duration_ticks,
+        /// Nodes marked slow.
+        pub slow: NodeSet,
+        pub(super) last_caught_up: [Tick; MAX_NODES],
+        /// The latest entries that leaders appended, oldest first, for replay to followers. After an election, their
+        /// offsets may be neither contiguous nor sorted, and entries truncated from the leader's log may remain.
+        pub(super) retained: Vec<(Offset, Entry)> as copied,
+        /// On the heap, so that moving a state does not copy them.
+        pub(super) replicas: Vec<Stamped<Replica>> as each = nodes.iter().map(|_| Stamped::default()).collect(),
+        /// The results of [`Partition::compare_logs`].
+        pub(super) matching_ends: [Offset; MAX_NODES],
+        pub(super) equal_to_leader: NodeSet = nodes,
+        pub(super) snapshots: Slots<Snapshot>,
+        pub(super) pending: PendingWrites,
+        /// The leader lost entries in a crash, so it must not continue in its epoch.
+        pub(super) leader_is_fenced: bool,
+        /// The leader epoch of the last committed entry; with its offset, it identifies the entry.
+        pub(super) committed_epoch: LeaderEpoch,
+        /// When each entry of the leader's log was appended; for older entries, when the leader was elected.
+        pub(super) appended_at: Vec<Tick> as copied,
+        /// When the last catch-up of each follower was started.
+        pub(super) catch_up_started: [Option<Tick>; MAX_NODES],
+        /// Influences no behaviour.
+        pub(super) catch_up_modes: [CatchUpMode; MAX_NODES],
+        /// Number of messages sent directly by operations since the network was last idle, without reactions to messages or
+        /// time.
+        pub(super) sent_by_operations: usize,
+        /// Whether messages are sent in reaction to a message or to time, not to an operation.
+        pub(super) is_reacting: bool,
+        /// The limit of the run that was exceeded; see [`Partition::is_halted`].
+        pub(super) halted: Option<&'static str>,
+        /// Tick, revision and slow nodes at the last refresh. Until one of them changes, another refresh would have no
+        /// effect.
+        pub(super) refreshed: Option<(Tick, u64, NodeSet)>,
+        /// Bit mask of the reached [branches](Branch).
+        pub(super) branches: u64,
+        /// The ISR at the last refresh, which explains changes of the high watermark. For `branches` only.
+        pub(super) isr_at_refresh: NodeSet = nodes,
+        /// Nodes that led an earlier epoch. For `branches` only.
+        pub(super) have_led: NodeSet,
+    }
 }
-
-clone_in_place!(Partition:
-plain { last_caught_up, catch_up_started, catch_up_modes, matching_ends, equal_to_leader }
-copied { appended_at, retained } each { replicas }
-cloned {
-    settings, network, controller, lease_expiry, slow, snapshots, pending, leader_is_fenced,
-    committed_epoch, sent_by_operations, is_reacting, halted, refreshed, branches, isr_at_refresh, have_led
-});
 
 impl Partition {
     /// Creates a partition in its initial state.
     pub fn new(settings: Settings, out: &mut impl Recorder) -> Self {
         let Settings { leader, min_insync_replicas, seed, .. } = settings;
-        let nodes = NodeSet::first(settings.nodes);
-        let partition = Self {
-            settings,
-            network: Network::new(settings.replication_delay_ticks),
-            controller: Controller::new(nodes, leader),
-            lease_expiry: settings.lease_duration_ticks,
-            slow: NodeSet::EMPTY,
-            last_caught_up: [Tick(0); MAX_NODES],
-            retained: Vec::new(),
-            replicas: nodes.iter().map(|_| Stamped::default()).collect(),
-            matching_ends: Default::default(),
-            equal_to_leader: nodes,
-            snapshots: Slots::default(),
-            pending: PendingWrites::default(),
-            leader_is_fenced: false,
-            committed_epoch: LeaderEpoch(0),
-            appended_at: Vec::new(),
-            catch_up_started: [None; MAX_NODES],
-            catch_up_modes: Default::default(),
-            sent_by_operations: 0,
-            is_reacting: false,
-            halted: None,
-            refreshed: None,
-            branches: 0,
-            isr_at_refresh: nodes,
-            have_led: NodeSet::EMPTY,
-        };
+        let isr = NodeSet::first(settings.nodes);
+        let partition = Self::initial(settings, isr);
         partition.trace(out, || IsrEvent::NetworkCreated { seed });
         let leader_epoch = partition.leader_epoch();
-        partition.trace(out, || IsrEvent::GroupCreated {
-            leader,
-            leader_epoch,
-            isr: nodes,
-            min_insync_replicas,
-            seed,
-        });
+        let event = IsrEvent::GroupCreated { leader, leader_epoch, isr, min_insync_replicas, seed };
+        partition.trace(out, || event);
         partition
     }
 
@@ -122,7 +85,6 @@ impl Partition {
     }
 
     /// The exceeded limit, if any.
-    #[inline]
     pub const fn limit(&self) -> Option<&'static str> {
         self.halted
     }
@@ -130,17 +92,14 @@ impl Partition {
     pub(super) const OVER_MESSAGE_BUDGET: &'static str = "message budget exceeded";
     pub(super) const NOT_IDLE: &'static str = "did not become idle";
 
-    #[inline]
     pub(super) fn reach(&mut self, branch: Branch) {
         self.reach_if(true, branch);
     }
 
-    #[inline]
     pub(super) fn reach_if(&mut self, is_reached: bool, branch: Branch) {
         self.branches |= u64::from(is_reached) << branch as u32;
     }
 
-    #[inline]
     pub(super) fn has_reached(&self, branch: Branch) -> bool {
         self.branches >> branch as u32 & 1 != 0
     }
@@ -222,19 +181,16 @@ impl Partition {
         }
     }
 
-    #[inline]
     pub(super) fn has(&self, guard: Guard) -> bool {
         self.settings.rules.guards.has(guard)
     }
 
     /// Whether a guard needs the append times of the leader's entries.
-    #[inline]
     pub(super) fn keeps_append_times(&self) -> bool {
         self.has(Guard::LagByFirstMissing) || self.has(Guard::RetryCatchUp)
     }
 
     /// Whether the leader is up and may act.
-    #[inline]
     pub(super) fn leader_serves(&self) -> bool {
         self.live_leader().is_some()
     }
@@ -255,19 +211,16 @@ impl Partition {
         self.nodes().except(node)
     }
 
-    #[inline]
     pub(super) fn replica(&self, node: NodeId) -> &Replica {
         &self.replicas[node.index()]
     }
 
     /// Counts a change, and returns the replica to be changed.
-    #[inline]
     pub(super) fn replica_mut(&mut self, node: NodeId) -> &mut Replica {
         self.controller.revision += 1;
         &mut self.replicas[node.index()]
     }
 
-    #[inline]
     pub(super) fn trace<R: Recorder>(&self, out: &mut R, event: impl FnOnce() -> IsrEvent) {
         if out.is_on() {
             out.isr(self.now(), event());

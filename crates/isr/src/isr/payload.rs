@@ -57,36 +57,24 @@ impl Carried for ShownPayload {
     fn details(&self, _sender: NodeId, names: &dyn TraceNames) -> Value {
         let Payload { source_leader, leader_epoch, high_watermark, content } = self.payload;
         if let Content::Append { offset, entry, .. } = content {
-            let mut details = json!({
-                "type": "isr_append",
-                "source_leader": names.node(source_leader),
-                "leader_epoch": leader_epoch.0,
-                "entry_leader_epoch": entry.leader_epoch().0,
-                "offset": offset.0,
-                "key": names.key(entry.key()),
-                "value": names.value(entry.value()),
-            });
+            let mut details = object! { names:
+                type = "isr_append", source_leader, leader_epoch, entry_leader_epoch = entry.leader_epoch(), offset,
+                key = entry.key(), value = entry.value(),
+            };
             if high_watermark > Offset::ZERO {
                 details["high_watermark"] = high_watermark.0.into();
             }
             return details;
         }
         let Snapshot { log, data, high_watermark } = &self.snapshot;
-        let mut details = json!({
-            "type": "isr_snapshot",
-            "leader_epoch": leader_epoch.0,
-            "source_leader": names.node(source_leader),
-        });
+        let mut details = object! { names: type = "isr_snapshot", leader_epoch, source_leader };
         if log.len() > names.entries_max() {
             details["entries"] = log.len().into();
         } else {
             let entry = |(entry, offset): (&Entry, u32)| {
-                json!({
-                    "offset": offset,
-                    "leader_epoch": entry.leader_epoch().0,
-                    "key": names.key(entry.key()),
-                    "value": names.value(entry.value()),
-                })
+                object! { names:
+                    offset, leader_epoch = entry.leader_epoch(), key = entry.key(), value = entry.value(),
+                }
             };
             details["log"] = log.iter().zip(1..).map(entry).collect();
             details["data"] = names.table(data);

@@ -84,7 +84,6 @@ impl Partition {
         self.pending.waiting.iter().map(|pending| pending.ticket.offset)
     }
 
-    #[inline]
     pub(super) fn look_at_pending_writes(&mut self, out: &mut impl Recorder) {
         let mut index = 0;
         while index < self.pending.waiting.len() {

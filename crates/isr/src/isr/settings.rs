@@ -2,51 +2,34 @@
 
 use crate::isr::prelude::*;
 
-/// The configuration of a partition, with ids instead of names.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Settings {
+settings! {
     /// Number of nodes.
-    pub nodes: usize,
+    nodes: usize = 3,
     /// The first leader.
-    pub leader: NodeId,
+    leader: NodeId = NodeId::new(0),
     /// `min.insync.replicas`: with fewer ISR members, `ALL_ISR` writes are refused.
-    pub min_insync_replicas: usize,
+    min_insync_replicas: usize = 2,
     /// Ticks after which a follower that is not caught up leaves the ISR.
-    pub replica_lag_timeout_ticks: u64,
+    replica_lag_timeout_ticks: u64 = 3,
     /// Number of latest appends that a leader can replay to a follower.
-    pub log_retention_entries: usize,
+    log_retention_entries: usize = 8,
     /// Ticks until a message arrives.
-    pub replication_delay_ticks: u64,
+    replication_delay_ticks: u64 = 1,
     /// Number of ticks for which a write waits for its acknowledgement.
-    pub ack_timeout_ticks: u64,
+    ack_timeout_ticks: u64 = 32,
     /// Ticks for which a leader may serve authoritative reads after it last had enough ISR members. If negative, no
     /// lease is ever valid.
-    pub lease_duration_ticks: i64,
+    lease_duration_ticks: i64 = 4,
     /// Recorded in traces; has no other effect.
-    pub seed: u64,
+    seed: u64 = 0,
     /// Whether limits end an endless run. Without them, a partition has 10,000 ticks to become idle
     /// (PROTOCOL.md section 5), and the number of messages is unlimited.
-    pub has_limits: bool,
+    has_limits: bool = true,
     /// Rules of the partition.
-    pub rules: Rules,
+    rules: Rules = Rules::of(Variant::Published),
 }
 
 impl Settings {
-    /// The reference simulator's defaults (PROTOCOL.md section 2), for three nodes.
-    pub const DEFAULTS: Self = Self {
-        nodes: 3,
-        leader: NodeId::new(0),
-        min_insync_replicas: 2,
-        replica_lag_timeout_ticks: 3,
-        log_retention_entries: 8,
-        replication_delay_ticks: 1,
-        ack_timeout_ticks: 32,
-        lease_duration_ticks: 4,
-        seed: 0,
-        has_limits: true,
-        rules: Rules::of(Variant::Published),
-    };
-
     /// Small numbers, so that an exploration has few states.
     pub const SMALL: Self = Self {
         replica_lag_timeout_ticks: 1,
@@ -60,13 +43,12 @@ impl Settings {
     pub const PROBE_KEY: KeyId = KeyId(0);
 
     /// The value of those writes: the last id, which no scenario reaches.
-    pub const PROBE_VALUE: ValueId = ValueId::from_index(u16::MAX as usize - 1).unwrap();
+    pub const PROBE_VALUE: ValueId = cluster::PROBE_VALUE;
 
     /// Maximum number of messages in flight, not counting those sent directly by operations.
     ///
     /// A catch-up sends at most all retained entries, and each message can trigger another catch-up. Eight times the
     /// retained entries per node are ample, but a resend storm soon exceeds this limit.
-    #[inline]
     pub(super) const fn messages_in_flight_max(&self) -> usize {
         let windows = self.log_retention_entries.saturating_mul(8 * self.nodes);
         if self.has_limits { windows.saturating_add(64) } else { usize::MAX }
@@ -129,8 +111,7 @@ pub enum ConfigurationError {
 impl ConfigurationError {
     /// Checks the names of nodes.
     pub(super) fn of_nodes(nodes: &[String]) -> Result<(), Self> {
-        let has_twins = (1..nodes.len()).any(|later| nodes[..later].contains(&nodes[later]));
-        if nodes.len() < 2 || has_twins {
+        if nodes.len() < 2 || has_twins(nodes) {
             return Err(Self::Nodes);
         }
         if nodes.len() > MAX_NODES { Err(Self::TooManyNodes(nodes.len())) } else { Ok(()) }

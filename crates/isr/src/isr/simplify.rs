@@ -3,8 +3,8 @@
 use crate::isr::prelude::*;
 
 /// Complexity of a scenario, apart from its length.
-pub(super) fn complexity(settings: &Settings, operations: &[Op]) -> u64 {
-    operations.iter().map(complexity_of).sum::<u64>() * 64 + oddness(settings)
+pub(super) fn complexity(model: &IsrModel, operations: &[Op]) -> u64 {
+    operations.iter().map(complexity_of).sum::<u64>() * 64 + oddness(&model.settings)
 }
 
 fn complexity_of(operation: &Op) -> u64 {
@@ -27,7 +27,7 @@ fn complexity_of(operation: &Op) -> u64 {
 }
 
 /// Adds simpler operations that may replace `operation`, the simplest first.
-pub(super) fn simpler(operation: Op, simpler: &mut Vec<Op>) {
+pub(super) fn simplify(operation: Op, simpler: &mut Vec<Op>) {
     let write = |key, value, ack| Op::Write { key, value, ack };
     let crash = |node| Op::Crash { node, lose_unfsynced: false };
     // The first message, and the one before `message`.
@@ -155,12 +155,4 @@ pub(super) fn renamed(settings: &Settings, operations: &[Op]) -> (Settings, Vec<
     });
     let operations = renamed.collect();
     (Settings { leader: NodeId::new(0), ..*settings }, operations)
-}
-
-/// The number of `thing` in the order of first use.
-pub(super) fn number_of<T: PartialEq>(thing: T, met: &mut Vec<T>) -> usize {
-    met.iter().position(|other| *other == thing).unwrap_or_else(|| {
-        met.push(thing);
-        met.len() - 1
-    })
 }

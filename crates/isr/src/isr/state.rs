@@ -5,35 +5,23 @@
 use crate::isr::prelude::*;
 use highwater_invariants::first_difference;
 
-/// Leader, epochs, ISR and high watermark, and which nodes are up.
-#[derive(Clone, Debug)]
-pub struct Controller {
-    pub nodes: NodeSet,
-    pub leader: NodeId,
-    pub leader_epoch: LeaderEpoch,
-    /// Starts at 1; each election increments it.
-    pub controller_epoch: u32,
-    pub isr: NodeSet,
-    pub high_watermark: Offset,
-    pub alive: NodeSet,
-    /// Counts the changes of the controller and of all replicas.
-    pub revision: u64,
+state! {
+    /// Leader, epochs, ISR and high watermark, and which nodes are up.
+    pub struct Controller(nodes: NodeSet, leader: NodeId) {
+        pub nodes: NodeSet = nodes,
+        pub leader: NodeId = leader,
+        pub leader_epoch: LeaderEpoch = LeaderEpoch(1),
+        /// Each election increments it.
+        pub controller_epoch: u32 = 1,
+        pub isr: NodeSet = nodes,
+        pub high_watermark: Offset,
+        pub alive: NodeSet = nodes,
+        /// Counts the changes of the controller and of all replicas.
+        pub revision: u64,
+    }
 }
 
 impl Controller {
-    pub fn new(nodes: NodeSet, leader: NodeId) -> Self {
-        Self {
-            nodes,
-            leader,
-            leader_epoch: LeaderEpoch(1),
-            controller_epoch: 1,
-            isr: nodes,
-            high_watermark: Offset::ZERO,
-            alive: nodes,
-            revision: 0,
-        }
-    }
-
     /// Returns whether `node` was not yet a member.
     pub fn join_isr(&mut self, node: NodeId) -> bool {
         !self.isr.contains(node) && self.changed().isr.insert(node)

@@ -25,43 +25,18 @@ pub enum Answer {
     Idle(u64),
 }
 
-impl Answer {
-    /// The kind of answer, without its values.
-    pub const fn in_short(self) -> &'static str {
-        match self {
-            Self::Done => "done",
-            Self::NotCaughtUp => "back, and not caught up",
-            Self::Written(_) => "acknowledged",
-            Self::Read { value: Some(_), .. } => "a value",
-            Self::Read { value: None, .. } => "no value",
-            Self::Idle(_) => "at rest",
-        }
-    }
-
-    /// The answer in full detail.
-    pub fn in_words(self) -> String {
-        match self {
-            Self::Done => "done".into(),
-            Self::NotCaughtUp => "it is back, and not caught up: the primary is down".into(),
-            Self::Written(offset) => format!("acknowledged at offset {offset}"),
-            Self::Read { offset, value } => {
-                let value = value.map_or("nothing".into(), value_in_words);
-                format!("{value}, through offset {offset}")
-            }
-            Self::Idle(1) => "at rest after 1 tick".into(),
-            Self::Idle(ticks) => format!("at rest after {ticks} ticks"),
-        }
-    }
-}
-
-/// The name of a value: `v1` for the first write.
-pub fn value_in_words(value: ValueId) -> String {
-    format!("v{}", value.index() + 1)
+answers! { Answer:
+    Self::Done => "done";
+    Self::NotCaughtUp => "back, and not caught up", "it is back, and not caught up: the primary is down";
+    Self::Written(offset) => "acknowledged", format!("acknowledged at offset {offset}");
+    Self::Read { offset, value: Some(it) } => "a value", format!("{}, through offset {offset}", value_name(it));
+    Self::Read { offset, value: None } => "no value", format!("nothing, through offset {offset}");
+    Self::Idle(1) => "at rest", "at rest after 1 tick";
+    Self::Idle(ticks) => "at rest", format!("at rest after {ticks} ticks");
 }
 
 impl State {
     /// Applies an operation, and records which guarantees it tested. A refused operation changes nothing.
-    #[inline]
     pub(super) fn apply(&mut self, operation: Op) -> Outcome<Answer> {
         self.news = News::default();
         let answer = self.perform(operation);

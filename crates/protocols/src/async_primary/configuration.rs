@@ -2,63 +2,32 @@
 
 use crate::async_primary::prelude::*;
 
-/// The configuration of a group, with the names of its nodes.
-#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct AsyncPrimaryConfiguration {
+configuration! { AsyncPrimaryConfiguration:
     /// The first primary.
-    pub primary: String,
+    primary: String = "primary".into(),
     /// The replicas; may be empty.
-    pub replicas: Vec<String>,
+    replicas: Vec<String> = vec!["replica-1".into(), "replica-2".into()],
     /// Capacity of the backlog: how many of the latest writes can be resent.
-    #[serde(rename = "backlog_size", deserialize_with = "number")]
-    pub backlog_entries: u64,
+    backlog_entries as "backlog_size": u64 = 8,
     /// Message delay in ticks.
-    #[serde(rename = "replication_delay", deserialize_with = "number")]
-    pub replication_delay_ticks: u64,
+    replication_delay_ticks as "replication_delay": u64 = 1,
     /// Recorded in the trace; has no effect.
-    pub seed: u64,
+    seed: u64 = 0,
 }
 
-impl Default for AsyncPrimaryConfiguration {
-    fn default() -> Self {
-        Self {
-            primary: "primary".into(),
-            replicas: vec!["replica-1".into(), "replica-2".into()],
-            backlog_entries: 8,
-            replication_delay_ticks: 1,
-            seed: 0,
-        }
-    }
-}
-
-/// The configuration of a group; ids replace names. The first node is the first primary.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Settings {
-    /// Number of nodes, including the primary.
-    pub nodes: usize,
+settings! {
+    /// Number of nodes. The first one starts as primary.
+    nodes: usize = 3,
     /// Capacity of the backlog: how many of the latest writes can be resent.
-    pub backlog_entries: usize,
+    backlog_entries: usize = 8,
     /// Message delay in ticks.
-    pub delay_ticks: u64,
+    delay_ticks: u64 = 1,
     /// Recorded in the trace; has no effect.
-    pub seed: u64,
+    seed: u64 = 0,
     /// Maximum messages in flight. A run that exceeds it ends, which bounds its memory.
-    pub messages_in_flight_max: usize,
+    messages_in_flight_max: usize = 10_000,
     /// The enabled rules.
-    pub rules: Rules,
-}
-
-impl Settings {
-    /// The reference simulator's defaults.
-    pub const DEFAULTS: Self = Self {
-        nodes: 3,
-        backlog_entries: 8,
-        delay_ticks: 1,
-        seed: 0,
-        messages_in_flight_max: 10_000,
-        rules: Rules::of(Variant::Published),
-    };
+    rules: Rules = Rules::of(Variant::Published),
 }
 
 impl AsyncPrimaryConfiguration {
@@ -68,9 +37,6 @@ impl AsyncPrimaryConfiguration {
     }
 
     /// Validates the configuration, in the order of PROTOCOL.md section 2.
-    ///
-    /// # Errors
-    /// The first invalid setting.
     pub fn check(&self) -> Result<Settings, Fault> {
         let positive = [
             (self.backlog_entries, "backlog_size must be positive"),

@@ -2,34 +2,18 @@
 
 use crate::async_primary::prelude::*;
 
-pub(super) const LEGEND: Legend = Legend {
-    group: "",
-    committed: "",
-    marks: &[Mark {
-        name: "synced",
-        meaning: "the last offset that survives a power loss",
-        is_usually_the_end: true,
-    }],
-};
-
-fn name(node: NodeId) -> String {
-    format!("node {}", node.index() + 1)
-}
+pub(super) const LEGEND: Legend = Legend { group: "", committed: "", marks: &[SYNCED] };
 
 pub(super) fn draw(state: &State, panel: &mut Panel) {
     let backlog = state.backlog.iter().map(|kept| kept.offset.to_string());
     panel.facts = vec![
-        ("primary", name(state.primary)),
+        ("primary", node_in_words(state.primary)),
         ("generation", state.generation.to_string()),
         ("backlog", format!("[{}]", backlog.collect::<Vec<_>>().join(" "))),
     ];
-    state.hosts.draw(panel, name, |node, actor| {
+    state.hosts.draw(panel, node_in_words, |node, actor| {
         let Replica { image, durable, .. } = &state.replicas[node];
-        actor.looks = Looks::of([
-            (Look::Leads, state.primary == node),
-            (Look::Down, !state.hosts.up.contains(node)),
-            (Look::CutOff, state.hosts.is_isolated(node)),
-        ]);
+        actor.looks = state.hosts.looks(node, state.primary == node);
         actor.epoch = Some(state.generation.into());
         let history = format!("{} through offset {}", image.replication_id, image.offset);
         actor.cells = vec![("", history)];
@@ -48,7 +32,7 @@ pub(super) fn draw(state: &State, panel: &mut Panel) {
             let entry = write(&id).0;
             // If writes are missing, only the last one is certain to be there.
             let is_known = image.is_whole || Some(id) == last_write;
-            let known = || format!("k{}={}", entry.key().0, value_in_words(entry.value()));
+            let known = || format!("k{}={}", entry.key().0, value_name(entry.value()));
             let text = if is_known { known() } else { "?".into() };
             LogEntry { epoch: entry.leader_epoch().0.into(), text }
         };
@@ -60,12 +44,10 @@ pub(super) fn draw(state: &State, panel: &mut Panel) {
     });
 }
 
-pub(super) const NAMES: Numbered = Numbered { node: [name; 2], value: value_in_words };
+pub(super) const NAMES: Numbered = Numbered { node: [node_in_words; 2], value: value_name };
 
 fn data_in_words(data: &Table) -> String {
-    let all: Vec<_> =
-        data.iter().map(|(key, value)| format!("k{}={}", key.0, value_in_words(value))).collect();
-    if all.is_empty() { "nothing".into() } else { all.join(" ") }
+    joined(data.iter().map(|(key, it)| format!("k{}={}", key.0, value_name(it))), " ", "nothing")
 }
 
 /// A state on one line, to explain a violation.
@@ -75,7 +57,11 @@ pub(super) fn in_words(_: &AsyncPrimaryModel, state: &State) -> String {
         let role = if id == state.primary { ", the primary," } else { "" };
         let down = if state.hosts.up.contains(id) { "" } else { "is down and " };
         let (data, history) = (data_in_words(&state.history.data(image.log)), image.replication_id);
-        format!("{}{role} {down}has {data} at offset {} of {history}", name(id), image.offset)
+        format!(
+            "{}{role} {down}has {data} at offset {} of {history}",
+            node_in_words(id),
+            image.offset
+        )
     });
     let limit = state.hosts.limit.map(|limit| format!("; {limit}"));
     nodes.collect::<Vec<_>>().join("; ") + &limit.unwrap_or_default()

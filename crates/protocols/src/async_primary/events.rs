@@ -24,6 +24,8 @@ const fn why(reason: RejectReason) -> &'static str {
 
 details! {
     ReplicationId: it, _names => it.to_string();
+    RejectReason: it, _names => it;
+    SyncMode: it, _names => it;
     EntryMode: it, _names => it;
 }
 
@@ -57,20 +59,16 @@ events! {
             => replica "applies offset {}, generation {}"(offset, entry.leader_epoch())
                 { appends: true, follows: DELIVERY };
         MessageIgnored "protocol_message_ignored" { message: MessageId, node: NodeId }
-            as { "message_id": message.0, "reason": "endpoint_not_alive" }
-            => node rejects "does not have it: {}"("its sender or its receiver is down".to_owned())
+            as { message_id = message, reason = "endpoint_not_alive" }
+            => node rejects "does not have it: {}"("its sender or its receiver is down")
                 { labels: &["ignored"], tone: Tone::Notable, follows: DELIVERY };
         MessageRejected "replication_message_rejected"
             { message: MessageId, packet: Packet, node: NodeId, reason: RejectReason }
             as {
-                "message_id": message.0,
-                "message_type": packet.kind(),
-                "source_primary": names.node(packet.source_primary),
-                "generation": packet.generation,
-                "replication_id": packet.replication_id.to_string(),
-                "reason": reason,
+                message_id = message, message_type = packet.kind(), source_primary = packet.source_primary,
+                generation = packet.generation, replication_id = packet.replication_id, reason,
             }
-            => node rejects "rejects it: {}"(why(*reason).to_owned())
+            => node rejects "rejects it: {}"(why(*reason))
                 { labels: &["rejects it", "rejects"], tone: Tone::Bad, follows: DELIVERY };
         ReplicaPromoted "replica_promoted"
             { old_primary: NodeId, new_primary: NodeId, replication_id: ReplicationId, offset: Offset }

@@ -10,7 +10,6 @@ use smallvec::SmallVec;
 use std::hash::Hasher;
 
 impl Identity for State {
-    #[inline]
     fn identify(&self, words: &mut Words) {
         self.identify_renamed(&Renaming::identity(self.settings.nodes), words);
     }
@@ -21,7 +20,6 @@ impl Identity for State {
 struct Met(SmallVec<[u32; 16]>);
 
 impl Met {
-    #[inline]
     fn place(&mut self, number: u32) -> u16 {
         let known = self.0.iter().position(|&other| other == number);
         let place = known.unwrap_or_else(|| {
@@ -91,19 +89,16 @@ impl Encoder<'_> {
         self.words.write_u8(self.renaming.node(node).index() as u8);
     }
 
-    #[inline]
     fn history_id(&mut self, id: ReplicationId) {
         let place = self.histories.place(id.0);
         self.words.write_u16(place);
     }
 
-    #[inline]
     fn write(&mut self, write: Option<WriteId>) {
         let place = write.map_or(0, |write| self.writes.place(write.0));
         self.words.write_u16(place);
     }
 
-    #[inline]
     fn image(&mut self, image: Image) {
         let Image { log, offset, replication_id, is_whole } = image;
         self.words.write_u32(offset.0);
@@ -118,7 +113,6 @@ impl Encoder<'_> {
         self.words.write_u16(0);
     }
 
-    #[inline]
     fn kept(&mut self, kept: &Kept) {
         let Kept { replication_id, offset, entry, after } = *kept;
         self.words.write_u32(offset.0);

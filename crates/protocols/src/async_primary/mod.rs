@@ -24,7 +24,7 @@ mod state;
 use crate::cluster::prelude::*;
 use crate::guest::Guest;
 use {
-    apply::{Answer, value_in_words},
+    apply::Answer,
     configuration::Settings,
     drawn::in_words,
     events::Event,

@@ -26,47 +26,6 @@ impl AsyncPrimaryModel {
     fn begin(&self, trace: AsyncPrimaryTrace) -> State {
         State::new(self.settings, trace)
     }
-
-    /// Adds the operations of clients and operators, and node faults.
-    fn offer_usual(&self, state: &State, offered: &mut Vec<Op>) {
-        let (up, keys) = (state.hosts.up, 0..self.offers.keys as u8);
-        if up.contains(state.primary) {
-            offered.extend(keys.clone().map(|key| Op::Write { key }));
-        }
-        offered.extend([Op::Tick, Op::RunUntilIdle]);
-        for node in state.hosts.all.iter() {
-            if !up.contains(node) {
-                offered.push(Op::Restart { node });
-                continue;
-            }
-            offered.extend(keys.clone().map(|key| Op::Read { node, key }));
-            offered.extend([Op::Fsync { node }, Op::Crash { node }, Op::CrashLosing { node }]);
-            offered.extend([Op::Isolate { node }, Op::Heal { node }]);
-            if node != state.primary {
-                offered.push(Op::Promote { node });
-            }
-        }
-    }
-
-    /// Adds faults of single messages and of one-way links.
-    fn offer_faults_of_network(&self, state: &State, offered: &mut Vec<Op>) {
-        for node in state.hosts.all.iter() {
-            let in_flight = state.in_flight_to(node).min(self.offers.messages.into()) as u8;
-            for message in 0..in_flight {
-                offered.push(Op::DropMessage { node, message });
-                offered.push(Op::DuplicateMessage { node, message });
-                let delays = 1..=self.offers.delay_ticks_max as u8;
-                offered.extend(delays.map(|ticks| Op::DelayMessage { node, message, ticks }));
-                if message + 1 < in_flight {
-                    offered.push(Op::ReorderMessage { node, message });
-                }
-            }
-            offered.extend(state.hosts.peers(node).map(|peer| {
-                let is_cut = state.hosts.network.is_cut(node, peer);
-                if is_cut { Op::HealLink { node, peer } } else { Op::CutLink { node, peer } }
-            }));
-        }
-    }
 }
 
 impl Model for AsyncPrimaryModel {
@@ -76,14 +35,37 @@ impl Model for AsyncPrimaryModel {
 
     group_model!("async", "async_primary::AsyncPrimaryModel", drawn, operation);
 
-    #[inline]
     fn offer(&self, state: &State, offered: &mut Vec<Op>) {
-        let before = offered.len();
-        self.offer_usual(state, offered);
-        if self.offers.has_faults_of_network() {
-            self.offer_faults_of_network(state, offered);
+        let (Hosts { all, up, .. }, Offers { keys, left_out, .. }) = (&state.hosts, self.offers);
+        offer! { offered, unless left_out;
+            Write { key in 0..keys as u8 } if up.contains(state.primary);
+            Tick {};
+            RunUntilIdle {};
         }
-        self.offers.select(offered, before);
+        for (node, is_up) in all.iter().map(|node| (node, up.contains(node))) {
+            offer! { offered, unless left_out;
+                Restart { node } if !is_up;
+                Read { node, key in 0..keys as u8 } if is_up;
+                Fsync { node } if is_up;
+                Crash { node } if is_up;
+                CrashLosing { node } if is_up;
+                Isolate { node } if is_up;
+                Heal { node } if is_up;
+                Promote { node } if is_up && node != state.primary;
+            }
+        }
+        for node in all.iter().filter(|_| self.offers.has_faults_of_network()) {
+            let in_flight = state.in_flight_to(node).min(self.offers.messages.into()) as u8;
+            for message in 0..in_flight {
+                offer! { offered, unless left_out;
+                    DropMessage { node, message };
+                    DuplicateMessage { node, message };
+                    DelayMessage { node, message, ticks in 1..=self.offers.delay_ticks_max as u8 };
+                    ReorderMessage { node, message } if message + 1 < in_flight;
+                }
+            }
+            offer!(offered, unless left_out, links of node in state.hosts);
+        }
     }
 
     fn parameters() -> Vec<Parameter<Self>> {
@@ -100,8 +82,7 @@ impl Model for AsyncPrimaryModel {
     }
 
     fn title(&self) -> String {
-        let off: String = rules_off(self).iter().map(|rule| format!(" without {rule}")).collect();
-        format!("async {}{off}", self.settings.rules.variant())
+        format!("async {}", self.settings.rules.joined(" without "))
     }
 
     /// Small parameters, one key, and no faults of single messages.

@@ -69,13 +69,9 @@ pub struct ShownPacket {
 impl Carried for ShownPacket {
     fn details(&self, _sender: NodeId, names: &dyn TraceNames) -> Value {
         let Packet { source_primary, generation, replication_id, content } = self.packet;
-        let mut details = json!({
-            "type": self.packet.kind(),
-            "source_primary": names.node(source_primary),
-            "generation": generation,
-            "replication_id": replication_id.to_string(),
-            "offset": self.packet.offset().0,
-        });
+        let mut details = object! { names:
+            type = self.packet.kind(), source_primary, generation, replication_id, offset = self.packet.offset(),
+        };
         match content {
             Content::Entry { mode, kept: Kept { entry, .. } } => {
                 details["mode"] = json!(mode);

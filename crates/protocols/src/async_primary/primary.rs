@@ -24,11 +24,8 @@ pub type AsyncPrimaryCluster = GroupCluster<State>;
 pub type GoldenAsyncPrimary<const HARDENED: bool = false> = GoldenCluster<State, HARDENED>;
 
 impl Group for State {
-    type Configuration = AsyncPrimaryConfiguration;
-    type Settings = Settings;
-    type Message = Packet;
-    type Shown = ShownPacket;
-    type Event = Event;
+    group_requests!(AsyncPrimaryConfiguration, Packet, ShownPacket, Guard);
+    group_requests!(primary);
 
     const PROTOCOL: &'static str = "async primary";
     const FORMAT: &'static str = "async-scenario/1";
@@ -42,43 +39,27 @@ impl Group for State {
         Ok((configuration.nodes(), Self::new(change(configuration.check()?), trace)))
     }
 
-    fn under(variant: Variant, settings: Settings) -> Settings {
-        Settings { rules: Rules::of(variant), ..settings }
-    }
-
     fn limited(settings: Settings) -> Settings {
         let Settings { messages_in_flight_max, .. } = Settings::DEFAULTS;
         Settings { messages_in_flight_max, ..settings }
     }
 
-    fn leader(&self, excluded: Option<NodeId>) -> Option<NodeId> {
-        Some(self.primary).filter(|&primary| Some(primary) != excluded)
-    }
-
-    fn hosts(&self) -> &Hosts<Packet, ShownPacket, Event> {
-        &self.hosts
-    }
-
     fn to_golden(&self, names: &ClusterNames) -> Value {
         let node = |node| {
             let Replica { image, durable, sync_mode } = &self.replicas[node];
-            let replica = json!({
-                "alive": self.hosts.up.contains(node),
-                "role": if node == self.primary { "primary" } else { "replica" },
-                "replication_id": image.replication_id.to_string(),
-                "offset": image.offset.0,
-                "data": names.table(&self.history.data(image.log)),
-                "sync_mode": sync_mode,
-                "durable_offset": durable.offset.0,
-            });
+            let replica = object! { names:
+                alive = self.hosts.up.contains(node),
+                role = if node == self.primary { "primary" } else { "replica" },
+                replication_id = image.replication_id, offset = image.offset, data = self.history.data(image.log),
+                sync_mode, durable_offset = durable.offset,
+            };
             (names.node(node), replica)
         };
-        json!({
-            "tick": self.hosts.now().0,
-            "primary": names.node(self.primary),
-            "backlog_offsets": self.backlog.iter().map(|kept| kept.offset.0).collect::<Vec<_>>(),
-            "nodes": self.hosts.all.iter().map(node).collect::<Map<_, _>>(),
-        })
+        object! { names:
+            tick = self.hosts.now(), primary = self.primary,
+            backlog_offsets = self.backlog.iter().map(|kept| kept.offset.0).collect::<Value>(),
+            nodes = self.hosts.all.iter().map(node).collect::<Value>(),
+        }
     }
 
     /// The primary answers before any replica has the write.
@@ -141,12 +122,19 @@ impl Group for State {
         self.hosts.network.in_flight() == 0 && self.lagging().next().is_none()
     }
 
-    /// The protocol checks neither the new primary's data nor its links.
-    fn promote(&mut self, node: NodeId) -> Granted<()> {
+    fn fsync(&mut self, node: NodeId) -> Granted<()> {
         self.hosts.require_up(node)?;
-        if node == self.primary {
-            return Err(Refusal::AlreadyPrimary(node));
-        }
+        let replica = &mut self.replicas[node];
+        replica.durable = replica.image;
+        let offset = replica.image.offset;
+        self.hosts.tell(|| Event::NodeFsynced { node, offset });
+        Ok(())
+    }
+}
+
+impl State {
+    /// The protocol checks neither the new primary's data nor its links.
+    fn take_over(&mut self, node: NodeId) {
         let old_primary = std::mem::replace(&mut self.primary, node);
         self.generation += 1;
         self.backlog.clear();
@@ -160,55 +148,12 @@ impl Group for State {
         let new_primary = node;
         let event = Event::ReplicaPromoted { old_primary, new_primary, replication_id, offset };
         self.hosts.tell(|| event);
-        for peer in self.hosts.peers(node) {
-            if self.hosts.up.contains(peer) {
-                self.synchronize(peer)?;
-            }
-        }
-        Ok(())
     }
 
-    fn fsync(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        let replica = &mut self.replicas[node];
-        replica.durable = replica.image;
-        let offset = replica.image.offset;
-        self.hosts.tell(|| Event::NodeFsynced { node, offset });
-        Ok(())
-    }
-
-    fn crash(&mut self, node: NodeId, lost_unfsynced: bool) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        if lost_unfsynced {
-            self.lose(node);
-        }
-        self.hosts.take_down(node);
-        self.hosts.tell(|| Event::NodeCrashed { node, lost_unfsynced });
-        Ok(())
-    }
-
-    fn restart(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.bring_up(node)?;
-        self.hosts.tell(|| Event::NodeRestarted { node });
+    fn come_back(&mut self, node: NodeId) -> Granted<()> {
         if node == self.primary { Ok(()) } else { self.synchronize(node) }
     }
 
-    fn isolate(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        self.hosts.isolate(node);
-        self.hosts.tell(|| Event::NodeIsolated { node });
-        Ok(())
-    }
-
-    fn heal(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        self.hosts.reconnect(node);
-        self.hosts.tell(|| Event::NodeHealed { node });
-        if node == self.primary { Ok(()) } else { self.synchronize(node) }
-    }
-}
-
-impl State {
     /// Resets a node to its durable data.
     fn lose(&mut self, node: NodeId) {
         let Replica { image, durable, .. } = &mut self.replicas[node];

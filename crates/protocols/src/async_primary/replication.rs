@@ -79,7 +79,6 @@ impl State {
     }
 
     /// Why a message is stale; `None` if it is current.
-    #[inline]
     pub(super) fn why_stale(&self, source: NodeId, packet: Packet) -> Option<RejectReason> {
         if source != self.primary || packet.source_primary != self.primary {
             return Some(RejectReason::NonCurrentPrimary);

@@ -52,7 +52,6 @@ impl Default for Image {
 
 impl Image {
     /// Whether both claim the same offset of the same history.
-    #[inline]
     pub fn is_at(self, other: Self) -> bool {
         self.replication_id == other.replication_id && self.offset == other.offset
     }
@@ -86,43 +85,30 @@ pub struct Replica {
 /// The recorded events of a group.
 pub type AsyncPrimaryTrace = Trace<ShownPacket, Event>;
 
-/// A primary, its replicas, a clock and a network (PROTOCOL.md section 3). Callers with names and byte strings
-/// use [`AsyncPrimaryCluster`](crate::async_primary::AsyncPrimaryCluster).
-#[derive(Debug)]
-pub struct State {
-    pub(super) settings: Settings,
-    pub(super) hosts: Hosts<Packet, ShownPacket, Event>,
-    pub(super) primary: NodeId,
-    /// Starts at 1, and grows with each promotion and each new history.
-    pub(super) generation: u32,
-    /// The latest writes, oldest first, to resend to replicas.
-    pub(super) backlog: Vec<Kept>,
-    pub(super) replicas: PerNode<Replica>,
-    pub(super) history: History<Entry>,
-    /// Ghost state for drawings: all writes by number, each with its predecessor.
-    pub(super) writes: Vec<(Entry, Option<WriteId>)>,
-    /// The guarantees that the last operation tested, by [`Promise`].
-    pub(super) news: News,
+state! {
+    /// A primary, its replicas, a clock and a network (PROTOCOL.md section 3). Callers with names and byte strings
+    /// use [`AsyncPrimaryCluster`](crate::async_primary::AsyncPrimaryCluster).
+    pub struct State(settings: Settings, trace: AsyncPrimaryTrace) {
+        pub(super) settings: Settings = settings,
+        pub(super) hosts: Hosts<Packet, ShownPacket, Event> = Hosts::new(settings.nodes, settings.delay_ticks, trace),
+        pub(super) primary: NodeId = NodeId::new(0),
+        /// Starts at 1, and grows with each promotion and each new history.
+        pub(super) generation: u32 = ReplicationId::FIRST.0,
+        /// The latest writes, oldest first, to resend to replicas.
+        pub(super) backlog: Vec<Kept> as copied,
+        pub(super) replicas: PerNode<Replica> = PerNode::new(settings.nodes, Replica::default),
+        pub(super) history: History<Entry>,
+        /// Ghost state for drawings: all writes by number, each with its predecessor.
+        pub(super) writes: Vec<(Entry, Option<WriteId>)> as copied,
+        /// The guarantees that the last operation tested, by [`Promise`].
+        pub(super) news: News,
+    }
 }
-
-clone_in_place!(State: copied { backlog, writes } cloned {
-    settings, hosts, primary, generation, replicas, history, news,
-});
 
 impl State {
     /// A new group without writes.
     pub fn new(settings: Settings, trace: AsyncPrimaryTrace) -> Self {
-        let mut state = Self {
-            settings,
-            hosts: Hosts::new(settings.nodes, settings.delay_ticks, trace),
-            primary: NodeId::new(0),
-            generation: ReplicationId::FIRST.0,
-            backlog: Vec::new(),
-            replicas: PerNode::new(settings.nodes, Replica::default),
-            history: History::default(),
-            writes: Vec::new(),
-            news: News::default(),
-        };
+        let mut state = Self::initial(settings, trace);
         let (seed, backlog_size) = (settings.seed, settings.backlog_entries);
         let (primary, replication_id) = (state.primary, ReplicationId::FIRST);
         let peers = state.hosts.peers(primary);
@@ -134,23 +120,15 @@ impl State {
         state
     }
 
-    #[inline]
-    pub(super) fn has(&self, guard: Guard) -> bool {
-        self.settings.rules.has(guard)
-    }
-
-    #[inline]
     pub(super) fn image(&self, node: NodeId) -> Image {
         self.replicas[node].image
     }
 
-    #[inline]
     pub(super) fn primary_image(&self) -> Image {
         self.image(self.primary)
     }
 
     /// Ghost: the last write of an image. The protocol never reads it.
-    #[inline]
     pub(super) fn last_write(&self, image: Image) -> Option<WriteId> {
         self.history.get(image.log).write()
     }
@@ -160,7 +138,6 @@ impl State {
         one.log == other.log || self.history.data(one.log) == self.history.data(other.log)
     }
 
-    #[inline]
     pub(super) fn apply_write(&mut self, node: NodeId, Kept { offset, entry, after, .. }: Kept) {
         let follows = self.last_write(self.image(node)) == after;
         let image = &mut self.replicas[node].image;

@@ -16,76 +16,44 @@ pub struct Answered {
     pub reads: u8,
 }
 
-impl Answered {
-    /// The kind of answer, without its values.
-    pub(super) const fn in_short(self) -> &'static str {
-        match (self.writes, self.reads) {
-            (0, 0) => "done",
-            (_, 0) => "write acknowledged",
-            (0, _) => "read served",
-            _ => "write acknowledged, read served",
-        }
-    }
-
-    pub(super) fn in_words(self) -> String {
-        self.in_short().into()
-    }
+answers! { Answered:
+    Self { writes: 0, reads: 0 } => "done";
+    Self { reads: 0, .. } => "write acknowledged";
+    Self { writes: 0, .. } => "read served";
+    _ => "write acknowledged, read served";
 }
 
 /// Adds the operations worth trying in a state, network faults after the others.
 pub(super) fn offer(model: &RaftModel, group: &RaftGroup, offered: &mut Vec<Op>) {
     let Hosts { all, up, network, .. } = &group.hosts;
     let leading = || all.iter().filter(|&node| group.members[node].leads());
-    for node in leading() {
-        for key in 0..model.keys {
-            if group.values < u8::MAX {
-                offered.push(Op::Write { node, key, value: group.values + 1 });
-            }
-            offered.extend([Op::Read { node, key }, Op::ReadAtOnce { node, key }]);
-        }
+    for (node, key) in leading().flat_map(|node| (0..model.keys).map(move |key| (node, key))) {
+        offered.extend(group.values.checked_add(1).map(|value| Op::Write { node, key, value }));
+        offered.extend([Op::Read { node, key }, Op::ReadAtOnce { node, key }]);
     }
     // Without messages and leaders, a tick has no effect.
     let in_flight = network.in_flight();
-    if in_flight > 0 || leading().next().is_some() {
-        offered.push(Op::Tick);
-    }
+    offered.extend((in_flight > 0 || leading().next().is_some()).then_some(Op::Tick));
     for node in all.iter() {
-        if up.contains(node) {
-            if !group.members[node].leads() {
-                offered.push(Op::TimeOut { node });
-            }
-            offered.push(Op::Crash { node });
-        } else {
-            offered.push(Op::Restart { node });
+        offer! { offered, unless 0;
+            TimeOut { node } if up.contains(node) && !group.members[node].leads();
+            Crash { node } if up.contains(node);
+            Restart { node } if !up.contains(node);
+            Isolate { node } if !network.is_isolated(node, *all);
+            Heal { node } if all.iter().any(|peer| network.is_cut(node, peer) || network.is_cut(peer, node));
         }
-        if !network.is_isolated(node, *all) {
-            offered.push(Op::Isolate { node });
-        }
-        let peers = || group.hosts.peers(node);
-        if peers().any(|peer| network.is_cut(node, peer) || network.is_cut(peer, node)) {
-            offered.push(Op::Heal { node });
-        }
-        offered.extend(peers().map(|peer| {
-            if network.is_cut(node, peer) {
-                Op::HealLink { node, peer }
-            } else {
-                Op::CutLink { node, peer }
-            }
-        }));
+        offer!(offered, unless 0, links of node in group.hosts);
     }
     for nth in 0..in_flight.min(u8::MAX.into()) as u8 {
         offered.extend([Op::DropMessage { nth }, Op::DuplicateMessage { nth }]);
         offered.extend([1, 4].map(|ticks| Op::DelayMessage { nth, ticks }));
-        if usize::from(nth) + 1 < in_flight {
-            offered.push(Op::ReorderMessage { nth });
-        }
+        offered.extend((usize::from(nth) + 1 < in_flight).then_some(Op::ReorderMessage { nth }));
     }
     offered.extend([Op::Wait, Op::Recover]);
 }
 
 impl RaftGroup {
     /// Applies an operation. A refused one changes nothing.
-    #[inline]
     pub(super) fn apply(&mut self, operation: Op) -> Outcome<Answered> {
         // `news` lists the guarantees that the last operation tested. A refused operation leaves the list as it was.
         let news = std::mem::take(&mut self.promises.news);

@@ -49,7 +49,6 @@ impl RaftGroup {
     }
 
     /// Whether the leader may still acknowledge a write, because it leads in the same term.
-    #[inline]
     pub(super) fn may_be_committed(&self, ticket: &Ticket) -> bool {
         let leader = &self.members[ticket.leader];
         leader.leads() && leader.term == ticket.term || !self.has(RaftRule::AnswerOwnTerm)

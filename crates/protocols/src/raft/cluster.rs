@@ -41,11 +41,7 @@ impl RaftGroup {
 }
 
 impl Group for RaftGroup {
-    type Configuration = RaftConfiguration;
-    type Settings = Settings;
-    type Message = Message;
-    type Shown = ShownMessage;
-    type Event = Event;
+    group_requests!(RaftConfiguration, Message, ShownMessage, RaftRule);
 
     const PROTOCOL: &'static str = "Raft";
     const FORMAT: &'static str = "raft-scenario/1";
@@ -64,46 +60,30 @@ impl Group for RaftGroup {
         Ok((configuration.nodes.clone(), group))
     }
 
-    fn under(variant: Variant, settings: Settings) -> Settings {
-        Settings { rules: Rules::of(variant), ..settings }
-    }
-
     fn to_golden(&self, names: &ClusterNames) -> Value {
         let node = |node| {
             let (member, history) = (&self.members[node], &self.history);
             let written = history.read(member.applied).filter_map(|entry| entry.write);
             let data = written.map(|write| (names.key_name(write.key), names.value(write.value)));
-            let node_json = json!({
-                "alive": self.hosts.up.contains(node),
-                "role": member.role.name(),
-                "current_term": member.term,
-                "voted_for": member.vote.map(|vote| names.node_name(vote)),
-                "log": history.read(member.log).map(|it| it.to_json(it.index, names)).collect::<Vec<_>>(),
-                "commit_index": self.commit_index(node),
-                "last_applied": self.commit_index(node),
-                "durable_index": self.last_index(node),
-                "data": data.collect::<Map<_, _>>(),
-            });
+            let node_json = object! { names:
+                alive = self.hosts.up.contains(node), role = member.role.name(), current_term = member.term,
+                voted_for = member.vote.map(|vote| names.node_name(vote)),
+                log = history.read(member.log).map(|it| it.to_json(it.index, names)).collect::<Value>(),
+                commit_index = self.commit_index(node), last_applied = self.commit_index(node),
+                durable_index = self.last_index(node), data = data.collect::<Value>(),
+            };
             (names.node(node), node_json)
         };
         let leader = self.leader(None).map_or("", |leader| names.node_name(leader));
-        let nodes: Map<_, _> = self.hosts.all.iter().map(node).collect();
-        json!({"tick": self.hosts.now().0, "leader": leader, "nodes": nodes})
-    }
-
-    fn hosts(&self) -> &Hosts<Message, ShownMessage, Event> {
-        &self.hosts
+        let nodes: Value = self.hosts.all.iter().map(node).collect();
+        object! { names: tick = self.hosts.now(), leader, nodes }
     }
 
     /// The leader for clients: of the nodes that believe they lead, the first with the highest term.
     fn leader(&self, excluded: Option<NodeId>) -> Option<NodeId> {
         let leading = |node: &NodeId| Some(*node) != excluded && self.members[*node].leads();
         let leading = self.hosts.all.iter().filter(leading);
-        leading.reduce(
-            |best, node| {
-                if self.members[node].term > self.members[best].term { node } else { best }
-            },
-        )
+        leading.min_by_key(|&node| std::cmp::Reverse(self.members[node].term))
     }
 
     fn write(&mut self, key: KeyId, value: ValueId, ack: AckLevel) -> Granted<(Offset, bool)> {

@@ -4,39 +4,25 @@ use crate::conform;
 use crate::raft::prelude::*;
 use serde::Deserializer;
 
-/// The configuration of a group (PROTOCOL.md section 2).
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Settings {
+settings! {
     /// Number of nodes.
-    pub nodes: usize,
+    nodes: usize = 3,
     /// Minimum and maximum election timeout in ticks.
-    pub election_timeout_ticks: (u64, u64),
+    election_timeout_ticks: (u64, u64) = (8, 14),
     /// Ticks between a leader's heartbeats.
-    pub heartbeat_interval_ticks: u64,
+    heartbeat_interval_ticks: u64 = 2,
     /// Message delay in ticks.
-    pub network_delay_ticks: u64,
+    network_delay_ticks: u64 = 1,
     /// Maximum entries per append. The reference has no limit.
-    pub append_entries_max: Index,
+    append_entries_max: Index = Index::MAX,
     /// The seed of the election timeouts, unless these are given.
-    pub seed: u64,
+    seed: u64 = 0,
     /// The enabled rules.
-    pub rules: Rules,
+    rules: Rules = Rules::of(Variant::Published),
 }
 
 impl Settings {
-    /// The default settings.
-    pub const DEFAULTS: Self = Self {
-        nodes: 3,
-        election_timeout_ticks: (8, 14),
-        heartbeat_interval_ticks: 2,
-        network_delay_ticks: 1,
-        append_entries_max: Index::MAX,
-        seed: 0,
-        rules: Rules::of(Variant::Published),
-    };
-
     /// The size of a majority.
-    #[inline]
     pub const fn quorum(&self) -> usize {
         self.nodes / 2 + 1
     }
@@ -47,36 +33,18 @@ impl Settings {
     }
 }
 
-/// The configuration of a group, with the names of its nodes.
-#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct RaftConfiguration {
+configuration! { RaftConfiguration:
     /// The names of the nodes.
-    pub nodes: Vec<String>,
+    nodes: Vec<String> = (1..=Settings::DEFAULTS.nodes).map(|number| format!("node-{number}")).collect(),
     /// See [`Settings::election_timeout_ticks`].
     #[serde(rename = "election_timeout_range", deserialize_with = "numbers")]
-    pub election_timeout_ticks: (u64, u64),
+    election_timeout_ticks: (u64, u64) = Settings::DEFAULTS.election_timeout_ticks,
     /// See [`Settings::heartbeat_interval_ticks`].
-    #[serde(rename = "heartbeat_interval", deserialize_with = "number")]
-    pub heartbeat_interval_ticks: u64,
+    heartbeat_interval_ticks as "heartbeat_interval": u64 = Settings::DEFAULTS.heartbeat_interval_ticks,
     /// See [`Settings::network_delay_ticks`].
-    #[serde(rename = "network_delay", deserialize_with = "number")]
-    pub network_delay_ticks: u64,
+    network_delay_ticks as "network_delay": u64 = Settings::DEFAULTS.network_delay_ticks,
     /// See [`Settings::seed`].
-    pub seed: u64,
-}
-
-impl Default for RaftConfiguration {
-    fn default() -> Self {
-        let settings = Settings::DEFAULTS;
-        Self {
-            nodes: (1..=settings.nodes).map(|number| format!("node-{number}")).collect(),
-            election_timeout_ticks: settings.election_timeout_ticks,
-            heartbeat_interval_ticks: settings.heartbeat_interval_ticks,
-            network_delay_ticks: settings.network_delay_ticks,
-            seed: settings.seed,
-        }
-    }
+    seed: u64 = Settings::DEFAULTS.seed,
 }
 
 /// Reads a pair of numbers from a golden run's configuration.
@@ -90,9 +58,7 @@ impl RaftConfiguration {
     pub fn check(&self) -> Result<Settings, Fault> {
         let (low, high) = self.election_timeout_ticks;
         let (heartbeat, delay) = (self.heartbeat_interval_ticks, self.network_delay_ticks);
-        let is_there_before = |(place, name): (usize, &String)| self.nodes[..place].contains(name);
-        let refused = if self.nodes.len() < 3 || self.nodes.iter().enumerate().any(is_there_before)
-        {
+        let refused = if self.nodes.len() < 3 || has_twins(&self.nodes) {
             "Raft requires at least three unique node IDs"
         } else if self.nodes.len() > MAX_NODE_IDS {
             "a group has more nodes than there is room for"

@@ -12,35 +12,23 @@ pub(super) const LEGEND: Legend = Legend {
     }],
 };
 
-/// The name of a node, as in operations.
-fn node_name(node: NodeId) -> String {
-    format!("node {}", node.index() + 1)
-}
-
-pub(super) const NAMES: Numbered = Numbered {
-    node: [|node| format!("node-{}", node.index() + 1), node_name],
-    value: |value| format!("v{}", value.index() + 1),
-};
+pub(super) const NAMES: Numbered = Numbered { node: [node_name, node_in_words], value: value_name };
 
 pub(super) fn draw(group: &RaftGroup, panel: &mut Panel) {
     let (history, promises) = (&group.history, &group.promises);
     panel.facts = vec![
-        ("leader", group.leader(None).map_or("nobody".into(), node_name)),
+        ("leader", group.leader(None).map_or("nobody".into(), node_in_words)),
         ("acknowledged through", history.last_index(promises.acknowledged).to_string()),
     ];
     panel.committed = Some(history.last_index(promises.committed).into());
     panel.waiting.clear();
     panel.waiting.extend(group.writes.iter().map(|ticket| u64::from(ticket.index)));
-    group.hosts.draw(panel, node_name, |node, actor| {
+    group.hosts.draw(panel, node_in_words, |node, actor| {
         let member = &group.members[node];
-        actor.looks = Looks::of([
-            (Look::Leads, member.leads()),
-            (Look::Down, !group.hosts.up.contains(node)),
-            (Look::CutOff, group.hosts.is_isolated(node)),
-        ]);
+        actor.looks = group.hosts.looks(node, member.leads());
         actor.epoch = Some(member.term.into());
         let stands = (member.role == Role::Candidate).then(|| ("", "stands for election".into()));
-        let vote = member.vote.map_or("nobody".into(), node_name);
+        let vote = member.vote.map_or("nobody".into(), node_in_words);
         actor.cells = stands.into_iter().collect();
         actor.cells.extend([("term", member.term.to_string()), ("voted for", vote)]);
         actor.marks = vec![Some(group.commit_index(node).into())];
@@ -65,7 +53,7 @@ pub(super) fn in_words(_: &RaftModel, group: &RaftGroup) -> String {
             EntryId::START => String::new(),
             applied => format!(", applied {}", log(applied)),
         };
-        let (name, term, log) = (node_name(node), member.term, log(member.log));
+        let (name, term, log) = (node_in_words(node), member.term, log(member.log));
         format!("; {name} ({role}, term {term}) has {log}{applied}")
     });
     format!(

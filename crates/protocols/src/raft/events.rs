@@ -67,11 +67,8 @@ events! {
             => leader "commits through index {}"(commit_index) { labels: &["commits {0}"] };
         EntryApplied "raft_entry_applied" { node: NodeId, index: Index, term: Term, write: Option<Write> }
             as {
-                "node": names.node(*node),
-                "index": index,
-                "term": term,
-                "key": write.map(|write| names.key(write.key)),
-                "value": write.map(|write| names.value(write.value)),
+                node, index, term, key = write.map(|write| names.key(write.key)),
+                value = write.map(|write| names.value(write.value)),
             }
             => node "applies index {}: {}"(index, write.map_or("a no-op".into(), |write| names.write_called(write.key, write.value)))
                 { labels: &["applies {0}"] };
@@ -84,7 +81,7 @@ events! {
             { leader: NodeId, level: ReadLevel, key: KeyId, value: Option<ValueId>, commit_index: Index }
             => leader "answers a read of {}: {}"(key, value) { labels: &["read: {1}"] };
         MessageIgnored "raft_message_ignored" { message_id: MessageId }
-            as { "message_id": message_id.0, "reason": "endpoint_not_alive" }
+            as { message_id, reason = "endpoint_not_alive" }
             => "message {} is ignored: one of its ends is down"(message_id);
         NodeFsynced "raft_node_fsynced" { node: NodeId, durable_index: Index, current_term: Term };
         NodeCrashed "raft_node_crashed"

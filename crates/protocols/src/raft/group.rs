@@ -63,7 +63,6 @@ pub(super) const fn short(index: Index) -> u16 {
 
 impl Member {
     /// Whether it believes it leads.
-    #[inline]
     pub fn leads(&self) -> bool {
         self.role == Role::Leader
     }
@@ -75,46 +74,32 @@ impl Member {
     }
 }
 
-/// A group of nodes with one replicated log (PROTOCOL.md section 4), and its clients. For names and byte strings, use
-/// [`RaftCluster`](crate::raft::RaftCluster).
-#[derive(Debug)]
-pub struct RaftGroup {
-    pub(super) settings: Settings,
-    pub(super) timeouts: Timeouts,
-    pub(super) hosts: Hosts<Message, ShownMessage, Event>,
-    pub(super) history: History,
-    pub(super) members: PerNode<Member>,
-    /// Writes of non-blocking clients that wait for a quorum.
-    pub(super) writes: SmallVec<[Ticket; 2]>,
-    /// LINEARIZABLE reads that wait for a quorum, oldest first.
-    pub(super) reads: SmallVec<[WaitingRead; 2]>,
-    /// Number of reads started, used as their ids.
-    pub(super) reads_started: ReadContext,
-    /// The highest value written so far, so that each write gets a new one.
-    pub(super) values: u8,
-    /// Ghost state: the commitments so far, which no node knows completely.
-    pub(super) promises: Promises,
+state! {
+    /// A group of nodes with one replicated log (PROTOCOL.md section 4), and its clients. For names and byte strings, use
+    /// [`RaftCluster`](crate::raft::RaftCluster).
+    pub struct RaftGroup(settings: Settings, timeouts: Timeouts, trace: RaftTrace) {
+        pub(super) settings: Settings = settings,
+        pub(super) timeouts: Timeouts = timeouts,
+        pub(super) hosts: Hosts<Message, ShownMessage, Event> = Hosts::new(settings.nodes, settings.network_delay_ticks, trace),
+        pub(super) history: History = History::new(Said::default()),
+        pub(super) members: PerNode<Member> = PerNode::new(settings.nodes, Member::default),
+        /// Writes of non-blocking clients that wait for a quorum.
+        pub(super) writes: SmallVec<[Ticket; 2]> as copied,
+        /// LINEARIZABLE reads that wait for a quorum, oldest first.
+        pub(super) reads: SmallVec<[WaitingRead; 2]> as copied,
+        /// Number of reads started, used as their ids.
+        pub(super) reads_started: ReadContext,
+        /// The highest value written so far, so that each write gets a new one.
+        pub(super) values: u8,
+        /// Ghost state: the commitments so far, which no node knows completely.
+        pub(super) promises: Promises,
+    }
 }
-
-clone_in_place!(RaftGroup: copied { writes, reads } cloned {
-    settings, timeouts, hosts, history, members, reads_started, values, promises,
-});
 
 impl RaftGroup {
     /// A new group without a leader.
     pub fn new(settings: Settings, timeouts: Timeouts, trace: RaftTrace) -> Self {
-        let mut group = Self {
-            settings,
-            timeouts,
-            hosts: Hosts::new(settings.nodes, settings.network_delay_ticks, trace),
-            history: History::new(Said::default()),
-            members: PerNode::new(settings.nodes, Member::default),
-            writes: SmallVec::new(),
-            reads: SmallVec::new(),
-            reads_started: 0,
-            values: 0,
-            promises: Promises::default(),
-        };
+        let mut group = Self::initial(settings, timeouts, trace);
         let seed = settings.seed;
         group.hosts.tell(|| Event::NetworkCreated { seed });
         for node in group.hosts.all.iter() {
@@ -136,13 +121,11 @@ impl RaftGroup {
     }
 
     /// The commit index of `node`.
-    #[inline]
     pub(super) fn commit_index(&self, node: NodeId) -> Index {
         self.history.last_index(self.members[node].applied)
     }
 
     /// The index of the last entry in the log of `node`.
-    #[inline]
     pub(super) fn last_index(&self, node: NodeId) -> Index {
         self.history.last_index(self.members[node].log)
     }
@@ -155,13 +138,7 @@ impl RaftGroup {
         self.leader(None).is_some() && up.all(is_same)
     }
 
-    #[inline]
-    pub(super) fn has(&self, rule: RaftRule) -> bool {
-        self.settings.rules.has(rule)
-    }
-
     /// Picks a new election deadline for `node` (PROTOCOL.md section 3).
-    #[inline]
     pub(super) fn draw(&mut self, node: NodeId) {
         let member = &mut self.members[node];
         let timeout = self.timeouts.draw(node, member.term);
@@ -171,7 +148,6 @@ impl RaftGroup {
         self.hosts.tell(|| Event::DeadlineReset { node, deadline, timeout });
     }
 
-    #[inline]
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, message: Message) {
         self.hosts.send(from, to, message, || message.shown(&self.history));
     }

@@ -56,7 +56,6 @@ pub struct Appended {
 
 impl Message {
     /// The term in which it was sent.
-    #[inline]
     pub fn term(&self) -> Term {
         match *self {
             // A pre-vote's answer is stale only if both of its terms are.
@@ -97,44 +96,29 @@ impl Carried for ShownMessage {
     fn details(&self, sender: NodeId, names: &dyn TraceNames) -> Value {
         let (sender, known) = (names.node(sender), self.known);
         let question = |kind: &str, term: Term| {
-            json!({
-                "type": kind,
-                "term": term,
-                "candidate_id": sender,
-                "last_log_index": known.index,
-                "last_log_term": known.term,
-            })
+            object! { names:
+                type = kind, term, candidate_id = sender, last_log_index = known.index, last_log_term = known.term,
+            }
         };
         match self.message {
             Message::RequestVote { term, .. } => question("request_vote", term),
             Message::Ask { term, .. } => question("pre_vote", term),
             Message::Vote { term, is_granted } => {
-                json!({"type": "request_vote_response", "term": term, "granted": is_granted})
+                object! { names: type = "request_vote_response", term, granted = is_granted }
             }
-            Message::Answer { asked, term, is_yes } => json!({
-                "type": "pre_vote_response",
-                "asked": asked,
-                "term": term,
-                "granted": is_yes,
-            }),
-            Message::Append(Append { term, previous, commit_index, read, .. }) => json!({
-                "type": "append_entries",
-                "term": term,
-                "leader_id": sender,
-                "prev_log_index": previous,
-                "prev_log_term": known.term,
-                "entries": self.entries.iter().map(|it| it.to_json(it.index, names)).collect::<Vec<_>>(),
-                "leader_commit": commit_index,
-                "read_context": read,
-            }),
-            Message::Appended(answer) => json!({
-                "type": "append_entries_response",
-                "term": answer.term,
-                "success": answer.is_accepted,
-                "match_index": answer.match_index,
-                "conflict_index": answer.conflict_index,
-                "read_context": answer.read,
-            }),
+            Message::Answer { asked, term, is_yes } => object! { names:
+                type = "pre_vote_response", asked, term, granted = is_yes,
+            },
+            Message::Append(Append { term, previous, commit_index, read, .. }) => object! { names:
+                type = "append_entries", term, leader_id = sender, prev_log_index = previous,
+                prev_log_term = known.term,
+                entries = self.entries.iter().map(|it| it.to_json(it.index, names)).collect::<Value>(),
+                leader_commit = commit_index, read_context = read,
+            },
+            Message::Appended(answer) => object! { names:
+                type = "append_entries_response", term = answer.term, success = answer.is_accepted,
+                match_index = answer.match_index, conflict_index = answer.conflict_index, read_context = answer.read,
+            },
         }
     }
 
@@ -152,8 +136,8 @@ impl Carried for ShownMessage {
             Message::Answer { term, is_yes: true, .. } => format!("yes in term {term}"),
             Message::Answer { term, is_yes: false, .. } => format!("no in term {term}"),
             Message::Append(Append { term, previous, commit_index: commit, .. }) => {
-                let sent: Vec<_> = self.entries.iter().map(|it| it.with_term(names)).collect();
-                let sent = if sent.is_empty() { "a heartbeat".into() } else { sent.join(", ") };
+                let sent =
+                    joined(self.entries.iter().map(|it| it.with_term(names)), ", ", "a heartbeat");
                 format!("{sent} after index {previous} in term {term}, committed through {commit}")
             }
             Message::Appended(Appended { term, is_accepted: true, match_index, .. }) => {

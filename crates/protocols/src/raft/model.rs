@@ -31,7 +31,6 @@ impl Model for RaftModel {
 
     group_model!("raft", "raft::RaftModel", drawn, operation);
 
-    #[inline]
     fn offer(&self, state: &RaftGroup, offered: &mut Vec<Op>) {
         apply::offer(self, state, offered);
     }

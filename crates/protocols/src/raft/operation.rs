@@ -46,11 +46,7 @@ operations! {
     }
 }
 
-impl HasFields for Op {
-    fn show(&mut self, visitor: &mut FieldVisitor<'_>) {
-        self.change(visitor);
-    }
-}
+has_fields!(Op);
 
 /// Complexity of a scenario, apart from its length.
 pub(super) fn complexity(model: &RaftModel, operations: &[Op]) -> u64 {

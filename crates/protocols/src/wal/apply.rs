@@ -26,36 +26,17 @@ pub enum Answer {
     NotSynchronized,
 }
 
-impl Answer {
-    /// The kind of answer, without its values.
-    pub(super) const fn in_short(self) -> &'static str {
-        match self {
-            Self::Done => "done",
-            Self::Written(WalWritten { accepted: true, .. }) => "accepted",
-            Self::Written(_) => "not accepted",
-            Self::Submitted(_) => "submitted",
-            Self::Served(_) => "served",
-            Self::NotSynchronized => "not brought up to date",
-        }
-    }
-
-    /// The answer in full detail.
-    pub(super) fn in_words(self) -> String {
-        let short = self.in_short();
-        match self {
-            Self::Done => short.into(),
-            Self::Written(WalWritten { lsn, .. }) | Self::Submitted(lsn) => {
-                format!("{short}, LSN {lsn}")
-            }
-            Self::Served(served) => served.value.map_or("nothing".into(), value_in_words),
-            Self::NotSynchronized => format!("{short}: the primary is down"),
-        }
-    }
+answers! { Answer:
+    Self::Done => "done";
+    Self::Written(WalWritten { lsn, accepted: true }) => "accepted", format!("accepted, LSN {lsn}");
+    Self::Written(WalWritten { lsn, .. }) => "not accepted", format!("not accepted, LSN {lsn}");
+    Self::Submitted(lsn) => "submitted", format!("submitted, LSN {lsn}");
+    Self::Served(served) => "served", served.value.map_or("nothing".into(), value_in_words);
+    Self::NotSynchronized => "not brought up to date", "not brought up to date: the primary is down";
 }
 
 impl WalGroup {
     /// Applies an operation. A refused one changes nothing.
-    #[inline]
     pub(super) fn apply(&mut self, operation: Op) -> Outcome<Answer> {
         let answer = self.perform(operation);
         // A primary misses nothing: its own log is authoritative.

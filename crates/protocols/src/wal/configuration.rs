@@ -2,62 +2,40 @@
 
 use crate::wal::prelude::*;
 
-/// The configuration of one group. The defaults are the reference simulator's.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct WalConfiguration {
+configuration! { WalConfiguration:
     /// The name of the first primary.
-    pub primary: String,
+    primary: String = "primary".into(),
     /// The names of the standbys; may be empty.
-    pub standbys: Vec<String>,
+    standbys: Vec<String> = vec!["standby-1".into(), "standby-2".into()],
     /// The standbys for which a QUORUM write waits, in the given order.
-    pub synchronous_standbys: Vec<String>,
+    synchronous_standbys: Vec<String> = Vec::new(),
     /// How many of the latest records of a timeline can be resent. At least 1.
-    #[serde(rename = "wal_retention", deserialize_with = "number")]
-    pub wal_retention_records: u64,
+    wal_retention_records as "wal_retention": u64 = 8,
     /// Message delay in ticks. At least 1.
-    #[serde(rename = "replication_delay", deserialize_with = "number")]
-    pub replication_delay_ticks: u64,
+    replication_delay_ticks as "replication_delay": u64 = 1,
     /// Number of ticks for which a write waits for its acknowledgement. At least 1.
-    #[serde(rename = "ack_timeout", deserialize_with = "number")]
-    pub ack_timeout_ticks: u64,
+    ack_timeout_ticks as "ack_timeout": u64 = 32,
     /// Recorded in the trace; has no effect.
-    pub seed: u64,
+    seed: u64 = 0,
 }
 
-impl Default for WalConfiguration {
-    fn default() -> Self {
-        Self {
-            primary: "primary".into(),
-            standbys: vec!["standby-1".into(), "standby-2".into()],
-            synchronous_standbys: Vec::new(),
-            wal_retention_records: 8,
-            replication_delay_ticks: 1,
-            ack_timeout_ticks: 32,
-            seed: 0,
-        }
-    }
-}
-
-/// The configuration of a group; ids replace names. The first node is the first primary.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Settings {
-    /// Number of nodes, including the primary.
-    pub nodes: usize,
+settings! {
+    /// Number of nodes. The first one starts as primary.
+    nodes: usize = 3,
     /// The standbys for which a QUORUM write waits.
-    pub synchronous: NodeSet,
+    synchronous: NodeSet = NodeSet::EMPTY,
     /// How many of the latest records of a timeline can be resent.
-    pub retention_records: usize,
+    retention_records: usize = 2,
     /// Message delay in ticks.
-    pub replication_delay_ticks: u64,
+    replication_delay_ticks: u64 = 1,
     /// Number of ticks for which a write waits for its acknowledgement.
-    pub ack_timeout_ticks: u64,
+    ack_timeout_ticks: u64 = 8,
     /// Recorded in the trace; has no effect.
-    pub seed: u64,
+    seed: u64 = 0,
     /// Maximum messages in flight; a run that exceeds it ends.
-    pub in_flight_max: usize,
+    in_flight_max: usize = usize::MAX,
     /// The enabled rules.
-    pub rules: WalRules,
+    rules: WalRules = WalRules::of(Variant::Published),
 }
 
 impl Settings {
@@ -103,8 +81,7 @@ impl WalConfiguration {
             replication_delay_ticks,
             ack_timeout_ticks,
             seed: self.seed,
-            in_flight_max: usize::MAX,
-            rules: WalRules::of(Variant::Published),
+            ..Settings::DEFAULTS
         })
     }
 }

@@ -5,34 +5,23 @@ use crate::wal::prelude::*;
 pub(super) const LEGEND: Legend = Legend {
     group: "synchronous set",
     committed: "",
-    marks: &[Mark {
-        name: "disk",
-        meaning: "the last offset that the node has flushed",
-        is_usually_the_end: true,
-    }],
+    marks: &[Mark { name: "disk", meaning: "the last offset that the node has flushed", ..SYNCED }],
 };
-
-pub(super) fn node_name(node: NodeId) -> String {
-    format!("node-{}", node.index() + 1)
-}
 
 pub(super) const NAMES: Numbered = Numbered { node: [node_name; 2], value: value_in_words };
 
 fn nodes_in_words(nodes: NodeSet) -> String {
-    let names: Vec<_> = nodes.iter().map(node_name).collect();
-    if names.is_empty() { "nobody".into() } else { names.join(", ") }
+    joined(nodes.iter().map(node_name), ", ", "nobody")
 }
 
 pub(super) fn draw(group: &WalGroup, panel: &mut Panel) {
     let accepted = group.promises.accepted.iter().filter(|write| write.is_quorum);
-    let accepted: Vec<_> =
-        accepted.map(|write| format!("{}@{}", record_in_words(write.record), write.lsn)).collect();
-    let accepted = if accepted.is_empty() { "nothing".into() } else { accepted.join(" ") };
+    let accepted = accepted.map(|write| format!("{}@{}", record_in_words(write.record), write.lsn));
     panel.facts = vec![
         ("primary", node_name(group.primary)),
         ("timeline", group.timeline.to_string()),
         ("synchronous", nodes_in_words(group.synchronous)),
-        ("accepted at QUORUM", accepted),
+        ("accepted at QUORUM", joined(accepted, " ", "nothing")),
     ];
     panel.waiting = group.waiting.iter().map(|waiting| waiting.lsn.0.into()).collect();
     group.hosts.draw(panel, node_name, |id, actor| {

@@ -20,6 +20,7 @@ fn why(reason: WalRejectReason, timeline: LeaderEpoch) -> String {
 }
 
 details! {
+    WalSyncMode: it, _names => it;
     WalRejectReason: it, _names => it;
 }
 
@@ -37,12 +38,7 @@ events! {
             }
             => primary "is the primary, on timeline {}"(timeline) { labels: &[""] };
         Applied "wal_applied" { node: NodeId, lsn: Offset, record: Entry }
-            as {
-                "node": names.node(*node),
-                "timeline": record.leader_epoch().0,
-                "lsn": lsn.0,
-                "wal_bytes": encoded(&[*record], names),
-            }
+            as { node, timeline = record.leader_epoch(), lsn, wal_bytes = encoded(&[*record], names) }
             => node "appends LSN {}, timeline {}"(lsn, record.leader_epoch()) { appends: true, follows: DELIVERY };
         Fsynced "wal_fsynced" { node: NodeId, timeline: LeaderEpoch, lsn: Offset }
             => node "flushes its log through LSN {}"(lsn)

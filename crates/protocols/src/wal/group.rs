@@ -48,51 +48,35 @@ pub(super) struct Waiting {
     pub(super) is_patient: bool,
 }
 
-/// A primary and its standbys, for engines: ids replace names.
-#[derive(Debug)]
-pub struct WalGroup {
-    pub(super) settings: Settings,
-    /// The synchronous standbys in the order of the configuration.
-    pub(super) listed: Vec<NodeId>,
-    pub(super) primary: NodeId,
-    pub(super) timeline: LeaderEpoch,
-    /// The standbys for which a QUORUM write waits.
-    pub(super) synchronous: NodeSet,
-    pub(super) hosts: Hosts<Payload, ShownPayload, Event>,
-    pub(super) nodes: PerNode<WalNode>,
-    pub(super) history: History<Entry>,
-    /// The latest records that can be resent, each with its LSN.
-    pub(super) retained: Vec<(Offset, Entry)>,
-    pub(super) waiting: Vec<Waiting>,
-    /// The [`WalBranch`]es reached so far, one bit each.
-    pub(super) branches: u32,
-    pub(super) promises: Promises,
+state! {
+    /// A primary and its standbys, for engines: ids replace names.
+    pub struct WalGroup(settings: Settings, listed: Vec<NodeId>, node: WalNode, trace: WalTrace) {
+        pub(super) settings: Settings = settings,
+        /// The synchronous standbys in the order of the configuration.
+        pub(super) listed: Vec<NodeId> as copied = listed,
+        pub(super) primary: NodeId = NodeId::new(0),
+        pub(super) timeline: LeaderEpoch = node.timeline,
+        /// The standbys for which a QUORUM write waits.
+        pub(super) synchronous: NodeSet = settings.synchronous,
+        pub(super) hosts: Hosts<Payload, ShownPayload, Event> = Hosts::new(settings.nodes, settings.replication_delay_ticks, trace),
+        pub(super) nodes: PerNode<WalNode> = PerNode::new(settings.nodes, || node),
+        pub(super) history: History<Entry>,
+        /// The latest records that can be resent, each with its LSN.
+        pub(super) retained: Vec<(Offset, Entry)> as copied,
+        pub(super) waiting: Vec<Waiting> as copied,
+        /// The [`WalBranch`]es reached so far, one bit each.
+        pub(super) branches: u64,
+        pub(super) promises: Promises,
+    }
 }
-
-clone_in_place!(WalGroup: copied { listed, retained, waiting } cloned {
-    settings, primary, timeline, synchronous, hosts, nodes, history, branches, promises,
-});
 
 impl WalGroup {
     /// A new group. `listed` are the configured synchronous standbys.
     pub(super) fn new(settings: Settings, listed: Vec<NodeId>, trace: WalTrace) -> Self {
-        let Settings { nodes, synchronous, replication_delay_ticks, seed, .. } = settings;
+        let Settings { synchronous, seed, .. } = settings;
         let (timeline, log) = (LeaderEpoch(1), EntryId::START);
         let node = WalNode { timeline, log, durable: log, sync_mode: WalSyncMode::Never };
-        let mut group = Self {
-            settings,
-            listed,
-            primary: NodeId::new(0),
-            timeline,
-            synchronous,
-            hosts: Hosts::new(nodes, replication_delay_ticks, trace),
-            nodes: PerNode::new(nodes, || node),
-            history: History::default(),
-            retained: Vec::new(),
-            waiting: Vec::new(),
-            branches: 0,
-            promises: Promises::default(),
-        };
+        let mut group = Self::initial(settings, listed, node, trace);
         group.hosts.tell(|| Event::NetworkCreated { seed });
         let (primary, standbys) = (group.primary, group.hosts.peers(group.primary));
         group.hosts.tell(|| {
@@ -115,13 +99,11 @@ impl WalGroup {
         &self.nodes[node]
     }
 
-    #[inline]
     pub(super) fn primary_log(&self) -> EntryId {
         self.nodes[self.primary].log
     }
 
     /// The LSN of the last record of `node`; 0 if it has none.
-    #[inline]
     pub(super) fn applied_lsn(&self, node: NodeId) -> Offset {
         Offset(self.history.last_index(self.nodes[node].log))
     }
@@ -131,14 +113,8 @@ impl WalGroup {
         self.history.value(self.nodes[node].log, key)
     }
 
-    #[inline]
     pub(super) fn reach(&mut self, branch: WalBranch) {
         self.branches |= 1 << branch as u32;
-    }
-
-    #[inline]
-    pub(super) fn has(&self, rule: WalRule) -> bool {
-        self.settings.rules.has(rule)
     }
 
     /// Ends the run if too many messages are in flight.

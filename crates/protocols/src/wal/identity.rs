@@ -5,7 +5,6 @@
 use crate::wal::prelude::*;
 
 impl Identity for WalGroup {
-    #[inline]
     fn identify(&self, words: &mut Words) {
         let Self { primary, timeline, synchronous, hosts, retained, waiting, .. } = self;
         words.word(

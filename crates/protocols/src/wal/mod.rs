@@ -33,7 +33,6 @@ use {
     events::Event,
     group::Waiting,
     observed::{Accepted, Promises, WalBranch},
-    offers::{CLASSES, CRASH_LOSING},
     operation::{Op, record_in_words, value_at, value_in_words},
     payload::{Content, Payload, encoded},
 };

@@ -25,16 +25,7 @@ impl Default for WalModel {
 impl WalModel {
     /// Three nodes, one synchronous standby, and a window small enough to overflow soon.
     pub const fn of(variant: Variant) -> Self {
-        let settings = Settings {
-            nodes: 3,
-            synchronous: NodeSet::EMPTY,
-            retention_records: 2,
-            replication_delay_ticks: 1,
-            ack_timeout_ticks: 8,
-            seed: 0,
-            in_flight_max: usize::MAX,
-            rules: WalRules::of(variant),
-        };
+        let settings = Settings { rules: WalRules::of(variant), ..Settings::DEFAULTS };
         Self { settings, synchronous_standbys: 1, offers: Offers::ALL }
     }
 
@@ -51,8 +42,8 @@ impl Model for WalModel {
     type Answer = Answer;
 
     group_model!("wal", "wal::WalModel", drawn, operation);
+    log_model!(WalBranch, "a crash that loses unflushed records; `crash` then loses none");
 
-    #[inline]
     fn offer(&self, state: &WalGroup, offered: &mut Vec<Op>) {
         offers::offer(self.offers, state, offered);
     }
@@ -88,17 +79,12 @@ impl Model for WalModel {
     }
 
     fn title(&self) -> String {
-        let off: String = rules_off(self).iter().map(|rule| format!(" without {rule}")).collect();
-        format!("wal, {}{off}", self.settings.rules.variant())
+        format!("wal, {}", self.settings.rules.joined(" without "))
     }
 
     fn for_exploration(&self) -> Self {
         let settings = Settings { retention_records: 1, ack_timeout_ticks: 3, ..self.settings };
         Self { settings, offers: Offers::OF_NODES, ..*self }
-    }
-
-    fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> Self {
-        Self { offers: offers::of_classes(self.offers, is_offered), ..*self }
     }
 
     fn offering_like(&self, operations: &[Op]) -> Self {
@@ -107,36 +93,6 @@ impl Model for WalModel {
 
     fn usual_bounds() -> &'static str {
         "write+submit=2,promote=1,crash+crash_losing=1,restart,isolate=1,heal=1,tick"
-    }
-
-    fn classes() -> &'static [&'static str] {
-        &CLASSES
-    }
-
-    fn says_of_class(_class: Class) -> &'static str {
-        "a crash that loses unflushed records; `crash` then loses none"
-    }
-
-    #[inline]
-    fn class(operation: &Op) -> Class {
-        Class(match operation {
-            Op::Crash { lose_unfsynced: true, .. } => CRASH_LOSING,
-            other => other.kind().0,
-        })
-    }
-
-    fn branches() -> &'static [&'static str] {
-        WalBranch::WORDS
-    }
-
-    fn reached(state: &WalGroup) -> u64 {
-        state.branches.into()
-    }
-
-    /// Merges two steps of time into one.
-    fn merged(first: &Op, second: &Op) -> Option<Op> {
-        let is_time = |it: &Op| matches!(it, Op::Tick | Op::RunUntilIdle);
-        (is_time(first) && is_time(second)).then_some(Op::RunUntilIdle)
     }
 
     /// Keeps the first node, because it starts as primary.
@@ -152,11 +108,6 @@ impl Model for WalModel {
         only_links(only_known(Op::from_json(json)?, self.settings.nodes)?)
     }
 }
-
-const VARIANTS: &[(&str, &str)] = &[
-    ("published", "exactly the reference simulator's protocol, including its bugs"),
-    ("hardened", "with every rule of `list rules`: no known violation"),
-];
 
 const PROFILES: &[Profile] = profiles! {
     "nodes", "whole nodes fail, and messages arrive in order, as in the reference",

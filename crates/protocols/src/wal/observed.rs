@@ -11,7 +11,6 @@ pub(super) struct Accepted {
 }
 
 impl Accepted {
-    #[inline]
     pub(super) fn is_in(self, history: &History<Entry>, log: EntryId) -> bool {
         let there = history.get(history.through(log, self.lsn.0));
         there.index == self.lsn.0 && there.content == self.record
@@ -70,20 +69,7 @@ impl Promises {
     }
 }
 
-macro_rules! branches {
-    ($($name:ident: $words:literal),* $(,)?) => {
-        /// A branch of the protocol that a good search must reach. Branches are not part of a state's identity.
-        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        pub(super) enum WalBranch { $($name),* }
-
-        impl WalBranch {
-            /// The description of each branch, by number.
-            pub(super) const WORDS: &'static [&'static str] = &[$($words),*];
-        }
-    };
-}
-
-branches! {
+branches! { WalBranch:
     SentAgain: "standby is sent records again",
     NothingToSend: "standby lacks nothing when it is brought up to date",
     FullCopy: "standby is sent a full copy",

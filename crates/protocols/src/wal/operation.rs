@@ -94,11 +94,7 @@ operations! {
     }
 }
 
-impl HasFields for Op {
-    fn show(&mut self, visitor: &mut FieldVisitor<'_>) {
-        self.change(visitor);
-    }
-}
+has_fields!(Op);
 
 /// Complexity of a scenario, apart from its length: its parameters, and the kinds and fields of its operations.
 pub(super) fn complexity(model: &WalModel, operations: &[Op]) -> u64 {

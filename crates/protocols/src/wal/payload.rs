@@ -1,7 +1,6 @@
 //! The contents of messages.
 
 use crate::wal::prelude::*;
-use std::fmt::Write;
 
 /// The content of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -45,51 +44,30 @@ impl Payload {
 /// The on-disk format of records, in hexadecimal: for each, key length, key, value length, value. Lengths are four
 /// bytes, big-endian.
 pub(super) fn encoded(records: &[Entry], names: &dyn TraceNames) -> String {
-    let mut digits = String::new();
-    let mut write = |bytes: Vec<u8>| {
-        for byte in (bytes.len() as u32).to_be_bytes().iter().chain(&bytes) {
-            // Writing to a String cannot fail.
-            let _ = write!(digits, "{byte:02x}");
-        }
-    };
-    for record in records {
-        write(names.bytes_of_key(record.key()));
-        write(names.bytes_of_value(record.value()));
-    }
-    digits
+    let fields = |it: &Entry| [names.bytes_of_key(it.key()), names.bytes_of_value(it.value())];
+    let sized = |bytes: Vec<u8>| (bytes.len() as u32).to_be_bytes().into_iter().chain(bytes);
+    records.iter().flat_map(fields).flat_map(sized).map(|byte| format!("{byte:02x}")).collect()
 }
 
 impl Carried for ShownPayload {
     fn details(&self, _sender: NodeId, names: &dyn TraceNames) -> Value {
         let Payload { timeline, source_primary, content } = self.payload;
         match content {
-            Content::Record { lsn, record } => json!({
-                "type": "wal_record",
-                "source_primary": names.node(source_primary),
-                "timeline": timeline.0,
-                "lsn": lsn.0,
-                "wal_bytes": encoded(&[record], names),
-            }),
+            Content::Record { lsn, record } => object! { names:
+                type = "wal_record", source_primary, timeline, lsn, wal_bytes = encoded(&[record], names),
+            },
             Content::Backup(_) => {
                 let record = |(record, lsn): (&Entry, u32)| {
-                    json!({
-                        "timeline": record.leader_epoch().0,
-                        "lsn": lsn,
-                        "payload": encoded(&[*record], names),
-                    })
+                    object! { names: timeline = record.leader_epoch(), lsn, payload = encoded(&[*record], names) }
                 };
-                json!({
-                    "type": "base_backup",
-                    "timeline": timeline.0,
-                    "source_primary": names.node(source_primary),
-                    "wal_bytes": encoded(&self.log, names),
-                    "records": self.log.iter().zip(1..).map(record).collect::<Vec<_>>(),
-                    "data": names.table(&Table::replay(&self.log)),
-                    "lsn": self.log.len(),
-                })
+                object! { names:
+                    type = "base_backup", timeline, source_primary, wal_bytes = encoded(&self.log, names),
+                    records = self.log.iter().zip(1..).map(record).collect::<Value>(),
+                    data = Table::replay(&self.log), lsn = self.log.len(),
+                }
             }
             Content::FlushAck { lsn } => {
-                json!({"type": "flush_ack", "timeline": timeline.0, "lsn": lsn.0})
+                object! { names: type = "flush_ack", timeline, lsn }
             }
         }
     }

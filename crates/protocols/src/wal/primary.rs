@@ -24,11 +24,8 @@ pub type WalCluster = GroupCluster<WalGroup>;
 pub type GoldenWal<const HARDENED: bool = false> = GoldenCluster<WalGroup, HARDENED>;
 
 impl Group for WalGroup {
-    type Configuration = WalConfiguration;
-    type Settings = Settings;
-    type Message = Payload;
-    type Shown = ShownPayload;
-    type Event = Event;
+    group_requests!(WalConfiguration, Payload, ShownPayload, WalRule);
+    group_requests!(primary);
 
     const PROTOCOL: &'static str = "WAL shipping";
     const FORMAT: &'static str = "wal-scenario/1";
@@ -43,20 +40,8 @@ impl Group for WalGroup {
         Ok((configuration.nodes(), Self::new(settings, configuration.listed()?, trace)))
     }
 
-    fn under(variant: Variant, settings: Settings) -> Settings {
-        Settings { rules: WalRules::of(variant), ..settings }
-    }
-
     fn limited(settings: Settings) -> Settings {
         settings.limited()
-    }
-
-    fn hosts(&self) -> &Hosts<Payload, ShownPayload, Event> {
-        &self.hosts
-    }
-
-    fn leader(&self, excluded: Option<NodeId>) -> Option<NodeId> {
-        Some(self.primary).filter(|&primary| Some(primary) != excluded)
     }
 
     fn to_golden(&self, names: &ClusterNames) -> Value {
@@ -64,27 +49,19 @@ impl Group for WalGroup {
             let WalNode { timeline, log, durable, sync_mode } = self.nodes[id];
             let durable_lsn = self.history.last_index(durable);
             let log = self.history.log(log);
-            let node = json!({
-                "alive": self.hosts.up.contains(id),
-                "role": if id == self.primary { "primary" } else { "standby" },
-                "timeline": timeline.0,
-                "wal_bytes": encoded(&log, names),
-                "applied_lsn": log.len(),
-                "flushed_lsn": durable_lsn,
-                "durable_lsn": durable_lsn,
-                "data": names.table(&Table::replay(&log)),
-                "sync_mode": sync_mode,
-            });
+            let node = object! { names:
+                alive = self.hosts.up.contains(id), role = if id == self.primary { "primary" } else { "standby" },
+                timeline, wal_bytes = encoded(&log, names), applied_lsn = log.len(), flushed_lsn = durable_lsn,
+                durable_lsn, data = Table::replay(&log), sync_mode,
+            };
             (names.node(id), node)
         };
-        json!({
-            "tick": self.now().0,
-            "primary": names.node(self.primary),
-            "timeline": self.timeline.0,
-            "synchronous_standbys": self.listed.iter().map(|it| names.node(*it)).collect::<Vec<_>>(),
-            "retained_lsns": self.retained.iter().map(|(lsn, _)| lsn.0).collect::<Vec<_>>(),
-            "nodes": self.hosts.all.iter().map(node).collect::<Map<_, _>>(),
-        })
+        object! { names:
+            tick = self.now(), primary = self.primary, timeline = self.timeline,
+            synchronous_standbys = self.listed.iter().map(|it| names.node(*it)).collect::<Value>(),
+            retained_lsns = self.retained.iter().map(|(lsn, _)| lsn.0).collect::<Value>(),
+            nodes = self.hosts.all.iter().map(node).collect::<Value>(),
+        }
     }
 
     fn write(&mut self, key: KeyId, value: ValueId, ack: AckLevel) -> Granted<(Offset, bool)> {
@@ -135,12 +112,16 @@ impl Group for WalGroup {
         self.check_in_flight();
     }
 
-    /// Starts a new timeline.
-    fn promote(&mut self, node: NodeId) -> Granted<()> {
+    fn fsync(&mut self, node: NodeId) -> Granted<()> {
         self.hosts.require_up(node)?;
-        if node == self.primary {
-            return Err(Refusal::AlreadyPrimary(node));
-        }
+        self.flush(node);
+        Ok(())
+    }
+}
+
+impl WalGroup {
+    /// Starts a new timeline.
+    fn take_over(&mut self, node: NodeId) {
         self.look_at_promotion(node);
         let old_primary = std::mem::replace(&mut self.primary, node);
         let timeline = LeaderEpoch(self.timeline.0 + 1);
@@ -158,53 +139,19 @@ impl Group for WalGroup {
         self.flush(node);
         let (new_primary, lsn) = (node, self.applied_lsn(node));
         self.hosts.tell(|| Event::StandbyPromoted { old_primary, new_primary, timeline, lsn });
-        self.synchronize_all()
     }
 
-    fn fsync(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        self.flush(node);
-        Ok(())
-    }
-
-    fn crash(&mut self, node: NodeId, lost_unfsynced: bool) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        if lost_unfsynced {
-            let (before, at) = (self.applied_lsn(node), &mut self.nodes[node]);
-            at.log = at.durable;
-            let restored_lsn = self.applied_lsn(node);
-            if restored_lsn < before {
-                self.reach(WalBranch::PowerLoss);
-            }
-            self.hosts.tell(|| Event::FsyncLoss { node, restored_lsn });
+    /// Resets a node to its flushed log.
+    fn lose(&mut self, node: NodeId) {
+        let (before, at) = (self.applied_lsn(node), &mut self.nodes[node]);
+        at.log = at.durable;
+        let restored_lsn = self.applied_lsn(node);
+        if restored_lsn < before {
+            self.reach(WalBranch::PowerLoss);
         }
-        self.hosts.take_down(node);
-        self.hosts.tell(|| Event::NodeCrashed { node, lost_unfsynced });
-        Ok(())
+        self.hosts.tell(|| Event::FsyncLoss { node, restored_lsn });
     }
 
-    fn restart(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.bring_up(node)?;
-        self.hosts.tell(|| Event::NodeRestarted { node });
-        self.come_back(node)
-    }
-
-    fn isolate(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        self.hosts.isolate(node);
-        self.hosts.tell(|| Event::NodeIsolated { node });
-        Ok(())
-    }
-
-    fn heal(&mut self, node: NodeId) -> Granted<()> {
-        self.hosts.require_up(node)?;
-        self.hosts.reconnect(node);
-        self.hosts.tell(|| Event::NodeHealed { node });
-        self.come_back(node)
-    }
-}
-
-impl WalGroup {
     fn look_at_promotion(&mut self, node: NodeId) {
         let is_synchronous = self.synchronous.contains(node);
         self.reach(if is_synchronous {
@@ -222,16 +169,6 @@ impl WalGroup {
         }
     }
 
-    /// Synchronizes every standby that is up.
-    fn synchronize_all(&mut self) -> Granted<()> {
-        for peer in self.hosts.peers(self.primary) {
-            if self.hosts.up.contains(peer) {
-                self.synchronize(peer)?;
-            }
-        }
-        Ok(())
-    }
-
     /// Synchronizes a returning standby. A returning primary synchronizes the standbys only under
     /// [`WalRule::CatchUpAll`].
     fn come_back(&mut self, node: NodeId) -> Granted<()> {
@@ -241,7 +178,7 @@ impl WalGroup {
             }
             self.synchronize(node)
         } else if self.has(WalRule::CatchUpAll) {
-            self.synchronize_all()
+            self.hosts.up.except(node).iter().try_for_each(|standby| self.synchronize(standby))
         } else {
             Ok(())
         }

@@ -56,8 +56,8 @@ fn weights_decide_the_order() {
     let dice = &mut Dice::new(0, 0);
     for changes in [None, Some(vec![0])] {
         let mut nothing = changing(changes);
-        nothing.begin(0, &[0, 1], false, |_: &i32| 0, dice);
-        assert_eq!(nothing.next(&[0, 1], |_| 0, dice), None);
+        nothing.begin(0, &[0, 1], &mut Known::default(), false, |_: &i32| 0, dice);
+        assert_eq!(nothing.find(dice, Some), None);
     }
 }
 

@@ -17,7 +17,6 @@
 pub mod mutate;
 
 use crate::isr::prelude::*;
-use crate::isr::simplify::number_of;
 
 /// First byte of every input. Increment it whenever the meaning of any byte changes.
 pub const FUZZ_INPUT_VERSION: u8 = 1;
@@ -61,11 +60,13 @@ pub fn decode(bytes: &[u8]) -> Result<Scenario<IsrModel>, String> {
         format!("{} bytes are too few: a configuration alone takes {HEADER}", bytes.len())
     })?;
     let &[_, variant, low, middle, high, ref numbers @ ..] = header;
-    let settings = settings(*numbers, rules(variant, [low, middle, high]));
+    Ok(scenario(settings(*numbers, rules(variant, [low, middle, high])), records.as_chunks().0))
+}
+
+fn scenario(settings: Settings, records: &[[u8; RECORD]]) -> Scenario<IsrModel> {
     let mut names = Names { nodes: settings.nodes, keys: Vec::new(), values: 0 };
-    let records = records.as_chunks::<RECORD>().0.iter().take(OPERATIONS_MAX);
-    let operations = records.map(|&record| names.operation(record)).collect();
-    Ok(Scenario::new(IsrModel::of(settings), operations))
+    let operations = records.iter().take(OPERATIONS_MAX).map(|&record| names.operation(record));
+    Scenario::new(IsrModel::of(settings), operations.collect())
 }
 
 /// `byte` itself if it is in `first..=last`, else one of the `usual` smallest numbers in that range.

@@ -1,31 +1,31 @@
 //! Names for the ids in a scenario.
 
-use crate::cluster::{Bytes, Interner};
-use crate::isr::prelude::*;
+use crate::cluster::{Bytes, Interner, PROBE_VALUE, TraceNames, node_name, value_name};
 use crate::text::printable;
+use highwater_invariants::{KeyId, MAX_NODES, Names, NodeId, ValueId};
 
 /// Names of nodes, keys and values. Where a scenario gives none, nodes are `node-1`, keys `k0`, values `v1` and so on.
 #[derive(Clone, Debug, Default)]
-pub struct IsrNames {
+pub struct ScenarioNames {
     nodes: Vec<String>,
     interner: Interner,
 }
 
-impl IsrNames {
+impl ScenarioNames {
     /// Names for these nodes, with no key or value yet.
     pub fn new(nodes: Vec<String>) -> Self {
         Self { nodes, interner: Interner::default() }
     }
 
     /// Removes node number `node`; later ones move up.
-    pub(super) fn remove_node(&mut self, node: usize) {
+    pub fn remove_node(&mut self, node: usize) {
         if node < self.nodes.len() {
             self.nodes.remove(node);
         }
     }
 
     /// The node with this name.
-    pub(super) fn node_named(&self, name: &str) -> Result<NodeId, String> {
+    pub fn node_named(&self, name: &str) -> Result<NodeId, String> {
         let known = if self.nodes.is_empty() { MAX_NODES } else { self.nodes.len() };
         let known = self.node_names(known);
         let index = known.iter().position(|node| node == name);
@@ -34,12 +34,12 @@ impl IsrNames {
     }
 
     /// The key with these bytes, created if needed. Fails if there are too many.
-    pub(super) fn key_of(&mut self, bytes: &[u8]) -> Result<KeyId, String> {
+    pub fn key_of(&mut self, bytes: &[u8]) -> Result<KeyId, String> {
         self.interner.key(bytes).map_err(|full| full.to_string())
     }
 
     /// The value with these bytes, created if needed. Fails if there are too many.
-    pub(super) fn value_of(&mut self, bytes: &[u8]) -> Result<ValueId, String> {
+    pub fn value_of(&mut self, bytes: &[u8]) -> Result<ValueId, String> {
         self.interner.value(bytes).map_err(|full| full.to_string())
     }
 
@@ -55,9 +55,9 @@ impl IsrNames {
 
     /// The bytes of a value.
     pub fn value_bytes(&self, value: ValueId) -> Vec<u8> {
-        let usual = format!("v{}", value.index() + 1).into_bytes();
+        let usual = value_name(value).into_bytes();
         match self.interner.value_bytes(value) {
-            _ if value == Settings::PROBE_VALUE => b"recovery-probe".to_vec(),
+            _ if value == PROBE_VALUE => b"recovery-probe".to_vec(),
             Some(bytes) => bytes.to_vec(),
             None if self.interner.known_value(&usual).is_none() => usual,
             None => format!("value#{}", value.index()).into_bytes(),
@@ -67,7 +67,7 @@ impl IsrNames {
     /// The name of a node.
     pub fn node_name(&self, node: NodeId) -> String {
         let named = self.nodes.get(node.index()).cloned();
-        named.unwrap_or_else(|| format!("node-{}", node.index() + 1))
+        named.unwrap_or_else(|| node_name(node))
     }
 
     /// The names of the first `nodes` nodes.
@@ -76,7 +76,7 @@ impl IsrNames {
     }
 }
 
-impl Names for IsrNames {
+impl Names for ScenarioNames {
     fn node(&self, node: NodeId) -> String {
         printable(&self.node_name(node))
     }
@@ -88,8 +88,7 @@ impl Names for IsrNames {
     }
 }
 
-/// Names for the trace of a partition.
-impl TraceNames for IsrNames {
+impl TraceNames for ScenarioNames {
     fn node(&self, node: NodeId) -> String {
         self.node_name(node)
     }

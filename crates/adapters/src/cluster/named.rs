@@ -1,10 +1,15 @@
-//! The format of operations' fields, in JSON and in text.
+//! Fields of operations in scenarios that name their nodes, keys and values: as JSON, as text, and renamed.
 
-use crate::cluster::{Bytes, ack_level, ack_level_named, read_level, read_level_named};
-use crate::isr::parameters::NUMBER_MAX;
-use crate::isr::prelude::*;
-use crate::model::rows::{FromJson, Supplies, ToJson, ToWords, Visits};
+use crate::cluster::prelude::*;
+use crate::cluster::{
+    Bytes, ScenarioNames, ack_level, ack_level_named, read_level, read_level_named,
+};
+use crate::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
+use highwater_invariants::Names;
 use std::borrow::{Borrow, BorrowMut};
+
+/// Largest timeout, delay or retention, so that a scenario ends within seconds.
+pub const NUMBER_MAX: u64 = 100_000;
 
 /// A node, key, value, level or number.
 #[derive(Clone, Copy, Debug)]
@@ -20,9 +25,9 @@ pub struct Lossy;
 macro_rules! spelled {
     ($($type:ty as $domain:ident $(, else $default:expr)?;
         $it:ident, $names:ident => $words:expr; $json:ident, $new_names:ident => $read:expr;)*) => {$(
-        impl<N: Borrow<IsrNames>> Visits<$type, $domain> for ToJson<N> {
+        impl<N: Borrow<ScenarioNames>> Visits<$type, $domain> for ToJson<N> {
             fn visit(&mut self, field: &'static str, it: &$type) {
-                let names: &IsrNames = self.names.borrow();
+                let names: &ScenarioNames = self.names.borrow();
                 let json = Detail::to_json(it, names);
                 // A read without a node omits the field.
                 if !json.is_null() {
@@ -31,19 +36,19 @@ macro_rules! spelled {
             }
         }
 
-        impl<N: Borrow<IsrNames>> Visits<$type, $domain> for ToWords<N> {
+        impl<N: Borrow<ScenarioNames>> Visits<$type, $domain> for ToWords<N> {
             fn visit(&mut self, field: &'static str, &$it: &$type) {
-                let names: &IsrNames = self.names.borrow();
+                let names: &ScenarioNames = self.names.borrow();
                 let $names: &dyn Names = names;
                 let words = $words;
                 self.put(field, words);
             }
         }
 
-        impl<N: BorrowMut<IsrNames>> Supplies<$type, $domain> for FromJson<N> {
+        impl<N: BorrowMut<ScenarioNames>> Supplies<$type, $domain> for FromJson<N> {
             fn supply(&mut self, field: &'static str) -> Result<$type, BadOperation> {
                 let $json = &spelled!(@take self, field $(, $default)?);
-                let $new_names: &mut IsrNames = self.names.borrow_mut();
+                let $new_names: &mut ScenarioNames = self.names.borrow_mut();
                 let read: Result<_, String> = $read;
                 read.map_err(|reason| BadOperation::new(field, reason))
             }
@@ -79,7 +84,7 @@ spelled! {
     u64 as Named; ticks, _names => ticks; json, _names => number(json, NUMBER_MAX);
 }
 
-fn named(json: &Value, names: &IsrNames) -> Result<NodeId, String> {
+fn named(json: &Value, names: &ScenarioNames) -> Result<NodeId, String> {
     names.node_named(json.as_str().ok_or("a node is a text: its name")?)
 }
 
@@ -96,4 +101,48 @@ fn level<T>(json: &Value, named: fn(&str) -> Option<T>, known: &str) -> Result<T
 fn number(json: &Value, max: u64) -> Result<u64, String> {
     let number = json.as_u64().filter(|&number| number <= max);
     number.ok_or_else(|| format!("{json} is no whole number from 0 to {max}"))
+}
+
+/// Replaces the ids in one operation.
+#[derive(Debug)]
+pub struct Renamer<N, K, V> {
+    /// Returns the new id of a node, or `None` if the node is gone.
+    pub node: N,
+    /// Returns the new id of the key.
+    pub key: Option<K>,
+    /// Returns the new id of the value.
+    pub value: Option<V>,
+    /// Becomes false if a node is gone.
+    pub has_all: bool,
+}
+
+impl<N: FnMut(NodeId) -> Option<NodeId>, K, V> Renamer<N, K, V> {
+    fn rename(&mut self, node: NodeId) -> NodeId {
+        let new = (self.node)(node);
+        self.has_all &= new.is_some();
+        new.unwrap_or(node)
+    }
+}
+
+macro_rules! renames {
+    ($($type:ty as $domain:ty $(: $it:ident, $by:ident => $new:expr)?;)*) => {$(
+        impl<N, K, V> Changes<$type, $domain> for Renamer<N, K, V>
+        where
+            N: FnMut(NodeId) -> Option<NodeId>,
+            K: FnOnce(KeyId) -> KeyId,
+            V: FnOnce(ValueId) -> ValueId,
+        {
+            fn change(&mut self, _name: &'static str, _field: &mut $type) {
+                $(let ($it, $by) = (*_field, self); *_field = $new;)?
+            }
+        }
+    )*};
+}
+
+renames! {
+    NodeId as Named: node, by => by.rename(node);
+    Option<NodeId> as Named: node, by => node.map(|node| by.rename(node));
+    KeyId as Named: key, by => by.key.take().map_or(key, |rename| rename(key));
+    ValueId as Named: value, by => by.value.take().map_or(value, |rename| rename(value));
+    AckLevel as Named; ReadLevel as Named; bool as Slow; bool as Lossy; usize as Named; u64 as Named;
 }
