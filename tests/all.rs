@@ -1,5 +1,5 @@
 //! Most tests, in one program, because each further program would compile every engine again. Tests that need a process
-//! of their own are listed in `Cargo.toml`; those with their own models are in `own_models/`, which is optimized less.
+//! of their own are listed in `Cargo.toml`; those with their own models are in `own_models/`.
 //! `cargo test --release NAME` runs those of one file.
 
 mod a_lost_record;

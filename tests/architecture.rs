@@ -29,7 +29,10 @@ const FLOORS: [&[&str]; 23] = [
     &["collections", "property"],
     &["model"],
     &["panel", "team"],
-    &["dice", "files", "input", "memory", "page", "panics", "parallel", "sim", "stop", "text"],
+    &[
+        "dice", "files", "input", "memory", "order", "page", "panics", "parallel", "sim", "stop",
+        "text",
+    ],
 ];
 
 /// The crates, by their folders.

@@ -1,4 +1,5 @@
 use super::*;
+use crate::properties::INVARIANT_COUNT;
 use crate::testing::{Dice, Partition, Run, entry, node, nodes, value};
 use crate::vocabulary::{
     AckLevel, KeyId, LeaderEpoch, NodeId, Offset, Packet, ReadLevel, Settled, WriteId,

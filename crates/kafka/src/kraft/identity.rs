@@ -12,7 +12,6 @@ use crate::model::{Identity, Words};
 use highwater_invariants::Sink;
 
 impl Identity for KraftState {
-    #[inline]
     fn identify(&self, words: &mut Words) {
         self.identify_seen(words);
         if self.settings.view == View::Published {

@@ -65,7 +65,7 @@ pub(super) struct Counters {
 }
 
 /// The state of the controller and of all brokers.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(PartialEq, Eq, Debug)]
 pub struct KraftState {
     /// Unfenced brokers; the others in [`KraftState::registrations`] are fenced.
     pub(super) unfenced: Brokers,
@@ -89,6 +89,14 @@ pub struct KraftState {
     pub(super) counters: Counters,
     /// Not part of a state's identity: the same in all states of an exploration.
     pub(super) settings: KraftSettings,
+}
+
+impl Clone for KraftState {
+    /// Copies the lists as blocks; a derived `clone` would copy item by item.
+    fn clone(&self) -> Self {
+        let (messages, handled) = (self.messages.clone(), self.handled.clone());
+        Self { metadata: SmallVec::from_slice(&self.metadata), messages, handled, ..*self }
+    }
 }
 
 impl KraftState {
