@@ -327,3 +327,14 @@ fn a_hardened_search_finds_nothing_and_leaves_no_invariant_untested() {
         .code(0)
         .stdout(contains("clean: hardened"));
 }
+
+#[test]
+fn a_search_warns_of_an_option_that_it_ignores() {
+    let warns = |model: &str| {
+        let folder = tempfile::tempdir().unwrap();
+        let words = format!("search --model {model} --variant hardened --nodes 5 --sequences 9");
+        let ran = highwater().args(words.split(' ')).current_dir(&folder).assert().success();
+        String::from_utf8_lossy(&ran.get_output().stderr).contains("--nodes is ignored")
+    };
+    assert_eq!(["isr", "async", "raft"].map(warns), [true, true, false]);
+}

@@ -124,7 +124,7 @@ macro_rules! invariants {
             copied {} cloned { $($module,)* $($optional_module),* });
 
         impl Ghosts {
-            /// Whether `event` ends the handling of an authorized packet, which no general invariant checks.
+            /// Whether `event` ends the handling of a packet of the current leader. General invariants skip it.
             #[inline]
             pub(crate) fn ignore(&self, event: Event) -> bool {
                 matches!(event, Event::PacketHandled(_)) && !self.stale_epoch_rejection.is_watching()

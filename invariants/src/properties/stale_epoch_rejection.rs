@@ -16,7 +16,7 @@ pub struct StaleEpochRejection;
 pub struct ReceiverBefore(Option<(Packet, Digest)>);
 
 impl ReceiverBefore {
-    /// Whether an unauthorized packet is being handled.
+    /// Whether a packet of another epoch or leader is being handled.
     #[inline]
     pub(crate) fn is_watching(&self) -> bool {
         self.0.is_some()

@@ -173,7 +173,7 @@ impl Packet {
 }
 
 impl Event {
-    /// Whether this is the arrival of an authorized packet, which no invariant checks. Its effect is checked at the end
+    /// Whether a packet of the current leader has arrived. Invariants skip this event: its effect is checked at the end
     /// of the tick.
     #[inline]
     pub(crate) fn is_arrival_from_the_leader<V: View>(self, view: &V) -> bool {

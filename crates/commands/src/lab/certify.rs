@@ -12,7 +12,7 @@ use clap::Args;
 /// Whether to certify, and with how much effort.
 #[derive(Args, Debug)]
 pub(super) struct CertifyOptions {
-    /// Prove that no shorter sequence of the same kinds of operations fails, or find one
+    /// Find a shorter failure with the same kinds of operations, or prove there is none
     #[arg(long)]
     pub(super) certify: bool,
 

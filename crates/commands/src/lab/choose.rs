@@ -168,6 +168,9 @@ pub(super) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     // Model options belong to the innermost command.
     let innermost = matches.subcommand().map_or(matches, |(_, matches)| matches);
     let given = ModelArguments::of(innermost, &options);
+    if matches!(name, "search" | "ablate" | "nightly") {
+        given.warn_of_drawn(lab, &options);
+    }
     match name {
         "search" => parsed::<Search>(matches).of(lab, &given),
         "explore" => parsed::<Explore>(matches).of(lab, given),

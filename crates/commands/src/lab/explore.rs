@@ -64,7 +64,7 @@ pub(super) struct Explore {
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Option<Duration>,
 
-    /// Save progress for --resume in this folder, and states that do not fit into memory
+    /// Spill states to this folder if memory is full, and save progress for --resume
     #[arg(long, visible_alias = "checkpoint", value_name = "DIR", conflicts_with = "resume")]
     disk: Option<PathBuf>,
 

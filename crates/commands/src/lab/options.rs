@@ -80,7 +80,7 @@ pub(super) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
     guests.flat_map(|guest| guest.options(is_shown(guest))).collect()
 }
 
-/// Adds the options of models: `--model`, `--without`, and the `options` of the command. Equal parameters of several
+/// Adds `--model`, `--without`, and the model `options` that apply to this command. Equal parameters of several
 /// models share an option.
 ///
 /// # Errors
@@ -164,7 +164,7 @@ fn choices(options: &[ModelOption], name: &str) -> Vec<&'static str> {
 }
 
 impl ModelArguments {
-    /// Collects the typed options.
+    /// Collects the user's options.
     pub(super) fn of(matches: &ArgMatches, options: &[ModelOption]) -> Self {
         let text = |id: &str| matches.try_get_one::<String>(id).ok().flatten().cloned();
         let without = matches.try_get_many::<String>(WITHOUT).ok().flatten();
@@ -182,9 +182,22 @@ impl ModelArguments {
         }
     }
 
-    /// Whether no model and no model option was typed.
+    /// Whether no model and no model option was given.
     pub(super) fn is_plain(&self) -> bool {
         self.model.is_none() && self.without.is_empty() && self.parameters.is_empty()
+    }
+
+    /// Warns of options that a search accepts for other models, but chooses by itself for this one.
+    pub(super) fn warn_of_drawn(&self, lab: &Lab, options: &[ModelOption]) {
+        let selected = self.guest(lab).map(AnyGuest::name).ok();
+        for ModelOption { name, model, scope, .. } in options {
+            let is_given = self.parameters.iter().any(|(given, _)| given == name);
+            if is_given && *scope == Scope::Drawn && Some(*model) == selected {
+                eprintln!(
+                    "warning: --{name} is ignored: each sequence of {model} has its own value; to check one value, use `explore --{name}`"
+                );
+            }
+        }
     }
 
     /// The selected model.
@@ -197,13 +210,13 @@ impl ModelArguments {
             .ok_or_else(|| Failed::from(format!("--model: {}", lab.unknown_model(name))))
     }
 
-    /// The model with the typed parameters, if any were typed.
+    /// The model with the user's parameters, if there are any.
     pub(super) fn asked_for<M: Checked>(&self, model: &M) -> Result<Option<M>, Failed> {
         let is_plain = self.without.is_empty() && self.parameters.is_empty();
         (!is_plain).then(|| self.configure(model.clone())).transpose()
     }
 
-    /// The model with the typed parameters. It must have an initial state.
+    /// The model with the user's parameters. It must have an initial state.
     pub(super) fn configure<M: Checked>(&self, model: M) -> Result<M, Failed> {
         let model = self.configured(model)?;
         if model.initial().into_iter().next().is_none() {
@@ -213,7 +226,7 @@ impl ModelArguments {
         Ok(model)
     }
 
-    /// The model with the typed parameters. Options of other models are refused, because the verdict would not be about
+    /// The model with the user's parameters. Options of other models are refused, because the verdict would not be about
     /// the requested configuration.
     fn configured<M: Checked>(&self, mut model: M) -> Result<M, Failed> {
         let parameters = model.own_parameters();
@@ -258,7 +271,7 @@ impl InvariantOptions {
         &self.names
     }
 
-    /// The properties to check; `usual` if none are typed.
+    /// The properties to check; `usual` if none are named.
     pub(super) fn selection<M: Checked>(
         &self,
         model: &M,

@@ -61,7 +61,7 @@ pub(super) struct Search {
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     sequences: Option<u64>,
 
-    /// Stop when this share of new sequences would only repeat known behaviour, as in 99%
+    /// Stop when the estimated coverage of behaviours reaches this share, as in 99%
     #[arg(long, help_heading = BOUNDS, value_name = "SHARE", value_parser = parse::covered, conflicts_with = "shard")]
     until_covered: Option<Covered>,
 

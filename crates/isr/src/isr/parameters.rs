@@ -32,7 +32,7 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         "lease_duration" = settings.lease_duration_ticks in i64::MIN..=i64::MAX,
             "How long a leader without enough ISR members still serves reads",
             of(Scope::Drawn), in_units_of("ticks"), called("lease");
-        "seed" = settings.seed in 0..=u64::MAX, "Recorded; drives nothing", of(Scope::Files), quiet();
+        "seed" = settings.seed in 0..=u64::MAX, "Recorded in traces; has no other effect", of(Scope::Files), quiet();
     });
     all.extend([
         Parameter::choice(

@@ -3,12 +3,11 @@
 use crate::async_primary::prelude::*;
 
 operations! {
-    /// Something that a client, an operator or fate does to a primary and its replicas.
+    /// An operation of a client or an operator, or a fault. Each row ends with its weight in random runs, and its
+    /// complexity for shrinking.
     ///
-    /// Each write has a value of its own: `v1` is that of the first. Both levels of writes do the same, so there is
-    /// one here. A message is known by its receiver and its place among all that are on their way there.
-    ///
-    /// With each row is how often it is drawn, in proportion to others, and how complicated it is for a reader.
+    /// Each write has a new value, starting with `v1`. Writes have no ack level, because both levels behave alike. The
+    /// messages in flight to each node are numbered from 0.
     #[derive(Copy)]
     pub enum Op: (u32, u64) {
         /// write a new value at the primary, which answers at once

@@ -116,7 +116,7 @@ impl State {
         if is_foreign || is_another {
             let (replica, replica_offset, received_offset) = (node, own.offset, offset);
             self.hosts.tell(|| Event::GapDetected { replica, replica_offset, received_offset });
-            // If stale messages are accepted, the primary may be down; then nothing is sent.
+            // Fails if the primary is down, which is possible only for a stale message.
             let _ = self.synchronize(node);
             return false;
         }

@@ -3,9 +3,10 @@
 use crate::raft::prelude::*;
 
 operations! {
-    /// What can happen: clients, time, faults of nodes, of messages and of links. Nodes are numbered from 1, messages
-    /// in flight from 0, the next to arrive first. Beside each is how often it is drawn, in proportion, and how
-    /// complicated it is.
+    /// An operation of a client, a step of time, or a fault. Each row ends with its weight in random runs, and its
+    /// complexity for shrinking.
+    ///
+    /// Nodes are numbered from 1. Messages in flight are numbered from 0, in the order of their arrival.
     #[derive(Copy)]
     pub enum Op: (u32, u64) {
         /// A client writes at a node that believes it leads, and waits until a quorum has the write.

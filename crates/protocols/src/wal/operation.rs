@@ -51,10 +51,10 @@ pub(super) fn record_in_words(record: Entry) -> String {
 }
 
 operations! {
-    /// What clients and operators do, and what goes wrong; with each, how often random runs do it in proportion to
-    /// others, and how complicated it is.
+    /// An operation of a client or an operator, or a fault. Each row ends with its weight in random runs, and its
+    /// complexity for shrinking.
     ///
-    /// Each write has a value of its own. Messages in flight are numbered in the order of their arrival, the next one being 0.
+    /// Each write has a new value. Messages in flight are numbered from 0, in the order of their arrival.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum Op: (u32, u64) {
         /// a client writes, and nothing else happens until it has its answer

@@ -128,8 +128,8 @@ impl<'g, J> Shrinker<'g, J> {
         Some(case)
     }
 
-    /// Replaces the recovery phase by explicit operations. The scenario gets longer, but shows what happens. Impossible
-    /// for violations that only this phase can have.
+    /// Replaces the recovery phase by explicit operations. The scenario gets longer, but shows what happens. `None` if
+    /// the violation needs the recovery phase.
     fn write_out<M: Checked>(&mut self, case: &Case<M>) -> Option<Case<M>>
     where
         J: Judge<M>,
