@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The rooms of all crates in layers, the highest first. A room may use only lower layers.
-const FLOORS: [&[&str]; 23] = [
+const FLOORS: [&[&str]; 24] = [
     &["lib", "main", "prelude"],
     &["family", "ladder", "validate"],
     &["async_primary", "isr", "kip", "kraft", "lab", "raft", "wal"],
@@ -29,10 +29,8 @@ const FLOORS: [&[&str]; 23] = [
     &["collections", "property"],
     &["model"],
     &["panel", "team"],
-    &[
-        "dice", "files", "input", "memory", "order", "page", "panics", "parallel", "sim", "stop",
-        "text",
-    ],
+    &["dice", "files", "input", "memory", "page", "panics", "parallel", "sim", "stop", "text"],
+    &["order"],
 ];
 
 /// The crates, by their folders.
