@@ -269,7 +269,7 @@ fn text<M: Checked>(model: &M, rows: &[Row<M>]) -> String {
         .map(|(property, number)| format!("  {number:>2}  {}\n", property.name()));
     let caught = rows.iter().filter(|row| !row.ablation.shortest.is_empty()).count();
     format!(
-        "{}\nlength of the shortest scenario found that violates\n{}\n{caught} of {} rules caught\n",
+        "{}\ncells: operations in the shortest violation found; columns:\n{}\n{caught} of {} rules caught\n",
         table(&lines),
         legend.collect::<String>(),
         rows.len()

@@ -90,8 +90,16 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
 
     /// Reachability properties that were not satisfied.
     fn not_seen(&self) -> Vec<&'static str> {
-        let must_be_seen = self.exploration.model.must_be_seen().and(self.explored.checked);
-        self.names(must_be_seen, |property| !self.came_up(property))
+        self.names(self.must_be_seen(), |property| !self.came_up(property))
+    }
+
+    /// Reachability properties that were satisfied.
+    fn seen(&self) -> Vec<&'static str> {
+        self.names(self.must_be_seen(), |property| self.came_up(property))
+    }
+
+    fn must_be_seen(&self) -> Selection {
+        self.exploration.model.must_be_seen().and(self.explored.checked)
     }
 
     fn came_up(&self, property: PropertyId) -> bool {
@@ -196,6 +204,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             ["NEVER APPLIED", "NOT TESTED"]
         };
         for (what, names) in [
+            ("satisfied (reachability)", self.seen()),
             ("NEVER SATISFIED (reachability)", self.never_seen()),
             (never_applied, self.never_applied()),
             (not_tested, self.not_tested()),

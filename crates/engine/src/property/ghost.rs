@@ -200,7 +200,9 @@ fn step_in_words<M: Model>(property: &Property<M>, model: &M, step: &Transition<
     let operation = model.operation_in_words(step.operation);
     let answer = model.answer_in_words(step.answer);
     let words = property.words.map(|words| format!(": {}", words(model, step.after)));
-    format!("{operation} answered {answer}{}", words.unwrap_or_default())
+    // As in pictures, the default answer is omitted.
+    let answer = if answer == "done" { String::new() } else { format!(" answered {answer}") };
+    format!("{operation}{answer}{}", words.unwrap_or_default())
 }
 
 impl<M: Properties> Checked for M {

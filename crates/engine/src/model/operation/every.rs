@@ -5,6 +5,10 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// The range of values of each field.
+#[diagnostic::on_unimplemented(
+    message = "expected a `Range<usize>`, found `{Self}`",
+    note = "write `0..nodes as usize`, or a closure that returns such a range for the name of a field"
+)]
 pub trait Numbers {
     /// The range of the field with this name.
     fn of_field(&self, field: &'static str) -> Range<usize>;
@@ -17,6 +21,7 @@ impl Numbers for Range<usize> {
     }
 }
 
+#[diagnostic::do_not_recommend]
 impl<F: Fn(&'static str) -> Range<usize>> Numbers for F {
     #[inline]
     fn of_field(&self, field: &'static str) -> Range<usize> {
