@@ -92,7 +92,7 @@ pub(super) struct Explore {
     #[arg(long, help_heading = WHAT)]
     por: bool,
 
-    /// Visit states after at most N operations
+    /// Explore at most N operations deep
     #[arg(long, help_heading = BOUNDS, value_name = "N")]
     max_depth: Option<usize>,
 

@@ -48,7 +48,7 @@ pub(super) enum Base {
 }
 
 impl Base {
-    /// The scopes whose parameters are options.
+    /// The kinds of model parameters that get command-line options.
     const fn scopes(self) -> &'static [Scope] {
         match self {
             Self::Usual | Self::Strict => &[Scope::Model],
@@ -187,7 +187,7 @@ impl ModelArguments {
         self.model.is_none() && self.without.is_empty() && self.parameters.is_empty()
     }
 
-    /// Warns of options that a search accepts for other models, but chooses by itself for this one.
+    /// Warns of options that are ignored, because a search of this model draws their values at random.
     pub(super) fn warn_of_drawn(&self, lab: &Lab, options: &[ModelOption]) {
         let selected = self.guest(lab).map(AnyGuest::name).ok();
         for ModelOption { name, model, scope, .. } in options {

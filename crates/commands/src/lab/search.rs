@@ -35,7 +35,7 @@ const DEFAULT_SEQUENCES: u64 = 1_000_000;
 Stops at the first violation, shrinks it, shows it, and writes it as a scenario file. With --keep-going it runs to the
 end and reports every kind of violation. The result depends on the seed, not on threads or time (unless --for or
 --shrink-for ends it). A clean search is not a proof, but prints an estimate of what it missed; `explore` covers all
-states within bounds. An invariant that no sequence could have violated is reported as NOT TESTED.
+states within bounds. An invariant that no sequence exercised is reported as NOT TESTED.
 
 Exit code 0 if nothing was found, 1 if an invariant is violated, 2 for bad input, 3 if the search was
 inconclusive (--invariant none, a limit of the checker, or --require-coverage is not met), 4 if the model is
@@ -88,7 +88,7 @@ pub(super) struct Search {
     #[arg(long, help_heading = WHAT, value_name = "I/N", value_parser = parse::shard)]
     shard: Option<(u64, u64)>,
 
-    /// Run N short searches, and count how many of their estimates of unseen behaviour are right
+    /// Test the accuracy of the coverage estimate on N short searches
     #[arg(long, help_heading = WHAT, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=100_000))]
     calibrate: Option<u64>,
 

@@ -2,8 +2,8 @@
 //! fails, on the simulation kernel of [`crate::sim`].
 //!
 //! `PROTOCOL.md` (below) specifies its behaviour step by step; comments refer to the sections of that page.
-//! [`IsrGroup`] is the API for callers, with names and byte strings. It contains a [`Partition`], which has small ids
-//! instead, and which the engines drive. The protocol does not depend on the checkers.
+//! [`IsrGroup`] is the API for callers, with names and byte strings. The engines drive its [`Partition`], where names
+//! and byte strings are small ids. The protocol does not depend on the checkers.
 //!
 #![doc = include_str!("PROTOCOL.md")]
 

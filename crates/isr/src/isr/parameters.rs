@@ -47,7 +47,7 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         .usually(HW[0]),
         Parameter::choice(
             "reads",
-            "When a leader answers authoritative reads: while its log ends at its HW (`settled`), once it has committed an entry of its epoch (`own-epoch`), or always (`below-hw`)",
+            "A leader serves linearizable reads while its log ends at its HW (`settled`), once it has committed an entry of its epoch (`own-epoch`), or always (`below-hw`)",
             READS,
             |model: &IsrModel| READS[model.settings.rules.reads as usize],
             |model, name| {

@@ -105,8 +105,8 @@ fn with_defaults(mut settings: Settings, changes: &[fn(&mut Settings, &Settings)
     settings
 }
 
-/// Simpler configurations: first one with all defaults except the leader, then one for each number, with only that
-/// number set to its default.
+/// Simpler configurations. The first resets all settings but the leader to their defaults. The others each reset one
+/// setting.
 pub(super) fn settings(settings: &Settings) -> impl Iterator<Item = Settings> {
     let all_then_one = std::iter::once(&SIMPLER[1..]).chain(SIMPLER.chunks(1));
     let simpler = all_then_one.map(|changes| with_defaults(*settings, changes));

@@ -3,7 +3,7 @@
 use crate::async_primary::prelude::*;
 
 impl State {
-    /// Sends a message from the primary. A write keeps its original generation and history.
+    /// Sends a message from the primary. A write keeps its original generation and replication id.
     pub(super) fn send(&mut self, to: NodeId, content: Content) {
         let source_primary = self.primary;
         let (generation, replication_id) = match content {
