@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The rooms of all crates in layers, the highest first. A room may use only lower layers.
-const FLOORS: [&[&str]; 24] = [
+const FLOORS: &[&[&str]] = &[
     &["lib", "main", "prelude"],
     &["family", "ladder", "validate"],
     &["async_primary", "isr", "kip", "kraft", "lab", "raft", "wal"],
@@ -29,8 +29,9 @@ const FLOORS: [&[&str]; 24] = [
     &["collections", "property"],
     &["model"],
     &["panel", "team"],
-    &["dice", "files", "input", "memory", "page", "panics", "parallel", "sim", "stop", "text"],
+    &["files", "input", "memory", "page", "panics", "parallel", "sim", "stop", "text"],
     &["order"],
+    &["dice"],
 ];
 
 /// The crates, by their folders.
