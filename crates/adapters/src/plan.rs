@@ -45,7 +45,7 @@ pub struct Stage {
     pub operations: Vec<usize>,
     /// The action, as text.
     pub words: String,
-    /// The action, and others around it that keep the system from doing more than the model.
+    /// The external action, with auxiliary actions that keep the system from getting ahead of the model.
     pub actions: Vec<Action>,
     /// The state to wait for before the next stage.
     pub expected: ClusterView,
@@ -266,7 +266,7 @@ impl ClusterView {
             });
             comparison.differences.extend(missing);
         }
-        // Further acknowledged writes are no difference: the system was only faster.
+        // Further acknowledged writes do not count as a difference: the system was only faster.
         for write in &self.accepted {
             comparison.compared += 1;
             if !seen.accepted.contains(write) {

@@ -348,8 +348,8 @@ pub(super) fn untyped<M: Model>(operations: Vec<M::Operation>) -> Vec<AnyOperati
     each(operations, AnyOperation::new::<M>)
 }
 
-/// Converts each of `all`. This is compiled for each model, and its code is a fifth as large as with `map` and
-/// `collect`.
+/// Converts each item of `all`. This is compiled for each model, and generates a fifth of the code that `map` and
+/// `collect` would.
 pub(super) fn each<A, B>(all: impl IntoIterator<Item = A>, convert: impl Fn(A) -> B) -> Vec<B> {
     let mut converted = Vec::new();
     for one in all {

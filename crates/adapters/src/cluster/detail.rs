@@ -28,7 +28,7 @@ pub trait Detail {
     }
 }
 
-/// A JSON object of [`Detail`]s. A field without `=` takes the variable of its name.
+/// A JSON object of [`Detail`]s. A field without `=` takes the variable of the same name.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! object {
@@ -39,7 +39,7 @@ macro_rules! object {
     (@value $field:ident $value:expr) => { $value };
 }
 
-/// The work of [`object!`](crate::object).
+/// The implementation of [`object!`](crate::object).
 #[doc(hidden)]
 pub fn object_of(fields: &[(&str, &dyn Detail)], names: &dyn TraceNames) -> Value {
     let mut object = Map::new();
@@ -49,7 +49,7 @@ pub fn object_of(fields: &[(&str, &dyn Detail)], names: &dyn TraceNames) -> Valu
     object.into()
 }
 
-/// Types of fields, one per row: the JSON, and the text if it differs.
+/// Implements `Detail` for one type per row. A row gives the JSON form, then the text if it differs.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! details {

@@ -38,9 +38,9 @@ pub mod written {
 /// }
 /// ```
 ///
-/// The second braces set fields of [`EventKind`](crate::panel::EventKind); `like KIND` before them copies the remaining
-/// fields from `KIND`. An event at a node has the node's field before the text; `node rejects` marks the rejection of
-/// the message that the node has just received. `as { ... }` after the fields replaces the default JSON.
+/// The braces after the text set fields of [`EventKind`](crate::panel::EventKind); `like KIND` before them copies the
+/// remaining fields from `KIND`. An event at a node has the node's field before the text; `node rejects` marks the
+/// rejection of the message that the node has just received. `as { ... }` after the fields replaces the default JSON.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! events {

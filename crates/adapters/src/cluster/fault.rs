@@ -101,8 +101,8 @@ impl Refusal {
         }
     }
 
-    /// The answer to a restart or reconnection of `node`: `there`, or `alone` if it could not catch up because another
-    /// node, the primary, is down.
+    /// The answer to a restart or reconnection of `node`. Returns `there` on success, or `alone` if `node` could not
+    /// catch up because the primary is down.
     pub fn back<A>(node: NodeId, back: Granted<()>, there: A, alone: A) -> Granted<A> {
         match back {
             Err(Self::NodeCrashed(down)) if down != node => Ok(alone),

@@ -29,7 +29,7 @@ pub fn apply_golden<C: Cluster>(
     Ok(answered.unwrap_or_else(|fault| json!({"error": fault.to_golden()})))
 }
 
-/// Applies an operation that all protocols have; `None` if it is another.
+/// Applies an operation that all protocols have; `None` for any other operation.
 fn common(
     cluster: &mut dyn Cluster,
     fields: &mut Fields,

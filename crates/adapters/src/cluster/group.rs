@@ -143,7 +143,7 @@ impl<G: Group> GroupCluster<G> {
         &self.names
     }
 
-    /// Makes `node` the primary. Refused if it is down or leads already, and where nodes elect their leader.
+    /// Makes `node` the primary. Refused if it is down or already leads, or if the protocol elects its leader.
     pub fn promote(&mut self, node: &str) -> Result<(), Fault> {
         self.on_node(node, G::promote)
     }
@@ -288,7 +288,7 @@ impl<G: Group> Cluster for GroupCluster<G> {
     }
 }
 
-/// A group that is compared with golden runs; or its hardened variant, with the same operations.
+/// A group to compare with golden runs. With `HARDENED`, its hardened variant runs the same operations.
 #[derive(Clone, Debug)]
 pub struct GoldenCluster<G, const HARDENED: bool>(GroupCluster<G>);
 

@@ -126,7 +126,7 @@ impl<P: Copy, S, E> Hosts<P, S, E> {
         self.isolate(node);
     }
 
-    /// Brings `node` up again, unless it is up, and heals its links.
+    /// Brings `node` up again, unless it is already up, and heals its links.
     pub fn bring_up(&mut self, node: NodeId) -> Granted<()> {
         if !self.up.insert(node) {
             return Err(Refusal::AlreadyRunning(node));

@@ -1,8 +1,8 @@
 //! Common methods of the models of simulated groups.
 
-/// The methods of [`Model`](crate::model::Model) that are the same for all simulated clusters. `$in_rust` is the type in
-/// the public library; the modules `$drawn` and `$operation` define the items used here. A model has `settings` with
-/// `nodes` and `rules`.
+/// The methods of [`Model`](crate::model::Model) that are the same for all simulated clusters. `$in_rust` is the
+/// model's type in the public library; the modules `$drawn` and `$operation` define the items used here. A model has
+/// `settings` with `nodes` and `rules`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! cluster_model {

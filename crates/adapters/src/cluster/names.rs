@@ -195,7 +195,7 @@ pub fn has_twins(names: &[String]) -> bool {
 /// Numbered names, for scenarios without names of their own.
 #[derive(Clone, Copy, Debug)]
 pub struct Numbered {
-    /// The name of a node in traces, and for display.
+    /// A node's name in traces, and its display name.
     pub node: [fn(NodeId) -> String; 2],
     /// The name of a value.
     pub value: fn(ValueId) -> String,

@@ -51,9 +51,9 @@ impl Offers {
     }
 }
 
-/// Adds operations of the type `Op` to a list, row by row. A row has a kind, its fields, and optionally a
-/// condition. A field takes each value after `in`, the last field fastest, or else the variable of its name. Kinds in
-/// the bit mask after `unless` are skipped.
+/// Adds operations of the type `Op` to a list, row by row. A row has a kind, its fields, and optionally a condition. A
+/// field with `in` loops over the given values; the last field is the innermost loop. A field without `in` takes the
+/// variable of the same name. Kinds in the bit mask after `unless` are skipped.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! offer {

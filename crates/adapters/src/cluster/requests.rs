@@ -1,8 +1,8 @@
 //! The parts of [`Group`](crate::cluster::Group) that simulated groups share. A group has the fields `settings` and
 //! `hosts`, and its events have the same names in all protocols.
 
-/// The types of a group, access to its rules and hosts, and with `primary`, the requests that are the same wherever an
-/// operator promotes a primary. Such a group has the field `primary`, and these methods:
+/// Defines a group's types, and accessors for its rules and hosts. With `primary`, also defines the requests shared by
+/// all protocols in which an operator promotes a primary. Such a group has the field `primary`, and these methods:
 ///
 /// * `lose(node)` discards unsynced data.
 /// * `come_back(node)` catches up after a restart or reconnection.

@@ -5,9 +5,9 @@ use crate::panel::{EventKind, Look, Mark, Panel, Story, Tone, event_kinds};
 use crate::sim::{DropReason, KernelEvent, Network};
 use highwater_invariants::NodeSet;
 
-/// Events that are shown as one with the next event of the same node: an arriving message and its effect.
+/// Events that are shown merged with the same node's next event: here, a message's arrival is merged with its effect.
 pub const DELIVERY: &[&str] = &["message_delivered"];
-/// Events of cut and healed links, which are shown as one with the next event of the same node.
+/// Events of cut and healed links, which are shown merged with the next event of the same node.
 pub const LINKS: &[&str] = &["partition_added", "partition_healed"];
 
 /// The event of a crash.

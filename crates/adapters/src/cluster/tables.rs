@@ -1,7 +1,8 @@
 //! Declares the types of a protocol as tables, so that each field or variant is named once.
 
-/// A state: each field with its type and its initial value; the default is [`Default`]. The private function `initial`
-/// takes the arguments after the name. Lists can be `as copied` or `as each`: see `clone_in_place!`.
+/// Defines a state: each field with its type and its initial value, or [`Default`] if none is given. The arguments
+/// after the struct's name become those of the private function `initial`. Lists can be `as copied` or `as each`: see
+/// `clone_in_place!`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! state {

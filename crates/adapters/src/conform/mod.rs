@@ -55,7 +55,7 @@ impl Conformance {
 /// Replays every line of a file with `R`.
 ///
 /// # Errors
-/// If the file has lines that are no golden runs of this reference.
+/// If the file has lines that are not golden runs of this reference.
 pub fn conform<R: Reference>(
     file: &Path,
     lines: &GoldenFile,

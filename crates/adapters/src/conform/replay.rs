@@ -25,7 +25,7 @@ pub trait Reference: Sized {
     /// Applies an operation of a golden run, and returns its outcome in the format of golden runs.
     ///
     /// # Errors
-    /// If this is no valid operation.
+    /// If the operation is invalid.
     fn apply(&mut self, operation: &Value) -> Result<Value, BadOperation>;
 
     /// The events from index `since` on, in the format of golden runs.
@@ -69,7 +69,7 @@ pub fn number(number: i64) -> u64 {
     u64::try_from(number).unwrap_or(0)
 }
 
-/// The field of an error in a golden run, and its description.
+/// An error in a golden run: the field, and a description.
 type Problem = (String, String);
 
 /// Compares a model with a golden run.

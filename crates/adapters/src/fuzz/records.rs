@@ -93,7 +93,7 @@ impl<const SETTINGS: usize> Records<SETTINGS> {
     }
 }
 
-/// Usually a very small number, because edge cases are there.
+/// Usually a very small number, because most edge cases involve small numbers.
 fn small(dice: &mut Dice) -> u8 {
     let end = dice.pick(&[2, 2, 3, 4, 5, 8, 33]);
     dice.below(end) as u8

@@ -189,7 +189,7 @@ impl<'m, M: Checked> Film<'m, M> {
         self.steps.push(Step { change, differences, events, ..step });
     }
 
-    /// Updates the notices. Known ones keep the step since which they are true.
+    /// Updates the notices. An existing notice keeps the step at which it became true.
     fn note(&mut self, phase: Phase) {
         let known = std::mem::take(&mut self.noticed).into_iter();
         let known: HashMap<_, _> =

@@ -26,7 +26,7 @@ const RUN_SCRIPTS: [&str; 12] = [
 
 /// The script that shows the run embedded in the page.
 const SINGLE: &str = include_str!("page/single.js");
-/// The scripts that request runs, and the possible next operations.
+/// The scripts that request runs and possible next operations from the server.
 const WALK: [&str; 3] =
     [include_str!("page/ask.js"), include_str!("page/runs.js"), include_str!("page/walk.js")];
 
@@ -155,7 +155,7 @@ struct Page<'p> {
 impl Page<'_> {
     /// Inserts all parts into the template. Inserted text is not searched for placeholders.
     fn html(&self) -> String {
-        // Escaped, because `</script>` in the data would end their element.
+        // Escaped, because `</script>` in the data would end the enclosing element.
         let data = self.data.replace('<', "\\u003c");
         let script: String = self.scripts.iter().map(|script| without_comments(script)).collect();
         let room = self.template.len() + STYLE.len() + data.len() + script.len();

@@ -36,11 +36,11 @@ pub struct ItfTooLarge {
 }
 
 impl Picture {
-    /// The trace in the ITF format, one state a line: after the first step, every `stride`-th step, each violation, and
-    /// the last step. Facts that the model does not report get no variables.
+    /// The trace in the ITF format, one state per line. It has the states after the first step, every `stride`-th step,
+    /// each violation, and the last step. Facts that the model does not report get no variables.
     ///
-    /// An endless run is a lasso: the trace ends with the last state of the loop, and `loop` is the index of its first
-    /// state.
+    /// An endless run is a lasso: the trace ends with the last state of the loop, and `loop` is the index of the loop's
+    /// first state.
     ///
     /// An error if the trace would exceed [`ITF_BYTES_MAX`]; this is checked before anything is built.
     pub fn itf(&self, stride: NonZeroUsize) -> Result<String, ItfTooLarge> {

@@ -89,7 +89,7 @@ impl<'p> Lanes<'p> {
         for event in &step.events {
             let kind = self.picture.kind_of(event);
             if *kind == EventKind::STEP {
-                // The operation's text says the same.
+                // The event would only repeat the operation's text.
                 continue;
             }
             let at = event.tick.map_or(String::new(), |tick| format!("@{tick}"));

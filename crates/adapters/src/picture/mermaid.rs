@@ -102,7 +102,7 @@ impl Diagram<'_> {
             // The arrow already has the reason for the rejection.
         } else if let Some(actor) = event.actor {
             let words = self.picture.words_of(event);
-            // Empty if the step says the same.
+            // Empty if the event would repeat the step's text.
             if !words.is_empty() {
                 self.line(&format!("Note over n{actor}: {}", text_of(&words)));
             }

@@ -43,8 +43,8 @@ pub struct Picture {
     pub expectation_met: Option<bool>,
     /// The limit of the model that ended the run early; null if none did.
     pub halted: Option<String>,
-    /// The number of the first operation of the cycle that repeats forever; the number of operations plus one if
-    /// nothing more happens after the last one. Null if the run is finite.
+    /// The number of the first operation of the cycle that repeats forever. If nothing happens after the last
+    /// operation, this is the number of operations plus one. Null if the run is finite.
     pub cycle_from: Option<usize>,
     /// The violated invariants; the expected one comes first.
     pub violations: Vec<ViolationPicture>,
@@ -54,7 +54,7 @@ pub struct Picture {
     pub not_checked: Vec<String>,
     /// Invariants without a verdict, because the checker reached a limit.
     pub undecided: Vec<String>,
-    /// Facts at the end of the run that are worth knowing, but are no violations.
+    /// Facts at the end of the run that are worth knowing, but are not violations.
     pub notices: Vec<NoticePicture>,
     /// All entries of all logs in the run, each with the log to which it was appended.
     pub entries: Vec<LogEntry>,
@@ -79,7 +79,7 @@ pub struct ViolationPicture {
     pub statement: String,
     /// The kind of violation within its invariant.
     pub kind: String,
-    /// What shows the violation, as text.
+    /// The evidence for the violation, as text.
     pub evidence: String,
     /// The actors involved in the violation.
     pub actors: Vec<usize>,
@@ -105,7 +105,7 @@ pub struct RemedyPicture {
     pub instead: Vec<String>,
 }
 
-/// A fact that is worth knowing, but is no violation.
+/// A fact that is worth knowing, but is not a violation.
 #[derive(Clone, Debug, Serialize)]
 pub struct NoticePicture {
     /// The heading for notices of this kind.
@@ -191,7 +191,7 @@ impl Picture {
         self.violations.iter().filter(move |violation| violation.step == step)
     }
 
-    /// Whether a diagram shows the step in full: each operation, and the phase of the first violation.
+    /// Whether a diagram shows the step in full. True for each operation, and for the phase of the first violation.
     pub(super) fn is_in_full(&self, step: usize) -> bool {
         self.steps[step].number.is_some()
             || self.violations.first().is_some_and(|violation| violation.step == step)
@@ -202,7 +202,7 @@ impl Picture {
         &self.kinds[event.kind]
     }
 
-    /// The text of an event without its actor. Empty if the step says the same.
+    /// The text of an event without its actor. Empty if it would repeat the step's text.
     pub fn words_of(&self, event: &Event) -> Cow<'_, str> {
         let kind = self.kind_of(event);
         let message = event.message.map(|message| &self.messages[message]);

@@ -197,7 +197,7 @@ impl Waiting {
         self.gone.is_empty() && self.new.is_empty()
     }
 
-    /// Matches the elements in order. The rest are removed or new.
+    /// Matches both lists in order. Unmatched elements of `before` were removed; those of `after` are new.
     fn between(before: &[u64], after: &[u64]) -> Self {
         let mut kept = 0;
         let mut gone = Vec::new();

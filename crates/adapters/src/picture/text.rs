@@ -118,7 +118,7 @@ impl Picture {
     }
 }
 
-/// The violated property, its position, what shows the violation, and the property's statement.
+/// The violated property, its position, the evidence, and the property's statement.
 fn in_words(violation: &ViolationPicture) -> String {
     let ViolationPicture { invariant, statement, kind, evidence, operation, .. } = violation;
     let phase = Phase::from_name(&violation.phase).unwrap_or(Phase::Operations);

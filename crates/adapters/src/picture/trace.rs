@@ -64,7 +64,7 @@ pub fn trace_text<M: Checked>(file: &ScenarioFile<M>) -> String {
 /// All events of a scenario, as a JSON array.
 ///
 /// # Errors
-/// If the array is no valid JSON, which should not happen.
+/// If the array is not valid JSON, which should not happen.
 pub fn trace_json<M: Checked>(file: &ScenarioFile<M>) -> Result<Box<RawValue>, serde_json::Error> {
     let mut text = String::from("[");
     let mut sequence = 0;

@@ -4,9 +4,9 @@
 //! nodes in between. So changes of one node's log are ordered among themselves, but not between nodes. Elections,
 //! crashes and all lines without a node keep their place: all lines before them must be explained first.
 //!
-//! When a node reports a high watermark, the model's may already be higher. There is one exception: if the node leads,
-//! and the last record below this high watermark is from an earlier epoch, the model's high watermark must have had
-//! exactly this value.
+//! When a node reports a high watermark, the model's high watermark may already be higher. There is one exception: if
+//! the node leads, and the last record below the reported value is from an earlier epoch, the model must have had
+//! exactly that value.
 
 use crate::trace::comparable::{ComparableLine, Pairs};
 use crate::trace::line::Line;
@@ -27,7 +27,7 @@ pub(super) struct Lanes {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Kind {
-    /// A change of a log. Its order relative to other nodes is open.
+    /// A change of a log. Its order relative to other nodes is unconstrained.
     Log,
     /// A high watermark that the model must have reached or passed.
     Known(u32),

@@ -36,7 +36,7 @@ impl Trace {
     /// Reads a file, or standard input if `file` is `-`: one object a line, or an array of them, plain or gzip.
     ///
     /// # Errors
-    /// If the file is no trace. The error has the line and the reason.
+    /// If the file is not a trace. The error has the line and the reason.
     pub fn read(file: &Path) -> Result<Self, TraceError> {
         let name = crate::input::name(file);
         let error = |(line, reason)| TraceError { file: name.to_owned(), line, reason };

@@ -145,7 +145,7 @@ pub enum Line {
         /// The epoch.
         epoch: u32,
     },
-    /// A node has stopped. Its `crash` follows, after the lines for the consequences.
+    /// A node has stopped. Lines for the consequences come next, then the node's `crash` line.
     Down {
         /// The node.
         node: String,
@@ -167,7 +167,7 @@ pub enum Line {
     Belief {
         /// The node.
         node: String,
-        /// Whether it believes to lead.
+        /// Whether the node believes that it leads.
         leads: bool,
         /// The ISR that it believes in.
         isr: Vec<String>,
@@ -223,7 +223,7 @@ pub enum Line {
         leader: String,
         /// The claimed epoch.
         epoch: u32,
-        /// Whether the node has already accepted or rejected them.
+        /// Whether the node has already accepted or rejected the records.
         #[serde(default, skip_serializing_if = "is_false")]
         handled: bool,
     },

@@ -199,7 +199,7 @@ impl<'a, M: Checked, S: Scribe<M>> Search<'a, M, S> {
                     }
                 }
             }
-            // Faults of messages are offered last. They change the state least, so they are queued first, and continue
+            // Message faults are offered last, but change the state least. So they are queued first, to be expanded
             // before other steps of the same cost.
             for (operation, mut next) in silent.into_iter().rev() {
                 if !seen.insert(self.identity(&next)) {
@@ -263,9 +263,9 @@ impl<'a, M: Checked, S: Scribe<M>> Search<'a, M, S> {
         panel.cut_links.len()
     }
 
-    /// The cost of a silent step. Cheaper steps are continued first. Steps that help are cheapest: a series of them,
-    /// such as lost messages, is completed before other orders are tried. Kinds that explorations limit, such as
-    /// elections, cost most.
+    /// The cost of a silent step; cheaper steps are expanded first. A step `helps` if it brings an almost matching
+    /// operation closer to the trace. Such steps are cheapest, so a series of them, such as lost messages, is completed
+    /// before other orders are tried. Kinds of operations that explorations limit, such as elections, cost most.
     fn price(&self, operation: &M::Operation, helps: bool) -> i64 {
         let class = M::class(operation);
         let is_rare = |usual: &Bounds| !usual.allow(class, &[u8::MAX; size_of::<Used>()]);

@@ -252,8 +252,8 @@ impl Mirror {
         self.losing.contains(node).then_some(Event::Crashed { node, lost_unfsynced: true })
     }
 
-    /// The same record with the number of its write, if another node's log has it; otherwise `entry`. Equal content
-    /// means the same record, because only one node writes at an offset in one epoch.
+    /// Returns another node's copy of `entry` if that copy has the number of its write; otherwise `entry` itself. Equal
+    /// content means the same record, because only one node writes at an offset in one epoch.
     fn copied(&self, offset: Offset, entry: Entry) -> Entry {
         let there =
             self.replicas.iter().filter_map(|replica| replica.log.get(offset.0 as usize - 1));

@@ -17,7 +17,7 @@ pub struct Called {
 /// The names of keys and values.
 #[derive(Clone, Debug)]
 enum Written {
-    /// Keys and values have separate ids, which reads need.
+    /// Keys and values have separate ids. Reads require this.
     Apart(Interner),
     /// For traces with too many names: each pair of key and value has one number.
     Together(Pairs),

@@ -56,7 +56,7 @@ pub(super) trait AnyGuest: Send + Sync {
         bytes: &[u8],
         invariants: &InvariantOptions,
     ) -> Result<String, Failed>;
-    /// Plans a scenario file for a real system, and names the property that the model violates in it.
+    /// Translates a scenario file into a plan for a real system. Also returns the property that the model violates.
     fn plan(&self, file: &Path, bytes: &[u8]) -> Result<(Plan, Option<String>), Failed>;
     /// Searches for a run that matches a trace, within limits.
     fn fit(&self, trace: &Trace, limits: FitLimits) -> Result<Fit, Failed>;
@@ -284,7 +284,7 @@ pub(super) trait AnyScenario {
     /// Keeps the first operations and appends others: see [`walk::going_on`].
     fn going_on(&self, keep: Option<usize>, take: &[usize])
     -> Result<Box<dyn AnyScenario>, String>;
-    /// The default properties, and the named ones.
+    /// The default properties, plus those named in `besides`.
     fn checking(&self, besides: &[String]) -> Selection;
     /// The picture of the run without quiescence and recovery.
     fn picture_so_far(&self, selection: Selection) -> Picture;
@@ -346,7 +346,7 @@ impl<M: Checked> AnyScenario for ScenarioFile<M> {
     fn picture_so_far(&self, selection: Selection) -> Picture {
         let violated = walk::violated(&self.scenario, selection);
         let file = Self { expectation: None, ..self.clone() };
-        // If the user saves this scenario, it expects the violation.
+        // If the user saves this scenario, the file expects the violation.
         let file = violated.map_or(file.clone(), |failure| file.expecting(&failure));
         Picture::so_far(&file, selection)
     }

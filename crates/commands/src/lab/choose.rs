@@ -65,7 +65,7 @@ fn clap(
         if is_needed(name) { with(named(name)) } else { named(name) }
     };
     let about = if lab.about.is_empty() { "A model checker and fuzzer" } else { lab.about };
-    // Models have many options, so only the named command gets them, or all commands for `help`.
+    // Models have many options, so only the selected command gets them. For `help`, all commands get them.
     let own = |command: Command, base| {
         let is_named = |one: &OsString| *one == *command.get_name() || one == "help";
         if arguments.iter().any(is_named) {
@@ -99,7 +99,7 @@ fn clap(
         } else {
             named("corpus")
         });
-    // A lab's own `play` command replaces the built-in one, because it may have existed first.
+    // A lab's own `play` command replaces the built-in one, because the lab's command may predate it.
     if lab.commands.iter().all(|own| own.name() != PLAY) {
         command = command.subcommand(if is_needed(PLAY) {
             own(play::with_systems(new(PLAY, Play::augment_args), lab), Base::Played)?
@@ -120,7 +120,7 @@ fn parsed<C: FromArgMatches>(matches: &ArgMatches) -> C {
     C::from_arg_matches(matches).unwrap_or_else(|error| error.exit())
 }
 
-/// Whether the user requests help, or has typed too little.
+/// Whether the user requests help, or has given too few arguments.
 fn asks_for_help(error: &clap::Error) -> bool {
     use ErrorKind::{DisplayHelp, DisplayHelpOnMissingArgumentOrSubcommand};
     matches!(error.kind(), DisplayHelp | DisplayHelpOnMissingArgumentOrSubcommand)

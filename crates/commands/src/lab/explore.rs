@@ -132,7 +132,7 @@ pub(super) fn with_usual_bounds(command: clap::Command, usual: &str) -> clap::Co
     })
 }
 
-/// The offered operations: those of the option, or the default.
+/// The allowed operations: those of `--operations`, or the model's default.
 pub(super) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bounds, Failed> {
     let Facts { classes, usual_bounds: usual, .. } = model.facts();
     let Some(text) = asked.or((!usual.is_empty()).then_some(usual)) else {
@@ -141,7 +141,7 @@ pub(super) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bo
     Bounds::parse_of(classes, text).map_err(|error| Failed::from(format!("--operations: {error}")))
 }
 
-/// The checkpoint to write into one folder, or to resume from another.
+/// A checkpoint that writes to the folder `new`, or else one that resumes from the folder `resume`.
 pub(super) fn checkpoint_in<F: Into<PathBuf>>(
     new: Option<F>,
     resume: Option<F>,
@@ -175,7 +175,7 @@ impl Explore {
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
         let bounds = bounds_of(&model, bounds)?;
         let model = model.offering_classes(&|class| bounds.offers(class));
-        // The resumed folder supplies the options that are not typed.
+        // The resumed folder supplies the options that the command line omits.
         let is = |typed: bool, name: &str| typed || origin.is_some_and(|origin| origin.is(name));
         let has_second_phase = origin.is_none_or(|origin| origin.is("second_phase"));
         let usual = match origin {

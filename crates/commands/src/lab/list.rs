@@ -95,7 +95,7 @@ fn nothing_to_list() -> Failed {
 }
 
 /// The rows of all models, without repetition. A row ends with the names of the models that have it, unless the first
-/// model does.
+/// model is among them.
 fn merged(lab: &Lab, what: What) -> Vec<Row> {
     let mut rows: Vec<(Row, Vec<usize>)> = Vec::new();
     for (model, guest) in lab.guests.iter().enumerate() {

@@ -153,7 +153,7 @@ impl Lab {
         self
     }
 
-    /// Adds examples, a line each, to the help of a command, or of the program if `command` is empty.
+    /// Adds examples, one per line, to a command's help. If `command` is empty, they go to the program's help.
     #[must_use]
     pub fn examples(mut self, command: &'static str, lines: &'static str) -> Self {
         self.examples.push((command, lines));

@@ -86,7 +86,7 @@ fn is_free_for_a_page(file: &Path) -> std::io::Result<bool> {
     Ok(beginning.is_empty() || beginning == PAGE)
 }
 
-/// Returns a page name for `file` that is not in `names`, and adds it there.
+/// Returns a page name for `file` that is not in `names`, and adds it to `names`.
 pub(super) fn free_name(names: &mut BTreeSet<String>, file: &Path) -> String {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     let numbered = (2..).map(|number| format!("{stem}-{number}.html"));

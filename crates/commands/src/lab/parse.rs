@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 use std::time::Duration;
 
-/// Parses a seed: a number, or `random` for one from the random keys of the standard library's hashers.
+/// Parses a seed: a number, or `random`. A random seed comes from the keys of the standard library's hashers.
 pub(super) fn seed(text: &str) -> Result<u64, String> {
     if text == "random" {
         return Ok(RandomState::new().hash_one(0));
@@ -77,12 +77,12 @@ pub(super) fn shard(text: &str) -> Result<(u64, u64), String> {
     if shard == 0 || shard > shards { Err(usage()) } else { Ok((shard, shards)) }
 }
 
-/// The requested share of seen behaviour.
+/// The coverage target of `--until-covered`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Covered {
     /// The option as the user typed it.
     pub(super) typed: String,
-    /// Maximum number of sequences with new behaviour among a billion further ones.
+    /// Maximum number of sequences with new behaviour, per billion further sequences.
     pub(super) unseen_of_billion: u32,
 }
 

@@ -76,7 +76,7 @@ pub(super) struct Play {
     #[arg(long, default_value = "findings", value_name = "DIR")]
     out: PathBuf,
 
-    /// Wait at most this long for each answer, and for the system to reach the model's state; its start may take five
+    /// Wait at most this long for each answer, and for the system to reach the model's state; startup may take five
     /// times as long
     #[arg(long, value_name = "TIME", default_value = "60s", value_parser = limit)]
     limit: Duration,

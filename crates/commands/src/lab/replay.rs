@@ -132,7 +132,7 @@ impl Replay {
                 } else {
                     (DOES_NOT_COME_BACK, Exit::Violated)
                 };
-                // Data formats contain no messages. There, the exit code tells this result.
+                // Machine-readable output omits this message, so only the exit code reports the result.
                 if !prints_data {
                     print(said)?;
                 }

@@ -69,7 +69,7 @@ pub(super) struct Search {
     #[arg(long, default_value = "0", value_name = "N", value_parser = parse::seed, allow_negative_numbers = true)]
     seed: u64,
 
-    /// Continue after the first violation, and report every kind
+    /// Continue after the first violation, and report each kind of violation
     #[arg(long)]
     keep_going: bool,
 
@@ -162,7 +162,7 @@ impl Search {
         let (shard, shards) = self.shard.unwrap_or((1, 1));
         let part = |number: u64| {
             let end = (u128::from(sequences) * u128::from(number) / u128::from(shards)) as u64;
-            // A search that can stop early does so only at certain sequences, and shards must end at one of these.
+            // A search can stop early only at certain sequence numbers, so each shard must end at such a number.
             let is_inside = number < shards && self.stop() != Stop::AtEnd;
             if is_inside { next_stop(end).min(sequences) } else { end }
         };

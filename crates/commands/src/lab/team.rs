@@ -26,7 +26,7 @@ pub(super) struct TeamOptions {
     hosts: Option<PathBuf>,
 
     /// Listen at this address, in a network that you trust: messages are neither encrypted nor authenticated
-    /// [default: the one in --hosts, if that is loopback]
+    /// [default: its address in --hosts, if loopback]
     #[arg(long, help_heading = TEAM, value_name = "ADDRESS", requires = "hosts")]
     bind: Option<SocketAddr>,
 

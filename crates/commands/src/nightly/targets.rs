@@ -104,7 +104,7 @@ fn fuzz_all<M: Checked>(
     done.into_iter().map(|(index, fuzzed)| Ok((index, fuzzed?))).collect()
 }
 
-/// How long a target runs: fuzzing takes half of the night on each worker.
+/// How long a target runs. Each worker fuzzes for half of the nightly run's time budget.
 fn share(night: Duration, target: FuzzTarget, targets: usize, workers: usize) -> Duration {
     let fuzzing = night / 2;
     if workers >= targets {

@@ -176,7 +176,7 @@ impl Clients {
         accepted.map(|(number, _)| *number).collect()
     }
 
-    /// The next numbers for a write and a read. From this write on, writes are outside the scenario.
+    /// The numbers of the next write and the next read. This write and all later ones are not part of the scenario.
     pub(super) fn next(&mut self) -> (u64, u64) {
         let after = |last: Option<&u64>| last.copied().unwrap_or_default() + 1;
         let (write, read) = (after(self.writes.keys().last()), after(self.reads.keys().last()));

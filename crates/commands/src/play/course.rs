@@ -157,7 +157,7 @@ impl<'r> Run<'r> {
         let since = Instant::now();
         played.remedies = self.system.remedies();
         played.is_served = self.come_to_rest()?;
-        // If recovery is slow too, the difference may only be slowness.
+        // If recovery is slow too, the system may differ from the model only because it is slow.
         if let Way::Differs(why) = &played.way
             && !is_sure
             && since.elapsed() > self.limit / 2
@@ -240,7 +240,7 @@ impl<'r> Run<'r> {
                 "a message got through that the scenario holds back: {differences}"
             )));
         }
-        // The system may have elected another valid candidate than the model.
+        // The system may have elected a valid candidate other than the model's leader.
         let other = self.system.seen.leader.iter().flatten().find(|&leader| {
             expected.leader.as_ref().is_some_and(|expected| expected.as_ref() != Some(leader))
                 && stage.candidates.contains(leader)

@@ -1,4 +1,4 @@
-//! Runs a program, and kills it with all its child processes when this program ends, however it ends.
+//! Runs a child program. When this process ends for any reason, the child and all its descendants are killed.
 
 use std::io;
 use std::process::{Child, ChildStdin, Command};
@@ -45,7 +45,7 @@ impl Group {
 
 impl Drop for Group {
     /// Kills the remaining processes. The driver is reaped only afterwards, so that its process id cannot be reused
-    /// before.
+    /// before the kill.
     fn drop(&mut self) {
         match &mut self.watch {
             Some(watch) => {

@@ -89,8 +89,8 @@ fn why_open(played: &Played, promised: usize) -> String {
 /// Returns lost and replaced records, as proven by the folders of Kafka's brokers. Folders of other systems are not
 /// read.
 ///
-/// First compares the last copies of all nodes' folders. Then repeats this for each earlier copy, which replaces the
-/// last copy of its node: committed data that a broker had when it was killed must exist somewhere at the end.
+/// First compares the latest copies of all nodes' folders. Then repeats the comparison with each earlier copy in place
+/// of its node's latest one: committed data that a broker had when it was killed must exist somewhere at the end.
 fn on_disk(folders: &[PathBuf]) -> Vec<String> {
     let mut copies: BTreeMap<Option<i32>, Vec<Folder>> = BTreeMap::new();
     for folder in folders.iter().filter_map(|path| Folder::read(path).ok()) {

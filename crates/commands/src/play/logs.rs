@@ -1,7 +1,7 @@
 //! Further logs of a system. All are affected by the same faults, so each fault is tested many times.
 //!
-//! The first log is compared with the model; of the others only the history is checked. They have different leaders,
-//! and clients write to them before and after each fault without waiting.
+//! The first log is compared with the model. For the other logs, only the history is checked. These logs have different
+//! leaders, and clients write to them before and after each fault without waiting.
 
 use crate::plan::{Ack, Action};
 use crate::play::clients::{Answer, Clients};
@@ -16,7 +16,7 @@ const SPAN: u64 = 1_000_000;
 pub(super) struct Logs(Vec<Clients>);
 
 impl Logs {
-    /// This number of further logs, recorded in the first one's history.
+    /// Creates `number` further logs, which share the first log's history.
     pub(super) fn beside(first: &Clients, number: u64) -> io::Result<Self> {
         let logs = (0..number).map(|log| first.beside(&format!("log-{}", log + 2)));
         logs.collect::<io::Result<_>>().map(Self)
@@ -70,7 +70,7 @@ impl Logs {
         steps.collect()
     }
 
-    /// Passes an answer to its clients. Returns it if it belongs to the first log.
+    /// Passes an answer to the clients of its log. An answer for the first log is returned instead.
     pub(super) fn hear(&mut self, answer: Answer) -> Result<Option<Answer>, String> {
         let (log, answer) = match answer {
             Answer::Write { write, accepted, offset } => {

@@ -34,7 +34,7 @@ impl Manner {
 
     /// Combines the verdict of `judge` with the other observations.
     pub(super) fn judge(&self, played: &mut Played, told: Told, judge: impl FnOnce(&mut Played)) {
-        // After all steps, guarantees to clients must hold even if the system differed from the model.
+        // With `all_steps`, guarantees to clients must hold even if the system differed from the model.
         let way = played.way.clone();
         if self.all_steps && !matches!(way, Course::Wrong(_)) {
             played.way = Course::AsModel;

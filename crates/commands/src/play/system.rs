@@ -193,7 +193,7 @@ impl<'r> System<'r> {
         Ok(self.others.are_read())
     }
 
-    /// Observes the system until `is_so` holds, it is idle, or `patience` is over.
+    /// Polls until `is_so` holds, the system is idle, or `patience` has elapsed.
     pub(super) fn until(&mut self, is_so: impl Fn(&Self) -> bool) -> Result<(), Trouble> {
         self.until_within(self.patience, is_so)
     }
@@ -215,7 +215,7 @@ impl<'r> System<'r> {
         }
     }
 
-    /// Waits until the system is idle, or all started nodes are steady.
+    /// Waits until the system is idle, or until all started nodes are up and the observed state has stopped changing.
     pub(super) fn settle(&mut self) -> Result<(), Trouble> {
         let calm = Calm::default();
         self.until(|system| {

@@ -1,9 +1,9 @@
-//! The statistical value of a clean search.
+//! The statistical confidence that a clean search gives.
 
 use crate::search::{CONFIDENCE, Seen, Unseen, violating_below};
 use serde::{Deserialize, Serialize};
 
-/// Statements about further sequences, based on those without a violation.
+/// Predictions for further sequences, based on the sequences that ran without a violation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Confidence {
@@ -84,8 +84,8 @@ impl UnseenResult {
     }
 }
 
-/// Formats a share in percent, with two significant digits. `round` is applied to the last one, so that a bound stays a
-/// bound.
+/// Formats a share in percent, with two significant digits. `round` is applied to the last digit, so that a bound stays
+/// a bound.
 fn percent(share: f64, round: fn(f64) -> f64) -> String {
     let percent = share * 100.0;
     let digits = |percent: f64| (1 - percent.log10().floor() as i32).clamp(0, 15);

@@ -6,7 +6,7 @@ use crate::text::counted;
 use highwater_invariants::Selection;
 use serde_json::{Map, Value, json};
 
-/// Counts operations, reached branches, and tests of the default properties and those in `selection`. All counts can be
+/// Counts operations, reached branches, and how often each default or selected property was tested. All counts can be
 /// summed over shards.
 pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Value {
     let operations = model.facts().kinds.iter().enumerate().map(|(kind, name)| {

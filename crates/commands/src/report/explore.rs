@@ -115,7 +115,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         selected.map(|property| PropertyId::name(&property)).collect()
     }
 
-    /// Classes of operations that the bounds offer and that never applied.
+    /// Classes of operations that the bounds allow, but that were never applied.
     fn never_applied(&self) -> Vec<&'static str> {
         let applied = |class: Class| {
             self.explored.counts.applied.get(class.0).is_some_and(|&times| times > 0)
@@ -222,7 +222,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         text
     }
 
-    /// The verdict, and its reservations.
+    /// The verdict, and its caveats.
     fn conclusion(&self) -> String {
         let title = self.exploration.model.title();
         let explored = self.explored;

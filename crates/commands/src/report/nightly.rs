@@ -37,7 +37,7 @@ pub struct NightlyResult {
     pub findings: Vec<NightlyFinding>,
     /// The coverage of the searches, one per shard.
     pub coverage: Vec<Value>,
-    /// The statistical value of the searches; `null` if there is a finding, or if not everything was checked.
+    /// The statistical confidence from the searches; `null` if there is a finding, or if not everything was checked.
     #[serde(default)]
     pub confidence: Option<Confidence>,
     /// The searched sequences, including earlier nights of the same program.
@@ -323,7 +323,7 @@ impl NightlyFinding {
     }
 }
 
-/// A code block that `content` cannot end.
+/// A Markdown code block with a fence that `content` cannot close.
 fn fenced(language: &str, content: &str) -> String {
     let longest = content.split(|letter| letter != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(3.max(longest + 1));

@@ -185,7 +185,7 @@ impl SearchResult {
         self.sequences > 0 && self.coverage["halted_sequences"] == self.sequences
     }
 
-    /// The limitation of the verdict, in parentheses; may be empty.
+    /// A caveat to the verdict, in parentheses; may be empty.
     fn reservation(&self) -> String {
         let undecided = undecided_in(&self.coverage);
         if self.verdict == SearchVerdict::Undecided && self.was_always_cut_off() {

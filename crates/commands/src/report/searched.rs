@@ -33,7 +33,7 @@ impl Searched {
         self.seen.add(&other.seen);
     }
 
-    /// The statistical value; `None` if no sequence was completed.
+    /// The statistical confidence; `None` if no sequence was completed.
     pub fn confidence(&self) -> Option<Confidence> {
         let clean = self.sequences.checked_sub(self.halted).filter(|&clean| clean > 0)?;
         Some(Confidence::of(clean, &self.seen, self.seen.unseen(self.sequences)))

@@ -217,7 +217,7 @@ fn split_brain(protocol: &'static Protocol) -> Observed {
         Some(_) => what_keeps_it,
         None => "none: it answers",
     };
-    // With elections, this tests the old leader before its replacement.
+    // In protocols with elections, the old leader is tested before it is replaced.
     let asked_alone = protocol.promote.is_none().then(|| guard(&mut subject));
     subject.replace(&old, next);
     subject.write("state", "after");

@@ -46,7 +46,7 @@ pub struct Protocol {
     pub slow_down: fn(&str) -> Value,
     /// How reports describe the role of a slow follower in commits, if it was not removed from the ISR.
     pub membership: &'static str,
-    /// The read level that returns committed data, or the closest one.
+    /// The read level that returns committed data, or the closest level that the protocol has.
     pub authoritative: &'static str,
     /// A linearizable read at a leader that may have been replaced, and the rule that should refuse it.
     pub guarded: (fn(&str, &str) -> Value, &'static str),

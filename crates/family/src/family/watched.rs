@@ -18,7 +18,7 @@ pub struct Seen {
     pub lost: bool,
     /// Whether any write was accepted.
     pub accepted: bool,
-    /// By read level: number of served reads, and how many of them were stale, as they missed an accepted write.
+    /// By read level: the number of served reads, and the number of stale reads, which missed an accepted write.
     pub reads: [(u64, u64); LEVELS.len()],
     /// The result of each read: the number of the write whose value it returned, or 0 for no value. `None` if it was
     /// refused.

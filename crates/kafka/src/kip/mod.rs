@@ -6,8 +6,7 @@
 //! number of states, the depth and the shortest counterexamples are the same as TLC's (`tests/kip.rs`).
 //!
 //! Unlike `isr`, this model has atomic steps: no messages, no time, no waiting clients. The controller changes leader
-//! and ISR, and sends its decision to all replicas. Each may receive it late or never, and older decisions after newer
-//! ones.
+//! and ISR, and sends its decision to all replicas. A replica may receive decisions late, out of order, or never.
 
 mod async_isr;
 mod checked;

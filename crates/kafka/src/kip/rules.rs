@@ -16,14 +16,14 @@ pub enum Truncation {
     OnFetch,
 }
 
-/// The leader's condition for counting a follower.
+/// The condition under which a leader trusts a follower.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Fencing {
     /// The follower follows this leader.
     None,
-    /// Also, its record has the same epoch as the leader's (KIP-320 as first tried).
+    /// The follower follows this leader, and its record has the same epoch as the leader's (KIP-320 as first tried).
     RecordEpoch,
-    /// Also, it follows in the leader's own epoch (KIP-320).
+    /// The follower follows this leader, in the leader's own epoch (KIP-320).
     LeaderEpoch,
 }
 

@@ -133,7 +133,7 @@ impl KipState {
         self.encode_by(self.numbers(), |replica| replica, |set| set, sink);
     }
 
-    /// Writes the same after renaming the nodes, in their new order.
+    /// Like `encode`, but renames the nodes and writes them in their new order.
     pub(super) fn encode_renamed(&self, renaming: &Renaming, sink: &mut impl Sink) {
         self.encode_by(
             renaming.in_new_order().map(NodeId::index),
@@ -268,7 +268,7 @@ impl View for KipState {
     fn agree_through(&self, one: NodeId, other: NodeId, end: Offset) -> bool {
         let (one, other) = (&self.replicas[one.index()], &self.replicas[other.index()]);
         let end = end.0;
-        // A log is a word, its first record in the lowest byte.
+        // A log fits into one machine word, with its first record in the lowest byte.
         let differ = u64::from_le_bytes(one.log) ^ u64::from_le_bytes(other.log);
         let here = !(u64::MAX << (8 * end.min(7)));
         u32::from(one.end.min(other.end)) >= end && differ & here == 0

@@ -204,7 +204,7 @@ impl KipState {
         self.replica(follower).known.leader == leader
     }
 
-    /// Whether `leader` may assume that `follower` has all records before `end`.
+    /// Whether `leader` trusts the records of `follower` before `end`. Callers check the follower's log end.
     #[inline]
     fn counts_on(&self, leader: u8, follower: u8, end: u8, fencing: Fencing) -> bool {
         if !self.follows(follower, leader) {

@@ -106,7 +106,7 @@ impl KraftState {
         self.consumers = self.asking(broker).unwrap_or(self.consumers);
     }
 
-    /// The HW that a follower takes from a fetch response that also tells it to truncate its log. Before it does so,
+    /// The HW that a follower takes from a fetch response that also tells it to truncate its log. Until the truncation,
     /// consumers can read diverging records (KAFKA-14704).
     fn high_watermark_before_cut(&self, own: BrokerId, leader: BrokerId) -> Option<u8> {
         let rules = self.settings.rules;

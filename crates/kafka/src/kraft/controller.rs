@@ -46,7 +46,8 @@ impl Leaders {
 }
 
 impl KraftState {
-    /// The partition without `broker` in its ISR. A broker that leaves an ISR below the minimum size becomes eligible.
+    /// The partition without `broker` in its ISR. If the remaining ISR is below the minimum size, the broker becomes an
+    /// eligible leader replica.
     fn without_member(&self, broker: BrokerId) -> Proposal {
         let Partition { isr, replicas, .. } = *self.partition();
         let keeps_last = !self.settings.rules.has(Protection::LastMemberLeaves);

@@ -9,7 +9,7 @@ use crate::kraft::settings::View;
 use crate::kraft::state::KraftState;
 
 impl Broker {
-    /// Returns `epoch` and its end in the log; if the log lacks that epoch, returns the last earlier one and its end.
+    /// Returns `epoch` and its end offset. If the log lacks that epoch, returns the closest earlier epoch and its end.
     fn end_of_epoch(&self, epoch: u8, leads: bool) -> (u8, u8) {
         let is_current = leads && self.known.leader_epoch == epoch;
         if self.end == 1 || epoch == self.last_epoch() || is_current {

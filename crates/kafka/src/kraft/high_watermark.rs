@@ -50,7 +50,7 @@ impl KraftState {
         }
     }
 
-    /// Advances a leader's HW to `new`, unless it is there already, and lets consumers read up to there.
+    /// If `new` is above a leader's HW, advances the HW to `new` and lets consumers read up to it.
     pub(super) fn advance(&mut self, leader: BrokerId, new: u8, answer: Answer) {
         let broker = self.broker(leader);
         let (old, end) = (broker.high_watermark, broker.end);

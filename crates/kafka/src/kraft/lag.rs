@@ -14,7 +14,7 @@ pub(super) struct Lag {
     /// Number of times that a leader has removed members for lag.
     pub(super) removals: u8,
     /// For each replica that lacked records when it joined an ISR of fewer than `min_isr` members: the leader's log end
-    /// at that time. 0 for others, and once the replica has reached it.
+    /// at that time. 0 for other replicas, and once the replica has reached that offset.
     pub(super) joined_before: [u8; BROKERS_MAX],
     /// Whether such a replica was removed before it reached that log end.
     pub(super) was_in_vain: bool,

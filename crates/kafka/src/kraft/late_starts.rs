@@ -1,7 +1,7 @@
 //! Delays the start of brokers in a scenario.
 //!
 //! In the model, a started broker can remain idle until others have stopped. A real one catches up at once. So each
-//! broker is started only when it is needed, if the model has the same result then.
+//! broker is started only when it is needed, provided that the model's result stays the same.
 
 use crate::kraft::ids::Leader;
 use crate::kraft::model::KraftModel;

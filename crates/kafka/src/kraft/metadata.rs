@@ -5,7 +5,8 @@ use crate::kraft::ids::{BROKERS_MAX, BrokerId};
 use crate::kraft::state::{KraftState, Partition};
 
 impl Broker {
-    /// Number of reasons for which a broker reads a record; it skips records without one.
+    /// Number of conditions that make a metadata record relevant to a broker. The broker skips the record if none
+    /// holds.
     pub(super) fn reasons(&self, own: BrokerId, record: &Partition) -> usize {
         let is_replica = self.known.replicas.contains(own);
         let reasons = [
@@ -80,7 +81,7 @@ impl KraftState {
     }
 
     fn become_leader(&mut self, own: BrokerId, new: Known) {
-        // This still uses its earlier knowledge of the followers.
+        // This uses the follower positions that the broker knew before this election.
         self.advance_over(own, new);
         let broker = self.broker_mut(own);
         let led = broker.leads();

@@ -133,7 +133,8 @@ impl Moment {
         }
     }
 
-    /// The leader's high watermark, if these steps advance it. If not, a real leader's may be higher than the model's.
+    /// The leader's high watermark, if these steps advance it. If not, a real leader's HW may be higher than the
+    /// model's.
     fn advanced(&self, own: BrokerId) -> Option<i64> {
         let leads = |state: &KraftState| state.partition().leader == Some(own);
         let [before, after] =

@@ -175,8 +175,8 @@ impl<'m> Course<'m> {
                 start
             }
             Step::DataLossShutdown { broker, .. } => Action::LosePower { node: broker.to_string() },
-            // Before KIP-966, clean shutdowns make no difference to the controller. And they flush data, which a later
-            // power loss could then not destroy.
+            // Before KIP-966, clean shutdowns make no difference to the controller. They also flush the log, which
+            // would leave a later power loss nothing to destroy.
             Step::NoDataLossShutdown { broker, clean: IsClean(true), .. } if state.is_kip_966() => {
                 Action::Stop { node: broker.to_string() }
             }

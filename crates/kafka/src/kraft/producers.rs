@@ -59,7 +59,7 @@ impl KraftState {
         self.advance_over(leader, known);
     }
 
-    /// When `leader` stops leading, lets the producers of its records at these offsets wait on (KAFKA-20634).
+    /// When `leader` stops leading, keeps the producers of its records at these offsets waiting (KAFKA-20634).
     pub(super) fn leave_waiting(&mut self, leader: BrokerId, offsets: Range<u8>) {
         for offset in offsets {
             let value = self.open(leader, offset..offset + 1);

@@ -120,7 +120,7 @@ pub(super) fn complexity(settings: &KraftSettings, steps: &[Step]) -> u64 {
     numbers.sum::<u64>() * 64 + constants
 }
 
-/// Adds a variant of the step for each other leader, because without earlier steps another one may be elected.
+/// Adds a variant of the step for each other leader, because removing earlier steps may change the election's result.
 pub(super) fn steps(step: Step, simpler: &mut Vec<Step>) {
     let leaders = (0..BROKERS_MAX).map(|place| Some(BrokerId::at(place))).chain([None]);
     let changed = leaders.map(|leader| {

@@ -44,7 +44,7 @@ pub(super) struct Clients {
     pub(super) refused: u8,
     /// The highest high watermark that any leader ever had.
     pub(super) high_watermark: u8,
-    /// The records below it, as they were when it passed them.
+    /// The records below `high_watermark`, as they were when they were committed.
     pub(super) consumed: [Record; VALUES_MAX],
 }
 

@@ -18,12 +18,12 @@ pub(super) fn draw(state: &State, panel: &mut Panel) {
         let history = format!("{} through offset {}", image.replication_id, image.offset);
         actor.cells = vec![("", history)];
         if !image.is_whole {
-            // The lane's log includes writes that the node lacks, so list its data.
+            // The lane's log includes writes that the node lacks, so list the node's actual data.
             actor
                 .cells
                 .push(("lacks writes, and has", data_in_words(&state.history.data(image.log))));
         }
-        // The disk mark fits this log only if both have the same history.
+        // The disk mark applies to this log only if the data on disk and in memory have the same history.
         let is_of_it = durable.replication_id == image.replication_id;
         actor.marks = vec![is_of_it.then_some(durable.offset.0.into())];
         let last_write = state.last_write(*image);

@@ -163,7 +163,7 @@ const PROFILES: &[Profile] = profiles! {
         drop_message = 6, duplicate_message = 6, delay_message = 8, reorder_message = 8, cut_link = 3, heal_link = 4;
 };
 
-/// Random walks with the requested profile; by default without one, then with each in turn.
+/// Random walks with the requested profile. By default, walks use no profile first, then each profile in turn.
 #[inline]
 fn sequences() -> Sequences<AsyncPrimaryModel> {
     Sequences::drawn_by(PROFILES, |model, wishes| {

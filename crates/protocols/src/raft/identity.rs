@@ -22,7 +22,7 @@ impl<'h> Numbering<'h> {
         Self { history, numbers, named: 1 }
     }
 
-    /// Writes a log backwards: its new entries, then the number of the first known one.
+    /// Writes a log backwards: its entries that have no number yet, then the number of the first entry that has one.
     fn write(&mut self, log: EntryId, words: &mut Words) {
         let mut entry = log;
         while self.numbers[entry.place()] == 0 {
@@ -30,7 +30,7 @@ impl<'h> Numbering<'h> {
             let write = it
                 .write
                 .map_or(0, |write| u64::from(write.key.0) << 16 | u64::from(write.value.0.get()));
-            // The upper half is never 0, unlike in the number that ends a log.
+            // The upper 32 bits are never 0, which distinguishes an entry from the number that ends a log.
             words.word(u64::from(it.term + 1) << 32 | write);
             self.named += 1;
             self.numbers[entry.place()] = self.named;

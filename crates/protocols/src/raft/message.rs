@@ -12,7 +12,7 @@ pub type ReadContext = u32;
 pub enum Message {
     /// A candidate with this log asks for a vote.
     RequestVote { term: Term, log: EntryId },
-    /// The answer to the preceding request.
+    /// The answer to a `RequestVote`.
     Vote { term: Term, is_granted: bool },
     /// A pre-vote: after its election timeout, a node asks who would vote for it in the next term.
     Ask { term: Term, log: EntryId },
@@ -20,7 +20,7 @@ pub enum Message {
     Answer { asked: Term, term: Term, is_yes: bool },
     /// A leader sends entries, or a heartbeat without entries.
     Append(Append),
-    /// The answer to the preceding request.
+    /// The answer to an `Append`.
     Appended(Appended),
 }
 

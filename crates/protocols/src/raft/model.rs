@@ -141,7 +141,7 @@ const PROFILES: &[Profile] = profiles! {
     "chaos", "everything at once";
 };
 
-/// Random walks with the requested profile; by default with each in turn.
+/// Random walks with the requested profile. By default, walks use each profile in turn.
 pub const fn sequences() -> Sequences<RaftModel> {
     Sequences::drawn_by(PROFILES, |model, wishes| {
         let profiles = wishes.profile.map_or(PROFILES.to_vec(), |profile| vec![profile]);

@@ -1,4 +1,4 @@
-//! What a group does if it is given time: during faults, and after them.
+//! Checks that a group makes progress when given time, during faults and after them.
 
 use crate::raft::prelude::*;
 

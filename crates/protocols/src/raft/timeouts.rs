@@ -16,8 +16,8 @@ pub enum Timeouts {
         /// The state of the random generator.
         seed: u64,
     },
-    /// Staggered timeouts: in each term another node is first, and the second waits until an election can be over. A
-    /// group without further operations thus elects a leader within a few terms.
+    /// Staggered timeouts: in each term a different node times out first, and the next node waits long enough for that
+    /// election to finish. A group without further operations thus elects a leader within a few terms.
     InTurn {
         /// Number of nodes.
         nodes: usize,

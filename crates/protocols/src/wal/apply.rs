@@ -105,7 +105,7 @@ impl WalGroup {
         value_at(self.applied_lsn(self.primary).next(), self.timeline)
     }
 
-    /// Applies a fault of a single message or of a one-way link, and records who misses a message.
+    /// Applies a fault of a single message or of a one-way link, and records which node misses a message.
     fn suffer(&mut self, fault: NetworkFault) -> Granted<()> {
         if let NetworkFault::Drop(nth) = fault
             && let Some((_, lost)) = self.hosts.network.messages().nth(nth)

@@ -40,7 +40,8 @@ settings! {
 
 impl Settings {
     /// Limits the messages in flight, for engines. A catch-up sends at most all retained records, and each of them can
-    /// trigger another catch-up. Eight times the retained records per node are far more than a working protocol needs.
+    /// trigger another catch-up. The limit, over eight times the retained records per node, is far more than a working
+    /// protocol needs.
     #[must_use]
     pub const fn limited(self) -> Self {
         let in_flight_max =

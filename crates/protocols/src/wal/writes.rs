@@ -34,7 +34,8 @@ impl WalGroup {
         (lsn, record)
     }
 
-    /// Waits for the synchronous standbys. Returns whether the write was accepted in time, and who acknowledged it.
+    /// Waits for the synchronous standbys. Returns whether the write was accepted in time, and which nodes acknowledged
+    /// it.
     pub(super) fn wait(&mut self, lsn: Offset, record: Entry) -> (bool, NodeSet) {
         self.waiting.push(Waiting { lsn, record, acks: NodeSet::EMPTY, is_patient: false });
         // No other write starts meanwhile, so this one stays last.

@@ -21,7 +21,7 @@ pub(super) struct Around {
     pub(super) others: Vec<usize>,
 }
 
-/// Whether an object keeps its content under this operation.
+/// Whether the operation reads, extends or replaces a text or list, so that looking ahead is possible.
 fn keeps(act: &Act) -> bool {
     match act {
         Act::Find(found) => !matches!(found, Found::One(_) | Found::Sum(_)),

@@ -66,7 +66,7 @@ pub(super) const NO_MEMORY: &str = "memory does not suffice for it";
 /// If memory does not suffice, the answer is [`Verdict::Undecided`].
 ///
 /// # Errors
-/// If the file is no history, or the model lacks an operation.
+/// If the file is not a history, or the model lacks an operation.
 pub fn ask(
     file: &Path,
     question: &Question,

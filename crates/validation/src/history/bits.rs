@@ -2,7 +2,7 @@
 
 use smallvec::SmallVec;
 
-/// A set of small numbers, as long as its largest number requires.
+/// A bit set of small numbers. Its length depends on its largest number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Bits(SmallVec<[u64; 2]>);
 

@@ -22,7 +22,7 @@ pub(super) struct Configuration {
 pub(super) struct Fewest(Table<(u32, Bits), Vec<(Bits, Order)>>);
 
 impl Fewest {
-    /// Adds a configuration, unless another replaces it. Returns whether it was added.
+    /// Adds a configuration, unless an existing one subsumes it. Returns whether it was added.
     pub(super) fn add(&mut self, one: Configuration) -> bool {
         let known = self.0.entry((one.state, one.done)).or_default();
         if known.iter().any(|(fewer, _)| fewer.is_within(&one.unknown)) {

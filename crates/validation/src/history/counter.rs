@@ -38,7 +38,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Option<Verdict>, Proble
     let step = step.unwrap_or(1);
     let spans = acts.iter().map(|(operation, act)| {
         let found = match act {
-            // A sum that is no multiple of the step is impossible.
+            // A sum that is not a multiple of the step is impossible.
             Act::Find(Found::Sum(sum)) => {
                 let steps = sum.checked_div(step).filter(|steps| steps * step == *sum);
                 Some(steps.and_then(|steps| steps.try_into().ok()).unwrap_or(usize::MAX))

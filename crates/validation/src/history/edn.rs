@@ -134,7 +134,7 @@ impl<'t> Reader<'t> {
                         'f' => '\u{c}',
                         'u' => {
                             let code = self.rest.get(place + 2..place + 6).and_then(code);
-                            // Half of a surrogate pair is no character, so the escape sequence is kept.
+                            // Half of a surrogate pair is not a character, so the escape sequence is kept.
                             let Some(letter) = code else {
                                 text.push_str("\\u");
                                 continue;

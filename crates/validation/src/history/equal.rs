@@ -39,7 +39,7 @@ pub(super) fn keys_sorted(mut fields: Map<String, Value>) -> Map<String, Value> 
 }
 
 /// The canonical form of a decimal number of any length: an integer if possible, and a string if no JSON number
-/// represents it exactly. `None` if the text is no number.
+/// represents it exactly. `None` if the text is not a number.
 pub(super) fn decimal(text: &str) -> Option<Value> {
     if let Ok(number) = text.parse::<i64>() {
         return Some(number.into());
@@ -81,7 +81,7 @@ pub(super) fn decimal(text: &str) -> Option<Value> {
     Some(float.filter(is_all).map_or_else(|| exact.into(), Value::Number))
 }
 
-/// A ratio in its lowest terms. `None` if the text is no ratio.
+/// A ratio in its lowest terms. `None` if the text is not a ratio.
 pub(super) fn ratio(one: &str, by: &str) -> Option<Value> {
     let (one, by) = (one.parse::<i64>().ok()?, by.parse::<i64>().ok()?);
     let (mut divisor, mut rest) = (one.unsigned_abs(), by.unsigned_abs());

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-/// The reason why a file is no valid history.
+/// The reason why a file is not a valid history.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{}:{line}: {reason}", file.display())]
 pub struct HistoryError {

@@ -7,9 +7,9 @@
 //!
 //! A read takes effect as soon as possible, because it does not change the state.
 //!
-//! Operations with unknown outcome never return, and each may have taken effect or not. If two configurations differ
-//! only in the applied operations of this kind, and one set contains the other, only the configuration with the smaller
-//! set is kept: it can still apply the rest. So not all subsets are enumerated.
+//! Operations with unknown outcome never return, and each may have taken effect or not. Two configurations may differ
+//! only in the set of such operations that they have applied. If one set contains the other, only the configuration
+//! with the smaller set is kept: it can still apply the rest. So not all subsets are enumerated.
 
 use crate::history::ahead::Ahead;
 use crate::history::ask::NO_MEMORY;
@@ -47,7 +47,7 @@ pub(super) fn search(
     // Search again and record orders for the report, which takes more memory. A search that looks ahead at later
     // results fails at the write that makes a later read impossible. Without looking ahead, it fails at that read,
     // which is clearer, but takes longer. So if the history is short, first try without looking ahead. Then look ahead
-    // up to the failure, and at last to the end.
+    // up to the failure, and finally to the end of the history.
     let end = operation.returned.unwrap_or(usize::MAX);
     let without = (operations.len() <= 1000).then_some((0, most / 5000));
     let others = [(end, most / 100), (usize::MAX, most)];

@@ -83,7 +83,7 @@ pub struct Logs {
 /// Reads a history, from standard input if `file` is `-`, and checks every log. `None` if memory does not suffice.
 ///
 /// # Errors
-/// If the file is no history, or an operation is neither a send nor a poll.
+/// If the file is not a history, or an operation is neither a send nor a poll.
 pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
     let mut clients = Clients::default();
     let has_memory = each_operation(file, &mut |operation| Ok(clients.take(&operation)?))?;

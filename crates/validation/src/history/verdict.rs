@@ -21,11 +21,11 @@ impl Default for Limits {
 pub enum Verdict {
     /// All operations have a possible order.
     Linearizable,
-    /// The operations that returned before this one have a possible order, but none that includes this one.
+    /// The operations that returned before this one can be ordered, but no valid order includes this one.
     Violated {
         /// The operation.
         operation: Box<Operation>,
-        /// The possible contents of the object when the operation returned, according to the others.
+        /// The possible contents of the object when the operation returned, according to the other operations.
         could_be: Vec<String>,
         /// The longest possible order of the other operations, by their lines. It includes all that returned before
         /// this one. Operations without visible effect are omitted.

@@ -2,7 +2,7 @@
 
 const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-/// The id that a text encodes; `None` if the text is no id.
+/// The id that a text encodes; `None` if the text is not an id.
 pub(super) fn decode(text: &str) -> Option<[u8; 16]> {
     let bits = |letter| LETTERS.iter().position(|known| *known == letter).map(|bits| bits as u128);
     let (last, others) = text.as_bytes().split_last().filter(|(_, others)| others.len() == 21)?;

@@ -1,4 +1,5 @@
-//! Finds lost committed records. A broker that lost the end of its log copies it from another replica, if one has it.
+//! Finds lost committed records. A broker that lost the end of its log fetches the missing records from another
+//! replica, if one has them.
 
 use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::folder::{Folder, PartitionName};
@@ -54,7 +55,7 @@ fn offsets(from: i64, to: i64) -> String {
 }
 
 /// If no replica is in sync after a crash, the controller elects the last leader (since Kafka 4.0). If that broker lost
-/// the end of its log, the others truncate theirs.
+/// the end of its log, the other replicas truncate their logs to match.
 fn last_leader_lacks(
     replicas: &[&Replica<'_>],
     committed: i64,
@@ -72,7 +73,7 @@ fn last_leader_lacks(
 }
 
 /// Detects a new leader that lacks committed records of an earlier epoch. It has not written anything in its own epoch
-/// yet, so the logs do not contradict each other. But other replicas will truncate theirs when they follow it.
+/// yet, so the logs do not contradict each other. But other replicas will truncate their logs when they follow it.
 pub(super) fn given_up(replicas: &[Replica<'_>]) -> Option<Finding> {
     replicas.iter().map(|replica| &replica.report).find_map(|leader| {
         let (epoch, start) = *leader.epoch_file.last().filter(|(_, start)| *start == leader.end)?;

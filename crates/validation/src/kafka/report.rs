@@ -35,7 +35,7 @@ pub struct ReplicaReport {
     pub epoch_file: Vec<(i32, i64)>,
     /// Number of batches whose checksum is wrong.
     pub bad_checksums: u64,
-    /// The findings. Frequent kinds are shortened.
+    /// The findings, at most `FINDINGS_MAX` of each kind.
     pub findings: Vec<Finding>,
     /// Number of findings of each kind.
     pub found: BTreeMap<Kind, u64>,

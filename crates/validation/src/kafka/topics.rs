@@ -4,8 +4,9 @@ use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::replica::Replica;
 use highwater_base::order::Order as _;
 
-/// The replicas of each topic that had the name. The current topic comes first; if unknown, the one with the most
-/// replicas. Replicas without an id, which brokers before Kafka 2.8 write, are added to the first topic.
+/// The replicas of each topic that had the name. The current topic comes first. If the current topic is unknown, the
+/// topic with the most replicas comes first. Replicas without an id, which brokers before Kafka 2.8 write, are added to
+/// the first topic.
 pub(super) fn topics(
     replicas: Vec<Replica<'_>>,
     is_current: impl Fn(&str) -> bool,

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;
 
-/// Reads an input. `asked_for` is the model with the typed options, if there are any.
+/// Reads an input. `asked_for` is the model with the command-line options, if there are any.
 pub(super) fn read<M: Checked>(
     guest: &Guest<M>,
     asked_for: Option<&M>,
@@ -22,7 +22,7 @@ pub(super) fn read<M: Checked>(
         let (file, target) = (file.display(), guest.inputs());
         Failed::from(format!("{file}: not an input of the fuzz target {target}: {error}"))
     })?;
-    // Typed rules take precedence over those in the input.
+    // Rules from the command line take precedence over those in the input.
     if let Some(asked_for) = asked_for {
         input.model = input.model.under_rules_of(asked_for);
     }

@@ -4,7 +4,7 @@ use crate::explore::Progress;
 use indicatif::{HumanBytes, HumanCount, HumanDuration, ProgressBar, ProgressStyle};
 use std::time::{Duration, Instant};
 
-/// Number of levels after which their growth allows an estimate.
+/// Number of levels needed to estimate the remaining time from their growth.
 const LEVELS_MIN: usize = 6;
 
 /// The progress line of an exploration.

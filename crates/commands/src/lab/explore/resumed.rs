@@ -8,13 +8,13 @@ use crate::scenario::property_named;
 use highwater_invariants::Selection;
 use std::path::Path;
 
-/// The exploration that a folder belongs to, if there is one. Its other files are checked later, when it is opened.
+/// The exploration that a folder belongs to, if any. The folder's other files are checked later, when it is opened.
 pub(in crate::lab) fn origin_of(folder: Option<&Path>) -> Result<Option<Origin>, Failed> {
     let origin = folder.map(|folder| Checkpoint::resume(folder).origin()).transpose();
     origin.map(Option::flatten).map_err(|error| Failed::from(error.to_string()))
 }
 
-/// The typed arguments, with the folder's model if they name none.
+/// The command-line arguments. If they name no model, the folder's model is used.
 pub(in crate::lab) fn with_model_of(
     folder: Option<&Path>,
     lab: &Lab,
@@ -38,8 +38,8 @@ pub(in crate::lab) fn with_model_of(
     }
 }
 
-/// The model with the folder's configuration and the typed options. If they contradict each other, opening the folder
-/// fails.
+/// The model with the folder's configuration and the command-line options. If they contradict each other, opening the
+/// folder fails.
 pub(in crate::lab) fn configured<M: Checked>(
     model: M,
     origin: Option<&Origin>,

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 const FORMAT: &str = "highwater-searched/1";
 
-/// The content of the file. Only nights of the same program are added, because another build may have new bugs.
+/// The content of the file. Only nightly runs of the same build are summed, because another build may have new bugs.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Totals {
@@ -21,7 +21,7 @@ struct Totals {
     program: String,
     /// The model with its parameters.
     model: Value,
-    /// The seed and first shard of each night, to recognize a repeated night, which has no new sequences.
+    /// The seed and first shard of each nightly run. They identify a repeated run, which adds no new sequences.
     seeds: Vec<[u64; 2]>,
     searched: Searched,
 }
@@ -70,12 +70,12 @@ pub(super) fn add_earlier_nights<M: Checked>(
 
 impl Totals {
     fn is_of_the_same(&self, other: &Self) -> bool {
-        // An empty digest means that the program could not be read, so it may be another one.
+        // An empty digest means that the program could not be read, so it may be a different build.
         !self.program.is_empty() && self.program == other.program && self.model == other.model
     }
 }
 
-/// Reads the totals of earlier nights. A damaged file is replaced, since it must not stop a night.
+/// Reads the totals of earlier nights. A damaged file is replaced, since it must not stop a nightly run.
 fn read(file: &PathBuf) -> Option<Totals> {
     let bytes = match std::fs::read(file) {
         Ok(bytes) => bytes,

@@ -23,7 +23,8 @@ const GENERATED: &str = "Generated runs, without FILE";
 /// Default duration of generated runs.
 const DEFAULT: Duration = Duration::from_secs(600);
 /// Time limits for reaching the model's state: with a built-in driver, and with a user's own. If the system never
-/// reaches this state, the whole time is lost. The limits can be short, because the verdict does not depend on them.
+/// reaches this state, the run waits for the full limit. The limits can be short, because the verdict does not depend
+/// on them.
 const PATIENCE: [Duration; 2] = [Duration::from_secs(10), Duration::from_secs(2)];
 /// Options for generated runs only.
 pub(super) const OWN: [&str; 9] = [
@@ -68,7 +69,7 @@ pub(super) struct GeneratedOptions {
     drawn: DrawnOptions,
 }
 
-/// Returns an option that was typed although it has no meaning with a scenario file, if there is one.
+/// Returns a command-line option that has no meaning with a scenario file, if the user gave one.
 pub(super) fn needless(matches: &ArgMatches, given: &ModelArguments) -> Option<String> {
     let is_typed = |id: &&str| matches.value_source(id) == Some(ValueSource::CommandLine);
     let own = OWN.into_iter().find(is_typed).map(|id| match id {

@@ -52,7 +52,7 @@ fn after(picture: &Picture, place: usize, key: &Key) -> Option<usize> {
         Key::Home | Key::Char('g') => 0,
         Key::End | Key::Char('G') => last,
         Key::Char('v') => {
-            // The next violation; after the last, the first.
+            // The next violation, wrapping around after the last one.
             let steps = || picture.violations.iter().map(|violation| violation.step);
             steps().filter(|&step| step > place).min().or_else(|| steps().min()).unwrap_or(place)
         }

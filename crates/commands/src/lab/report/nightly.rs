@@ -25,7 +25,7 @@ pub(super) struct Nightly {
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
-    /// Open an issue on GitHub for each finding without one
+    /// Open a GitHub issue for each finding that has none
     #[arg(long)]
     open_issues: bool,
 

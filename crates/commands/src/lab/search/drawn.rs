@@ -25,7 +25,7 @@ pub(in crate::lab) struct DrawnOptions {
 }
 
 impl DrawnOptions {
-    /// The typed options, checked for this model.
+    /// The command-line options, validated for this model.
     pub(in crate::lab) fn of<M: Checked>(
         &self,
         guest: &Guest<M>,

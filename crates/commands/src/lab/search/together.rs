@@ -65,7 +65,7 @@ fn first_results<M: Checked, S: Source<M>>(
 }
 
 impl<M: Checked> Driven<'_, M> {
-    /// Searches as one worker of a team. The results are the same for all.
+    /// Searches as one worker of a team. All workers get the same results.
     pub(super) fn search_together<S>(
         &self,
         campaign: &Campaign<'_, S>,

@@ -54,7 +54,7 @@ pub(super) struct Client {
     /// Received bytes of the next request.
     received: Vec<u8>,
     patience: Duration,
-    /// Whether the next answer has a body: one to HEAD has none.
+    /// Whether the next answer has a body: an answer to HEAD has none.
     has_body: bool,
     /// Whether the next answer is the last: after an unread body, the start of the next request is unknown.
     is_last: bool,
@@ -230,8 +230,8 @@ impl Client {
         is_there
     }
 
-    /// Waits until the client closes the connection, at most for `FAREWELL`. Closing it with unread input would reset
-    /// it, and the client might lose the answer.
+    /// Waits until the client closes the connection, at most for `FAREWELL`. Closing a connection with unread input
+    /// resets it, and the client might lose the answer.
     fn part(&mut self) {
         let deadline = Instant::now() + FAREWELL.min(self.patience);
         let _ = self.stream.shutdown(Shutdown::Write);

@@ -30,7 +30,7 @@ struct Server<'a> {
     hosts: [String; 2],
     /// The secret key in the printed address.
     token: String,
-    /// Contains a token for each further request that may be answered at once.
+    /// A semaphore: holds one token for each further request that may be answered concurrently.
     turns: Mutex<Receiver<()>>,
     give_back: Sender<()>,
 }

@@ -32,8 +32,8 @@ impl<'h> Choice<'h> {
         Self { hunt, fitter, index: 0, candidates: Vec::new(), known, been }
     }
 
-    /// The scenario with the most new situations for its length; the first of several equal ones. `None` if there is no
-    /// further scenario.
+    /// The scenario with the most new situations for its length; ties go to the first. `None` if there is no further
+    /// scenario.
     pub(super) fn next(&mut self) -> Option<Fitted> {
         self.draw();
         let news = |fitted: &Fitted| {
@@ -65,8 +65,8 @@ impl<'h> Choice<'h> {
     }
 }
 
-/// The situations of a scenario: stopped nodes, in order, and whether links are cut or messages held. The affected
-/// links do not matter, since there are too many combinations.
+/// The situations of a scenario: stopped nodes, in order, and whether links are cut or messages held. It ignores which
+/// links are affected, since there are too many combinations.
 fn worlds(plan: &Plan) -> BTreeSet<Vec<String>> {
     let (mut down, mut links, mut last) = (Vec::new(), BTreeSet::new(), String::new());
     let mut worlds = BTreeSet::new();

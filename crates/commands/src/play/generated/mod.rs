@@ -1,7 +1,8 @@
 //! Plays generated scenarios on a real system until clients lose something, then finds the shortest such scenario.
 //!
-//! The model's own generator draws them, and `fitted` removes steps that the driver lacks. Each scenario is played to
-//! its last step. `shrink` repeats a failing one; `tally` counts events, and lists situations that never occurred.
+//! The model's own generator draws the scenarios, and `fitted` removes steps that the driver lacks. Each scenario is
+//! played to its last step. `shrink` repeats a failing one; `tally` counts events, and lists situations that never
+//! occurred.
 
 mod choice;
 mod fitted;
@@ -70,11 +71,11 @@ pub struct Found {
     pub scenario: Scenario<AnyModel>,
     /// Its run.
     pub played: Played,
-    /// Whether the time for shrinking was over before the end.
+    /// Whether shrinking ran out of time.
     pub may_get_shorter: bool,
     /// Number of steps before shrinking.
     pub steps_before: usize,
-    /// Number of failures among the repetitions of the first scenario, and number of repetitions.
+    /// How many repetitions of the unshrunk scenario failed, and how many were run.
     pub repeated: (u32, u32),
 }
 
@@ -181,7 +182,7 @@ impl Hunt<'_> {
         }
     }
 
-    /// Whether the model's operations apply to any replicated system.
+    /// Whether the model's plans have nodes, so that they can be played on any replicated system.
     fn is_cluster(&self) -> bool {
         let nothing = Scenario::new(self.model.clone(), Vec::new());
         self.guest.plan(&nothing).is_ok_and(|plan| !plan.nodes.is_empty())

@@ -35,7 +35,7 @@ pub(super) struct Done {
     pub(super) acknowledged: usize,
 }
 
-/// What players borrow: their settings, and the beginning of their progress messages.
+/// The data that a player borrows: its settings, and the prefix of its progress messages.
 pub(super) struct Stage {
     what: RefCell<String>,
     manner: Manner,

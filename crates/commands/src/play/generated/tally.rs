@@ -103,7 +103,7 @@ impl Tally {
     }
 
     fn count_difference(&mut self, played: &Played) -> Option<usize> {
-        // Another valid outcome (`NotForced`) is no difference.
+        // Another valid outcome (`NotForced`) does not count as a difference.
         if !matches!(played.way, Course::Differs(_) | Course::Refused(_)) {
             return None;
         }

@@ -17,7 +17,7 @@ enum Objects {
     Register,
     /// `read`, `write` and `cas` from one value to another; a `cas` may fail for any reason
     CasRegister,
-    /// The same, but a `cas` fails only if the value differs
+    /// Like cas-register, but a `cas` fails only if the value differs
     StrictCasRegister,
     /// `get`, `put` and `append` of texts, for each key
     Kv,
@@ -61,7 +61,7 @@ fn isolation() -> impl TypedValueParser<Value = Isolation> {
     })
 }
 
-/// The question, and its options.
+/// The options of `validate history`.
 #[derive(Args, Debug)]
 pub(in crate::validate) struct History {
     /// Jepsen's `history.edn`, `history.txt` or log, or JSON with process, type, f, key and value; `-` for standard

@@ -12,12 +12,12 @@ use std::path::{Path, PathBuf};
 /// The traces to check, and the output options.
 #[derive(Args, Debug)]
 pub(in crate::validate) struct TraceCommand {
-    /// Traces of one cluster (format: docs/traces.md), in one file or one per node, also packed with gzip; `-` is
-    /// standard input
+    /// Traces of one cluster (format: docs/traces.md), in one file or one per node, plain or gzip; `-` is standard
+    /// input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
-    /// Also check whether this model allows the trace, whose first line can set the model's parameters
+    /// Also check whether this model allows the trace; the trace's first line can set the model's parameters
     #[arg(long, value_name = "MODEL")]
     against: Option<String>,
 
@@ -116,9 +116,9 @@ impl TraceCommand {
     }
 }
 
-/// The compared lines of a trace with marked steps.
+/// Describes how lines are compared if the trace marks its steps.
 const IN_ORDER: &str = "all lines, in their order";
-/// The compared lines of a trace without marked steps.
+/// Describes how lines are compared if the trace does not mark its steps.
 const SIDE_BY_SIDE: &str = "the lines of each node in their order, and elections and crashes in the order of the whole \
                             trace; log changes of different nodes were allowed in any order";
 

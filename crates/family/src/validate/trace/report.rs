@@ -24,7 +24,7 @@ pub struct Remark {
     pub line: usize,
     /// The violated property; `None` if the line contradicts earlier ones.
     pub property: Option<&'static str>,
-    /// What shows the violation, or why the line contradicts earlier ones.
+    /// The evidence for the violation, or why the line contradicts earlier ones.
     pub words: String,
 }
 
@@ -46,7 +46,7 @@ pub struct TraceReport {
 }
 
 impl TraceReport {
-    /// Checks a trace line by line; of several files, only order-independent facts are compared.
+    /// Checks a trace line by line. Across several files, only order-independent facts are compared.
     ///
     /// # Errors
     /// If a trace names something undefined, or the files do not belong together.

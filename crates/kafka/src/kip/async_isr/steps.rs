@@ -40,7 +40,7 @@ impl AsyncIsrState {
         0..self.settings.replicas as u8
     }
 
-    /// The lowest offset of the ISR members that count.
+    /// The lowest offset among the ISR members that `hw_over` selects.
     pub(super) fn high_watermark(&self) -> u8 {
         let members = match self.settings.hw_over {
             HwOver::Both => self.leader.isr | self.pending_isr,

@@ -218,7 +218,7 @@ impl Rule<'_> {
     }
 }
 
-/// The edges between transactions. A path through helpers becomes one edge, with the last value.
+/// The edges between transactions. A path through helpers becomes one edge, with the value of its last edge.
 fn hops(cycle: &[Edge]) -> Vec<Edge> {
     let mut hops: Vec<Edge> = Vec::new();
     for edge in cycle {

@@ -26,7 +26,7 @@ use transaction::Transactions;
 /// Reads a history of transactions, from standard input if `file` is `-`, and checks its isolation level.
 ///
 /// # Errors
-/// If the file is no history, an operation has other steps than appends and reads, or a value is appended twice.
+/// If the file is not a history, an operation has steps other than appends and reads, or a value is appended twice.
 pub fn ask_transactions(
     file: &Path,
     level: Isolation,

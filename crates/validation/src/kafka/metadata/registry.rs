@@ -38,12 +38,12 @@ pub(in crate::kafka) struct Registry {
     brokers: HashMap<i32, (Uuid, i64)>,
     /// For each topic, whether its policy ever included compaction.
     compacted: HashMap<String, bool>,
-    /// For each topic, the shortest retention that it ever had.
+    /// For each topic, the shortest tombstone retention that it ever had.
     delete_retentions_ms: HashMap<String, i64>,
     /// The records of an open transaction, which take effect when it ends.
     transaction: Option<Vec<(At, Record)>>,
     notes: BTreeMap<String, u64>,
-    /// The first election of an only replica after a crash, and the number of such elections.
+    /// The first election of a partition's sole replica after a crash, and the number of such elections.
     sole_elections: Option<(String, u64)>,
 }
 
@@ -333,7 +333,8 @@ impl Registry {
         })
     }
 
-    /// The last leader epoch of a partition of the topic with this id; without an id, of any topic that had the name.
+    /// The last leader epoch of a partition of the topic with this id. Without an id, any topic that had the name
+    /// counts.
     pub(in crate::kafka) fn last_epoch(
         &self,
         name: &PartitionName,

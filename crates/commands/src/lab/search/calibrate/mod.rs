@@ -22,9 +22,9 @@ const SEQUENCES: u64 = 100;
 const TRUTH_TIMES: u64 = 1_000;
 /// Maximum number of sequences in a calibrated search: more would not be more accurate, and would take days.
 const SEQUENCES_MAX: u64 = 10_000;
-/// Number of searches that continue. This tests their estimates of how many more sequences halve the unseen share.
+/// Number of searches that are extended, to test their estimates of how many more sequences halve the unseen share.
 const CONTINUED: u64 = 100;
-/// Maximum length of their continuation, as a multiple of the search.
+/// Maximum length of that extension, as a multiple of the search's length.
 const CONTINUED_TIMES: u64 = 10;
 
 /// The accuracy of estimates from short searches of a model.
@@ -37,9 +37,9 @@ pub(in crate::lab) struct Calibration {
     unseen: f64,
     at_least: f64,
     at_most: f64,
-    /// The share of searches whose interval contains the truth.
+    /// The share of searches whose interval contains the true unseen share.
     held: f64,
-    /// The unseen share after the continuation, divided by the share before it: ideally one half.
+    /// The unseen share after the extension, divided by the share before it: ideally one half.
     halved_to: Option<f64>,
     /// Number of behaviours that exploration finds, and how many of them the large sample has missed. `null` if the
     /// space is too large, or if the model names its branches.
@@ -107,7 +107,7 @@ impl Search {
             compared.iter().map(of).sum::<f64>() / compared.len() as f64
         };
         let unseen = mean(&|one| one.unseen);
-        // The unseen shares of all continued searches, before and after.
+        // The summed unseen shares of all extended searches, before and after the extension.
         let (before, after) = compared
             .iter()
             .filter_map(|one| one.later.map(|it| (one.unseen, it)))
@@ -130,11 +130,11 @@ impl Search {
     }
 }
 
-/// The estimate of a search, and the truth.
+/// A search's estimate of its unseen share, and the true share according to the large sample.
 struct Compared {
     said: Unseen,
     unseen: f64,
-    /// The unseen share after the continuation, which should halve it; `None` if the search was not continued.
+    /// The unseen share after the extension, which should halve it; `None` if the search was not extended.
     later: Option<f64>,
 }
 

@@ -79,8 +79,8 @@ impl Truth {
     }
 }
 
-/// The estimate from this number of sequences. With too many behaviours there is none, and the result is an empty
-/// interval, which counts as wrong.
+/// The estimate from this number of sequences. With too many behaviours no estimate is possible, and the result is an
+/// empty interval, which counts as wrong.
 pub(super) fn said(seen: &Seen, sequences: u64) -> Unseen {
     let nothing = Unseen { estimate: 1.0, at_least: 1.0, at_most: 0.0, halved_by: 0 };
     seen.unseen(sequences).unwrap_or(nothing)
