@@ -36,7 +36,7 @@ impl Clone for Checker {
         }
     }
 
-    /// Skips the ledger and the memory if the invariants of neither checker use them.
+    /// Copies the ledger and the invariants' memory only if at least one of the two checkers uses them.
     #[inline]
     fn clone_from(&mut self, other: &Self) {
         if other.keeps_ledger || self.keeps_ledger {
@@ -79,7 +79,7 @@ pub enum Finding {
 }
 
 impl Finding {
-    /// Adds it to `findings`, and ends the checks of `property`.
+    /// Adds this finding to `findings`, and ends the checks of `property`.
     #[cold]
     pub(crate) fn record(
         self,
@@ -165,7 +165,7 @@ impl Observer for Watch<'_> {
 }
 
 impl Checker {
-    /// The encoding after renaming nodes. Only the ledger's part depends on their names.
+    /// The encoding after renaming nodes. Only the ledger's part depends on node names.
     pub fn encode_renamed(&self, renaming: &Renaming, sink: &mut impl Sink) {
         if self.keeps_ledger {
             self.ledger.encode_renamed(renaming, sink);

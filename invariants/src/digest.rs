@@ -2,8 +2,8 @@
 
 use crate::canonical::Sink;
 
-/// A digest of words, for comparisons only: it is in no file or verdict. Two different sequences of words have the same
-/// digest with a probability of about 2^-64.
+/// A digest of words, for comparisons only: it never appears in a file or verdict. Two different sequences of words
+/// have the same digest with a probability of about 2^-64.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Digest(u64);
 

@@ -7,9 +7,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A value that is copied over another only if the two may differ.
 ///
-/// Before an engine tries an operation on a state, it copies this state over the previous result, most of which is
-/// equal. A copy gets the same unique stamp as its original, and mutable access removes the stamp. So values with the
-/// same stamp are equal.
+/// Before an engine tries an operation on a state, it copies this state over the previous result. Most parts of the two
+/// are already equal. A copy gets the same unique stamp as its original, and mutable access removes the stamp. So
+/// values with the same stamp are equal.
 ///
 /// The digest of the value is cached too, so that encoding a state costs only as much as its changes.
 pub struct Stamped<T> {

@@ -1,5 +1,5 @@
-//! Parallel work on the current rayon pool. Rayon's generic code is compiled only here. Compiled again for each model,
-//! it took up a seventh of a small program.
+//! Parallel work on the current rayon pool. Rayon's generic code is compiled only here. When it was compiled for each
+//! model, it took up a seventh of a small program.
 
 use rayon::prelude::*;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -31,7 +31,7 @@ pub fn map_mut<T: Send, R: Send>(
     map(items.len(), |number| work(number, &mut open(&items[number])))
 }
 
-/// Like [`map`], with a value from `new` that each thread reuses for all its numbers.
+/// Like [`map`], but `work` also receives a scratch value. `new` creates these values, and later calls reuse them.
 ///
 /// # Panics
 /// If `work` does.

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 static REQUESTED: OnceLock<Instant> = OnceLock::new();
 
-/// After a request to stop, work that only improves results may continue for this time.
+/// After a request to stop, work that only improves results may continue this long.
 const GRACE: Duration = Duration::from_millis(400);
 
 /// Asks all work to stop. Returns whether this was requested before.

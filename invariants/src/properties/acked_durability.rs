@@ -9,7 +9,8 @@ use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entr
 #[derive(Debug)]
 pub struct AckedDurability;
 
-/// Number of verified acknowledgements: in the committed history, which never changes, and in the live leader's log.
+/// How many acknowledged writes were already verified in the committed history, which never changes, and how many in
+/// the live leader's log.
 #[derive(Clone, Debug, Default)]
 pub struct Verified {
     in_history: usize,

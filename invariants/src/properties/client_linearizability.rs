@@ -8,9 +8,9 @@
 //! - *Between two reads of a key, only the last write is visible.* Every other write submitted by then can have taken
 //!   effect just before the last one. So a key needs only a list of [`Candidate`]s: its possible values, each with the
 //!   latest moment at which it can have been written.
-//! - *A read of a value that is no candidate needs an open write of this value.* Reads of different values never need
-//!   the same write. The write takes effect at the instant of the read: the later it does, the more other writes it can
-//!   have overwritten. If several open writes have the value, the choice stays open, and `waiting` counts them.
+//! - *A read of a value that is not a candidate needs an open write of this value.* Reads of different values never
+//!   need the same write. The write takes effect at the instant of the read: the later it does, the more other writes
+//!   it can have overwritten. If several open writes have the value, the choice stays open, and `waiting` counts them.
 //! - *If an earlier read can have used an accepted write, the checker assumes that it did.* The alternative is that the
 //!   read used another write *b* of the same value, and that the accepted write took effect only just before it was
 //!   answered. This could only help to explain a later read of the same value. But under the assumption, *b* is still

@@ -27,8 +27,9 @@ impl Canonical for Compared {
 }
 
 impl Compared {
-    /// Compares new entries with the committed history. If each replica has its required part of it, they all agree,
-    /// and this returns the number of checks that [`compare_all`] would count. Otherwise, the replicas may still agree.
+    /// Compares new entries with the committed history. If each replica has its required prefix of that history, all
+    /// replicas agree: returns the number of checks that [`compare_all`] would count. Otherwise returns `None`,
+    /// although the replicas may still agree.
     #[inline]
     fn all_have_history<V: View>(&mut self, ledger: &Ledger, view: &V) -> Option<u64> {
         for node in ledger.changed().iter() {
@@ -38,7 +39,7 @@ impl Compared {
         }
         let (history, committed) = (ledger.history(), view.high_watermark().entries());
         let (isr, leader) = (view.isr(), view.leader());
-        // Numbers of nodes with entries to compare, and of their pairs.
+        // Counts the nodes that have entries to compare, and the pairs of such nodes.
         let (mut members, mut appliers, mut checks, mut pairs_of_appliers) = (0, 0, 0, 0);
         let mut applied_matters = view.alive() != view.live_isr();
         for node in view.alive().iter() {

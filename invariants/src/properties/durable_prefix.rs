@@ -7,8 +7,8 @@ use crate::vocabulary::{Event, Evidence, Fact, Offset, View, first_difference};
 
 /// The durable image of a log is a prefix of the log.
 ///
-/// It may be an older version of the log. Since its last truncation, the log has only grown, so every version since
-/// then is a prefix of it.
+/// The image may be an older version of the log. Since its last truncation, the log has only grown, so every version
+/// since then is a prefix of the current log.
 #[derive(Debug)]
 pub struct DurablePrefix;
 

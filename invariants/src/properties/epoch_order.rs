@@ -48,7 +48,7 @@ impl NamedEntries {
             Some(first) if first == entry => None,
             Some(first) if first.leader_epoch() == entry.leader_epoch() => Some(first),
             Some(first) => {
-                // The ghost state must not depend on the order in which the two were observed.
+                // The ghost state must not depend on the order in which the two entries were observed.
                 let is_earlier = entry.leader_epoch() < first.leader_epoch();
                 let (earlier, later) = if is_earlier { (entry, first) } else { (first, entry) };
                 known.first[index] = earlier;

@@ -18,7 +18,7 @@ pub struct MinInsyncAdmission;
 #[derive(Clone, Debug, Default)]
 pub struct LogAtSubmission(Option<(WriteId, NodeId, LogIdentity)>);
 
-/// Minimum length of a log whose digest would take too long.
+/// The log length from which computing a digest would take too long.
 const LONG: usize = 256;
 
 /// A log's length and digest, which detect changes without a copy. For a long log, the model's number of rewrites

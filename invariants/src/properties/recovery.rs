@@ -178,7 +178,7 @@ mod tests {
         let kind = "serves-a-shorter-history";
         recovered(lose_the_second_entry, |_| (), true).assert_violated(kind, words);
         recovered(lose_the_second_entry, |_| (), false).assert_holds();
-        // Another entry at the same offset is no copy.
+        // Another entry at the same offset does not count as a copy.
         let overwrite = |partition: &mut Partition| {
             lose_the_second_entry(partition);
             partition.append_everywhere(entry(2, 0, 9));

@@ -76,7 +76,8 @@ impl NodeSet {
     /// Number of members.
     #[inline]
     pub const fn len(self) -> usize {
-        // The baseline of x86-64 has no instruction that counts bits. This constant has the counts for four nodes.
+        // The baseline of x86-64 has no instruction that counts bits. This constant is a lookup table for all sets of
+        // the first four nodes.
         if self.0 < 16 {
             (0x4332_3221_3221_2110_u64 >> (4 * self.0) & 7) as usize
         } else {

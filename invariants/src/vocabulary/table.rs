@@ -6,7 +6,7 @@ use std::num::NonZeroU16;
 
 /// The last value of each key, as a client reads it.
 ///
-/// Tables are equal if they have the same values, regardless of the writes.
+/// Tables are equal if they have the same values, regardless of which writes produced them.
 #[derive(Default)]
 pub struct Table {
     /// The values of the first keys as numbers, 0 for none. Few tables have more keys, and this part is copied and

@@ -67,7 +67,7 @@ impl<M: Model> Codec<M> for Choices {
             match caught(|| model.apply(&mut state, &operation)) {
                 Ok(Outcome::Applied(_)) => operations.push(operation),
                 Ok(Outcome::Refused(_)) => state = before.unwrap_or(state),
-                // The operation that ends the run stays: running the scenario reports the reason.
+                // The operation that ends the run is kept, so that running the scenario reports why it ended.
                 Ok(Outcome::Halted(_)) | Err(_) => {
                     operations.push(operation);
                     break;

@@ -9,7 +9,7 @@ pub trait Codec<M: Model>: Send + Sync {
     /// Decodes a scenario.
     ///
     /// # Errors
-    /// The bytes are no scenario; the error gives the reason.
+    /// The bytes do not encode a scenario; the error gives the reason.
     fn decode(&self, model: &M, bytes: &[u8]) -> Result<Scenario<M>, String>;
 
     /// Encodes a scenario. Decoding the bytes gives a scenario with the same behaviour.

@@ -103,8 +103,8 @@ impl<T: Copy + Default, const N: usize> List<T, N> {
         T: PartialEq,
     {
         if Self::IS_SMALL {
-            // Usually none of the `N` places has the item, not even an unused one. Comparing all places at once shows
-            // that fast.
+            // Usually none of the `N` slots, used or unused, holds the item. Comparing all slots at once detects this
+            // case quickly.
             let mut is_anywhere = false;
             for other in &self.items {
                 is_anywhere |= other == item;
@@ -124,7 +124,7 @@ impl<T: Copy + Default, const N: usize> List<T, N> {
 }
 
 impl<T, const N: usize> List<T, N> {
-    /// Whether comparing all `N` places at once is faster than comparing item by item.
+    /// Whether comparing all `N` slots at once is faster than comparing item by item.
     const IS_SMALL: bool = size_of::<T>() == 1 && N <= SMALL;
 }
 

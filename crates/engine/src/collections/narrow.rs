@@ -32,7 +32,7 @@ impl<'h, H: Hasher> Narrow<'h, H> {
         }
     }
 
-    /// Forwards the packed bytes. Their number is not hashed, because the hashed types imply it.
+    /// Forwards the packed bytes. Their count is not hashed, because the hashed types imply it.
     #[inline]
     fn flush(&mut self) {
         if self.bits > 0 {

@@ -83,7 +83,7 @@ struct After<M: Checked> {
     /// The next state with its fingerprint; `None` if the operation is refused.
     next: Option<(Node<M>, Fingerprint)>,
     violated: Vec<PropertyId>,
-    /// Whether an exploration ends there.
+    /// Whether an exploration stops following this path after the operation.
     ends: bool,
 }
 
@@ -108,7 +108,7 @@ impl<M: Checked> After<M> {
 }
 
 impl<M: Checked> PartialEq for After<M> {
-    /// Where an exploration ends, the state itself does not matter.
+    /// Ignores the next state if the path ends at this operation.
     fn eq(&self, other: &Self) -> bool {
         let fingerprint = |it: &Self| it.next.as_ref().map(|(_, fingerprint)| *fingerprint);
         self.violated == other.violated

@@ -48,7 +48,7 @@ pub enum BadBounds {
     /// A class is given twice.
     #[error("{0} is given twice")]
     Twice(String),
-    /// A limit is no number from 0 to 255.
+    /// A limit is not a number from 0 to 255.
     #[error("{0:?}: give a number from 0 to 255, as in write=2")]
     Number(String),
     /// There are too many counted bounds.
@@ -125,7 +125,7 @@ impl Bounds {
         Ok(bounds)
     }
 
-    /// The bounds of a sequence: each class of its operations, as often as it occurs there.
+    /// Bounds that allow each class of operations as often as it occurs in `operations`.
     pub fn of<M: Model>(operations: &[M::Operation]) -> Self {
         Self::among::<M>(M::classes(), operations)
     }
@@ -161,7 +161,8 @@ impl Bounds {
         }
     }
 
-    /// The counter of the class, as a place that its operations read and write; none if the class is not counted.
+    /// The class's counter as a place in a footprint: every operation of the class reads and writes it. Empty if the
+    /// class is not counted.
     #[inline]
     pub(super) fn place(&self, class: Class) -> Places {
         match self.classes[class.0] {

@@ -15,7 +15,7 @@ pub enum Certificate<M: Checked> {
     Shortest(Explored<M>),
     /// A shortest sequence, which is shorter than the scenario.
     Shorter(Box<Counterexample<M>>, Explored<M>),
-    /// The exploration ended before that was decided.
+    /// The exploration ended before it had tried all shorter sequences.
     Unknown(Explored<M>),
 }
 

@@ -1,4 +1,4 @@
-//! The folder of a resumable exploration: what wrote it, and errors.
+//! The folder of a resumable exploration: its origin and its errors.
 
 use crate::explore::identity::Identity;
 use crate::explore::origin::Origin;
@@ -15,7 +15,7 @@ pub struct CheckpointError {
     pub file: PathBuf,
     /// The reason, and a remedy.
     pub reason: String,
-    /// Whether only disk space is missing, so that the exploration can be resumed later.
+    /// Whether the only problem is a full disk, so that the exploration can be resumed later.
     pub is_full: bool,
 }
 
@@ -81,8 +81,8 @@ impl Checkpoint {
         self.folder.join(IDENTITY_FILE).exists()
     }
 
-    /// Resumes if this folder has content, and begins in it otherwise: in a team, perhaps only another worker's folder
-    /// has content.
+    /// Starts afresh instead of resuming if this folder has no content. In a team, the content may be in another
+    /// worker's folder only.
     pub(super) fn or_written(&self) -> Self {
         Self { resume: self.resume && self.is_there(), ..self.clone() }
     }

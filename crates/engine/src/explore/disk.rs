@@ -2,8 +2,8 @@
 //!
 //! - `exploration.json` describes the exploration.
 //! - `ways` is the tree of shortest paths, level by level.
-//! - `run-00000` and so on hold fingerprints of visited states. A run is written when memory is full. The table in
-//!   memory then starts empty, and states that it does not contain are looked up in all runs together.
+//! - `run-00000` and so on are *runs*: sorted files of visited fingerprints. A run is written when memory is full. The
+//!   table in memory then starts empty, and states that it does not contain are looked up in all runs together.
 //! - `progress` is replaced atomically after each level. On resuming, the other files are cut to the length that it
 //!   names.
 //!
@@ -44,7 +44,7 @@ pub(super) struct Disk {
     pub(super) waiting: Waiting,
     /// The worker whose fingerprints the runs hold.
     share: Share,
-    /// Number of states on disk, of all workers together. They are the first ones that were found.
+    /// Number of states on disk, of all workers together. These are the states that were found first.
     pub(super) spilled: u64,
     /// The fingerprint of the first initial state.
     initial: String,

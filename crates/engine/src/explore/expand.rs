@@ -66,7 +66,7 @@ pub struct Expanded {
     /// The first violation of each property by an operation.
     pub(super) of_operations: Vec<Hit>,
     pub(super) counts: Counts,
-    /// Fingerprints of some of the states that were expanded, which must be known.
+    /// Fingerprints of some of the states that were expanded. They must already be in the visited set.
     pub(super) again: Vec<Fingerprint>,
     /// The reason why no result can be trusted, if there is one.
     pub(super) unsound: Option<String>,
@@ -123,7 +123,7 @@ pub(super) struct LevelExpander<'e, 'm, M: Checked> {
     pub(super) go_on: bool,
     /// The partial-order reduction, if it is on.
     pub(super) reduction: Option<&'e Reduction<M>>,
-    /// Whether a request to stop can end it early.
+    /// Whether a request to stop can end the expansion early.
     pub(super) may_stop: bool,
 }
 
@@ -170,7 +170,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 if let Some(parent) = before.last() {
                     next.clone_from(parent);
                     let operation = &offered[level - 1][choice];
-                    // A violation would have ended the path, so there was none.
+                    // Checks can be skipped: a violation would have ended the path, so this step has none.
                     if !self.go_on && M::forgets(&next.ghost) {
                         self.space.apply_unchecked(next, operation);
                     } else {
@@ -213,7 +213,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                     panicking.contains(&choice)
                         || (self.reduction.is_some() && !chosen.contains(choice.into()))
                 };
-                // Usually no operation is skipped. This avoids asking for each one.
+                // Usually no operation is skipped. The flag then saves a check for each operation.
                 let are_some_left_out = self.reduction.is_some() || !panicking.is_empty();
                 let is_left_out = are_some_left_out.then_some(&is_left_out as LeftOut<'_>);
                 let choices = (offered.as_slice(), is_left_out);
@@ -282,7 +282,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                     Phase::Operations,
                 );
             }
-            // A state after a limit is not visited.
+            // If the operation has hit a limit of the model, its successor is not visited.
             if outcome.is_halted() || (violates && !self.go_on) {
                 continue;
             }

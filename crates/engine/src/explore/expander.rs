@@ -21,13 +21,13 @@ pub struct Work<'w> {
     pub(super) before: usize,
     /// The states to expand.
     pub(super) states: Range<usize>,
-    /// Number of states in a piece.
+    /// Number of states in a piece, the unit of work of a thread.
     pub(super) piece: usize,
     /// The numbers of the pieces that this worker expands.
     pub(super) pieces: Range<usize>,
     /// The task for each state.
     pub(super) task: Task,
-    /// Whether a request to stop can end it early, which the result then reports.
+    /// Whether a request to stop can end the work early. The result reports an early end.
     pub(super) may_stop: bool,
 }
 

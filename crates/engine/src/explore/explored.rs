@@ -70,8 +70,8 @@ impl<M: Checked> Explored<M> {
             && !self.is_cut_short()
     }
 
-    /// Whether the reduction may have missed states: a path ended at a bound or limit of the model, which the same
-    /// operations in a skipped order might have avoided.
+    /// Whether the reduction may have missed states. This is possible if a path ended at a bound or limit of the model:
+    /// a skipped order of the same operations might have stayed within it.
     pub fn is_cut_short(&self) -> bool {
         self.is_reduced && self.counts.halted + self.counts.beyond > 0
     }

@@ -32,11 +32,11 @@ impl<M: Checked> Exploration<'_, M> {
     }
 
     /// Explores as one of several workers. Each calls this with a folder of its own, or without one. The result is the
-    /// same for all, and the same as with a single worker. They resume from the most advanced folder, even if the
-    /// number of workers has changed.
+    /// same for all, and the same as with a single worker. The workers resume from the most advanced folder, even if
+    /// the number of workers has changed.
     ///
     /// # Errors
-    /// Those of a single worker; also if another worker has failed, or explores something else.
+    /// As for a single worker. Also fails if another worker has failed, or runs a different exploration.
     pub fn run_together(
         &self,
         team: &mut dyn Team,

@@ -3,7 +3,7 @@
 use crate::model::Words;
 use std::ops::RangeInclusive;
 
-/// Identifies a state with 48 to 128 bits, the same number throughout an exploration.
+/// Identifies a state with 48 to 128 bits. All fingerprints of an exploration have the same length.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Fingerprint {
     high: u64,

@@ -92,7 +92,7 @@ impl Frontier<'_> {
         }
         self.tree.begin();
         self.expanded = 0;
-        // A number of a state within its level has 32 bits.
+        // The index of a state within its level must fit into 32 bits.
         if u32::try_from(number).is_err() {
             return self.stop(Extent::Memory, &of_states, &of_operations);
         }
@@ -177,8 +177,8 @@ impl Frontier<'_> {
         self.agree_on_soundness()
     }
 
-    /// Number of smallest chunks to expand together: enough to keep all threads busy, or one if the limit on states
-    /// must be checked after each.
+    /// The chunk size, as a multiple of the smallest chunk. It is large enough to keep all threads busy, or 1 if the
+    /// limit on states must be checked after every smallest chunk.
     const fn chunks_at_once(&self) -> usize {
         if self.plan.limits.states_max == u64::MAX {
             (self.threads * PIECES_OF_THREAD).div_ceil(PIECES)
@@ -216,8 +216,8 @@ impl Frontier<'_> {
         self.plan.selection.contains(NO_PANIC)
     }
 
-    /// Keeps the first violation of each property. A violation by a state of this level comes before one by an
-    /// operation, which leads to the next level.
+    /// Keeps the first violation of each property. A violation by a state of this level takes precedence over a
+    /// violation by an operation, because the operation leads to the next level.
     fn note_violations(&mut self, of_states: &[Hit], of_operations: &[Hit]) -> Result<()> {
         for hits in [of_states, of_operations] {
             let only_one = [first(hits).cloned()];

@@ -58,7 +58,8 @@ pub(super) fn open_all(
         let needy: Vec<_> = (0..all.len()).map(lacks).collect();
         give_tree(team, giver, &needy, given.ways.end(), (&checkpoint, origin))?;
     }
-    // The fingerprints on disk can be kept if the workers and the states are the same.
+    // The fingerprints on disk can be kept if every worker has the same share as before, and all have written the same
+    // states to disk.
     let share = (team.index(), team.size());
     let fits = |(worker, (one, of)): (usize, &(Option<Progress>, Origin))| {
         one.as_ref().is_some_and(|one| {
@@ -77,7 +78,7 @@ pub(super) fn open_all(
     Ok(origin.clone())
 }
 
-/// Copies the beginning of the giver's tree to the workers that need it.
+/// Copies the first `bytes` bytes of the tree from worker `giver` to the workers that need them.
 fn give_tree(
     team: &mut dyn Team,
     giver: usize,

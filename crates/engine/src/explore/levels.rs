@@ -83,7 +83,7 @@ impl Level {
     fn parent_of(&self, child: u64) -> (usize, u64) {
         let mark = self.marks.partition_point(|&before| before <= child) - 1;
         let (mut parent, mut end) = (mark * MARK_EVERY, self.marks[mark]);
-        // Many at a time first.
+        // Skip whole groups of parents first.
         while let Some(children) = self.children.sum(parent..parent + SUMMED)
             && end + children <= child
         {
@@ -135,7 +135,7 @@ impl<'l> Walk<'l> {
         levels.map(|(level, &index)| level.choice(index))
     }
 
-    /// The operation that leads to the state on the way at `level`.
+    /// The operation that leads to the path's state at `level`.
     #[inline]
     pub fn choice(&self, level: usize) -> Choice {
         self.levels[level].choice(self.way[level])

@@ -54,7 +54,7 @@ impl<M: Checked> Node<M> {
 }
 
 impl<M: Checked> Node<M> {
-    /// Whether this copy of `other` is unchanged, apart from ghost state. If so, copies the ghost state again.
+    /// Whether this copy of `other` is unchanged, apart from ghost state. If so, restores the ghost state from `other`.
     #[inline]
     pub(super) fn becomes_again(&mut self, other: &Self) -> bool {
         let is_it = self.used == other.used && self.state.equals(&other.state) == Some(true);
@@ -78,8 +78,8 @@ impl<M: Checked> Space<'_, M> {
         self.bounds.are_open() || self.bounds.allow(M::class(operation), &node.used)
     }
 
-    /// What an operation reads and writes from here on. If the bounds do not allow it, no other operation can enable
-    /// it, so it waits for nothing.
+    /// The places that an operation reads and writes in this state or any later one. If the bounds forbid the
+    /// operation, nothing can enable it, so its `waits_for` is empty.
     pub(super) fn footprint(&self, node: &Node<M>, operation: &M::Operation) -> Footprint {
         let mut footprint = self.model.footprint(&node.state, operation);
         let counted = self.bounds.place(M::class(operation));
@@ -107,7 +107,7 @@ impl<M: Checked> Space<'_, M> {
         outcome
     }
 
-    /// Applies an offered operation without checks, for ghost state that does not depend on them.
+    /// Applies an offered operation without checks. Valid only if the ghost state does not depend on the checks.
     #[inline]
     pub(super) fn apply_unchecked(&self, node: &mut Node<M>, operation: &M::Operation) {
         let outcome = self.model.apply(&mut node.state, operation);

@@ -15,9 +15,10 @@
 //!
 //! Symmetry can be combined with this: a violation is equally close from states that differ only in names.
 //!
-//! This holds for properties of single states. If a property depends on the order of operations, nothing is left out.
-//! An operation that reaches a limit of the model, or leaves its bounds, cannot always be moved to the front; if one
-//! occurs, nothing is called clean or shortest. Panics are found only in operations that are tried.
+//! The argument holds for properties of single states. If a property depends on the order of operations, nothing is
+//! left out. An operation that reaches a limit of the model, or leaves its bounds, cannot always be moved to the front;
+//! if one occurs, the result is reported as neither clean nor shortest. Panics are found only in operations that are
+//! tried.
 //!
 //! All of this relies on the declarations of the model, which `audit` tests.
 

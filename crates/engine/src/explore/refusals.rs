@@ -38,7 +38,7 @@ impl Refusals {
         self.together = self.are_trusted && !index.is_multiple_of(COMPARED_EACH_TIME);
     }
 
-    /// Records a refusal in `next`, which was a copy of `node`. Returns whether it still is.
+    /// Records a refusal in `next`, which was a copy of `node`. Returns whether `next` still counts as a copy.
     #[inline]
     pub(super) fn note<M: Checked>(
         &mut self,

@@ -61,7 +61,7 @@ pub(super) struct Beginning {
     pub(super) counts: Counts,
 }
 
-/// Refers to a confirmed counterexample, which the subject stores.
+/// Refers to a confirmed counterexample, which the `Subject` stores.
 #[derive(Clone, Debug)]
 pub(super) struct Shown {
     /// Its index among the stored ones.
@@ -159,7 +159,7 @@ impl<'e, M: Checked> Typed<'e, M> {
 }
 
 impl<M: Checked> Typed<'_, M> {
-    /// The reason why a clean result is no proof, if there is one.
+    /// The reason why a clean result would not be a proof, if there is one.
     pub(super) fn flaw(&self) -> Option<String> {
         alike::difference(&self.space, &self.roots)
     }

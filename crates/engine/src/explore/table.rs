@@ -1,9 +1,9 @@
 //! The set of visited states: a compact, sorted table of fingerprints.
 //!
-//! The first bits of a fingerprint select a segment, the next ones its home slot, and only the rest is stored: with
-//! 10^7 states, 6 of 8 bytes. Each segment grows by itself, so the whole table never exists twice. Lookups use a shared
-//! reference, and an insertion owns its segment, so slots need not be atomic; the borrow checker proves that the two
-//! never overlap.
+//! The first bits of a fingerprint select a segment, the next bits select its home slot, and only the rest is stored:
+//! with 10^7 states, 6 of 8 bytes. Each segment grows by itself, so the whole table never exists twice. Lookups use a
+//! shared reference, and an insertion owns its segment, so slots need not be atomic; the borrow checker proves that
+//! lookups and insertions never overlap.
 //!
 //! A slot can be anywhere in memory, and loading it takes longer than all other work on a successor. So
 //! fingerprints are inserted in batches, and all slots of a batch are prefetched first.
@@ -21,7 +21,7 @@ use shape::Size;
 
 /// Number of fingerprint bits that select a segment.
 pub const SEGMENT_BITS: u32 = 4;
-/// Number of segments. As many threads can insert at the same time.
+/// Number of segments, and so the number of threads that can insert at the same time.
 pub const SEGMENTS: usize = 1 << SEGMENT_BITS;
 
 /// A set of fingerprints.
@@ -94,7 +94,7 @@ impl Table {
         // Fingerprints are spread evenly, but not exactly.
         let share = more.div_ceil(SEGMENTS) * 5 / 4 + 16;
         with_segments!(&self.segments, all => {
-            // A growing segment exists twice, and a few grow at a time.
+            // A segment is copied while it grows, and a few segments can grow at the same time.
             let twice = all.iter().map(Segment::bytes).max().unwrap_or_default() * 2;
             all.iter().map(|one| one.bytes_with(share)).sum::<usize>() + twice
         })

@@ -45,8 +45,8 @@ impl Tree {
         }
     }
 
-    /// Adds states to the last level. `children` has their number for each of the next parents, and `choices` the
-    /// operation that leads to each state.
+    /// Adds states to the last level. `children` has the number of children of each of the next parents, and `choices`
+    /// has the operation that leads to each child.
     pub(super) fn grow(
         &mut self,
         children: &[u16],

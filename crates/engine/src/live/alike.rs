@@ -29,7 +29,7 @@ pub fn what_differs<M: Lively>(model: &M, first: &M::State, second: &M::State) -
             let is_taken = !outcome.is_refused() || M::REFUSAL_CHANGES_STATE;
             (!outcome.is_halted()).then(|| (is_taken, future(model, &state)))
         };
-        // One state may reach a limit earlier: that is no difference.
+        // One state may reach a limit earlier than the other. This does not count as a difference.
         let (to, also_to) = (after(first, here)?, after(second, there)?);
         (to != also_to)
             .then(|| format!("{here:?} and {there:?} lead to states that are not the same"))

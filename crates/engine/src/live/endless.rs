@@ -1,5 +1,5 @@
-//! Extends a scenario to an endless run: it continues with operations that fairness requires, one for each condition in
-//! turn, until a state repeats. So for every condition, the cycle either takes such an operation, or has a state in
+//! Extends a scenario to an endless run. The fairness conditions take turns, each adding one operation that it
+//! requires, until a state repeats. So for every condition, the cycle either takes such an operation, or has a state in
 //! which none is possible.
 
 use crate::live::fair::{Fairness, Strength};

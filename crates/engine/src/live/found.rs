@@ -15,8 +15,8 @@ pub(super) struct Found<'m, M: Model> {
     identities: Vec<Identity>,
     /// The number of each state, by its identity. Never iterated: states are numbered as they are found.
     numbers: HashTable<u32>,
-    /// For each state its predecessor, and the index of the operation among the offered ones; [`NONE`] and an index
-    /// into [`Model::initial`] for initial states.
+    /// For each state: its predecessor, and the index of the operation among the offered ones. An initial state has
+    /// [`NONE`] and an index into [`Model::initial`] instead.
     steps: Vec<(u32, u32)>,
 }
 

@@ -9,8 +9,8 @@ pub struct Edge {
     pub to: u32,
     /// Index of its operation among the offered ones.
     pub operation: u32,
-    /// One bit each, from the lowest bit up: the fairness conditions that the step serves. From the highest bit down:
-    /// the promises about steps whose condition the step fails.
+    /// A bit mask. From the lowest bit up, it marks the fairness conditions that select this step. From the highest bit
+    /// down, it marks the promises about steps whose condition is false for this step.
     pub fair: u64,
 }
 

@@ -53,11 +53,11 @@ enum Shown {
 
 type IsFair<'f> = &'f (dyn Fn(&str) -> bool + Sync);
 
-/// Runs sequences on the current rayon pool, each with a fair endless continuation. `go_on` receives their number, and
-/// returns whether to continue. Violations are shrunk.
+/// Runs sequences on the current rayon pool, each with a fair endless continuation. `go_on` receives the number of
+/// sequences run so far, and returns whether to continue. Violations are shrunk.
 ///
 /// # Panics
-/// If the model is not deterministic, because lassos are repeated while they are shrunk.
+/// If the model is not deterministic. Shrinking runs each lasso again, and relies on the same result.
 pub fn hunt<M: Lively + Checked>(
     model: &M,
     source: &(impl Source<M> + ?Sized),

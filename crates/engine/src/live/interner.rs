@@ -1,4 +1,4 @@
-//! Numbers for values that have few distinct forms.
+//! Interns values of which only a few distinct ones occur.
 
 use std::collections::HashMap;
 use std::hash::Hash;

@@ -68,7 +68,7 @@ fn judge_of<M: Lively>(
     let place = 2 * (question::<M>(promise) + thing);
     let so = |state: u32, bit: usize| states.so[state as usize] >> (place + bit) & 1 != 0;
     // A cycle breaks a promise about steps if one of its steps fails the condition. So the cycle must contain such a
-    // step, which the search ensures like strong fairness.
+    // step. The search treats this requirement as a strong fairness condition.
     let exception = match kind {
         Kind::EventuallyEveryStep(_) => exception::<M>(promise).reverse_bits(),
         _ => 0,

@@ -22,7 +22,7 @@ pub struct Asked {
 pub(super) struct EndedEarly;
 
 /// A component in which a fair behaviour can remain for ever. All its states satisfy `is_allowed`, and at least one
-/// `must_be_there`. If there are several such components, the one with the lowest state number is chosen.
+/// satisfies `must_be_there`. If there are several such components, the one with the lowest state number is chosen.
 pub fn fair_component(
     graph: &Graph,
     asked: Asked,
@@ -168,8 +168,8 @@ fn components(
 /// A step of a path: the index of the operation, and the next state.
 pub(super) type Step = (u32, u32);
 
-/// A shortest path from one of `from` to a state that `is_end`, through `allowed` states: its first state, and its
-/// steps. `None` if there is none.
+/// Finds a shortest path through `allowed` states, from one of `from` to a state that satisfies `is_end`. Returns its
+/// first state and its steps, or `None` if there is no such path.
 pub(super) fn way(
     graph: &Graph,
     from: &[u32],
@@ -207,8 +207,8 @@ pub(super) fn way(
 const ENTRIES_MAX: usize = 64;
 const STATES_LOOKED_AT: usize = 1_000_000;
 
-/// Returns a short fair cycle in a fair component, not always the shortest: its first state, which `must_be_there`, and
-/// its steps. There are no steps if no fair operation is enabled.
+/// Finds a short fair cycle in a fair component, not always the shortest. Returns its first state, which satisfies
+/// `must_be_there`, and its steps. There are no steps if no fair operation is enabled.
 pub(super) fn cycle(
     graph: &Graph,
     component: &[u32],
@@ -239,8 +239,8 @@ struct Tour<'g> {
 }
 
 impl Tour<'_> {
-    /// Satisfies each condition, and returns to the first state. A state that disables a weak condition satisfies it
-    /// too.
+    /// Satisfies each condition, and returns to the first state. A weak condition is also satisfied by visiting a state
+    /// in which it is disabled.
     fn round(mut self, Asked { weak, strong }: Asked) -> Vec<Step> {
         let (graph, entry) = (self.graph, self.at);
         let at_rest = |state: u32| weak & !graph.enabled(state);
@@ -263,7 +263,8 @@ impl Tour<'_> {
         self.steps.push((edge.operation, edge.to));
     }
 
-    /// A shortest path to a state that `is_end`, or through a step that serves one of the conditions `wanted`.
+    /// A shortest path to a state that satisfies `is_end`, or through a step that one of the `wanted` conditions
+    /// selects.
     fn nearest(&self, is_end: &dyn Fn(u32) -> bool, wanted: u64) -> Vec<Edge> {
         // Never iterated: its order is random.
         let mut came: HashMap<u32, (u32, Edge)> = HashMap::new();

@@ -120,7 +120,7 @@ pub(super) fn questions<M: Lively>(model: &M, state: &M::State) -> u64 {
 }
 
 /// One bit for each promise about steps whose condition is false for this step. These bits are always 0 in
-/// [`questions`], so both can be combined.
+/// [`questions`], so the two masks can be combined.
 pub(super) fn exceptions<M: Lively>(model: &M, step: &Transition<'_, M>) -> u64 {
     let all = M::PROMISES.iter().enumerate().filter(|(_, promise)| match promise.kind {
         Kind::EventuallyEveryStep(holds) => !holds(model, step),

@@ -24,7 +24,7 @@ pub struct StateGraph<M: Lively> {
     pub(super) initial: Vec<u32>,
     /// Index of each initial state in [`Model::initial`](crate::model::Model::initial).
     pub(super) places: BTreeMap<u32, usize>,
-    /// Conditions of each state, two bits for each question: see [`questions`].
+    /// Conditions of each state, two bits for each object of each promise: see [`questions`].
     pub(super) so: Vec<u64>,
     /// States beyond the model's bounds or limits, whose future is unknown.
     pub(super) cut: BTreeSet<u32>,
@@ -43,8 +43,8 @@ pub enum Ended {
     Checkpoint(#[from] CheckpointError),
 }
 
-/// If another build has saved the states, this many of the first block and [`PIECE`] of each later block are
-/// recomputed, to see whether they are the same.
+/// Number of states of the first block that are recomputed and compared if another build saved them. In each later
+/// block, [`PIECE`] states are compared.
 const FIRST_STATES: usize = 4096;
 /// Number of states that a thread expands at a time.
 const PIECE: usize = 256;
@@ -53,7 +53,7 @@ const PIECES: usize = 64;
 
 impl<M: Lively> StateGraph<M> {
     /// Visits all states that are reachable within `bounds`, on the current rayon pool. `go_on` receives the number of
-    /// states found, and returns whether to continue. The numbers of states do not depend on threads.
+    /// states found, and returns whether to continue. The numbering of states does not depend on threads.
     ///
     /// # Errors
     /// It was interrupted.

@@ -51,10 +51,10 @@ use std::fmt::Debug;
 /// highwater::strategy::check(&Counter { limit: 100 }, 1..=20);
 /// ```
 ///
-/// The struct is declared with [`model!`](crate::declare_model!), which makes options of its fields. Further abilities
-/// are separate traits; implement those that you need: [`Lively`](crate::live::Lively), [`Drawn`], [`Shrinkable`],
-/// [`Reducible`], [`Recurring`]. The larger trait [`Model`] has all of these abilities and more, such as answers of
-/// operations and symmetry.
+/// The struct is declared with [`model!`](crate::declare_model!), which turns its fields into options. Further
+/// abilities are separate traits; implement those that you need: [`Lively`](crate::live::Lively), [`Drawn`],
+/// [`Shrinkable`], [`Reducible`], [`Recurring`]. The larger trait [`Model`] has all of these abilities and more, such
+/// as answers of operations and symmetry.
 pub trait StateMachine: Declared {
     /// The whole state; cloning it should be cheap.
     type State: Clone + Debug + Identity + Send + Sync;

@@ -112,7 +112,7 @@ impl<M: Recurring> Probe<M> {
     pub const FUTURE: Option<Future<M>> = Some(<M as Recurring>::identify_future);
 }
 
-/// Has the same constants for every type. They are hidden where [`Probe`] has its own.
+/// Provides fallback constants for every type. A constant of [`Probe`] shadows the fallback of the same name.
 pub trait Without<M: StateMachine> {
     /// [`Drawn`].
     const DRAWING: Option<Drawing<M>> = None;

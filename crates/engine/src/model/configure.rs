@@ -36,8 +36,8 @@ pub fn rules_on<M: Model>(model: &M) -> Vec<Rule<M>> {
     model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(true)).collect()
 }
 
-/// Finds a parameter and a value for which `is_so` holds. Tries each named value, and also 1 for parameters that have
-/// their default value.
+/// Finds a parameter and a value with which the model satisfies `is_so`. Tries each named value. For a parameter that
+/// has its default value, also tries the value 1.
 pub fn choice_for<M: Model>(
     model: &M,
     is_so: impl Fn(&M) -> bool,

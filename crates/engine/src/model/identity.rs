@@ -15,8 +15,8 @@ pub trait Identity {
     /// its state: its runs can be compared, but not explored.
     const IS_COMPLETE: bool = true;
 
-    /// Writes the identity. Equal states must write the same, different states something different, and no identity may
-    /// be a prefix of another.
+    /// Writes the identity. Equal states must write the same words, and different states must write different words. No
+    /// identity may be a prefix of another.
     fn identify(&self, words: &mut Words);
 
     /// Compares two states directly, if the type supports that.

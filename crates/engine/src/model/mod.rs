@@ -177,7 +177,8 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         self.clone()
     }
 
-    /// The model, changed to offer every operation similar to these, to look for other sequences of them.
+    /// The model, changed to offer every operation similar to `operations`. Used to search for other sequences of such
+    /// operations.
     #[must_use]
     fn offering_like(&self, operations: &[Self::Operation]) -> Self {
         let _ = operations;
@@ -202,7 +203,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     const REFUSAL_CHANGES_STATE: bool = false;
 
     /// Whether `operation` is sure to be refused without any change of `state`. An exploration then does not copy the
-    /// state to try it. Only asked if [`Model::REFUSAL_CHANGES_STATE`].
+    /// state to try it. Called only if [`Model::REFUSAL_CHANGES_STATE`] is true.
     #[doc(hidden)]
     #[inline]
     fn refuses_at_once(&self, state: &Self::State, operation: &Self::Operation) -> bool {
@@ -216,7 +217,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         offered.extend(self.operations(state));
     }
 
-    /// Whether an exploration continues from `state`; bounds a model with infinitely many states. States outside
+    /// Whether an exploration continues from `state`; bounds a model with infinitely many states. States out of bounds
     /// are checked and counted, but not expanded.
     fn is_within_bounds(&self, state: &Self::State) -> bool {
         let _ = state;
@@ -242,7 +243,8 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     }
 
     /// Names the part of the state that [`Model::identify`] omits although behaviour depends on it. Explorations of
-    /// such a model may miss states and are never clean. It serves to reproduce specifications that do the same.
+    /// such a model may miss states and are never clean. Use this to reproduce a specification that makes the same
+    /// omission.
     fn overlooks(&self) -> Option<&'static str> {
         None
     }
@@ -280,13 +282,13 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// nothing.
     ///
     /// # Errors
-    /// Only the renaming that changes nothing is possible; the message says why.
+    /// The model has no symmetry besides the identity permutation; the message says why.
     fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         Err(format!("the model {} names nothing that could be renamed", self.name()))
     }
 
-    /// Writes the identity of `state` after a renaming from [`Model::symmetries`]. Normalize what makes no
-    /// difference, such as the order of messages to different nodes.
+    /// Writes the identity of `state` after a renaming from [`Model::symmetries`]. Normalize irrelevant details, such
+    /// as the order of messages to different nodes.
     fn identify_renamed(&self, state: &Self::State, renaming: &Renaming, words: &mut Words) {
         let _ = renaming;
         self.identify(state, words);
@@ -353,7 +355,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         0
     }
 
-    /// The same run, with things renumbered in the order of their first use.
+    /// The same run, with nodes, keys and similar ids renumbered in the order of their first use.
     fn renamed(&self, operations: &[Self::Operation]) -> (Self, Vec<Self::Operation>) {
         (self.clone(), operations.to_vec())
     }
@@ -374,7 +376,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// Reads an operation from a file. The model may learn names from it.
     ///
     /// # Errors
-    /// The JSON is no operation of this model; the error names the field and the reason.
+    /// The JSON is not an operation of this model; the error names the field and the reason.
     fn read_operation(&mut self, json: &Value) -> Result<Self::Operation, BadOperation> {
         Self::Operation::from_json(json)
     }

@@ -31,7 +31,7 @@ pub enum Scope {
     Model,
     /// It configures the model, and is drawn at random for each sequence of a search.
     Drawn,
-    /// It selects the offered operations. Scenarios list their operations, so it is not part of them.
+    /// It selects the offered operations. Scenarios list their operations, so they do not store this parameter.
     Offers,
     /// It exists in files only.
     Files,
@@ -127,7 +127,7 @@ impl<M> Parameter<M> {
         Self { choices, ..Self::new(name, help, move |model| get(model).into(), choose) }
     }
 
-    /// The same parameter of a type that contains the model.
+    /// Adapts this parameter to a type that contains the model.
     pub fn seen_through<A: 'static>(
         self,
         model: fn(&A) -> &M,

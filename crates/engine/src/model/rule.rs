@@ -101,7 +101,7 @@ impl<M> Rule<M> {
         without
     }
 
-    /// The model with the rule enabled, if a field stores that.
+    /// The model with the rule enabled, if the rule is stored in a field.
     pub(super) fn given_to(&self, mut model: M) -> M {
         if let Some(field) = self.field {
             *field(&mut model) = true;

@@ -1,6 +1,6 @@
 //! Notable facts about a run besides the checked properties.
 
-/// A notable fact that is no violation.
+/// A notable fact that is not a violation.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Notice {
     /// The kind of notice, as a sentence; notices of one kind are grouped.

@@ -4,7 +4,7 @@ use crate::panel::Look;
 use serde::Serialize;
 use std::collections::HashMap;
 
-/// A kind of event: a text with gaps, which each event fills with its values.
+/// A kind of event: a text with placeholders, which each event fills with its values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct EventKind {
     /// Its name in JSON.
@@ -21,7 +21,7 @@ pub struct EventKind {
     /// Changes to the look of its actor's lane.
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     pub turns: &'static [(Look, bool)],
-    /// Kinds of events that it is drawn together with, if they come just before it at the same actor.
+    /// An event of this kind is drawn together with events of these kinds that directly precede it at the same actor.
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     pub follows: &'static [&'static str],
     /// Whether it appends an entry; its values are then the offset and the epoch. Left out if not.
@@ -163,7 +163,7 @@ pub struct Event {
     pub kind: &'static EventKind,
     /// The index of its actor; `None` if it has none.
     pub actor: Option<usize>,
-    /// The values for the gaps in its kind's text.
+    /// The values for the placeholders in its kind's text.
     pub values: Vec<Value>,
     /// The index of its message, if it is about one.
     pub message: Option<usize>,

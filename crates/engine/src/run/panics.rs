@@ -11,7 +11,8 @@ pub const NO_PANIC: PropertyId = PropertyId::new(
     "the model has an answer for every operation in every state",
 );
 
-/// The properties to check in order to decide `property`. For [`NO_PANIC`] these are all, since a check may panic too.
+/// The properties to check in order to decide `property`. For [`NO_PANIC`] these are all properties, since a check may
+/// panic too.
 pub(crate) fn needed_for<M: Checked>(property: PropertyId, model: &M) -> Selection {
     let only = Selection::only(property);
     if property == NO_PANIC { only.or(Selection::of(&model.properties())) } else { only }
@@ -29,7 +30,7 @@ pub fn careful_if_it_panics<T>(mut work: impl FnMut(bool) -> T) -> T {
     twice(&mut work)
 }
 
-/// Dynamic dispatch compiles `work` once, instead of once for each attempt.
+/// With dynamic dispatch, `work` is compiled once, instead of once for each attempt.
 #[inline(never)]
 fn twice<T>(work: &mut dyn FnMut(bool) -> T) -> T {
     caught(|| work(false)).unwrap_or_else(|_| work(true))

@@ -18,8 +18,8 @@ pub struct Remedy<M> {
     pub harm: Option<usize>,
 }
 
-/// Finds rules that would have prevented a violation: each one that is sufficient alone; otherwise a minimal set. Empty
-/// if no corrected variant of the model prevents it.
+/// Finds rules that would have prevented a violation. Returns each rule that suffices alone or, if none does, a minimal
+/// set of rules. Empty if no corrected variant of the model prevents it.
 pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Remedy<M>> {
     let case = Case { scenario, property: failure.property() };
     let mut mended = scenario.model.mended().into_iter();
@@ -91,7 +91,7 @@ impl<M: Checked> Case<'_, M> {
         })
     }
 
-    /// The operation before which `model` must take over, at the latest, to prevent the violation.
+    /// The last operation before which switching to `model` prevents the violation.
     fn harm(&self, model: &M, failure: &Failure) -> Option<usize> {
         let (mut averted, mut too_late) = (0, failure.operation);
         if failure.phase != Phase::Operations && self.is_averted(model, too_late) {

@@ -78,7 +78,7 @@ pub struct Verdict {
     pub checked: Selection,
     /// Checked properties that could not be decided.
     pub undecided: Selection,
-    /// The limit of the model that ended the run early, if one did (a message storm, say).
+    /// The limit of the model that ended the run early, for example in a message storm; `None` if no limit did.
     pub halted: Option<&'static str>,
 }
 

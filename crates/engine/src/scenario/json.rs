@@ -8,7 +8,8 @@ use serde_json::{Map, Number, Value};
 use std::fmt;
 use std::path::Path;
 
-/// Maximum number of operations in a scenario: these are replayed in seconds, and a browser can open their page.
+/// Maximum number of operations in a scenario. A scenario of this length replays in seconds, and a browser can open its
+/// page.
 pub const OPERATIONS_MAX: usize = 100_000;
 
 /// Reads a file, or standard input for `-`, by [`input::read`].

@@ -10,7 +10,8 @@ use highwater_invariants::PropertyId;
 use serde_json::{Map, Value};
 use std::path;
 
-/// The fields of a file: the current name, and the name in older formats; empty if they lack the field.
+/// The fields of a file: the current name, and the name in older formats. The second name is empty if older formats
+/// lack the field.
 const FIELDS: [(&str, &str); 10] = [
     ("format", "format"),
     ("name", "name"),

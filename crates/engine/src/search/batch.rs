@@ -98,7 +98,7 @@ pub struct Batch {
 #[derive(Debug)]
 pub(super) struct Round {
     pub(super) batch: Batch,
-    /// Whether all sequences were run, or all until the model broke its contract.
+    /// Whether every sequence was run, up to the end of the round or until the model broke its contract.
     pub(super) is_whole: bool,
 }
 

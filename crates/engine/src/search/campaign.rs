@@ -121,8 +121,8 @@ impl<S> Campaign<'_, S> {
         results
     }
 
-    /// Searches as one of several workers. Each runs some rounds, then all exchange them, so every worker has the same
-    /// results. `properties` are all properties of the model.
+    /// Searches as one of several workers. Each runs some rounds, then all exchange their results, so every worker has
+    /// the same ones. `properties` are all properties of the model.
     ///
     /// # Errors
     /// If another worker has failed.
@@ -224,8 +224,8 @@ impl<S> Campaign<'_, S> {
     }
 }
 
-/// Whether the search has seen enough. This is checked after every round, which makes errors more likely, so the
-/// estimate is more cautious.
+/// Whether the search has seen enough. Checking after every round raises the chance of stopping too early, so this uses
+/// a wider confidence interval.
 fn is_covered(tally: &Tally, unseen_of_billion: u32) -> bool {
     let unseen = tally.seen.unseen_at_a_look(tally.sequences);
     unseen.is_some_and(|unseen| unseen.at_most * 1e9 <= f64::from(unseen_of_billion))

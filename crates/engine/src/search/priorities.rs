@@ -2,10 +2,10 @@
 //!
 //! Most violations need a few operations in a certain order; the others do not matter. Independent random choices must
 //! hit this order by chance at every step. Here each operation gets a random priority when it first occurs, and the
-//! enabled operation with the highest priority is taken. At a few steps, chosen in advance, the selected operation
-//! moves to the end. In a walk of *k* steps with *n* operations and *d* - 1 such moves, each order of *d* operations
-//! has a chance of at least 1 in *n k^(d-1)* (PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, "A randomized
-//! scheduler with probabilistic guarantees of finding bugs", ASPLOS 2010).
+//! enabled operation with the highest priority is taken. At a few steps, chosen in advance, the selected operation gets
+//! the lowest priority. In a walk of *k* steps with *n* operations and *d* - 1 such changes, each order of *d*
+//! operations has a chance of at least 1 in *n k^(d-1)* (PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, "A
+//! randomized scheduler with probabilistic guarantees of finding bugs", ASPLOS 2010).
 
 use crate::dice::Dice;
 use crate::model::Operation;
@@ -28,12 +28,13 @@ const KNOWN_MAX: usize = 1 << 12;
 /// operations, which saves most of the work.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Priorities {
-    /// The steps at which the first operation moves to the end; `None` for independent random choices.
+    /// The steps at which the operation with the highest priority gets the lowest; `None` for independent random
+    /// choices.
     changes: Option<Vec<u32>>,
     is_change: bool,
     /// Whether the walk has not begun.
     is_new: bool,
-    /// By the number of an operation in [`Known`].
+    /// The priority of each operation, indexed by its number in [`Known`].
     known: Vec<Priority>,
     /// For each operation of the last offered list, its index in `known`; [`WITHOUT_WEIGHT`] if it is never taken.
     offered: Vec<u32>,
@@ -56,7 +57,7 @@ pub(super) struct Priorities {
 #[derive(Clone, Debug)]
 struct Priority {
     weight: u32,
-    /// The last list that contained it.
+    /// The number of the last list of offered operations that contained this operation.
     met: u64,
     /// Its waiting time: the lowest comes first.
     wait: u64,
@@ -155,7 +156,7 @@ impl Priorities {
         self.offered.clear();
         (self.has_twins, self.are_offered_known) = (false, true);
         self.lists += 1;
-        // Operations are mostly offered in the order of `known`, so the next one probably follows the last one there.
+        // Operations are mostly offered in the order of `known`, so the entry after the previous match is tried first.
         let mut next = 0;
         for operation in offered {
             if weight(operation) == 0 {
@@ -201,7 +202,7 @@ impl Priorities {
                 return Some(found);
             }
         }
-        // A copy stays in registers. Hundreds of operations may be refused here.
+        // A local copy of `dice` stays in registers. This matters, because hundreds of operations may be refused here.
         let (mut own, forgotten) = (dice.clone(), &mut self.forgotten[..]);
         let found = self.queue.find(|place| {
             maybe_forget(forgotten, place, &mut own);

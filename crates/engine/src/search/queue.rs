@@ -50,7 +50,7 @@ impl Default for Queue {
 /// The bucket of a waiting time. Longer times have higher buckets.
 #[inline]
 const fn bucket(wait: u64, fine_bits: u32) -> usize {
-    // A floating-point number begins with its power of two.
+    // The leading bits of a floating-point number are its exponent.
     let bits = ((wait + 1) as i64 as f32).to_bits() - 1_f32.to_bits();
     (bits >> (f32::MANTISSA_DIGITS - 1 - fine_bits)) as usize
 }

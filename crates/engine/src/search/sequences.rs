@@ -84,7 +84,7 @@ impl<M: Model> Sequences<M> {
         })
     }
 
-    /// The first name in the profiles' weights that is no operation of the model, if there is one.
+    /// The first name in the profiles' weights that is not an operation of the model, if there is one.
     pub fn unknown_weight(&self) -> Option<&'static str> {
         self.unknown_among(M::Operation::kinds())
     }

@@ -23,7 +23,7 @@ pub enum Choice {
 /// Draws random walks through a model.
 ///
 /// This suits models in which few operations are enabled in each state. Each walk also contains the first refused
-/// operation, to test that it changes nothing.
+/// operation, to test that the refusal changes nothing.
 #[derive(Clone, Debug)]
 pub struct Walk<M: Model> {
     /// The model.

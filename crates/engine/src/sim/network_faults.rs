@@ -6,7 +6,8 @@ use crate::sim::trace::{DropReason, KernelEvent, KernelTrace};
 use crate::sim::{Message, Network};
 use highwater_invariants::{NodeId, NodeSet};
 
-/// A fault of one direction of a link, or of one message, which is given by its index in the order of arrival, from 0.
+/// A fault of one message, or of one direction of a link. A message is identified by its index in the order of arrival,
+/// from 0.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NetworkFault {
     /// A message is lost.

@@ -9,13 +9,14 @@ use highwater_invariants::Settled;
 #[derive(Debug, Default)]
 pub struct Rest {
     ticks: u64,
-    /// Number of ticks through the last one that began with messages in flight.
+    /// Number of ticks up to and including the last tick that began with messages in flight.
     last_busy: u64,
     has_paused: bool,
 }
 
 impl Rest {
-    /// The result, once known. `may_wake` says whether time alone can cause new messages; it only saves ticks.
+    /// The result, once known. `may_wake` says whether time alone can cause new messages; it only lets the observation
+    /// end sooner.
     pub fn look(
         &mut self,
         bound: u64,

@@ -65,7 +65,7 @@ impl<E: Copy> Scheduler<E> {
         Some(next)
     }
 
-    /// Inserts an event directly after number `nth` in the queue. `due` must fit there.
+    /// Inserts an event directly after number `nth` in the queue. `due` must keep the queue sorted.
     pub(crate) fn insert_behind(&mut self, nth: usize, due: Tick, event: E) {
         let order = self.scheduled;
         self.scheduled += 1;

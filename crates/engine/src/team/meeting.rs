@@ -58,7 +58,7 @@ struct Way {
 
 impl Way {
     fn new(stream: TcpStream) -> Result<Self, Lost> {
-        // The other end waits for each message.
+        // Send without delay, because the other end waits for each message.
         stream
             .set_nodelay(true)
             .map_err(|error| Lost(format!("cannot use a connection: {error}")))?;
@@ -78,7 +78,7 @@ impl Way {
         self.stream.write_all(&MET).is_ok()
     }
 
-    /// Whether the message arrives during this turn.
+    /// Whether `MET` arrives during this turn.
     fn hear(&mut self) -> bool {
         let mut told = [0];
         let way = &mut self.stream;
@@ -136,7 +136,7 @@ pub(super) fn meet(
 }
 
 /// Returns a process that is not yet connected to all others; `None` if every process is. Work starts only when all are
-/// connected. If it started earlier and a process then failed, those not yet connected to it would wait for it to
+/// connected. Otherwise a process could fail during the work, and peers not yet connected to it would wait for its
 /// restart.
 fn who_is_not_settled(own: usize, ways: &mut [Option<Way>]) -> Option<usize> {
     let others = (0..).zip(ways).filter_map(|(process, way)| Some((process, way.as_mut()?)));
@@ -165,7 +165,8 @@ fn call(hosts: &Hosts, process: usize) -> Result<Option<Way>, Lost> {
     // A host name may be unknown until that machine has started.
     let Ok(mut found) = address.to_socket_addrs() else { return Ok(None) };
     let connected = found.find_map(|one| TcpStream::connect_timeout(&one, 10 * TURN).ok());
-    // If nothing listens at a local port, the system may give it to the caller, which would then connect to itself.
+    // If nothing listens at a local port, the system may assign that port to the caller, which would then connect to
+    // itself.
     let others = connected.filter(|way| way.local_addr().ok() != way.peer_addr().ok());
     let Some(mut way) = others else { return Ok(None) };
     let greeting = Greeting {

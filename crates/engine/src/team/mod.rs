@@ -1,8 +1,8 @@
 //! Cooperation of several workers: threads of one process, or processes on many machines.
 //!
-//! Workers proceed in rounds. In each, every worker sends a parcel to every other, and continues after receiving one
-//! from each. Decisions based on parcels are therefore the same everywhere, on any number of machines. Timely dataflow
-//! transports the parcels: a round is one of its timestamps.
+//! Workers proceed in rounds. In each round, every worker sends a message, called a parcel, to every other worker. It
+//! continues once it has received a parcel from each of them. Decisions based on parcels are therefore the same
+//! everywhere, on any number of machines. The communication layer of timely dataflow transports the parcels.
 
 mod hosts;
 mod link;

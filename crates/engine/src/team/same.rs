@@ -1,4 +1,4 @@
-//! Checks that all workers do the same, because each must reach the same decisions.
+//! Checks that all workers have the same task, because each must reach the same decisions.
 
 use crate::files::program_digest;
 use crate::team::{Lost, Team, hear_all};

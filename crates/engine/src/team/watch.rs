@@ -47,7 +47,7 @@ impl Watch {
         self.addresses.get(process).map_or("", String::as_str)
     }
 
-    /// The failure, once all others know it.
+    /// The recorded failure, once the other processes have had `GRACE` to notice it.
     pub(super) fn lost(&self) -> Option<Lost> {
         let lost = open(&self.lost);
         lost.as_ref().filter(|(_, since)| since.elapsed() > GRACE).map(|(why, _)| why.clone())

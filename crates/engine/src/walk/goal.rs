@@ -74,7 +74,7 @@ impl Goal {
         })
     }
 
-    /// The words of the goal that are not among the words `heard` in statements so far: they may be misspelt.
+    /// The words of the goal that are not in `heard`, the words of all statements so far. They may be misspelt.
     pub fn unheard(&self, heard: &HashSet<String>) -> Vec<String> {
         let words = self.0.iter().map(|condition| match condition {
             Condition::Said { words, .. } => words,

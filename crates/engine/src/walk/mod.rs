@@ -1,6 +1,6 @@
 //! Manual steps through a model: enabled operations, the status of properties, and a look ahead.
 //!
-//! Each question is about a [`Scenario`], which contains all steps so far, so no state is kept between questions.
+//! Each query takes a [`Scenario`] with all steps so far, so no state is kept between queries.
 
 mod ahead;
 mod check;
@@ -69,7 +69,7 @@ fn after<M: Checked>(scenario: &Scenario<M>) -> Result<M::State, String> {
     caught(|| arrived(scenario, Selection::NONE).state().clone())
 }
 
-/// A run after the operations of a scenario, or until a limit ends it.
+/// Runs the operations of a scenario, and stops early if a limit ends the run.
 fn arrived<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Run<'_, M> {
     let mut run = Run::of(scenario, selection);
     run.watch_for_panics(true);

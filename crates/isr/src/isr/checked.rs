@@ -125,7 +125,7 @@ impl Traced for IsrModel {
     }
 }
 
-/// These hold if time continues without further faults. Writes may continue.
+/// These promises hold if time continues without further faults. Writes may continue.
 impl Lively for IsrModel {
     const PROMISES: &'static [Promise<Self>] = &[
         leads_to(
@@ -134,7 +134,7 @@ impl Lively for IsrModel {
             |_, state: &Partition| state.pending_writes() == 0,
         ),
         eventually_always("replicas-come-back", |_, state: &Partition| all_are_back(state)),
-        // This also ends when the leader is up and no node can replace it.
+        // The promise is also kept if the leader is up and no node can replace it.
         leads_to(
             "lossy-leader-is-replaced",
             |_, state: &Partition| state.leader_is_fenced,

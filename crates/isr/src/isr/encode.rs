@@ -4,7 +4,7 @@
 //! excluded.
 //!
 //! With endless writes, the logs never repeat. But entries that every replica has applied, the *past*, do not influence
-//! the future, nor does their number. Without them, the partition can return to an equivalent state.
+//! the future. Neither does the number of these entries. Without them, the partition can return to an equivalent state.
 
 use crate::isr::prelude::*;
 use crate::isr::state::in_common;
@@ -12,7 +12,7 @@ use crate::isr::state::in_common;
 impl Partition {
     /// Length of the prefix that all logs share and that no event can change. It never decreases. Entries beyond the
     /// high watermark can be truncated, so they do not count. Snapshots in flight can replace a log, so they count as
-    /// logs; if crashes can lose unsynced data, durable images do too.
+    /// logs. If crashes can lose unsynced data, durable images count as logs too.
     fn past(&self, has_losses: bool) -> usize {
         let high_watermark = self.high_watermark();
         let leader = self.log(self.current_leader());
@@ -54,8 +54,8 @@ pub(super) fn encode_future(state: &Partition, has_losses: bool, sink: &mut impl
             past.rest(&replica.durable_log).encode(sink);
         }
     }
-    // Of the past, the future needs only the number of entries that an election can retain, the last epoch, and the
-    // data.
+    // Future behaviour depends on only three facts about the past: the number of entries that an election can retain,
+    // the last epoch, and the data.
     let everybodys = &state.log(state.current_leader())[..past.0];
     sink.word(past.0.min(state.settings.log_retention_entries) as u64);
     sink.word(everybodys.last().map_or(0, |last| last.leader_epoch().0.into()));
@@ -160,8 +160,8 @@ fn encode_messages(past: Past, state: &Partition, sink: &mut impl Sink) {
             }
             Content::Snapshot(slot) => {
                 let snapshot = state.snapshots.get(slot);
-                // The second word tells the two kinds apart: here it is a log length, in an append an epoch and an
-                // offset.
+                // The second word distinguishes a snapshot from an append. In a snapshot it is a log length; in an
+                // append it is an epoch and an offset.
                 sink.word(epoch);
                 past.rest(&snapshot.log).encode(sink);
                 snapshot.data.encode(sink);

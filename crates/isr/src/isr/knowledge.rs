@@ -27,7 +27,7 @@ pub enum Reads {
     Settled,
     /// Once an entry of its own epoch is committed, as in Raft.
     OwnEpoch,
-    /// Always allowed, below the known high watermark.
+    /// Always, with data up to the high watermark that it knows.
     BelowHw,
 }
 

@@ -132,7 +132,8 @@ impl Model for IsrModel {
         }
     }
 
-    /// If every write has a fresh value, no state recurs, so the past is included.
+    /// If every write has a fresh value, no state recurs, so the full identity is used, including the common log
+    /// prefix.
     fn identify_future(&self, state: &Partition, words: &mut Words) {
         if self.offers.values.is_none() {
             self.identify(state, words);

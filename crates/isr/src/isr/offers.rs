@@ -12,7 +12,8 @@ pub struct Offers {
     pub values: Option<u16>,
     /// Longest offered delay of a message, in ticks.
     pub delay_ticks_max: u64,
-    /// Offers no write while some replica lacks this many of the leader's entries.
+    /// Offers no write while the leader has this many entries beyond the prefix that all replicas have applied and
+    /// cannot lose.
     pub backlog_max: usize,
     /// Bit mask of the kinds of operations that are not offered.
     pub left_out: u32,
@@ -43,7 +44,7 @@ impl Offers {
         self.left_out >> crash.kind().0 & 1 == 0
     }
 
-    /// Offers operations like these on any node, to find similar sequences. Writes have new values.
+    /// Offers operations similar to `operations`, on any node, to find similar sequences. Writes have new values.
     pub fn like(operations: &[Op]) -> Self {
         let mut offers = Self::FRESH;
         for operation in operations {

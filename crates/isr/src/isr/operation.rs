@@ -107,7 +107,8 @@ answers! { Outcome(names):
 }
 
 impl Operation {
-    /// Number of the first fault of a single message or link direction. The others follow.
+    /// The number of the first kind that is a fault of a single message or link direction. The other such kinds follow
+    /// it.
     pub(super) const FIRST_OF_NETWORK: usize = 13;
 
     /// The operation with other ids. `None` if `node` maps one of its nodes to `None`.

@@ -152,7 +152,8 @@ pub(super) fn rules() -> Vec<Rule<IsrModel>> {
     let rule = |&guard: &Guard| {
         let is_on = move |model: &IsrModel| {
             let Rules { hw, guards, .. } = model.settings.rules;
-            // With `known-per-node`, a node learns only from packets that match its log.
+            // With `known-per-node`, a node learns only from packets that match its log, so `ApplyMatching` is not
+            // needed.
             let is_needed = hw == Hw::Shared || guard != Guard::ApplyMatching;
             let is_known = is_needed && cluster::Rules::of(guards.variant()).has(guard);
             is_known.then(|| guards.has(guard))

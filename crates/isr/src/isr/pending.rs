@@ -38,7 +38,7 @@ impl WriteReason {
 pub struct PendingWrite {
     pub ticket: WriteTicket,
     pub entry: Entry,
-    /// Number of remaining checks.
+    /// Number of checks left before the write times out.
     pub looks_left: u64,
 }
 

@@ -27,7 +27,7 @@ impl Partition {
     }
 
     /// Whether time alone can cause new messages: the controller replaces a fenced leader, or the leader resends
-    /// missing entries. Only an arriving message can change this.
+    /// missing entries. Only an arriving message can change the answer.
     fn may_wake(&self) -> bool {
         let is_reached = |node| !self.is_cut(self.current_leader(), node);
         self.fit_to_replace_fenced_leader().is_some()

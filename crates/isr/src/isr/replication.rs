@@ -225,7 +225,7 @@ mod tests {
         }
     }
 
-    /// No operation synchronizes a node that is down, so only this test makes the second check fail.
+    /// No operation synchronizes a node that is down, so only this test exercises the check that the follower is up.
     #[test]
     fn synchronizing_checks_the_leader_before_the_follower() {
         let mut partition = Partition::new(Settings::DEFAULTS, &mut Untraced);

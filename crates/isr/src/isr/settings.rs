@@ -47,8 +47,8 @@ impl Settings {
 
     /// Maximum number of messages in flight, not counting those sent directly by operations.
     ///
-    /// A catch-up sends at most all retained entries, and each message can trigger another catch-up. Eight times the
-    /// retained entries per node are ample, but a resend storm soon exceeds this limit.
+    /// A catch-up sends at most all retained entries, and each message can trigger another catch-up. A limit of eight
+    /// times the retained entries per node is ample for normal runs, but a resend storm soon exceeds it.
     pub(super) const fn messages_in_flight_max(&self) -> usize {
         let windows = self.log_retention_entries.saturating_mul(8 * self.nodes);
         if self.has_limits { windows.saturating_add(64) } else { usize::MAX }

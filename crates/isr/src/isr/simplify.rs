@@ -113,7 +113,8 @@ pub(super) fn settings(settings: &Settings) -> impl Iterator<Item = Settings> {
     simpler.filter(|one| oddness(one) < oddness(settings))
 }
 
-/// Complexity of a configuration: its nodes, then the numbers that differ from the defaults.
+/// Complexity of a configuration: mainly its number of nodes, then the number of settings that differ from the
+/// defaults.
 fn oddness(settings: &Settings) -> u64 {
     let is_odd = |change: &&[_]| with_defaults(*settings, change) != *settings;
     settings.nodes as u64 * 8 + SIMPLER.chunks(1).filter(is_odd).count() as u64

@@ -56,7 +56,7 @@ fn expected_words<T: Copy + Default + Hash, const N: usize>(list: &List<T, N>) -
     words.words().to_vec()
 }
 
-/// Small items are compared and hashed together. Places after the end must not matter.
+/// Small items are compared and hashed together. Unused slots must not matter.
 #[test]
 fn lists_of_all_sizes_are_hashed_and_compared_item_by_item() {
     fn check<T: Copy + Default + Hash + Eq + fmt::Debug, const N: usize>(items: [T; 3]) {

@@ -9,7 +9,7 @@ use crate::explore::fingerprint::Fingerprint;
 /// Bytes before the distances: the first fingerprint's high word, the number of fingerprints, and the bits of a
 /// distance.
 const HEADER: usize = 16;
-/// Bytes that are read at once. The last distance is followed by the same number of spare bytes.
+/// Number of bytes read at once. This many bytes of padding follow the last distance.
 const WINDOW: usize = 16;
 
 /// Packs fingerprints of `bits` bits, which are in ascending order.

@@ -20,12 +20,12 @@ pub(in crate::explore) struct Progress {
     pub(super) runs: Vec<Named>,
     /// The worker whose fingerprints are in `runs`.
     pub(in crate::explore) share: Share,
-    /// Number of states on disk, of all workers together. They are the first ones that were found.
+    /// Number of states on disk, of all workers together. These are the states that were found first.
     pub(in crate::explore) spilled: u64,
     /// Notes of the caller, returned unchanged.
     pub(in crate::explore) notes: String,
-    /// The fingerprint of the first initial state when the runs were written. Another build may compute another one,
-    /// which makes the runs useless to it. Folders of early versions have it only in their [`Origin`].
+    /// The fingerprint of the first initial state when the runs were written. A build that computes a different
+    /// fingerprint cannot use the runs. Folders of early versions store this fingerprint only in their [`Origin`].
     #[serde(default)]
     pub(in crate::explore) initial: String,
 }

@@ -11,8 +11,8 @@ use crate::parallel;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
-/// This many runs of similar size are merged into one. So there are few runs, and a fingerprint is rewritten only
-/// after their total size has grown by this factor.
+/// This many runs of similar size are merged into one. So there are few runs, and a fingerprint is rewritten only after
+/// the total size of the runs has grown by this factor.
 const MERGED_AT_ONCE: usize = 8;
 
 /// The saved description of a run.
@@ -29,7 +29,7 @@ struct Run {
     sorted: SortedRun,
     number: u32,
     merges: u32,
-    /// Whether the saved description names it, so that its file must be kept for now.
+    /// Whether the saved description lists this run. If so, the run's file must not be deleted yet.
     is_saved: bool,
 }
 

@@ -48,7 +48,7 @@ impl Waiting {
         (self.len + more) * of_state + children * size_of::<u16>() + known
     }
 
-    /// Adds states to wait: the number for each parent, and each state's operation and fingerprint.
+    /// Adds waiting states, given the number of children of each parent, and each child's operation and fingerprint.
     pub(in crate::explore) fn add(
         &mut self,
         children: Vec<u16>,

@@ -241,7 +241,8 @@ impl Ways {
         Ok(())
     }
 
-    /// The parents in `level` of `children`, which are states of the next level, and how many of these each parent has.
+    /// Finds the parents in `level` of `children`, which are states of the next level. Returns the parents, and how
+    /// many of `children` belong to each.
     fn parents_of(&self, children: &[usize], level: usize) -> Result<(Vec<usize>, Vec<u16>)> {
         let level = &self.levels[level];
         let (mut parents, mut numbers) = (Vec::new(), Vec::new());

@@ -29,7 +29,8 @@ pub(super) fn insert(table: &mut Table, pieces: &[Expanded], range: &Range<usize
     New { children, states, missed }
 }
 
-/// Sorts the children `new` by parent and operation. Returns their number for each state of `range`, and the children.
+/// Sorts the children `new` by parent and operation. Returns the number of children of each state in `range`, and the
+/// sorted children.
 pub(super) fn by_parent(
     range: &Range<usize>,
     new: &[Vec<Successor>],

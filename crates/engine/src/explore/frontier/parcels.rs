@@ -81,8 +81,8 @@ const fn width(bits: u32) -> usize {
     if bits > 64 { 16 } else { 8 }
 }
 
-/// New states by their paths, three bytes each: the distance of the parent from the previous state's parent, and the
-/// operation.
+/// Encodes new states by their paths, in three bytes each: the parent's index, as a delta from the previous state's
+/// parent, and the operation.
 #[derive(Debug, Default)]
 pub(super) struct Found(Vec<u8>);
 

@@ -63,7 +63,7 @@ impl Frontier<'_> {
         let Some(disk) = self.disk.as_mut().filter(|disk| !disk.runs.is_empty()) else {
             return Ok(missing.is_empty());
         };
-        // A lookup on disk marks entries of the table, so the table must contain them.
+        // A lookup on disk marks entries of the table, so the table must contain these fingerprints.
         for &one in &missing {
             self.table.insert(one);
         }

@@ -33,7 +33,7 @@ impl Frontier<'_> {
             return Ok(has_room);
         }
         self.spill()?;
-        // Memory for a few thousand states is always taken, even above the limit.
+        // Memory for a few thousand states is always allowed, even if it exceeds the limit.
         Ok(true)
     }
 

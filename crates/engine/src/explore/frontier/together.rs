@@ -1,9 +1,9 @@
 //! Cooperation of several workers. A single worker does everything itself.
 //!
 //! All workers hold the tree of paths, which takes two bytes a state, and process it chunk by chunk in the same order.
-//! Each expands a share of a chunk, and stores the visited states whose fingerprints it owns: these are most of the
-//! memory, and looking them up is most of the engine's time. All workers make the same decisions, so the result is the
-//! same as with a single worker.
+//! Each expands a share of a chunk, and stores the visited states whose fingerprints it owns. Visited states take most
+//! of the memory, and looking them up takes most of the engine's time. All workers make the same decisions, so the
+//! result is the same as with a single worker.
 
 use crate::explore::collisions::Nearest;
 use crate::explore::counts::Counts;
@@ -153,7 +153,7 @@ impl Frontier<'_> {
         Ok((children, found.into_iter().map(|(_, choice)| choice).collect()))
     }
 
-    /// Collects data about the fingerprints of all workers, in ascending order.
+    /// Collects the smallest fingerprint distances from all workers, in ascending order of their ranges.
     pub(super) fn of_all(&mut self, own: Vec<Nearest>) -> Result<Vec<Nearest>> {
         Ok(match &mut self.team {
             None => own,
@@ -161,7 +161,7 @@ impl Frontier<'_> {
         })
     }
 
-    /// Marks the exploration as unsound for all workers if it is for one.
+    /// Marks the exploration as unsound for all workers if any worker has found it unsound.
     pub(super) fn agree_on_soundness(&mut self) -> Result<()> {
         let own = self.unsound.take();
         self.unsound = self.first_of_all(own)?;

@@ -44,7 +44,7 @@ struct Walk<'w, M: Checked> {
     /// For each disabled operation: the sets of places that it waits for, as declared. A set is removed when one of its
     /// places is written. Until none is left, the operation must stay disabled.
     waits: Vec<Vec<Places>>,
-    /// The sets of places that violations wait for, as declared. A set is removed when one of its places is written.
+    /// The declared sets of places that the properties depend on. A set is removed when one of its places is written.
     /// Until none is left, no property may become violated.
     holds: Vec<Places>,
     /// The reachability properties that were satisfied.

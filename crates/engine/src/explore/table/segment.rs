@@ -1,10 +1,10 @@
 //! A sorted sequence of fingerprints, each in as few bytes as its position allows.
 //!
-//! A fingerprint has a home slot and is stored there or a little behind it; all are in ascending order, with empty
-//! slots between them. A slot stores the distance from home and the remainder (see [`Shape`]); the home implies the
-//! other bits. Distance and remainder form one number, which grows with the distance and falls with the remainder. So a
-//! search starts at the home slot, and skips slots with a larger number than the fingerprint would have there. The next
-//! slot holds the fingerprint, or is the place to insert it.
+//! A fingerprint has a home slot and is stored there or a few slots later. All fingerprints are in ascending order,
+//! with empty slots between them. A slot stores the distance from home and the remainder (see [`Shape`]); the home
+//! implies the other bits. Distance and remainder form one number, which grows with the distance and falls with the
+//! remainder. So a search starts at the home slot, and skips slots with a larger number than the fingerprint would have
+//! there. The next slot holds the fingerprint, or is the place to insert it.
 
 use crate::explore::table::shape::{Shape, Size};
 use std::fmt::Debug;
@@ -95,7 +95,7 @@ pub(super) struct Segment<N> {
     slots: Vec<u8>,
     /// Bytes of a slot.
     width: usize,
-    /// All bits of a slot.
+    /// A mask of all bits of a slot.
     mask: N,
     /// Bits of a remainder. The bits above them store the distance from the home slot.
     shift: u32,
@@ -128,8 +128,8 @@ impl<N: Number> Segment<N> {
         (shift, bytes.max(size_of::<N>() / 2))
     }
 
-    /// The bytes include space after the last home slot, for displaced numbers and for reading a whole number from the
-    /// last slot.
+    /// The size of a segment in bytes. It includes padding after the last home slot, for displaced fingerprints and for
+    /// a full-width read of the last slot.
     fn bytes_of(size: Size, width: usize) -> usize {
         (size.homes() + FURTHEST + 1) * width + size_of::<N>()
     }
@@ -182,8 +182,8 @@ impl<N: Number> Segment<N> {
         Place { slot, number: self.step + self.step - N::from(1) - remainder }
     }
 
-    /// Reads the home slot of a fingerprint and one a cache line later, because the fingerprint may be a little behind
-    /// its home.
+    /// Reads the home slot of a fingerprint, and the slot one cache line later, because the fingerprint may be stored a
+    /// few slots after its home.
     #[inline]
     pub(super) fn look(&self, place: Place<N>) -> N {
         let line = 64 / self.width;
@@ -310,7 +310,7 @@ impl<N: Number> Segment<N> {
         self.iter_of(|_| true)
     }
 
-    /// The fingerprints in slots that are `meant`, in ascending order.
+    /// The fingerprints in the slots that `meant` selects, in ascending order.
     pub(super) fn iter_of(
         &self,
         meant: impl Fn(usize) -> bool,

@@ -26,8 +26,8 @@ impl Size {
 
 /// Distributes fingerprints evenly over home slots, in ascending order.
 ///
-/// The first bits select one of 2^`doublings` stretches, the next ones one of its `parts`. The rest is the remainder:
-/// the distance from the first fingerprint with the same home.
+/// The first bits select one of 2^`doublings` equal ranges, called stretches. The next bits select one of the `parts`
+/// of that stretch. The rest is the remainder: the distance from the first fingerprint with the same home.
 #[derive(Clone, Debug)]
 pub(super) struct Shape {
     size: Size,

@@ -61,8 +61,8 @@ fn inserting_many_returns_each_new_fingerprint_once() {
     assert!(all(&table).into_iter().eq(known));
 }
 
-/// With 10^6 states and 64 bits, 4 bits select the segment and 16 the home slot. The other 44, and 6 for the distance
-/// from home, are stored in 7 bytes.
+/// With 10^6 states and 64 bits, 4 bits select the segment and 16 select the home slot. The other 44 bits, plus 6 for
+/// the distance from home, are stored in 7 bytes.
 #[test]
 fn a_state_takes_few_bytes() {
     let mut dice = Dice::new(3, 0);

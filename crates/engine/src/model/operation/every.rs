@@ -47,7 +47,7 @@ pub trait Numbered: Sized {
         Self::numbered(number)
     }
 
-    /// Whether it is one of the values for `numbers`.
+    /// Whether this value is possible for a field with the range `numbers`.
     fn is_among(&self, numbers: Range<usize>) -> bool
     where
         Self: PartialEq,

@@ -57,7 +57,7 @@ impl<N> FromJson<N> {
     /// Reads the kind of an operation, and prepares its fields.
     ///
     /// # Errors
-    /// The JSON is no operation of type `O`.
+    /// The JSON is not an operation of type `O`.
     pub fn of<O: Operation>(json: &Value, names: N) -> Result<(Kind, Self), BadOperation> {
         let Value::Object(json) = json else {
             let reason = "an operation is an object, as in {\"op\": \"tick\"}";

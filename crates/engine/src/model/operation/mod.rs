@@ -56,7 +56,7 @@ pub trait Operation: Clone + PartialEq + Debug + Send + Sync + 'static {
     /// Reads an operation from the JSON of a file.
     ///
     /// # Errors
-    /// The JSON is no such operation; the error names the field and the reason.
+    /// The JSON is not an operation of this type; the error names the field and the reason.
     fn from_json(json: &Value) -> Result<Self, BadOperation>;
 
     /// The operation in words, on one line.

@@ -1,9 +1,9 @@
 //! Operations defined by rows, from which everything else is derived.
 //!
 //! A row has a sentence, a name and typed fields. Generic processing (writing and reading files, random generation,
-//! fuzz input, text, shrinking) is implemented once for each *type* of field, not for each operation. It implements
-//! [`Supplies`](crate::model::rows::Supplies) to create fields, [`Visits`](crate::model::rows::Visits) to read them, or
-//! [`Changes`](crate::model::rows::Changes) to change them.
+//! fuzz input, text, shrinking) is implemented once for each *type* of field, not for each operation. Such code
+//! implements [`Supplies`](crate::model::rows::Supplies) to create fields, [`Visits`](crate::model::rows::Visits) to
+//! read them, or [`Changes`](crate::model::rows::Changes) to change them.
 
 pub use crate::model::operation::every::{Among, Every, NoValue, Numbered, Numbers};
 pub use crate::model::operation::json::{FromJson, ToJson};
@@ -13,7 +13,8 @@ pub use {const_str, serde_json};
 
 use std::hash::{Hash, Hasher};
 
-/// The default domain of a field: serde's spelling. A domain defines the spelling and the likely values of a field.
+/// The default domain, which writes and reads a field with serde. A domain defines how a field is written, and which
+/// values are likely.
 #[derive(Clone, Copy, Debug)]
 pub struct Plain;
 

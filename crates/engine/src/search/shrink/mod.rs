@@ -1,4 +1,4 @@
-//! Shrinks a failing scenario. Each pass has a file; they are repeated until none changes anything.
+//! Shrinks a failing scenario. Each pass has a file; the passes are repeated until none changes anything.
 //!
 //! The violation must stay the same: the same property, kind and phase. Each step makes the scenario shorter, or
 //! simpler at the same length, so shrinking ends.
@@ -167,7 +167,8 @@ impl<'g, J> Shrinker<'g, J> {
         Some(Case { scenario: scenario.with(operations), failure })
     }
 
-    /// Replaces `case` by `scenario` if this still fails and is shorter or simpler. Returns whether it did.
+    /// Replaces `case` by `scenario` if `scenario` still fails and is shorter or simpler. Returns whether `case` was
+    /// replaced.
     fn improve<M: Checked>(&mut self, case: &mut Case<M>, scenario: &Scenario<M>) -> bool
     where
         J: Judge<M>,

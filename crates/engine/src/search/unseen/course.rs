@@ -9,7 +9,7 @@ use crate::search::unseen::pairs::Pairs;
 use crate::search::unseen::seen::Seen;
 use highwater_invariants::{PROPERTIES_MAX, Selection};
 
-/// The first number of a premise (lower numbers are branches), and the number for the start of a run.
+/// Branches are numbered below `PREMISES`, and premises from there on. `START` stands for the start of a run.
 const PREMISES: u16 = 64;
 const START: u16 = 128;
 
@@ -40,7 +40,7 @@ const fn in_a_row([first, second, third]: [u64; 3]) -> u64 {
     first.rotate_left(42) ^ second.rotate_left(21) ^ third
 }
 
-/// The number of a behaviour of three steps, in a model without branches. Steps before the start of a run are `None`.
+/// The ID of a behaviour of three steps, in a model without branches. Steps before the start of a run are `None`.
 pub fn three_steps(steps: [Option<(Kind, Answered)>; 3]) -> u64 {
     in_a_row(steps.map(|step| step.map_or(0, |(kind, answer)| step_number(kind, answer.mark()))))
 }

@@ -2,10 +2,10 @@
 //!
 //! After *n* sequences, let *x* be *n* times the probability that a further one shows a new behaviour. Let *a* be the
 //! number of sequences with a behaviour that no other has shown, and *d* the number of pairs (*s*, *t*) of sequences
-//! where only *t* keeps *s* from counting in *a*. The expected value of *a* is *x*. The expected value of (*a* - *x*)²
-//! is at most the expected value of *a* + *d*, as a sum over pairs of sequences shows. (For a single behaviour per
-//! sequence this is the variance of W. W. Esty, "A normal limit law for a nonparametric estimator of the coverage of a
-//! random sample", Annals of Statistics 1983.) So the interval contains all *x* with
+//! where *s* does not count in *a*, but would count without *t*. The expected value of *a* is *x*. The expected value
+//! of (*a* - *x*)² is at most the expected value of *a* + *d*, as a sum over pairs of sequences shows. (For a single
+//! behaviour per sequence this is the variance of W. W. Esty, "A normal limit law for a nonparametric estimator of the
+//! coverage of a random sample", Annals of Statistics 1983.) So the interval contains all *x* with
 //!
 //! (|*a* - *x*| - ½)² ≤ *z*² (*x* + *d* + 1)
 //!
@@ -24,7 +24,7 @@ const DEVIATIONS: f64 = 1.96;
 /// Number of sequences between two checks of whether enough was seen.
 const LOOK_SEQUENCES: u64 = 512;
 
-/// The prior assumption is that twice as many sequences halve the estimate. It weighs as much as this many behaviours.
+/// The weight of the prior, in behaviours. The prior assumes that doubling the number of sequences halves the estimate.
 const FEW: f64 = 5.0;
 
 /// The share of further sequences with new behaviour.
@@ -53,7 +53,8 @@ impl Seen {
     }
 
     /// The estimate for a search that stops as soon as enough was seen. Repeated checks increase the chance of a wrong
-    /// one, so the interval is wider: all checks of a search together have the confidence of a single [`Seen::unseen`].
+    /// result, so the interval is wider: all checks of a search together have the confidence of a single
+    /// [`Seen::unseen`].
     pub fn unseen_at_a_look(&self, sequences: u64) -> Option<Unseen> {
         // Check number k may be wrong once in 20 k (k + 1) times, which adds up to once in 20.
         let look = (sequences / LOOK_SEQUENCES + 1) as f64;
@@ -69,8 +70,8 @@ impl Seen {
         let rare = self.rare();
         let (alone, shared, all) = (rare.alone as f64, rare.shared as f64, sequences as f64);
         let (from, to) = ends(alone, shared, deviations);
-        // The relative decrease of the estimate for a small relative increase of sequences. It is assumed to stay the
-        // same.
+        // The relative decrease of the estimate for a small relative increase of sequences. This ratio is assumed to be
+        // constant.
         let slope = (shared + FEW) / (alone + FEW);
         Some(Unseen {
             estimate: alone / all,
@@ -81,7 +82,7 @@ impl Seen {
     }
 }
 
-/// The interval for the number of sequences, out of all, that would show something new.
+/// The confidence interval for *x*, as defined at the top of this file.
 fn ends(alone: f64, shared: f64, deviations: f64) -> (f64, f64) {
     let square = deviations * deviations;
     let root = |alone: f64| (square * (square / 4.0 + alone + shared + 1.0)).sqrt();

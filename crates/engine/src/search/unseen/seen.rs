@@ -95,7 +95,7 @@ impl Seen {
         (!self.is_overfull).then_some(self.behaviours.len() as u64)
     }
 
-    /// The numbers of the seen behaviours.
+    /// The IDs of the seen behaviours.
     pub fn iter(&self) -> impl Iterator<Item = u64> {
         self.behaviours.iter().map(|one| one.0)
     }

@@ -7,10 +7,10 @@
 //! | 8 | the configuration: nodes, leader, min.insync.replicas, lag timeout, retention, delay, ack timeout, lease |
 //! | 4 each | the operations: kind, then up to three arguments |
 //!
-//! Every field is one byte. Numbers in range stand for themselves; others are folded onto the smallest, so that any
-//! byte is valid and most are interesting. The value of a write is *fresh* (0) or *the n-th most recent distinct
-//! value*, so that the rest stays meaningful when operations are removed. Keys and values are numbered in order of
-//! first use.
+//! Every field is one byte. Numbers in range stand for themselves; other numbers are mapped to the smallest values of
+//! the range, so that any byte is valid and most are interesting. The value of a write is *fresh* (0) or *the n-th most
+//! recent distinct value*, so that the remaining operations stay meaningful when some are removed. Keys and values are
+//! numbered in order of first use.
 //!
 //! [`encode`] returns the canonical form of an input: decoding and encoding it again changes nothing.
 
@@ -42,7 +42,7 @@ const DELAY_MAX: u8 = 16;
 /// Encodes a lease duration of -1, with which no lease is ever valid.
 const NO_LEASE: u8 = 255;
 
-// The bit mask of guards has three bytes; with more guards the shape must change.
+// The bit mask of guards has three bytes; with more guards the input format must change.
 const _: () = assert!(Guard::ALL.len() <= 24);
 
 /// Decodes a scenario from bytes.

@@ -21,7 +21,7 @@ pub(super) fn draw(
     let (leader, keys) = (settings.leader, dice.pick(&[1, 1, 2, 3]));
     let (alive, cut, slow) = (nodes, none, none);
     let mut guess = Guess { dice, nodes, alive, cut, slow, leader, keys, values: 0 };
-    // Each kind has a part of the numbers below `total`, which ends at the sum of the weights so far.
+    // `ends` holds the cumulative weights, which divide the numbers below `total` among the kinds.
     let (mut ends, mut total) = (*weights, 0);
     for end in &mut ends {
         total += *end;

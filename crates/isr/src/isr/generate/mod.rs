@@ -55,14 +55,14 @@ impl Default for Generator {
             overrides: Vec::new(),
             rules: Rules::default(),
             operations: 5..=40,
-            // Found to be best: see `docs/performance.md`.
+            // This value was found to work best.
             swarm: Some(5),
         }
     }
 }
 
 impl Generator {
-    /// Draws a configuration of small numbers, because edge cases are there.
+    /// Draws a configuration of small numbers, because they produce the edge cases.
     fn settings(&self, dice: &mut Dice) -> Settings {
         let nodes = dice.pick(&[2, 3, 3, 3, 3, 3, 4, 5]);
         Settings {
