@@ -210,7 +210,7 @@ impl<T: Hash, const N: usize> List<T, N> {
         }
         // The length comes first.
         let (mut before, mut bits) = (u64::from(self.length), 8 + 8 * u32::from(self.length));
-        for items in bytes.as_chunks().0 {
+        for items in &bytes.as_chunks().0[..N.min(SMALL).div_ceil(8)] {
             let items = u64::from_le_bytes(*items);
             let word = before | items << 8;
             if bits <= u64::BITS {

@@ -5,9 +5,10 @@ use crate::explore::fingerprint::Fingerprint;
 use crate::explore::levels::{Choice, Level, Walk};
 use crate::explore::node::{Node, Space};
 use crate::explore::recent::Recent;
+pub use crate::explore::recent::Successor;
 use crate::explore::reduction::{Chosen, Reduction};
 use crate::explore::refusals::Refusals;
-use crate::explore::table::{SEGMENT_BITS, SEGMENTS};
+use crate::explore::table::SEGMENTS;
 use crate::model::{Checked, Words};
 use crate::run::Phase;
 use crate::stop;
@@ -21,16 +22,6 @@ pub(super) const CHOICES_MAX: usize = Choice::MAX as usize;
 /// One state in this many is looked up again when it is expanded. States are rebuilt from their operations, so a model
 /// that is not deterministic yields different ones.
 const LOOKED_UP_AGAIN: usize = 16;
-
-/// A state that an operation leads to.
-#[derive(Clone, Copy, Debug)]
-pub struct Successor {
-    /// The number of the parent in its level.
-    pub(super) parent: u32,
-    /// The operation.
-    pub(super) choice: Choice,
-    pub(super) fingerprint: Fingerprint,
-}
 
 /// A violation, and its position.
 #[derive(Clone, Debug)]
@@ -224,11 +215,13 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 }
             }
         }
+        recent.pass_on(&mut expanded.successors);
         expanded.counts.count_checks(&findings);
         expanded
     }
 
     #[expect(clippy::too_many_arguments, reason = "room to work in, made once for many states")]
+    #[inline(never)]
     fn expand(
         &self,
         node: &Node<M>,
@@ -242,22 +235,23 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         // Operations beyond the maximum are not tried, so the verdict cannot be clean.
         expanded.counts.halted += u64::from(offered.len() > CHOICES_MAX);
         refusals.begin(index);
+        // The compiler keeps a local copy in registers.
+        let space = Space { ..*self.space };
         // Whether `next` is already a copy of `node`.
         let mut is_copied = false;
         let numbered = &offered[..offered.len().min(CHOICES_MAX)];
         for (operation, choice) in numbered.iter().zip(0..) {
-            if !self.space.allows(node, operation) || is_left_out.is_some_and(|it| it(choice)) {
+            if !space.allows(node, operation) || is_left_out.is_some_and(|it| it(choice)) {
                 continue;
             }
-            if M::REFUSAL_CHANGES_STATE && self.space.model.refuses_at_once(&node.state, operation)
-            {
+            if M::REFUSAL_CHANGES_STATE && space.model.refuses_at_once(&node.state, operation) {
                 expanded.counts.generated += 1;
                 continue;
             }
             if !is_copied {
                 next.clone_from(node);
             }
-            let outcome = self.space.apply_after(node, next, operation, findings);
+            let outcome = space.apply_after(node, next, operation, findings);
             is_copied = false;
             let counts = &mut expanded.counts;
             if outcome.is_refused() {
@@ -271,7 +265,6 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             }
             counts.generated += 1;
             counts.branches |= M::reached(&next.state);
-            counts.halted += u64::from(outcome.is_halted());
             let violates = !findings.violations.is_empty();
             if violates {
                 note_all(
@@ -284,9 +277,10 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             }
             // If the operation has hit a limit of the model, its successor is not visited.
             if outcome.is_halted() || (violates && !self.go_on) {
+                counts.halted += u64::from(outcome.is_halted());
                 continue;
             }
-            if !self.space.model.is_within_bounds(&next.state) {
+            if !space.model.is_within_bounds(&next.state) {
                 counts.beyond += 1;
                 continue;
             }
@@ -295,15 +289,14 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             if is_copied {
                 continue;
             }
-            let fingerprint = self.space.fingerprint(next, words);
-            if recent.meet(fingerprint) {
-                continue;
-            }
-            let successor = Successor { parent: index as u32, choice, fingerprint };
-            expanded.successors[fingerprint.part(SEGMENT_BITS)].push(successor);
+            let fingerprint = space.fingerprint(next, words);
+            recent.waiting.push(Successor { parent: index as u32, choice, fingerprint });
+        }
+        if recent.has_batch() {
+            recent.pass_on(&mut expanded.successors);
         }
         if mem::needs_drop::<M::State>() {
-            refusals.end(self.space.model, node, next, is_copied, offered);
+            refusals.end(space.model, node, next, is_copied, offered);
         }
     }
 

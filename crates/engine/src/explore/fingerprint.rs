@@ -20,6 +20,11 @@ impl Fingerprint {
         if bits <= 64 {
             return Self::from_words(words.hash(), 0, bits);
         }
+        Self::wide(words, bits)
+    }
+
+    #[inline(never)]
+    fn wide(words: &Words, bits: u32) -> Self {
         let hash = words.wide_hash();
         Self::from_words((hash >> 64) as u64, hash as u64, bits)
     }

@@ -152,10 +152,13 @@ impl<'l> Walk<'l> {
                 break;
             }
             level -= 1;
-            while self.ends[level] <= child {
-                self.way[level] += 1;
-                self.ends[level] += u64::from(self.levels[level].children.get(self.way[level]));
+            let (mut parent, mut end) = (self.way[level], self.ends[level]);
+            let children = &self.levels[level].children;
+            while end <= child {
+                parent += 1;
+                end += u64::from(children.get(parent));
             }
+            (self.way[level], self.ends[level]) = (parent, end);
         }
         level
     }

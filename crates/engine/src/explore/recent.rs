@@ -4,14 +4,32 @@
 //! saves a slow access to the large table.
 
 use crate::explore::fingerprint::Fingerprint;
+use crate::explore::levels::Choice;
+use crate::explore::table::SEGMENT_BITS;
 
 /// Number of fingerprint bits that select a slot.
 const SLOT_BITS: u32 = 12;
+
+/// Number of successors that are looked up together.
+const BATCH: usize = 128;
+
+/// A state that an operation leads to.
+#[derive(Clone, Copy, Debug)]
+pub struct Successor {
+    /// The number of the parent in its level.
+    pub(super) parent: u32,
+    /// The operation.
+    pub(super) choice: Choice,
+    pub(super) fingerprint: Fingerprint,
+}
 
 /// Some of the latest fingerprints. Must be cleared before the first use.
 #[derive(Default)]
 pub(super) struct Recent {
     slots: Vec<Fingerprint>,
+    /// Successors that are not yet looked up. A lookup right after each hash would make the processor wait for the
+    /// hash, and then often mispredict the result.
+    pub(super) waiting: Vec<Successor>,
 }
 
 impl Recent {
@@ -19,18 +37,34 @@ impl Recent {
     pub(super) fn clear(&mut self) {
         // Empty slots hold a fingerprint that belongs to another slot, so no lookup finds it.
         let [first, last] = [0, u64::MAX].map(|high| Fingerprint::from_words(high, 0, 64));
+        self.waiting.clear();
         self.slots.clear();
         self.slots.resize(1 << SLOT_BITS, last);
         self.slots[last.part_after(SLOT_BITS)] = first;
     }
 
-    /// Adds a fingerprint. Returns whether it was there already.
+    /// Whether enough successors wait.
     #[inline]
-    pub(super) fn meet(&mut self, fingerprint: Fingerprint) -> bool {
-        let slot = &mut self.slots[fingerprint.part_after(SLOT_BITS)];
-        let is_known = *slot == fingerprint;
-        *slot = fingerprint;
-        is_known
+    pub(super) fn has_batch(&self) -> bool {
+        self.waiting.len() >= BATCH
+    }
+
+    /// Moves the waiting successors to the lists of their segments, in order. Drops those that were met recently.
+    pub(super) fn pass_on(&mut self, segments: &mut [Vec<Successor>]) {
+        let (slots, waiting) = (&mut self.slots[..1 << SLOT_BITS], &mut self.waiting[..]);
+        // Unlike `retain`, this loop has no branch that depends on a fingerprint.
+        let mut kept = 0;
+        for place in 0..waiting.len() {
+            let successor = waiting[place];
+            let slot = &mut slots[successor.fingerprint.part_after(SLOT_BITS)];
+            let (old, new) = (slot.words(), successor.fingerprint.words());
+            (*slot, waiting[kept]) = (successor.fingerprint, successor);
+            kept += usize::from((old.0 ^ new.0) | (old.1 ^ new.1) != 0);
+        }
+        for successor in &waiting[..kept] {
+            segments[successor.fingerprint.part(SEGMENT_BITS)].push(*successor);
+        }
+        self.waiting.clear();
     }
 }
 
@@ -39,14 +73,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_cache_knows_only_inserted_states() {
+    fn only_the_first_of_equal_successors_passes() {
         let mut recent = Recent::default();
         recent.clear();
+        let mut segments = vec![Vec::new(); 1 << SEGMENT_BITS];
         for high in [0, 1, u64::MAX, 1 << 63, 1 << 40, 1 << 30, u64::MAX >> 8] {
             for low in [0, 1] {
                 let fingerprint = Fingerprint::from_words(high, low, 128);
-                assert!(!recent.meet(fingerprint), "{fingerprint:?}");
-                assert!(recent.meet(fingerprint));
+                let twice = [7, 8].map(|parent| Successor { parent, choice: 0, fingerprint });
+                recent.waiting.extend(twice);
+                recent.pass_on(&mut segments);
+                let passed = segments[fingerprint.part(SEGMENT_BITS)].drain(..);
+                assert!(passed.map(|one| one.parent).eq([7]), "{fingerprint:?}");
             }
         }
     }

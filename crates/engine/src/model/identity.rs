@@ -65,31 +65,46 @@ impl Packed {
         self.free = 0;
     }
 
+    /// Like `Vec::push`, but passes no reference to the code that grows the list. So the compiler keeps the length in a
+    /// register from one word to the next.
     #[inline]
-    fn push_word(&mut self, word: u64) {
-        if self.free == 0 {
-            self.words.push(word);
-        } else {
-            self.push(word, u64::BITS);
+    fn append(&mut self, word: u64) {
+        #[cold]
+        #[inline(never)]
+        fn grown(mut words: Vec<u64>, word: u64) -> Vec<u64> {
+            words.push(word);
+            words
         }
+        if self.words.len() == self.words.capacity() {
+            self.words = grown(mem::take(&mut self.words), word);
+        } else {
+            self.words.push(word);
+        }
+    }
+
+    #[inline]
+    fn push_word(&mut self, mut word: u64) {
+        if self.free > 0
+            && let Some(last) = self.words.last_mut()
+        {
+            *last |= word << (u64::BITS - self.free);
+            word >>= self.free;
+        }
+        self.append(word);
     }
 
     /// Appends a number of `bits` bits; its higher bits are 0. Only whole words are stored, because reading a word that
     /// was stored in pieces takes as long as hashing a state.
     #[inline]
     fn push(&mut self, number: u64, bits: u32) {
-        match self.words.last_mut() {
-            Some(last) if self.free > 0 => {
-                *last |= number << (u64::BITS - self.free);
-                if bits > self.free {
-                    self.words.push(number >> self.free);
-                    self.free += u64::BITS;
-                }
-            }
-            _ => {
-                self.words.push(number);
-                self.free = u64::BITS;
-            }
+        if self.free > 0
+            && let Some(last) = self.words.last_mut()
+        {
+            *last |= number << (u64::BITS - self.free);
+        }
+        if bits > self.free {
+            self.append(number >> self.free);
+            self.free += u64::BITS;
         }
         self.free -= bits;
     }
