@@ -145,7 +145,9 @@ fn an_invalid_expectation_is_refused_with_its_place() {
     // There is only one operation, so the second cannot violate anything.
     expect(
         r#""verdict": "violated", "invariant": "recovery", "operation": 2"#,
-        &["at expect.operation: 2 is no whole number from 0 to 1, the number of all operations"],
+        &[
+            "at expect.operation: 2 is not a whole number from 0 to 1, the total number of operations",
+        ],
     );
 }
 
@@ -156,21 +158,21 @@ fn errors_name_the_range_of_a_number() {
             "\"tick\"",
             &format!("\"drop_message\", \"message\": {number}"),
             &[&format!(
-                "at operations[0].message: {number} is no whole number from 0 to 4294967295\n"
+                "at operations[0].message: {number} is not a whole number from 0 to 4294967295\n"
             )],
         );
     }
     refused_change(
         "\"tick\"",
         "\"delay_message\", \"message\": 0, \"ticks\": 100001",
-        &["at operations[0].ticks: 100001 is no whole number from 0 to 100000\n"],
+        &["at operations[0].ticks: 100001 is not a whole number from 0 to 100000\n"],
     );
     for number in ["\"soon\"", "\"7\"", "1.5", "null"] {
         refused_change(
             "\"nodes\"",
             &format!("\"ack_timeout\": {number}, \"nodes\""),
             &[&format!(
-                "at parameters.ack_timeout: {number} is no whole number from 0 to 100000\n"
+                "at parameters.ack_timeout: {number} is not a whole number from 0 to 100000\n"
             )],
         );
     }
@@ -179,7 +181,7 @@ fn errors_name_the_range_of_a_number() {
         "\"seed\": -1, \"nodes\"",
         &["at parameters.seed: -1 is out of range 0 to 18446744073709551615\n"],
     );
-    refused_change("[{\"op\": \"tick\"}]", "{}", &["at operations: it is no list\n"]);
+    refused_change("[{\"op\": \"tick\"}]", "{}", &["at operations: expected a list\n"]);
     let kip = include_str!("../corpus/regressions/kip-101-weak-isr.json");
     let too_many = kip.replacen("\"max_records\":2", "\"max_records\":300", 1);
     refused(too_many.as_bytes(), &["at parameters.max_records: 300 is out of range 1 to 7\n"]);
@@ -188,7 +190,7 @@ fn errors_name_the_range_of_a_number() {
 #[test]
 fn a_node_without_a_name_is_refused() {
     refused_change("\"b\"", "\"\"", &["at parameters.nodes: the name of node 2 is empty\n"]);
-    refused_change("\"b\"", "2", &["at parameters.nodes: the name of node 2 is no text\n"]);
+    refused_change("\"b\"", "2", &["at parameters.nodes: the name of node 2 is not a string\n"]);
 }
 
 #[test]

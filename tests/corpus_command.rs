@@ -161,7 +161,7 @@ fn scenarios_become_inputs_and_the_same_scenarios_again() {
     assert!(scenarios.len() >= 45);
     let other = project("corpus/regressions/kip-101-weak-isr.json");
     let refused = corpus(&["from-scenario", "--out", text(&bytes), text(&other)]).assert().code(2);
-    refused.stderr(contains("kip-101-weak-isr.json").and(contains("one of \"isr\" is wanted")));
+    refused.stderr(contains("kip-101-weak-isr.json").and(contains("expected one for \"isr\"")));
     corpus(&["from-scenario", "--out", text(&bytes)]).args(&scenarios).assert().code(0);
     corpus(&["to-scenario", "--out", text(&again)]).args(files(&bytes)).assert().code(0);
     // Scenarios that differ only in their expectation become one input.
@@ -197,7 +197,7 @@ fn minimizing_keeps_coverage_and_foreign_files() {
     corpus(&["minimize", text(folder)])
         .assert()
         .code(1)
-        .stdout(contains("old: not an input").and(contains("violates something")));
+        .stdout(contains("old: not an input").and(contains("violates an invariant")));
     assert!(folder.join("old").is_file());
     assert!(covered().is_superset(&before));
     assert!(files(folder).len() <= 42);

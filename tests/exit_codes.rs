@@ -40,7 +40,7 @@ fn a_run_ended_by_a_limit_is_inconclusive() {
     let folder = tempfile::tempdir().unwrap();
     let storm = storm(folder.path(), "");
     replay(&["--invariant", "epoch-order"], &[&storm], 3)
-        .stdout(contains("undecided: no violation was found, and not all was checked to its end"));
+        .stdout(contains("undecided: no violation was found, and checking was incomplete"));
     let picture = json(&replay(&["--invariant", "epoch-order", "--json"], &[&storm], 3));
     assert_eq!(picture["verdict"], "undecided");
     assert_eq!(picture["halted"], "message budget exceeded");

@@ -27,7 +27,8 @@ fn fingerprints_that_are_too_short_give_no_verdict() {
     let folder = tempfile::tempdir().unwrap();
     let model = "explore --model kip:320 --log-size 3 --max-records 3 --max-leader-epoch 2";
     let arguments: Vec<_> = model.split(' ').chain(["--fingerprint-bits", "48"]).collect();
-    let undecided = "undecided: a fingerprint may have hidden a state, kip:320; longer ones";
+    let undecided =
+        "undecided: a fingerprint collision may have hidden a state, kip:320; use longer";
     highwater(folder.path(), &arguments).assert().code(3).stdout(contains(undecided));
 }
 
@@ -54,7 +55,7 @@ fn an_exhausted_space_reports_the_collision_probability() {
         contains("exhausted: clean, hardened")
             .and(contains(format!("bounds: {SMALL}")))
             .and(contains("states per level: 1 "))
-            .and(contains("probability that a fingerprint hid a state"))
+            .and(contains("probability of a fingerprint collision"))
             .and(contains("NOT TESTED: linearizable-read-below-hw")),
     );
     let with = |more: &[&str]| json(highwater(folder.path(), &arguments).args(more).arg("--json"));
@@ -172,7 +173,7 @@ fn a_killed_exploration_can_be_resumed() {
     explore(&["--checkpoint", "levels"])
         .assert()
         .code(2)
-        .stderr(contains("there is a checkpoint already; go on with it by --resume"));
+        .stderr(contains("there is a checkpoint already; continue it with --resume"));
     let mut resumed = json(&mut explore(&["--resume", "levels"]));
     resumed["timing"] = whole["timing"].clone();
     // The size of the table depends on the level at which the exploration was resumed.

@@ -329,7 +329,7 @@ fn a_folder_is_locked_by_its_exploration() {
     };
     let checkpoint = Checkpoint::write(folder.path());
     assert!(exploration.run_with(Some(&checkpoint), || true, try_too).unwrap().is_clean());
-    assert!(refused.borrow().contains("ways: in use by an exploration that is running"));
+    assert!(refused.borrow().contains("ways: in use by a running exploration"));
 }
 
 /// Simulates a full disk by a limit of about 16 kB per file.
@@ -344,7 +344,8 @@ fn a_full_disk_is_inconclusive_and_can_be_resumed() {
         highwater.display()
     );
     limited("sh").args(["-c", &script]).current_dir(folder.path()).assert().code(3).stderr(
-        contains("cannot be written").and(contains("; make room, and go on with --resume states")),
+        contains("cannot be written")
+            .and(contains("; free some space, and continue with --resume states")),
     );
     let run = |more: &str| {
         let (mut json, _) = printed(&highwater, &format!("{arguments}{more}"));

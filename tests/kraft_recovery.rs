@@ -49,7 +49,7 @@ fn a_strategy_that_a_kafka_does_not_have_is_refused() {
     let explore = |model, strategy| ["explore", "--model", model, "--recovery", strategy];
     for strategy in ["balanced", "last-leader"] {
         highwater(&explore("kraft:3.5", strategy), 2)
-            .stderr(contains("needs eligible leader replicas, which kraft:3.5 has not"));
+            .stderr(contains("needs eligible leader replicas, which kraft:3.5 does not have"));
     }
     highwater(&explore("kraft:kip-966", "fast"), 2)
         .stderr(contains("never, last-leader, balanced, aggressive"));

@@ -115,7 +115,7 @@ fn damaged_and_foreign_checkpoints_are_refused() {
     assert!(refused(resume(), &model, &all).contains("exploration.json: no checkpoint here"));
     go_on_with(&Checkpoint::write(path), (&model, &all), &|_| true).unwrap();
     let again = refused(Checkpoint::write(path), &model, &all);
-    assert!(again.contains("there is a checkpoint already; go on with it by --resume"));
+    assert!(again.contains("there is a checkpoint already; continue it with --resume"));
     let fewer = Bounds::parse::<IsrModel>("write+submit=1,tick").unwrap();
     let reason = format!("bounds is {BOUNDS} there, not write+submit=1,tick");
     assert!(refused(resume(), &model, &fewer).contains(&reason));

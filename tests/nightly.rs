@@ -123,7 +123,11 @@ fn clean_nights_of_the_same_program_add_up_beside_the_corpora() {
         let searched = result.searched.unwrap();
         assert!(bound * searched.sequences as f64 <= 3.0);
         let said = String::from_utf8(output.stderr).unwrap();
-        (searched.nights, searched.sequences, said.contains("damaged, so a new one is begun"))
+        (
+            searched.nights,
+            searched.sequences,
+            said.contains("damaged, so the totals restart from zero"),
+        )
     };
     let (one, two) = (night("1"), night("2"));
     assert!(one.0 == 1 && two.0 == 2 && two.1 > one.1, "{one:?} {two:?}");
@@ -315,7 +319,7 @@ fn shards_do_different_sequences_and_are_put_together() {
         .highwater(&["report", "nightly", files[0], files[0]])
         .assert()
         .code(2)
-        .stderr(contains("out-1/summary.json: shard 1 is there twice"));
+        .stderr(contains("out-1/summary.json: shard 1 is given twice"));
     let one = std::fs::read_to_string(place.path(files[0])).unwrap();
     std::fs::write(place.path("two.json"), format!("{one}{one}")).unwrap();
     place
@@ -328,7 +332,7 @@ fn shards_do_different_sequences_and_are_put_together() {
         .highwater(&["report", "nightly", files[0], "other.json"])
         .assert()
         .code(2)
-        .stderr(contains("other.json: of another nightly run than out-1/summary.json"));
+        .stderr(contains("other.json: from a different nightly run than out-1/summary.json"));
 }
 
 #[test]

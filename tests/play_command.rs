@@ -163,7 +163,11 @@ fn a_driver_that_fails_ends_the_run_without_a_verdict() {
     expect(&hangs, 3, "it did not answer `hello` within 3 s (--limit)");
     expect(&hangs, 3, "  trouble");
     expect(&shell("exit 7", &[]), 3, "it ended without an answer to `hello`");
-    expect(&shell("echo hello; read x", &[]), 3, "its answer to `hello` is no JSON object: hello");
+    expect(
+        &shell("echo hello; read x", &[]),
+        3,
+        "its answer to `hello` is not a JSON object: hello",
+    );
     expect(&shell("echo '{\"error\": \"no disk\"}'", &[]), 3, "it gave up at `hello`: no disk");
     let misspelt = shell("echo '{}'; echo '{}'; echo '{\"leadr\": \"1\"}'; sleep 1000", &[]);
     expect(&misspelt, 3, "unknown field `leadr`, expected one of `leader`");

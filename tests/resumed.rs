@@ -76,7 +76,7 @@ fn options_that_contradict_a_folder_are_refused() {
         ("--nodes 3", "nodes is"),
         ("--model raft", "--model: states belongs to the model isr, not raft"),
         ("--variant hardened", "title is published there, not hardened"),
-        ("--without epoch-check", "leave out what says otherwise"),
+        ("--without epoch-check", "remove the conflicting options"),
         ("--operations tick", "bounds is"),
         ("--no-second-phase", "second phase is true there, not false"),
         ("--fingerprint-bits 60", "fingerprint bits is 64 there, not 60"),

@@ -47,7 +47,7 @@ fn merged_shards_equal_one_search() {
     std::fs::write(&other, keep_going(folder.path(), &["--seed", "9"]).to_string()).unwrap();
     let mixed = highwater().args(["report", "merge"]).args([&files[0], &other]).assert().code(2);
     mixed.stderr(contains(format!(
-        "{}: no shard of the same search as {first}: its seed is 9, not 0",
+        "{}: not a shard of the same search as {first}: its seed is 9, not 0",
         name(&other)
     )));
 }

@@ -219,7 +219,7 @@ fn foreign_traces_fit_their_model() {
         highwater(&against, 1).stdout(contains("VIOLATED ".to_owned() + violated));
         highwater(&["replay", &out], 0);
         // An existing file is not replaced.
-        highwater(&against, 2).stderr(contains("is there already"));
+        highwater(&against, 2).stderr(contains("already exists"));
     }
 }
 
@@ -318,7 +318,7 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
             "there is no node",
         ),
         (&format!("{header}\n{{\"event\": \"sleep\"}}"), 3, "`event`: unknown event `sleep`"),
-        (&format!("{header}{{\"event\": null}}"), 2, "`event`: null is no name"),
+        (&format!("{header}{{\"event\": null}}"), 2, "`event`: null is not an event name"),
         (&format!("{header}{{\"event\": \"hw\", \"node\": \"a\"}}"), 2, "missing field `end`"),
         (
             &format!("{header}{{\"event\": \"hw\", \"node\": \"a\", \"end\": -1}}"),
@@ -330,8 +330,8 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
             2,
             "`isr`: there is no node \"c\"",
         ),
-        (&format!("{header}{{\"node\": \"a\", \"end\": 1}}"), 2, "there is no `event`"),
-        (&format!("{header}\n\n{{\"event\": \"hw\", \"no"), 4, "it is cut off"),
+        (&format!("{header}{{\"node\": \"a\", \"end\": 1}}"), 2, "missing field `event`"),
+        (&format!("{header}\n\n{{\"event\": \"hw\", \"no"), 4, "the line is truncated"),
     ] {
         let bad = file("bad.jsonl", text);
         let place = format!("bad.jsonl:{line}: ");
@@ -346,7 +346,7 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
     let nodes: Vec<_> = (1..=17).map(|node| node.to_string()).collect();
     let many = format!("{{\"format\": \"highwater-trace/1\", \"nodes\": {nodes:?}}}");
     highwater(&["validate", "trace", &file("many.jsonl", &many)], 2)
-        .stderr(contains("many.jsonl:1: `nodes` has 17 names, and a trace can have 1 to 16"));
+        .stderr(contains("many.jsonl:1: `nodes` has 17 names, but a trace can have 1 to 16"));
     // Files of two clusters, and two files of one node.
     let other = file("other.jsonl", &header.replace('b', "c"));
     let own = file("own.jsonl", header);
@@ -358,7 +358,7 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
         file("two.jsonl", &format!("{header}{append}")),
     ];
     highwater(&["validate", "trace", &both[0], &both[1]], 2)
-        .stderr(contains("each node has one file"));
+        .stderr(contains("expected one file per node"));
     highwater(&["validate", "trace", &own, "--against", "paxos"], 2)
         .stderr(contains("unknown model"));
     highwater(&["validate", "trace", &own, "--against", "kip:320"], 2)
@@ -562,7 +562,7 @@ fn logs_of_ten_raft_nodes_are_found_among_what_raft_can_do() {
             .stdout(contains("undecided: --max-states is reached after 100 states"));
         if cfg!(target_os = "linux") {
             highwater(&[&against[..], &["10000", "--max-memory", "1MiB"]].concat(), 3)
-                .stdout(contains("undecided: the memory that it may use is full"));
+                .stdout(contains("undecided: the memory limit is reached"));
         }
     }
 }

@@ -131,7 +131,7 @@ fn a_question_that_is_none_is_answered_in_words() {
     let (status, answer) = server.ask("run", &json!({"scenario": scenario, "keep": 99}));
     assert_eq!((status, answer.contains("no operation 99")), (400, true), "{answer}");
     let (status, answer) = server.ask("ahead", &json!({"scenario": scenario, "goal": "HW > x"}));
-    assert_eq!((status, answer.contains("no number")), (400, true), "{answer}");
+    assert_eq!((status, answer.contains("not a number")), (400, true), "{answer}");
     let (status, answer) = server.ask("here", &json!({"scenario": " ".repeat(17 << 20)}));
     assert!(status == 413 && answer.contains("too long"), "{status} {answer}");
 }

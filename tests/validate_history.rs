@@ -94,17 +94,17 @@ fn invalid_histories_are_refused_with_their_line() {
     let call = "{:process 0, :type :invoke, :f :write, :value 1}\n";
     let back = "{:process 0, :type :ok, :f :write, :value 1}\n";
     let cases = [
-        (format!("{call}{back}{back}"), "h:3: write of process 0 returns, and was never called"),
+        (format!("{call}{back}{back}"), "h:3: write of process 0 returns, but was never called"),
         (
             format!("{call}{call}"),
-            "h:2: process 0 calls write, and its call in line 1 has not returned",
+            "h:2: process 0 calls write, but its call in line 1 has not returned",
         ),
         (
             format!("{call}{{:process 0, :type :ok, :f :read}}"),
-            "h:2: process 0 called write, and read returns",
+            "h:2: process 0 called write, but read returns",
         ),
-        (format!("{call}{{:process 0"), "h:2: it is no EDN"),
-        (String::new(), "h:1: there is no operation in it"),
+        (format!("{call}{{:process 0"), "h:2: invalid EDN"),
+        (String::new(), "h:1: no operations found"),
         ("{\"process\":1}\n".into(), "h:1: there is no field \"type\""),
         (call.replace(":invoke", ":begin"), "h:1: its type is \"begin\""),
         (call.replace(":write", ":increment"), "h:1: the model has no operation \"increment\""),
@@ -145,7 +145,7 @@ fn all_kinds_of_log_errors_are_found() {
     let cases: [(&[(i64, &str)], &str); 5] = [
         (&[(0, "10"), (4, "12")], "lost in x: 11 was acknowledged at offset 1 in line 4"),
         (&[(0, "10"), (1, "11"), (2, "11")], "duplicated in x: 11 is at offset 1"),
-        (&[(0, "10"), (1, "12")], "replaced in x: at offset 1 is 11"),
+        (&[(0, "10"), (1, "12")], "replaced in x: offset 1 holds 11"),
         (&[(1, "11"), (0, "10")], "reordered in x: offset 0 comes after 1 in the poll of line 8"),
         (
             &[(0, "10"), (1, "11"), (2, "99")],

@@ -46,9 +46,9 @@ fn says(command: &mut Command, words: &str) {
 #[test]
 fn folders_of_different_clusters_are_refused() {
     let (_place, same) = twin("node.id=2\ncluster.id=sample\n");
-    says(&mut command(&[corpus(2), same]), "twin: is of node 2, as ");
+    says(&mut command(&[corpus(2), same]), "twin: belongs to node 2, as does ");
     let (_place, foreign) = twin("node.id=4\ncluster.id=another\n");
-    says(&mut command(&[corpus(2), foreign]), "twin: is of cluster another, and ");
+    says(&mut command(&[corpus(2), foreign]), "twin: belongs to cluster another, but ");
 }
 
 #[test]
@@ -60,9 +60,9 @@ fn other_folders_are_refused_with_a_reason() {
     says(&mut command(&["/nowhere".into()]), "/nowhere: ");
     says(command(&[corpus(2)]).args(["--topic", "payments"]), "no such partition");
     for (text, words) in [
-        ("1\n0\n", "line 1: version 0 is known"),
-        ("0\n2\norders 0 6\n", "line 2: 2 lines are promised"),
-        ("0\n1\norders 6\n", "line 3: \"orders 6\" is no topic, partition and offset"),
+        ("1\n0\n", "line 1: unknown version"),
+        ("0\n2\norders 0 6\n", "line 2: 2 lines are declared"),
+        ("0\n1\norders 6\n", "line 3: \"orders 6\" is not a valid topic, partition and offset"),
     ] {
         fs::write(twin.join("replication-offset-checkpoint"), text).unwrap();
         says(&mut command(std::slice::from_ref(&twin)), words);

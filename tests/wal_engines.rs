@@ -96,7 +96,7 @@ fn a_returning_primary_meets_another_history() {
 #[test]
 fn impossible_parameters_are_refused_with_a_reason() {
     for (arguments, words) in [
-        (&["--synchronous-standbys", "3"][..], "3 is more than the 2 standbys that there are"),
+        (&["--synchronous-standbys", "3"][..], "3 exceeds the number of standbys, 2"),
         (&["--nodes", "9"], "1 to 8"),
         (&["--ack-timeout", "0"], "1 to 1000"),
         (&["--without", "match-timeline"], "no rule \"match-timeline\""),

@@ -130,7 +130,7 @@ async function walk(program, file) {
   // Once the server has ended, the page says so.
   expect((await end()) === 0, 'Ctrl-C ends it well');
   await page.keyboard.press('ArrowLeft');
-  await page.locator('#said', { hasText: 'does not answer any more' }).waitFor();
+  await page.locator('#said', { hasText: 'is not responding' }).waitFor();
   await context.close();
 }
 

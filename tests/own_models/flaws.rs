@@ -63,9 +63,9 @@ fn each_is_named() {
         [
             "it has no initial state",
             "two of its parameters are called \"size\"",
-            "it has 65 branches, and at most 64 can be",
+            "it has 65 branches, but the maximum is 64",
             "two of its properties are called \"same\"",
-            "it has 64 properties, and at most 63 can be",
+            "it has 64 properties, but the maximum is 63",
         ]
     );
 }

@@ -243,6 +243,6 @@ fn an_unlisted_operation_ends_the_exploration() {
     assert!(!explored.is_clean());
     assert_eq!(
         explored.unsound.as_deref(),
-        Some("set x is offered and is none of Model::operations_ever")
+        Some("set x is offered but is not in Model::operations_ever")
     );
 }

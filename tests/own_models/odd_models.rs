@@ -190,5 +190,5 @@ fn an_unreproducible_finding_is_not_saved() {
     };
     save(Lift::Fall, 1).unwrap();
     let error = save(Lift::Jump { floors: 2 }, 3).unwrap_err().to_string();
-    assert!(error.starts_with("the file would give another run"), "{error}");
+    assert!(error.starts_with("the file would replay differently"), "{error}");
 }

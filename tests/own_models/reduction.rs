@@ -368,7 +368,7 @@ fn wrong_declarations_are_found() {
         (Lie::Writes, "none was"),
         (Lie::Waits, "it was declared to wait until one of {} is written"),
         (Lie::Holds, "violates a property"),
-        (Lie::Missing, "is offered and is none of Model::operations_ever"),
+        (Lie::Missing, "is offered but is not in Model::operations_ever"),
         (Lie::Grows, "in an earlier state, less was declared"),
     ] {
         let model = Counters { lie };
@@ -393,7 +393,7 @@ fn impossible_reductions_have_a_reason() {
     let exploration = Exploration::of(&isr);
     assert!(refused(&exploration).contains("--no-second-phase"));
     let exploration = Exploration { second_phase: false, ..exploration };
-    assert!(refused(&exploration).contains("what is refused may change something"));
+    assert!(refused(&exploration).contains("refused operations may change the state"));
     let kip = KipModel::of(Preset::Kip320);
     let exploration = Exploration::of(&kip);
     assert!(refused(&exploration).contains("does not say what its operations read and write"));

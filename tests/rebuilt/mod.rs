@@ -79,9 +79,9 @@ pub fn another_build_goes_on_unless_its_model_has_changed(folder: &Path) {
     for (change, reason) in [
         (
             "2",
-            "changed since this was written: after `0`, `2`, `0` leads to a new state, and did not",
+            "changed since this was written: after `0`, `2`, `0` leads to a new state, but did not before",
         ),
-        ("70", "some states of its later levels lead to states to which they did not lead"),
+        ("70", "some states of its later levels have new successors"),
     ] {
         explore(rebuilt(change), &["--resume", states]).code(2).stderr(contains(reason));
     }

@@ -66,7 +66,7 @@ fn decode(bytes: Vec<u8>, bytes_max: u64) -> Result<String> {
     let invalid = |reason: String| Error::new(ErrorKind::InvalidData, reason);
     if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, 1..=255, ..] | [1..=255, 0, ..] = bytes[..] {
         let remedy = "convert it first, as with `iconv -f UTF-16 -t UTF-8 FILE`";
-        return Err(invalid(format!("the text is UTF-16, and UTF-8 is expected: {remedy}")));
+        return Err(invalid(format!("the text is UTF-16, but UTF-8 is expected: {remedy}")));
     }
     if bytes.starts_with(&[0xef, 0xbb, 0xbf]) {
         bytes.drain(..3);

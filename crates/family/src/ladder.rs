@@ -49,7 +49,7 @@ impl Command for Ladder {
 }
 
 fn text(rungs: &[Rung]) -> String {
-    let heading = ["specification", "invariant", "breaks at", "in steps", "the next one, there"];
+    let heading = ["specification", "invariant", "breaks at", "in steps", "next one at that size"];
     let mut rows = vec![heading.map(str::to_owned).to_vec()];
     for rung in rungs {
         let (at, steps) = match rung.breaks {

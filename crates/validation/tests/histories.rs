@@ -55,7 +55,7 @@ fn jepsens_pairs_are_independent_keys() {
     assert_eq!(verdict(operation(0, "read", "[1 nil]", "[1 nil]")), "clean");
     let two = register(TWO_KEYS);
     assert_eq!((two.report.verdict(), two.report.keys.len(), two.has_pairs), ("clean", 2, true));
-    assert!(two.to_text().contains("taken for [key value]"), "{}", two.to_text());
+    assert!(two.to_text().contains("read as [key value]"), "{}", two.to_text());
     let stale = register(TWO_KEYS.replace("[0 1], :process 0, :time 60", "[0 5], :process 0"));
     assert_eq!(stale.report.verdict(), "violated");
 }
@@ -72,7 +72,11 @@ fn options_decide_whether_values_are_pairs() {
     let pairs = operation(0, "write", "[0 1]", "[0 1]") + &operation(0, "read", "nil", "[0 1]");
     assert_eq!(decide(&pairs, Keys::Seen), Ok("clean"));
     let error = decide(&pairs, Keys::Pairs).unwrap_err();
-    assert_eq!((error.line, error.reason.contains("null is no pair")), (3, true), "{error}");
+    assert_eq!(
+        (error.line, error.reason.contains("null is not a [key value] pair")),
+        (3, true),
+        "{error}"
+    );
     let mixed = TWO_KEYS.to_owned() + &operation(0, "write", "7", "7");
     let error = decide(&mixed, Keys::Seen).unwrap_err();
     assert_eq!((error.line, error.reason.contains("--no-keys")), (7, true), "{error}");
@@ -138,7 +142,7 @@ fn an_option_sets_the_initial_value_of_a_register() {
     for history in [reads("0"), operation(0, "cas", "[0 1]", "[0 1]")] {
         let unsaid = decide(&history, "nil");
         assert_eq!(unsaid.report.verdict(), "violated");
-        assert!(unsaid.to_text().contains("say --initial '0'"), "{}", unsaid.to_text());
+        assert!(unsaid.to_text().contains("give --initial '0'"), "{}", unsaid.to_text());
     }
     let nothing = decide(&reads("nil"), "0");
     assert!(nothing.to_text().contains("leave out --initial"), "{}", nothing.to_text());
@@ -202,7 +206,7 @@ fn json_is_read_in_every_layout() {
         let report = register(&form).report;
         assert_eq!((report.verdict(), report.keys[0].operations), ("clean", 1));
     }
-    assert!(refused(array.replace("\"ok\",", "\"ok\"")).starts_with("2: it is not JSON"));
+    assert!(refused(array.replace("\"ok\",", "\"ok\"")).starts_with("2: unexpected JSON"));
     assert!(refused(LINES.replace('\n', "\n\n").replace("\"ok\",", "\"ok\"")).starts_with("3: "));
 }
 
@@ -228,13 +232,13 @@ fn json_values_are_compared_by_meaning() {
     }
     assert_eq!(verdict(history("[1,2]", "[2,1]")), "violated");
     let large = refused(history("123456789012345678901234567890", "1"));
-    assert!(large.starts_with("1: ") && large.contains("write it as a text"), "{large}");
+    assert!(large.starts_with("1: ") && large.contains("write it as a string"), "{large}");
 }
 
 #[test]
 fn a_write_needs_a_value() {
     let misspelt = LINES.replace("value", "val");
-    assert_eq!(refused(&misspelt), "1: write is called without a `value` (null is one, too)");
+    assert_eq!(refused(&misspelt), "1: write is called without a `value` (null is allowed)");
     assert!(refused("0 :invoke :write\n0 :ok :write\n").starts_with("1: write is called without"));
     // The return of a write need not repeat its value, and null can be written.
     assert_eq!(
@@ -251,22 +255,19 @@ fn damaged_edn_is_refused_with_its_line() {
         ("{:process 0", "} is missing at the end"),
         ("{:process}", "\"process\" has no value in a map"),
         ("{:process 0 :type ]}", "] closes nothing"),
-        ("{:process \"0}", "a text has no closing quote"),
+        ("{:process \"0}", "a string has no closing quote"),
         ("{:process #}", "a tag is missing after #"),
         ("{:process 0 :value #_}", "closes nothing"),
-        ("5", "5 is no operation: a map is expected"),
+        ("5", "5 is not an operation: expected a map"),
     ] {
         let why = refused(format!("{call}{text}"));
         assert!(why.starts_with("2: ") && why.contains(words), "{text}: {why}");
     }
     let deep = refused(format!("{{:value {}", "[".repeat(100_000)));
-    assert!(deep.contains("more than 128 collections"), "{deep}");
-    assert!(refused("").contains("there is no operation in it"));
+    assert!(deep.contains("collections are nested more than 128 deep"), "{deep}");
+    assert!(refused("").contains("no operations found"));
     let titled = refused(format!("clients:\n{LINES}"));
-    assert_eq!(
-        titled,
-        "2: operations begin here, after something else; leave out the lines before it"
-    );
+    assert_eq!(titled, "2: operations begin here, after other text; remove the lines before it");
 }
 
 fn decide(model: Model, history: &str) -> String {

@@ -87,8 +87,8 @@ fn the_losses_of_a_power_cut_are_one_finding() {
     let logs = logs(&after_power_cut(361..376, 376));
     let text = logs.to_text();
     assert_eq!(text.matches("VIOLATED").count(), 1, "{text}");
-    let told = "VIOLATED replaced in x: acknowledged records at offsets 361 to 375 are gone, and others stand there; \
-                for example, at offset 361 is 361 in line 724 and \"new-361\" in line 754\n";
+    let told = "VIOLATED replaced in x: acknowledged records at offsets 361 to 375 are gone, and other records \
+                replaced them; for example, offset 361 holds 361 in line 724 and \"new-361\" in line 754\n";
     assert!(text.starts_with(told), "{text}");
     let json = &logs.to_json()["wrong"][0];
     assert_eq!(

@@ -54,7 +54,7 @@ impl<'de> de::Visitor<'de> for BytesVisitor {
     type Value = Bytes;
 
     fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("a text or {\"hex\": \"...\"}")
+        f.write_str("a string or {\"hex\": \"...\"}")
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Bytes, E> {

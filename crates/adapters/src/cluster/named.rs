@@ -85,7 +85,7 @@ spelled! {
 }
 
 fn named(json: &Value, names: &ScenarioNames) -> Result<NodeId, String> {
-    names.node_named(json.as_str().ok_or("a node is a text: its name")?)
+    names.node_named(json.as_str().ok_or("expected a node name as a string")?)
 }
 
 fn read<T: for<'j> Deserialize<'j>>(json: &Value) -> Result<T, String> {
@@ -100,7 +100,7 @@ fn level<T>(json: &Value, named: fn(&str) -> Option<T>, known: &str) -> Result<T
 /// Parses a whole number up to `max`.
 fn number(json: &Value, max: u64) -> Result<u64, String> {
     let number = json.as_u64().filter(|&number| number <= max);
-    number.ok_or_else(|| format!("{json} is no whole number from 0 to {max}"))
+    number.ok_or_else(|| format!("{json} is not a whole number from 0 to {max}"))
 }
 
 /// Replaces the ids in one operation.

@@ -130,7 +130,7 @@ spelled! {
 fn named(json: &Value, word: &str, mut numbers: RangeInclusive<usize>) -> Result<usize, String> {
     let (first, last) = (*numbers.start(), *numbers.end());
     let known = numbers.find(|number| *json == format!("{word}{number}"));
-    known.ok_or_else(|| format!("{json} is none of {word}{first} to {word}{last}"))
+    known.ok_or_else(|| format!("{json} is not one of {word}{first} to {word}{last}"))
 }
 
 /// Operations whose fields all implement [`Field`].

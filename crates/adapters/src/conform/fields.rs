@@ -21,7 +21,7 @@ impl Fields {
         let mut fields = operation.as_object().cloned().unwrap_or_default();
         match fields.remove("op") {
             Some(Value::String(operation)) => Ok(Self { operation, fields }),
-            _ => Err(BadOperation::new("op", "missing, or no text")),
+            _ => Err(BadOperation::new("op", "missing, or not a string")),
         }
     }
 

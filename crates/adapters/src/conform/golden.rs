@@ -70,7 +70,7 @@ impl Golden {
         if golden.format != format {
             return error(
                 "format",
-                format!("unknown format {:?}; known is {format:?}", golden.format),
+                format!("unknown format {:?}; expected {format:?}", golden.format),
             );
         }
         if golden.config_error.is_none() && golden.steps.len() != golden.ops.len() {

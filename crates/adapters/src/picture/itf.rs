@@ -22,8 +22,7 @@ pub const ITF_BYTES_MAX: usize = 20_000_000;
     ITF_BYTES_MAX / 1_000_000,
     .stride.map_or_else(
         || "not even the first, the violating and the last state fit".to_owned(),
-        |stride| format!("--itf-stride {stride} takes one in {stride}, besides the violating ones \
-                          and the last"),
+        |stride| format!("--itf-stride {stride} keeps one state in {stride}, plus the violating ones and the last"),
     )
 )]
 pub struct ItfTooLarge {

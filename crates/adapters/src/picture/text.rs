@@ -28,8 +28,7 @@ impl Picture {
                 "\nclean: no invariant is violated\n".to_owned()
             }
             (None, _) if self.verdict == "undecided" => {
-                "\nundecided: no violation was found, and not all was checked to its end\n"
-                    .to_owned()
+                "\nundecided: no violation was found, and checking was incomplete\n".to_owned()
             }
             (None, _) => String::new(),
         });

@@ -87,7 +87,7 @@ pub fn across(traces: &[Trace]) -> Result<Across, TraceError> {
             {
                 let other = traces[writers[node.as_str()]].files[0].display();
                 let reason =
-                    format!("{other} tells of the log of {node} too: each node has one file");
+                    format!("{other} also has log events of {node}: expected one file per node");
                 return Err(TraceError { file: trace.files[0].clone(), line: *number, reason });
             }
             seen.look_at((file, *number), line);

@@ -128,7 +128,7 @@ impl<'a, M: Checked, S: Scribe<M>> Search<'a, M, S> {
             if nodes != others {
                 let title = self.model.title();
                 return Err(format!(
-                    "the trace has {nodes} nodes, and the model {title} has {others}"
+                    "the trace has {nodes} nodes, but the model {title} has {others}"
                 ));
             }
             let (mut pairs, lines) = (Rc::default(), self.told.of_interest(lines));

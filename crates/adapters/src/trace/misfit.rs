@@ -17,12 +17,10 @@ pub(super) fn in_words(mirror: &Mirror, line: &Line, called: &Called, misfit: Mi
             format!("`end` is {end}, but the log of {node} ends at {}", end_of(node))
         }
         Line::Write { write, .. } if mirror.waits_for(*write) => {
-            format!(
-                "`write` is {write}, which is the number of another write that waits for its answer"
-            )
+            format!("`write` is {write}, but a pending write already has this number")
         }
         Line::Write { ack, .. } => {
-            format!("`ack` is {ack:?}, and LEADER (or 1) or ALL_ISR (or all) is expected")
+            format!("`ack` is {ack:?}; expected LEADER (or 1) or ALL_ISR (or all)")
         }
         Line::Refuse { write } | Line::Ack { write, .. } if !mirror.waits_for(*write) => {
             format!(
@@ -31,14 +29,14 @@ pub(super) fn in_words(mirror: &Mirror, line: &Line, called: &Called, misfit: Mi
         }
         Line::Ack { write, .. } => {
             format!(
-                "`accepted` is true, but no leader has appended write {write}: its `append` names it by `write`"
+                "`accepted` is true, but no leader has appended write {write}: its `append` must name it in `write`"
             )
         }
         Line::Read { level, .. } => {
-            format!("`level` is {level:?}, and LOCAL, LEADER or LINEARIZABLE is expected")
+            format!("`level` is {level:?}; expected LOCAL, LEADER or LINEARIZABLE")
         }
         Line::Rest { outcome, .. } => {
-            format!("`outcome` is {outcome:?}, and idle, busy, wakes or over-budget is expected")
+            format!("`outcome` is {outcome:?}; expected idle, busy, wakes or over-budget")
         }
         Line::Down { node } | Line::Restart { node } => {
             format!("{node}: {misfit}")

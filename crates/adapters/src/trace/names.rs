@@ -81,7 +81,7 @@ impl Called {
         let nodes = header.nodes.clone();
         if nodes.is_empty() || nodes.len() > MAX_NODE_IDS {
             return Err(format!(
-                "`nodes` has {} names, and a trace can have 1 to {MAX_NODE_IDS}: name only those that have a replica",
+                "`nodes` has {} names, but a trace can have 1 to {MAX_NODE_IDS}: name only those that have a replica",
                 nodes.len()
             ));
         }
@@ -129,7 +129,7 @@ impl Called {
         match &mut self.written {
             Written::Apart(interner) => {
                 let full = |_: InternerFull| {
-                    "it names more than 65534 different keys or values, which is the most for a trace with reads"
+                    "it names more than 65534 different keys or values, the maximum for a trace with reads"
                         .to_owned()
                 };
                 interner.key(key.as_bytes()).map_err(full)?;

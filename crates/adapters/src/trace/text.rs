@@ -47,10 +47,9 @@ impl Iterator for Objects<'_> {
                 let words = why.to_string();
                 let words = words.split(" at line ").next().unwrap_or_default();
                 let reason = if why.is_eof() && is_object {
-                    "it is cut off: take this line out if its writer was stopped in the midst of it"
-                        .into()
+                    "the line is truncated: remove it if its writer was stopped mid-line".into()
                 } else if is_object {
-                    format!("it is no JSON object: {words}")
+                    format!("not a JSON object: {words}")
                 } else {
                     "a JSON object is expected, as in {\"event\": \"hw\", \"node\": \"a\", \"end\": 1}".into()
                 };
@@ -65,7 +64,7 @@ pub(super) fn header(mut fields: Fields) -> Result<Header, String> {
     match fields.get("format").and_then(Value::as_str) {
         Some(FORMAT) => {}
         Some(other) => {
-            return Err(format!("its format is {other:?}, and this version reads {FORMAT:?}"));
+            return Err(format!("its format is {other:?}, but this version reads {FORMAT:?}"));
         }
         None => {
             return Err(format!(
@@ -84,10 +83,13 @@ pub(super) fn line(mut fields: Fields) -> Result<Line, String> {
     fields.shift_remove("time");
     match fields.get("event") {
         Some(Value::String(_)) => {}
-        Some(other) => return Err(format!("`event`: {other} is no name, as \"append\" is")),
+        Some(other) => {
+            return Err(format!("`event`: {other} is not an event name such as \"append\""));
+        }
         None => {
             return Err(
-                "there is no `event`, which says what happened, as in \"event\": \"append\"".into(),
+                "missing field `event`; expected the kind of event, as in \"event\": \"append\""
+                    .into(),
             );
         }
     }

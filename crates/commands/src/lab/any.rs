@@ -441,7 +441,8 @@ impl Lab {
         let Some(unknown) = unknown else {
             // The file names no model: the first model's parser reports the exact error.
             let first = self.guests.first().map(|guest| &**guest);
-            let no_model = || ScenarioError::new(file, Place::default(), "there is no model here");
+            let no_model =
+                || ScenarioError::new(file, Place::default(), "this program has no models");
             return first.ok_or_else(no_model);
         };
         Err(crate::scenario::error_at(file, text, "model", self.unknown_model(unknown)))

@@ -175,7 +175,7 @@ impl Live {
     /// Suggests how to continue an interrupted run.
     fn how_to_go_on(&self) -> String {
         match self.checkpoint.as_ref().or(self.resume.as_ref()) {
-            Some(folder) => format!("go on with --resume {}", folder.display()),
+            Some(folder) => format!("continue with --resume {}", folder.display()),
             None => "see --max-states, --for, --checkpoint and --sequences".into(),
         }
     }

@@ -43,7 +43,10 @@ pub(super) fn with_systems(command: clap::Command, lab: &Lab) -> clap::Command {
 fn limit(text: &str) -> Result<Duration, String> {
     let limit = crate::lab::duration(text)?;
     let allowed = Duration::from_millis(1)..=Duration::from_secs(24 * 60 * 60);
-    allowed.contains(&limit).then_some(limit).ok_or_else(|| "give from 1ms to 1day".into())
+    allowed
+        .contains(&limit)
+        .then_some(limit)
+        .ok_or_else(|| "expected a time from 1ms to 1day".into())
 }
 
 /// Run scenarios on a real system, and check whether clients lose data
@@ -249,7 +252,7 @@ fn spinner() -> ProgressBar {
         progress.set_style(style);
     }
     progress.enable_steady_tick(Duration::from_millis(100));
-    progress.set_message("making the driver ready");
+    progress.set_message("preparing the driver");
     progress
 }
 

@@ -15,7 +15,7 @@ const SEQUENCES_MAX: u64 = 1_000_000;
 pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) {
     let plan = journal.plan;
     if plan.shard.0 != 1 {
-        return (Ending::LeftOut, "the first shard does it for all".into());
+        return (Ending::LeftOut, "the first shard runs this stage for all shards".into());
     }
     if !plan.must_be_clean {
         let why =

@@ -66,7 +66,7 @@ fn search<M: Checked>(
     tally.add(&Tally { seen: results.tally.seen.of_search(search), ..results.tally.clone() });
     keep_findings(journal, &results, &source, stage)?;
     if results.tally.sequences == 0 {
-        return Ok((Ending::NotRun, "not a single sequence was run in its time".into()));
+        return Ok((Ending::NotRun, "time ran out before the first sequence".into()));
     }
     let did = format!(
         "{} sequences, {} operations, {}",
@@ -96,7 +96,7 @@ pub(super) fn nondeterminism(
 ) -> NightlyFinding {
     let (invariant, sequence) = (target.property.name(), candidate.sequence);
     let explanation = format!(
-        "the violation of {invariant} in sequence {sequence} of seed {seed} did not show again"
+        "the violation of {invariant} in sequence {sequence} of seed {seed} did not reproduce"
     );
     NightlyFinding::other(format!("nondeterminism-{invariant}"), stage, explanation)
 }

@@ -42,7 +42,7 @@ pub(super) fn run<M: Checked>(
         return journal.stage("fuzz", |_| {
             Ok((
                 Ending::LeftOut,
-                if targets.is_empty() { "there are no targets" } else { "as asked for" }.into(),
+                if targets.is_empty() { "there are no targets" } else { "as requested" }.into(),
             ))
         });
     };
@@ -126,7 +126,7 @@ fn cargo_fuzz(command: &str, plan: &FuzzPlan) -> Command {
 fn build(plan: &FuzzPlan) -> Result<(), String> {
     if !plan.project.join("Cargo.toml").is_file() {
         return Err(format!(
-            "{}: no fuzz crate here; run it where the project is, or give --no-fuzz",
+            "{}: no fuzz crate here; run it in the project's folder, or give --no-fuzz",
             plan.project.display()
         ));
     }

@@ -114,7 +114,7 @@ impl Clients {
             Answer::Write { write, accepted, offset } => {
                 let known = self.writes.get_mut(&write).filter(|it| it.accepted.is_none());
                 let Some(known) = known else {
-                    return Err(format!("write {write} is answered, and nobody waits for it"));
+                    return Err(format!("write {write} is answered, but is not pending"));
                 };
                 (known.accepted, known.by) = (Some(accepted), isr.clone());
                 let value = json!(known.value);
@@ -132,7 +132,7 @@ impl Clients {
             }
             Answer::Read { read, records } => {
                 let Some(known @ None) = self.reads.get_mut(&read) else {
-                    return Err(format!("read {read} is answered, and nobody waits for it"));
+                    return Err(format!("read {read} is answered, but is not pending"));
                 };
                 let polled = json!({&self.log: records});
                 *known = Some(records);

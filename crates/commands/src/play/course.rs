@@ -72,7 +72,7 @@ pub(super) fn conduct(
     run.go(plan, folder, played)?;
     (run.tell)("stopping the system");
     let (folders, clients) = run.system.end()?;
-    (run.tell)("judging what clients were told and what is on disk");
+    (run.tell)("checking the client history and the disks");
     played.folders = folders;
     manner.judge(played, run.told, |played| judge(played, &clients, &history, violated));
     Ok(())
@@ -237,7 +237,7 @@ impl<'r> Run<'r> {
         }
         if expected.is_only_behind(&self.system.seen) && self.system.holds_messages() {
             return Ok(Way::NotForced(format!(
-                "a message got through that the scenario holds back: {differences}"
+                "a message that the scenario holds back was delivered: {differences}"
             )));
         }
         // The system may have elected a valid candidate other than the model's leader.
@@ -259,7 +259,7 @@ impl<'r> Run<'r> {
         if !self.system.can("write") || !self.system.can("read") {
             return Ok(false);
         }
-        (self.tell)("waiting until the system takes writes again, and reading all that is there");
+        (self.tell)("waiting until the system accepts writes again, then reading all records");
         for action in self.system.remedies() {
             self.system.act(&action)?;
         }

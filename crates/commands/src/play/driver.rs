@@ -114,7 +114,7 @@ impl<'g> Driver<'g> {
         let Ok(answer) = answer else {
             let start: String = text.trim_end().chars().take(200).collect();
             return Err(self.failed(&format!(
-                "its answer to `{what}` is no JSON object: {}",
+                "its answer to `{what}` is not a JSON object: {}",
                 printable(&start)
             )));
         };

@@ -18,7 +18,7 @@ pub(super) fn judge(
 ) {
     let told = match ask_logs(history) {
         Ok(Some(logs)) => logs,
-        Ok(None) => return undecided(played, "memory does not suffice for the history".into()),
+        Ok(None) => return undecided(played, "not enough memory to check the history".into()),
         // The history is empty if no client has sent a request, and reading it then fails.
         Err(_) if clients.accepted().is_empty() => return undecided(played, why_open(played, 0)),
         Err(error) => return undecided(played, error.to_string()),
@@ -81,7 +81,7 @@ fn why_open(played: &Played, promised: usize) -> String {
         _ if promised == 0 => "no write was acknowledged, so nothing could be lost".into(),
         way => {
             let why = way.why().map_or(String::new(), |why| format!(" (before that: {why})"));
-            format!("the system takes no writes any more, so nobody can say what is lost{why}")
+            format!("the system no longer accepts writes, so data loss cannot be checked{why}")
         }
     }
 }

@@ -52,7 +52,7 @@ impl Manner {
         let mut actions = played.stages.iter().flat_map(|stage| &stage.actions);
         let has_log = actions.any(|action| matches!(action, Action::Write { .. }));
         let is_by_answers = played.verdict == Verdict::Undecided && !has_log && told.compared > 0;
-        let kept = if is_by_answers { "all answers are the model's" } else { "nothing is lost" };
+        let kept = if is_by_answers { "all answers match the model" } else { "nothing is lost" };
         if is_by_answers || (self.all_steps && played.verdict == Verdict::Protected) {
             played.verdict = Verdict::Protected;
             played.reason = match &played.way {

@@ -11,8 +11,8 @@ impl Played {
         let findings = self.findings.iter().map(|it| format!("<li>{}</li>", escaped(it)));
         let verdict = format!("{:?}", self.verdict).to_lowercase();
         let body = format!(
-            "<p><strong>{verdict}</strong>: {}</p><p>{}</p><table><tr><th></th><th>what is done</th><th>the model</th>\
-             <th>the system</th><th></th></tr>{}</table><ul>{}</ul>",
+            "<p><strong>{verdict}</strong>: {}</p><p>{}</p><table><tr><th></th><th>action</th><th>the \
+             model</th><th>the system</th><th></th></tr>{}</table><ul>{}</ul>",
             escaped(&self.reason),
             escaped(&self.system),
             rows.collect::<String>(),

@@ -77,7 +77,7 @@ fn counted_text(coverage: &Value) -> String {
         let rows: String = rows.collect();
         if !rows.is_empty() {
             text.push_str(&format!(
-                "\n{what} at the end of sequences (an observation, no violation)\n{rows}"
+                "\n{what} at the end of sequences (an observation, not a violation)\n{rows}"
             ));
         }
     }
@@ -175,11 +175,11 @@ pub(super) fn undecided_in(coverage: &Value) -> Vec<&str> {
 pub(super) fn coverage_nonsense(coverage: &Value) -> Option<(String, String)> {
     let counts_of = |part: &str, fields: &[&str]| {
         let Some(rows) = coverage[part].as_object() else {
-            return Some((format!(".{part}"), "is missing, or no object".to_owned()));
+            return Some((format!(".{part}"), "is missing, or not an object".to_owned()));
         };
         let missing = rows.iter().find_map(|(name, counts)| {
             let missing = fields.iter().find(|&&field| counts[field].as_u64().is_none())?;
-            Some((format!(".{part}.{name}.{missing}"), "is missing, or no count".to_owned()))
+            Some((format!(".{part}.{name}.{missing}"), "is missing, or not a count".to_owned()))
         });
         let is_empty = rows.is_empty().then(|| (format!(".{part}"), "is empty".to_owned()));
         missing.or(is_empty)

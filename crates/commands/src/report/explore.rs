@@ -195,7 +195,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         }
         let collisions = explored.collisions;
         text.push_str(&format!(
-            "probability that a fingerprint hid a state: {:.1e} calculated, {:.1e} from the fingerprints\n",
+            "probability of a fingerprint collision: {:.1e} calculated, {:.1e} from the fingerprints\n",
             collisions.calculated, collisions.actual
         ));
         let [never_applied, not_tested] = if explored.is_reduced {
@@ -273,8 +273,8 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                 explored.counts.beyond
             ),
             Extent::Exhausted if !explored.collisions.are_improbable() => format!(
-                "undecided: a fingerprint may have hidden a state, {title}; longer ones tell more states \
-                 apart, as with --fingerprint-bits 96"
+                "undecided: a fingerprint collision may have hidden a state, {title}; use longer fingerprints, as \
+                 with --fingerprint-bits 96"
             ),
             Extent::Exhausted if !self.not_seen().is_empty() => format!(
                 "undecided: {} was not seen, and may be beyond the bounds of the model, {title}",
@@ -293,8 +293,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                     Extent::Interrupted | Extent::Exhausted | Extent::AtViolation => "time",
                 };
                 format!(
-                    "{} ({why}): nothing found in what was visited, {title}; \
-                     {left} visited states were not expanded",
+                    "{} ({why}): nothing found in the visited states, {title}; {left} visited states were not expanded",
                     self.verdict()
                 )
             }

@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The error for a finding whose file would not reproduce it.
-const LOST: &str = "the file would give another run, since the model does not write all of an operation or a \
-                    parameter, or does not read it as it wrote it";
+const LOST: &str = "the file would replay differently: the model writes an operation or a parameter incompletely, or \
+ reads it back differently";
 
 /// A shrunk counterexample.
 #[derive(Clone, Debug)]

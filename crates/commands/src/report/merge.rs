@@ -59,7 +59,7 @@ fn require_same_search(
     for (name, one, other) in parts {
         if one != other {
             return Err(format!(
-                "{other_file}: no shard of the same search as {one_file}: its {name} is {other}, not {one}"
+                "{other_file}: not a shard of the same search as {one_file}: its {name} is {other}, not {one}"
             ));
         }
     }

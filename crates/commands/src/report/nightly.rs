@@ -179,17 +179,17 @@ impl NightlyResult {
     /// If they belong to different runs, or a shard occurs twice. The error names the file.
     pub fn merge(results: Vec<(String, Self)>) -> Result<Self, String> {
         let mut results = results.into_iter();
-        let (first, mut whole) = results.next().ok_or("nothing to put together")?;
+        let (first, mut whole) = results.next().ok_or("there is nothing to merge")?;
         for (file, mut other) in results {
             let fits = |one: &Self| (one.variant.clone(), one.seed, one.shards[0][1]);
             if fits(&whole) != fits(&other) {
                 return Err(format!(
-                    "{file}: of another nightly run than {first}: variant, seed and number of \
-                     shards must be the same"
+                    "{file}: from a different nightly run than {first}: variant, seed and number of shards must be \
+                     the same"
                 ));
             }
             if let Some([shard, _]) = other.shards.iter().find(|one| whole.shards.contains(one)) {
-                return Err(format!("{file}: shard {shard} is there twice"));
+                return Err(format!("{file}: shard {shard} is given twice"));
             }
             whole.shards.append(&mut other.shards);
             whole.stages.append(&mut other.stages);
@@ -222,7 +222,7 @@ impl NightlyResult {
             return said("shards", "shards are [I, N] with I from 1 to N, at most 1,000");
         }
         if self.stages.is_empty() {
-            return said("stages", "a run has stages");
+            return said("stages", "is empty; expected at least one stage");
         }
         if self.coverage.is_empty() {
             return said("coverage", "is empty; expected the coverage of each shard");
@@ -307,7 +307,7 @@ impl NightlyFinding {
             text.push_str(&format!("\nStep by step, in a browser: [{page}]({page})\n"));
         }
         if let Some(command) = &self.command {
-            text.push_str(&format!("\nTo see it again:\n\n{}", fenced("sh", command)));
+            text.push_str(&format!("\nTo reproduce it:\n\n{}", fenced("sh", command)));
         }
         text
     }

@@ -250,7 +250,7 @@ impl SearchResult {
         is_scenario: impl Fn(&Path, &Value) -> Result<(), ScenarioError>,
     ) -> Option<(String, String)> {
         if self.format != SEARCH_FORMAT {
-            let reason = format!("unknown format {:?}; known is {SEARCH_FORMAT:?}", self.format);
+            let reason = format!("unknown format {:?}; expected {SEARCH_FORMAT:?}", self.format);
             return Some(("format".into(), reason));
         }
         let mut sum = 0_u64;

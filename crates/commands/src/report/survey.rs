@@ -28,7 +28,7 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
         counted(sequences, "sequence"),
         counted(operations, "operation"),
     );
-    let mut survey = Survey::new("What a search has covered", &lead);
+    let mut survey = Survey::new("Search coverage", &lead);
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
     let coverage = &result["coverage"];
     let operations = fields(&coverage["operations"]).map(|(name, counts)| {
@@ -68,7 +68,7 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
     });
     survey.bars(
         "Invariants",
-        "How often the premise of each came up.",
+        "How often the premise of each invariant held.",
         &properties.collect::<Vec<_>>(),
     );
     let branches = fields(&coverage["branches"]).map(|(name, count)| {
@@ -78,7 +78,7 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
     });
     survey.bars(
         "Branches of the protocol",
-        "In how many sequences each was reached.",
+        "Number of sequences that reached each branch.",
         &branches.collect::<Vec<_>>(),
     );
     survey.html()
@@ -95,7 +95,7 @@ pub fn of_exploration(result: &Value, pages: &[FindingPage]) -> String {
         counted(distinct, "distinct state"),
         result["generated"],
     );
-    let mut survey = Survey::new("What an exploration has covered", &lead);
+    let mut survey = Survey::new("Exploration coverage", &lead);
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
     let levels = result["levels"].as_array().into_iter().flatten().enumerate();
     let levels = levels.map(|(depth, states)| {
@@ -118,7 +118,7 @@ pub fn of_exploration(result: &Value, pages: &[FindingPage]) -> String {
     });
     survey.bars(
         "Invariants",
-        "How often the premise of each came up.",
+        "How often the premise of each invariant held.",
         &tested.collect::<Vec<_>>(),
     );
     let open = [
@@ -166,7 +166,7 @@ pub fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String
         std::iter::once(first).chain(cells).chain([says]).collect()
     });
     let head =
-        ["without".to_owned()].into_iter().chain(columns.clone()).chain(["the rule says".into()]);
+        ["without".to_owned()].into_iter().chain(columns.clone()).chain(["description".into()]);
     survey.table(
         "Rules and invariants",
         "Length of the shortest scenario found that violates the invariant; the link leads to it.",

@@ -38,7 +38,8 @@ impl Bytes<'_> {
 
 /// Appends a choice.
 fn put(bytes: &mut Vec<u8>, choice: usize, choices: usize) -> Result<(), String> {
-    let choice = u16::try_from(choice).map_err(|_| format!("choice {choice} has no two bytes"))?;
+    let choice = u16::try_from(choice)
+        .map_err(|_| format!("choice {choice} does not fit into two bytes"))?;
     let all = choice.to_be_bytes();
     bytes.extend(&all[all.len() - width(choices)..]);
     Ok(())

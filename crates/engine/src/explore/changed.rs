@@ -35,7 +35,7 @@ pub(super) fn first_difference(
         if let Some(place) = frontier.places.iter().find(|place| !is_known(place)) {
             let (way, operation) = words(frontier, *place);
             let what = operation.map_or(way.clone(), |operation| format!("{way}, `{operation}`"));
-            return Ok(Some(format!("{what} violates what it did not violate")));
+            return Ok(Some(format!("{what} causes a new violation")));
         }
         difference(frontier, levels, &ways)
     })
@@ -83,7 +83,7 @@ fn with_first_levels<T>(
 fn difference(frontier: &Frontier<'_>, levels: &[Level], ways: &Ways) -> Result<Option<String>> {
     let initial: Vec<_> = (0..levels[0].len()).map(|state| levels[0].choice(state)).collect();
     if ways.choices_of(0)? != initial {
-        return Ok(Some("it begins in other states".into()));
+        return Ok(Some("its initial states differ".into()));
     }
     for (number, pair) in levels.windows(2).enumerate().take(ways.levels() - 1) {
         let (level, next) = (&pair[0], &pair[1]);
@@ -118,9 +118,9 @@ fn in_words(
     let (way, operation) = words(frontier, Place { level, state, choice });
     let operation = operation.map_or("an operation".into(), |operation| format!("`{operation}`"));
     if choice.is_some_and(|choice| here.contains(&choice)) {
-        format!("{way}, {operation} leads to a new state, and did not")
+        format!("{way}, {operation} leads to a new state, but did not before")
     } else {
-        format!("{way}, {operation} led to a new state, and does not")
+        format!("{way}, {operation} led to a new state, but no longer does")
     }
 }
 

@@ -26,13 +26,14 @@ impl CheckpointError {
 
     /// The error for a file whose content differs from what was written.
     pub(super) fn damaged(file: &Path) -> Self {
-        let reason = "damaged: it is not what was written; begin again in another folder";
+        let reason =
+            "damaged: its content changed after it was written; start again in another folder";
         Self::new(file, reason)
     }
 
     /// The error for a model whose behaviour has changed since the folder was written.
     pub(super) fn changed(folder: &Path, difference: &str) -> Self {
-        let advice = "go on with the program that has written it, or begin anew in another folder";
+        let advice = "resume with the program that wrote it, or start again in another folder";
         let reason =
             format!("the model has changed since this was written: {difference}; {advice}");
         Self::new(folder, reason)
@@ -47,7 +48,7 @@ impl CheckpointError {
         let is_full = full.contains(&error.kind());
         let folder = file.parent().unwrap_or(file).display();
         let advice = if is_full {
-            format!("; make room, and go on with --resume {folder}")
+            format!("; free some space, and continue with --resume {folder}")
         } else {
             String::new()
         };
@@ -109,7 +110,7 @@ impl Checkpoint {
         let file = self.folder.join(IDENTITY_FILE);
         if !self.resume {
             if let Some(there) = self.is_taken_by()? {
-                let reason = "there is a checkpoint already; go on with it by --resume, or give another folder";
+                let reason = "there is a checkpoint already; continue it with --resume, or give another folder";
                 return Err(CheckpointError::new(there, reason));
             }
             let origin = identity.origin();
@@ -119,7 +120,7 @@ impl Checkpoint {
         let origin = self.read_origin()?;
         match identity.difference(&origin) {
             Some(difference) => {
-                let advice = "leave out what says otherwise, or begin anew in another folder";
+                let advice = "remove the conflicting options, or start again in another folder";
                 let reason = format!("of another exploration: {difference}; {advice}");
                 Err(CheckpointError::new(&file, reason))
             }

@@ -24,7 +24,7 @@ impl Origin {
         let bytes = std::fs::read(file).map_err(|error| format!("no checkpoint here: {error}"))?;
         let fields: Value =
             serde_json::from_slice(&bytes).map_err(|error| format!("damaged: {error}"))?;
-        if fields.is_object() { Ok(Self(fields)) } else { Err("damaged: it is no object".into()) }
+        if fields.is_object() { Ok(Self(fields)) } else { Err("damaged: not a JSON object".into()) }
     }
 
     pub(super) fn to_json(&self) -> &Value {

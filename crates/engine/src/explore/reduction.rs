@@ -69,7 +69,8 @@ impl<M: Checked> Reduction<M> {
     /// what its operations read and write.
     pub fn of(model: &M, selection: Selection, second_phase: bool) -> Result<Self, String> {
         if second_phase {
-            return Err("each state is also run to its end, so none can be left out; give --no-second-phase".into());
+            return Err("quiescence and recovery are checked from every state, so none can be left out; give \
+             --no-second-phase".into());
         }
         if selection.contains(NO_PANIC) {
             let name = PropertyId::name(&NO_PANIC);
@@ -77,7 +78,7 @@ impl<M: Checked> Reduction<M> {
         }
         if model.facts().refusal_changes_state {
             return Err(
-                "what is refused may change something in this model, so none can be left out"
+                "refused operations may change the state in this model, so none can be left out"
                     .into(),
             );
         }
@@ -165,5 +166,5 @@ impl<M: Checked> Reduction<M> {
 #[cold]
 fn not_listed<M: Checked>(model: &M, operation: &M::Operation) -> String {
     let what = model.operation_in_words(operation);
-    format!("{what} is offered and is none of Model::operations_ever")
+    format!("{what} is offered but is not in Model::operations_ever")
 }

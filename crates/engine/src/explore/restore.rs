@@ -50,7 +50,7 @@ impl Frontier<'_> {
         let notes = Notes::read(folder, notes)?;
         let unsound = |reason: &str| {
             if is_of_this_program {
-                CheckpointError::new(folder, format!("{reason}; begin again in another folder"))
+                CheckpointError::new(folder, format!("{reason}; start again in another folder"))
             } else {
                 CheckpointError::changed(folder, reason)
             }
@@ -63,14 +63,14 @@ impl Frontier<'_> {
             let first = on_disk.saturating_sub(self.distinct).min(states as u64) as usize;
             for start in (first..states).step_by(CHUNK) {
                 if !self.agree(!stop::is_requested())? {
-                    let why = "it was asked to stop before all of it was read; nothing is lost";
+                    let why = "interrupted while reading the checkpoint; nothing is lost";
                     return Err(CheckpointError::new(folder, why).into());
                 }
                 let range = start..states.min(start + CHUNK);
                 self.make_room_for(range.len())?;
                 if !self.visit_again(level, range)? {
                     return Err(
-                        unsound("ways that led to different states lead to the same one").into()
+                        unsound("paths that led to different states lead to the same one").into()
                     );
                 }
             }
@@ -80,8 +80,7 @@ impl Frontier<'_> {
             let known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
             let counterexample = self.plan.subject.show_again(&self.way_to(place)?, &known);
             self.counterexamples.push(
-                counterexample
-                    .ok_or_else(|| unsound("a violation that it tells of does not show again"))?,
+                counterexample.ok_or_else(|| unsound("a saved violation does not reproduce"))?,
             );
         }
         Ok(())

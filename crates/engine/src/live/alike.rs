@@ -9,7 +9,7 @@ pub fn what_differs<M: Lively>(model: &M, first: &M::State, second: &M::State) -
     let (here, there) = (questions(model, first), questions(model, second));
     if here != there {
         return Some(format!(
-            "what promises ask for is {here:b} of one and {there:b} of the other"
+            "the conditions of liveness properties are {here:b} in one state and {there:b} in the other"
         ));
     }
     let offered =

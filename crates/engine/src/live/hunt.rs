@@ -189,7 +189,7 @@ impl Hunted {
         let (text, fairness) = (in_words(promises, fairness), fairness_in_words(fairness));
         let verdict = self.verdict();
         text + &format!(
-            "{verdict}: {model}, {sequences} sequences, {endless} of which led to what can go on for ever, {fairness}\n"
+            "{verdict}: {model}, {sequences} sequences, {endless} of which led to a cycle, {fairness}\n"
         )
     }
 

@@ -107,7 +107,12 @@ impl<M: Model> Promise<M> {
 
 /// Evaluates the conditions of all promises: two bits for each object of each promise, in order.
 pub(super) fn questions<M: Lively>(model: &M, state: &M::State) -> u64 {
-    const { assert!(question::<M>(M::PROMISES.len()) <= 32, "promises ask for at most 32 things") };
+    const {
+        assert!(
+            question::<M>(M::PROMISES.len()) <= 32,
+            "liveness properties can cover at most 32 objects in total"
+        )
+    };
     let (mut bits, mut place) = (0, 0);
     for promise in M::PROMISES {
         for thing in 0..promise.things() {

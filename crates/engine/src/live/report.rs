@@ -106,7 +106,7 @@ impl LiveReport {
         let mut text = in_words(promises, fairness);
         if *cut > 0 {
             text.push_str(&format!(
-                "{cut} states lie beyond the model's bounds: promises are kept up to there\n"
+                "{cut} states lie beyond the model's bounds: properties were checked only within them\n"
             ));
         }
         let fairness = fairness_in_words(fairness);

@@ -36,7 +36,7 @@ pub struct StateGraph<M: Lively> {
 #[derive(Debug, thiserror::Error)]
 pub enum Ended {
     /// It was interrupted after this number of states.
-    #[error("it was ended after {0} states were found, and there may be more")]
+    #[error("stopped after {0} states were found, and there may be more")]
     Early(usize),
     /// The checkpoint folder cannot be used.
     #[error(transparent)]
@@ -78,10 +78,10 @@ impl<M: Lively> StateGraph<M> {
         mut journal: Option<&mut Journal>,
         go_on: &dyn Fn(usize) -> bool,
     ) -> Result<Self, Ended> {
-        assert!(fairness.len() <= 64, "there are at most 64 conditions of fairness");
+        assert!(fairness.len() <= 64, "at most 64 fairness conditions are supported");
         assert!(
             !speaks_of_steps::<M>() || fairness.len() + 2 * question::<M>(M::PROMISES.len()) <= 64,
-            "there are too many conditions of fairness besides promises about steps"
+            "too many fairness conditions for a model with liveness properties about steps"
         );
         let mut states = Self {
             graph: Graph::default(),
@@ -156,7 +156,7 @@ impl<M: Lively> StateGraph<M> {
         let again = again.unwrap_or_default();
         let other = (0..states).find(|&state| again.of(state) != seen.of(state))?;
         let number = first + other;
-        Some(format!("state number {number} is not what it was, or leads to others than it did"))
+        Some(format!("state number {number} or its successors have changed"))
     }
 
     /// Adds the next states, and numbers their successors.

@@ -18,14 +18,14 @@ pub fn flaw<M: Checked>(model: &M) -> Option<String> {
     let number = properties.iter().map(|property| property.index() + 1).max().unwrap_or(0);
     if number >= PROPERTIES_MAX {
         return Some(format!(
-            "it has {number} properties, and at most {} can be",
+            "it has {number} properties, but the maximum is {}",
             PROPERTIES_MAX - 1
         ));
     }
     let facts = model.facts();
     let branches = facts.branches.len();
     if branches > BRANCHES_MAX {
-        return Some(format!("it has {branches} branches, and at most {BRANCHES_MAX} can be"));
+        return Some(format!("it has {branches} branches, but the maximum is {BRANCHES_MAX}"));
     }
     let (parameters, rules) = (model.own_parameters(), model.own_rules());
     let named: [(&str, Vec<&str>); 5] = [

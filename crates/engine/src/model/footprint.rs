@@ -20,7 +20,7 @@ impl Places {
     /// # Panics
     /// The number is [`Places::MAX`] or higher.
     pub const fn one(number: usize) -> Self {
-        assert!(number < Self::MAX, "a place has a number below 112");
+        assert!(number < Self::MAX, "place numbers must be below 112");
         Self(1 << number)
     }
 

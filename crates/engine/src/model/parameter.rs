@@ -296,7 +296,8 @@ impl<M> Parameter<M> {
 /// Reads a whole number from `min` to `max`.
 fn number_in(min: i128, max: i128, value: &Value) -> Result<i128, String> {
     let number = value.as_i64().map(i128::from).or(value.as_u64().map(i128::from));
-    let number = number.ok_or_else(|| format!("{value} is no whole number from {min} to {max}"))?;
+    let number =
+        number.ok_or_else(|| format!("{value} is not a whole number from {min} to {max}"))?;
     if (min..=max).contains(&number) { Ok(number) } else { Err(out_of_range(number, min, max)) }
 }
 

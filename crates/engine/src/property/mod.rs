@@ -173,9 +173,13 @@ impl<M: Model> Property<M> {
     }
 
     const fn after(self, past: Past<M>) -> Self {
-        assert!(!matches!(self.check, Check::Monitor(_)), "a monitor has a memory of its own");
-        assert!(self.past.is_none(), "a property has one premise about the past");
-        assert!(self.until.is_none(), "nobody knows until when a property of the past holds");
+        assert!(
+            !matches!(self.check, Check::Monitor(_)),
+            "a monitor keeps its own history, so it cannot have a \
+         premise about the past"
+        );
+        assert!(self.past.is_none(), "a property can have only one premise about the past");
+        assert!(self.until.is_none(), "`until` cannot be combined with a premise about the past");
         Self { past: Some(past), ..self }
     }
 
@@ -195,7 +199,7 @@ impl<M: Model> Property<M> {
     pub const fn until(self, until: fn(&M, &M::State) -> Places) -> Self {
         assert!(
             matches!(self.check, Check::Always(_) | Check::Reachable(_)) && self.past.is_none(),
-            "only of single states can it be said until when something holds"
+            "`until` applies only to properties of single states"
         );
         Self { until: Some(until), ..self }
     }

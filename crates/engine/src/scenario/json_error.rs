@@ -38,7 +38,7 @@ pub(crate) fn json_reason(error: &serde_json::Error) -> String {
 /// Replaces names of Rust types by JSON terms.
 fn in_words_of_json(reason: &str) -> String {
     if reason == "expected value" {
-        return "expected a text in quotes, a number, an object, a list, true, false or null (JSON has no comments)"
+        return "expected a string in quotes, a number, an object, a list, true, false or null (JSON has no comments)"
             .into();
     }
     let Some((got, expected)) = reason.rsplit_once(", expected ") else {
@@ -61,7 +61,6 @@ fn in_words_of_json(reason: &str) -> String {
         "u16" => range_in_words(0, u16::MAX.into()),
         "u8" => range_in_words(0, u8::MAX.into()),
         "f64" => "a number".into(),
-        "a string" => "a text".into(),
         "a sequence" => "a list".into(),
         "a map" => "an object".into(),
         "a boolean" => "true or false".into(),
@@ -99,7 +98,7 @@ mod tests {
             ),
             (
                 "invalid type: integer `1`, expected a string",
-                "invalid type: integer `1`, expected a text",
+                "invalid type: integer `1`, expected a string",
             ),
             (
                 "unknown variant `fine`, expected one of `a`, `b`",

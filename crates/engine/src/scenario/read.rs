@@ -67,7 +67,7 @@ impl Fields {
     /// Checks that the format and every field are known.
     fn of(json: Value, formats: &'static [FormerFormat]) -> Result<Self, Problem> {
         let Value::Object(mut fields) = json else {
-            return Err((Path::default(), "a scenario is an object".into()));
+            return Err((Path::default(), "a scenario must be an object".into()));
         };
         // The format comes first: another version can have other fields.
         let format = fields.remove("format");
@@ -118,7 +118,7 @@ impl Fields {
         match self.take(name) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(text)) => Ok(Some(text)),
-            Some(other) => Err((self.path(name), format!("{other} is no text"))),
+            Some(other) => Err((self.path(name), format!("{other} is not a string"))),
         }
     }
 
@@ -126,7 +126,7 @@ impl Fields {
         match self.take(name) {
             None => Ok(None),
             Some(Value::Array(list)) => Ok(Some(list)),
-            Some(_) => Err((self.path(name), "it is no list".into())),
+            Some(_) => Err((self.path(name), "expected a list".into())),
         }
     }
 
@@ -134,7 +134,7 @@ impl Fields {
         match self.take(name) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::Object(fields)) => Ok(Some(fields)),
-            Some(_) => Err((self.path(name), "it is no object".into())),
+            Some(_) => Err((self.path(name), "expected an object".into())),
         }
     }
 }
@@ -145,7 +145,7 @@ fn resolve<M: Checked>(mut model: M, mut fields: Fields) -> Result<ScenarioFile<
     let name = named.or(former).ok_or((Path::default(), "missing field \"model\"".into()))?;
     if name != model.name() {
         let reason =
-            format!("it is of the model {name:?}, and one of {:?} is wanted here", model.name());
+            format!("the scenario is for the model {name:?}; expected one for {:?}", model.name());
         return Err((Path::field("model"), reason));
     }
     configure(&mut model, &mut fields)?;
@@ -217,7 +217,8 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
     let off = fields.list("without")?.unwrap_or_default();
     for (index, rule) in off.iter().enumerate() {
         let path = || fields.path("without").at(index);
-        let name = rule.as_str().ok_or_else(|| (path(), "a rule is named by a text".to_owned()))?;
+        let name =
+            rule.as_str().ok_or_else(|| (path(), "expected a rule name as a string".to_owned()))?;
         *model = without(model, name).map_err(|error| (path(), error.reason))?;
     }
     model.complete().map_err(|bad| {
@@ -230,7 +231,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
 
 fn number(value: &Value, max: u64) -> Result<u64, String> {
     let number = value.as_u64().filter(|&number| number <= max);
-    number.ok_or_else(|| format!("{value} is no whole number from 0 to {max}"))
+    number.ok_or_else(|| format!("{value} is not a whole number from 0 to {max}"))
 }
 
 fn found_of(mut found: Map<String, Value>) -> Result<Found, Problem> {
@@ -265,7 +266,7 @@ fn expectation_of<M: Checked>(
     let mut text = |name: &str| match expected.remove(name) {
         None | Some(Value::Null) => Ok(None),
         Some(Value::String(text)) => Ok(Some(text)),
-        Some(other) => Err((path.clone().then(name), format!("{other} is no text"))),
+        Some(other) => Err((path.clone().then(name), format!("{other} is not a string"))),
     };
     let verdict = text("verdict")?;
     let (name, phase) = (text("invariant")?, text("phase")?);
@@ -293,7 +294,7 @@ fn expectation_of<M: Checked>(
     };
     let operation = match number(&operation, operations as u64) {
         Ok(operation) => operation as usize,
-        Err(reason) => return at("operation", format!("{reason}, the number of all operations")),
+        Err(reason) => return at("operation", format!("{reason}, the total number of operations")),
     };
     let phase = phase.as_deref().unwrap_or(Phase::Operations.name());
     let Some(phase) = Phase::from_name(phase) else {

@@ -42,7 +42,7 @@ impl Hosts {
                 return Err(BadHosts(format!("{name}, line {number}: {address:?} {why}")));
             }
             if addresses.iter().any(|known| known == address) {
-                return Err(BadHosts(format!("{name}, line {number}: {address} comes twice")));
+                return Err(BadHosts(format!("{name}, line {number}: {address} is listed twice")));
             }
             addresses.push(address.to_owned());
         }
@@ -129,7 +129,7 @@ pub(super) mod tests {
             assert!(error.starts_with(&format!("/hosts, line 2: {bad:?} is not")), "{error}");
         }
         let error = read(0, "127.0.0.1:1\n127.0.0.1:1", None).unwrap_err();
-        assert_eq!(error, "/hosts, line 2: 127.0.0.1:1 comes twice");
+        assert_eq!(error, "/hosts, line 2: 127.0.0.1:1 is listed twice");
     }
 
     #[test]

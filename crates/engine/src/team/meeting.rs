@@ -115,7 +115,7 @@ pub(super) fn meet(
         let named: Vec<_> = missing.iter().map(|&process| &*addresses[process]).collect();
         if !keep_waiting(&named) {
             return Err(Lost(format!(
-                "{} did not come: start the same program there with the same options, or leave it out of --hosts",
+                "{} did not connect: start the same program there with the same options, or leave it out of --hosts",
                 named.join(", ")
             )));
         }
@@ -178,7 +178,7 @@ fn call(hosts: &Hosts, process: usize) -> Result<Option<Way>, Lost> {
     match answer {
         Ok(answer) if answer == greeting.answer() => Way::new(way).map(Some),
         Ok(Greeting { from, processes, .. }) => Err(Lost(format!(
-            "who answers at {address} is process {from} of {processes}, not {process} of {}: give all of them the same \
+            "the peer at {address} is process {from} of {processes}, not {process} of {}: give all of them the same \
              --hosts",
             hosts.addresses.len()
         ))),
@@ -312,7 +312,7 @@ mod tests {
             turns += 1;
             turns < 3
         });
-        let named = format!("{} did not come: start", second.addresses[1]);
+        let named = format!("{} did not connect: start", second.addresses[1]);
         let error = error.unwrap_err().to_string();
         assert!(error.starts_with(&named), "{error}");
     }

@@ -178,7 +178,7 @@ impl Member {
     /// The error if a process has sent nothing in this round.
     fn silence(&self, process: usize) -> Lost {
         let (address, patience) = (self.watch.address(process), self.patience.as_secs());
-        Lost(format!("process {process} at {address} has said nothing for {patience} s"))
+        Lost(format!("process {process} at {address} has been silent for {patience} s"))
     }
 }
 

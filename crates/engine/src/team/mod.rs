@@ -53,7 +53,7 @@ pub fn hear_all<T: Serialize + DeserializeOwned>(
     let heard = team.exchange(vec![parcel; team.size()])?;
     let read = |parcel: &Vec<u8>| {
         serde_json::from_slice(parcel)
-            .map_err(|error| Lost(format!("another worker says what makes no sense: {error}")))
+            .map_err(|error| Lost(format!("another worker sent an invalid message: {error}")))
     };
     heard.iter().map(read).collect()
 }

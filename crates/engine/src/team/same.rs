@@ -8,7 +8,7 @@ use serde_json::Value;
 /// The error if another worker has a different task.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error(
-    "worker {worker} does something else: {difference}; give all of them the same program and options"
+    "worker {worker} runs a different job: {difference}; give all of them the same program and options"
 )]
 pub struct Different {
     worker: usize,
@@ -22,7 +22,7 @@ pub struct Different {
 pub fn who_differs(team: &mut dyn Team, own: &Value) -> Result<Option<Different>, Lost> {
     let all = hear_all(team, own)?;
     let different = |(worker, other): (usize, &Value)| {
-        difference("what it does", own, other).map(|difference| Different { worker, difference })
+        difference("its job", own, other).map(|difference| Different { worker, difference })
     };
     Ok(all.iter().enumerate().find_map(different))
 }
@@ -44,6 +44,6 @@ pub fn who_has_changed(
     let all = hear_all(team, &own)?;
     Ok(all.iter().position(|other| *other != own).map(|worker| Different {
         worker,
-        difference: "its program is of another build, in which the model behaves otherwise".into(),
+        difference: "it runs a different build, in which the model behaves differently".into(),
     }))
 }

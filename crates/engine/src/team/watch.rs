@@ -38,7 +38,8 @@ impl Watch {
     pub(super) fn lose_process(&self, process: usize) {
         let address = self.address(process);
         let why = format!(
-            "process {process} at {address} has ended before the work was done; it says why, unless it was killed"
+            "process {process} at {address} has ended before the work was done; its output gives the reason, unless \
+             it was killed"
         );
         open(&self.lost).get_or_insert((Lost(why), Instant::now()));
     }

@@ -47,9 +47,10 @@ impl Goal {
                 Err(_) if part.contains('=') && !part.contains(['<', '>']) => {
                     Ok(Condition::Said { words: spaced(part), is_so: true })
                 }
-                Err(_) => {
-                    Err(format!("{part:?} compares with {:?}, which is no number", number.trim()))
-                }
+                Err(_) => Err(format!(
+                    "{part:?} compares with {:?}, which is not a number",
+                    number.trim()
+                )),
             }
         });
         let conditions: Vec<_> = conditions.collect::<Result<_, _>>()?;

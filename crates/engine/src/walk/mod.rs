@@ -40,7 +40,8 @@ pub fn going_on<M: Checked>(
     let mut state = after(&scenario)?;
     for &place in take {
         let offered = caught(|| model.operations(&state).into_iter().nth(place))?;
-        let operation = offered.ok_or_else(|| format!("nothing is offered at place {place}"))?;
+        let operation =
+            offered.ok_or_else(|| format!("no operation is offered at index {place}"))?;
         caught(|| model.apply(&mut state, &operation)).ok();
         scenario.operations.push(operation);
     }

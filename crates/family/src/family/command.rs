@@ -75,7 +75,10 @@ fn which(text: &str) -> Result<Which, String> {
         "compare" => Ok(Which::Compare),
         _ => match text.parse() {
             Ok(number) if (1..=EXPERIMENTS.len()).contains(&number) => Ok(Which::One(number)),
-            _ => Err(format!("there are experiments 1 to {}, all, and compare", EXPERIMENTS.len())),
+            _ => Err(format!(
+                "expected an experiment from 1 to {}, all, or compare",
+                EXPERIMENTS.len()
+            )),
         },
     }
 }
@@ -118,7 +121,7 @@ impl Command for Experiments {
         }
         if let Some(disagreement) = &report.disagreement {
             return Err(Failed(
-                format!("protocols disagree on what all must agree on: {disagreement}"),
+                format!("protocols disagree where all must agree: {disagreement}"),
                 Exit::Violated,
             ));
         }

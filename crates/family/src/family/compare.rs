@@ -19,8 +19,8 @@ struct Promise {
     is_broken: fn(&Seen) -> bool,
 }
 
-const HOW_TO_READ: &str = "yes: always so; no: how often it was not; → yes: always with \
-                           what `hardened` mends; -: there are no such reads";
+const HOW_TO_READ: &str = "yes: always held; no: how often it failed; → yes: always held with the fixes of \
+ `hardened`; -: such reads are not offered";
 
 const PROMISES: [Promise; 4] = [
     Promise {
@@ -44,7 +44,7 @@ const fn reads<const LEVEL: usize>(words: &'static str) -> Promise {
 /// Compares all protocols under each kind of fault, with this number of generated runs each.
 pub(super) fn compare(protocols: &[&'static Protocol], seed: u64, runs: u64) -> Report {
     let go_on = || !interrupt::is_requested();
-    let mut report = Report { title: "What each protocol keeps".into(), ..Report::default() };
+    let mut report = Report { title: "Guarantees of each protocol".into(), ..Report::default() };
     let contenders = Contender::all_of(protocols);
     let head = |names: Vec<String>| [vec!["if there are".into(), "then".into()], names].concat();
     let names = contenders.iter().map(|contender| contender.name()).collect();
@@ -69,7 +69,7 @@ pub(super) fn compare(protocols: &[&'static Protocol], seed: u64, runs: u64) -> 
                 let answer = match first {
                     _ if asked == 0 => "not offered".to_owned(),
                     None => format!("yes, {asked} times"),
-                    Some(_) => format!("no, not in {}", share(broken, asked)),
+                    Some(_) => format!("no, failed in {}", share(broken, asked)),
                 };
                 let link = first.map(|index| {
                     let (setup, asks) = run_of(seed, index, &troubles);

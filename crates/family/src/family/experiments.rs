@@ -27,23 +27,23 @@ pub struct Trial {
 /// All experiments; the first is number 1.
 pub const EXPERIMENTS: [Experiment; 7] = [
     Experiment {
-        question: "When does a follower have what was written?",
+        question: "When does a follower receive a write?",
         run: |protocol| only(normal_replication(protocol)),
     },
     Experiment {
-        question: "Does an acknowledged write survive who acknowledged it?",
+        question: "Does an acknowledged write survive the loss of the node that acknowledged it?",
         run: |protocol| only(acknowledged_write(protocol)),
     },
     Experiment {
-        question: "What becomes of writes to a leader that was cut off and replaced?",
+        question: "What happens to writes to a leader that was cut off and replaced?",
         run: |protocol| only(old_leader(protocol)),
     },
     Experiment {
-        question: "Does a slow follower keep others from writing?",
+        question: "Does a slow follower block writes?",
         run: |protocol| only(slow_follower(protocol)),
     },
     Experiment {
-        question: "How does a follower catch up that was away?",
+        question: "How does a follower catch up after it was away?",
         run: |protocol| {
             let within = reconnection(protocol, "inside the window", 3, 2);
             vec![within, reconnection(protocol, "outside", 2, 3)]
@@ -54,7 +54,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
         run: |protocol| only(read_levels(protocol)),
     },
     Experiment {
-        question: "What does a leader answer that does not know that it was replaced?",
+        question: "What does a replaced leader answer before it learns of its replacement?",
         run: |protocol| only(split_brain(protocol)),
     },
 ];

@@ -68,7 +68,8 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         "max_delay" = offers.delay_ticks_max in 1..=64, "Longest delay by `delay_message`",
             of(Scope::Offers), in_units_of("ticks");
         "max_backlog" = offers.backlog_max in 1..=Offers::ANY_BACKLOG,
-            "Allow no write while some replica lacks N entries, to keep the states finite",
+            "Block writes while N leader entries are not safely applied on all replicas, to keep states \
+             finite",
             of(Scope::Offers), in_units_of("entries"), usually(Offers::ANY_BACKLOG);
     });
     all
@@ -101,14 +102,14 @@ fn set_nodes(model: &mut IsrModel, value: &Value) -> Result<(), String> {
         Value::Number(number) => {
             // Too many of them are refused below.
             let number = number.as_u64().filter(|&number| number <= 1_000);
-            let number = number.ok_or_else(|| format!("{value} is no number of nodes"))?;
+            let number = number.ok_or_else(|| format!("{value} is not a number of nodes"))?;
             (1..=number).map(|number| format!("node-{number}")).collect()
         }
         Value::Array(names) => {
             let name = |(name, number): (&Value, usize)| match name.as_str() {
                 Some("") => Err(format!("the name of node {number} is empty")),
                 Some(name) => Ok(name.to_owned()),
-                None => Err(format!("the name of node {number} is no text")),
+                None => Err(format!("the name of node {number} is not a string")),
             };
             names.iter().zip(1..).map(name).collect::<Result<_, String>>()?
         }
@@ -128,7 +129,7 @@ fn set_leader(model: &mut IsrModel, value: &Value) -> Result<(), String> {
     let name = match value {
         Value::Null => return Ok(()),
         Value::String(name) => name,
-        _ => return Err("the leader is the name of a node".into()),
+        _ => return Err("the leader must be the name of a node".into()),
     };
     let leader = model.names().node_named(name).ok();
     let leader = leader.filter(|leader| leader.index() < model.settings.nodes);

@@ -90,7 +90,7 @@ impl<N> Supplies<u8, Replica> for FromJson<N> {
 impl<N> Supplies<u8, Replicas> for FromJson<N> {
     fn supply(&mut self, field: &'static str) -> Result<u8, BadOperation> {
         let Value::Array(names) = self.require(field)? else {
-            return Err(BadOperation::new(field, "replicas are a list of names"));
+            return Err(BadOperation::new(field, "expected a list of replica names"));
         };
         names.iter().try_fold(0, |set, name| {
             let member = 1 << named(field, name)?;
@@ -103,8 +103,9 @@ impl<N> Supplies<u8, Replicas> for FromJson<N> {
 }
 
 fn named(field: &str, name: &Value) -> Result<u8, BadOperation> {
-    let name =
-        name.as_str().ok_or_else(|| BadOperation::new(field, "a replica is a name, as in \"r1\""));
+    let name = name
+        .as_str()
+        .ok_or_else(|| BadOperation::new(field, "expected a replica name, as in \"r1\""));
     number(name?).map_err(|reason| BadOperation::new(field, reason))
 }
 

@@ -180,7 +180,7 @@ impl Rules {
         let preset = self.preset;
         let own: Vec<_> = preset.rules().of_preset().collect();
         let has = match own.as_slice() {
-            [] => "it has none that could be switched off".into(),
+            [] => "it has none that can be disabled".into(),
             own => format!("it has {}", own.join(", ")),
         };
         if !Self::NAMES.contains(&name) {

@@ -166,8 +166,10 @@ impl KraftSettings {
         at_most("min_isr", min_isr, "init_isr_size", init_isr_size)?;
         if self.recovery.needs_kip_966() && self.preset != Preset::Kip966 {
             let name = self.recovery.name();
-            let reason =
-                format!("{name} needs eligible leader replicas, which {} has not", self.preset);
+            let reason = format!(
+                "{name} needs eligible leader replicas, which {} does not have",
+                self.preset
+            );
             return Err(BadParameter::new("recovery", reason));
         }
         Ok(())

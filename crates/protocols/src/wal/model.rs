@@ -71,8 +71,7 @@ impl Model for WalModel {
         crate::model::check_parameters(self)?;
         let (synchronous, standbys) = (self.synchronous_standbys, self.settings.nodes - 1);
         if synchronous > standbys {
-            let reason =
-                format!("{synchronous} is more than the {standbys} standbys that there are");
+            let reason = format!("{synchronous} exceeds the number of standbys, {standbys}");
             return Err(BadParameter::new("synchronous_standbys", reason));
         }
         Ok(())

@@ -39,14 +39,14 @@ impl Question {
 pub struct Answer {
     /// The verdict.
     pub report: Report,
-    /// Whether values were read as pairs of key and value because all of them look like pairs.
+    /// Whether values were read as pairs of key and value because a read is called with `[key nil]`.
     pub has_pairs: bool,
 }
 
 impl Answer {
     /// The answer as text.
     pub fn to_text(&self) -> String {
-        let pairs = "every value is a pair: taken for [key value] (if none is meant to be, say --no-keys)\n";
+        let pairs = "a read is called with [key nil], so values are read as [key value] (--no-keys disables this)\n";
         (if self.has_pairs { pairs } else { "" }).to_owned() + &self.report.to_text()
     }
 
@@ -59,7 +59,7 @@ impl Answer {
 }
 
 /// The reason for an undecided verdict if memory does not suffice.
-pub(super) const NO_MEMORY: &str = "memory does not suffice for it";
+pub(super) const NO_MEMORY: &str = "not enough memory";
 
 /// Reads a history, from standard input if `file` is `-`, and checks it on the current rayon pool.
 ///
@@ -115,7 +115,7 @@ pub fn value(text: &str) -> Result<Value, String> {
     }
     match edn::read(text) {
         Ok(Some((value, rest))) if rest.trim().is_empty() => Ok(value),
-        _ => Err(format!("{text:?} is no value of JSON or EDN")),
+        _ => Err(format!("{text:?} is not a JSON or EDN value")),
     }
 }
 

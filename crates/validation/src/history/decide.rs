@@ -39,9 +39,9 @@ pub(super) fn decide(
     {
         // The verdict depends on the initial value of the register.
         could_be.push(if found.is_null() {
-            "nothing, if the register began with nothing (then leave out --initial)".into()
+            "nothing, if the register was initially empty (then leave out --initial)".into()
         } else {
-            format!("{found}, if the register began with it (then say --initial '{found}')")
+            format!("{found}, if the register began with it (then give --initial '{found}')")
         });
     }
     Ok(verdict)

@@ -59,7 +59,7 @@ impl<'t> Reader<'t> {
 
     fn value(&mut self) -> Result<Value, Invalid> {
         if self.depth == DEPTH_MAX {
-            return self.invalid(format!("more than {DEPTH_MAX} collections in each other"));
+            return self.invalid(format!("collections are nested more than {DEPTH_MAX} deep"));
         }
         self.depth += 1;
         self.skip_blanks()?;
@@ -148,14 +148,14 @@ impl<'t> Reader<'t> {
                 other => text.push(other),
             }
         }
-        self.invalid("a text has no closing quote")
+        self.invalid("a string has no closing quote")
     }
 
     /// A character, such as `\a` or `\newline`.
     fn letter(&mut self) -> Result<Value, Invalid> {
         self.rest = &self.rest[1..];
         let Some(first) = self.rest.chars().next() else {
-            return self.invalid("a letter is missing after \\");
+            return self.invalid("a character is missing after \\");
         };
         let first = first.len_utf8();
         let more = self.rest[first..].find(|it: char| !it.is_alphanumeric());

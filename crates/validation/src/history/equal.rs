@@ -15,7 +15,7 @@ pub(super) fn of_json(value: Value) -> Result<Value, String> {
         Value::Number(number) => match number.as_f64() {
             Some(float) if number.is_f64() && float.abs() >= EXACT_END => {
                 return Err(format!(
-                    "the number {number} is too large to be told from others: write it as a text"
+                    "the number {number} is too large to compare exactly: write it as a string"
                 ));
             }
             _ if number.is_f64() => decimal(&number.to_string()).unwrap_or(Value::Number(number)),

@@ -115,8 +115,8 @@ impl Finding {
                     if acknowledged == times { "acknowledged records" } else { "records" };
                 let others = match replaced {
                     0 => String::new(),
-                    all if all == times => ", and others stand there".to_owned(),
-                    some => format!(", and at {some} of the offsets others stand"),
+                    all if all == times => ", and other records replaced them".to_owned(),
+                    some => format!(", and other records replaced {some} of them"),
                 };
                 let offsets = if last - first + 1 == *times as i64 {
                     format!("offsets {first} to {last}")
@@ -125,12 +125,12 @@ impl Finding {
                 };
                 return format!("{records} at {offsets} are gone{others}; for example, {example}");
             }
-            Wrong::Duplicated => "values stand at more than one offset",
+            Wrong::Duplicated => "values appear at more than one offset",
             Wrong::Phantom => "values were polled that nobody sent",
             Wrong::Refused => "values were polled whose sends were refused",
             Wrong::Reordered => "polls returned offsets that do not ascend",
-            Wrong::Skipped => "consumers left out what others polled",
-            Wrong::WentBack => "consumers got again what they had, or what comes before it",
+            Wrong::Skipped => "consumers skipped records that others polled",
+            Wrong::WentBack => "consumers went back to the same or an earlier offset",
         };
         format!("{told} ({times} times, at offsets {first} to {last}); for example, {example}")
     }

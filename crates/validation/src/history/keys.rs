@@ -47,11 +47,13 @@ pub(super) fn take_apart(operations: &mut [Operation], keys: Keys) -> Result<boo
         let others = match sign.filter(|_| keys == Keys::Seen) {
             Some(sign) => {
                 let line = sign.lines.0;
-                format!(", as the value in line {line} is; if none is meant to be, say --no-keys")
+                format!(
+                    ", unlike the value in line {line}; if the history has no keys, give --no-keys"
+                )
             }
             None => String::new(),
         };
-        return Err((line, format!("{value} is no pair of a key and a value{others}")));
+        return Err((line, format!("{value} is not a [key value] pair{others}")));
     }
     for operation in operations {
         let Some((key, input)) = pair(&operation.input) else { continue };

@@ -178,7 +178,7 @@ impl Decision<'_, '_> {
             return Err("there are too many ways to order all operations");
         }
         if self.tried.is_multiple_of(1 << 10) && !(self.go_on)() {
-            return Err("the time was over");
+            return Err("time ran out");
         }
         if self.tried.is_multiple_of(1 << 14) && !memory::has_room(1) {
             return Err(NO_MEMORY);
@@ -214,7 +214,7 @@ impl Decision<'_, '_> {
                 }
                 count += 1;
                 if count > self.limits.configurations_max {
-                    return Err("there are too many ways to order what was open at once");
+                    return Err("there are too many ways to order concurrent operations");
                 }
                 self.try_one_more()?;
                 for next in self.steps_from(&one) {

@@ -129,14 +129,14 @@ impl Log {
             here.order_by_key(|(line, ..)| *line);
             if let [(line, value, record), (other_line, other, _), ..] = here[..] {
                 findings.add_gone(*offset, true, record.acknowledged > 0, || {
-                    format!("at offset {offset} is {value} in line {line} and {other} in line {other_line}")
+                    format!("offset {offset} holds {value} in line {line} and {other} in line {other_line}")
                 });
             } else if record.polled == 0 && last > *offset {
                 let line = record.acknowledged;
                 findings.add_gone(*offset, false, true, || {
                     format!(
-                        "{value} was acknowledged at offset {offset} in line {line}; nobody polled it, and somebody \
-                         offset {last}"
+                        "{value} was acknowledged at offset {offset} in line {line}; nobody polled it, although \
+                         offset {last} was polled"
                     )
                 });
             } else {

@@ -331,7 +331,7 @@ impl Objects {
         match self.states[state as usize] {
             State::One(number) => value(&number),
             State::Sum(sum) => sum.to_string(),
-            State::Unseen => "something that nobody sees".into(),
+            State::Unseen => "a value that is never read".into(),
             State::Grown { all, taken } => {
                 let pieces =
                     self.grown.back(all).take_while(|(_, _, before)| *before >= taken.length);
@@ -362,5 +362,5 @@ fn text(value: &Value) -> Arc<str> {
 }
 
 fn whole(number: &Value) -> Result<i64, String> {
-    number.as_i64().ok_or_else(|| format!("a counter has whole numbers, not {number}"))
+    number.as_i64().ok_or_else(|| format!("a counter needs whole numbers, not {number}"))
 }

@@ -72,7 +72,7 @@ impl Pairs {
             if let Some(before) = self.open.get(&process) {
                 let before = before.lines.0;
                 let reason = format!(
-                    "process {process} calls {f}, and its call in line {before} has not returned"
+                    "process {process} calls {f}, but its call in line {before} has not returned"
                 );
                 return Err((line, reason));
             }
@@ -91,11 +91,11 @@ impl Pairs {
             return Ok(None);
         }
         let Some(mut operation) = self.open.remove(&process) else {
-            return Err((line, format!("{f} of process {process} returns, and was never called")));
+            return Err((line, format!("{f} of process {process} returns, but was never called")));
         };
         if operation.f != f {
             let called = &operation.f;
-            return Err((line, format!("process {process} called {called}, and {f} returns")));
+            return Err((line, format!("process {process} called {called}, but {f} returns")));
         }
         operation.lines.1 = line;
         match phase {

@@ -40,7 +40,7 @@ impl Report {
             body.push_str(&lanes(number, &around));
             body.push_str(&table(number, &around));
         }
-        document("What clients were told", &body)
+        document("Client history", &body)
     }
 }
 
@@ -115,7 +115,8 @@ fn table(number: usize, around: &[Shown<'_>]) -> String {
              <td>{words}</td></tr>"
         )
     });
-    let heads = "<tr><th>place</th><th>called in line</th><th>returned in line</th><th>process</th><th>what</th></tr>";
+    let heads = "<tr><th>position</th><th>called in line</th><th>returned in \
+     line</th><th>process</th><th>operation</th></tr>";
     format!("<table>{heads}{}</table>", rows.collect::<String>())
 }
 

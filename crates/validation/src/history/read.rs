@@ -89,11 +89,12 @@ fn no_operation(text: &str) -> Problem {
     if Form::of(text) == Form::Log
         && let Some((_, number)) = text.lines().zip(1..).find(|(line, _)| is_event(line))
     {
-        let reason = "operations begin here, after something else; leave out the lines before it";
+        let reason = "operations begin here, after other text; remove the lines before it";
         return (number, reason.into());
     }
-    let expected = "expected are lines as `{:process 0, :type :invoke, :f :read}`, the same in JSON, or `0 :invoke :read`";
-    (1, format!("there is no operation in it: {expected}"))
+    let expected = "expected lines such as `{:process 0, :type :invoke, :f :read}`, the same in JSON, or `0 :invoke \
+     :read`";
+    (1, format!("no operations found: {expected}"))
 }
 
 /// Whether a character separates objects. The brackets of a list that contains all objects count too.
@@ -158,7 +159,7 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             // The parser counts lines from the start of this object.
             let words = why.to_string();
             let words = words.split(" at line ").next().unwrap_or_default();
-            (place.line + why.line().max(1) - 1, format!("it is not JSON as expected: {words}"))
+            (place.line + why.line().max(1) - 1, format!("unexpected JSON: {words}"))
         })?;
         let end = values.byte_offset();
         add(event(fields, place.line, equal::of_json)?, place.rest.len())?;
@@ -179,11 +180,11 @@ fn of_edn(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             Ok(None) => return Ok(()),
             Err(Invalid { left, reason }) => {
                 place.go_to(&place.rest[place.rest.len() - left..]);
-                return Err((place.line, format!("it is no EDN: {reason}")).into());
+                return Err((place.line, format!("invalid EDN: {reason}")).into());
             }
         };
         let Value::Object(fields) = value else {
-            let reason = format!("{value} is no operation: a map is expected");
+            let reason = format!("{value} is not an operation: expected a map");
             return Err((place.line, reason).into());
         };
         add(event(fields, place.line, Ok)?, place.rest.len())?;
@@ -220,7 +221,7 @@ fn of_log(line: &str, number: usize) -> Result<Option<Event>, Problem> {
     let Some(f) = words.next().and_then(|f| f.strip_prefix(':')) else { return Ok(None) };
     let after = f.as_ptr() as usize - line.as_ptr() as usize + f.len();
     let value = edn::read(&line[after..])
-        .map_err(|why| (number, format!("its value is no EDN: {}", why.reason)))?;
+        .map_err(|why| (number, format!("its value is not valid EDN: {}", why.reason)))?;
     let fields = [("process", process), ("type", &kind[1..]), ("f", f)];
     let mut fields: Map<String, Value> =
         fields.into_iter().map(|(name, value)| (name.to_owned(), value.into())).collect();
@@ -250,7 +251,7 @@ fn event(
         "fail" => Phase::Failed,
         "info" => Phase::Unknown,
         other => {
-            let reason = format!("its type is {other:?}, and none of invoke, ok, fail and info");
+            let reason = format!("its type is {other:?}; expected invoke, ok, fail or info");
             return Err((line, reason));
         }
     };
@@ -265,7 +266,7 @@ fn event(
         (key, value) = (of.take(), Some(inner.take()));
     }
     if value.is_none() && phase == Phase::Called && takes_a_value(&f) {
-        return Err((line, format!("{f} is called without a `value` (null is one, too)")));
+        return Err((line, format!("{f} is called without a `value` (null is allowed)")));
     }
     if f == "assign" && fields.get("seek-to-beginning?") == Some(&true.into()) {
         // The consumer starts again, so it keeps no position.

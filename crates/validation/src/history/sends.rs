@@ -166,9 +166,10 @@ impl Clients {
             return Ok(());
         }
         let line = operation.lines.1;
-        let polled = polled.as_object().ok_or("a poll returns values by log")?;
+        let polled = polled.as_object().ok_or("a poll must return values by log")?;
         for (log, values) in polled {
-            let values = values.as_array().ok_or("a poll returns a list of values for each log")?;
+            let values =
+                values.as_array().ok_or("a poll must return a list of values for each log")?;
             if !self.logs.contains_key(log) {
                 self.logs.insert(log.clone(), Log::default());
             }
@@ -180,7 +181,7 @@ impl Clients {
             let mut is_first = true;
             for value in values {
                 let (offset, value) = offset_and_value(value)
-                    .ok_or_else(|| format!("{value} is no [offset, value]"))?;
+                    .ok_or_else(|| format!("{value} is not an [offset, value] pair"))?;
                 if let Some(before) = before {
                     known.go_on(before, (offset, line), !is_first);
                 }

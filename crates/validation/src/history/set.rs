@@ -95,7 +95,8 @@ impl Sets {
             ("read", None) => Ok(None),
             ("read", Some(found)) if found.is_null() => Ok(Some(Act::Read(Vec::new()))),
             ("read", Some(found)) => {
-                let found = found.as_array().ok_or("a set is read as a set or a list")?;
+                let found =
+                    found.as_array().ok_or("a read of a set must return a set or a list")?;
                 // Ignore duplicates in a list.
                 let mut found: Vec<_> = found.iter().map(element).collect();
                 found.order();
@@ -170,7 +171,7 @@ impl Sets {
         if let Some((other, _)) = smaller.filter(is_beside).or(larger.filter(is_beside)) {
             let (called, returned) = operations[*other].lines;
             return Some(format!(
-                "all or nothing of what the read in lines {called} to {returned} has and this one has not"
+                "all or none of the elements that the read in lines {called} to {returned} has and this one lacks"
             ));
         }
         let has_own_size = smaller.is_none_or(|(_, other)| other.len() < found.len());

@@ -177,7 +177,7 @@ fn difference<S: Side>(
         Kind::OneOrigin => ("in the same epoch".to_owned(), String::new()),
         _ => (
             format!("at offset {offset}, which {} did not know to be committed", name(older)),
-            format!(": {} cuts its own off when it follows the other", name(older)),
+            format!(": {} truncates its log when it follows the other", name(older)),
         ),
     };
     let words = format!(

@@ -80,10 +80,10 @@ pub(super) fn read_batch(
     let smallest = match format {
         0 | 1 => 14,
         2 => HEADER_BYTES as i32 - 12,
-        _ => return Ok(Next::Nonsense("its format is none of 0, 1 and 2")),
+        _ => return Ok(Next::Nonsense("its format is not 0, 1 or 2")),
     };
     if base_offset < 0 || length < smallest {
-        return Ok(Next::Nonsense("its offset or its length makes no sense"));
+        return Ok(Next::Nonsense("its offset or its length is invalid"));
     }
     let mut left = length as usize + 12 - BEGINNING_BYTES;
     if format < 2 {
@@ -185,7 +185,7 @@ fn rest_is_zero(file: &mut impl Read, buffer: &mut [u8]) -> io::Result<Next> {
     loop {
         let bytes = fill(file, buffer)?;
         if buffer[..bytes].iter().any(|byte| *byte != 0) {
-            return Ok(Next::Nonsense("there is something behind zeros"));
+            return Ok(Next::Nonsense("data follows the zero padding"));
         }
         if bytes < buffer.len() {
             return Ok(Next::End);

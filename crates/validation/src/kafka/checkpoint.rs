@@ -21,20 +21,23 @@ fn lines(file: &Path) -> Result<Vec<String>, String> {
     let mut lines = text.lines();
     let version = lines.next().map(str::trim);
     if version != Some("0") {
-        return Err(format!("line 1: version 0 is known, not {:?}", version.unwrap_or_default()));
+        return Err(format!(
+            "line 1: unknown version {:?}; expected 0",
+            version.unwrap_or_default()
+        ));
     }
     let number: Option<usize> = lines.next().and_then(|line| line.trim().parse().ok());
-    let number = number.ok_or("line 2: there must be the number of lines")?;
+    let number = number.ok_or("line 2: expected the number of entries")?;
     let lines = lines.map(str::trim).filter(|line| !line.is_empty());
     let lines: Vec<_> = lines.map(str::to_owned).collect();
     if lines.len() != number {
-        return Err(format!("line 2: {number} lines are promised, and there are {}", lines.len()));
+        return Err(format!("line 2: {number} lines are declared, but there are {}", lines.len()));
     }
     Ok(lines)
 }
 
 fn bad_line(index: usize, line: &str, what: &str) -> String {
-    format!("line {}: {line:?} is no {what}", index + 3)
+    format!("line {}: {line:?} is not a valid {what}", index + 3)
 }
 
 /// The offset of each partition, by the name of its folder.

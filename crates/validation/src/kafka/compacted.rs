@@ -77,8 +77,8 @@ pub(super) fn compare(
     let missing = cleaning.missing.get();
     if missing > 0 && is_compacted.is_none() {
         let words = format!(
-            "replicas lack {missing} records that others have, and have later values of their keys: right if the topic \
-             is compacted, a loss if it is not; its settings are not in these folders"
+            "replicas lack {missing} records that others have, and have later values of their keys: correct if the \
+             topic is compacted, a loss if it is not; its settings are not in these folders"
         );
         outcome.findings.push(Finding::new(Kind::Compacted, words));
     }

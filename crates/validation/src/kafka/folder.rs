@@ -141,16 +141,18 @@ impl Folder {
         if let (Some(cluster), Some(known)) = (&self.cluster, &other.cluster)
             && cluster != known
         {
-            return Some(format!("is of cluster {cluster}, and {first} is of cluster {known}"));
+            return Some(format!(
+                "belongs to cluster {cluster}, but {first} belongs to cluster {known}"
+            ));
         }
         let node = self.node.filter(|node| other.node == Some(*node))?;
-        let both = format!("is of node {node}, as {first} is");
+        let both = format!("belongs to node {node}, as does {first}");
         if self.directory.is_some() && self.directory == other.directory {
-            return Some(format!("{both}, and of the same disk: leave one of them out"));
+            return Some(format!("{both}, and to the same disk: leave one of them out"));
         }
         let shared = self.partitions.iter().find(|partition| other.has(partition))?;
         Some(format!(
-            "{both}, and both have {shared}, which a broker has once: leave one of them out"
+            "{both}, and both have {shared}, which a broker can have only once: leave one of them out"
         ))
     }
 

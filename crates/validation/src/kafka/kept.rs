@@ -35,13 +35,15 @@ pub(super) fn check(
         (true, _) => "no replica has them any more".to_owned(),
         (false, []) => "no folder here has them: add those of the other brokers".to_owned(),
         (false, absent) => {
-            format!("no folder here has them: add those of the brokers {absent:?}, which may")
+            format!(
+                "no folder here has them: add those of the brokers {absent:?}, which may have them"
+            )
         }
     });
     if let Some(rescue) = former.iter().find(|replica| replica.report.end > end) {
         let ReplicaReport { broker, end, .. } = &rescue.report;
         words.push_str(&format!(
-            "; {broker}, which is no replica any more, has offsets up to {}: save its folder before it starts",
+            "; {broker}, which is no longer a replica, has offsets up to {}: save its folder before it starts",
             end - 1
         ));
     }
@@ -64,8 +66,8 @@ fn last_leader_lacks(
     let leader = replicas.iter().find(|replica| replica.node == Some(last_leader))?;
     let ReplicaReport { broker, end, high_watermark, .. } = &leader.report;
     let words = format!(
-        "{broker} led last and lacks {}: if it is elected again, the others cut off theirs. Save their \
-         folders before any broker starts",
+        "{broker} led last and lacks {}: if it is elected again, the others truncate their logs. Save their folders \
+         before any broker starts",
         offsets(*end, committed)
     );
     let has_lost_some = high_watermark.is_some_and(|high_watermark| high_watermark > *end);
@@ -84,8 +86,8 @@ pub(super) fn given_up(replicas: &[Replica<'_>]) -> Option<Finding> {
         };
         let other = replicas.iter().map(|replica| &replica.report).find(has_more)?;
         let words = format!(
-            "{} began epoch {epoch} at offset {start}, where {} has committed records of an earlier epoch: it cuts them \
-             off when it follows",
+            "{} began epoch {epoch} at offset {start}, where {} has committed records of an earlier epoch: it \
+             truncates them when it follows",
             leader.broker, other.broker
         );
         Some(Finding::new(Kind::CommittedBatches, words).at(start, []))
@@ -106,8 +108,8 @@ pub(super) fn absent(
     });
     let absent: Vec<_> = absent.map(|(name, _)| name).collect();
     let words = format!(
-        "{} partitions are in no folder, as {}, although the controller gave them to these brokers: add the other disks \
-         of the brokers (log.dirs)",
+        "{} partitions are in no folder, such as {}, although the controller assigned them to these brokers: add the \
+         other disks of the brokers (log.dirs)",
         absent.len(),
         absent.first()?
     );

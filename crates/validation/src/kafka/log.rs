@@ -98,7 +98,7 @@ impl Log {
                     return Ok(Read::Batch(batch, place));
                 }
                 Next::End => None,
-                Next::CutOff => Some("the file ends in the midst of a batch"),
+                Next::CutOff => Some("the file ends in the middle of a batch"),
                 Next::Nonsense(why) => Some(why),
             };
             // Damage hides the start of the next batch, so continue with the next segment.

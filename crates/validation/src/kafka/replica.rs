@@ -72,7 +72,7 @@ impl<'f> Replica<'f> {
         let start = log.as_ref().and_then(Log::start);
         if log.is_some() && start.is_none() {
             let words =
-                format!("{}: there is no segment, so this is no whole copy", path.display());
+                format!("{}: there is no segment, so this copy is incomplete", path.display());
             report.find(Kind::NoSegment, words);
         }
         let has_log = start.is_some();
@@ -130,7 +130,7 @@ impl<'f> Replica<'f> {
                 report.test(Kind::EpochFile);
                 if known != epoch {
                     let words = format!(
-                        "offset {offset} is of epoch {epoch}, and by leader-epoch-checkpoint of epoch {known}"
+                        "offset {offset} has epoch {epoch}, but leader-epoch-checkpoint gives epoch {known}"
                     );
                     found.push(at(Kind::EpochFile, words));
                 }
@@ -195,7 +195,7 @@ impl<'f> Replica<'f> {
         for Damage { offset, words, place } in std::mem::take(&mut self.damage) {
             let broker = &self.report.broker;
             let words =
-                format!("{broker}: {words}: the broker cuts its log off there when it starts");
+                format!("{broker}: {words}: the broker truncates its log there when it starts");
             self.report.note(Finding::new(Kind::DamagedEnd, words).at(offset, [place]));
         }
         self.check_end();
@@ -208,8 +208,8 @@ impl<'f> Replica<'f> {
         self.report.test(Kind::HighWatermark);
         if high_watermark > end {
             let words = format!(
-                "{broker}: the high watermark is {high_watermark}, and the log ends at {end}: it lost its end, as in a \
-                 power cut"
+                "{broker}: the high watermark is {high_watermark}, but the log ends at {end}: it lost its tail, as \
+                 in a power cut"
             );
             self.report.find(Kind::HighWatermark, words);
         }
@@ -244,9 +244,7 @@ impl Side for Replica<'_> {
                     }
                     self.count(&batch);
                     let offset = batch.base_offset;
-                    let words = format!(
-                        "the batch at offset {offset} is not what its checksum was made of"
-                    );
+                    let words = format!("the batch at offset {offset} does not match its checksum");
                     self.note_damage(offset, words, place);
                 }
                 Ok(Read::Damaged(why, place)) => {

@@ -165,7 +165,8 @@ impl Report {
                     )
                 };
                 let words = format!(
-                    "{broker}: there are batches of epoch {epoch}, and {last} is the last of the controller{why}"
+                    "{broker}: there are batches of epoch {epoch}, but {last} is the last epoch known to the \
+                     controller{why}"
                 );
                 replica.find(kind, words);
             }

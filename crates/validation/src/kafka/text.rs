@@ -46,7 +46,7 @@ impl Report {
             "undecided" => {
                 "undecided: these folders do not say whether records were lost\n".to_owned()
             }
-            "clean" => "clean: everything that was looked at holds\n".to_owned(),
+            "clean" => "clean: all checks that ran passed\n".to_owned(),
             _ => "nothing tested: no committed batch is in two of these folders\n".to_owned(),
         });
         text

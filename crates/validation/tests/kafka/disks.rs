@@ -40,7 +40,11 @@ fn two_copies_of_one_disk_are_refused() {
     let cluster = two_disks();
     assert_eq!(clash(&cluster), "");
     cluster.write(2, "meta.properties", "node.id=1\ndirectory.id=first\n");
-    assert!(clash(&cluster).contains("broker2: is of node 1, as "), "{}", clash(&cluster));
+    assert!(
+        clash(&cluster).contains("broker2: belongs to node 1, as does "),
+        "{}",
+        clash(&cluster)
+    );
     assert!(clash(&cluster).contains("the same disk"), "{}", clash(&cluster));
 }
 
@@ -56,7 +60,7 @@ fn folders_of_several_clusters_are_refused() {
     let cluster = Cluster::new(2);
     cluster.write(2, "meta.properties", "node.id=2\ncluster.id=another\n");
     assert!(
-        clash(&cluster).contains("broker2: is of cluster another, and "),
+        clash(&cluster).contains("broker2: belongs to cluster another, but "),
         "{}",
         clash(&cluster)
     );

@@ -82,7 +82,7 @@ fn a_partition_without_any_folder_is_no_clean_result() {
     cluster.write_log(1, CONTROLLER_LOG, &metadata::log(&values));
     assert_eq!(cluster.result(), ("undecided", vec![Kind::NotHere]));
     let text = cluster.report().to_text(false);
-    assert!(text.contains("1 partitions are in no folder, as payments-0"), "{text}");
+    assert!(text.contains("1 partitions are in no folder, such as payments-0"), "{text}");
     // Other brokers need not have the partition.
     let other = Partition { replicas: vec![8, 9], ..other };
     let values = [metadata::named_topic("payments", [8; 16]), other.value()];
@@ -101,7 +101,7 @@ fn a_former_replica_with_missing_records_is_named() {
     assign(&cluster, &[1, 2]);
     assert_eq!(cluster.result(), ("violated", vec![Kind::CommittedKept, Kind::HighWatermark]));
     let text = cluster.report().to_text(false);
-    assert!(text.contains("node 3, which is no replica any more, has offsets up to 5"), "{text}");
+    assert!(text.contains("node 3, which is no longer a replica, has offsets up to 5"), "{text}");
 }
 
 /// The follower fell behind the leader's log start, started again there, and was killed before saving its checkpoint.

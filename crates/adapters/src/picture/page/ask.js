@@ -26,7 +26,7 @@ async function ask(what, question = {}) {
     // The browser's message for a failed connection does not help users.
     if (error instanceof TypeError)
       throw new Error(
-        'highwater does not answer any more. Save the run as a scenario, start highwater ui again, and open it there.',
+        'highwater is not responding. Save the run as a scenario, start highwater ui again, and open it there.',
       );
     throw error;
   } finally {

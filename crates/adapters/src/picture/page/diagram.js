@@ -73,7 +73,7 @@ const LAYERS = {
   messages: (layout, rows, from, to) => {
     const { picture, yOf, height, geometry } = layout;
     const { drawn, left } = messagesBetween(layout, from, to);
-    byId('crowd').textContent = left === 0 ? '' : `${plural(left, 'more message')} on the way here`;
+    byId('crowd').textContent = left === 0 ? '' : `${plural(left, 'more message')} in flight here`;
     return drawn.map((message) => drawMessage(picture, message, yOf, height, geometry));
   },
   events: ({ picture, geometry }, rows, from, to) =>
@@ -85,8 +85,8 @@ const LAYERS = {
 function drawDiagram({ height, geometry }) {
   const title = 'Space-time diagram of the run';
   const text =
-    'One lane per actor, time downwards. The same is told by the list of operations beside it and, for the ' +
-    'chosen step, by the list of its events.';
+    'One lane per actor, time downwards. The same information is in the list of operations beside it and, for the ' +
+    'chosen step, in the list of its events.';
   return svg(
     'svg',
     { width: geometry.width, height, role: 'img', 'aria-labelledby': 'drawing-title drawing-text' },
@@ -170,7 +170,7 @@ function drawSpan(picture, { actor, look, value, from, to, peer }, { x }, top, b
   }
   if (look === 'slow') return svg('g', {}, line('slow', -11), said('slow'));
   const [hatched, words] =
-    look === 'cut' ? [box(6, 14), `no way to ${shown(picture.actors[peer])}`] : [box(26), 'cut off'];
+    look === 'cut' ? [box(6, 14), `no link to ${shown(picture.actors[peer])}`] : [box(26), 'cut off'];
   return svg('g', { class: 'cut' }, svg('rect', hatched), said(words));
 }
 
@@ -231,7 +231,7 @@ const FATES = {
   delivered: 'Delivered',
   rejected: 'Rejected',
   dropped: 'Lost',
-  flying: 'Still on its way at the end',
+  flying: 'In flight at the end',
 };
 
 function tip(fate, isDuplicated, x, y, angle) {

@@ -37,12 +37,12 @@ function drawLegends(picture) {
     [fates.has('delivered'), 'delivered', line('delivered')],
     [fates.has('rejected'), 'rejected', line('rejected')],
     [fates.has('dropped'), 'lost', line('dropped')],
-    [messages.some(({ arrivals }) => arrivals.length === 0), 'on its way at the end', line('flying')],
+    [messages.some(({ arrivals }) => arrivals.length === 0), 'in flight at the end', line('flying')],
     [messages.some(({ duplicated }) => duplicated), 'duplicated', line('delivered', true)],
-    [picture.cycle?.from <= picture.cycle?.to, 'again and again, for ever', loopBack(4, 14)],
+    [picture.cycle?.from <= picture.cycle?.to, 'repeats forever', loopBack(4, 14)],
     [
       main?.offset > 0,
-      `offset ${main?.offset}, which the evidence speaks of`,
+      `offset ${main?.offset}, named in the violation`,
       svg('g', { class: 'chip traced epoch-1' }, traced),
     ],
     [

@@ -234,7 +234,7 @@ function drawActors(picture, index) {
       names.map((name) => html('td', {}, values.get(name))),
     );
   });
-  return tableOf(`What is so of each actor after step ${index}`, [html('tr', {}, html('td'), heads)], rows);
+  return tableOf(`The state of each actor after step ${index}`, [html('tr', {}, html('td'), heads)], rows);
 }
 
 /** The table of a state: paths and values. */

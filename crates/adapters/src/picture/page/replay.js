@@ -333,7 +333,7 @@ function drawDetails() {
       ),
     ),
     changes.length === 0
-      ? html('p', { class: 'nothing' }, current === 0 ? 'Everything begins here.' : 'Nothing changed.')
+      ? html('p', { class: 'nothing' }, current === 0 ? 'Initial state.' : 'Nothing changed.')
       : html(
           'ul',
           { class: 'changes' },

@@ -137,7 +137,7 @@ function closeRun() {
     runs.splice(place, 0, closed);
     return showRun(closed);
   };
-  fill('said', html('p', {}, named(closed.name), ' is closed. ', button({ class: 'link', onclick: () => attempt(back) }, 'Take it back')));
+  fill('said', html('p', {}, named(closed.name), ' is closed. ', button({ class: 'link', onclick: () => attempt(back) }, 'Reopen')));
   return showRun(runs[Math.max(0, place - 1)]);
 }
 

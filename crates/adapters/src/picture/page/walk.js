@@ -55,7 +55,7 @@ async function lookAround() {
   isFocusWanted = false;
   drawChecks();
   byId('end').hidden = !here.can_be_left;
-  fill('end', run.hasEnded ? 'Go on instead' : 'Leave it to itself');
+  fill('end', run.hasEnded ? 'Continue stepping' : 'Run until idle');
   fill(
     'statements',
     here.statements.slice(0, 200).map((statement) => html('option', { value: statement })),
@@ -98,11 +98,11 @@ function drawOffers() {
   const left = offers.filter((offer) => !leads(offer)).length;
   fill('left', left > 0 && `also ${plural(left, 'operation')} that would be refused or change nothing`);
   byId('all').parentElement.hidden = left === 0;
-  const nothing = here.over ? `The run has ended: ${here.over}.` : 'Nothing can be done.';
+  const nothing = here.over ? `The run has ended: ${here.over}.` : 'No operation is possible.';
   fill(
     'offers',
     [...kinds].map(([kind, all]) => groupOf(kind, all)),
-    shown.length === 0 && html('p', { class: 'nothing' }, wanted ? 'Nothing like that can be done.' : nothing),
+    shown.length === 0 && html('p', { class: 'nothing' }, wanted ? 'No operation matches.' : nothing),
   );
 }
 
@@ -182,15 +182,15 @@ async function lookAhead(goal, states) {
     'ahead',
     goal === '' &&
       ahead.if_left !== '' &&
-      html('p', {}, span('bad', `Left to itself now: ✗ ${ahead.if_left} `), button({ onclick: show }, 'Show')),
+      html('p', {}, span('bad', `If run until idle: ✗ ${ahead.if_left} `), button({ onclick: show }, 'Show')),
     ahead.found ? foundInWords(ahead.found, step) : notFoundInWords(goal, states, ahead),
   );
 }
 
 function foundInWords({ take: places, words, what, is_at_the_end: isAtTheEnd }, step) {
   const isGoal = what === 'the goal';
-  if (places.length === 0) return [span('found', 'It is so here already.')];
-  const end = isAtTheEnd ? ', once it is left to itself' : '';
+  if (places.length === 0) return [span('found', 'This state already matches.')];
+  const end = isAtTheEnd ? ', after running until idle' : '';
   const where = `${isGoal ? 'There' : `✗ ${what}`}: in ${plural(places.length, 'more step')}${end}`;
   return [
     span(isGoal ? 'found' : 'bad', where),
@@ -206,10 +206,10 @@ function foundInWords({ take: places, words, what, is_at_the_end: isAtTheEnd }, 
 
 function notFoundInWords(goal, states, { is_exhausted: isExhausted, depth, states: seen, unheard }) {
   const what = goal === '' ? 'No new violation' : 'No such state';
-  const reach = isExhausted ? 'whatever is done from here' : `in ${plural(depth, 'more step')}`;
+  const reach = isExhausted ? 'on any path from here' : `in ${plural(depth, 'more step')}`;
   const unknown = unheard.map((word) => `“${word}”`).join(', ');
   return [
-    unheard.length > 0 && html('p', { class: 'broken' }, `Nothing was called ${unknown} in any of these states. `),
+    unheard.length > 0 && html('p', { class: 'broken' }, `Nothing is named ${unknown} in any of these states. `),
     `${what} ${reach}, of ${plural(seen, 'state')}. `,
     !isExhausted &&
       states < AHEAD_MAX &&
@@ -272,7 +272,7 @@ function buildWalk(models) {
       saver,
       tool('undo', '↶ Undo', 'u', () => goBack('past', 'future')),
       tool('redo', '↷ Redo', 'r', () => goBack('future', 'past')),
-      tool('end', 'Leave it to itself', 'e', ended),
+      tool('end', 'Run until idle', 'e', ended),
       tool('close', '✕ Close', '', closeRun),
     ),
     html('div', { id: 'said', role: 'alert' }),
@@ -286,7 +286,7 @@ function buildWalk(models) {
   const form = html(
     'form',
     { class: 'goal' },
-    html('label', { for: 'goal' }, 'Find a way to'),
+    html('label', { for: 'goal' }, 'Find a path to'),
     goal,
     html('datalist', { id: 'statements' }),
     html('button', {}, 'Find'),
@@ -305,7 +305,7 @@ function buildWalk(models) {
     html(
       'section',
       { class: 'next', 'aria-labelledby': 'next-title' },
-      html('div', { class: 'title' }, html('h2', { id: 'next-title' }, 'What can happen here'), filter),
+      html('div', { class: 'title' }, html('h2', { id: 'next-title' }, 'Possible steps'), filter),
       html('div', { id: 'offers', class: 'scroll' }),
       html('label', { class: 'soft' }, all, ' ', html('span', { id: 'left' })),
       form,
@@ -330,11 +330,11 @@ async function saveAs(form, ending) {
 
 /** The keys of this page, in addition to those of all runs. */
 const KEYS = {
-  n: [() => byId('offers').querySelector('button')?.focus(), 'what can happen here'],
+  n: [() => byId('offers').querySelector('button')?.focus(), 'possible steps'],
   u: [() => byId('undo').click(), 'undo'],
   r: [() => byId('redo').click(), 'redo'],
-  e: [() => byId('end').hidden || byId('end').click(), 'leave the model to itself, or go on'],
-  '/': [() => byId('goal').focus(), 'find a way'],
+  e: [() => byId('end').hidden || byId('end').click(), 'run until idle, or continue stepping'],
+  '/': [() => byId('goal').focus(), 'find a path'],
 };
 
 function onWalkKey(event) {

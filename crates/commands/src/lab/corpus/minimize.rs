@@ -58,7 +58,7 @@ impl Minimize {
                     Coverage { is_violated: true, .. } => {
                         exit = exit.and(Exit::Violated);
                         left_alone.push(format!(
-                            "{}: violates something; see highwater corpus to-scenario --shrink",
+                            "{}: violates an invariant; see highwater corpus to-scenario --shrink",
                             file.display()
                         ));
                     }
@@ -90,7 +90,7 @@ impl Minimize {
             inputs.iter().map(|input| input.operations.len()).sum::<usize>()
         };
         let mut text = format!(
-            "{} inputs with {} operations -> {} inputs with {} operations, which cover the same: {} features\n",
+            "{} inputs with {} operations -> {} inputs with {} operations, with the same coverage: {} features\n",
             taken.len(),
             operations(&taken),
             minimized.len(),

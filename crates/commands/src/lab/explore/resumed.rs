@@ -31,8 +31,8 @@ pub(in crate::lab) fn with_model_of(
     }
     match &given.model {
         Some(typed) if typed != there => Err(Failed::from(format!(
-            "--model: {folder} belongs to the model {there}, not {typed}; leave --model out, or begin anew in another \
-             folder"
+            "--model: {folder} belongs to the model {there}, not {typed}; leave --model out, or start again in \
+             another folder"
         ))),
         _ => Ok(ModelArguments { model: Some(there.to_owned()), ..given }),
     }
@@ -49,10 +49,7 @@ pub(in crate::lab) fn configured<M: Checked>(
         None => model,
         Some(origin) => origin.configure(model).map_err(|bad| {
             let name = bad.name;
-            Failed::from(format!(
-                "--resume: {name}: {}; this program cannot go on with it",
-                bad.reason
-            ))
+            Failed::from(format!("--resume: {name}: {}; this program cannot resume it", bad.reason))
         })?,
     };
     given.configure(model)

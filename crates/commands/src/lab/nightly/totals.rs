@@ -81,7 +81,10 @@ fn read(file: &PathBuf) -> Option<Totals> {
         Ok(bytes) => bytes,
         Err(why) if why.kind() == ErrorKind::NotFound => return None,
         Err(why) => {
-            error(&format!("{}: cannot be read, so a new one is begun: {why}", file.display()));
+            error(&format!(
+                "{}: cannot be read, so the totals restart from zero: {why}",
+                file.display()
+            ));
             return None;
         }
     };
@@ -89,11 +92,14 @@ fn read(file: &PathBuf) -> Option<Totals> {
         Ok(totals) if totals.format == FORMAT => Some(totals),
         Ok(totals) => {
             let format = totals.format;
-            error(&format!("{}: unknown format {format:?}, so a new one is begun", file.display()));
+            error(&format!(
+                "{}: unknown format {format:?}, so the totals restart from zero",
+                file.display()
+            ));
             None
         }
         Err(why) => {
-            error(&format!("{}: damaged, so a new one is begun: {why}", file.display()));
+            error(&format!("{}: damaged, so the totals restart from zero: {why}", file.display()));
             None
         }
     }

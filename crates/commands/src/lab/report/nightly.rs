@@ -64,7 +64,7 @@ fn read(file: &Path) -> Result<NightlyResult, ScenarioError> {
     };
     if result.format != NIGHTLY_FORMAT {
         let format = &result.format;
-        return refused("format", format!("unknown format {format:?}; known is {NIGHTLY_FORMAT}"));
+        return refused("format", format!("unknown format {format:?}; expected {NIGHTLY_FORMAT}"));
     }
     if let Some((place, reason)) = result.nonsense() {
         return refused(&place, reason);

@@ -71,8 +71,9 @@ pub(super) fn serve(
 /// A random key of 128 bits.
 fn token() -> Result<String, Failed> {
     let mut token = [0; 16];
-    getrandom::fill(&mut token)
-        .map_err(|error| Failed::from(format!("the system has no randomness: {error}")))?;
+    getrandom::fill(&mut token).map_err(|error| {
+        Failed::from(format!("cannot get random bytes from the system: {error}"))
+    })?;
     Ok(token.iter().map(|byte| format!("{byte:02x}")).collect())
 }
 

@@ -66,7 +66,7 @@ impl BlockFile {
         match self.file.try_lock() {
             Err(TryLockError::WouldBlock) => Err(CheckpointError::new(
                 &self.path,
-                "in use by an exploration that is running; wait for its end, or give another folder",
+                "in use by a running exploration; wait until it ends, or give another folder",
             )),
             // Some file systems have no locks.
             Ok(()) | Err(TryLockError::Error(_)) => Ok(()),

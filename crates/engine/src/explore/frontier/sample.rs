@@ -32,7 +32,7 @@ impl Frontier<'_> {
                 let mut hits = piece.of_states.iter().chain(&piece.of_operations);
                 let new = hits.find(|hit| !known.contains(&hit.property)).map(|hit| {
                     let property = hit.property.name();
-                    format!("{property} is violated after {level} operations, and was not")
+                    format!("{property} is violated after {level} operations, but was not before")
                 });
                 difference = difference.or(piece.unsound).or(new);
                 reached.extend(piece.again);
@@ -41,7 +41,7 @@ impl Frontier<'_> {
         }
         let reached = self.deliver_fingerprints(reached)?;
         if !self.have_been_visited(&reached)? {
-            let why = "some states of its later levels lead to states to which they did not lead";
+            let why = "some states of its later levels have new successors";
             difference.get_or_insert(why.into());
         }
         Ok(difference)

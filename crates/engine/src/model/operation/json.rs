@@ -65,7 +65,9 @@ impl<N> FromJson<N> {
         };
         let name = match json.get(KIND) {
             Some(Value::String(name)) => name,
-            Some(_) => return Err(BadOperation::new(KIND, "the name of an operation is a text")),
+            Some(_) => {
+                return Err(BadOperation::new(KIND, "the name of an operation must be a string"));
+            }
             None => return Err(BadOperation::new("", format!("missing field {KIND:?}"))),
         };
         let kind = O::kinds().iter().position(|known| known == name).ok_or_else(|| {

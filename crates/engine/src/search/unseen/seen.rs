@@ -198,7 +198,7 @@ impl TryFrom<String> for Seen {
                 _ => None,
             };
             let (behaviour, sighting) =
-                parsed.ok_or_else(|| format!("{word:?} is no behaviour, as in 8105:2a,17"))?;
+                parsed.ok_or_else(|| format!("{word:?} is not a behaviour such as 8105:2a,17"))?;
             seen.add_one(behaviour, sighting);
         }
         Ok(seen)

@@ -77,7 +77,8 @@ pub(in crate::validate) struct History {
     #[arg(long, value_name = "VALUE", value_parser = value, allow_hyphen_values = true)]
     initial: Option<Value>,
 
-    /// Read every value as a pair of key and value, like Jepsen's independent keys [default: if all are pairs]
+    /// Read every value as `[key value]`, like Jepsen's independent keys [default: if a read is called with
+    /// `[key nil]`]
     #[arg(long, conflicts_with = "no_keys")]
     keys: bool,
 
@@ -134,7 +135,7 @@ impl History {
     fn of_objects(&self, model: Model) -> Result<(String, Value, &'static str), Failed> {
         if self.initial.is_some() && !model.is_register() {
             return Err(Failed::from(
-                "only a register can begin with a value: leave out --initial",
+                "only a register can have an initial value: leave out --initial",
             ));
         }
         let mut question = Question::new(model);
@@ -166,10 +167,10 @@ impl History {
         let model = self.model.to_possible_value();
         let model = model.as_ref().map_or("", |model| model.get_name());
         if self.html.is_some() {
-            return Err(Failed::from(format!("there is no page of --model {model}")));
+            return Err(Failed::from(format!("--html does not support --model {model}")));
         }
         if self.keys || self.no_keys || self.initial.is_some() {
-            let options = "--keys, --no-keys and --initial are not for --model";
+            let options = "--keys, --no-keys and --initial do not apply to --model";
             return Err(Failed::from(format!("{options} {model}")));
         }
         Ok(())
@@ -187,7 +188,7 @@ impl History {
         if let Some(logs) = logs {
             return Ok((logs.to_text(), logs.to_json(), logs.verdict()));
         }
-        let why = "memory does not suffice for it";
+        let why = "not enough memory";
         let mut json = Logs::default().to_json();
         (json["verdict"], json["why"]) = ("undecided".into(), why.into());
         Ok((format!("undecided: {why}\n"), json, "undecided"))

@@ -93,19 +93,19 @@ impl TraceCommand {
         if fit.states >= self.max_states {
             "--max-states is reached"
         } else {
-            "the memory that it may use is full (--max-memory)"
+            "the memory limit is reached (--max-memory)"
         }
     }
 
     fn fit(&self, lab: &Lab, traces: &[Trace]) -> Result<Option<Fit>, Failed> {
         let Some(model) = &self.against else { return Ok(None) };
         let [trace] = traces else {
-            let why = "--against takes one FILE: it matters in what order things happened";
+            let why = "--against takes one FILE: it needs the order of all events";
             return Err(Failed::from(why));
         };
         let failed = |out: &Path, why: String| Failed::from(format!("{}: {why}", out.display()));
         if let Some(out) = self.scenario_out.as_deref().filter(|out| out.exists()) {
-            return Err(failed(out, "is there already; choose another name".into()));
+            return Err(failed(out, "already exists; choose another name".into()));
         }
         let fit = lab.fit_within(model, trace, self.max_states, self.max_memory)?;
         if let (Some(out), Ending::Fits(found)) = (&self.scenario_out, &fit.ending) {

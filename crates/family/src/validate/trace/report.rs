@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 use std::path::PathBuf;
 
 const SEVERAL: &str = "\
-In what order things happened on different nodes is not known for certain: checked is what must hold in any order.
-One file in which all of them wrote is checked for everything.
+The order of events across nodes is uncertain, so only order-independent invariants are checked.
+To check all invariants, let all nodes write to one file.
 ";
 
 /// A line of a trace, with a remark.

@@ -53,7 +53,7 @@ pub fn decode(bytes: &[u8]) -> Result<Scenario<IsrModel>, String> {
     if let Some(version) = bytes.first().filter(|&&version| version != FUZZ_INPUT_VERSION) {
         let read = FUZZ_INPUT_VERSION;
         return Err(format!(
-            "its version is {version}, and this version of highwater reads {read}"
+            "its version is {version}, but this version of highwater reads {read}"
         ));
     }
     let (header, records) = bytes.split_first_chunk::<HEADER>().ok_or_else(|| {
@@ -189,7 +189,7 @@ fn fields(
 ) -> Result<[u8; RECORD - 1], String> {
     let place = |node: NodeId| node.index() as u8;
     let mut key = |key| match number_of(key, keys) as u8 {
-        KEYS.. => Err(format!("key: more than {KEYS} keys, the most that a fuzz input can say")),
+        KEYS.. => Err(format!("key: more than {KEYS} keys, the most that a fuzz input can encode")),
         number => Ok(number),
     };
     Ok(match *operation {
@@ -230,7 +230,7 @@ fn place_in<T: PartialEq>(all: &[T], value: &T) -> u8 {
 fn small(field: &str, number: u64, max: u8) -> Result<u8, String> {
     let byte = u8::try_from(number).ok().filter(|&byte| byte <= max);
     byte.ok_or_else(|| {
-        format!("{field}: {number} is beyond {max}, the most that a fuzz input can say")
+        format!("{field}: {number} is beyond {max}, the most that a fuzz input can encode")
     })
 }
 
@@ -238,7 +238,7 @@ fn header(settings: &Settings) -> Result<[u8; HEADER], String> {
     let Rules { guards, hw, reads } = settings.rules;
     let unusual = [("hw", hw != Hw::default()), ("reads", reads != Reads::default())];
     if let Some((field, _)) = unusual.into_iter().find(|(_, is_so)| *is_so) {
-        return Err(format!("{field}: a fuzz input can say only what is usual"));
+        return Err(format!("{field}: a fuzz input can encode only the default"));
     }
     let off = guards.taken_away().fold(0_u32, |off, guard| off | 1 << guard as u32);
     let [low, middle, high, _] = off.to_le_bytes();

@@ -13,9 +13,7 @@ pub(super) fn wrong(transactions: &Transactions, orders: &Orders) -> Vec<Found> 
         if let Some((one, other)) = order.split {
             let name = &transactions.lists[number as usize].name;
             examples.add(Anomaly::IncompatibleOrder, &[one, other], || {
-                format!(
-                    "T1 and T2 read list {name}, and neither read is the beginning of the other"
-                )
+                format!("T1 and T2 read list {name}, and neither read is a prefix of the other")
             });
         }
     }
@@ -138,7 +136,7 @@ impl<'t> Reader<'t> {
         }
         if known.is_some_and(|known| !known.fits(values)) {
             examples.add(Anomaly::Internal, &[me], || {
-                format!("T1 read list {name} and found something else than it had read and appended before")
+                format!("T1 read list {name} and the result contradicts its own earlier reads and appends")
             });
         }
     }

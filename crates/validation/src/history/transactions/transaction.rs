@@ -81,7 +81,7 @@ impl Transactions {
             None => (Fate::Unknown, input, lines.0),
         };
         let steps = steps.as_array().ok_or_else(|| {
-            let expected = "expected is a transaction as [[:append x 1] [:r y nil]]";
+            let expected = "expected a transaction such as [[:append x 1] [:r y nil]]";
             (line, format!("{f} has the value {steps}: {expected}"))
         })?;
         let number = self.all.len() as u32;
@@ -120,7 +120,8 @@ impl Transactions {
                     });
                     let value = &known.values[value as usize];
                     return Err(format!(
-                        "{value} is appended to list {name}, as {before} did: only different values tell who was first"
+                        "{value} is appended to list {name}, as {before} did: values must be unique to determine the \
+                         order of appends"
                     ));
                 }
                 *append = Some(Append { transaction: number, is_last: true });
@@ -132,7 +133,9 @@ impl Transactions {
                     Value::Null => &[][..],
                     Value::Array(values) => values,
                     _ => {
-                        return Err(format!("a read of list {name} returned {value}, and no list"));
+                        return Err(format!(
+                            "a read of list {name} returned {value}, which is not a list"
+                        ));
                     }
                 };
                 let values = values.iter().map(|value| known.number(value)).collect();

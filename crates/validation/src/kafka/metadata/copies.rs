@@ -56,7 +56,7 @@ pub(in crate::kafka) fn read(folders: &[Folder]) -> io::Result<Option<Registry>>
         } else {
             registry.note_gap(
                 best.start,
-                "there is no snapshot of what came before, so partitions are known from their next full record on",
+                "there is no snapshot of earlier metadata, so partitions are known from their next full record on",
             );
         }
     }

@@ -62,14 +62,13 @@ impl Registry {
         self.transaction = None;
         for (words, times) in std::mem::take(&mut self.notes) {
             let more = if times > 1 { format!(" ({times} times)") } else { String::new() };
-            let words =
-                format!("{words}{more}: it was passed over, and what it changed is not known here");
+            let words = format!("{words}{more}: it was skipped, so its changes are unknown");
             self.findings.push(Finding::new(Kind::NotRead, words));
         }
         if let Some((first, times)) = self.sole_elections.take() {
             let words = format!(
-                "{times} times the only replica of a partition was elected after its broker had crashed (first {first}): \
-                 what its disk had lost then is lost"
+                "{times} times the only replica of a partition was elected after its broker had crashed (first \
+                 {first}): any records that its disk lost in the crash are gone"
             );
             self.findings.push(Finding::new(Kind::SoleReplica, words));
         }
@@ -86,7 +85,7 @@ impl Registry {
                 Read::End => return Ok(()),
                 // A controller truncates its log here when it starts.
                 Read::Batch(..) | Read::Damaged(..) => {
-                    self.note_gap(end, "it is damaged from here on, and read no further");
+                    self.note_gap(end, "it is damaged from here on, so the rest is skipped");
                     return Ok(());
                 }
             };
@@ -275,8 +274,8 @@ impl Registry {
                     let again =
                         if nobody && led_last == Some(leader) { "led last, and " } else { "" };
                     let words = format!(
-                        "{name}: {leader} was elected, which {again}was neither in the ISR {:?} nor eligible {:?}: an \
-                         unclean election, which may have lost what was committed",
+                        "{name}: {leader} was elected, which {again}was neither in the ISR {:?} nor eligible {:?}: \
+                         an unclean election, which may have lost committed records",
                         before.isr, before.eligible
                     );
                     self.find(at, Kind::CleanElection, &words);
