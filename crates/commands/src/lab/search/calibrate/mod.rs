@@ -14,6 +14,7 @@ use crate::search::{CONFIDENCE, Source, Unseen};
 use crate::text::counted;
 use serde::Serialize;
 use serde_json::json;
+use std::ops::RangeInclusive;
 use truth::{Sample, Truth};
 
 /// Default number of sequences in a calibrated search.
@@ -118,29 +119,36 @@ impl Search {
             searches,
             sequences,
             unseen,
-            at_least: mean(&|one| one.said.at_least),
-            at_most: mean(&|one| one.said.at_most),
+            at_least: mean(&|one| *one.interval().start()),
+            at_most: mean(&|one| *one.interval().end()),
             held: mean(&|one| f64::from(u8::from(one.holds()))),
             halved_to: (before > 0.0).then(|| after / before),
             possible: possible.as_ref().map(|all| all.len() as u64),
             never_seen: possible
                 .map(|all| all.iter().filter(|&&one| !truth.seen.contains(one)).count() as u64),
-            unseen_at_most: truth.said().at_most,
+            unseen_at_most: truth.unseen_at_most(),
         })
     }
 }
 
 /// A search's estimate of its unseen share, and the true share according to the large sample.
 struct Compared {
-    said: Unseen,
+    /// `None` if the search has seen too many behaviours.
+    estimate: Option<Unseen>,
     unseen: f64,
     /// The unseen share after the extension, which should halve it; `None` if the search was not extended.
     later: Option<f64>,
 }
 
 impl Compared {
+    /// Without an estimate, any share is possible.
+    fn interval(&self) -> RangeInclusive<f64> {
+        self.estimate.as_ref().map_or(0.0..=1.0, |estimate| estimate.at_least..=estimate.at_most)
+    }
+
+    /// Whether there is an estimate, and its interval contains the truth.
     fn holds(&self) -> bool {
-        (self.said.at_least..=self.said.at_most).contains(&self.unseen)
+        self.estimate.is_some() && self.interval().contains(&self.unseen)
     }
 }
 
@@ -151,14 +159,14 @@ fn compare<M: Checked, S: Source<M>>(
     goes_on: bool,
 ) -> Compared {
     let mut seen = sample.seen::<M>(0..sequences);
-    let said = truth::said(&seen, sequences);
+    let estimate = seen.unseen(sequences);
     let unseen = truth.unseen_by(&seen);
-    let later = goes_on.then(|| {
-        let more = said.halved_by.min(sequences * CONTINUED_TIMES);
+    let later = estimate.as_ref().filter(|_| goes_on).map(|estimate| {
+        let more = estimate.halved_by.min(sequences * CONTINUED_TIMES);
         seen.add(&sample.seen::<M>(sequences..sequences + more));
         truth.unseen_by(&seen)
     });
-    Compared { said, unseen, later }
+    Compared { estimate, unseen, later }
 }
 
 /// A table with a line for each model.
@@ -194,4 +202,15 @@ fn text(rows: &[Calibration]) -> String {
         counted(first.sequences, "sequence"),
         missed.collect::<String>(),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_estimate_bounds_nothing_and_counts_as_wrong() {
+        let compared = Compared { estimate: None, unseen: 0.5, later: None };
+        assert_eq!((compared.interval(), compared.holds()), (0.0..=1.0, false));
+    }
 }

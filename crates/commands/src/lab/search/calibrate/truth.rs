@@ -3,7 +3,7 @@
 use crate::lab::interrupt;
 use crate::model::Checked;
 use crate::parallel;
-use crate::search::{Campaign, Seen, Source, Stop, Unseen};
+use crate::search::{Campaign, Seen, Source, Stop};
 use highwater_invariants::Selection;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -73,15 +73,8 @@ impl Truth {
         is_new.iter().filter(|&&is_new| is_new).count() as f64 / self.sequences as f64
     }
 
-    /// The sample's own estimate.
-    pub(super) fn said(&self) -> Unseen {
-        said(&self.seen, self.sequences)
+    /// The sample's own upper bound for its unseen share; 1 if there are too many behaviours for an estimate.
+    pub(super) fn unseen_at_most(&self) -> f64 {
+        self.seen.unseen(self.sequences).map_or(1.0, |estimate| estimate.at_most)
     }
-}
-
-/// The estimate from this number of sequences. With too many behaviours no estimate is possible, and the result is an
-/// empty interval, which counts as wrong.
-pub(super) fn said(seen: &Seen, sequences: u64) -> Unseen {
-    let nothing = Unseen { estimate: 1.0, at_least: 1.0, at_most: 0.0, halved_by: 0 };
-    seen.unseen(sequences).unwrap_or(nothing)
 }
