@@ -12,6 +12,8 @@ use std::collections::BTreeSet;
 const CANDIDATES: usize = 32;
 /// Number of consecutive useless sequences after which the generator counts as exhausted.
 const IDLE_MAX: u32 = 10_000;
+/// The limit before the first useful sequence of a cluster. It is lower, because most such sequences have faults.
+const IDLE_AT_FIRST_MAX: u32 = 1_000;
 
 /// Draws and selects scenarios.
 pub(super) struct Choice<'h> {
@@ -52,6 +54,9 @@ impl<'h> Choice<'h> {
         let Some(source) = &self.hunt.source else { return };
         let mut idle = 0;
         while self.candidates.len() < CANDIDATES && idle < IDLE_MAX && (self.hunt.go_on)() {
+            if idle == IDLE_AT_FIRST_MAX && self.known.is_empty() && self.hunt.is_cluster() {
+                return;
+            }
             let drawn = source.draw_carefully(self.hunt.seed, self.index);
             self.index += 1;
             idle += 1;
