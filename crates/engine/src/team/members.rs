@@ -57,7 +57,8 @@ impl Workers {
         self.threads
     }
 
-    /// Creates timely's communication layer.
+    /// Creates timely's communication layer. Inline for the same reason as `run_all`.
+    #[inline]
     pub(super) fn communication(
         self,
         watch: &Arc<Watch>,
@@ -125,6 +126,7 @@ pub(super) struct Member {
 }
 
 impl Member {
+    #[inline]
     pub(super) fn new(
         mut allocator: Allocator,
         watch: Arc<Watch>,

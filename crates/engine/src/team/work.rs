@@ -48,6 +48,8 @@ enum Failed {
     Lost(Lost),
 }
 
+/// Inline, so that the caller compiles the generic code of `timely`: commands do that without slow optimizations.
+#[inline]
 fn run_all(workers: Workers, work: Work) -> Result<Vec<Thing>, Failed> {
     let Workers { threads, patience, ref addresses, ref ways, .. } = workers;
     let sockets = ways.iter().flatten().filter_map(|way| way.try_clone().ok()).collect();
