@@ -68,10 +68,11 @@ fn a_state_takes_few_bytes() {
     let mut dice = Dice::new(3, 0);
     for (bits, bytes) in [(48, 5), (64, 7), (128, 15)] {
         let mut table = Table::new(bits);
-        for _ in 0..1_000_000 {
-            let fingerprint = Fingerprint::from_words(random(&mut dice), random(&mut dice), bits);
-            let expected = table.bytes_with(1);
-            table.insert(fingerprint);
+        for _ in 0..100_000 {
+            let expected = table.bytes_with(10);
+            for _ in 0..10 {
+                table.insert(Fingerprint::from_words(random(&mut dice), random(&mut dice), bits));
+            }
             assert!(table.bytes() <= expected);
         }
         assert!((0.62..=0.875).contains(&table.load()), "{}", table.load());
