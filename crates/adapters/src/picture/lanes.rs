@@ -1,5 +1,6 @@
 //! Draws a picture in the terminal: one lane for each actor, time runs downwards.
 
+use crate::model::notable_answer;
 use crate::panel::{EventKind, Look, Tone};
 use crate::picture::parts::NOTHING_MORE;
 use crate::picture::wrap::{columns, wrap};
@@ -79,11 +80,8 @@ impl<'p> Lanes<'p> {
             let number = step.number.map_or("·".into(), |number| number.to_string());
             let is_again = self.picture.cycle().is_some_and(|cycle| cycle.contains(&index));
             let number = if is_again { format!("∞ {number}") } else { number };
-            let answer = if step.answer.is_empty() || step.answer == "done" {
-                String::new()
-            } else {
-                format!(" ─ {}", step.answer)
-            };
+            let answer =
+                notable_answer(&step.answer).map_or(String::new(), |answer| format!(" ─ {answer}"));
             self.across(&number, BOLD, &format!("{}{answer}", step.words));
         }
         for event in &step.events {

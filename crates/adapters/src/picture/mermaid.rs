@@ -1,5 +1,6 @@
 //! Exports a picture as a Mermaid sequence diagram, for READMEs, issues and wikis.
 
+use crate::model::notable_answer;
 use crate::panel::{EventKind, Fate, Message};
 use crate::picture::parts::NOTHING_MORE;
 use crate::picture::{Event, Picture, State, Step};
@@ -66,10 +67,8 @@ impl Diagram<'_> {
     fn draw(&mut self, index: usize, step: &Step, before: &State, after: &State) {
         if self.picture.is_in_full(index) {
             let number = step.number.map_or(String::new(), |number| format!("{number}. "));
-            let answer = match step.answer.as_str() {
-                "" | "done" => String::new(),
-                answer => format!(" → {answer}"),
-            };
+            let answer =
+                notable_answer(&step.answer).map_or(String::new(), |answer| format!(" → {answer}"));
             self.note(&format!("{number}{}{answer}", step.words));
             for (event, number) in step.events.iter().zip(self.events..) {
                 self.event(event, number);

@@ -1,6 +1,6 @@
 //! Finds rules that would have prevented a violation, the step where they matter, and their effect there.
 
-use crate::model::Checked;
+use crate::model::{Checked, notable_answer};
 use crate::panel::{Difference, EventKind};
 use crate::picture::{Picture, RemedyPicture, State};
 use crate::run::{Remedy, Verdict, caught, remedies};
@@ -99,7 +99,7 @@ impl Picture {
             let actor = event.actor.map_or("", |actor| &self.actors[actor]);
             format!("{actor} {}", self.words_of(event)).trim().to_owned()
         });
-        let answer = (!["", "done"].contains(&&*step.answer)).then(|| step.answer.clone());
+        let answer = notable_answer(&step.answer).map(str::to_owned);
         Told {
             events: answer.into_iter().chain(events).collect(),
             facts: self.news(before, after),

@@ -57,7 +57,7 @@ pub use footprint::{Footprint, Places};
 pub use identity::{Identity, Words};
 pub(crate) use name::name_of;
 pub use operation::{BadOperation, Class, Kind, Operation, rows};
-pub use outcome::Outcome;
+pub use outcome::{Outcome, notable_answer};
 pub use parameter::{BadParameter, Parameter, Scope};
 pub use rule::Rule;
 
@@ -389,7 +389,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// The kind of an answer in a few words, for statistics.
     fn answer_in_short(answer: &Self::Answer) -> &'static str {
         let _ = answer;
-        "done"
+        outcome::DONE
     }
 
     /// An answer as text, on one line.

@@ -25,3 +25,12 @@ impl<A> Outcome<A> {
         matches!(self, Self::Halted(_))
     }
 }
+
+/// The default text of an answer.
+pub(super) const DONE: &str = "done";
+
+/// The text of an answer, unless it is empty or the default: reports omit those.
+#[doc(hidden)]
+pub fn notable_answer(answer: &str) -> Option<&str> {
+    (!matches!(answer, "" | DONE)).then_some(answer)
+}

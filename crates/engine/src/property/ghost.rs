@@ -1,6 +1,6 @@
 //! Checks a list of properties.
 
-use crate::model::{Checked, Model, Outcome, Places, Words};
+use crate::model::{Checked, Model, Outcome, Places, Words, notable_answer};
 use crate::property::monitor::Watching;
 use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
 use highwater_invariants::{Evidence, Findings, PropertyId, Selection, Violation};
@@ -200,8 +200,8 @@ fn step_in_words<M: Model>(property: &Property<M>, model: &M, step: &Transition<
     let operation = model.operation_in_words(step.operation);
     let answer = model.answer_in_words(step.answer);
     let words = property.words.map(|words| format!(": {}", words(model, step.after)));
-    // As in pictures, the default answer is omitted.
-    let answer = if answer == "done" { String::new() } else { format!(" answered {answer}") };
+    let answer =
+        notable_answer(&answer).map_or(String::new(), |answer| format!(" answered {answer}"));
     format!("{operation}{answer}{}", words.unwrap_or_default())
 }
 

@@ -2,7 +2,7 @@
 
 use crate::wal::prelude::*;
 
-/// Offers the kinds of these operations on every node, to search for other sequences of them.
+/// Offers for a search for similar sequences. Network faults are included only if `operations` has one.
 pub(super) fn like(operations: &[Op]) -> Offers {
     let is_of_network = |it: &Op| OF_NETWORK >> it.kind().0 & 1 != 0;
     let left_out = if operations.iter().any(is_of_network) { 0 } else { OF_NETWORK };
