@@ -1,4 +1,4 @@
-//! A complete model in thirty lines: a counter that should never exceed its limit.
+//! A complete model in 35 lines: a counter that should never exceed its limit.
 
 use highwater::prelude::*;
 

@@ -23,7 +23,7 @@ fn a_clean_search_says_what_it_is_worth() {
     let clean = highwater(&CLEAN, 0);
     clean.stdout(
         contains("\nfewer than 0.10 % of such sequences violate an invariant (95 % confidence)\n")
-            .and(contains("\nunseen behaviour: in "))
+            .and(contains("\nunseen behaviour: expected in "))
             .and(contains(" % of further sequences; ")),
     );
     // A search this short tests nothing.

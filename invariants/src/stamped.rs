@@ -5,11 +5,11 @@ use std::fmt;
 use std::ops::{Deref, DerefMut};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A value that is copied over another only if the two may differ.
+/// A wrapper that skips copying a value if the destination is known to be equal.
 ///
-/// Before an engine tries an operation on a state, it copies this state over the previous result. Most parts of the two
-/// are already equal. A copy gets the same unique stamp as its original, and mutable access removes the stamp. So
-/// values with the same stamp are equal.
+/// An engine tries each operation on a scratch copy of a state, then overwrites the copy with the original again. Most
+/// parts of the two are already equal. A copy gets the same unique stamp as its original, and mutable access removes
+/// the stamp. So values with the same stamp are equal.
 ///
 /// The digest of the value is cached too, so that encoding a state costs only as much as its changes.
 pub struct Stamped<T> {

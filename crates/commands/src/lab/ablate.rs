@@ -22,7 +22,7 @@ use std::path::PathBuf;
 /// Disable each rule in turn, and show which invariant needs it
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Prints a matrix: for each rule and invariant, the fewest operations found that violate the invariant without the rule.
+Prints a matrix of disabled rules and violated invariants. Each cell is the length of the shortest counterexample found.
 0: even without operations, the write that tests recovery fails.
 
 Exit code 0 if every rule is needed by some invariant, 1 if one is not, 2 for bad input or if an invariant is violated

@@ -24,7 +24,7 @@ pub enum Course {
     /// To the end.
     #[default]
     AsModel,
-    /// The system followed the model to the end, and its state is wrong even if no client notices.
+    /// The system reached the same wrong state as the model. Clients may not notice.
     Wrong(String),
     /// Until its state differed from the model's.
     Differs(String),
@@ -63,7 +63,7 @@ pub struct Stage {
     pub differs: Option<String>,
 }
 
-/// Maximum number of violations in a text: a fault may hit many logs alike.
+/// The report shows at most this many violations, because one fault may cause the same violation in many logs.
 const SHOWN_MAX: usize = 5;
 
 /// A run of a scenario on a real system.

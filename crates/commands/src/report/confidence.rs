@@ -79,7 +79,7 @@ impl UnseenResult {
         };
         let more = self.halved_by;
         format!(
-            "unseen behaviour: in {share} of further sequences; {more} more would halve this share"
+            "unseen behaviour: expected in {share} of further sequences; {more} more sequences would halve this share"
         )
     }
 }
@@ -120,7 +120,7 @@ mod tests {
             confidence.text(&["recovery".into()]),
             "fewer than 0.30 % of such sequences violate an invariant (95 % confidence); \
              NOT TESTED: recovery\n\
-             unseen behaviour: in 1.1 % to 4.0 % of further sequences; 700 more would halve this share\n"
+             unseen behaviour: expected in 1.1 % to 4.0 % of further sequences; 700 more sequences would halve this share\n"
         );
         let unknown = Confidence::of(1_000, &Seen::default(), None).text(&[]);
         assert!(unknown.ends_with(

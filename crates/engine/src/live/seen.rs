@@ -1,4 +1,5 @@
-//! Observations of states whose successors have no numbers yet. They are saved as bytes, so that a run can be resumed.
+//! The result of expanding a state: the liveness conditions that hold in the state, and its outgoing steps. The state's
+//! successors have no index in the graph yet. Each result is saved as bytes, so that a run can be resumed.
 
 use crate::live::found::Identity;
 
@@ -28,7 +29,7 @@ pub(super) struct Next {
     pub operation: u32,
     /// Like [`Edge::fair`](super::graph::Edge::fair).
     pub fair: u64,
-    /// Whether a limit ends the run after it, so that its future is unknown.
+    /// Whether a limit ends the run after this step, so that later steps are unknown.
     pub is_halted: bool,
 }
 

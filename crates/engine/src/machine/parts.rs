@@ -1,8 +1,8 @@
 //! Optional abilities of a [`StateMachine`], each with its own trait.
 //!
-//! [`model!`](crate::declare_model!) detects which of these traits its type implements. It reads a constant of
-//! [`Probe`], which exists if the trait is implemented. Otherwise the same name is found in [`Without`], where it is
-//! `None`.
+//! [`model!`](crate::declare_model!) detects which of these traits its type implements. For each trait, the macro reads
+//! a constant of [`Probe`]. That constant exists only if the type implements the trait. If not, the compiler falls back
+//! to the constant of the same name in [`Without`], which is `None`.
 
 use crate::machine::StateMachine;
 use crate::model::{Footprint, Words};
@@ -47,7 +47,8 @@ pub trait Reducible: StateMachine {
     fn footprint(&self, state: &Self::State, operation: &Self::Operation) -> Footprint;
 }
 
-/// A state machine in which something grows forever, such as a log, but whose future depends only on a part of it.
+/// A state machine with data that grows forever, such as a log. Only a part of that data affects what the machine can
+/// do next.
 pub trait Recurring: StateMachine {
     /// Writes the identity of `state` for liveness checks: see
     /// [`Model::identify_future`](crate::model::Model::identify_future).

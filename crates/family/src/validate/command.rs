@@ -21,8 +21,8 @@ Stop each broker, and copy every folder in its log.dirs. Pass these copies, and 
 Folders with the same node.id count as disks of one broker. Nothing in them is changed. docs/real-clusters.md explains
 every finding.
 
-Exit code 0 if the replicas agree, 1 if not, 2 if a folder is not a broker's or two cannot be checked together, 3 if
-there was nothing to compare or the folders do not show whether records were lost.
+Exit code 0 if the replicas agree, 1 if not, 2 if a folder belongs to no broker or if the folders cannot be checked
+together, 3 if there was nothing to compare or the folders do not show whether records were lost.
 
 Examples:
   highwater validate kafka broker1/data broker2/data broker3/data

@@ -47,7 +47,7 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         .usually(HW[0]),
         Parameter::choice(
             "reads",
-            "A leader serves linearizable reads while its log ends at its HW (`settled`), once it has committed an entry of its epoch (`own-epoch`), or always (`below-hw`)",
+            "When a leader serves linearizable reads: while its log ends at its HW (`settled`), once it has committed an entry of its epoch (`own-epoch`), or always (`below-hw`)",
             READS,
             |model: &IsrModel| READS[model.settings.rules.reads as usize],
             |model, name| {
@@ -68,7 +68,7 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         "max_delay" = offers.delay_ticks_max in 1..=64, "Longest delay by `delay_message`",
             of(Scope::Offers), in_units_of("ticks");
         "max_backlog" = offers.backlog_max in 1..=Offers::ANY_BACKLOG,
-            "Block writes while N leader entries are not safely applied on all replicas, to keep states \
+            "Block writes while N entries are still unapplied or at risk on some replica, to keep states \
              finite",
             of(Scope::Offers), in_units_of("entries"), usually(Offers::ANY_BACKLOG);
     });

@@ -32,7 +32,8 @@ properties! {
         if |_, state| state.promises.has_read => |_, state| !state.promises.has_read_old;
 }
 
-/// Accepted QUORUM writes and all accepted writes before them, except those that a promotion was allowed to lose.
+/// All accepted writes, up to the last accepted QUORUM write. Omits writes that may be lost because a standby was
+/// promoted.
 fn quorum_writes(state: &WalGroup) -> impl Iterator<Item = &Accepted> {
     state.promises.accepted.iter().filter(|write| write.is_quorum)
 }

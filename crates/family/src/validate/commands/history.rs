@@ -77,12 +77,12 @@ pub(in crate::validate) struct History {
     #[arg(long, value_name = "VALUE", value_parser = value, allow_hyphen_values = true)]
     initial: Option<Value>,
 
-    /// Read every value as `[key value]`, like Jepsen's independent keys [default: if a read is called with
-    /// `[key nil]`]
+    /// Treat every value as `[key value]`, like Jepsen's independent keys (automatic if a read is invoked with `[key
+    /// nil]`)
     #[arg(long, conflicts_with = "no_keys")]
     keys: bool,
 
-    /// Read no value as a pair of key and value
+    /// Never treat a value as `[key value]`
     #[arg(long)]
     no_keys: bool,
 
