@@ -102,10 +102,10 @@ impl<'w, M: Checked> Walk<'w, M> {
             let taken = *going_on.get(dice.below(going_on.len() as u32) as usize)?;
             let After { node, violates, seen, .. } = after.into_iter().nth(taken).flatten()?;
             let writes = self.footprints[taken].writes;
-            let taken = self.in_words(taken);
             self.holds.retain(|holds| !holds.meet(writes));
             let is_new = violates || seen.or(self.seen) != self.seen;
             if let Some(holds) = self.holds.first().filter(|_| is_new) {
+                let taken = self.in_words(taken);
                 return Some(format!(
                     "{taken} violates a property, or reaches a state that one asks for, although the model declares \
                      that one of {holds:?} must be written first; the operation is declared to write {writes:?}"
@@ -148,7 +148,7 @@ impl<'w, M: Checked> Walk<'w, M> {
             }
             self.footprints[one] = now;
             if after[one].is_none() {
-                self.waits[one].push(now.waits_for);
+                remember(&mut self.waits[one], now.waits_for);
             } else if let Some(waits) = self.waits[one].first() {
                 return Some(format!(
                     "{} applies, although it was declared to wait until one of {waits:?} is written, and none was",
@@ -156,7 +156,8 @@ impl<'w, M: Checked> Walk<'w, M> {
                 ));
             }
         }
-        self.holds.push(self.space.model.holds_until(&self.node.state, self.reduction.selection));
+        let holds = self.space.model.holds_until(&self.node.state, self.reduction.selection);
+        remember(&mut self.holds, holds);
         None
     }
 
@@ -205,6 +206,13 @@ impl<'w, M: Checked> Walk<'w, M> {
     }
 }
 
+/// Adds a declaration, unless it repeats the last one.
+fn remember(declared: &mut Vec<Places>, places: Places) {
+    if declared.last() != Some(&places) {
+        declared.push(places);
+    }
+}
+
 /// The indices of the operations after which an exploration continues.
 fn going_on<M: Checked>(after: &[Option<After<M>>]) -> Vec<usize> {
     let goes_on = |one: &usize| after[*one].as_ref().is_some_and(|after| after.goes_on);
@@ -213,7 +221,11 @@ fn going_on<M: Checked>(after: &[Option<After<M>>]) -> Vec<usize> {
 
 /// The reachability properties that were satisfied.
 fn seen<M: Checked>(model: &M, findings: &Findings) -> Selection {
+    let reachable = model.must_be_seen();
+    if reachable == Selection::NONE {
+        return reachable;
+    }
     let came_up = |property: &PropertyId| findings.tested[property.index()] > 0;
     let properties: Vec<_> = model.properties().into_iter().filter(came_up).collect();
-    Selection::of(&properties).and(model.must_be_seen())
+    Selection::of(&properties).and(reachable)
 }
