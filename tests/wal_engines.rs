@@ -106,7 +106,7 @@ fn impossible_parameters_are_refused_with_a_reason() {
     let model = WalModel::default();
     for (operation, words) in [
         (r#"{"op":"promote","node":"node-4"}"#, "there is no node 4: nodes are numbered 1 to 3"),
-        (r#"{"op":"promote","node":"node-01"}"#, "none of node-1 to node-8"),
+        (r#"{"op":"promote","node":"node-01"}"#, "not one of node-1 to node-8"),
         (r#"{"op":"cut_link","node":"node-1","peer":"node-1"}"#, "no link to itself"),
         (r#"{"op":"write","key":"k0","ack":"ALL_ISR"}"#, "unknown variant `ALL_ISR`"),
     ] {

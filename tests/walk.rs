@@ -67,7 +67,7 @@ fn ten_thousand_offers_have_their_effects() {
 #[test]
 fn operations_that_are_not_offered_are_refused() {
     let file = ScenarioFile::new(Scenario::new(Counter, Vec::new()));
-    assert!(going_on(&file, None, &[10_001]).unwrap_err().contains("place 10001"));
+    assert!(going_on(&file, None, &[10_001]).unwrap_err().contains("index 10001"));
     assert!(going_on(&file, Some(1), &[]).unwrap_err().contains("operation 1"));
     let three = going_on(&file, None, &[1, 2, 3]).unwrap();
     assert_eq!(three.scenario.operations.len(), 3);
