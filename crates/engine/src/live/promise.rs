@@ -111,7 +111,7 @@ pub(super) fn questions<M: Lively>(model: &M, state: &M::State) -> u64 {
         assert!(
             question::<M>(M::PROMISES.len()) <= 32,
             "liveness properties can cover at most 32 objects in total"
-        )
+        );
     };
     let (mut bits, mut place) = (0, 0);
     for promise in M::PROMISES {
