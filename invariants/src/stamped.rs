@@ -15,8 +15,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 pub struct Stamped<T> {
     value: T,
     digest: Digest,
-    /// 0 if there is none. Atomic, because several threads may copy a value at once. If each assigns a stamp, the last
-    /// one remains, and the other copies count as different.
+    /// 0 if there is none. Atomic, because several threads may copy a value at once. If each thread gives the original
+    /// a new stamp, the original keeps the last stamp. Copies with an earlier stamp then count as different from the
+    /// original.
     stamp: AtomicU64,
 }
 

@@ -16,7 +16,7 @@ pub trait Drawn: StateMachine {
         Legend::default()
     }
 
-    /// Draws a state. `panel` still contains the previous one.
+    /// Draws a state. On entry, `panel` contains the picture of the previous state.
     fn draw(&self, state: &Self::State, panel: &mut Panel);
 
     /// Reports the effects of `operation`, such as messages between nodes. `state` is the state before it.

@@ -415,7 +415,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         Legend::default()
     }
 
-    /// Draws a state. `panel` still contains the previous one.
+    /// Draws a state. On entry, `panel` contains the picture of the previous state.
     fn draw(&self, state: &Self::State, panel: &mut Panel) {
         panel.tell(state);
     }
