@@ -7,9 +7,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A wrapper that skips copying a value if the destination is known to be equal.
 ///
-/// An engine tries each operation on a scratch copy of a state, then overwrites the copy with the original again. Most
-/// parts of the two are already equal. A copy gets the same unique stamp as its original, and mutable access removes
-/// the stamp. So values with the same stamp are equal.
+/// An engine tries each operation on a scratch copy of a state, then overwrites the copy with the original again. An
+/// operation changes few parts of the state, so most parts need not be copied again. A copy gets the same unique stamp
+/// as its original, and mutable access removes the stamp. So values with the same stamp are equal.
 ///
 /// The digest of the value is cached too, so that encoding a state costs only as much as its changes.
 pub struct Stamped<T> {

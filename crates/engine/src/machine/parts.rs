@@ -16,7 +16,7 @@ pub trait Drawn: StateMachine {
         Legend::default()
     }
 
-    /// Draws a state. On entry, `panel` contains the picture of the previous state.
+    /// Draws a state. On entry, `panel` is empty or contains the picture of an earlier state.
     fn draw(&self, state: &Self::State, panel: &mut Panel);
 
     /// Reports the effects of `operation`, such as messages between nodes. `state` is the state before it.

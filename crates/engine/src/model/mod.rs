@@ -415,7 +415,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         Legend::default()
     }
 
-    /// Draws a state. On entry, `panel` contains the picture of the previous state.
+    /// Draws a state. On entry, `panel` is empty or contains the picture of an earlier state.
     fn draw(&self, state: &Self::State, panel: &mut Panel) {
         panel.tell(state);
     }

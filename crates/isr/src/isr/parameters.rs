@@ -68,8 +68,8 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         "max_delay" = offers.delay_ticks_max in 1..=64, "Longest delay by `delay_message`",
             of(Scope::Offers), in_units_of("ticks");
         "max_backlog" = offers.backlog_max in 1..=Offers::ANY_BACKLOG,
-            "Block writes while N entries are still unapplied or at risk on some replica, to keep states \
-             finite",
+            "Block writes while the leader has N entries that some replica has not applied or could lose, \
+             to keep states finite",
             of(Scope::Offers), in_units_of("entries"), usually(Offers::ANY_BACKLOG);
     });
     all

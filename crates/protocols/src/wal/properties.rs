@@ -32,8 +32,8 @@ properties! {
         if |_, state| state.promises.has_read => |_, state| !state.promises.has_read_old;
 }
 
-/// All accepted writes, up to the last accepted QUORUM write. Omits writes that may be lost because a standby was
-/// promoted.
+/// All accepted writes, up to the last accepted QUORUM write. Omits writes that were lost when an asynchronous standby
+/// was promoted, because the protocol allows that loss.
 fn quorum_writes(state: &WalGroup) -> impl Iterator<Item = &Accepted> {
     state.promises.accepted.iter().filter(|write| write.is_quorum)
 }
