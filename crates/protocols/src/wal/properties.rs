@@ -32,8 +32,8 @@ properties! {
         if |_, state| state.promises.has_read => |_, state| !state.promises.has_read_old;
 }
 
-/// All accepted writes, up to the last accepted QUORUM write. Omits writes that were lost when an asynchronous standby
-/// was promoted, because the protocol allows that loss.
+/// All accepted writes, up to the last accepted QUORUM write. Promoting an asynchronous standby is allowed to lose
+/// writes, so writes lost that way are omitted.
 fn quorum_writes(state: &WalGroup) -> impl Iterator<Item = &Accepted> {
     state.promises.accepted.iter().filter(|write| write.is_quorum)
 }
