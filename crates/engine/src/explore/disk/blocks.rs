@@ -125,6 +125,14 @@ impl BlockFile {
     }
 }
 
+impl Drop for BlockFile {
+    /// Closing the file is not enough: a child process that another thread is starting has a copy of the descriptor,
+    /// which would keep the lock.
+    fn drop(&mut self) {
+        let _ = self.file.unlock();
+    }
+}
+
 fn seed(path: &Path, digest: u64) -> u64 {
     xxh3_64_with_seed(crate::files::name_of(path).as_bytes(), digest)
 }
@@ -151,6 +159,20 @@ fn read_exact_at(file: &File, mut content: &mut [u8], mut start: u64) -> std::io
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_lock_ends_with_its_owner_despite_inherited_descriptors() {
+        let folder = tempfile::tempdir().unwrap();
+        let create = || BlockFile::create(folder.path().join("one"), 5);
+        let owner = create().unwrap();
+        let _inherited = owner.file.try_clone().unwrap();
+        // Twice, because a refused attempt must not release the lock.
+        for _ in 0..2 {
+            assert!(create().unwrap_err().to_string().contains("in use"));
+        }
+        drop(owner);
+        create().unwrap();
+    }
 
     #[test]
     fn damaged_blocks_are_detected() {
