@@ -172,28 +172,33 @@ fn upward_dependencies_are_found_in_every_form() {
 }
 
 /// Rooms in which the methods of one type fill several files, which may depend on each other.
-const OF_ONE_TYPE: [&str; 8] =
-    ["async_primary", "isr", "kip", "kraft", "lab", "model", "raft", "wal"];
+const OF_ONE_TYPE: [&str; 7] = ["async_primary", "isr", "kip", "kraft", "model", "raft", "wal"];
 
 /// Dependencies between the files of a room, through their modules or the exports of `mod.rs`.
 fn arrows_within(room: &str) -> BTreeMap<String, BTreeSet<String>> {
-    let files = files(&folder_of(room).unwrap());
-    let name = |file: &Path| file.file_stem().unwrap().to_str().unwrap().to_owned();
+    let folder = folder_of(room).unwrap();
+    let files = files(&folder);
+    // A subfolder counts as part of the module with its name.
+    let name = |file: &Path| {
+        let first = file.strip_prefix(&folder).unwrap().iter().next().unwrap();
+        Path::new(first).file_stem().unwrap().to_str().unwrap().to_owned()
+    };
     let (root, others): (Vec<_>, Vec<_>) = files.iter().partition(|(file, _)| name(file) == "mod");
     let given_away = root.iter().flat_map(|(_, code)| paths_after(code, "pub use "));
     let given_away: BTreeMap<_, _> = given_away.map(|(file, name)| (name, file)).collect();
-    let of_file = |(file, code): &&(PathBuf, String)| {
+    let mut arrows: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for (file, code) in others {
         let code = code.split("#[cfg(test)]").next().unwrap();
         let named = paths_after(code, &format!("crate::{room}::")).into_iter();
         // `crate::room::file::Name`, or `crate::room::Name`.
-        let named = named.filter_map(|(first, second)| match given_away.get(&first) {
-            Some(file) => Some(file.clone()),
-            None if first.is_empty() => given_away.get(&second).cloned(),
-            None => Some(first),
+        let named = named.map(|(first, second)| match given_away.get(&first) {
+            Some(file) => file.clone(),
+            None if first.is_empty() => given_away.get(&second).cloned().unwrap_or(second),
+            None => first,
         });
-        (name(file), named.filter(|named| *named != name(file)).collect())
-    };
-    others.iter().map(of_file).collect()
+        arrows.entry(name(file)).or_default().extend(named.filter(|named| *named != name(file)));
+    }
+    arrows
 }
 
 /// The names that paths after `before` import, each preceded by the first part of its path. That part is empty if a

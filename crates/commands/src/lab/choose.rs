@@ -11,12 +11,13 @@ use crate::lab::nightly::Nightly;
 use crate::lab::options::{Base, ModelArguments, ModelOption, options, with_model_options};
 use crate::lab::parse::with_whole_lists;
 use crate::lab::play::{self, Play};
+use crate::lab::registry::AnyCommand;
 use crate::lab::replay::Replay;
 use crate::lab::report::Report;
 use crate::lab::search::Search;
 use crate::lab::shrink::Shrink;
 use crate::lab::ui::Ui;
-use crate::lab::{AnyCommand, Exit, Failed, Lab};
+use crate::lab::{Exit, Failed, Lab};
 use crate::text::program;
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
@@ -83,7 +84,7 @@ fn clap(
         .after_help(AFTER_HELP)
         .subcommand(own(new("search", Search::augment_args), Base::Usual)?)
         .subcommand(own(new("explore", Explore::augment_args), Base::Explored)?);
-    if lab.guests.iter().any(|guest| guest.is_lively()) {
+    if lab.guests.iter().any(AnyGuest::is_lively) {
         command = command.subcommand(own(new("live", Live::augment_args), Base::Explored)?);
     }
     command = command
@@ -107,7 +108,7 @@ fn clap(
             named(PLAY)
         });
     }
-    if lab.guests.iter().any(|guest| guest.golden().is_some()) {
+    if lab.guests.iter().any(|guest| guest.golden.is_some()) {
         command = command.subcommand(new("conform", Conform::augment_args));
     }
     let added = |one: &dyn AnyCommand| {
@@ -130,7 +131,7 @@ fn asks_for_help(error: &clap::Error) -> bool {
 /// options.
 fn help(lab: &Lab, arguments: &[OsString]) -> Result<Exit, Failed> {
     let named = named_in(arguments).and_then(|name| lab.guest_named(name));
-    let shown = named.or(lab.guests.first().map(|first| &**first));
+    let shown = named.or(lab.guests.first());
     let options = options(lab, shown.map(AnyGuest::name));
     let command = lab.helpful(clap(lab, &options, arguments, Extent::Whole)?);
     let command = match shown {
@@ -175,9 +176,9 @@ pub(super) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
         "search" => parsed::<Search>(matches).of(lab, &given),
         "explore" => parsed::<Explore>(matches).of(lab, given),
         "live" => parsed::<Live>(matches).of(lab, given),
-        "ablate" => given.guest(lab)?.ablate(&parsed(matches), &given),
+        "ablate" => parsed::<Ablate>(matches).run(given.guest(lab)?, &given),
         "corpus" => parsed::<Corpus>(matches).of(lab, &given),
-        "nightly" => given.guest(lab)?.nightly(&parsed(matches), &given, lab),
+        "nightly" => parsed::<Nightly>(matches).run(given.guest(lab)?, &given, lab),
         "replay" => parsed::<Replay>(matches).run(lab),
         PLAY => parsed::<Play>(matches).run(lab, matches, given),
         "ui" => parsed::<Ui>(matches).run(lab, &given),

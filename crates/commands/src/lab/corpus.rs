@@ -55,7 +55,7 @@ impl Corpus {
     pub(super) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         match &self.command {
             Command::Convert(command) => command.run(lab),
-            _ => given.guest(lab)?.corpus(self, given),
+            _ => self.run(given.guest(lab)?, given),
         }
     }
 

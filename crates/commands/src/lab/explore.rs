@@ -160,7 +160,7 @@ impl Explore {
     /// Explores the selected model.
     pub(super) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
         let given = resumed::with_model_of(self.resume.as_deref(), lab, given)?;
-        given.guest(lab)?.explore(self, &given)
+        self.run(given.guest(lab)?, &given)
     }
 
     pub(super) fn run<M: Checked>(

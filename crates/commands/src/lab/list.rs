@@ -75,7 +75,7 @@ impl List {
                 ));
             }
             let unknown = || Failed::from(format!("--model: {}", lab.unknown_model(name)));
-            let rows = lab.guest_named(name).ok_or_else(unknown)?.rows(what);
+            let rows = rows_of(lab.guest_named(name).ok_or_else(unknown)?, what);
             // Every model has a list of rules, though it may be empty.
             if rows.is_empty() && matches!(what, What::Variants | What::Profiles) {
                 let what = format!("{what:?}").to_lowercase();
@@ -99,7 +99,7 @@ fn nothing_to_list() -> Failed {
 fn merged(lab: &Lab, what: What) -> Vec<Row> {
     let mut rows: Vec<(Row, Vec<usize>)> = Vec::new();
     for (model, guest) in lab.guests.iter().enumerate() {
-        for row in guest.rows(what) {
+        for row in rows_of(guest, what) {
             match rows.iter_mut().find(|(known, _)| *known == row) {
                 Some((_, of)) => of.push(model),
                 None => rows.push((row, vec![model])),
@@ -139,7 +139,7 @@ fn only_with<M: Checked>(model: &M, is_so: impl Fn(&M) -> bool) -> Option<String
 }
 
 /// The rows that a model contributes to a list.
-pub(super) fn rows<M: Checked>(guest: &Guest<M>, what: What) -> Vec<Row> {
+fn rows_of<M: Checked>(guest: &Guest<M>, what: What) -> Vec<Row> {
     let model = &guest.model;
     let facts = model.facts();
     let row = |name: &'static str, statement: &str| Row { name, statement: statement.to_owned() };

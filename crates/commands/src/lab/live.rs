@@ -86,7 +86,7 @@ impl Live {
     /// Checks the selected model.
     pub(super) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
         let given = with_model_of(self.resume.as_deref(), lab, given)?;
-        given.guest(lab)?.live(self, &given)
+        self.run(given.guest(lab)?, &given)
     }
 
     pub(super) fn run<M: Checked>(

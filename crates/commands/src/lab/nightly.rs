@@ -92,7 +92,7 @@ impl Nightly {
             targets: guest.targets,
             replay: &|file| {
                 let scenario = lab.read(file)?;
-                let picture = scenario.picture(scenario.usual());
+                let picture = Picture::of(&scenario);
                 Ok(Replayed {
                     is_as_expected: picture.is_as_expected(),
                     text: picture.text(TEXT_WIDTH),
@@ -135,7 +135,7 @@ impl Nightly {
             let (Some(file), Some(scenario)) = (&finding.file, &finding.scenario) else { continue };
             let path = Path::new(file);
             let scenario = lab.parse(path, scenario.to_string().as_bytes())?;
-            let picture = Picture { file: file.clone(), ..scenario.picture(scenario.usual()) };
+            let picture = Picture { file: file.clone(), ..Picture::of(&scenario) };
             let stem = path.file_stem().unwrap_or_default().to_string_lossy();
             let page = format!("findings/{stem}.html");
             pages.add(self.out.join(&page), &picture.html())?;

@@ -1,9 +1,10 @@
 //! Options shared by several commands: the model, its parameters, and the properties to check.
 
+use crate::any::AnyModel;
 use crate::lab::any::AnyGuest;
 use crate::lab::help::WHAT;
 use crate::lab::{Failed, Lab, parse};
-use crate::model::{Checked, Scope, without};
+use crate::model::{Checked, Model, Parameter, Scope, without};
 use crate::run::NO_PANIC;
 use crate::scenario::property_named;
 use crate::text::expected;
@@ -72,12 +73,37 @@ const WITHOUT: &str = "without";
 
 /// The parameters of all models as options; with help for one model, if `shown` names one.
 pub(super) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
-    let is_shown = |guest: &dyn AnyGuest| Some(guest.name()) == shown;
+    let is_shown = |guest: &AnyGuest| Some(guest.name()) == shown;
     // The shown model comes first, because models share options, and the first one provides the help.
-    let (first, others): (Vec<_>, Vec<_>) =
-        lab.guests.iter().map(|guest| &**guest).partition(|guest| is_shown(*guest));
+    let (first, others): (Vec<_>, Vec<_>) = lab.guests.iter().partition(|guest| is_shown(guest));
     let guests = first.into_iter().chain(others);
-    guests.flat_map(|guest| guest.options(is_shown(guest))).collect()
+    guests.flat_map(|guest| options_of(guest, is_shown(guest))).collect()
+}
+
+/// A model's parameters as options, with their help if `is_shown`.
+fn options_of(guest: &AnyGuest, is_shown: bool) -> Vec<ModelOption> {
+    let explored = is_shown.then(|| guest.model.for_exploration());
+    let option = |one: Parameter<AnyModel>| ModelOption {
+        name: one.option(),
+        model: guest.model.name(),
+        choices: one.choices(),
+        scope: one.scope(),
+        help: explored.as_ref().map(|explored| OptionHelp {
+            words: with_choices(one.help(), one.choices()),
+            heading: format!("Options of {}", guest.family()),
+            defaults: [&guest.model, &guest.strict, explored].map(|model| one.in_words(model)),
+        }),
+    };
+    guest.model.own_parameters().into_iter().map(option).collect()
+}
+
+/// An option's help. Its choices are appended, unless the help mentions them all.
+fn with_choices(help: &str, choices: &[&str]) -> String {
+    if choices.iter().all(|choice| help.contains(choice)) {
+        help.to_owned()
+    } else {
+        format!("{help}: {}", choices.join(" or "))
+    }
 }
 
 /// Adds `--model`, `--without`, and the model `options` that apply to this command. Equal parameters of several
@@ -100,7 +126,7 @@ pub(super) fn with_model_options(
     let mut command = command.arg(model);
     let taken: Vec<_> =
         command.get_arguments().filter_map(Arg::get_long).map(str::to_owned).collect();
-    if lab.guests.iter().any(|guest| guest.has_rules()) {
+    if lab.guests.iter().any(AnyGuest::has_rules) {
         let without = Arg::new(WITHOUT)
             .long(WITHOUT)
             .value_name("RULES")
@@ -201,10 +227,9 @@ impl ModelArguments {
     }
 
     /// The selected model.
-    pub(super) fn guest<'l>(&self, lab: &'l Lab) -> Result<&'l dyn AnyGuest, Failed> {
+    pub(super) fn guest<'l>(&self, lab: &'l Lab) -> Result<&'l AnyGuest, Failed> {
         let Some(name) = &self.model else {
-            let first = lab.guests.first().ok_or_else(|| Failed::from("there is no model"))?;
-            return Ok(&**first);
+            return lab.guests.first().ok_or_else(|| Failed::from("there is no model"));
         };
         lab.guest_named(name)
             .ok_or_else(|| Failed::from(format!("--model: {}", lab.unknown_model(name))))

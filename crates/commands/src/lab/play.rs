@@ -2,12 +2,14 @@
 
 mod generated;
 
+use crate::lab::any::{AnyGuest, AnyScenario};
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
-use crate::lab::{Exit, Failed, Lab, interrupt};
-use crate::plan::answers;
+use crate::lab::{Exit, Failed, Lab, System, interrupt};
+use crate::plan::{Plan, Unplayable, answers};
 use crate::play::{Manner, Played, Request, Trouble, Verdict, play_in};
+use crate::run::run;
 use crate::scenario::{ScenarioError, ScenarioFile};
 use crate::text::{shell_quoted, typed};
 use clap::{Arg, ArgMatches, Args};
@@ -18,17 +20,6 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
-
-/// A system with a built-in driver. It adds an option to `play`, whose value is the folder of the system.
-#[derive(Clone, Copy, Debug)]
-pub struct System {
-    /// The option, without the dashes.
-    pub option: &'static str,
-    /// The help text of the option.
-    pub help: &'static str,
-    /// Makes the command that starts the driver, from the option's value and a folder for files of this run.
-    pub driver: fn(&Path, &Path) -> Result<Command, String>,
-}
 
 /// Adds an option for each system that the lab knows.
 pub(super) fn with_systems(command: clap::Command, lab: &Lab) -> clap::Command {
@@ -130,8 +121,9 @@ impl Play {
         }
         let bytes = std::fs::read(file).map_err(|error| ScenarioError::unreadable(file, &error))?;
         let guest = lab.author(file, &bytes)?;
-        let (plan, violated) = guest.plan(file, &bytes)?;
-        let scenario = ScenarioFile::parse(&guest.as_any().model, file, &bytes)?.scenario;
+        let scenario = ScenarioFile::parse(&guest.model, file, &bytes)?;
+        let (plan, violated) = plan(guest, file, &scenario)?;
+        let scenario = scenario.scenario;
         self.html.as_deref().map(require_place).transpose()?;
         interrupt::listen()?;
         let stem = file.file_stem().unwrap_or_default().to_string_lossy();
@@ -141,7 +133,7 @@ impl Play {
         let again = self.again(&chosen, &folder, self.all_steps);
         std::fs::write(folder.join("again.sh"), again).map_err(unwritable)?;
         if self.all_steps {
-            return self.play_all_steps(guest.as_any(), &scenario, &chosen, &folder);
+            return self.play_all_steps(guest, &scenario, &chosen, &folder);
         }
         let progress = spinner();
         let manner = Manner { answers: answers(&scenario), ..Manner::default() };
@@ -263,4 +255,20 @@ fn failed(trouble: Trouble) -> Failed {
         Trouble::Failed(why) => Failed(why, Exit::Undecided),
         Trouble::Interrupted => Failed("stopped".into(), Exit::Interrupted),
     }
+}
+
+/// Translates a scenario into a plan for a real system. Also returns the property that the model violates.
+fn plan(
+    guest: &AnyGuest,
+    file: &Path,
+    scenario: &AnyScenario,
+) -> Result<(Plan, Option<String>), Failed> {
+    let plan = guest.plan(&scenario.scenario).map_err(|Unplayable { operation, why }| {
+        let file = file.display();
+        let words = format!("{file}: operation {operation} cannot be played: {why}");
+        Failed(words, Exit::Undecided)
+    })?;
+    let verdict = run(&scenario.scenario, scenario.usual());
+    let violated = verdict.failures.first().map(|one| one.property().name().to_owned());
+    Ok((plan, violated))
 }

@@ -2,7 +2,7 @@
 
 use crate::files::files_in;
 use crate::lab::Lab;
-use crate::picture::TEXT_WIDTH;
+use crate::picture::{Picture, TEXT_WIDTH};
 use std::path::Path;
 
 impl Lab {
@@ -19,7 +19,7 @@ impl Lab {
         let (mut number, mut wrong) = (0, String::new());
         for file in files.iter().filter(is_scenario) {
             let scenario = self.read(file).unwrap_or_else(|error| panic!("{error}"));
-            let picture = scenario.picture(scenario.usual());
+            let picture = Picture::of(&scenario);
             number += 1;
             if picture.is_as_expected() != Some(true) {
                 wrong.push_str(&format!("\n{}\n{}", file.display(), picture.text(TEXT_WIDTH)));

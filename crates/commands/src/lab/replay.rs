@@ -10,7 +10,7 @@ use crate::lab::options::InvariantOptions;
 use crate::lab::output::{print, width};
 use crate::lab::pages::{Pages, free_name, require_place};
 use crate::lab::{Exit, Failed, Lab};
-use crate::picture::Picture;
+use crate::picture::{Picture, trace_json, trace_text};
 use crate::scenario::{ScenarioError, text_in};
 use crate::trace::Trace;
 use clap::Args;
@@ -109,8 +109,8 @@ impl Replay {
             let options = "--step, --mermaid, --itf, --rust-test and --trace-out";
             return Err(Failed::from(format!("{options} take one FILE")));
         }
-        if let (Some(out), [(Some(text), _)]) = (&self.trace_out, &scenarios[..]) {
-            self.write_trace(lab, text.as_bytes(), out)?;
+        if let (Some(out), [(Some(text), scenario)]) = (&self.trace_out, &scenarios[..]) {
+            self.write_trace(lab, text.as_bytes(), scenario, out)?;
         }
         let prints_data = self.json || self.mermaid || self.itf || self.rust_test;
         let mut exit = Exit::Clean;
@@ -118,10 +118,13 @@ impl Replay {
         let mut pages = Pages::default();
         for (index, (file, (_, scenario))) in self.files.iter().zip(&scenarios).enumerate() {
             let file = input::name(file);
-            let selection = scenario.selection(&self.invariants)?;
-            let picture =
-                Picture { file: file.display().to_string(), ..scenario.picture(selection) };
-            self.show(file, &**scenario, &picture)?;
+            let selection =
+                self.invariants.selection(&scenario.scenario.model, scenario.usual())?;
+            let picture = Picture {
+                file: file.display().to_string(),
+                ..Picture::checking(scenario, selection)
+            };
+            self.show(file, scenario, &picture)?;
             if let Some(place) = places.get(index) {
                 pages.add(place.clone(), &picture.html())?;
             }
@@ -143,9 +146,16 @@ impl Replay {
         Ok(exit)
     }
 
-    fn write_trace(&self, lab: &Lab, bytes: &[u8], out: &Path) -> Result<(), Failed> {
+    fn write_trace(
+        &self,
+        lab: &Lab,
+        bytes: &[u8],
+        scenario: &AnyScenario,
+        out: &Path,
+    ) -> Result<(), Failed> {
         let file = &self.files[0];
-        let trace = lab.author(file, bytes)?.record(file, bytes, &self.invariants)?;
+        let selection = self.invariants.selection(&scenario.scenario.model, scenario.usual())?;
+        let trace = (lab.author(file, bytes)?.tracing().record)(&scenario.scenario, selection);
         // Only an earlier trace or an empty file may be replaced.
         let there = std::fs::read(out).unwrap_or_default();
         let failed = |why: String| Failed::from(format!("{}: {why}", out.display()));
@@ -168,12 +178,7 @@ impl Replay {
         self.files.iter().map(place).collect()
     }
 
-    fn show(
-        &self,
-        file: &Path,
-        scenario: &dyn AnyScenario,
-        picture: &Picture,
-    ) -> Result<(), Failed> {
+    fn show(&self, file: &Path, scenario: &AnyScenario, picture: &Picture) -> Result<(), Failed> {
         if self.step {
             return step::walk(picture).map_err(|why| Failed::from(why.to_owned()));
         }
@@ -190,11 +195,11 @@ impl Replay {
             return print(&picture.rust_test());
         }
         if self.json {
-            let trace = self.trace.then(|| scenario.trace_json()).transpose()?;
+            let trace = self.trace.then(|| trace_json(scenario)).transpose()?;
             let json = serde_json::to_string(&Json { picture, trace })?;
             return print(&format!("{json}\n"));
         }
-        let trace = if self.trace { scenario.trace_text() } else { String::new() };
+        let trace = if self.trace { trace_text(scenario) } else { String::new() };
         print(&format!("{}\n{trace}{}", file.display(), picture.coloured_text(width())))
     }
 }

@@ -15,7 +15,6 @@ use crate::lab::team::TeamOptions;
 use crate::lab::{Exit, Failed, Lab, parse};
 use crate::model::Checked;
 use crate::search::{Source, Stop, next_stop};
-pub(super) use calibrate::Calibration;
 use clap::Args;
 pub(super) use drawn::DrawnOptions;
 use driven::Driven;
@@ -128,7 +127,7 @@ impl Search {
     pub(super) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         match self.calibrate {
             Some(searches) => self.calibrate_all(searches, lab, given),
-            None => given.guest(lab)?.search(self, given),
+            None => self.run(given.guest(lab)?, given),
         }
     }
 

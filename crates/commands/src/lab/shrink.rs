@@ -59,7 +59,7 @@ impl Shrink {
     /// Shrinks a scenario of any model.
     pub(super) fn of(&self, lab: &Lab) -> Result<Exit, Failed> {
         let text = text_in(&self.file)?;
-        lab.author(&self.file, text.as_bytes())?.shrink(self, text.as_bytes())
+        self.run(lab.author(&self.file, text.as_bytes())?, text.as_bytes())
     }
 
     pub(super) fn run<M: Checked>(&self, guest: &Guest<M>, bytes: &[u8]) -> Result<Exit, Failed> {

@@ -3,6 +3,7 @@
 mod answer;
 mod http;
 mod server;
+mod walked;
 
 use crate::lab::any::AnyScenario;
 use crate::lab::options::ModelArguments;
@@ -38,11 +39,11 @@ impl Ui {
     pub(super) fn run(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         let mut runs = Vec::new();
         for file in &self.files {
-            runs.push(Opened::of(&file.display().to_string(), &*lab.read(file)?));
+            runs.push(Opened::of(&file.display().to_string(), &lab.read(file)?));
         }
         if runs.is_empty() || !given.is_plain() {
             let guest = given.guest(lab)?;
-            runs.push(Opened::of("", &*guest.beginning(given)?));
+            runs.push(Opened::of("", &walked::beginning(guest, given)?));
         }
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, self.port)).map_err(|error| {
             let port = self.port;
@@ -60,7 +61,7 @@ impl Ui {
 
 impl Opened {
     /// The initial data of a page about a scenario.
-    fn of(file: &str, scenario: &dyn AnyScenario) -> Self {
+    fn of(file: &str, scenario: &AnyScenario) -> Self {
         Self { file: file.to_owned(), scenario: scenario.to_json() }
     }
 }

@@ -4,9 +4,11 @@
 //! in the order of parents and operations, while other threads expand the next chunk. So the same path to each state is
 //! kept on any number of threads, and the counterexample is always the same shortest one.
 
+mod changed;
 mod initial;
 mod insert;
 mod parcels;
+mod restore;
 mod sample;
 mod spill;
 mod together;

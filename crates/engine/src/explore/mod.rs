@@ -8,7 +8,6 @@ mod alike;
 mod bounds;
 mod careful;
 mod certify;
-mod changed;
 mod checkpoint;
 mod collisions;
 #[cfg(test)]
@@ -32,7 +31,6 @@ mod origin;
 mod recent;
 mod reduction;
 mod refusals;
-mod restore;
 mod subject;
 mod table;
 mod tree;

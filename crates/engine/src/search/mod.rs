@@ -4,6 +4,7 @@
 //! are merged in the order of sequences, and those after a sequence that was not run are ignored.
 
 mod ablate;
+mod answered;
 mod batch;
 mod campaign;
 mod findings;
@@ -21,12 +22,13 @@ mod walk;
 
 pub use crate::dice::Dice;
 pub use ablate::{Ablation, ablate, ablate_telling};
+pub use answered::Answered;
 pub use batch::{Batch, Flaw, Job, Source, Unsound};
 pub use campaign::{Campaign, Ended, Results, Stop, next_stop};
 pub use findings::{Shrunk, shrink_all};
 pub use groups::{CANDIDATES_MAX, Candidate, Group, Groups};
 pub use sequences::{Profile, SequenceOptions, Sequences};
-pub use tally::{Answered, Answers, Tally};
+pub use tally::{Answers, Tally};
 pub use unseen::{CONFIDENCE, Seen, Unseen, three_steps, violating_below};
 pub use walk::{Choice, Walk};
 

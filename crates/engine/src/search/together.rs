@@ -2,10 +2,11 @@
 
 use crate::model::{Checked, Kind};
 use crate::run::{NO_PANIC, Phase};
+use crate::search::answered::Answered;
 use crate::search::batch::{Batch, Round, Unsound};
 use crate::search::groups::{Candidate, Group, Groups};
 use crate::search::shrink::Target;
-use crate::search::tally::{Answered, Answers, Tally};
+use crate::search::tally::{Answers, Tally};
 use crate::search::unseen::Seen;
 use crate::team::{Lost, Team, hear_all};
 use crate::text::lasting;

@@ -1,6 +1,7 @@
 //! Takes the model and its options from the folder that `--resume` names.
 
 use crate::explore::{Checkpoint, Origin};
+use crate::lab::any::AnyGuest;
 use crate::lab::options::ModelArguments;
 use crate::lab::{Failed, Lab};
 use crate::model::Checked;
@@ -23,7 +24,7 @@ pub(in crate::lab) fn with_model_of(
     let (Some(folder), Some(origin)) = (folder, origin_of(folder)?) else { return Ok(given) };
     let (folder, there) = (folder.display(), origin.model());
     if lab.guest_named(there).is_none() {
-        let known: Vec<_> = lab.guests.iter().map(|guest| guest.name()).collect();
+        let known: Vec<_> = lab.guests.iter().map(AnyGuest::name).collect();
         let known = known.join(", ");
         return Err(Failed::from(format!(
             "{folder}: belongs to the model {there:?}, which this program does not have; it has {known}"

@@ -90,7 +90,7 @@ impl Play {
         chosen: &Chosen,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let guest = given.guest(lab)?.as_any();
+        let guest = given.guest(lab)?;
         let model = given.configure(guest.strict().clone())?;
         let options = &self.generated;
         let source = guest.sequences.source(&model, &options.drawn.of(guest, &model)?);

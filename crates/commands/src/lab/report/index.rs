@@ -42,8 +42,7 @@ impl IndexOptions {
         let mut names = BTreeSet::from(["index.html".to_owned()]);
         let mut entries = Vec::new();
         for (file, scenario) in self.files.iter().zip(&scenarios) {
-            let picture =
-                Picture { file: file.display().to_string(), ..scenario.picture(scenario.usual()) };
+            let picture = Picture { file: file.display().to_string(), ..Picture::of(scenario) };
             let page = free_name(&mut names, file);
             pages.add(self.out.join(&page), &picture.html())?;
             entries.push(IndexEntry::of(&picture, Some(page)));

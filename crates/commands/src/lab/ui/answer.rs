@@ -3,7 +3,10 @@
 
 use crate::lab::Lab;
 use crate::lab::options::ModelArguments;
+use crate::lab::ui::walked;
+use crate::picture::Picture;
 use crate::scenario::ScenarioError;
+use crate::walk::going_on;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::num::NonZeroUsize;
@@ -94,21 +97,21 @@ pub(super) fn answer(
     let in_words = |error: ScenarioError| error.to_string();
     let scenario = lab.parse(Path::new("scenario"), question.scenario.as_bytes());
     let scenario = scenario.map_err(in_words)?;
-    let scenario = scenario.going_on(question.keep, &question.take)?;
-    let selection = scenario.checking(&question.besides);
+    let scenario = going_on(&scenario, question.keep, &question.take)?;
+    let selection = walked::checking(&scenario, &question.besides);
     let picture = || {
         if question.has_ended {
-            scenario.picture(selection)
+            Picture::checking(&scenario, selection)
         } else {
-            scenario.picture_so_far(selection)
+            walked::picture_so_far(&scenario, selection)
         }
     };
     Ok(match asked {
         Asked::Start => unreachable!("it has been answered"),
         Asked::Run => as_json(&picture()),
-        Asked::Here => scenario.here(selection).to_string(),
+        Asked::Here => walked::here(&scenario, selection).to_string(),
         Asked::Ahead => {
-            as_json(&scenario.ahead(selection, &question.goal, question.states, go_on)?)
+            as_json(&walked::ahead(&scenario, selection, &question.goal, question.states, go_on)?)
         }
         Asked::Mermaid => picture().mermaid(),
         Asked::Itf => picture().itf(NonZeroUsize::MIN).map_err(|error| error.to_string())?,
@@ -118,7 +121,7 @@ pub(super) fn answer(
 
 fn start(lab: &Lab, runs: &[Opened]) -> String {
     let models = lab.guests.iter().map(|guest| {
-        let scenario = guest.beginning(&ModelArguments::default());
+        let scenario = walked::beginning(guest, &ModelArguments::default());
         let scenario = scenario.map(|scenario| scenario.to_json()).unwrap_or_default();
         json!({"name": guest.name(), "scenario": scenario})
     });

@@ -1,9 +1,9 @@
 //! Starts an exploration with its initial states, or resumes one.
 
-use crate::explore::changed::{digest_of_first_levels, first_difference};
 use crate::explore::checkpoint::{Checkpoint, CheckpointError};
 use crate::explore::disk::{Disk, Share};
 use crate::explore::frontier::Frontier;
+use crate::explore::frontier::changed::{digest_of_first_levels, first_difference};
 use crate::explore::frontier::together::is_owned;
 use crate::explore::handover::{agree_on_work, open_all};
 use crate::explore::origin::Origin;

@@ -4,7 +4,6 @@ mod possible;
 mod truth;
 
 use super::Search;
-use crate::lab::any::AnyGuest;
 use crate::lab::options::{ModelArguments, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::{Exit, Failed, Lab, interrupt};
@@ -30,7 +29,7 @@ const CONTINUED_TIMES: u64 = 10;
 
 /// The accuracy of estimates from short searches of a model.
 #[derive(Clone, PartialEq, Debug, Serialize)]
-pub(in crate::lab) struct Calibration {
+struct Calibration {
     model: String,
     searches: u64,
     sequences: u64,
@@ -66,12 +65,14 @@ impl Search {
         }
         interrupt::listen()?;
         let meant = if given.is_plain() { None } else { Some(given.guest(lab)?) };
-        let all = || lab.guests.iter().map(|guest| &**guest).collect::<Vec<&dyn AnyGuest>>();
+        let all = || lab.guests.iter().collect();
         let pool = thread_pool(self.threads)?;
         let mut rows = Vec::new();
         for guest in meant.map_or_else(all, |guest| vec![guest]) {
             eprintln!("{}", guest.name());
-            match pool.install(|| guest.calibrate(self, searches, given))? {
+            let model = given.configure(guest.strict.clone())?;
+            let source = self.source(guest, &model)?;
+            match pool.install(|| self.calibrate(&model, &source, searches)) {
                 Some(row) => rows.push(row),
                 None => return Ok(Exit::Interrupted),
             }
@@ -86,7 +87,7 @@ impl Search {
     }
 
     /// Calibrates a model. `None` if interrupted.
-    pub(in crate::lab) fn calibrate<M: Checked>(
+    fn calibrate<M: Checked>(
         &self,
         model: &M,
         source: &impl Source<M>,

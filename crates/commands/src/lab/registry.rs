@@ -1,0 +1,170 @@
+//! What a program registers: models, commands of its own, and real systems.
+
+use crate::any::AnyModel;
+use crate::guest::Guest;
+use crate::lab::any::{AnyGuest, AnyScenario};
+use crate::lab::{Exit, Failed};
+use crate::live::Lively;
+use crate::model::Checked;
+use crate::scenario::{Heading, Place, ScenarioError, ScenarioFile, text_in};
+use crate::text::expected;
+use clap::{ArgMatches, Args};
+use serde_json::Value;
+use std::marker::PhantomData;
+use std::path::Path;
+
+/// A program with all commands, for the models that are registered with it.
+#[derive(Default)]
+pub struct Lab {
+    pub(super) name: Option<&'static str>,
+    pub(super) about: &'static str,
+    pub(super) guests: Vec<AnyGuest>,
+    pub(super) commands: Vec<Box<dyn AnyCommand>>,
+    pub(super) systems: Vec<System>,
+    pub(super) examples: Vec<(&'static str, &'static str)>,
+}
+
+impl Lab {
+    /// A program without models.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Sets the program's name, and its purpose in one sentence. The default is the name of the executable.
+    #[must_use]
+    pub fn named(self, name: &'static str, about: &'static str) -> Self {
+        Self { name: Some(name), about, ..self }
+    }
+
+    /// Registers a model. The first one is the default for `--model`.
+    #[must_use]
+    pub fn model<M: Checked>(self, model: M) -> Self {
+        self.guest(Guest::new(model))
+    }
+
+    /// Registers a model with liveness properties.
+    #[must_use]
+    pub fn lively<M: Checked + Lively>(self, model: M) -> Self {
+        self.guest(Guest::new(model).lively())
+    }
+
+    /// Registers a model with extra metadata.
+    #[must_use]
+    pub fn guest<M: Checked>(self, guest: Guest<M>) -> Self {
+        self.guests([guest.into_any()])
+    }
+
+    /// Registers several models of any type.
+    #[must_use]
+    pub fn guests(mut self, guests: impl IntoIterator<Item = Guest<AnyModel>>) -> Self {
+        self.guests.extend(guests.into_iter().map(AnyGuest));
+        self
+    }
+
+    /// Adds a command.
+    #[must_use]
+    pub fn command<C: Command>(mut self) -> Self {
+        self.commands.push(Box::new(Boxed::<C>(PhantomData)));
+        self
+    }
+
+    /// Adds a real system for `play`: see [`System`].
+    #[must_use]
+    pub fn system(mut self, system: System) -> Self {
+        self.systems.push(system);
+        self
+    }
+
+    /// Adds examples, one per line, to a command's help. If `command` is empty, they go to the program's help.
+    #[must_use]
+    pub fn examples(mut self, command: &'static str, lines: &'static str) -> Self {
+        self.examples.push((command, lines));
+        self
+    }
+
+    /// The model with this name.
+    pub(super) fn guest_named(&self, name: &str) -> Option<&AnyGuest> {
+        self.guests.iter().find(|guest| guest.name() == name)
+    }
+
+    /// The error for an unknown model name, with suggestions.
+    pub(super) fn unknown_model(&self, name: &str) -> String {
+        let known = self.guests.iter().map(AnyGuest::name);
+        format!("unknown model {name:?}; {}", expected(name, known))
+    }
+
+    /// Reads a scenario file of any model, or standard input for `-`.
+    pub(super) fn read(&self, file: &Path) -> Result<AnyScenario, ScenarioError> {
+        self.parse(file, text_in(file)?.as_bytes())
+    }
+
+    /// Parses a scenario file of any model; errors name `file`.
+    pub(super) fn parse(&self, file: &Path, bytes: &[u8]) -> Result<AnyScenario, ScenarioError> {
+        ScenarioFile::parse(&self.author(file, bytes)?.model, file, bytes)
+    }
+
+    /// The model that a scenario file belongs to.
+    pub(super) fn author(&self, file: &Path, bytes: &[u8]) -> Result<&AnyGuest, ScenarioError> {
+        let text = crate::scenario::text_of(file, bytes)?;
+        let heading = Heading::of(text);
+        if let Some(guest) = self.guests.iter().find(|guest| guest.has_written(&heading)) {
+            return Ok(guest);
+        }
+        let unknown = heading.model.as_ref().and_then(Value::as_str);
+        let Some(unknown) = unknown else {
+            // The file names no model: the first model's parser reports the exact error.
+            let first = self.guests.first();
+            let no_model =
+                || ScenarioError::new(file, Place::default(), "this program has no models");
+            return first.ok_or_else(no_model);
+        };
+        Err(crate::scenario::error_at(file, text, "model", self.unknown_model(unknown)))
+    }
+}
+
+/// A system with a built-in driver. It adds an option to `play`, whose value is the folder of the system.
+#[derive(Clone, Copy, Debug)]
+pub struct System {
+    /// The option, without the dashes.
+    pub option: &'static str,
+    /// The help text of the option.
+    pub help: &'static str,
+    /// Makes the command that starts the driver, from the option's value and a folder for files of this run.
+    pub driver: fn(&Path, &Path) -> Result<std::process::Command, String>,
+}
+
+/// An additional command of a lab. Its fields are its options.
+pub trait Command: Args + 'static {
+    /// Its name on the command line.
+    const NAME: &'static str;
+
+    /// Runs the command. `lab` has the available models.
+    ///
+    /// # Errors
+    /// The reason for which the command cannot continue.
+    fn run(&self, lab: &Lab) -> Result<Exit, Failed>;
+}
+
+/// A [`Command`] of any type, as a trait object.
+pub(super) trait AnyCommand: Send + Sync {
+    fn name(&self) -> &'static str;
+    fn clap(&self) -> clap::Command;
+    fn run(&self, matches: &ArgMatches, lab: &Lab) -> Result<Exit, Failed>;
+}
+
+/// Holds only the command's type: its value comes from the parsed options.
+struct Boxed<C>(PhantomData<fn() -> C>);
+
+impl<C: Command> AnyCommand for Boxed<C> {
+    fn name(&self) -> &'static str {
+        C::NAME
+    }
+
+    fn clap(&self) -> clap::Command {
+        C::augment_args(clap::Command::new(C::NAME))
+    }
+
+    fn run(&self, matches: &ArgMatches, lab: &Lab) -> Result<Exit, Failed> {
+        C::from_arg_matches(matches)?.run(lab)
+    }
+}

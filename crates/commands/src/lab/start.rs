@@ -1,0 +1,43 @@
+//! Starts a program: checks its models, then runs its command line.
+
+use crate::lab::{Exit, Failed, Lab, choose, output};
+use crate::text::{call_program, shell_quoted};
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::ExitCode;
+
+impl Lab {
+    /// Runs the command line of this process.
+    pub fn main(self) -> ExitCode {
+        let exit = self.run(std::env::args_os().collect());
+        exit.unwrap_or_else(|failed| {
+            output::error(&failed.0);
+            failed.1
+        })
+        .into()
+    }
+
+    /// The first error in the definitions of the models, if any. Engines rely on correct definitions.
+    fn flaw(&self) -> Option<String> {
+        let mut names = BTreeSet::new();
+        self.guests.iter().find_map(|guest| {
+            let name = guest.name();
+            if !names.insert(name) {
+                return Some(format!("two models are called {name}"));
+            }
+            guest.flaw().map(|flaw| format!("the model {name} cannot be used: {flaw}"))
+        })
+    }
+
+    fn run(&self, arguments: Vec<std::ffi::OsString>) -> Result<Exit, Failed> {
+        // Messages suggest commands that start the program as the user did.
+        let typed = arguments.first().map(|program| program.to_string_lossy().into_owned());
+        let typed = self.name.map(str::to_owned).or(typed).unwrap_or_default();
+        let name = Path::new(&typed).file_stem().unwrap_or_default().to_string_lossy();
+        call_program(&name, &shell_quoted(&typed));
+        if let Some(flaw) = self.flaw() {
+            return Err(Failed::from(flaw));
+        }
+        choose::run(self, arguments)
+    }
+}

@@ -1,0 +1,62 @@
+//! What a page shows about the run so far.
+
+use crate::lab::Failed;
+use crate::lab::any::{AnyGuest, AnyScenario};
+use crate::lab::options::ModelArguments;
+use crate::model::Checked;
+use crate::picture::Picture;
+use crate::run::Scenario;
+use crate::scenario::ScenarioFile;
+use crate::walk::{self, Ahead, Goal};
+use highwater_invariants::Selection;
+use serde_json::{Value, json};
+
+/// A scenario without operations.
+pub(super) fn beginning(guest: &AnyGuest, given: &ModelArguments) -> Result<AnyScenario, Failed> {
+    let model = given.configure(guest.model.clone())?;
+    Ok(ScenarioFile::new(Scenario::new(model, Vec::new())))
+}
+
+/// The default properties, plus those named in `besides`.
+pub(super) fn checking(file: &AnyScenario, besides: &[String]) -> Selection {
+    let known = file.scenario.model.properties().into_iter();
+    let named = known.filter(|one| besides.iter().any(|name| name == one.name()));
+    named.fold(file.usual(), Selection::with)
+}
+
+/// The picture of the run without quiescence and recovery.
+pub(super) fn picture_so_far(file: &AnyScenario, selection: Selection) -> Picture {
+    let violated = walk::violated(&file.scenario, selection);
+    let file = ScenarioFile { expectation: None, ..file.clone() };
+    // If the user saves this scenario, the file expects the violation.
+    let file = violated.map_or(file.clone(), |failure| file.expecting(&failure));
+    Picture::so_far(&file, selection)
+}
+
+/// The operations that can follow, facts about the state, and the status of each property.
+pub(super) fn here(file: &AnyScenario, selection: Selection) -> Value {
+    let scenario = &file.scenario;
+    let (offers, over) = match walk::offers(scenario, selection) {
+        Ok(offers) => (offers, None),
+        Err(why) => (Vec::new(), Some(why)),
+    };
+    json!({
+        "offers": offers,
+        "over": over,
+        "can_be_left": scenario.model.run_facts().has_second_phase,
+        "statements": walk::statements_after(scenario),
+        "checks": walk::checks(scenario, selection),
+    })
+}
+
+/// Looks a few operations ahead for a violation or for the user's goal.
+pub(super) fn ahead(
+    file: &AnyScenario,
+    selection: Selection,
+    goal: &str,
+    states: usize,
+    go_on: &dyn Fn() -> bool,
+) -> Result<Ahead, String> {
+    let goal = (!goal.trim().is_empty()).then(|| Goal::parse(goal)).transpose()?;
+    Ok(walk::look_ahead(&file.scenario, selection, goal.as_ref(), states, go_on))
+}
