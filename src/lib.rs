@@ -42,30 +42,25 @@
 //! * [`plan`] and [`play`]: scenarios on a real system.
 //! * [`validate`]: data folders of brokers, histories of clients.
 
-pub mod prelude;
-
-#[doc = include_str!("../docs/traces.md")]
-#[doc(inline)]
-pub use highwater_adapters::trace;
-#[doc(inline)]
-pub use highwater_adapters::{any, cluster, conform, fuzz, picture, plan};
-#[doc(inline)]
-pub use highwater_commands::{lab, nightly, play, report, strategy};
-#[doc(inline)]
-pub use highwater_engine::{
-    collections, declare_model, explore, live, machine, model, operations, panel, property, run,
-    scenario, search, sim, team, walk,
-};
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_family::{family, validate};
-pub use highwater_invariants as invariants;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_isr::isr;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_kafka::kraft;
+pub use highwater_light::invariants;
+#[doc = include_str!("../docs/traces.md")]
+#[doc(inline)]
+pub use highwater_light::trace;
+#[doc(inline)]
+pub use highwater_light::{
+    any, cluster, collections, conform, declare_model, explore, fuzz, lab, live, machine, model,
+    nightly, operations, panel, picture, plan, play, prelude, property, report, run, scenario,
+    search, sim, strategy, team, walk,
+};
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_protocols::{async_primary, raft, wal};

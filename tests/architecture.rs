@@ -35,7 +35,7 @@ const FLOORS: &[&[&str]] = &[
 ];
 
 /// The crates, by their folders.
-const CRATES: [&str; 9] = [
+const CRATES: [&str; 10] = [
     "",
     "crates/adapters",
     "crates/base",
@@ -44,6 +44,7 @@ const CRATES: [&str; 9] = [
     "crates/family",
     "crates/isr",
     "crates/kafka",
+    "crates/light",
     "crates/protocols",
 ];
 

@@ -2,10 +2,18 @@
 
 pub mod lab;
 pub mod nightly;
+#[cfg(feature = "play")]
 pub mod play;
 pub mod report;
+#[cfg(feature = "proptest")]
 pub mod strategy;
 
-pub(crate) use highwater_adapters::{any, conform, fuzz, guest, picture, plan, trace};
+#[cfg(feature = "play")]
+pub(crate) use highwater_adapters::plan;
+pub(crate) use highwater_adapters::{any, conform, fuzz, guest, picture, trace};
 pub(crate) use highwater_base::{files, input, parallel, stop, text};
-pub(crate) use highwater_engine::{explore, live, model, run, scenario, search, team, walk};
+#[cfg(feature = "cluster")]
+pub(crate) use highwater_engine::team;
+#[cfg(feature = "web")]
+pub(crate) use highwater_engine::walk;
+pub(crate) use highwater_engine::{explore, live, model, run, scenario, search};

@@ -10,14 +10,16 @@ use crate::lab::live::Live;
 use crate::lab::nightly::Nightly;
 use crate::lab::options::{Base, ModelArguments, ModelOption, options, with_model_options};
 use crate::lab::parse::with_whole_lists;
+#[cfg(feature = "play")]
 use crate::lab::play::{self, Play};
 use crate::lab::registry::AnyCommand;
 use crate::lab::replay::Replay;
 use crate::lab::report::Report;
 use crate::lab::search::Search;
 use crate::lab::shrink::Shrink;
+#[cfg(feature = "web")]
 use crate::lab::ui::Ui;
-use crate::lab::{Exit, Failed, Lab};
+use crate::lab::{Exit, Failed, Lab, features};
 use crate::text::program;
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
@@ -39,6 +41,7 @@ Examples:
   highwater explore                     check every state within bounds
   highwater list invariants";
 
+#[cfg(feature = "play")]
 const PLAY: &str = "play";
 
 /// Which commands get their options and help texts.
@@ -89,8 +92,12 @@ fn clap(
     }
     command = command
         .subcommand(new("replay", Replay::augment_args))
-        .subcommand(new("shrink", Shrink::augment_args))
-        .subcommand(own(new("ui", Ui::augment_args), Base::Usual)?)
+        .subcommand(new("shrink", Shrink::augment_args));
+    #[cfg(feature = "web")]
+    {
+        command = command.subcommand(own(new("ui", Ui::augment_args), Base::Usual)?);
+    }
+    command = command
         .subcommand(own(new("ablate", Ablate::augment_args), Base::Strict)?)
         .subcommand(new("list", List::augment_args))
         .subcommand(new("report", Report::augment_args))
@@ -100,13 +107,18 @@ fn clap(
         } else {
             named("corpus")
         });
+    let is_own = |name: &str| lab.commands.iter().any(|own| own.name() == name);
     // A lab's own `play` command replaces the built-in one, because the lab's command may predate it.
-    if lab.commands.iter().all(|own| own.name() != PLAY) {
+    #[cfg(feature = "play")]
+    if !is_own(PLAY) {
         command = command.subcommand(if is_needed(PLAY) {
             own(play::with_systems(new(PLAY, Play::augment_args), lab), Base::Played)?
         } else {
             named(PLAY)
         });
+    }
+    for (name, feature) in features::MISSING.iter().filter(|(name, _)| !is_own(name)) {
+        command = command.subcommand(features::stand_in(name, feature));
     }
     if lab.guests.iter().any(|guest| guest.golden.is_some()) {
         command = command.subcommand(new("conform", Conform::augment_args));
@@ -166,6 +178,9 @@ pub(super) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     if let Some(own) = lab.commands.iter().find(|command| command.name() == name) {
         return own.run(matches, lab);
     }
+    if let Some((_, feature)) = features::MISSING.iter().find(|(missing, _)| *missing == name) {
+        return Err(features::missing(name, feature));
+    }
     // Model options belong to the innermost command.
     let innermost = matches.subcommand().map_or(matches, |(_, matches)| matches);
     let given = ModelArguments::of(innermost, &options);
@@ -180,7 +195,9 @@ pub(super) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
         "corpus" => parsed::<Corpus>(matches).of(lab, &given),
         "nightly" => parsed::<Nightly>(matches).run(given.guest(lab)?, &given, lab),
         "replay" => parsed::<Replay>(matches).run(lab),
+        #[cfg(feature = "play")]
         PLAY => parsed::<Play>(matches).run(lab, matches, given),
+        #[cfg(feature = "web")]
         "ui" => parsed::<Ui>(matches).run(lab, &given),
         "shrink" => parsed::<Shrink>(matches).of(lab),
         "conform" => parsed::<Conform>(matches).run(lab),

@@ -2,6 +2,7 @@
 
 mod progress;
 pub(super) mod resumed;
+#[cfg(feature = "cluster")]
 mod together;
 
 use crate::explore::{
@@ -13,7 +14,7 @@ use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
 use crate::lab::options::{InvariantOptions, ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::Pages;
-use crate::lab::team::{TEAM, TeamOptions, share_threads};
+use crate::lab::team::{TEAM, TeamOptions};
 use crate::lab::until::say_until;
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
 use crate::model::{Checked, Facts};
@@ -227,11 +228,8 @@ impl Explore {
         say_until(self.duration);
         let explored = match workers {
             None => self.explore_alone(exploration, started)?,
-            Some(workers) => {
-                share_threads(self.threads)?;
-                let explored = self.explore_together(exploration, workers, started);
-                explored.map_err(|trouble| self.failed(&trouble))?
-            }
+            #[cfg(feature = "cluster")]
+            Some(workers) => self.explore_together(exploration, workers, started)?,
         };
         let is_in_time = self.duration.is_none_or(|limit| started.elapsed() < limit);
         // An interruption within the time limit comes from a user, perhaps at another worker.

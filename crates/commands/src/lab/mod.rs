@@ -50,6 +50,7 @@ mod conform;
 mod corpus;
 mod exit;
 mod explore;
+mod features;
 mod fit;
 mod help;
 pub mod interrupt;
@@ -61,6 +62,7 @@ mod options;
 mod output;
 mod pages;
 mod parse;
+#[cfg(feature = "play")]
 mod play;
 mod registry;
 mod regressions;
@@ -70,6 +72,7 @@ mod search;
 mod shrink;
 mod start;
 mod team;
+#[cfg(feature = "web")]
 mod ui;
 mod until;
 

@@ -4,6 +4,7 @@ mod calibrate;
 mod drawn;
 mod driven;
 mod progress;
+#[cfg(feature = "cluster")]
 mod together;
 
 use crate::guest::Guest;

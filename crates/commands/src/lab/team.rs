@@ -1,15 +1,12 @@
 //! Options of commands that several workers can share.
 
-use crate::lab::{Exit, Failed, interrupt};
-use crate::parallel;
-use crate::team::{Hosts, Workers};
+#[cfg(feature = "cluster")]
+pub(super) mod connect;
+
 use clap::Args;
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
-
-/// Waiting time before a message about missing processes appears.
-const SOON: Duration = Duration::from_secs(2);
+use std::time::Duration;
 
 /// The heading of these options in help.
 pub(super) const TEAM: &str = "Several machines";
@@ -42,37 +39,13 @@ impl TeamOptions {
         self.process.is_none_or(|process| process == 0)
     }
 
-    /// The workers, once all processes are connected. `None` without a team.
-    pub(super) fn workers(&self, threads: Option<usize>) -> Result<Option<Workers>, Failed> {
-        let (Some(process), Some(file)) = (self.process, &self.hosts) else {
-            return Ok(threads.map(Workers::threads));
-        };
-        let hosts = Hosts::read(process, file, self.bind);
-        let hosts = hosts.map_err(|error| Failed::from(format!("--hosts: {error}")))?;
-        let (started, mut told) = (Instant::now(), String::new());
-        // The exit code if the waiting ended early. All other errors come from bad options.
-        let mut given_up = None;
-        let workers = Workers::of(&hosts, threads.unwrap_or(1), self.patience, |missing| {
-            let missing = missing.join(", ");
-            if started.elapsed() > SOON && told != missing {
-                eprintln!("waiting for {missing}");
-                told = missing;
-            }
-            if interrupt::is_requested() {
-                given_up = Some(Exit::Interrupted);
-            } else if started.elapsed() > self.patience {
-                given_up = Some(Exit::Undecided);
-            }
-            given_up.is_none()
-        });
-        workers
-            .map(Some)
-            .map_err(|lost| Failed(lost.to_string(), given_up.unwrap_or(Exit::BadInput)))
+    /// There is never a team. Options that ask for one are an error.
+    #[cfg(not(feature = "cluster"))]
+    pub(super) fn workers(
+        &self,
+        threads: Option<usize>,
+    ) -> Result<Option<std::convert::Infallible>, crate::lab::Failed> {
+        let asked = self.process.map(|_| "--hosts").or(threads.map(|_| "--workers"));
+        asked.map_or(Ok(None), |option| Err(crate::lab::features::missing(option, "cluster")))
     }
-}
-
-/// Sets the number of threads that the workers share; by default, one for each core.
-pub(super) fn share_threads(threads: Option<u16>) -> Result<(), Failed> {
-    parallel::use_threads(threads.map_or(0, usize::from))
-        .map_err(|error| Failed::from(format!("cannot start threads: {error}")))
 }

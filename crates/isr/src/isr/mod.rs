@@ -40,6 +40,7 @@ mod replication;
 mod settings;
 mod simplify;
 mod state;
+#[cfg(feature = "proptest")]
 pub mod strategy;
 
 pub use crate::cluster::{ScenarioNames as IsrNames, Variant};

@@ -2,8 +2,9 @@
 
 use super::Explore;
 use super::progress::Bar;
-use crate::explore::{Exploration, Explored, Trouble};
-use crate::lab::interrupt;
+use crate::explore::{Exploration, Explored};
+use crate::lab::team::connect::share_threads;
+use crate::lab::{Failed, interrupt};
 use crate::model::Checked;
 use crate::team::{Workers, run_on};
 use std::time::Instant;
@@ -15,7 +16,8 @@ impl Explore {
         exploration: &Exploration<'_, M>,
         workers: Workers,
         started: Instant,
-    ) -> Result<Explored<M>, Trouble> {
+    ) -> Result<Explored<M>, Failed> {
+        share_threads(self.threads)?;
         // The model must outlive this call: if one worker is lost, the threads of the others run until the program
         // ends.
         let model = Box::leak(Box::new(exploration.model.clone()));
@@ -39,8 +41,8 @@ impl Explore {
                 bar.finish();
             }
             explored
-        })?;
-        let first = explored.into_iter().next();
+        });
+        let first = explored.map_err(|trouble| self.failed(&trouble))?.into_iter().next();
         Ok(first.unwrap_or_else(|| unreachable!("there is a worker, and it has ended well")))
     }
 }

@@ -67,6 +67,7 @@ impl<M: Checked> Driven<'_, M> {
         say_until(search.duration);
         let results = match workers {
             None => pool.install(|| self.search(&campaign, started)),
+            #[cfg(feature = "cluster")]
             Some(workers) => self.search_together(&campaign, workers, started)?,
         };
         let searched = started.elapsed();

@@ -2,7 +2,7 @@
 
 use super::driven::Driven;
 use super::progress;
-use crate::lab::team::share_threads;
+use crate::lab::team::connect::share_threads;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::model::Checked;
 use crate::search::{Campaign, Results, Source, Stop};
