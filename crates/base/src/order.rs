@@ -2,6 +2,7 @@
 //! ten kilobytes of optimized code each time. Hot loops should still use the standard one, which is faster.
 
 use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Stable sorts of a slice.
 pub trait Order<T> {
@@ -27,6 +28,20 @@ impl<T> Order<T> for [T] {
         let sources = sources(self.len(), &|one, other| compare(&self[one], &self[other]));
         permute(sources, &mut |one, other| self.swap(one, other));
     }
+}
+
+/// Collects a set. `collect` would compile a sort for the type of the items.
+pub fn set<T: Ord>(items: impl IntoIterator<Item = T>) -> BTreeSet<T> {
+    let mut set = BTreeSet::new();
+    set.extend(items);
+    set
+}
+
+/// Collects a map. `collect` would compile a sort for the type of the entries.
+pub fn map<K: Ord, V>(entries: impl IntoIterator<Item = (K, V)>) -> BTreeMap<K, V> {
+    let mut map = BTreeMap::new();
+    map.extend(entries);
+    map
 }
 
 /// For each index, the index of the item that belongs there. Empty if the items are sorted already.

@@ -4,7 +4,7 @@ pub mod kip;
 pub mod kraft;
 
 pub(crate) use highwater_adapters::{any, guest, plan, trace};
-pub(crate) use highwater_engine::{explore, live, model, operations, panel, property, run};
+pub(crate) use highwater_engine::{live, model, operations, panel, property, run};
 
 use any::AnyModel;
 use guest::Guest;

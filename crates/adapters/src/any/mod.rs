@@ -15,7 +15,7 @@ pub use values::{AnyAnswer, AnyGhost, AnyOperation, AnyState};
 
 use crate::any::object::ModelObject;
 use crate::any::values::{known, typed, untyped};
-use crate::explore::{Expand, Exploration};
+use crate::explore::{Expand, Exploration, Explored};
 use crate::model::{
     BadOperation, BadParameter, Checked, Class, Facts, Footprint, Model, Outcome, Parameter,
     Places, Rule, RunFacts, Words,
@@ -61,6 +61,11 @@ impl AnyModel {
             self.0 = Arc::from(self.0.copied());
         }
         Arc::get_mut(&mut self.0).unwrap_or_else(|| unreachable!("nobody else has the copy"))
+    }
+
+    /// Explores all states within the default bounds, on the current rayon pool, as long as `go_on` returns true.
+    pub fn explore(&self, selection: Selection, go_on: &dyn Fn() -> bool) -> Explored<Self> {
+        Exploration { selection, ..Exploration::of(self) }.run(go_on, |_| ())
     }
 
     /// Wraps a scenario.

@@ -22,10 +22,12 @@ pub struct Slow;
 pub struct Lossy;
 
 /// One type of field per row: its default if it is optional, its text, and its value from JSON or an error.
+/// Every field of every operation calls these functions, so they are not inlined.
 macro_rules! spelled {
     ($($type:ty as $domain:ident $(, else $default:expr)?;
         $it:ident, $names:ident => $words:expr; $json:ident, $new_names:ident => $read:expr;)*) => {$(
         impl<N: Borrow<ScenarioNames>> Visits<$type, $domain> for ToJson<N> {
+            #[inline(never)]
             fn visit(&mut self, field: &'static str, it: &$type) {
                 let names: &ScenarioNames = self.names.borrow();
                 let json = Detail::to_json(it, names);
@@ -37,6 +39,7 @@ macro_rules! spelled {
         }
 
         impl<N: Borrow<ScenarioNames>> Visits<$type, $domain> for ToWords<N> {
+            #[inline(never)]
             fn visit(&mut self, field: &'static str, &$it: &$type) {
                 let names: &ScenarioNames = self.names.borrow();
                 let $names: &dyn Names = names;
@@ -46,6 +49,7 @@ macro_rules! spelled {
         }
 
         impl<N: BorrowMut<ScenarioNames>> Supplies<$type, $domain> for FromJson<N> {
+            #[inline(never)]
             fn supply(&mut self, field: &'static str) -> Result<$type, BadOperation> {
                 let $json = &spelled!(@take self, field $(, $default)?);
                 let $new_names: &mut ScenarioNames = self.names.borrow_mut();

@@ -1,5 +1,6 @@
 //! The result of matching a trace with a model, and its limits.
 
+use crate::any::AnyModel;
 use crate::model::Checked;
 use crate::run::{Scenario, run};
 use crate::scenario::ScenarioFile;
@@ -47,6 +48,11 @@ pub struct Found {
 
 impl Found {
     pub(super) fn of<M: Checked>(scenario: Scenario<M>, invariants: &[String]) -> Self {
+        Self::of_any(AnyModel::scenario(scenario), invariants)
+    }
+
+    /// Not generic, so that it is compiled only once.
+    fn of_any(scenario: Scenario<AnyModel>, invariants: &[String]) -> Self {
         let model = &scenario.model;
         let named = |name: &str| invariants.iter().any(|invariant| invariant == name);
         let known = model.properties().into_iter().filter(|one| named(one.name()));

@@ -5,6 +5,7 @@
 
 use crate::run::Failure;
 use crate::search::shrink::Target;
+use highwater_base::order;
 use std::collections::BTreeMap;
 
 /// Number of sequences of a group that are kept, and shrunk.
@@ -80,7 +81,7 @@ impl Groups {
             let candidates = group.candidates[..1].to_vec();
             (target, Group { candidates, ..group.clone() })
         });
-        Self(only.into_iter().collect())
+        Self(order::map(only))
     }
 }
 

@@ -10,6 +10,7 @@ use crate::search::tally::{Answers, Tally};
 use crate::search::unseen::Seen;
 use crate::team::{Lost, Team, hear_all};
 use crate::text::lasting;
+use highwater_base::order;
 use highwater_invariants::PropertyId;
 use serde::{Deserialize, Serialize};
 
@@ -135,6 +136,6 @@ impl ToldGroup {
 
 impl FromIterator<(Target, Group)> for Groups {
     fn from_iter<I: IntoIterator<Item = (Target, Group)>>(groups: I) -> Self {
-        Self(groups.into_iter().collect())
+        Self(order::map(groups))
     }
 }

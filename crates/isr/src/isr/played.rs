@@ -5,6 +5,7 @@
 
 use crate::isr::prelude::*;
 use crate::plan::{Ack, Action, ClusterView, Plan, Playable, STARTS, Stage, Unplayable};
+use highwater_base::order::set;
 use std::collections::BTreeSet;
 
 impl Playable for IsrModel {
@@ -37,7 +38,7 @@ impl Playable for IsrModel {
             if let Some(stage) = stages.last_mut() {
                 stage.operations.push(number);
                 stage.expected = view(&state, &accepted);
-                stage.candidates = state.isr().iter().map(name).collect();
+                stage.candidates = set(state.isr().iter().map(name));
             }
         }
         let (nodes, first) = (state.nodes(), model.settings.leader);

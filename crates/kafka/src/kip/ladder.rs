@@ -1,6 +1,6 @@
 //! The smallest size at which each specification violates an invariant, and whether the next specification fixes it.
 
-use crate::explore::Exploration;
+use crate::any::AnyModel;
 use crate::kip::model::KipModel;
 use crate::kip::rules::Preset;
 use crate::kip::state::KipSettings;
@@ -76,9 +76,7 @@ pub fn explore(
             rules: preset.rules(),
         },
     };
-    let exploration =
-        Exploration { selection: Selection::only(invariant), ..Exploration::of(&model) };
-    let explored = exploration.run(go_on, |_| ());
+    let explored = AnyModel::new(model).explore(Selection::only(invariant), &go_on);
     match explored.counterexamples.first() {
         Some(counterexample) => Tried::Breaks(counterexample.scenario.operations.len()),
         None if explored.is_clean() => Tried::Holds(explored.distinct()),

@@ -5,6 +5,7 @@ use crate::kraft::ids::{BrokerId, Brokers};
 use crate::kraft::messages::{AlterPartition, Fetch};
 use crate::kraft::state::KraftState;
 use crate::plan::{Action, ClusterView, Message, NodeView, Unplayable};
+use highwater_base::order::{map, set};
 use std::collections::BTreeSet;
 
 /// The controller's name as a receiver of messages.
@@ -51,7 +52,7 @@ impl Moment {
             broker.is_up() && broker.known.leader_epoch < now.leader_epoch
         };
         let unaware = self.unaware.iter().filter(is_unaware);
-        let mut waiting: BTreeSet<_> = unaware.map(Held::metadata).collect();
+        let mut waiting = set(unaware.map(Held::metadata));
         let Some(leader) = now.leader.filter(|&leader| state.broker(leader).is_up()) else {
             return Ok(waiting);
         };
@@ -109,8 +110,8 @@ impl Moment {
         ClusterView {
             isr: Some(names(now.isr)),
             eligible: state.is_kip_966().then(|| names(now.elr)),
-            nodes: state.ids().map(node).collect(),
-            held: held.map(|leader| BTreeSet::from([Held::proposals(leader).message()])),
+            nodes: map(state.ids().map(node)),
+            held: held.map(|leader| set([Held::proposals(leader).message()])),
             ..self.outcome()
         }
     }
@@ -127,8 +128,8 @@ impl Moment {
         let acknowledged = state.clients.acknowledged;
         ClusterView {
             leader: Some(leader.map(|leader| leader.to_string())),
-            nodes: leader.map(node).into_iter().collect(),
-            accepted: (1..=8).filter(|value| acknowledged >> (value - 1) & 1 != 0).collect(),
+            nodes: map(leader.map(node)),
+            accepted: set((1..=8).filter(|value| acknowledged >> (value - 1) & 1 != 0)),
             ..ClusterView::default()
         }
     }
@@ -197,7 +198,7 @@ impl Held {
 }
 
 pub(super) fn names(brokers: Brokers) -> BTreeSet<String> {
-    brokers.iter().map(|broker| broker.to_string()).collect()
+    set(brokers.iter().map(|broker| broker.to_string()))
 }
 
 /// The log end in Kafka's offsets, which start at 0. The model's start at 1.

@@ -7,6 +7,7 @@ use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use crate::model::{Model, Outcome};
 use crate::panel::Story;
+use highwater_base::order;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -19,7 +20,7 @@ fn in_flight(state: &KraftState) -> BTreeMap<u64, Message> {
         })
     });
     let all = state.messages.iter().chain(fetches);
-    all.map(|message| (xxh3_64(&message.word().to_le_bytes()), message)).collect()
+    order::map(all.map(|message| (xxh3_64(&message.word().to_le_bytes()), message)))
 }
 
 /// Takes a step, and reports its actor and its messages.

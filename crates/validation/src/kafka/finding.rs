@@ -45,7 +45,7 @@ macro_rules! kinds {
 
             /// The violated requirement, or the observed fact.
             pub const fn statement(self) -> &'static str {
-                match self { $(Self::$variant => concat!($($statement),*).trim_ascii()),* }
+                match self { $(Self::$variant => const { concat!($($statement),*).trim_ascii() }),* }
             }
 
             /// Whether these folders are insufficient to decide if it is a violation.
@@ -138,6 +138,7 @@ impl Finding {
         Self { offset: Some(offset), places: places.into_iter().collect(), ..self }
     }
 
+    #[inline]
     pub(super) fn to_json(&self) -> Value {
         let places = self.places.iter();
         let places =

@@ -1,4 +1,6 @@
 //! Operations defined by rows, as JSON: `{"op": "dim", "percent": 40}`.
+//!
+//! Every field of every operation calls this code, so it is not inlined, and most of it is not generic.
 
 use crate::model::operation::rows::{Plain, Supplies, Supply, Visits};
 use crate::model::operation::{BadOperation, Kind, Operation};
@@ -21,12 +23,14 @@ pub struct ToJson<N> {
 impl<N> ToJson<N> {
     /// An operation of this kind, without fields yet.
     pub fn new(kind: &str, names: N) -> Self {
-        Self { json: Map::from_iter([(KIND.to_owned(), kind.into())]), names }
+        let mut json = Map::new();
+        insert(&mut json, KIND, kind.into());
+        Self { json, names }
     }
 
     /// Adds a field.
     pub fn put(&mut self, field: &str, value: impl Into<Value>) {
-        self.json.insert(field.to_owned(), value.into());
+        insert(&mut self.json, field, value.into());
     }
 
     /// The complete JSON.
@@ -35,7 +39,13 @@ impl<N> ToJson<N> {
     }
 }
 
+#[inline(never)]
+fn insert(json: &mut Map<String, Value>, field: &str, value: Value) {
+    json.insert(field.to_owned(), value);
+}
+
 impl<T: Serialize, N> Visits<T, Plain> for ToJson<N> {
+    #[inline(never)]
     fn visit(&mut self, field: &'static str, value: &T) {
         // A value that cannot be written cannot be read either, and reading reports the error.
         self.put(field, serde_json::to_value(value).unwrap_or(Value::Null));
@@ -45,10 +55,7 @@ impl<T: Serialize, N> Visits<T, Plain> for ToJson<N> {
 /// Reads the fields of an operation.
 #[derive(Debug)]
 pub struct FromJson<N> {
-    kind: &'static str,
-    json: Map<String, Value>,
-    /// The fields requested so far.
-    fields: Vec<&'static str>,
+    fields: Fields,
     /// Spells the names of nodes.
     pub names: N,
 }
@@ -59,6 +66,42 @@ impl<N> FromJson<N> {
     /// # Errors
     /// The JSON is not an operation of type `O`.
     pub fn of<O: Operation>(json: &Value, names: N) -> Result<(Kind, Self), BadOperation> {
+        let (kind, fields) = Fields::of(json, O::kinds())?;
+        Ok((kind, Self { fields, names }))
+    }
+
+    /// Takes the value of a field, if present.
+    pub fn take(&mut self, field: &'static str) -> Option<Value> {
+        self.fields.take(field)
+    }
+
+    /// Takes the value of a required field.
+    ///
+    /// # Errors
+    /// The field is missing.
+    pub fn require(&mut self, field: &'static str) -> Result<Value, BadOperation> {
+        self.take(field).ok_or_else(|| missing(field))
+    }
+
+    /// Checks that no fields are left.
+    ///
+    /// # Errors
+    /// The first field that this operation does not have.
+    pub fn finish(self) -> Result<(), BadOperation> {
+        self.fields.finish()
+    }
+}
+
+/// The fields of an operation that have not been taken yet.
+#[derive(Debug)]
+struct Fields {
+    kind: &'static str,
+    left: Map<String, Value>,
+    requested: Vec<&'static str>,
+}
+
+impl Fields {
+    fn of(json: &Value, kinds: &[&'static str]) -> Result<(Kind, Self), BadOperation> {
         let Value::Object(json) = json else {
             let reason = "an operation is an object, as in {\"op\": \"tick\"}";
             return Err(BadOperation::new("", reason));
@@ -68,39 +111,25 @@ impl<N> FromJson<N> {
             Some(_) => {
                 return Err(BadOperation::new(KIND, "the name of an operation must be a string"));
             }
-            None => return Err(BadOperation::new("", format!("missing field {KIND:?}"))),
+            None => return Err(missing(KIND)),
         };
-        let kind = O::kinds().iter().position(|known| known == name).ok_or_else(|| {
-            let expected = expected(name, O::kinds().iter().copied());
+        let kind = kinds.iter().position(|known| known == name).ok_or_else(|| {
+            let expected = expected(name, kinds.iter().copied());
             BadOperation::new(KIND, format!("unknown operation {name:?}; {expected}"))
         })?;
-        let fields = json.iter().filter(|(field, _)| *field != KIND);
-        let json = fields.map(|(field, value)| (field.clone(), value.clone())).collect();
-        Ok((Kind(kind), Self { kind: O::kinds()[kind], json, fields: Vec::new(), names }))
+        let mut left = json.clone();
+        left.shift_remove(KIND);
+        Ok((Kind(kind), Self { kind: kinds[kind], left, requested: Vec::new() }))
     }
 
-    /// Takes the value of a field, if present.
-    pub fn take(&mut self, field: &'static str) -> Option<Value> {
-        self.fields.push(field);
-        self.json.remove(field)
+    fn take(&mut self, field: &'static str) -> Option<Value> {
+        self.requested.push(field);
+        self.left.remove(field)
     }
 
-    /// Takes the value of a required field.
-    ///
-    /// # Errors
-    /// The field is missing.
-    pub fn require(&mut self, field: &'static str) -> Result<Value, BadOperation> {
-        let missing = || BadOperation::new("", format!("missing field {field:?}"));
-        self.take(field).ok_or_else(missing)
-    }
-
-    /// Checks that no fields are left.
-    ///
-    /// # Errors
-    /// The first field that this operation does not have.
-    pub fn finish(self) -> Result<(), BadOperation> {
-        let Some(foreign) = self.json.keys().next() else { return Ok(()) };
-        let takes = match self.fields.as_slice() {
+    fn finish(self) -> Result<(), BadOperation> {
+        let Some(foreign) = self.left.keys().next() else { return Ok(()) };
+        let takes = match self.requested.as_slice() {
             [] => "it takes none".into(),
             fields => format!("it takes {}", fields.join(", ")),
         };
@@ -109,18 +138,23 @@ impl<N> FromJson<N> {
     }
 }
 
+fn missing(field: &str) -> BadOperation {
+    BadOperation::new("", format!("missing field {field:?}"))
+}
+
 impl<N> Supply for FromJson<N> {
     type Error = BadOperation;
 }
 
 impl<T: DeserializeOwned, N> Supplies<T, Plain> for FromJson<N> {
+    #[inline(never)]
     fn supply(&mut self, field: &'static str) -> Result<T, BadOperation> {
         // A missing field is read as null, the value of an absent `Option`.
         let value = self.take(field);
         let is_missing = value.is_none();
         serde_json::from_value(value.unwrap_or(Value::Null)).map_err(|error| {
             if is_missing {
-                return BadOperation::new("", format!("missing field {field:?}"));
+                return missing(field);
             }
             BadOperation::new(field, error.to_string())
         })

@@ -20,43 +20,50 @@ impl<N> ToWords<N> {
     }
 
     /// Adds a field.
+    #[inline(never)]
     pub fn put(&mut self, field: &'static str, value: impl Display) {
         self.fields.push((field, value.to_string()));
     }
 
     /// The complete text, with fields in place of `{field}` and `{field:?}`. Other braces stay.
     pub fn finish(self) -> String {
-        if self.template.is_empty() {
-            let fields = self.fields.iter().map(|(field, value)| format!(", {field} {value}"));
-            return format!("{}{}", self.kind, fields.collect::<String>()).replace('_', " ");
-        }
-        let (mut words, mut rest) = (String::new(), self.template);
-        while let Some(place) = rest.find(['{', '}']) {
-            words.push_str(&rest[..place]);
-            let brace = &rest[place..=place];
-            rest = &rest[place + 1..];
-            // As in `format!`, a double brace is a brace.
-            if let Some(after) = rest.strip_prefix(brace) {
-                words.push_str(brace);
-                rest = after;
-                continue;
-            }
-            let (inside, after) = rest.split_once('}').unwrap_or((rest, ""));
-            let name = inside.split_once(':').map_or(inside, |(name, _)| name).trim();
-            match self.fields.iter().find(|(field, _)| brace == "{" && *field == name) {
-                Some((_, value)) => {
-                    words.push_str(value);
-                    rest = after;
-                }
-                // An unknown name stays as typed.
-                None => words.push_str(brace),
-            }
-        }
-        words + rest
+        filled(self.kind, self.template, &self.fields)
     }
 }
 
+/// Not generic, so that it is compiled only once.
+fn filled(kind: &str, template: &str, fields: &[(&str, String)]) -> String {
+    if template.is_empty() {
+        let fields = fields.iter().map(|(field, value)| format!(", {field} {value}"));
+        return format!("{kind}{}", fields.collect::<String>()).replace('_', " ");
+    }
+    let (mut words, mut rest) = (String::new(), template);
+    while let Some(place) = rest.find(['{', '}']) {
+        words.push_str(&rest[..place]);
+        let brace = &rest[place..=place];
+        rest = &rest[place + 1..];
+        // As in `format!`, a double brace is a brace.
+        if let Some(after) = rest.strip_prefix(brace) {
+            words.push_str(brace);
+            rest = after;
+            continue;
+        }
+        let (inside, after) = rest.split_once('}').unwrap_or((rest, ""));
+        let name = inside.split_once(':').map_or(inside, |(name, _)| name).trim();
+        match fields.iter().find(|(field, _)| brace == "{" && *field == name) {
+            Some((_, value)) => {
+                words.push_str(value);
+                rest = after;
+            }
+            // An unknown name stays as typed.
+            None => words.push_str(brace),
+        }
+    }
+    words + rest
+}
+
 impl<T: Debug, N> Visits<T, Plain> for ToWords<N> {
+    #[inline(never)]
     fn visit(&mut self, field: &'static str, value: &T) {
         self.put(field, format!("{value:?}"));
     }

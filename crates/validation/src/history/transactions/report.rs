@@ -68,6 +68,7 @@ impl Isolated {
     }
 
     /// The result as text.
+    #[inline]
     pub fn to_text(&self) -> String {
         let mut text = String::new();
         for Found { anomaly, times, words, transactions } in &self.found {
@@ -94,6 +95,7 @@ impl Isolated {
     }
 
     /// The result as JSON.
+    #[inline]
     pub fn to_json(&self) -> Value {
         let found = self.found.iter().map(|found| {
             let transactions = found.transactions.iter().map(|(words, (called, returned))| {

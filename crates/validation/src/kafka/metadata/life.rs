@@ -49,6 +49,7 @@ impl Life {
     }
 
     /// All brokers that ever had a role in the partition.
+    #[inline]
     pub(crate) fn brokers(&self) -> Vec<i32> {
         let all = self.moments.iter();
         let all = all.flat_map(|it| it.isr.iter().chain(&it.leader).chain(&it.eligible));
@@ -59,6 +60,7 @@ impl Life {
     }
 
     /// The history as lanes, one for each broker.
+    #[inline]
     pub(crate) fn to_text(&self) -> String {
         let brokers = self.brokers();
         let heads: String = brokers.iter().map(|broker| format!("{broker:>4}")).collect();
@@ -78,6 +80,7 @@ impl Life {
         text + Self::LEGEND + "\n"
     }
 
+    #[inline]
     pub(crate) fn to_json(&self) -> Value {
         let moments = self.moments.iter().map(|moment| {
             json!({
