@@ -70,6 +70,10 @@ impl AnyModel {
 
     /// Wraps a scenario.
     pub fn scenario<M: Checked>(scenario: Scenario<M>) -> Scenario<Self> {
+        // As in `new`: the operations must not be wrapped again either.
+        if let Some(any) = (&scenario as &dyn Any).downcast_ref::<Scenario<Self>>() {
+            return any.clone();
+        }
         let Scenario { model, start, operations } = scenario;
         Scenario { model: Self::new(model), start, operations: untyped::<M>(operations) }
     }
