@@ -1,6 +1,6 @@
 //! `play`: scenarios on a replicated log of real processes (`examples/replicated-log`), and on drivers that fail.
 
-use crate::command::{LIMIT, command, until};
+use crate::command::{LIMIT, command, limited, until};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -52,7 +52,7 @@ fn the_example_system_loses_the_same_record() {
     let judged = command().args(["validate", "history", "--model", "kafka"]).arg(history).assert();
     judged.code(1);
     // The script repeats the run, in a folder of its own.
-    let again = Command::new("sh").arg(run.join("again.sh")).arg("--json").output().unwrap();
+    let again = limited("sh").arg(run.join("again.sh")).arg("--json").output().unwrap();
     let json: Value = serde_json::from_slice(&again.stdout).unwrap();
     assert_eq!((again.status.code(), &json["verdict"]), (Some(1), &"violated".into()), "{json:#}");
     assert_eq!((&json["is_as_model"], json["steps"].as_array().unwrap().len()), (&true.into(), 6));
@@ -176,7 +176,7 @@ fn a_driver_that_fails_ends_the_run_without_a_verdict() {
 
 /// Whether a process runs.
 fn runs(process: &str) -> bool {
-    let state = Command::new("ps").args(["-o", "stat=", "-p", process.trim()]).output().unwrap();
+    let state = limited("ps").args(["-o", "stat=", "-p", process.trim()]).output().unwrap();
     let state = text(&state.stdout);
     !state.trim().is_empty() && !state.starts_with('Z')
 }

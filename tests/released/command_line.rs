@@ -2,8 +2,9 @@
 
 mod recorded;
 
+use assert_cmd::Command;
 use assert_cmd::cargo::cargo_bin;
-use std::process::Command;
+use rayon::prelude::*;
 
 /// Every command, option and possible value that `--help` of the released version lists.
 const OPTIONS: &str = include_str!("options.txt");
@@ -15,15 +16,15 @@ const JSON_FIELDS: &str = include_str!("json-fields.txt");
 fn is_accepted(words: &str) -> bool {
     let folder = tempfile::tempdir().unwrap();
     let mut highwater = Command::new(cargo_bin!("highwater"));
-    let output = highwater.args(words.split(' ')).current_dir(&folder).output().unwrap();
-    output.status.code().unwrap() != 2
+    highwater.timeout(recorded::LIMIT).args(words.split(' ')).current_dir(&folder);
+    highwater.output().unwrap().status.code().expect(words) != 2
 }
 
 #[test]
 fn released_options_are_accepted() {
     // With a final --help, arguments are parsed and nothing runs.
     let is_known = |words: &str| is_accepted(&format!("{words} --help"));
-    let unknown: Vec<_> = OPTIONS.lines().filter(|words| !is_known(words)).collect();
+    let unknown: Vec<_> = OPTIONS.par_lines().filter(|words| !is_known(words)).collect();
     assert_eq!(unknown, [""; 0]);
     assert!(!is_known("search --never-released"));
     assert!(!is_known("search --variant never-released"));

@@ -1,9 +1,13 @@
 //! Compares commands with a list of released results: `$ COMMAND`, its exit code, and each field of its JSON with the
 //! field's type: `null` if only its presence counts. Additional fields are allowed, missing ones are not.
 
+use assert_cmd::Command;
 use serde_json::Value;
 use std::collections::BTreeSet;
-use std::process::Command;
+use std::time::Duration;
+
+/// Time limit of a command, after which it is killed and has no exit code.
+pub const LIMIT: Duration = Duration::from_secs(600);
 
 /// Runs the commands of `list` in order, in one temporary folder. `command_of` turns the words of a line into a command.
 /// `> FILE` saves its output for later commands.
@@ -19,9 +23,9 @@ pub fn check(list: &str, command_of: impl Fn(&[&str]) -> Command) {
         let line = lines.next().unwrap();
         let (command, file) = line.split_once(" > ").unwrap_or((line, ""));
         let words: Vec<_> = command.split(' ').collect();
-        let output = command_of(&words).current_dir(&folder).output().unwrap();
+        let output = command_of(&words).timeout(LIMIT).current_dir(&folder).output().unwrap();
 
-        let exit = format!("exit {}", output.status.code().unwrap());
+        let exit = format!("exit {}", output.status.code().expect(command));
         let said = String::from_utf8_lossy(&output.stderr);
         assert_eq!(Some(exit.as_str()), lines.next(), "{command}: {said}");
         if !file.is_empty() {

@@ -5,7 +5,7 @@ mod hands_on_example;
 #[path = "../../recorded.rs"]
 mod recorded;
 
-use std::process::Command;
+use assert_cmd::Command;
 
 #[test]
 fn released_programs_keep_exit_codes_and_json_fields() {
