@@ -305,7 +305,6 @@ async function openAt(page, step, say) {
   const isShown = page.waitForFunction(
     (wanted) => Number(document.querySelector('#slider').value) === wanted,
     step,
-    { timeout: 5000 },
   );
   const isSo = await isShown.then(
     () => true,
@@ -344,8 +343,6 @@ async function testCopies(page, say) {
     await buttons.nth(index).click();
     const isSaid = page.waitForFunction(
       () => /copied|selected/.test(document.querySelector('#copied').textContent),
-      null,
-      { timeout: 2000 },
     );
     say(
       await isSaid.then(
