@@ -1,5 +1,7 @@
 //! Measures free memory, so that the process can stop with a reason before the system kills it.
 
+mod cgroup;
+
 use std::fs::read_to_string;
 use std::path::Path;
 
@@ -11,8 +13,12 @@ const RESERVE: u64 = 64 << 20;
 ///
 /// This reads a few small files, so call it only once in many steps.
 pub fn has_room(part: u64) -> bool {
-    let limits = [machine(), address_space(), control_group()];
-    limits.into_iter().flatten().all(|Memory { used, left }| left > RESERVE + used / part)
+    limits().all(|Memory { used, left }| left > RESERVE + used / part)
+}
+
+/// Bytes that this process can still allocate below its tightest limit. `None` if unknown, as outside of Linux.
+pub fn available() -> Option<u64> {
+    limits().map(|memory| memory.left).min()
 }
 
 /// Bytes of memory in use by this process. `None` if unknown, as outside of Linux.
@@ -27,10 +33,24 @@ struct Memory {
     left: u64,
 }
 
+impl Memory {
+    const fn below(limit: u64, used: u64) -> Self {
+        Self { used, left: limit.saturating_sub(used) }
+    }
+}
+
+fn limits() -> impl Iterator<Item = Memory> {
+    let groups = read_to_string("/proc/self/cgroup").unwrap_or_default();
+    let groups = cgroup::limits(Path::new("/sys/fs/cgroup"), &groups);
+    let groups = groups.into_iter().map(|(used, limit)| Memory::below(limit, used));
+    machine().into_iter().chain(address_space()).chain(groups)
+}
+
 fn machine() -> Option<Memory> {
-    let status = read_to_string("/proc/self/status").ok()?;
     let machine = read_to_string("/proc/meminfo").ok()?;
-    Some(Memory { used: bytes(&status, "VmRSS:")?, left: bytes(&machine, "MemAvailable:")? })
+    // Some sandboxes report 0.
+    let left = bytes(&machine, "MemAvailable:").filter(|&left| left > 0)?;
+    Some(Memory { used: used()?, left })
 }
 
 /// The limit set by `ulimit -v`.
@@ -38,22 +58,12 @@ fn address_space() -> Option<Memory> {
     let limits = read_to_string("/proc/self/limits").ok()?;
     let limit = bytes(&limits, "Max address space")?;
     let used = bytes(&read_to_string("/proc/self/status").ok()?, "VmSize:")?;
-    Some(Memory { used, left: limit.saturating_sub(used) })
-}
-
-/// The limit of a container (control groups version 2). File pages do not count, because the system can reclaim them.
-fn control_group() -> Option<Memory> {
-    let groups = read_to_string("/proc/self/cgroup").ok()?;
-    let group = groups.lines().find_map(|line| line.strip_prefix("0::/"))?;
-    let folder = Path::new("/sys/fs/cgroup").join(group);
-    let limit: u64 = read_to_string(folder.join("memory.max")).ok()?.trim().parse().ok()?;
-    let used = bytes(&read_to_string(folder.join("memory.stat")).ok()?, "anon ")?;
-    Some(Memory { used, left: limit.saturating_sub(used) })
+    Some(Memory::below(limit, used))
 }
 
 /// The number of bytes after `name` at the beginning of a line, in the format of Linux; `None` if there is no number,
 /// as in `unlimited`.
-pub fn bytes(text: &str, name: &str) -> Option<u64> {
+fn bytes(text: &str, name: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     let number: u64 = line.split_whitespace().next()?.parse().ok()?;
     Some(if line.ends_with(" kB") { number * 1024 } else { number })
@@ -71,5 +81,11 @@ mod tests {
         assert_eq!(bytes(&none, "Max address space"), None);
         assert_eq!(bytes("Name: x\nVmRSS:\t  12 kB\n", "VmRSS:"), Some(12 * 1024));
         assert_eq!(bytes("anon 4096\nfile 8192\n", "anon "), Some(4096));
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn available_memory_is_known_on_linux() {
+        assert!(available().is_some_and(|bytes| bytes > 1 << 20));
     }
 }
