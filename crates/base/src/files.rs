@@ -69,6 +69,57 @@ pub fn replace(file: &Path, content: &[u8]) -> Result<()> {
     Ok(())
 }
 
+/// Like [`replace`], and waits until the file survives a power failure under its name. It is written as `FILE.tmp`
+/// first, so a killed process leaves at most one such file.
+///
+/// # Errors
+/// If the file cannot be written, or its folder is missing.
+pub fn replace_durably(file: &Path, content: &[u8]) -> Result<()> {
+    let mut temporary = file.as_os_str().to_owned();
+    temporary.push(".tmp");
+    let mut written = File::create(&temporary)?;
+    written.write_all(content)?;
+    written.sync_data()?;
+    std::fs::rename(temporary, file)?;
+    sync_name(file)
+}
+
+/// Waits until the creation, renaming or removal of `file` survives a power failure.
+///
+/// # Errors
+/// If its folder cannot be synced.
+pub fn sync_name(file: &Path) -> Result<()> {
+    // Windows cannot open a folder as a file.
+    if cfg!(windows) {
+        return Ok(());
+    }
+    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
+    match File::open(folder.unwrap_or(Path::new(".")))?.sync_all() {
+        // Some file systems cannot sync folders.
+        Err(error) if [ErrorKind::InvalidInput, ErrorKind::Unsupported].contains(&error.kind()) => {
+            Ok(())
+        }
+        synced => synced,
+    }
+}
+
+/// Creates a folder if it is missing, and waits until its path survives a power failure.
+///
+/// # Errors
+/// If it cannot be created or synced.
+pub fn create_folder_durably(folder: &Path) -> Result<()> {
+    std::fs::create_dir_all(folder)?;
+    // Any ancestor may have been created a moment ago, except those that this process may not write.
+    let foreign = [ErrorKind::PermissionDenied, ErrorKind::ReadOnlyFilesystem];
+    for ancestor in folder.ancestors().filter(|ancestor| ancestor.file_name().is_some()) {
+        match sync_name(ancestor) {
+            Err(error) if !foreign.contains(&error.kind()) => return Err(error),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
 /// Files that get their final names only after all of them were written.
 #[derive(Debug, Default)]
 pub struct Together(Vec<(NamedTempFile, PathBuf)>);

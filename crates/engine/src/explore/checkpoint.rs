@@ -2,6 +2,7 @@
 
 use crate::explore::identity::Identity;
 use crate::explore::origin::Origin;
+use crate::files::{create_folder_durably, replace_durably};
 use std::io::{Error, ErrorKind};
 use std::path::{Path, PathBuf};
 
@@ -132,7 +133,8 @@ impl Checkpoint {
     pub(super) fn write_origin(&self, origin: &Origin) -> Result<()> {
         let file = self.folder.join(IDENTITY_FILE);
         let content = format!("{:#}", origin.to_json());
-        crate::files::replace(&file, content.as_bytes())
+        create_folder_durably(&self.folder)
+            .and_then(|()| replace_durably(&file, content.as_bytes()))
             .map_err(|error| CheckpointError::new(&file, format!("cannot be written: {error}")))
     }
 

@@ -6,6 +6,7 @@ use crate::explore::exploration::Limits;
 use crate::explore::identity::Identity;
 use crate::explore::origin::Origin;
 use crate::explore::trouble::Result;
+use crate::files::sync_name;
 use crate::team::{Team, hear_all, who_differs};
 use std::fs::File;
 use std::io::{Read, Write};
@@ -98,6 +99,7 @@ fn give_tree(
         let progress = folder.join("progress");
         if progress.exists() {
             std::fs::remove_file(&progress)
+                .and_then(|()| sync_name(&progress))
                 .map_err(|error| CheckpointError::unwritten(&progress, &error))?;
         }
         checkpoint.write_origin(origin)?;
@@ -116,5 +118,6 @@ fn give_tree(
             copy.write_all(&received[giver]).map_err(unwritten)?;
         }
     }
-    copy.map_or(Ok(()), |copy| Ok(copy.sync_all().map_err(unwritten)?))
+    let sync = |copy: File| copy.sync_all().and_then(|()| sync_name(&path));
+    Ok(copy.map_or(Ok(()), sync).map_err(unwritten)?)
 }

@@ -2,6 +2,7 @@
 //! foreign data are always detected.
 
 use crate::explore::checkpoint::{CheckpointError, Result};
+use crate::files::sync_name;
 use serde::{Deserialize, Serialize};
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{Seek, SeekFrom, Write};
@@ -35,10 +36,11 @@ pub(super) struct BlockFile {
 }
 
 impl BlockFile {
-    /// Creates an empty file. An existing one is emptied.
+    /// Creates an empty file whose name survives a power failure. An existing one is emptied.
     pub(super) fn create(path: PathBuf, digest: u64) -> Result<Self> {
         let mut options = OpenOptions::new();
         let file = options.read(true).write(true).create(true).truncate(false).open(&path);
+        let file = file.and_then(|file| sync_name(&path).map(|()| file));
         let file = file.map_err(|error| CheckpointError::unwritten(&path, &error))?;
         let file = Self { seed: seed(&path, digest), path, file, end: 0 };
         file.claim()?;

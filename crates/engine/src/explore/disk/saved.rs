@@ -1,10 +1,9 @@
 //! The file with the saved progress. It is replaced atomically, so it is always complete.
 
 use crate::explore::checkpoint::{CheckpointError, Result};
+use crate::files::{replace_durably, sync_name};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use std::fs::File;
-use std::io::Write;
 use std::path::Path;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
@@ -15,11 +14,8 @@ pub(super) fn save(folder: &Path, digest: u64, progress: &impl Serialize) -> Res
     let mut content = serde_json::to_vec(progress)
         .unwrap_or_else(|error| unreachable!("progress is numbers and names: {error}"));
     content.extend(xxh3_64_with_seed(&content, digest).to_le_bytes());
-    let beside = folder.join("progress.tmp");
-    let written = File::create(&beside)
-        .and_then(|mut file| file.write_all(&content).and_then(|()| file.sync_data()))
-        .and_then(|()| std::fs::rename(&beside, folder.join(FILE)));
-    written.map_err(|error| CheckpointError::unwritten(&beside, &error))
+    let file = folder.join(FILE);
+    replace_durably(&file, &content).map_err(|error| CheckpointError::unwritten(&file, &error))
 }
 
 /// Loads the last saved content. `None` if there is none.
@@ -28,6 +24,9 @@ pub(super) fn load<P: DeserializeOwned>(folder: &Path, digest: u64) -> Result<Op
     if !file.exists() {
         return Ok(None);
     }
+    // Its writer may have been killed before the folder was synced. Resuming deletes files that the previous progress
+    // needs, so that one must not come back.
+    sync_name(&file).map_err(|error| CheckpointError::unwritten(&file, &error))?;
     let content = std::fs::read(&file).map_err(|error| CheckpointError::unread(&file, &error))?;
     checked(&content, digest).ok_or_else(|| CheckpointError::damaged(&file)).map(Some)
 }
