@@ -33,6 +33,7 @@ impl<T: Copy + Default, const N: usize> List<T, N> {
     /// # Panics
     /// If `length` is more than `N`.
     #[inline]
+    #[track_caller]
     pub fn of(item: T, length: usize) -> Self {
         let mut list = Self::new();
         assert!(length <= N, "a List of {N} has no room for {length}");
@@ -46,6 +47,7 @@ impl<T: Copy + Default, const N: usize> List<T, N> {
     /// # Panics
     /// If the list is full.
     #[inline]
+    #[track_caller]
     pub fn push(&mut self, item: T) {
         assert!(self.len() < N, "a List of {N} has no room for more");
         self.items[self.len()] = item;
@@ -64,6 +66,7 @@ impl<T: Copy + Default, const N: usize> List<T, N> {
     ///
     /// # Panics
     /// If the list is full, or shorter than `place`.
+    #[track_caller]
     pub fn insert(&mut self, place: usize, item: T) {
         self.push(item);
         self[place..].rotate_right(1);
@@ -73,9 +76,13 @@ impl<T: Copy + Default, const N: usize> List<T, N> {
     ///
     /// # Panics
     /// If there is no item at `place`.
+    #[track_caller]
     pub fn remove(&mut self, place: usize) -> T {
+        assert!(place < self.len(), "a List with {} items has no item {place}", self.len());
+        let item = self[place];
         self[place..].rotate_left(1);
-        self.pop().expect("there is one at that place")
+        self.pop();
+        item
     }
 
     /// Keeps only the first `length` items.
@@ -232,6 +239,7 @@ impl<T: fmt::Debug, const N: usize> fmt::Debug for List<T, N> {
 }
 
 impl<T: Copy + Default, const N: usize> Extend<T> for List<T, N> {
+    #[track_caller]
     fn extend<I: IntoIterator<Item = T>>(&mut self, items: I) {
         for item in items {
             self.push(item);
@@ -240,6 +248,7 @@ impl<T: Copy + Default, const N: usize> Extend<T> for List<T, N> {
 }
 
 impl<T: Copy + Default, const N: usize> FromIterator<T> for List<T, N> {
+    #[track_caller]
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
         let mut list = Self::new();
         list.extend(items);
@@ -248,8 +257,9 @@ impl<T: Copy + Default, const N: usize> FromIterator<T> for List<T, N> {
 }
 
 impl<T: Copy + Default, const N: usize, const M: usize> From<[T; M]> for List<T, N> {
+    #[track_caller]
     fn from(items: [T; M]) -> Self {
-        items.into_iter().collect()
+        Self::from_iter(items)
     }
 }
 

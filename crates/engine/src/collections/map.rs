@@ -29,14 +29,16 @@ impl<K: Small, V, const N: usize> Map<K, V, N> {
     /// # Panics
     /// If the number of the key is `N` or more.
     #[inline]
+    #[track_caller]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         self.place(key).replace(value)
     }
 
     #[inline]
+    #[track_caller]
     fn place(&mut self, key: K) -> &mut Option<V> {
-        let place = self.values.get_mut(key.number());
-        place.unwrap_or_else(|| panic!("a Map of {N} has no key {}", key.number()))
+        assert!(key.number() < N, "a Map of {N} has no key {}", key.number());
+        &mut self.values[key.number()]
     }
 
     /// Removes a key, and returns its value.
@@ -68,6 +70,7 @@ impl<K: Small, V, const N: usize> Map<K, V, N> {
     /// # Panics
     /// If the number of the key is `N` or more.
     #[inline]
+    #[track_caller]
     pub fn entry(&mut self, key: K) -> Entry<'_, V> {
         Entry(self.place(key))
     }
@@ -166,8 +169,10 @@ impl<K: Small, V, const N: usize> Index<&K> for Map<K, V, N> {
     type Output = V;
 
     #[inline]
+    #[track_caller]
     fn index(&self, key: &K) -> &V {
-        self.get(key).unwrap_or_else(|| panic!("key {} has no value", key.number()))
+        let Some(value) = self.get(key) else { panic!("key {} has no value", key.number()) };
+        value
     }
 }
 
@@ -226,6 +231,7 @@ impl<K: Small + fmt::Debug, V: fmt::Debug, const N: usize> fmt::Debug for Map<K,
 }
 
 impl<K: Small, V, const N: usize> Extend<(K, V)> for Map<K, V, N> {
+    #[track_caller]
     fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, entries: I) {
         for (key, value) in entries {
             self.insert(key, value);
@@ -234,6 +240,7 @@ impl<K: Small, V, const N: usize> Extend<(K, V)> for Map<K, V, N> {
 }
 
 impl<K: Small, V, const N: usize> FromIterator<(K, V)> for Map<K, V, N> {
+    #[track_caller]
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
         let mut map = Self::new();
         map.extend(entries);
@@ -242,8 +249,9 @@ impl<K: Small, V, const N: usize> FromIterator<(K, V)> for Map<K, V, N> {
 }
 
 impl<K: Small, V, const N: usize, const M: usize> From<[(K, V); M]> for Map<K, V, N> {
+    #[track_caller]
     fn from(entries: [(K, V); M]) -> Self {
-        entries.into_iter().collect()
+        Self::from_iter(entries)
     }
 }
 

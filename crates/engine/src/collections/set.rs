@@ -78,6 +78,7 @@ impl<T: Small> Set<T> {
     /// # Panics
     /// If its number is 64 or more.
     #[inline]
+    #[track_caller]
     pub fn insert(&mut self, item: T) -> bool {
         let bit = bit_of(item);
         assert!(bit != 0, "a Set holds numbers below 64; use a BTreeSet for {}", item.number());
@@ -254,6 +255,7 @@ impl<T: Small + fmt::Debug> fmt::Debug for Set<T> {
 }
 
 impl<T: Small> Extend<T> for Set<T> {
+    #[track_caller]
     fn extend<I: IntoIterator<Item = T>>(&mut self, items: I) {
         for item in items {
             self.insert(item);
@@ -262,6 +264,7 @@ impl<T: Small> Extend<T> for Set<T> {
 }
 
 impl<T: Small> FromIterator<T> for Set<T> {
+    #[track_caller]
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
         let mut set = Self::new();
         set.extend(items);
@@ -270,8 +273,9 @@ impl<T: Small> FromIterator<T> for Set<T> {
 }
 
 impl<T: Small, const N: usize> From<[T; N]> for Set<T> {
+    #[track_caller]
     fn from(items: [T; N]) -> Self {
-        items.into_iter().collect()
+        Self::from_iter(items)
     }
 }
 
