@@ -36,9 +36,9 @@ pub trait Declared: Clone + Debug + Send + Sync + 'static {
     }
 }
 
-/// `model!`: declares the struct of a [`StateMachine`]. A number with a range is a parameter: an option of every
-/// command, and a field of every scenario file. A `bool` is a rule that can be disabled, to see which failure it
-/// prevents. The comments are shown in help and lists.
+/// `model!`: declares the struct of a [`StateMachine`]. A whole number is a parameter: an option of every command,
+/// and a field of every scenario file. Without a range, it can have any value of its type. A `bool` is a rule that can
+/// be disabled, to see which failure it prevents. The comments are shown in help and lists.
 ///
 /// ```
 /// use highwater::prelude::*;
@@ -136,16 +136,20 @@ macro_rules! declare_model {
         ))
     };
     (@parameter $name:ident [$says:expr] $field:ident) => {
-        None
+        $crate::machine::Field::parameter(
+            stringify!($field),
+            $says.trim().trim_end_matches('.'),
+            |it: &mut $name| &mut it.$field,
+        )
     };
     (@rule $name:ident [$says:expr] $field:ident = $range:expr) => {
         None
     };
     (@rule $name:ident [$says:expr] $field:ident) => {
-        Some($crate::model::Rule::new(
+        $crate::machine::Field::rule(
             $crate::model::rows::const_str::convert_ascii_case!(kebab, stringify!($field)),
             $says.trim(),
             |it: &mut $name| &mut it.$field,
-        ))
+        )
     };
 }

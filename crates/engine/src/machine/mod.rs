@@ -2,9 +2,12 @@
 //! and commands work on it.
 
 mod declared;
+mod field;
 mod parts;
 
 pub use declared::Declared;
+#[doc(hidden)]
+pub use field::Field;
 pub use parts::{Drawn, Recurring, Reducible, Shrinkable};
 #[doc(hidden)]
 pub use parts::{Parts, Probe, Without};

@@ -280,6 +280,24 @@ macro_rules! operations {
             }
         };
     };
+    // The same with tuple variants. Files and `all` need the names of fields.
+    (
+        $(#[$attribute:meta])*
+        $visibility:vis enum $name:ident $(: $row:ty)? $(, spelled by $names:ty)? {
+            $(
+                $(#[doc = $statement:literal])*
+                $kind:ident $($words:literal)?
+                $(($($tuple:ty),* $(,)?) $($more_words:literal)?)?
+                $({ $($field:ident: $type:ty $(as $domain:ty)?),* $(,)? })?
+                $(= $more:expr)?
+            ),* $(,)?
+        }
+    ) => {
+        compile_error!(concat!(
+            "the fields of an operation need names, which scenario files use"
+            $($(, "; write `", stringify!($kind), " { ", $("some_name: ", stringify!($tuple), ", ",)* "}`")?)*
+        ));
+    };
 }
 
 /// See [`Operation::mark`](crate::model::Operation::mark).
