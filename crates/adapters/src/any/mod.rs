@@ -372,6 +372,10 @@ impl Checked for AnyModel {
         self.0.identify_ghost_renamed(ghost, renaming, words);
     }
 
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+        self.0.asymmetry(selection, renaming)
+    }
+
     fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]) {
         self.0.count(state, ghost, counts);
     }

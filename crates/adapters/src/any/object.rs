@@ -93,6 +93,7 @@ pub(super) trait ModelObject: Any + Debug + Send + Sync {
     fn take_notice(&self, state: &AnyState, ghost: &AnyGhost, notices: &mut Notices);
     fn identify_ghost(&self, ghost: &AnyGhost, words: &mut Words);
     fn identify_ghost_renamed(&self, ghost: &AnyGhost, renaming: &Renaming, words: &mut Words);
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String>;
     fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]);
     fn expander<'e>(&'e self, exploration: &'e Exploration<'e, AnyModel>) -> Box<dyn Expand + 'e>;
 }
@@ -358,6 +359,10 @@ impl<M: Checked> ModelObject for M {
 
     fn identify_ghost_renamed(&self, ghost: &AnyGhost, renaming: &Renaming, words: &mut Words) {
         Checked::identify_ghost_renamed(self, ghost.of::<M>(), renaming, words);
+    }
+
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+        Checked::asymmetry(self, selection, renaming)
     }
 
     fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]) {

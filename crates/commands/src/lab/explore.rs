@@ -23,6 +23,7 @@ use crate::report::{ExploreReport, Finding, survey};
 use crate::text::typed;
 use bytesize::ByteSize;
 use clap::Args;
+use highwater_invariants::{Renaming, Selection};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -142,6 +143,13 @@ pub(super) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bo
     Bounds::parse_of(classes, text).map_err(|error| Failed::from(format!("--operations: {error}")))
 }
 
+/// The model's symmetries, if they also apply to the ghost state of these properties.
+fn symmetries_of<M: Checked>(model: &M, selection: Selection) -> Result<Vec<Renaming>, String> {
+    let symmetries = model.symmetries()?;
+    let asymmetry = symmetries.last().and_then(|renaming| model.asymmetry(selection, renaming));
+    asymmetry.map_or(Ok(symmetries), Err)
+}
+
 /// A checkpoint that writes to the folder `new`, or else one that resumes from the folder `resume`.
 pub(super) fn checkpoint_in<F: Into<PathBuf>>(
     new: Option<F>,
@@ -184,14 +192,15 @@ impl Explore {
             None => model.usual_of_states(),
         };
         let bits = self.fingerprint_bits.or_else(|| origin?.fingerprint_bits());
+        let selection = self.invariants.selection(&model, usual)?;
         let symmetries = if is(self.symmetry, "symmetry") {
-            model.symmetries().map_err(|why| Failed::from(format!("--symmetry: {why}")))?
+            symmetries_of(&model, selection).map_err(|why| format!("--symmetry: {why}"))?
         } else {
             Vec::new()
         };
         let mut exploration = Exploration {
             bounds,
-            selection: self.invariants.selection(&model, usual)?,
+            selection,
             second_phase: model.run_facts().has_second_phase
                 && has_second_phase
                 && !self.no_second_phase,

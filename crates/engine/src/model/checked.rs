@@ -160,6 +160,13 @@ pub trait Checked: Model {
         self.identify_ghost(ghost, words);
     }
 
+    /// The reason why the ghost state of these properties cannot be renamed, if there is one.
+    #[doc(hidden)]
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+        let _ = (selection, renaming);
+        None
+    }
+
     /// Adds further statistics at the end of a run, in the order of [`Checked::counted`].
     fn count(&self, state: &Self::State, ghost: &Self::Ghost, counts: &mut [u64]) {
         let _ = (state, ghost, counts);

@@ -3,7 +3,7 @@
 use crate::model::{Checked, Model, Outcome, Places, Words, notable_answer};
 use crate::property::monitor::Watching;
 use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
-use highwater_invariants::{Evidence, Findings, PropertyId, Selection, Violation};
+use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
 use std::fmt;
 use std::hash::Hash;
 
@@ -111,7 +111,7 @@ impl<M: Properties> PropertyGhost<M> {
             if Self::LOOKS_BACK && !self.is_due(number) {
                 continue;
             }
-            if property.premise.is_some_and(|premise| !premise(model, state)) {
+            if !property.applies(model, state) {
                 continue;
             }
             match property.check {
@@ -169,40 +169,42 @@ impl<M: Properties> PropertyGhost<M> {
     /// Checks properties of steps.
     fn check_step(&mut self, model: &M, step: &Transition<'_, M>, findings: &mut Findings) {
         for (number, property) in self.checked() {
+            let applies = |it: &Self| it.is_due(number) && property.applies(model, step.after);
             let judgement = match property.check {
-                Check::Transition(_) if !self.is_due(number) => Judgement::Untested,
-                Check::Transition(_)
-                    if property.premise.is_some_and(|premise| !premise(model, step.after)) =>
-                {
-                    Judgement::Untested
-                }
-                Check::Transition(holds) if holds(model, step) => Judgement::Holds,
-                Check::Transition(_) => Judgement::Violated(step_in_words(property, model, step)),
+                Check::Transition(holds) if applies(self) => match holds(model, step) {
+                    true => Judgement::Holds,
+                    false => Judgement::Violated(step_in_words(model, step)),
+                },
                 Check::Monitor(_) => {
+                    // It watches even if a premise is false, or it would forget a part of the run.
                     let monitor = self.monitors.iter_mut().find(|(place, _)| *place == number);
-                    monitor.map_or(Judgement::Untested, |(_, monitor)| monitor.watch(model, step))
+                    let judgement = monitor.map(|(_, monitor)| monitor.watch(model, step));
+                    judgement.filter(|_| applies(self)).unwrap_or(Judgement::Untested)
                 }
-                Check::Always(_) | Check::Reachable(_) => Judgement::Untested,
+                Check::Transition(_) | Check::Always(_) | Check::Reachable(_) => continue,
             };
             findings.tested[number] += u64::from(judgement != Judgement::Untested);
-            if let Judgement::Violated(words) = judgement {
+            if let Judgement::Violated(mut words) = judgement {
+                if let Some(showing) = property.words {
+                    words = format!("{words}: {}", showing(model, step.after));
+                }
                 self.violate(number, words, findings);
             }
         }
     }
 }
 
+/// Pages recognize the default text by its beginning, and show the state as a table instead.
 fn in_words<M: Model>(property: &Property<M>, model: &M, state: &M::State) -> String {
-    property.words.map_or_else(|| format!("{state:?}"), |words| words(model, state))
+    property.words.map_or_else(|| format!("in state {state:?}"), |words| words(model, state))
 }
 
-fn step_in_words<M: Model>(property: &Property<M>, model: &M, step: &Transition<'_, M>) -> String {
+fn step_in_words<M: Model>(model: &M, step: &Transition<'_, M>) -> String {
     let operation = model.operation_in_words(step.operation);
-    let answer = model.answer_in_words(step.answer);
-    let words = property.words.map(|words| format!(": {}", words(model, step.after)));
-    let answer =
-        notable_answer(&answer).map_or(String::new(), |answer| format!(" answered {answer}"));
-    format!("{operation}{answer}{}", words.unwrap_or_default())
+    match notable_answer(&model.answer_in_words(step.answer)) {
+        Some(answer) => format!("{operation} answered {answer}"),
+        None => operation,
+    }
 }
 
 impl<M: Properties> Checked for M {
@@ -240,8 +242,7 @@ impl<M: Properties> Checked for M {
         let mut places = Places::NONE;
         for (number, property) in M::PROPERTIES.iter().enumerate() {
             if selection.contains_index(number) {
-                let until = property.until;
-                places |= until.map_or(Places::ALL, |until| until(self, state));
+                places |= property.places(self, state);
             }
         }
         places
@@ -300,6 +301,36 @@ impl<M: Properties> Checked for M {
         for (_, monitor) in &ghost.monitors {
             monitor.identify(words);
         }
+    }
+
+    fn identify_ghost_renamed(
+        &self,
+        ghost: &PropertyGhost<M>,
+        renaming: &Renaming,
+        words: &mut Words,
+    ) {
+        if PropertyGhost::<M>::LOOKS_BACK {
+            ghost.due.hash(words);
+        }
+        for (_, monitor) in &ghost.monitors {
+            if !monitor.identify_renamed(renaming, words) {
+                // The monitor may hold names, so states under different renamings must stay apart.
+                monitor.identify(words);
+                renaming.hash(words);
+            }
+        }
+    }
+
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+        let ghost = self.watch(&self.start(0)?, selection, &mut Findings::default());
+        let mut monitors = ghost.monitors.iter();
+        let (number, _) = monitors
+            .find(|(_, monitor)| !monitor.identify_renamed(renaming, &mut Words::default()))?;
+        Some(format!(
+            "the monitor of {} may remember names of nodes, and cannot rename them; implement `Monitor::renamed` \
+             (`Some(self.clone())` if it remembers none), or select other properties with --invariant",
+            M::PROPERTIES[*number].name
+        ))
     }
 
     #[inline]

@@ -57,13 +57,20 @@ pub struct Transition<'s, M: Model> {
     pub after: &'s M::State,
 }
 
+/// A condition on a state.
+type Condition<M> = fn(&M, &<M as Model>::State) -> bool;
+
+/// Maximum number of [`Property::when`] premises of one property.
+const PREMISES_MAX: usize = 4;
+
 /// A property. Made by [`always`], [`no_deadlock`], [`step`], [`monitor`] or [`reachable`].
 #[derive(Debug)]
 pub struct Property<M: Model> {
     name: &'static str,
     statement: &'static str,
     check: Check<M>,
-    premise: Option<fn(&M, &M::State) -> bool>,
+    /// The premises of [`Property::when`], then `None`.
+    premises: [Option<Condition<M>>; PREMISES_MAX],
     past: Option<Past<M>>,
     words: Option<fn(&M, &M::State) -> String>,
     until: Option<fn(&M, &M::State) -> Places>,
@@ -136,7 +143,8 @@ fn can_go_on<M: Model>(model: &M, state: &M::State) -> bool {
 
 impl<M: Model> Property<M> {
     const fn new(name: &'static str, check: Check<M>) -> Self {
-        Self { name, statement: "", check, premise: None, past: None, words: None, until: None }
+        let premises = [None; PREMISES_MAX];
+        Self { name, statement: "", check, premises, past: None, words: None, until: None }
     }
 
     /// Describes the property, in one sentence.
@@ -146,17 +154,30 @@ impl<M: Model> Property<M> {
     }
 
     /// Adds a premise: the property is checked only in states in which `premise` holds (for an operation, in the
-    /// state after it). If there is no such state, the property is reported as not tested.
-    #[must_use]
-    pub const fn when(self, premise: fn(&M, &M::State) -> bool) -> Self {
-        Self { premise: Some(premise), ..self }
-    }
-
-    /// Adds a premise about the past: the property is checked from the first state in which `premise` holds. In TLA+,
-    /// `always("q", q).once(p)` is `[](P => []Q)`.
+    /// state after it). If there is no such state, the property is reported as not tested. A [`monitor`] watches every
+    /// operation, but its judgement counts only if all premises hold.
     ///
     /// # Panics
-    /// The property is a [`monitor`], which has a memory of its own, or has a premise about the past already.
+    /// The property has four such premises already.
+    #[must_use]
+    pub const fn when(mut self, premise: fn(&M, &M::State) -> bool) -> Self {
+        let mut free = 0;
+        while self.premises[free].is_some() {
+            free += 1;
+            assert!(
+                free < PREMISES_MAX,
+                "a property can have `when` four times; join them with &&"
+            );
+        }
+        self.premises[free] = Some(premise);
+        self
+    }
+
+    /// Adds a premise about the past: the property is checked from the first state in which `premise` holds, and for
+    /// the operations after that state. In TLA+, `always("q", q).once(p)` is `[](P => []Q)`.
+    ///
+    /// # Panics
+    /// The property has a premise about the past already.
     #[must_use]
     pub const fn once(self, premise: fn(&M, &M::State) -> bool) -> Self {
         self.after(Past::Once(premise))
@@ -173,35 +194,39 @@ impl<M: Model> Property<M> {
     }
 
     const fn after(self, past: Past<M>) -> Self {
-        assert!(
-            !matches!(self.check, Check::Monitor(_)),
-            "a monitor keeps its own history, so it cannot have a \
-         premise about the past"
-        );
         assert!(self.past.is_none(), "a property can have only one premise about the past");
-        assert!(self.until.is_none(), "`until` cannot be combined with a premise about the past");
         Self { past: Some(past), ..self }
     }
 
-    /// Describes a state that violates the property. Without it, the report shows the state itself.
+    /// Describes a state that violates the property. Without it, the report shows the state itself. For a [`step`] or
+    /// a [`monitor`], it describes the state after the operation, and follows their own text.
     #[must_use]
     pub const fn showing(self, words: fn(&M, &M::State) -> String) -> Self {
         Self { words: Some(words), ..self }
     }
 
-    /// Declares the places that the property depends on: until one of them changes, it cannot become violated (or, for
-    /// [`reachable`], satisfied). The default is all places. For partial-order reduction, see [`Model::footprint`].
+    /// Declares the places that the property and its premises depend on: until one of them changes, it cannot become
+    /// violated (or, for [`reachable`], satisfied). The default is all places. For partial-order reduction, see
+    /// [`Model::footprint`].
     ///
-    /// # Panics
-    /// The property is a [`step`] or a [`monitor`], or has a premise about the past: these depend on the order of
-    /// operations.
+    /// A [`step`], a [`monitor`], and a property with a premise about the past depend on the order of operations. For
+    /// them, the reduction leaves out no operation, whatever is declared.
     #[must_use]
     pub const fn until(self, until: fn(&M, &M::State) -> Places) -> Self {
-        assert!(
-            matches!(self.check, Check::Always(_) | Check::Reachable(_)) && self.past.is_none(),
-            "`until` applies only to properties of single states"
-        );
         Self { until: Some(until), ..self }
+    }
+
+    /// Whether all premises of [`Property::when`] hold.
+    #[inline]
+    fn applies(&self, model: &M, state: &M::State) -> bool {
+        self.premises.iter().map_while(|premise| *premise).all(|premise| premise(model, state))
+    }
+
+    /// The places that the property depends on in `state`.
+    fn places(&self, model: &M, state: &M::State) -> Places {
+        let is_of_states = matches!(self.check, Check::Always(_) | Check::Reachable(_));
+        let until = self.until.filter(|_| is_of_states && self.past.is_none());
+        until.map_or(Places::ALL, |until| until(model, state))
     }
 
     const fn id(&self, number: usize) -> PropertyId {

@@ -2,6 +2,7 @@
 
 use crate::model::{Model, Words};
 use crate::property::Transition;
+use highwater_invariants::Renaming;
 use std::fmt::Debug;
 use std::hash::Hash;
 
@@ -15,6 +16,14 @@ pub trait Monitor<M: Model>: Clone + Hash + Debug + Send + Sync + 'static {
 
     /// Judges an applied operation, and updates the data.
     fn watch(&mut self, model: &M, step: &Transition<'_, M>) -> Judgement;
+
+    /// The data after a renaming from [`Model::symmetries`]: `Some(self.clone())` if they contain no names. `None`
+    /// means that they cannot be renamed, so `explore --symmetry` refuses this monitor. That is the default, unless the
+    /// type has no data.
+    fn renamed(&self, renaming: &Renaming) -> Option<Self> {
+        let _ = renaming;
+        (size_of::<Self>() == 0).then(|| self.clone())
+    }
 }
 
 /// The judgement of a [`Monitor`] about a step.
@@ -33,6 +42,8 @@ pub(super) trait Watching<M: Model>: Debug + Send + Sync {
     fn watch(&mut self, model: &M, step: &Transition<'_, M>) -> Judgement;
     fn boxed(&self) -> Box<dyn Watching<M>>;
     fn identify(&self, words: &mut Words);
+    /// Writes nothing and returns false if the monitor cannot be renamed.
+    fn identify_renamed(&self, renaming: &Renaming, words: &mut Words) -> bool;
 }
 
 impl<M: Model, W: Monitor<M>> Watching<M> for W {
@@ -46,5 +57,9 @@ impl<M: Model, W: Monitor<M>> Watching<M> for W {
 
     fn identify(&self, words: &mut Words) {
         self.hash(words);
+    }
+
+    fn identify_renamed(&self, renaming: &Renaming, words: &mut Words) -> bool {
+        self.renamed(renaming).map(|renamed| renamed.hash(words)).is_some()
     }
 }

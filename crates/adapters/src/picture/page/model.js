@@ -312,7 +312,7 @@ function stepName(picture, index) {
 }
 
 /** Whether the evidence is only the printed state. */
-const isPrinted = ({ evidence }) => !/\w \w/.test(evidence.replace(/\{.*\}|\[.*\]/s, ''));
+const isPrinted = ({ evidence }) => evidence.startsWith('in state ');
 
 /** What shows a violation. If the whole state is shown as a table, it is not repeated. */
 const evidenceOf = ({ actors }, violation) =>
