@@ -23,7 +23,7 @@ const FLOORS: &[&[&str]] = &[
     &["bytes", "plan"],
     &["live", "walk"],
     &["explore", "search"],
-    &["scenario"],
+    &["audit", "scenario"],
     &["run"],
     &["machine"],
     &["collections", "property"],

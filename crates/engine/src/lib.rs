@@ -2,6 +2,7 @@
 //!
 //! The loops of [`search`], [`explore`] and [`live`] are generic, so they are compiled and optimized for each model.
 
+mod audit;
 pub mod bytes;
 pub mod collections;
 pub mod explore;

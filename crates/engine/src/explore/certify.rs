@@ -58,6 +58,7 @@ pub fn certify<M: Checked>(
     let all_was_decided = counts.undecided.is_empty()
         && counts.halted == 0
         && counts.beyond == 0
+        && explored.unsound.is_none()
         && explored.collisions.are_improbable();
     let found = explored.counterexamples.iter().position(|one| one.failure.property() == property);
     if let Some(shorter) = found.filter(|_| explored.is_shortest()) {

@@ -7,14 +7,15 @@ use crate::explore::node::{Node, Space};
 use crate::explore::recent::Recent;
 pub use crate::explore::recent::Successor;
 use crate::explore::reduction::{Chosen, Reduction};
-use crate::explore::refusals::Refusals;
+use crate::explore::refusals::{Refusals, culprit};
 use crate::explore::table::SEGMENTS;
 use crate::model::{Checked, Words};
 use crate::run::Phase;
 use crate::stop;
 use highwater_invariants::{Findings, PropertyId, Violation};
-use std::mem;
+use std::any::Any;
 use std::ops::Range;
+use std::sync::Arc;
 
 /// Maximum number of operations of a state. Their indices, and the number of children, have 16 bits.
 pub(super) const CHOICES_MAX: usize = Choice::MAX as usize;
@@ -47,6 +48,9 @@ impl Hit {
     }
 }
 
+/// A [`Node`] of any model.
+pub(super) type Kept = Arc<dyn Any + Send + Sync>;
+
 /// The result of expanding states.
 #[derive(Clone, Debug)]
 pub struct Expanded {
@@ -59,6 +63,8 @@ pub struct Expanded {
     pub(super) counts: Counts,
     /// Fingerprints of some of the states that were expanded. They must already be in the visited set.
     pub(super) again: Vec<Fingerprint>,
+    /// The states themselves, if they are to be kept.
+    pub(super) kept: Vec<Kept>,
     /// The reason why no result can be trusted, if there is one.
     pub(super) unsound: Option<String>,
     /// Whether all states were expanded; false after a request to stop.
@@ -67,13 +73,14 @@ pub struct Expanded {
 
 impl Expanded {
     /// An empty result, with room for the successors of this many states.
-    fn new(states: usize, counts: Counts) -> Self {
+    pub(super) fn new(states: usize, counts: Counts) -> Self {
         Self {
             successors: (0..SEGMENTS).map(|_| Vec::with_capacity(states / 4)).collect(),
             of_states: Vec::new(),
             of_operations: Vec::new(),
             counts,
             again: Vec::new(),
+            kept: Vec::new(),
             unsound: None,
             is_whole: true,
         }
@@ -102,10 +109,14 @@ pub(super) struct LevelExpander<'e, 'm, M: Checked> {
     pub(super) roots: &'e [Node<M>],
     /// A part of the tree that contains the paths to the expanded states.
     pub(super) levels: &'e [Level],
+    /// The states of the first level in `levels`, unless these are the initial ones.
+    pub(super) anchor: Option<&'e [Kept]>,
     /// Number of states missing at the start of the last level in `levels`.
     pub(super) before: usize,
     /// Whether to look up all states again, instead of a sample.
     pub(super) looks_all_up: bool,
+    /// Whether to keep the states.
+    pub(super) keeps: bool,
     /// Whether each state is also run to the end: quiescence, then recovery.
     pub(super) second_phase: bool,
     /// Whether to compute successors.
@@ -169,7 +180,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                         known.violations.clear();
                     }
                 } else {
-                    next.clone_from(&self.roots[choice]);
+                    next.clone_from(self.start_of(&walk));
                 }
                 // The operations of the last state are listed below, if needed.
                 if level + 1 < self.levels.len() {
@@ -180,6 +191,9 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             let (node, next) = (&way[way.len() - 1], &mut scratch[0]);
             if index % LOOKED_UP_AGAIN == 0 || self.looks_all_up {
                 expanded.again.push(self.space.fingerprint(node, words));
+            }
+            if self.keeps {
+                expanded.kept.push(Arc::new(node.clone()));
             }
             let mut panicking = Vec::new();
             if is_careful {
@@ -210,14 +224,23 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 let choices = (offered.as_slice(), is_left_out);
                 let parts = (&mut *words, &mut *recent, &mut *refusals);
                 self.expand(node, next, index, choices, parts, &mut findings, &mut expanded);
-                if refusals.have_misled() {
-                    return self.run(range, room, is_careful);
+                if refusals.have_changed() {
+                    expanded.unsound = Some(culprit(self.space, node, offered));
+                    break;
                 }
             }
         }
         recent.pass_on(&mut expanded.successors);
         expanded.counts.count_checks(&findings);
         expanded
+    }
+
+    /// The first state of a path.
+    fn start_of(&self, walk: &Walk<'_>) -> &Node<M> {
+        match self.anchor {
+            None => &self.roots[usize::from(walk.choice(0))],
+            Some(anchor) => anchor[walk.first()].downcast_ref().expect("this expander has kept it"),
+        }
     }
 
     #[expect(clippy::too_many_arguments, reason = "room to work in, made once for many states")]
@@ -234,7 +257,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
     ) {
         // Operations beyond the maximum are not tried, so the verdict cannot be clean.
         expanded.counts.halted += u64::from(offered.len() > CHOICES_MAX);
-        refusals.begin(index);
+        refusals.begin::<M>(index);
         // The compiler keeps a local copy in registers.
         let space = Space { ..*self.space };
         // Whether `next` is already a copy of `node`.
@@ -256,8 +279,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             let counts = &mut expanded.counts;
             if outcome.is_refused() {
                 if !M::REFUSAL_CHANGES_STATE {
-                    // A state without collections is faster to copy than to compare.
-                    is_copied = mem::needs_drop::<M::State>() && refusals.note(choice, node, next);
+                    is_copied = refusals.note(choice, node, next);
                     continue;
                 }
             } else {
@@ -295,9 +317,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         if recent.has_batch() {
             recent.pass_on(&mut expanded.successors);
         }
-        if mem::needs_drop::<M::State>() {
-            refusals.end(space.model, node, next, is_copied, offered);
-        }
+        refusals.end(space.model, node, next, is_copied, offered);
     }
 
     /// Checks quiescence and recovery from a state, as a run does after its last operation.

@@ -1,15 +1,18 @@
 //! The part of an exploration that depends on the type of the model. All else is compiled once for all models. Each
 //! call receives many states, so dynamic dispatch costs little.
 
-use crate::explore::expand::{Expanded, LevelExpander};
+use crate::audit::{NOT_REPEATABLE, Strand, audit};
+use crate::explore::audited::Explorable;
+use crate::explore::counts::Counts;
+use crate::explore::expand::{Expanded, Kept, LevelExpander};
 use crate::explore::exploration::Exploration;
 use crate::explore::levels::Level;
 use crate::explore::node::{Node, Space};
 use crate::explore::reduction::Reduction;
 use crate::model::Checked;
 use crate::parallel;
-use crate::run::{NO_PANIC, careful_if_it_panics};
-use highwater_invariants::Findings;
+use crate::run::{NO_PANIC, careful_if_it_panics, caught};
+use highwater_invariants::{Findings, Selection};
 use std::ops::Range;
 
 /// States of one level, to be rebuilt and expanded in pieces.
@@ -17,6 +20,8 @@ use std::ops::Range;
 pub struct Work<'w> {
     /// A part of the tree that contains the paths to these states.
     pub(super) levels: &'w [Level],
+    /// The states of the first level in `levels`, unless these are the initial ones.
+    pub(super) anchor: Option<&'w [Kept]>,
     /// Number of states missing at the start of the last level in `levels`.
     pub(super) before: usize,
     /// The states to expand.
@@ -40,12 +45,18 @@ pub enum Task {
     Check,
     /// Compute only the fingerprint, for a lookup.
     LookUp,
+    /// Keep the state itself.
+    Keep,
 }
 
 /// Expands states of a model of any type.
 pub trait Expand: Sync {
     /// Expands all pieces on all threads, and returns their results in order.
     fn expand(&self, work: &Work<'_>) -> Vec<Expanded>;
+
+    /// Audits some states. Returns the first requirement that the model breaks.
+    #[doc(hidden)]
+    fn audit(&self, strand: &Strand) -> Option<String>;
 }
 
 /// Expands states of the model `M`.
@@ -54,7 +65,7 @@ pub struct Expander<'e, M: Checked> {
     roots: Vec<Node<M>>,
     second_phase: bool,
     go_on: bool,
-    looks_for_panics: bool,
+    selection: Selection,
     reduction: Option<Reduction<M>>,
 }
 
@@ -77,8 +88,7 @@ impl<'e, M: Checked> Expander<'e, M> {
             roots: Node::initial(model, selection, &mut Findings::default()),
             second_phase: exploration.second_phase,
             go_on: exploration.keep_going,
-            // Looks for panics from the start: listing operations may panic even in a state that is not expanded.
-            looks_for_panics: selection.contains(NO_PANIC),
+            selection,
             reduction,
         }
     }
@@ -86,28 +96,40 @@ impl<'e, M: Checked> Expander<'e, M> {
 
 impl<M: Checked> Expand for Expander<'_, M> {
     fn expand(&self, work: &Work<'_>) -> Vec<Expanded> {
-        let Work { levels, before, ref states, piece, ref pieces, task, may_stop } = *work;
-        let is_new = task != Task::LookUp;
+        let Work { levels, anchor, before, ref states, piece, ref pieces, task, may_stop } = *work;
+        let is_new = matches!(task, Task::Expand | Task::Check);
         let expander = LevelExpander {
             space: &self.space,
             roots: &self.roots,
             levels,
+            anchor,
             before,
-            looks_all_up: !is_new,
+            looks_all_up: task == Task::LookUp,
+            keeps: task == Task::Keep,
             second_phase: self.second_phase && is_new,
             go_deeper: task == Task::Expand,
             go_on: self.go_on,
             reduction: self.reduction.as_ref(),
             may_stop,
         };
-        let looks_for_panics = self.looks_for_panics && is_new;
+        // Looks for panics from the start: listing operations may panic even in a state that is not expanded.
+        let looks_for_panics = self.selection.contains(NO_PANIC) && is_new;
         let expand = |room: &mut _, number: usize| {
             let start = states.start + (pieces.start + number) * piece;
             let end = states.end.min(start + piece);
-            careful_if_it_panics(|is_careful| {
-                expander.run(start..end, room, is_careful || looks_for_panics)
+            let run = |is_careful| expander.run(start..end, room, is_careful || looks_for_panics);
+            // Careful mode catches the panics of new steps. Any other is on a path that was followed without one.
+            caught(|| careful_if_it_panics(run)).unwrap_or_else(|why| Expanded {
+                unsound: Some(format!("{NOT_REPEATABLE}, or a state cannot be identified: {why}")),
+                ..Expanded::new(0, Counts::new::<M>())
             })
         };
         parallel::map_with(pieces.len(), || expander.room(), expand)
+    }
+
+    fn audit(&self, strand: &Strand) -> Option<String> {
+        // Such a model is known to merge different states, and is never called clean.
+        let is_audited = self.space.model.overlooks().is_none();
+        is_audited.then(|| audit(&Explorable::new(&self.space, self.selection), strand))?
     }
 }

@@ -1,5 +1,6 @@
 //! The result of an exploration.
 
+use crate::audit::Sample;
 use crate::explore::collisions::Collisions;
 use crate::explore::counterexample::Counterexample;
 use crate::explore::counts::Counts;
@@ -68,6 +69,13 @@ impl<M: Checked> Explored<M> {
     pub fn is_shortest(&self) -> bool {
         matches!(self.extent, Extent::Exhausted | Extent::AtViolation | Extent::Depth)
             && !self.is_cut_short()
+            && self.unsound.is_none()
+    }
+
+    /// Number of states that an exhausted exploration has audited: it has repeated their steps, and compared the states
+    /// that count as one among their successors.
+    pub fn audited(&self) -> u64 {
+        Sample::of(&self.levels, self.generated()).states()
     }
 
     /// Whether the reduction may have missed states. This is possible if a path ended at a bound or limit of the model:

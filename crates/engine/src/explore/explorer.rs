@@ -61,8 +61,6 @@ impl<M: Checked> Exploration<'_, M> {
         let team = team.map(|team| -> &mut dyn Team { team });
         let ended = drive(plan, checkpoint, team, go_on, on_progress)?;
         let Ended { extent, counterexamples, levels, unexpanded, counts, unsound, .. } = ended;
-        let is_to_be_proven = unsound.is_none() && counterexamples.is_empty();
-        let unsound = if is_to_be_proven { typed.flaw() } else { unsound };
         Ok(Explored {
             extent,
             is_reduced: self.reduction.is_some(),
@@ -94,6 +92,7 @@ fn drive<'e>(
     }
     loop {
         if let Some(extent) = frontier.expand_level(go_on, on_progress)? {
+            let extent = frontier.audit_at_the_end(extent)?;
             return frontier.conclude(extent);
         }
     }

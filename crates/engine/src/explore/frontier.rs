@@ -4,21 +4,22 @@
 //! in the order of parents and operations, while other threads expand the next chunk. So the same path to each state is
 //! kept on any number of threads, and the counterexample is always the same shortest one.
 
+mod audit;
 mod changed;
 mod initial;
 mod insert;
 mod parcels;
+mod rebuild;
 mod restore;
 mod sample;
 mod spill;
 mod together;
 
-use crate::explore::checkpoint;
 use crate::explore::collisions::Collisions;
 use crate::explore::counts::Counts;
 use crate::explore::disk::Disk;
 use crate::explore::expand::{Expanded, Hit, first, note};
-use crate::explore::expander::{Task, Work};
+use crate::explore::expander::Task;
 use crate::explore::explored::{Extent, Progress};
 use crate::explore::levels::{Choice, Place, Walk};
 use crate::explore::subject::{Plan, Shown};
@@ -30,6 +31,7 @@ use crate::run::NO_PANIC;
 use crate::team::Team;
 use highwater_base::order::Order as _;
 use insert::{New, insert};
+use rebuild::{Anchor, Job};
 use std::ops::Range;
 pub(super) use together::share_of;
 
@@ -51,6 +53,7 @@ pub(super) struct Frontier<'e> {
     /// Violations in the initial states.
     of_roots: Vec<Hit>,
     pub(super) tree: Tree,
+    anchor: Anchor,
     /// The level that is expanded.
     pub(super) level: usize,
     /// Visited states: all of them, or those since the last write to `disk`.
@@ -144,6 +147,9 @@ impl Frontier<'_> {
         }
         self.finish_level(&of_states, &of_operations)?;
         let is_over = !self.counterexamples.is_empty() && !self.plan.keep_going;
+        if !is_over && self.unsound.is_none() {
+            self.audit_early()?;
+        }
         if is_over || self.unsound.is_some() {
             return Ok(Some(Extent::AtViolation));
         }
@@ -157,6 +163,7 @@ impl Frontier<'_> {
             return Ok(Some(Extent::States));
         }
         self.save()?;
+        self.move_anchor(self.level)?;
         Ok(None)
     }
 
@@ -197,17 +204,12 @@ impl Frontier<'_> {
         after: Range<usize>,
         go_deeper: bool,
     ) -> Result<(New, Vec<Expanded>)> {
-        let Self { plan: Plan { expander, .. }, tree, level, table, team, .. } = self;
+        let Self { plan: Plan { expander, .. }, tree, anchor, level, table, team, .. } = self;
         let piece = piece_of(tree.len_of(*level));
         let share = share_of(team, after.len().div_ceil(piece));
         let task = if go_deeper { Task::Expand } else { Task::Check };
-        let expand = || {
-            let part = tree.part(*level, after.clone())?;
-            let (levels, before) = (&*part.levels, part.before);
-            let (states, pieces, may_stop) = (after.clone(), share, true);
-            let work = Work { levels, before, states, piece, pieces, task, may_stop };
-            checkpoint::Result::Ok(expander.expand(&work))
-        };
+        let job = Job { level: *level, states: after, piece, pieces: share, task, may_stop: true };
+        let expand = || job.run(*expander, tree, anchor);
         let (new, expanded) = parallel::both(|| insert(table, pieces, range), expand);
         Ok((new, expanded?))
     }
@@ -252,7 +254,7 @@ impl Frontier<'_> {
 
     /// The path to a violation.
     pub(super) fn way_to(&self, place: Place) -> Result<Vec<Choice>> {
-        let part = self.tree.part(place.level, place.state..place.state + 1)?;
+        let part = self.tree.part(0..=place.level, place.state..place.state + 1)?;
         let walk = Walk::from(&part.levels, place.state - part.before);
         Ok(walk.choices_from(0).chain(place.choice).collect())
     }

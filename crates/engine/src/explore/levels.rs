@@ -80,7 +80,7 @@ impl Level {
     }
 
     /// The parent of state number `child` of the next level, and the index in that level after the parent's last child.
-    fn parent_of(&self, child: u64) -> (usize, u64) {
+    pub(super) fn parent_of(&self, child: u64) -> (usize, u64) {
         let mark = self.marks.partition_point(|&before| before <= child) - 1;
         let (mut parent, mut end) = (mark * MARK_EVERY, self.marks[mark]);
         // Skip whole groups of parents first.
@@ -139,6 +139,11 @@ impl<'l> Walk<'l> {
     #[inline]
     pub fn choice(&self, level: usize) -> Choice {
         self.levels[level].choice(self.way[level])
+    }
+
+    /// The number of the path's state in the first level.
+    pub(super) fn first(&self) -> usize {
+        self.way[0]
     }
 
     /// Moves to the next state, which must exist. Returns the first level at which the path has changed.

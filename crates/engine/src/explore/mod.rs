@@ -4,7 +4,7 @@
 //! compared by fingerprints of their canonical encoding, which includes everything that the future depends on: the
 //! model's state, ghost state of checkers, and the remaining bounds.
 
-mod alike;
+mod audited;
 mod bounds;
 mod careful;
 mod certify;

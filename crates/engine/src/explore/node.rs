@@ -45,15 +45,21 @@ impl<M: Checked> Clone for Node<M> {
 impl<M: Checked> Node<M> {
     /// The initial states, each checked.
     pub fn initial(model: &M, selection: Selection, findings: &mut Findings) -> Vec<Self> {
-        let watched = |state| {
-            let ghost = model.watch(&state, selection.without(NO_PANIC), findings);
-            Self { state, ghost, used: Used::default() }
-        };
-        model.initial().into_iter().map(watched).collect()
+        let initial = model.initial().into_iter();
+        initial.map(|state| Self::new(model, state, selection, findings)).collect()
     }
-}
 
-impl<M: Checked> Node<M> {
+    /// An initial state, checked.
+    pub(super) fn new(
+        model: &M,
+        state: M::State,
+        selection: Selection,
+        findings: &mut Findings,
+    ) -> Self {
+        let ghost = model.watch(&state, selection.without(NO_PANIC), findings);
+        Self { state, ghost, used: Used::default() }
+    }
+
     /// Whether this copy of `other` is unchanged, apart from ghost state. If so, restores the ghost state from `other`.
     #[inline]
     pub(super) fn becomes_again(&mut self, other: &Self) -> bool {

@@ -1,7 +1,7 @@
 //! The rarely called parts of an exploration that depend on the model's type. They are called by dynamic dispatch, so
 //! their callers are compiled once for all models.
 
-use crate::explore::alike;
+use crate::audit::NOT_REPEATABLE;
 use crate::explore::counterexample::Counterexample;
 use crate::explore::counts::Counts;
 use crate::explore::expand::{CHOICES_MAX, Hit, note};
@@ -13,7 +13,7 @@ use crate::explore::levels::Choice;
 use crate::explore::node::{Node, Space};
 use crate::explore::reduction::audit;
 use crate::model::{Checked, Words};
-use crate::run::{NO_PANIC, Phase, Scenario};
+use crate::run::{NO_PANIC, Phase, Scenario, caught};
 use highwater_invariants::{Findings, PropertyId, Selection};
 use std::cell::RefCell;
 use std::collections::HashSet;
@@ -89,6 +89,8 @@ pub(super) struct Plan<'e> {
     pub(super) keep_going: bool,
     pub(super) fingerprint_bits: u32,
     pub(super) limits: Limits,
+    /// Number of renamings under which states count as one; 1 without symmetry.
+    pub(super) renamings: usize,
 }
 
 impl<'e> Plan<'e> {
@@ -100,7 +102,17 @@ impl<'e> Plan<'e> {
     ) -> Self {
         let Exploration { selection, second_phase, keep_going, fingerprint_bits, limits, .. } =
             *exploration;
-        Self { subject, expander, selection, second_phase, keep_going, fingerprint_bits, limits }
+        let renamings = exploration.symmetries.len().max(1);
+        Self {
+            subject,
+            expander,
+            selection,
+            second_phase,
+            keep_going,
+            fingerprint_bits,
+            limits,
+            renamings,
+        }
     }
 }
 
@@ -158,13 +170,6 @@ impl<'e, M: Checked> Typed<'e, M> {
     }
 }
 
-impl<M: Checked> Typed<'_, M> {
-    /// The reason why a clean result would not be a proof, if there is one.
-    pub(super) fn flaw(&self) -> Option<String> {
-        alike::difference(&self.space, &self.roots)
-    }
-}
-
 impl<M: Checked> Subject for Typed<'_, M> {
     fn obstacle(&self) -> Option<String> {
         let reduction = self.exploration.reduction.as_ref();
@@ -208,7 +213,8 @@ impl<M: Checked> Subject for Typed<'_, M> {
     }
 
     fn confirm(&self, way: &[Choice], hit: &Hit) -> Result<Shown, String> {
-        let confirmed = Counterexample::confirmed(self.exploration, self.scenario(way), hit);
+        let scenario = caught(|| self.scenario(way)).map_err(|_| NOT_REPEATABLE)?;
+        let confirmed = Counterexample::confirmed(self.exploration, scenario, hit);
         confirmed.map(|counterexample| self.keep(counterexample))
     }
 

@@ -4,12 +4,13 @@ use crate::explore::checkpoint::Result;
 use crate::explore::disk::Ways;
 use crate::explore::levels::{Choice, Level};
 use std::borrow::Cow;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 /// The tree. Its last level grows.
 #[derive(Debug)]
 pub(super) enum Tree {
-    Memory(Vec<Level>),
+    /// The levels, and the bytes of all but the last two, which no longer change.
+    Memory(Vec<Level>, usize),
     Disk(Ways),
 }
 
@@ -24,7 +25,7 @@ pub(super) struct Part<'t> {
 impl Tree {
     pub(super) fn levels(&self) -> usize {
         match self {
-            Self::Memory(levels) => levels.len(),
+            Self::Memory(levels, _) => levels.len(),
             Self::Disk(ways) => ways.levels(),
         }
     }
@@ -32,7 +33,7 @@ impl Tree {
     /// Number of states of a level; 0 if there is no such level.
     pub(super) fn len_of(&self, level: usize) -> usize {
         match self {
-            Self::Memory(levels) => levels.get(level).map_or(0, Level::len),
+            Self::Memory(levels, _) => levels.get(level).map_or(0, Level::len),
             Self::Disk(ways) => ways.len_of(level),
         }
     }
@@ -40,7 +41,10 @@ impl Tree {
     /// Begins the next level.
     pub(super) fn begin(&mut self) {
         match self {
-            Self::Memory(levels) => levels.push(Level::default()),
+            Self::Memory(levels, bytes) => {
+                *bytes += levels.iter().nth_back(1).map_or(0, Level::bytes);
+                levels.push(Level::default());
+            }
             Self::Disk(ways) => ways.begin(),
         }
     }
@@ -53,7 +57,7 @@ impl Tree {
         choices: impl Iterator<Item = Choice>,
     ) -> Result<()> {
         match self {
-            Self::Memory(levels) => {
+            Self::Memory(levels, _) => {
                 if let [.., level, _] = levels.as_mut_slice() {
                     for &number in children {
                         level.note_children(number);
@@ -71,7 +75,7 @@ impl Tree {
     /// Completes the last level, and the numbers of children in the level before it.
     pub(super) fn finish(&mut self) -> Result<()> {
         match self {
-            Self::Memory(levels) => {
+            Self::Memory(levels, _) => {
                 levels.iter_mut().rev().take(2).for_each(Level::finish);
                 Ok(())
             }
@@ -79,21 +83,44 @@ impl Tree {
         }
     }
 
-    /// Returns a part that contains the paths to the states of `range` in `level`.
-    pub(super) fn part(&self, level: usize, range: Range<usize>) -> Result<Part<'_>> {
+    /// Returns a part with these levels that contains the paths to the states of `range` in the last of them. Unless
+    /// it begins with the initial states, its first level is complete.
+    pub(super) fn part(
+        &self,
+        depths: RangeInclusive<usize>,
+        range: Range<usize>,
+    ) -> Result<Part<'_>> {
         Ok(match self {
-            Self::Memory(levels) => Part { levels: Cow::Borrowed(&levels[..=level]), before: 0 },
+            Self::Memory(levels, _) => Part { levels: Cow::Borrowed(&levels[depths]), before: 0 },
             Self::Disk(ways) => {
                 let before = range.start;
-                Part { levels: Cow::Owned(ways.part(level, range)?), before }
+                Part { levels: Cow::Owned(ways.part(depths, range)?), before }
             }
         })
+    }
+
+    /// The parent of each of these states of a level, and the operation that leads from there. The states are in
+    /// ascending order. Initial states have the parent 0.
+    pub(super) fn origins(&self, level: usize, states: &[usize]) -> Result<Vec<(usize, u32)>> {
+        match self {
+            Self::Memory(levels, _) => {
+                let above = level.checked_sub(1).map(|above| &levels[above]);
+                let origin = |&state: &usize| {
+                    let parent = above.map_or(0, |above| above.parent_of(state as u64).0);
+                    (parent, levels[level].choice(state).into())
+                };
+                Ok(states.iter().map(origin).collect())
+            }
+            Self::Disk(ways) => ways.origins(level, states),
+        }
     }
 
     /// Bytes in memory.
     pub(super) fn bytes(&self) -> usize {
         match self {
-            Self::Memory(levels) => levels.iter().map(Level::bytes).sum(),
+            Self::Memory(levels, bytes) => {
+                bytes + levels.iter().rev().take(2).map(Level::bytes).sum::<usize>()
+            }
             Self::Disk(ways) => ways.bytes().0,
         }
     }

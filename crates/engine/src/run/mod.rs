@@ -13,7 +13,7 @@ mod verdict;
 pub use crate::panics::caught;
 pub use contract::{Breach, Promise, first_breach};
 pub use panics::{NO_PANIC, careful_if_it_panics};
-pub(crate) use panics::{needed_for, panic_when_asked, panicked};
+pub(crate) use panics::{needed_for, panic_when_asked, panicked, state_in_short};
 pub use remedy::{Remedy, remedies};
 pub use room::Room;
 pub use verdict::{Failure, Phase, Verdict};

@@ -59,11 +59,16 @@ pub(crate) fn panicked<M: Model>(
 
 fn violation(operation: Option<String>, state: &dyn std::fmt::Debug, why: &str) -> Violation {
     let what = operation.map_or("the model".into(), |words| format!("the operation `{words}`"));
+    let words = format!("{what} panics: {why}. The state was {}", state_in_short(state));
+    Violation { property: NO_PANIC, evidence: Evidence::told(PANIC, words) }
+}
+
+/// A state for messages, cut off if it is long.
+pub(crate) fn state_in_short(state: &dyn std::fmt::Debug) -> String {
     let mut state = format!("{state:?}");
     if let Some((end, _)) = state.char_indices().nth(STATE_MAX) {
         state.truncate(end);
         state.push('…');
     }
-    let words = format!("{what} panics: {why}. The state was {state}");
-    Violation { property: NO_PANIC, evidence: Evidence::told(PANIC, words) }
+    state
 }

@@ -7,7 +7,8 @@ use crate::explore::checkpoint::Result;
 use crate::explore::disk::blocks::{Block, BlockFile};
 use crate::explore::levels::{Choice, Level};
 use serde::{Deserialize, Serialize};
-use std::ops::Range;
+use std::iter::repeat_n;
+use std::ops::{Range, RangeInclusive};
 use std::path::PathBuf;
 
 /// Number of values in a block.
@@ -28,6 +29,14 @@ struct Stored {
     children: Vec<Children>,
 }
 
+impl Stored {
+    fn bytes(&self) -> usize {
+        self.choices.capacity() * size_of::<Block>()
+            + self.children.capacity() * size_of::<Children>()
+            + size_of::<Self>()
+    }
+}
+
 /// The index at the end of each level.
 #[derive(Serialize, Deserialize)]
 struct Index {
@@ -44,6 +53,8 @@ struct Index {
 pub(in crate::explore) struct Ways {
     file: BlockFile,
     levels: Vec<Stored>,
+    /// Bytes of all levels but the last two, which no longer change.
+    bytes: usize,
     /// The index of the last level that was saved.
     saved: Option<Block>,
     /// Operations and numbers of children that are in no block yet.
@@ -75,7 +86,8 @@ impl Ways {
 
     fn of(file: BlockFile, levels: Vec<Stored>, saved: Option<Block>) -> Self {
         let (choices, children) = (Vec::new(), Vec::new());
-        Self { file, levels, saved, choices, children, all_children: 0 }
+        let bytes = levels.iter().rev().skip(2).map(Stored::bytes).sum();
+        Self { file, levels, bytes, saved, choices, children, all_children: 0 }
     }
 
     pub(in crate::explore) const fn levels(&self) -> usize {
@@ -88,16 +100,13 @@ impl Ways {
 
     /// Bytes in memory, and on disk.
     pub(in crate::explore) fn bytes(&self) -> (usize, u64) {
-        let of_level = |level: &Stored| {
-            level.choices.capacity() * size_of::<Block>()
-                + level.children.capacity() * size_of::<Children>()
-                + size_of::<Stored>()
-        };
-        (self.levels.iter().map(of_level).sum(), self.file.bytes())
+        let growing: usize = self.levels.iter().rev().take(2).map(Stored::bytes).sum();
+        (self.bytes + growing, self.file.bytes())
     }
 
     /// Begins the next level.
     pub(in crate::explore) fn begin(&mut self) {
+        self.bytes += self.levels.iter().nth_back(1).map_or(0, Stored::bytes);
         self.levels.push(Stored::default());
         self.all_children = 0;
     }
@@ -171,24 +180,51 @@ impl Ways {
         Ok(block)
     }
 
-    /// Returns the part that leads to the states of `range` in `level`. Its last level has exactly these states.
-    pub(in crate::explore) fn part(&self, level: usize, range: Range<usize>) -> Result<Vec<Level>> {
+    /// Returns the part with these levels that leads to the states of `range`. Its last level has exactly these states.
+    /// Unless it begins with the initial states, its first level is complete.
+    pub(in crate::explore) fn part(
+        &self,
+        depths: RangeInclusive<usize>,
+        range: Range<usize>,
+    ) -> Result<Vec<Level>> {
+        let first = *depths.start();
         let mut states: Vec<_> = range.collect();
         let mut children = Vec::new();
-        let mut parts = Vec::with_capacity(level + 1);
-        for level in (0..=level).rev() {
+        let mut parts = Vec::new();
+        for level in depths.rev() {
+            if level == first && level > 0 {
+                let mut of_all = vec![0; self.len_of(level)];
+                states.iter().zip(&children).for_each(|(&state, &number)| of_all[state] = number);
+                (states, children) = ((0..of_all.len()).collect(), of_all);
+            }
             let mut part = Level::default();
             self.tell_choices(level, &states, |choice| part.push(choice))?;
             for &number in &children {
                 part.note_children(number);
             }
             parts.push(part);
-            if level > 0 {
+            if level > first {
                 (states, children) = self.parents_of(&states, level - 1)?;
             }
         }
         parts.reverse();
         Ok(parts)
+    }
+
+    /// See [`Tree::origins`](crate::explore::tree::Tree::origins).
+    pub(in crate::explore) fn origins(
+        &self,
+        level: usize,
+        states: &[usize],
+    ) -> Result<Vec<(usize, u32)>> {
+        let above = level.checked_sub(1).map(|above| self.parents_of(states, above));
+        let (parents, numbers) = above.transpose()?.unwrap_or_default();
+        let families = parents.into_iter().zip(numbers);
+        let mut parents = families.flat_map(|(parent, number)| repeat_n(parent, number.into()));
+        let mut origins = Vec::with_capacity(states.len());
+        let add = |choice: Choice| origins.push((parents.next().unwrap_or(0), choice.into()));
+        self.tell_choices(level, states, add)?;
+        Ok(origins)
     }
 
     /// The operation that led to each state of a level.
@@ -363,7 +399,7 @@ mod tests {
             assert_eq!(tree.families(level - 1, 500).unwrap(), children);
             for start in (0..ways.len()).step_by(611) {
                 let range = start..ways.len().min(start + 700);
-                let part = tree.part(level, range.clone()).unwrap();
+                let part = tree.part(0..=level, range.clone()).unwrap();
                 assert_eq!(part[level].len(), range.len());
                 assert!(part.iter().all(|level| level.len() <= range.len()), "no childless states");
                 let mut walk = Walk::from(&part, 0);

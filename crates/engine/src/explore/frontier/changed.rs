@@ -74,7 +74,7 @@ fn with_first_levels<T>(
         && frontier.expand_level(&|| true, &mut |_| ())?.is_none()
     {}
     match &frontier.tree {
-        Tree::Memory(levels) => look(&frontier, levels),
+        Tree::Memory(levels, _) => look(&frontier, levels),
         Tree::Disk(_) => unreachable!("without a folder all is in memory"),
     }
 }

@@ -4,6 +4,7 @@ use crate::explore::checkpoint::{Checkpoint, CheckpointError};
 use crate::explore::disk::{Disk, Share};
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::changed::{digest_of_first_levels, first_difference};
+use crate::explore::frontier::rebuild::Anchor;
 use crate::explore::frontier::together::is_owned;
 use crate::explore::handover::{agree_on_work, open_all};
 use crate::explore::origin::Origin;
@@ -25,7 +26,8 @@ impl<'e> Frontier<'e> {
         let mut frontier = Self {
             plan,
             of_roots: hits,
-            tree: Tree::Memory(Vec::new()),
+            tree: Tree::Memory(Vec::new(), 0),
+            anchor: Anchor::default(),
             level: 0,
             disk: None,
             table: Table::new(plan.fingerprint_bits),

@@ -5,7 +5,7 @@ use crate::explore::counts::Counts;
 use crate::explore::expand::{Expanded, Successor};
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::levels::Choice;
-use crate::explore::table::{SEGMENT_BITS, SEGMENTS};
+use crate::explore::table::SEGMENT_BITS;
 use rayon::prelude::*;
 
 /// Successors for one worker: 14 bytes each, or 22 if fingerprints have more than 64 bits.
@@ -35,15 +35,7 @@ impl Reached {
 
 /// Converts the parcel of another worker into the form of a local expansion. `counts` are empty counters.
 pub(super) fn expanded(parcel: &[u8], bits: u32, counts: &Counts) -> Expanded {
-    let mut expanded = Expanded {
-        successors: vec![Vec::new(); SEGMENTS],
-        of_states: Vec::new(),
-        of_operations: Vec::new(),
-        counts: counts.clone(),
-        again: Vec::new(),
-        unsound: None,
-        is_whole: true,
-    };
+    let mut expanded = Expanded::new(0, counts.clone());
     let Some((length, rest)) = parcel.split_first_chunk::<8>() else { return expanded };
     let (successors, again) = rest.split_at(u64::from_le_bytes(*length) as usize);
     for one in successors.chunks_exact(6 + width(bits)) {

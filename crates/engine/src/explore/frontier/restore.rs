@@ -2,13 +2,13 @@
 
 use crate::explore::checkpoint::{self, CheckpointError};
 use crate::explore::counts::Counts;
-use crate::explore::expander::{Task, Work};
+use crate::explore::expander::Task;
 use crate::explore::fingerprint::Fingerprint;
+use crate::explore::frontier::rebuild::Job;
 use crate::explore::frontier::{Frontier, share_of};
 use crate::explore::levels::Place;
 use crate::explore::table::{SEGMENT_BITS, SEGMENTS};
 use crate::explore::trouble::Result;
-use crate::panics::caught;
 use crate::stop;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
@@ -75,6 +75,7 @@ impl Frontier<'_> {
                 }
             }
             self.distinct += states as u64;
+            self.move_anchor(level)?;
         }
         for place in self.places.clone() {
             let known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
@@ -89,14 +90,12 @@ impl Frontier<'_> {
     /// Rebuilds states and inserts them into the table. Returns whether all of them were new.
     fn visit_again(&mut self, level: usize, range: Range<usize>) -> Result<bool> {
         let pieces = share_of(&self.team, range.len().div_ceil(PIECE));
-        let part = self.tree.part(level, range.clone())?;
-        let (levels, before, states) = (&*part.levels, part.before, range.clone());
         let (piece, task, may_stop) = (PIECE, Task::LookUp, false);
-        let work = Work { levels, before, states, piece, pieces, task, may_stop };
-        // If the model has changed, it may no longer offer these operations: then this panics.
-        let made = caught(|| self.plan.expander.expand(&work));
-        let is_made = made.is_ok();
-        let states = made.unwrap_or_default().into_iter().flat_map(|it| it.again).collect();
+        let job = Job { level, states: range, piece, pieces, task, may_stop };
+        let made = job.run(self.plan.expander, &self.tree, &self.anchor)?;
+        // If the model has changed, it may no longer offer these operations.
+        let is_made = made.iter().all(|piece| piece.unsound.is_none());
+        let states = made.into_iter().flat_map(|piece| piece.again).collect();
         let states = self.deliver_fingerprints(states)?;
         let number = states.len();
         let mut by_segment = vec![Vec::new(); SEGMENTS];

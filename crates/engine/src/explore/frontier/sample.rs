@@ -1,7 +1,8 @@
 //! Expands states of all levels again, to detect changes of the model.
 
-use crate::explore::expander::{Task, Work};
+use crate::explore::expander::Task;
 use crate::explore::fingerprint::Fingerprint;
+use crate::explore::frontier::rebuild::Job;
 use crate::explore::frontier::{Frontier, share_of};
 use crate::explore::trouble::Result;
 use std::ops::Range;
@@ -23,11 +24,9 @@ impl Frontier<'_> {
         for start in (0..states).step_by(states.div_ceil(SAMPLES).max(SAMPLE)) {
             let (level, states) = self.range_from(start);
             let pieces = share_of(&self.team, states.len().div_ceil(PIECE));
-            let part = self.tree.part(level, states.clone())?;
-            let (levels, before) = (&*part.levels, part.before);
             let (piece, task, may_stop) = (PIECE, Task::Expand, false);
-            let work = Work { levels, before, states, piece, pieces, task, may_stop };
-            for piece in self.plan.expander.expand(&work) {
+            let job = Job { level, states, piece, pieces, task, may_stop };
+            for piece in job.run(self.plan.expander, &self.tree, &self.anchor)? {
                 let known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
                 let mut hits = piece.of_states.iter().chain(&piece.of_operations);
                 let new = hits.find(|hit| !known.contains(&hit.property)).map(|hit| {

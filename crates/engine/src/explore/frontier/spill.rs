@@ -3,6 +3,7 @@
 //! While all of them fit, each state is looked up immediately. Once some are on disk, states not found in memory
 //! wait until the level is complete or memory is full, and are then looked up together.
 
+use crate::audit::NOT_REPEATABLE;
 use crate::explore::checkpoint;
 use crate::explore::collisions::{Collisions, Nearest};
 use crate::explore::disk::merge;
@@ -66,8 +67,7 @@ impl Frontier<'_> {
     }
 
     fn note_another_state(&mut self) {
-        let why = "the same operations led to another state when they were applied again";
-        self.unsound.get_or_insert_with(|| why.into());
+        self.unsound.get_or_insert_with(|| NOT_REPEATABLE.into());
     }
 
     /// Whether more than this number of states were visited.

@@ -1,0 +1,203 @@
+//! Compares states that count as one.
+//!
+//! A *duplicate* has the identity of an earlier state, but differs from it by `Eq` or `Debug`. That is intended if the
+//! identity omits irrelevant data, or renames nodes. It is sound if both states have the same set of results. The
+//! difference may matter only later, so the successors of a duplicate are compared too.
+
+use crate::audit::expansion::{Audited, Expansion, Observation, Visited};
+use crate::audit::sample::Budget;
+use crate::model::{Identity, Model, Words};
+use crate::run::state_in_short;
+use std::cell::OnceCell;
+use std::collections::hash_map::Entry;
+use std::collections::{HashMap, VecDeque};
+use std::rc::Rc;
+use xxhash_rust::xxh3::xxh3_64;
+
+/// Maximum number of compared duplicates that have one identity and one text.
+const SAME_TEXT_MAX: usize = 4;
+/// Bytes of text that take as long as one step.
+const BYTES_PER_STEP: usize = 32;
+
+/// The first state that was met with an identity.
+struct First<A: Audited> {
+    visited: Visited<A>,
+    /// The digest of its text.
+    text: OnceCell<u64>,
+    /// Its results; `None` if it reaches a limit.
+    results: OnceCell<Option<Vec<Observation>>>,
+}
+
+/// The states of an audit, by identity. The maps are never iterated: their order is random.
+pub(super) struct Merges<'a, A: Audited> {
+    space: &'a A,
+    budget: Budget,
+    firsts: HashMap<u128, Rc<First<A>>>,
+    /// Duplicates that are still to be compared.
+    pending: VecDeque<(Rc<First<A>>, Visited<A>)>,
+    /// Compared duplicates, by identity and text.
+    compared: HashMap<(u128, u64), Vec<A::Node>>,
+    /// Whether the next duplicate is the newest one. Taking turns with the oldest goes deep, and starves none.
+    takes_newest: bool,
+    /// Bytes of text, and steps from duplicates, that are left of the budget so far.
+    bytes_left: isize,
+    steps_left: isize,
+    words: Words,
+    text: String,
+}
+
+impl<'a, A: Audited> Merges<'a, A> {
+    pub fn new(space: &'a A, budget: Budget) -> Self {
+        Self {
+            space,
+            budget,
+            firsts: HashMap::new(),
+            pending: VecDeque::new(),
+            compared: HashMap::new(),
+            takes_newest: false,
+            bytes_left: budget.bytes_per_state,
+            steps_left: 0,
+            words: Words::default(),
+            text: String::new(),
+        }
+    }
+
+    /// Adds a sampled state and its successors. Each one adds to the budget, so that it lasts to the last level.
+    pub fn add(&mut self, state: &Visited<A>, expansion: Expansion<A>) -> Result<(), String> {
+        self.bytes_left += self.budget.bytes_per_state;
+        self.steps_left += expansion.steps.len() as isize + 4;
+        if !self.firsts.contains_key(&state.identity) {
+            self.meet(state.clone())?;
+        }
+        expansion.successors.into_iter().try_for_each(|next| self.meet(next))?;
+        self.compare_pending()
+    }
+
+    /// Spends the rest of the budget.
+    pub fn finish(mut self) -> Result<(), String> {
+        self.steps_left += self.budget.steps_at_end;
+        self.bytes_left += self.budget.steps_at_end;
+        self.compare_pending()
+    }
+
+    /// Keeps a state if it is the first with its identity, or a duplicate.
+    pub fn meet(&mut self, state: Visited<A>) -> Result<(), String> {
+        if self.firsts.len() + self.compared.len() > self.budget.states_max {
+            self.firsts.clear();
+            self.compared.clear();
+        }
+        let first = match self.firsts.entry(state.identity) {
+            Entry::Occupied(first) => Rc::clone(first.get()),
+            Entry::Vacant(free) => {
+                let (text, results) = Default::default();
+                free.insert(Rc::new(First { visited: state, text, results }));
+                return Ok(());
+            }
+        };
+        let facts = |one: &Visited<A>| (one.arrival.of_state, one.arrival.continues);
+        if facts(&first.visited) != facts(&state) {
+            return Err(self.wrong_merge(&first.visited, &state, "a property tells them apart"));
+        }
+        if state.arrival.continues
+            && self.pending.len() < self.budget.states_max
+            && self.differs(&first, &state.node)
+        {
+            self.pending.push_back((first, state));
+        }
+        Ok(())
+    }
+
+    fn differs(&mut self, first: &First<A>, node: &A::Node) -> bool {
+        if are_unequal::<A>(&first.visited.node, node) {
+            return true;
+        }
+        if self.bytes_left <= 0 {
+            return false;
+        }
+        let text = self.digest(node);
+        self.bytes_left -= self.text.len() as isize;
+        text != *first.text.get_or_init(|| self.digest(&first.visited.node))
+    }
+
+    /// The digest of a node's text, which is left in `self.text`.
+    fn digest(&mut self, node: &A::Node) -> u64 {
+        self.text.clear();
+        // A `Debug` that fails has still written what it has.
+        let _ = A::describe(node, &mut self.text);
+        xxh3_64(self.text.as_bytes())
+    }
+
+    fn compare_pending(&mut self) -> Result<(), String> {
+        while self.steps_left > 0 {
+            self.takes_newest = !self.takes_newest;
+            let pending = &mut self.pending;
+            let next = if self.takes_newest { pending.pop_back() } else { pending.pop_front() };
+            let Some((first, duplicate)) = next else { break };
+            let text = self.digest(&duplicate.node);
+            self.steps_left -= (self.text.len() / BYTES_PER_STEP) as isize + 1;
+            let compared = self.compared.entry((duplicate.identity, text)).or_default();
+            let is_new = compared.iter().all(|one| are_unequal::<A>(one, &duplicate.node));
+            if is_new && compared.len() < SAME_TEXT_MAX {
+                compared.push(duplicate.node.clone());
+                self.compare(&first, &duplicate)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn compare(&mut self, first: &First<A>, duplicate: &Visited<A>) -> Result<(), String> {
+        if first.results.get().is_none() {
+            let _ = first.results.set(self.results_of(&first.visited)?);
+        }
+        let results = self.results_of(duplicate)?;
+        let (Some(Some(expected)), Some(results)) = (first.results.get(), results) else {
+            return Ok(());
+        };
+        let one_sided = [(duplicate, &results, expected), (&first.visited, expected, &results)];
+        for (state, own, others) in one_sided {
+            let Some(only) = own.iter().find(|one| others.binary_search(one).is_err()) else {
+                continue;
+            };
+            let Expansion { offered, steps, .. } =
+                Expansion::of(self.space, state, &mut self.words)?;
+            let step = steps.iter().find(|step| step.1 == *only);
+            let operation = step.and_then(|step| offered.get(step.0));
+            let operation = operation.map(|one| self.space.model().operation_in_words(one));
+            let operation = operation.map_or("an operation".into(), |one| format!("\"{one}\""));
+            let how = format!("{operation} does not do the same in both");
+            return Err(self.wrong_merge(&first.visited, duplicate, &how));
+        }
+        Ok(())
+    }
+
+    /// Expands a state, and returns the set of its results; `None` if it reaches a limit. The set ignores which
+    /// operation has which result, because a renaming changes that.
+    fn results_of(&mut self, state: &Visited<A>) -> Result<Option<Vec<Observation>>, String> {
+        let expansion = Expansion::of(self.space, state, &mut self.words)?;
+        self.steps_left -= expansion.steps.len() as isize;
+        expansion.successors.into_iter().try_for_each(|next| self.meet(next))?;
+        let mut results: Vec<_> = expansion.steps.into_iter().map(|step| step.1).collect();
+        // A step that stays within one identity is as good as a refusal.
+        results.retain(|one| one.is_none_or(|(_, identity)| identity != Some(state.identity)));
+        Ok((!expansion.is_limited).then(|| into_set(results)))
+    }
+
+    #[cold]
+    fn wrong_merge(&self, one: &Visited<A>, other: &Visited<A>, how: &str) -> String {
+        let [one, other] = [one, other].map(|it| state_in_short(A::state(&it.node)));
+        format!(
+            "two different states count as one, and {how}: {}. The states are {one} and {other}",
+            self.space.cause_of_merges()
+        )
+    }
+}
+
+fn are_unequal<A: Audited>(one: &A::Node, other: &A::Node) -> bool {
+    A::state(one).equals(A::state(other)) == Some(false)
+}
+
+fn into_set(mut results: Vec<Observation>) -> Vec<Observation> {
+    results.sort_unstable();
+    results.dedup();
+    results
+}

@@ -1,0 +1,98 @@
+//! The state space of an exploration, as the [audit](crate::audit) sees it.
+
+use crate::audit::{Arrival, Audited, Effect};
+use crate::explore::node::{Node, Space};
+use crate::model::{Checked, Words};
+use highwater_invariants::{Findings, Selection};
+use std::fmt;
+
+/// The states of an exploration, and its properties.
+pub(super) struct Explorable<'e, M: Checked> {
+    space: Space<'e, M>,
+    selection: Selection,
+    reachability: Selection,
+}
+
+impl<'e, M: Checked> Explorable<'e, M> {
+    pub(super) fn new(space: &Space<'e, M>, selection: Selection) -> Self {
+        // A collision of short fingerprints is no fault of the model.
+        let space = Space { fingerprint_bits: 128, ..*space };
+        Self { selection, reachability: space.model.must_be_seen(), space }
+    }
+
+    /// Paths end at a violation even with `keep_going`: its property is not checked afterwards, so equal states would
+    /// seem to differ.
+    fn arrival(&self, node: &Node<M>, findings: &Findings) -> Arrival {
+        let violated = findings.violations.iter().map(|one| 1 << one.property.index());
+        let (mut satisfied, mut left) = (0, self.reachability.bits());
+        while left != 0 {
+            let property = left.trailing_zeros();
+            satisfied |= u64::from(findings.tested[property as usize] > 0) << property;
+            left &= left - 1;
+        }
+        Arrival {
+            of_state: satisfied,
+            of_step: violated.fold(0, |all, one: u64| all | one),
+            continues: findings.violations.is_empty()
+                && self.space.model.is_within_bounds(&node.state),
+        }
+    }
+}
+
+impl<M: Checked> Audited for Explorable<'_, M> {
+    type Model = M;
+    type Node = Node<M>;
+
+    fn model(&self) -> &M {
+        self.space.model
+    }
+
+    fn state(node: &Node<M>) -> &M::State {
+        &node.state
+    }
+
+    fn initial(&self) -> Vec<(Node<M>, Arrival)> {
+        let checked = |state| {
+            let mut findings = Findings::default();
+            let node = Node::new(self.space.model, state, self.selection, &mut findings);
+            let arrival = self.arrival(&node, &findings);
+            // No step leads here, so a violation is a fact about the state.
+            (node, Arrival { of_state: arrival.of_state | arrival.of_step, ..arrival })
+        };
+        self.space.model.initial().into_iter().map(checked).collect()
+    }
+
+    fn apply(&self, before: &Node<M>, node: &mut Node<M>, operation: &M::Operation) -> Effect {
+        if !self.space.allows(before, operation) {
+            return Effect::Forbidden;
+        }
+        let mut findings = Findings::default();
+        let outcome = self.space.apply_after(before, node, operation, &mut findings);
+        if outcome.is_halted() {
+            Effect::Limited
+        } else if outcome.is_refused() && !M::REFUSAL_CHANGES_STATE {
+            Effect::Refused
+        } else {
+            Effect::Arrived(self.arrival(node, &findings))
+        }
+    }
+
+    fn identity(&self, node: &Node<M>, words: &mut Words) -> u128 {
+        let (high, low) = self.space.fingerprint(node, words).words();
+        u128::from(high) << 64 | u128::from(low)
+    }
+
+    fn describe(node: &Node<M>, text: &mut dyn fmt::Write) -> fmt::Result {
+        write!(text, "{:?}", node.state)?;
+        if M::forgets(&node.ghost) { Ok(()) } else { write!(text, "{:?}", node.ghost) }
+    }
+
+    fn cause_of_merges(&self) -> &'static str {
+        if self.space.symmetries.is_empty() {
+            "`Hash` (or `Identity`) leaves out something that matters, of the state or of a monitor"
+        } else {
+            "the model or a property is not symmetric, or `identify_renamed` or `Monitor::renamed` is wrong; explore \
+             without --symmetry"
+        }
+    }
+}
