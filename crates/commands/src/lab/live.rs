@@ -25,7 +25,7 @@ Visits every state within the bounds and considers every infinite run that is fa
 run: operations that lead to a cycle, and the cycle, which can repeat forever (marked ∞).
 
 Exit code 0 if all properties hold, 1 if one is violated, 2 for bad input, 3 if one was not tested or a limit
-was reached, 130 if interrupted.
+was reached, 4 if the model is faulty, such as not deterministic, 130 if interrupted.
 
 Examples:
   highwater live
@@ -112,6 +112,7 @@ impl Live {
             }
         }
         Ok(match verdict {
+            "nondeterministic" => Exit::Nondeterministic,
             "violated" => Exit::Violated,
             _ if interrupt::is_requested() => Exit::Interrupted,
             "clean" => Exit::Clean,

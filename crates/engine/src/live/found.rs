@@ -1,10 +1,12 @@
 //! Discovered states, each stored as the step that led to it. A state is rebuilt when it is processed, which is cheap
 //! because consecutive states usually share most of their path.
 
+use crate::audit::NOT_REPEATABLE;
 use crate::explore::{Bounds, Used};
 use crate::model::{Model, Words};
 use hashbrown::HashTable;
 use std::hash::Hash;
+use std::ops::Range;
 
 /// Identity of a state: a 128-bit hash of everything that its future depends on.
 pub(super) type Identity = u128;
@@ -18,6 +20,8 @@ pub(super) struct Found<'m, M: Model> {
     /// For each state: its predecessor, and the index of the operation among the offered ones. An initial state has
     /// [`NONE`] and an index into [`Model::initial`] instead.
     steps: Vec<(u32, u32)>,
+    /// Paths are followed from these states, which begin with this number. Empty in a shallow graph.
+    anchor: (u32, Vec<(M::State, Used)>),
 }
 
 /// The path to the last rebuilt state, to be reused.
@@ -39,23 +43,51 @@ impl<M: Model> Default for Way<M> {
 
 impl<'m, M: Model> Found<'m, M> {
     pub fn new(model: &'m M, bounds: &'m Bounds) -> Self {
-        Self { model, bounds, identities: Vec::new(), numbers: HashTable::new(), steps: Vec::new() }
+        let (identities, steps, anchor) = Default::default();
+        Self { model, bounds, identities, numbers: HashTable::new(), steps, anchor }
     }
 
     pub fn len(&self) -> usize {
         self.steps.len()
     }
 
-    pub fn identity_of(&self, state: &M::State, used: &Used) -> Identity {
-        let mut words = Words::default();
-        self.model.identify_future(state, &mut words);
-        used.hash(&mut words);
-        words.wide_hash()
+    /// Whether this is the state with that number.
+    pub fn is(&self, number: usize, state: &M::State, used: &Used) -> bool {
+        self.identities[number] == identity_of(self.model, state, used, &mut Words::default())
+    }
+
+    /// The number of the first state of each depth, and the number of all states.
+    pub fn levels(&self) -> Vec<usize> {
+        let mut starts = vec![0];
+        for (number, &(before, _)) in self.steps.iter().enumerate() {
+            if before != NONE && before as usize >= starts[starts.len() - 1] {
+                starts.push(number);
+            }
+        }
+        starts.push(self.len());
+        starts
+    }
+
+    /// The predecessor of a state, if it has one, and the index of the operation or the initial state.
+    pub fn origin(&self, number: usize) -> (Option<usize>, u32) {
+        let (before, place) = self.steps[number];
+        ((before != NONE).then_some(before as usize), place)
+    }
+
+    /// Keeps these states, so that paths need not be followed from the start, which takes time that is quadratic in
+    /// the depth. All later states must be reached through them.
+    pub fn anchor_at(&mut self, states: Range<usize>) {
+        let (first, mut way) = (states.start as u32, Way::default());
+        self.anchor = (first, states.map(|one| self.make_again(one as u32, &mut way)).collect());
+    }
+
+    fn anchored(&self, number: u32) -> Option<&(M::State, Used)> {
+        self.anchor.1.get(number.checked_sub(self.anchor.0)? as usize)
     }
 
     /// The number of an initial state.
     pub fn begin(&mut self, state: &M::State, place: usize) -> u32 {
-        let identity = self.identity_of(state, &Used::default());
+        let identity = identity_of(self.model, state, &Used::default(), &mut Words::default());
         self.number_of(identity, (NONE, place as u32))
     }
 
@@ -81,7 +113,10 @@ impl<'m, M: Model> Found<'m, M> {
 
     /// Rebuilds the state with that number, and the used part of the bounds.
     pub fn make_again(&self, number: u32, Way(way): &mut Way<M>) -> (M::State, Used) {
-        let before = |&number: &u32| Some(self.steps[number as usize].0).filter(|&it| it != NONE);
+        let before = |&number: &u32| {
+            let before = self.steps[number as usize].0;
+            (before != NONE && self.anchored(number).is_none()).then_some(before)
+        };
         let mut numbers: Vec<u32> = std::iter::successors(Some(number), before).collect();
         numbers.reverse();
         let common = way.iter().zip(&numbers).take_while(|(stop, next)| stop.number == **next);
@@ -90,11 +125,13 @@ impl<'m, M: Model> Found<'m, M> {
         for &number in &numbers[common..] {
             let place = self.steps[number as usize].1 as usize;
             let (state, used) = match way.last() {
-                None => (self.model.start(place).expect(OFFERED), Used::default()),
+                None => self.anchored(number).cloned().unwrap_or_else(|| {
+                    (self.model.start(place).expect(NOT_REPEATABLE), Used::default())
+                }),
                 Some(stop) => {
                     let (mut state, mut used) = (stop.state.clone(), stop.used);
                     let offered = self.model.operations(&stop.state).into_iter().nth(place);
-                    let operation = offered.expect(OFFERED);
+                    let operation = offered.expect(NOT_REPEATABLE);
                     if !self.model.apply(&mut state, &operation).is_refused() {
                         self.bounds.count(M::class(&operation), &mut used);
                     }
@@ -108,4 +145,15 @@ impl<'m, M: Model> Found<'m, M> {
     }
 }
 
-const OFFERED: &str = "what was offered once is offered again";
+/// The identity of a state, with the used part of the bounds. `words` is a reusable buffer.
+pub(super) fn identity_of<M: Model>(
+    model: &M,
+    state: &M::State,
+    used: &Used,
+    words: &mut Words,
+) -> Identity {
+    words.clear();
+    model.identify_future(state, words);
+    used.hash(words);
+    words.wide_hash()
+}

@@ -1,6 +1,6 @@
 //! States and the steps between them, as numbers.
 
-use crate::live::interner::Interner;
+use std::collections::{BTreeMap, HashMap};
 
 /// A step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -18,15 +18,21 @@ pub struct Edge {
 #[derive(Clone, Debug, Default)]
 pub struct Graph {
     blocks: Vec<Block>,
-    /// The enabled fairness conditions of each state, as an index into `conditions`.
-    enabled: Vec<u16>,
-    /// Distinct sets of enabled conditions, one bit each.
-    conditions: Interner<u64>,
-    /// Distinct kinds of steps: the index of the operation, and [`Edge::fair`].
-    kinds: Interner<(u32, u64)>,
+    /// The enabled fairness conditions of each state, one bit each.
+    enabled: Vec<u64>,
+    /// The first distinct kinds of steps, by number.
+    kinds: Vec<Kind>,
+    /// The number of each of these kinds. Never iterated: its order is random.
+    numbers: HashMap<Kind, u16>,
     /// Number of steps, including those that change nothing.
     steps: usize,
 }
+
+/// The index of an operation, and [`Edge::fair`].
+type Kind = (u32, u64);
+
+/// Stands for a kind that came after all numbers were taken.
+const UNNUMBERED: u16 = u16::MAX;
 
 /// Number of states in a block.
 const BLOCK: usize = 1 << 14;
@@ -37,6 +43,8 @@ struct Block {
     /// Index of the first step of each state, with one more element at the end.
     starts: Vec<u32>,
     edges: Vec<Packed>,
+    /// The kinds without a number, by the index of their step.
+    unnumbered: BTreeMap<u32, Kind>,
 }
 
 /// A step in six bytes: the next state, in two halves, and an index into `kinds`.
@@ -48,15 +56,12 @@ struct Packed {
 
 impl Graph {
     /// Adds the next state, with its steps.
-    ///
-    /// # Panics
-    /// If there are more than 65,536 kinds of steps, or sets of enabled conditions.
     pub fn add(&mut self, steps: impl IntoIterator<Item = Edge>) {
         let state = self.len();
         if state.is_multiple_of(BLOCK) {
-            self.blocks.push(Block { starts: vec![0], edges: Vec::new() });
+            self.blocks.push(Block { starts: vec![0], ..Block::default() });
         }
-        let Block { starts, edges } = self.blocks.last_mut().expect("the first state brings one");
+        let Block { starts, edges, unnumbered } = &mut self.blocks[state / BLOCK];
         let mut enabled = 0;
         for Edge { to, operation, fair } in steps {
             self.steps += 1;
@@ -64,14 +69,25 @@ impl Graph {
                 continue;
             }
             enabled |= fair;
-            let kind = self.kinds.number((operation, fair)).expect("there are few kinds of steps");
+            let kind = match self.numbers.get(&(operation, fair)) {
+                Some(&kind) => kind,
+                None if self.kinds.len() < UNNUMBERED.into() => {
+                    let kind = self.kinds.len() as u16;
+                    self.kinds.push((operation, fair));
+                    self.numbers.insert((operation, fair), kind);
+                    kind
+                }
+                None => {
+                    unnumbered.insert(edges.len() as u32, (operation, fair));
+                    UNNUMBERED
+                }
+            };
             edges.push(Packed { to: [(to >> 16) as u16, to as u16], kind });
         }
         starts.push(edges.len() as u32);
         if starts.len() > BLOCK {
             edges.shrink_to_fit();
         }
-        let enabled = self.conditions.number(enabled).expect("there are few sets of conditions");
         self.enabled.push(enabled);
     }
 
@@ -92,18 +108,19 @@ impl Graph {
 
     /// The steps from a state that change it.
     pub fn edges(&self, state: u32) -> impl Iterator<Item = Edge> {
-        let Block { starts, edges } = &self.blocks[state as usize / BLOCK];
+        let block = &self.blocks[state as usize / BLOCK];
         let place = state as usize % BLOCK;
-        let edges = &edges[starts[place] as usize..starts[place + 1] as usize];
-        edges.iter().map(|&Packed { to: [high, low], kind }| {
-            let (operation, fair) = self.kinds.get(kind);
+        (block.starts[place]..block.starts[place + 1]).map(move |index| {
+            let Packed { to: [high, low], kind } = block.edges[index as usize];
+            let kind = self.kinds.get(usize::from(kind));
+            let &(operation, fair) = kind.unwrap_or_else(|| &block.unnumbered[&index]);
             Edge { to: u32::from(high) << 16 | u32::from(low), operation, fair }
         })
     }
 
     /// The fairness conditions with an enabled operation in a state.
     pub fn enabled(&self, state: u32) -> u64 {
-        self.conditions.get(self.enabled[state as usize])
+        self.enabled[state as usize]
     }
 
     /// All states from which `ends` can be reached through `allowed` states, including `ends`.
@@ -137,5 +154,22 @@ impl Graph {
             }
         }
         leads
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn any_number_of_kinds_and_conditions_is_kept() {
+        let edge =
+            |state: u32| Edge { to: state + 1, operation: state % 7, fair: u64::from(state) << 9 };
+        let mut graph = Graph::default();
+        (0..70_000).for_each(|state| graph.add([edge(state), edge(state + 1)]));
+        for state in 0..70_000 {
+            assert!(graph.edges(state).eq([edge(state), edge(state + 1)]), "{state}");
+            assert_eq!(graph.enabled(state), edge(state).fair | edge(state + 1).fair);
+        }
     }
 }

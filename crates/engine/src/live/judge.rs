@@ -11,7 +11,7 @@ use crate::model::Model;
 pub enum Judged<M: Model> {
     /// It holds in every fair behaviour within the model's bounds ([`StateGraph::cut`]).
     Kept,
-    /// Its first condition never held.
+    /// Its first condition never held, or the graph has a [flaw](StateGraph::flaw).
     NotTested,
     /// It is violated in this behaviour.
     Broken(Lasso<M>),
@@ -47,6 +47,9 @@ pub(super) fn judge_while<M: Lively>(
     go_on: &dyn Fn() -> bool,
 ) -> Result<Judged<M>, EndedEarly> {
     let mut all = Judged::NotTested;
+    if states.flaw().is_some() {
+        return Ok(all);
+    }
     for thing in 0..M::PROMISES[promise].things() {
         match judge_of(model, states, (promise, thing), go_on)? {
             Judged::NotTested => {}

@@ -14,7 +14,7 @@ pub struct Kept {
     /// Its name.
     pub promise: Cow<'static, str>,
     /// `kept`, `broken`, `not tested`, `not decided` if it was interrupted, or `not broken` if not all states were
-    /// visited.
+    /// visited. If the model has a flaw, `nondeterministic: ` and the reason.
     pub verdict: Cow<'static, str>,
     /// The operations before the cycle, in words; only if the promise is broken.
     pub stem: Vec<String>,

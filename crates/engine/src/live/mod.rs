@@ -31,12 +31,12 @@
 //! ```
 
 mod alike;
+mod audited;
 mod endless;
 mod fair;
 mod found;
 mod graph;
 mod hunt;
-mod interner;
 mod journal;
 mod judge;
 mod kept;
@@ -45,6 +45,7 @@ mod promise;
 mod report;
 mod seen;
 mod states;
+mod steps;
 
 pub use alike::{future, what_differs};
 pub use fair::{Fairness, Strength, strongly, weakly};

@@ -9,7 +9,8 @@ pub trait Lively: Model {
     /// The liveness properties, at most 32; [`leads_to_each`] counts once for each of its objects.
     const PROMISES: &'static [Promise<Self>];
 
-    /// The fairness conditions, at most 64. Without any, a run may stop at any point.
+    /// The fairness conditions, at most 64. If a promise is about steps, each object of each promise lowers this limit
+    /// by two. Without any condition, a run may stop at any point.
     fn fairness(&self) -> Vec<Fairness<Self>>;
 }
 

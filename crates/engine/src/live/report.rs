@@ -3,9 +3,12 @@
 use crate::explore::{Bounds, Checkpoint};
 use crate::live::judge::judge_while;
 use crate::live::kept::{fairness_in_words, in_json, in_words, names_of};
-use crate::live::{Ended, Judged, Kept, Lively, StateGraph, journal};
+use crate::live::{Ended, Judged, Kept, Lively, Promise, StateGraph, journal};
 use crate::model::Checked;
 use serde_json::{Value, json};
+
+/// The beginning of the verdict of each promise if the model has a flaw; the reason follows.
+const FLAWED: &str = "nondeterministic: ";
 
 /// The results of all promises.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,6 +58,13 @@ pub fn report_with<M: Lively + Checked>(
     let mut journal = journal.transpose()?;
     let states = StateGraph::visit(model, bounds, fairness, journal.as_mut(), go_on)?;
     let mut promises = journal.as_ref().map_or_else(Vec::new, |journal| journal.notes().clone());
+    if let Some(flaw) = states.flaw() {
+        let invalid = |promise: &Promise<M>| Kept {
+            verdict: format!("{FLAWED}{flaw}").into(),
+            ..Kept::or_not(promise.name, "")
+        };
+        promises = M::PROMISES.iter().map(invalid).collect();
+    }
     for (number, promise) in M::PROMISES.iter().enumerate().skip(promises.len()) {
         let go_on = || go_on(states.graph.len());
         let judged = go_on().then(|| judge_while(model, &states, number, &go_on).ok());
@@ -84,15 +94,22 @@ pub fn report_with<M: Lively + Checked>(
 }
 
 impl LiveReport {
-    /// The verdict: `violated`, `clean`, or `undecided` if a promise was not tested or decided, or states are beyond
-    /// the bounds.
+    /// The verdict: `violated`, `clean`, `nondeterministic` if the model has a [flaw](LiveReport::flaw), or `undecided`
+    /// if a promise was not tested or decided, states are beyond the bounds, or there was nothing to check.
     pub fn verdict(&self) -> &'static str {
         let is = |verdict| self.promises.iter().any(|kept| kept.verdict == verdict);
         match () {
+            () if self.flaw().is_some() => "nondeterministic",
             () if is("broken") => "violated",
             () if is("not tested") || self.is_ended() || self.cut > 0 => "undecided",
+            () if self.states == 0 || self.promises.is_empty() => "undecided",
             () => "clean",
         }
+    }
+
+    /// The reason why no promise could be decided: see [`StateGraph::flaw`].
+    pub fn flaw(&self) -> Option<&str> {
+        self.promises.first()?.verdict.strip_prefix(FLAWED)
     }
 
     /// Whether it was interrupted before all promises were decided.
@@ -103,6 +120,9 @@ impl LiveReport {
     /// As text.
     pub fn to_text(&self) -> String {
         let Self { model, states, steps, cut, fairness, promises } = self;
+        if let Some(flaw) = self.flaw() {
+            return format!("{FLAWED}{flaw}\n");
+        }
         let mut text = in_words(promises, fairness);
         if *cut > 0 {
             text.push_str(&format!(
@@ -117,6 +137,7 @@ impl LiveReport {
     pub fn to_json(&self) -> Value {
         json!({
             "verdict": self.verdict(),
+            "flaw": self.flaw(),
             "model": self.model,
             "states": self.states,
             "steps": self.steps,

@@ -1,18 +1,16 @@
 //! All states of a model, and all steps between them.
 
-use crate::explore::{Bounds, CheckpointError, Used};
+use crate::explore::{Bounds, CheckpointError};
 use crate::live::fair::{Fairness, Strength};
 use crate::live::found::{Found, Way};
 use crate::live::graph::{Edge, Graph};
 use crate::live::journal::{self, Journal};
 use crate::live::lasso::Asked;
-use crate::live::promise::{Lively, exceptions, question, questions, speaks_of_steps};
+use crate::live::promise::{Lively, question, speaks_of_steps};
 use crate::live::seen::{Next, Piece, Seen};
-use crate::model::Outcome;
+use crate::live::steps::{Steps, panicked};
 use crate::panics::caught;
-use crate::parallel;
-use crate::property::Transition;
-use crate::stop;
+use crate::{parallel, stop};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All reachable states of a model, and all steps between them.
@@ -24,12 +22,14 @@ pub struct StateGraph<M: Lively> {
     pub(super) initial: Vec<u32>,
     /// Index of each initial state in [`Model::initial`](crate::model::Model::initial).
     pub(super) places: BTreeMap<u32, usize>,
-    /// Conditions of each state, two bits for each object of each promise: see [`questions`].
+    /// Conditions of each state, two bits for each object of each promise: see
+    /// [`questions`](super::promise::questions).
     pub(super) so: Vec<u64>,
     /// States beyond the model's bounds or limits, whose future is unknown.
     pub(super) cut: BTreeSet<u32>,
     /// The fairness conditions.
     pub fairness: Vec<Fairness<M>>,
+    flaw: Option<String>,
 }
 
 /// Why not all states were visited.
@@ -50,17 +50,16 @@ const FIRST_STATES: usize = 4096;
 const PIECE: usize = 256;
 /// Number of pieces that are expanded before new states get numbers.
 const PIECES: usize = 64;
+/// A graph with more narrow levels than this keeps the states of one in [`ANCHOR_EVERY`] of them.
+const NARROW_LEVELS_MIN: usize = 64;
+const ANCHOR_EVERY: usize = 8;
 
 impl<M: Lively> StateGraph<M> {
     /// Visits all states that are reachable within `bounds`, on the current rayon pool. `go_on` receives the number of
     /// states found, and returns whether to continue. The numbering of states does not depend on threads.
     ///
     /// # Errors
-    /// It was interrupted.
-    ///
-    /// # Panics
-    /// If there are more than 64 fairness conditions. If any promise is about steps, each object of each promise lowers
-    /// this limit by two.
+    /// It was interrupted. For errors of the model, see [`StateGraph::flaw`].
     pub fn new(
         model: &M,
         bounds: &Bounds,
@@ -75,58 +74,71 @@ impl<M: Lively> StateGraph<M> {
         model: &M,
         bounds: &Bounds,
         fairness: Vec<Fairness<M>>,
-        mut journal: Option<&mut Journal>,
+        journal: Option<&mut Journal>,
         go_on: &dyn Fn(usize) -> bool,
     ) -> Result<Self, Ended> {
-        assert!(fairness.len() <= 64, "at most 64 fairness conditions are supported");
-        assert!(
-            !speaks_of_steps::<M>() || fairness.len() + 2 * question::<M>(M::PROMISES.len()) <= 64,
-            "too many fairness conditions for a model with liveness properties about steps"
-        );
         let mut states = Self {
             graph: Graph::default(),
             initial: Vec::new(),
             places: BTreeMap::new(),
             so: Vec::new(),
             cut: BTreeSet::new(),
-            fairness,
+            fairness: Vec::new(),
+            flaw: too_many::<M>(fairness.len()),
         };
-        let mut found = Found::new(model, bounds);
-        for (place, state) in model.initial().into_iter().enumerate() {
-            states.places.entry(found.begin(&state, place)).or_insert(place);
+        if states.flaw.is_none() {
+            let steps = Steps { model, bounds, fairness: &fairness };
+            states.flaw = states.add_all(&steps, journal, go_on)?;
         }
-        states.initial = states.places.keys().copied().collect();
+        Ok(Self { fairness, ..states })
+    }
+
+    /// Adds all states, and audits them. Returns the flaw of the model, if it has one.
+    fn add_all(
+        &mut self,
+        steps: &Steps<'_, M>,
+        mut journal: Option<&mut Journal>,
+        go_on: &dyn Fn(usize) -> bool,
+    ) -> Result<Option<String>, Ended> {
+        let mut found = Found::new(steps.model, steps.bounds);
+        for (place, state) in steps.model.initial().into_iter().enumerate() {
+            self.places.entry(found.begin(&state, place)).or_insert(place);
+        }
+        self.initial = self.places.keys().copied().collect();
         if let Some(journal) = &journal {
-            let (mut way, mut difference) = (Way::default(), None);
-            journal.read(|content| {
-                let Some(piece) = Piece::read(content) else { return false };
-                if journal.is_of_another_program() && difference.is_none() {
-                    difference = states.difference(model, bounds, &found, &piece, &mut way);
-                }
-                states.add(&piece, &mut found);
-                true
-            })?;
-            if let Some(difference) = difference {
-                return Err(journal.changed(&difference).into());
-            }
+            self.restore(steps, journal, &mut found)?;
         }
-        while states.graph.len() < found.len() {
+        let mut narrow_levels = 0;
+        while self.graph.len() < found.len() {
             if !go_on(found.len()) {
                 return Err(Ended::Early(found.len()));
             }
-            let first = states.graph.len();
+            let first = self.graph.len();
             let end = found.len().min(first + PIECE * PIECES);
+            if end == found.len() {
+                narrow_levels += 1;
+                if narrow_levels >= NARROW_LEVELS_MIN
+                    && narrow_levels.is_multiple_of(ANCHOR_EVERY)
+                    && let Err(why) = caught(|| found.anchor_at(first..end))
+                {
+                    return Ok(Some(panicked(&why)));
+                }
+            }
             let pieces = (end - first).div_ceil(PIECE);
             let pieces = parallel::map_with(pieces, Way::default, |way, piece| {
                 let start = first + piece * PIECE;
                 let all = (start..end.min(start + PIECE)).take_while(|_| !stop::is_requested());
-                look_at(model, bounds, &states.fairness, &found, all, way)
+                steps.observe(&found, all, way)
             });
+            let pieces: Vec<_> = match pieces.into_iter().collect() {
+                Ok(pieces) => pieces,
+                Err(flaw) => return Ok(Some(flaw)),
+            };
             if pieces.iter().map(|piece| piece.states.len()).sum::<usize>() < end - first {
                 return Err(Ended::Early(found.len()));
             }
             for piece in &pieces {
-                states.add(piece, &mut found);
+                self.add(piece, &mut found);
             }
             if let Some(journal) = &mut journal {
                 let mut content = Vec::new();
@@ -136,27 +148,37 @@ impl<M: Lively> StateGraph<M> {
                 journal::add(journal, &content)?;
             }
         }
-        Ok(states)
+        let flaw = steps.audit(&found, self.graph.steps());
+        if flaw.is_none() && stop::is_requested() {
+            return Err(Ended::Early(found.len()));
+        }
+        Ok(flaw)
     }
 
-    /// Computes the next saved states again. Returns a description of the first difference, if there is one.
-    fn difference(
-        &self,
-        model: &M,
-        bounds: &Bounds,
-        found: &Found<'_, M>,
-        seen: &Piece,
-        way: &mut Way<M>,
-    ) -> Option<String> {
-        let first = self.graph.len();
-        let most = if first == 0 { FIRST_STATES } else { PIECE };
-        let states = seen.states.len().min(most);
-        let again =
-            caught(|| look_at(model, bounds, &self.fairness, found, first..first + states, way));
-        let again = again.unwrap_or_default();
-        let other = (0..states).find(|&state| again.of(state) != seen.of(state))?;
-        let number = first + other;
-        Some(format!("state number {number} or its successors have changed"))
+    /// Adds the states of a journal. If another build has saved them, some are computed again and compared.
+    fn restore(
+        &mut self,
+        steps: &Steps<'_, M>,
+        journal: &Journal,
+        found: &mut Found<'_, M>,
+    ) -> Result<(), CheckpointError> {
+        let (mut way, mut changed) = (Way::default(), None);
+        journal.read(|content| {
+            let Some(piece) = Piece::read(content) else { return false };
+            if journal.is_of_another_program() && changed.is_none() {
+                let first = self.graph.len();
+                let states = piece.states.len().min(if first == 0 { FIRST_STATES } else { PIECE });
+                let again = steps.observe(found, first..first + states, &mut way);
+                let again = again.unwrap_or_default();
+                let differs = |&state: &usize| again.of(state) != piece.of(state);
+                changed = (0..states).find(differs).map(|state| first + state);
+            }
+            self.add(&piece, found);
+            true
+        })?;
+        changed.map_or(Ok(()), |number| {
+            Err(journal.changed(&format!("state number {number} or its successors have changed")))
+        })
     }
 
     /// Adds the next states, and numbers their successors.
@@ -181,6 +203,12 @@ impl<M: Lively> StateGraph<M> {
         }
     }
 
+    /// The reason why no promise can be decided on this graph, if there is one: the model panics, breaks its contract,
+    /// or has too many fairness conditions.
+    pub fn flaw(&self) -> Option<&str> {
+        self.flaw.as_deref()
+    }
+
     /// Number of states beyond the model's bounds or limits.
     pub fn cut(&self) -> usize {
         self.cut.len()
@@ -195,60 +223,13 @@ impl<M: Lively> StateGraph<M> {
     }
 }
 
-/// Observes the states with these numbers, and their steps.
-fn look_at<M: Lively>(
-    model: &M,
-    bounds: &Bounds,
-    fairness: &[Fairness<M>],
-    found: &Found<'_, M>,
-    states: impl Iterator<Item = usize>,
-    way: &mut Way<M>,
-) -> Piece {
-    let mut piece = Piece::default();
-    for number in states {
-        let (state, used) = found.make_again(number as u32, way);
-        let is_cut = !model.is_within_bounds(&state);
-        if !is_cut {
-            take_steps(model, bounds, fairness, found, (&state, &used), &mut piece.steps);
-        }
-        piece.states.push(Seen { so: questions(model, &state), is_cut, steps: piece.steps.len() });
-    }
-    piece
-}
-
-/// Takes every enabled step of a state.
-fn take_steps<M: Lively>(
-    model: &M,
-    bounds: &Bounds,
-    fairness: &[Fairness<M>],
-    found: &Found<'_, M>,
-    (state, used): (&M::State, &Used),
-    steps: &mut Vec<Next>,
-) {
-    for (place, operation) in model.operations(state).into_iter().enumerate() {
-        let class = M::class(&operation);
-        if !bounds.allow(class, used) {
-            continue;
-        }
-        let (mut next, mut used) = (state.clone(), *used);
-        let outcome = model.apply(&mut next, &operation);
-        // A refused operation uses up no bound, but it is a step if refusals may change the state.
-        if !outcome.is_refused() {
-            bounds.count(class, &mut used);
-        } else if !M::REFUSAL_CHANGES_STATE {
-            continue;
-        }
-        let meant = fairness.iter().enumerate().filter(|(_, one)| (one.is_meant)(&operation));
-        let mut fair = meant.fold(0, |bits, (number, _)| bits | 1 << number);
-        if let (true, Outcome::Applied(answer)) = (speaks_of_steps::<M>(), &outcome) {
-            let step = Transition { before: state, operation: &operation, answer, after: &next };
-            fair |= exceptions(model, &step).reverse_bits();
-        }
-        steps.push(Next {
-            to: found.identity_of(&next, &used),
-            operation: place as u32,
-            fair,
-            is_halted: outcome.is_halted(),
-        });
-    }
+/// The error for too many fairness conditions. They share the bits of [`Edge::fair`] with promises about steps.
+fn too_many<M: Lively>(conditions: usize) -> Option<String> {
+    let taken = if speaks_of_steps::<M>() { 2 * question::<M>(M::PROMISES.len()) } else { 0 };
+    let most = 64_usize.saturating_sub(taken);
+    (conditions > most).then(|| {
+        format!(
+            "the model has {conditions} fairness conditions, but the maximum is {most}; select some with --fair"
+        )
+    })
 }

@@ -1,0 +1,93 @@
+//! The [audit](crate::audit) of a state graph.
+
+use crate::audit::{Arrival, Audited, Effect, Sample, audit};
+use crate::explore::Used;
+use crate::live::found::{Found, identity_of};
+use crate::live::promise::{Lively, questions};
+use crate::live::steps::{Steps, Taken};
+use crate::model::{Model, Words};
+use crate::parallel;
+use std::convert::Infallible;
+use std::fmt;
+
+impl<M: Lively> Steps<'_, M> {
+    /// Audits the states that were found with this number of steps. Returns the first broken requirement.
+    pub fn audit(&self, found: &Found<'_, M>, steps: usize) -> Option<String> {
+        if self.model.overlooks().is_some() {
+            return None;
+        }
+        let starts = found.levels();
+        let widths: Vec<_> = starts.windows(2).map(|pair| (pair[1] - pair[0]) as u64).collect();
+        let sample = Sample::of(&widths, steps as u64);
+        let origins = |level: usize, states: &[usize]| {
+            let origins = states.iter().map(|state| found.origin(starts[level] + state));
+            let within_level = |(parent, choice): (Option<usize>, u32)| {
+                (parent.map_or(0, |parent| parent - starts[level - 1]), choice)
+            };
+            Ok::<_, Infallible>(origins.map(within_level).collect())
+        };
+        let flaws = parallel::map(sample.strands(), |number| {
+            let Ok(strand) = sample.strand(number, 1, origins);
+            audit(self, &strand)
+        });
+        flaws.into_iter().flatten().next()
+    }
+
+    fn arrival(&self, state: &M::State, fair: u64) -> Option<Arrival> {
+        let arrival =
+            || Arrival { of_state: questions(self.model, state), of_step: fair, continues: true };
+        self.model.is_within_bounds(state).then(arrival)
+    }
+}
+
+impl<M: Lively> Audited for Steps<'_, M> {
+    type Model = M;
+    type Node = (<M as Model>::State, Used);
+
+    fn model(&self) -> &M {
+        self.model
+    }
+
+    fn state((state, _): &Self::Node) -> &M::State {
+        state
+    }
+
+    fn initial(&self) -> Vec<(Self::Node, Arrival)> {
+        let beyond = Arrival { of_state: 0, of_step: 0, continues: false };
+        let observed = |state| {
+            let arrival = self.arrival(&state, 0).unwrap_or(beyond);
+            ((state, Used::default()), arrival)
+        };
+        self.model.initial().into_iter().map(observed).collect()
+    }
+
+    fn apply(
+        &self,
+        before: &Self::Node,
+        node: &mut Self::Node,
+        operation: &M::Operation,
+    ) -> Effect {
+        if !self.bounds.allow(M::class(operation), &before.1) {
+            return Effect::Forbidden;
+        }
+        match self.take(&before.0, node, operation) {
+            None => Effect::Refused,
+            Some(Taken { is_halted: true, .. }) => Effect::Limited,
+            Some(Taken { fair, .. }) => {
+                self.arrival(&node.0, fair).map_or(Effect::Limited, Effect::Arrived)
+            }
+        }
+    }
+
+    fn identity(&self, (state, used): &Self::Node, words: &mut Words) -> u128 {
+        identity_of(self.model, state, used, words)
+    }
+
+    fn describe((state, _): &Self::Node, text: &mut dyn fmt::Write) -> fmt::Result {
+        write!(text, "{state:?}")
+    }
+
+    fn cause_of_merges(&self) -> &'static str {
+        "`Hash` (or `identify_future`) leaves out something that matters"
+    }
+}
