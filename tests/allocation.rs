@@ -2,7 +2,7 @@
 //! logs and queues fit into the memory of earlier runs.
 #![allow(unsafe_code, reason = "a global allocator is unsafe to implement")]
 
-use highwater::explore::{Bounds, Exploration};
+use highwater::explore::{Bounds, Exploration, Progress};
 use highwater::invariants::{GENERAL, KeyId, NodeId, ValueId};
 use highwater::isr::{AckLevel, Generator, IsrModel, Operation, ReadLevel, Rules, Variant};
 use highwater::kip::{KipModel, Preset};
@@ -11,6 +11,7 @@ use highwater::run::{Room, Run};
 use highwater::search::{Campaign, Stop};
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 thread_local! {
     /// Allocations of this thread only, so that other tests do not count.
@@ -131,9 +132,12 @@ fn allocations_of_exploring<M: Checked>(model: &M, bounds: &str) -> f64 {
     let bounds = Bounds::parse::<M>(bounds).unwrap();
     let exploration = Exploration { bounds, second_phase: false, ..Exploration::of(model) };
     let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap();
-    let mut generated = 0;
-    let count =
-        pool.install(|| allocations(|| generated = exploration.run(|| true, |_| ()).generated()));
+    // An interrupted exploration is not audited; the audit keeps real states.
+    let generated = AtomicU64::new(0);
+    let go_on = || generated.load(Ordering::Relaxed) <= 40_000;
+    let note = |done: Progress| generated.store(done.generated, Ordering::Relaxed);
+    let count = pool.install(|| allocations(|| drop(exploration.run(go_on, note))));
+    let generated = generated.into_inner();
     assert!(generated > 40_000);
     count as f64 / generated as f64
 }

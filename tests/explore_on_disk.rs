@@ -275,7 +275,7 @@ fn nondeterminism_is_found_with_states_on_disk() {
     let checkpoint = Checkpoint::write(folder.path());
     let explored = exploration.run_with(Some(&checkpoint), || true, on_progress).unwrap();
     let why = "the same operations led to another state when they were applied again";
-    assert_eq!(explored.unsound.as_deref(), Some(why));
+    assert!(explored.unsound.as_ref().is_some_and(|it| it.starts_with(why)), "{explored:?}");
     assert!(runs > 0 && !explored.is_clean());
 }
 

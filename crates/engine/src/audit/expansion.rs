@@ -21,7 +21,10 @@ pub(crate) trait Audited {
     /// The initial states, newly made.
     fn initial(&self) -> Vec<(Self::Node, Arrival)>;
 
-    /// Applies an offered operation to `node`, a copy of `before`.
+    /// Whether the bounds of the exploration allow an offered operation.
+    fn allows(&self, node: &Self::Node, operation: &Operation<Self>) -> bool;
+
+    /// Applies an allowed operation to `node`, a copy of `before`.
     fn apply(
         &self,
         before: &Self::Node,
@@ -41,8 +44,6 @@ pub(crate) trait Audited {
 
 /// The effect of an operation.
 pub(crate) enum Effect {
-    /// The bounds of the exploration exclude it.
-    Forbidden,
     /// It is refused, and must have changed nothing.
     Refused,
     /// It has reached a limit, which one of two equivalent states may reach earlier than the other.
@@ -114,11 +115,13 @@ impl<A: Audited> Expansion<A> {
         }
         let (mut copy, mut is_limited) = (None, false);
         for (choice, operation) in offered.iter().enumerate() {
+            if !space.allows(&from.node, operation) {
+                continue;
+            }
             let mut node = copy.take().unwrap_or_else(|| from.node.clone());
             match caught(|| space.apply(&from.node, &mut node, operation)) {
                 Err(_) => steps.push((choice, None)),
                 Ok(Effect::Limited) => is_limited = true,
-                Ok(Effect::Forbidden) => copy = Some(node),
                 Ok(Effect::Refused) => {
                     let after = A::state(&node);
                     if !after.equals(before).unwrap_or_else(|| are_one(model, before, after, words))

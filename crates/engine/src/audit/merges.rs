@@ -10,7 +10,7 @@ use crate::model::{Identity, Model, Words};
 use crate::run::state_in_short;
 use std::cell::OnceCell;
 use std::collections::hash_map::Entry;
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeMap, HashMap};
 use std::rc::Rc;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -28,17 +28,24 @@ struct First<A: Audited> {
     results: OnceCell<Option<Vec<Observation>>>,
 }
 
+/// A duplicate, after the first state with its identity.
+type Duplicate<A> = (Rc<First<A>>, Visited<A>);
+
 /// The states of an audit, by identity. The maps are never iterated: their order is random.
 pub(super) struct Merges<'a, A: Audited> {
     space: &'a A,
     budget: Budget,
     firsts: HashMap<u128, Rc<First<A>>>,
-    /// Duplicates that are still to be compared.
-    pending: VecDeque<(Rc<First<A>>, Visited<A>)>,
+    /// Duplicates that are still to be compared, by generation, and then in a pseudo-random order.
+    pending: BTreeMap<(u32, u64), Duplicate<A>>,
+    /// Number of duplicates so far.
+    duplicates: u64,
+    /// The generation of new duplicates: the number of duplicates on the path to them.
+    generation: u32,
     /// Compared duplicates, by identity and text.
     compared: HashMap<(u128, u64), Vec<A::Node>>,
-    /// Whether the next duplicate is the newest one. Taking turns with the oldest goes deep, and starves none.
-    takes_newest: bool,
+    /// Whether the next duplicate is of the last generation. Taking turns with the first goes deep, and starves none.
+    goes_deep: bool,
     /// Bytes of text, and steps from duplicates, that are left of the budget so far.
     bytes_left: isize,
     steps_left: isize,
@@ -52,9 +59,11 @@ impl<'a, A: Audited> Merges<'a, A> {
             space,
             budget,
             firsts: HashMap::new(),
-            pending: VecDeque::new(),
+            pending: BTreeMap::new(),
+            duplicates: 0,
+            generation: 0,
             compared: HashMap::new(),
-            takes_newest: false,
+            goes_deep: false,
             bytes_left: budget.bytes_per_state,
             steps_left: 0,
             words: Words::default(),
@@ -98,11 +107,13 @@ impl<'a, A: Audited> Merges<'a, A> {
         if facts(&first.visited) != facts(&state) {
             return Err(self.wrong_merge(&first.visited, &state, "a property tells them apart"));
         }
-        if state.arrival.continues
-            && self.pending.len() < self.budget.states_max
-            && self.differs(&first, &state.node)
-        {
-            self.pending.push_back((first, state));
+        if state.arrival.continues && self.differs(&first, &state.node) {
+            if self.pending.len() >= self.budget.states_max {
+                self.pending.pop_first();
+            }
+            self.duplicates += 1;
+            let order = xxh3_64(&self.duplicates.to_le_bytes());
+            self.pending.insert((self.generation, order), (first, state));
         }
         Ok(())
     }
@@ -129,10 +140,11 @@ impl<'a, A: Audited> Merges<'a, A> {
 
     fn compare_pending(&mut self) -> Result<(), String> {
         while self.steps_left > 0 {
-            self.takes_newest = !self.takes_newest;
+            self.goes_deep = !self.goes_deep;
             let pending = &mut self.pending;
-            let next = if self.takes_newest { pending.pop_back() } else { pending.pop_front() };
-            let Some((first, duplicate)) = next else { break };
+            let next = if self.goes_deep { pending.pop_last() } else { pending.pop_first() };
+            let Some(((generation, _), (first, duplicate))) = next else { break };
+            self.generation = generation + 1;
             let text = self.digest(&duplicate.node);
             self.steps_left -= (self.text.len() / BYTES_PER_STEP) as isize + 1;
             let compared = self.compared.entry((duplicate.identity, text)).or_default();
@@ -142,6 +154,7 @@ impl<'a, A: Audited> Merges<'a, A> {
                 self.compare(&first, &duplicate)?;
             }
         }
+        self.generation = 0;
         Ok(())
     }
 

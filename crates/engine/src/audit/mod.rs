@@ -22,8 +22,8 @@ use crate::run::state_in_short;
 use crate::stop;
 
 /// The error for a path that cannot be followed a second time.
-pub(crate) const NOT_REPEATABLE: &str =
-    "the same operations led to another state when they were applied again";
+pub(crate) const NOT_REPEATABLE: &str = "the same operations led to another state when they were applied again; look for \
+     a `HashMap` or `HashSet`, random numbers, clocks or global variables";
 
 /// Audits a part of a sample. Returns the first broken requirement. A request to stop ends it early.
 pub(crate) fn audit<A: Audited>(space: &A, strand: &Strand) -> Option<String> {
@@ -92,12 +92,14 @@ fn descend<A: Audited>(
             offered.clear();
             space.model().offer(A::state(&parent.node), &mut offered);
             for member in siblings {
-                let operation = offered.get(member.choice as usize).ok_or(NOT_REPEATABLE)?;
+                let operation = offered.get(member.choice as usize);
+                let operation = operation.filter(|one| space.allows(&parent.node, one));
+                let operation = operation.ok_or(NOT_REPEATABLE)?;
                 let mut node = parent.node.clone();
                 level.push(match space.apply(&parent.node, &mut node, operation) {
                     Effect::Arrived(arrival) => Some(Visited::new(space, node, arrival, words)),
                     Effect::Limited => None,
-                    Effect::Forbidden | Effect::Refused => {
+                    Effect::Refused => {
                         return Err(not_deterministic(space, parent, Some(operation)));
                     }
                 });

@@ -24,14 +24,8 @@ impl<'e, M: Checked> Explorable<'e, M> {
     /// seem to differ.
     fn arrival(&self, node: &Node<M>, findings: &Findings) -> Arrival {
         let violated = findings.violations.iter().map(|one| 1 << one.property.index());
-        let (mut satisfied, mut left) = (0, self.reachability.bits());
-        while left != 0 {
-            let property = left.trailing_zeros();
-            satisfied |= u64::from(findings.tested[property as usize] > 0) << property;
-            left &= left - 1;
-        }
         Arrival {
-            of_state: satisfied,
+            of_state: satisfied(self.reachability, findings).bits(),
             of_step: violated.fold(0, |all, one: u64| all | one),
             continues: findings.violations.is_empty()
                 && self.space.model.is_within_bounds(&node.state),
@@ -62,10 +56,11 @@ impl<M: Checked> Audited for Explorable<'_, M> {
         self.space.model.initial().into_iter().map(checked).collect()
     }
 
+    fn allows(&self, node: &Node<M>, operation: &M::Operation) -> bool {
+        self.space.allows(node, operation)
+    }
+
     fn apply(&self, before: &Node<M>, node: &mut Node<M>, operation: &M::Operation) -> Effect {
-        if !self.space.allows(before, operation) {
-            return Effect::Forbidden;
-        }
         let mut findings = Findings::default();
         let outcome = self.space.apply_after(before, node, operation, &mut findings);
         if outcome.is_halted() {
@@ -95,4 +90,15 @@ impl<M: Checked> Audited for Explorable<'_, M> {
              without --symmetry"
         }
     }
+}
+
+/// Those of the `reachability` properties that were satisfied.
+pub(super) fn satisfied(reachability: Selection, findings: &Findings) -> Selection {
+    let (mut satisfied, mut left) = (0, reachability.bits());
+    while left != 0 {
+        let property = left.trailing_zeros();
+        satisfied |= u64::from(findings.tested[property as usize] > 0) << property;
+        left &= left - 1;
+    }
+    Selection::from_bits(satisfied)
 }

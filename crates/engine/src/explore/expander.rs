@@ -120,7 +120,9 @@ impl<M: Checked> Expand for Expander<'_, M> {
             let run = |is_careful| expander.run(start..end, room, is_careful || looks_for_panics);
             // Careful mode catches the panics of new steps. Any other is on a path that was followed without one.
             caught(|| careful_if_it_panics(run)).unwrap_or_else(|why| Expanded {
-                unsound: Some(format!("{NOT_REPEATABLE}, or a state cannot be identified: {why}")),
+                unsound: Some(format!(
+                    "the model panics outside of a new step: {why}. It may be that {NOT_REPEATABLE}"
+                )),
                 ..Expanded::new(0, Counts::new::<M>())
             })
         };

@@ -61,15 +61,16 @@ impl<M: Lively> Audited for Steps<'_, M> {
         self.model.initial().into_iter().map(observed).collect()
     }
 
+    fn allows(&self, (_, used): &Self::Node, operation: &M::Operation) -> bool {
+        self.bounds.allow(M::class(operation), used)
+    }
+
     fn apply(
         &self,
         before: &Self::Node,
         node: &mut Self::Node,
         operation: &M::Operation,
     ) -> Effect {
-        if !self.bounds.allow(M::class(operation), &before.1) {
-            return Effect::Forbidden;
-        }
         match self.take(&before.0, node, operation) {
             None => Effect::Refused,
             Some(Taken { is_halted: true, .. }) => Effect::Limited,

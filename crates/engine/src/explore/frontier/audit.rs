@@ -16,7 +16,7 @@ impl Frontier<'_> {
         let early = EARLY_STATES / self.plan.renamings as u64;
         let before = self.distinct - self.tree.len_of(self.level + 1) as u64;
         if before < early && early <= self.distinct {
-            self.audit()?;
+            self.audit(self.level + 1)?;
         }
         Ok(())
     }
@@ -27,14 +27,17 @@ impl Frontier<'_> {
         if extent == Extent::Interrupted || self.unsound.is_some() {
             return Ok(extent);
         }
-        self.audit()?;
+        // A level that a limit has left unexpanded may have far more steps than all before it.
+        let is_expanded = self.level < self.plan.limits.depth_max
+            && self.expanded == self.tree.len_of(self.level);
+        self.audit(self.level + usize::from(is_expanded))?;
         Ok(if self.agree(!stop::is_requested())? { extent } else { Extent::Interrupted })
     }
 
-    /// Audits the levels up to the one that was expanded last. Workers and threads share the strands.
-    fn audit(&mut self) -> Result<()> {
+    /// Audits this number of levels. Workers and threads share the strands.
+    fn audit(&mut self, levels: usize) -> Result<()> {
         let (tree, expander, renamings) = (&self.tree, self.plan.expander, self.plan.renamings);
-        let widths: Vec<_> = (0..=self.level).map(|level| tree.len_of(level) as u64).collect();
+        let widths: Vec<_> = (0..levels).map(|level| tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
         let share = share_of(&self.team, sample.strands());
         let flaws = parallel::map(share.len(), |number| {

@@ -1,11 +1,12 @@
 //! Tests the declarations of a model on random walks.
 
 use crate::dice::Dice;
+use crate::explore::audited::satisfied;
 use crate::explore::node::{Node, Space};
 use crate::explore::reduction::{Reduction, not_listed};
 use crate::model::{Checked, Footprint, Places, Words};
 use crate::panics::caught;
-use highwater_invariants::{Findings, PropertyId, Selection};
+use highwater_invariants::{Findings, Selection};
 
 /// Number of walks, and the maximum number of operations in each.
 const WALKS: u64 = 256;
@@ -47,7 +48,8 @@ struct Walk<'w, M: Checked> {
     /// The declared sets of places that the properties depend on. A set is removed when one of its places is written.
     /// Until none is left, no property may become violated.
     holds: Vec<Places>,
-    /// The reachability properties that were satisfied.
+    /// The reachability properties, and those that were satisfied.
+    reachability: Selection,
     seen: Selection,
 }
 
@@ -67,7 +69,7 @@ impl<'w, M: Checked> Walk<'w, M> {
         node: Node<M>,
         findings: &Findings,
     ) -> Self {
-        let all = reduction.universe.len();
+        let (all, reachability) = (reduction.universe.len(), space.model.must_be_seen());
         Self {
             space,
             reduction,
@@ -75,7 +77,8 @@ impl<'w, M: Checked> Walk<'w, M> {
             footprints: vec![Footprint::new(Places::ALL, Places::ALL); all],
             waits: vec![Vec::new(); all],
             holds: Vec::new(),
-            seen: seen(space.model, findings),
+            reachability,
+            seen: satisfied(reachability, findings),
         }
     }
 
@@ -125,7 +128,7 @@ impl<'w, M: Checked> Walk<'w, M> {
     fn after(&self, node: &Node<M>, operation: &M::Operation) -> Option<After<M>> {
         let (mut node, mut findings) = (node.clone(), Findings::default());
         let outcome = self.space.apply(&mut node, operation, &mut findings);
-        let seen = seen(self.space.model, &findings);
+        let seen = satisfied(self.reachability, &findings);
         let violates = !findings.violations.is_empty();
         let goes_on = !outcome.is_halted() && self.space.model.is_within_bounds(&node.state);
         (!outcome.is_refused()).then_some(After { node, goes_on, violates, seen })
@@ -217,15 +220,4 @@ fn remember(declared: &mut Vec<Places>, places: Places) {
 fn going_on<M: Checked>(after: &[Option<After<M>>]) -> Vec<usize> {
     let goes_on = |one: &usize| after[*one].as_ref().is_some_and(|after| after.goes_on);
     (0..after.len()).filter(goes_on).collect()
-}
-
-/// The reachability properties that were satisfied.
-fn seen<M: Checked>(model: &M, findings: &Findings) -> Selection {
-    let reachable = model.must_be_seen();
-    if reachable == Selection::NONE {
-        return reachable;
-    }
-    let came_up = |property: &PropertyId| findings.tested[property.index()] > 0;
-    let properties: Vec<_> = model.properties().into_iter().filter(came_up).collect();
-    Selection::of(&properties).and(reachable)
 }
