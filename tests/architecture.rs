@@ -12,6 +12,7 @@ const FLOORS: &[&[&str]] = &[
     &["async_primary", "isr", "kip", "kraft", "lab", "raft", "wal"],
     &["nightly", "play"],
     &["strategy"],
+    &["check"],
     &["report"],
     &["guest"],
     &["trace"],

@@ -66,7 +66,7 @@ impl StateMachine for LeaseLock {
             }
             Step::Write { client } => {
                 let lease = state.clients[client].take().ok_or("it has no lock")?;
-                if !self.fence || lease.token >= state.seen {
+                if !self.fence || lease.token == state.token {
                     state.seen = lease.token;
                     state.counter = lease.read + 1;
                     state.done += 1;

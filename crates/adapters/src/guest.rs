@@ -190,7 +190,8 @@ impl<M: Checked> Guest<M> {
             fairness: Box::new(|model: &M| live::names_of(&model.fairness())),
             report: Box::new(live::report_with::<M>),
             hunt: Box::new(|model: &M, sequences: &Sequences<M>, hunt, is_fair, go_on| {
-                let source = sequences.source(model, &SequenceOptions::default());
+                let (source, _) =
+                    sequences.source_of_usual_length(model, &SequenceOptions::default());
                 live::hunt(model, &*source, hunt, is_fair, go_on)
             }),
         };

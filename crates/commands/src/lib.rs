@@ -1,5 +1,6 @@
 //! The command line for any model, and its reports. [`lab::Lab`] turns models into a program.
 
+mod check;
 pub mod lab;
 pub mod nightly;
 #[cfg(feature = "play")]

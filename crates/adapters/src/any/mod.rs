@@ -26,6 +26,7 @@ use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 use serde_json::Value;
 use std::any::Any;
 use std::fmt;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// A model of any type.
@@ -169,6 +170,14 @@ impl Model for AnyModel {
 
     fn class(operation: &AnyOperation) -> Class {
         operation.class()
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        self.0.usual_length()
+    }
+
+    fn checks_overflow(&self) -> bool {
+        self.0.checks_overflow()
     }
 
     fn overlooks(&self) -> Option<&'static str> {
@@ -374,6 +383,15 @@ impl Checked for AnyModel {
 
     fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
         self.0.asymmetry(selection, renaming)
+    }
+
+    fn can_violate(
+        &self,
+        state: &AnyState,
+        ghost: &AnyGhost,
+        property: Option<PropertyId>,
+    ) -> bool {
+        self.0.can_violate(state, ghost, property)
     }
 
     fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]) {

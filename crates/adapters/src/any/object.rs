@@ -13,6 +13,7 @@ use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 use serde_json::Value;
 use std::any::Any;
 use std::fmt::Debug;
+use std::ops::RangeInclusive;
 
 /// A model of any type.
 pub(super) trait ModelObject: Any + Debug + Send + Sync {
@@ -35,6 +36,8 @@ pub(super) trait ModelObject: Any + Debug + Send + Sync {
     fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> AnyModel;
     fn offering_like(&self, operations: &[AnyOperation]) -> AnyModel;
     fn is_within_bounds(&self, state: &AnyState) -> bool;
+    fn usual_length(&self) -> Option<RangeInclusive<u32>>;
+    fn checks_overflow(&self) -> bool;
     fn overlooks(&self) -> Option<&'static str>;
     fn identify(&self, state: &AnyState, words: &mut Words);
     fn identify_future(&self, state: &AnyState, words: &mut Words);
@@ -94,6 +97,8 @@ pub(super) trait ModelObject: Any + Debug + Send + Sync {
     fn identify_ghost(&self, ghost: &AnyGhost, words: &mut Words);
     fn identify_ghost_renamed(&self, ghost: &AnyGhost, renaming: &Renaming, words: &mut Words);
     fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String>;
+    fn can_violate(&self, state: &AnyState, ghost: &AnyGhost, property: Option<PropertyId>)
+    -> bool;
     fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]);
     fn expander<'e>(&'e self, exploration: &'e Exploration<'e, AnyModel>) -> Box<dyn Expand + 'e>;
 }
@@ -188,6 +193,14 @@ impl<M: Checked> ModelObject for M {
 
     fn is_within_bounds(&self, state: &AnyState) -> bool {
         Model::is_within_bounds(self, state.of::<M>())
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        Model::usual_length(self)
+    }
+
+    fn checks_overflow(&self) -> bool {
+        Model::checks_overflow(self)
     }
 
     fn overlooks(&self) -> Option<&'static str> {
@@ -363,6 +376,15 @@ impl<M: Checked> ModelObject for M {
 
     fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
         Checked::asymmetry(self, selection, renaming)
+    }
+
+    fn can_violate(
+        &self,
+        state: &AnyState,
+        ghost: &AnyGhost,
+        property: Option<PropertyId>,
+    ) -> bool {
+        Checked::can_violate(self, state.of::<M>(), ghost.of::<M>(), property)
     }
 
     fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]) {

@@ -23,6 +23,10 @@ impl<M: Checked> Source<AnyModel> for AnySource<M> {
     fn run(&self, job: &Job, range: Range<u64>) -> Batch {
         self.0.run(job, range)
     }
+
+    fn trial(&self, index: u64) -> Vec<u64> {
+        self.0.trial(index)
+    }
 }
 
 /// Draws sequences of `AnyModel` with the `own` sequences of the concrete model.

@@ -27,6 +27,10 @@ macro_rules! cluster_model {
             model
         }
 
+        fn usual_length(&self) -> Option<::std::ops::RangeInclusive<u32>> {
+            Some(5..=40)
+        }
+
         fn parts(&self) -> usize {
             self.settings.nodes
         }

@@ -69,7 +69,9 @@ mod tests {
     fn limits_in(files: &[(&str, &str)], membership: &str) -> Vec<(u64, u64)> {
         let mount = tempfile::tempdir().unwrap();
         for (name, text) in files {
-            crate::files::replace(&mount.path().join(name), text.as_bytes()).unwrap();
+            let file = mount.path().join(name);
+            std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+            std::fs::write(file, text).unwrap();
         }
         limits(mount.path(), membership)
     }

@@ -4,7 +4,7 @@ use crate::guest::Guest;
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::Pages;
-use crate::lab::search::{not_again, of_ablation};
+use crate::lab::search::{LengthOption, not_again, of_ablation};
 use crate::lab::{Exit, Failed, interrupt, parse};
 use crate::model::{Checked, Rule, ablated, rules_on};
 use crate::picture::Picture;
@@ -12,11 +12,12 @@ use crate::report::Finding;
 use crate::report::survey::{self, FindingPage};
 use crate::scenario::Found;
 use crate::search::{Ablation, SequenceOptions, ablate_telling};
-use crate::text::{expected, table};
+use crate::text::{counted, expected, table};
 use clap::Args;
 use highwater_invariants::PropertyId;
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 /// Disable each rule in turn, and show which invariant needs it
@@ -41,6 +42,9 @@ pub(super) struct Ablate {
     #[arg(long, default_value = "1000000", value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     sequences: u64,
 
+    #[command(flatten)]
+    length: LengthOption,
+
     /// Seed of all sequences
     #[arg(long, default_value = "0", value_name = "N")]
     seed: u64,
@@ -57,7 +61,7 @@ pub(super) struct Ablate {
     #[arg(long, value_name = "DIR")]
     html: Option<PathBuf>,
 
-    /// Print JSON: `{guards: [{name, statement, caught_by, ops, file, violates, sequences}], interrupted}`
+    /// Print JSON: `{guards: [{name, statement, caught_by, ops, file, violates, sequences, lengths}], interrupted}`
     #[arg(long)]
     json: bool,
 }
@@ -67,6 +71,7 @@ struct Row<M: Checked> {
     name: &'static str,
     statement: &'static str,
     ablation: Ablation<M>,
+    lengths: RangeInclusive<u32>,
     file: Option<PathBuf>,
 }
 
@@ -168,7 +173,7 @@ impl Ablate {
             let tell = |sequences| {
                 progress.set_message(format!("{}, {sequences} sequences", rule.name()));
             };
-            let ablation = self.search(guest, &without, self.sequences, tell)?;
+            let (ablation, lengths) = self.search(guest, &without, self.sequences, tell)?;
             let file = match ablation.caught_by() {
                 None => None,
                 Some((_, shrunk)) => {
@@ -184,7 +189,7 @@ impl Ablate {
                 break;
             }
             let (name, statement) = (rule.name(), rule.statement());
-            rows.push(Row { name, statement, ablation, file });
+            rows.push(Row { name, statement, ablation, lengths, file });
             progress.inc(1);
         }
         progress.finish_and_clear();
@@ -199,7 +204,7 @@ impl Ablate {
         progress: &ProgressBar,
     ) -> Result<(), Failed> {
         let tell = |sequences| progress.set_message(format!("all enabled, {sequences} sequences"));
-        let itself = self.search(guest, model, 16_384, tell)?;
+        let (itself, _) = self.search(guest, model, 16_384, tell)?;
         match itself.caught_by() {
             None => Ok(()),
             Some((property, _)) => Err(Failed::from(format!(
@@ -216,12 +221,13 @@ impl Ablate {
         model: &M,
         sequences: u64,
         tell: impl Fn(u64),
-    ) -> Result<Ablation<M>, Failed> {
+    ) -> Result<(Ablation<M>, RangeInclusive<u32>), Failed> {
         tell(0);
         let go_on = || !interrupt::is_requested();
-        let source = guest.sequences.source(model, &SequenceOptions::default());
+        let (source, lengths) = self.length.source(guest, model, SequenceOptions::default());
         let ablation = ablate_telling(&source, self.seed, sequences, model.usual(), go_on, tell);
-        ablation.map_err(|(target, candidate)| not_again(target, candidate, self.seed))
+        let ablation = ablation.map_err(|(target, one)| not_again(target, one, self.seed))?;
+        Ok((ablation, lengths))
     }
 }
 
@@ -239,6 +245,7 @@ impl<M: Checked> Row<M> {
             "file": self.file.as_ref().map(|file| file.display().to_string()),
             "violates": violates.collect::<serde_json::Map<_, _>>(),
             "sequences": self.ablation.sequences,
+            "lengths": [self.lengths.start(), self.lengths.end()],
         })
     }
 }
@@ -267,11 +274,17 @@ fn text<M: Checked>(model: &M, rows: &[Row<M>]) -> String {
         .iter()
         .zip(1..)
         .map(|(property, number)| format!("  {number:>2}  {}\n", property.name()));
-    let caught = rows.iter().filter(|row| !row.ablation.shortest.is_empty()).count();
+    let missed: Vec<_> = rows.iter().filter(|row| row.ablation.shortest.is_empty()).collect();
+    let tried = missed.iter().map(|Row { name, ablation, lengths, .. }| {
+        let (sequences, min, max) = (counted(ablation.sequences, "sequence"), lengths.start(), lengths.end());
+        format!("without {name}: nothing found in {sequences}, lengths {min} to {max}; see --sequences and --ops\n")
+    });
     format!(
-        "{}\ncells: operations in the shortest violation found; columns:\n{}\n{caught} of {} rules caught\n",
+        "{}\ncells: operations in the shortest violation found; columns:\n{}\n{}{} of {} rules caught\n",
         table(&lines),
         legend.collect::<String>(),
+        tried.collect::<String>(),
+        rows.len() - missed.len(),
         rows.len()
     )
 }

@@ -12,7 +12,7 @@ use crate::explore::{
 use crate::guest::Guest;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
 use crate::lab::options::{InvariantOptions, ModelArguments, require_writable, thread_pool};
-use crate::lab::output::{print, print_json};
+use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::team::{TEAM, TeamOptions};
 use crate::lab::until::say_until;
@@ -37,8 +37,8 @@ violates an invariant, unless two states had the same fingerprint; the probabili
 nothing else. Refused operations do not count.
 
 Exit code 0 if all states are clean, 1 if an invariant is violated or a reachability property is never satisfied, 2 for
-bad input, 3 if a limit was reached, 4 if the model is faulty, such as not deterministic (search --check-determinism
-shows where), 130 if interrupted before anything was found.
+bad input, 3 if a limit was reached, 4 if the audit finds the model faulty (a step that is not deterministic, a refusal
+that changes the state, an incomplete Hash, a false symmetry), 130 if interrupted before anything was found.
 
 Examples:
   highwater explore
@@ -247,6 +247,9 @@ impl Explore {
         let report = ExploreReport::of(exploration, &explored, was_stopped);
         if self.team.is_first() {
             self.tell(&report, &explored, started.elapsed())?;
+            if report.is_clean() {
+                warn_of_overflow(exploration.model, self.json)?;
+            }
         } else {
             eprintln!("done: process 0 prints the result");
         }

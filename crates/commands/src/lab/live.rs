@@ -7,10 +7,11 @@ use crate::lab::explore::resumed::{configured, origin_of, with_model_of};
 use crate::lab::explore::{bounds_of, checkpoint_in, unusable};
 use crate::lab::help::{BOUNDS, WHAT};
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
-use crate::lab::output::{print, print_json};
+use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::live::{Ended, Hunt, Kept};
 use crate::model::Checked;
+use crate::report::UNBOUNDED;
 use crate::text::expected;
 use clap::Args;
 use indicatif::ProgressBar;
@@ -105,6 +106,9 @@ impl Live {
         } else {
             self.visit(guest, living, given, &progress)?
         };
+        if verdict == "clean" {
+            warn_of_overflow(&guest.model, self.json)?;
+        }
         if let Some(out) = &self.out {
             for kept in kept.iter().filter(|kept| !kept.scenario.is_empty()) {
                 save_beside(out, &kept.promise, ".json", kept.scenario.as_bytes())
@@ -159,7 +163,8 @@ impl Live {
             Err(Ended::Checkpoint(error)) => return Err(unusable(&error)),
             Err(ended @ Ended::Early(states)) => {
                 let json = json!({"verdict": "undecided", "states_found": states});
-                self.say(&format!("undecided: {ended}; {}\n", self.how_to_go_on()), &json)?;
+                let text = format!("{UNBOUNDED}\nundecided: {ended}; {}\n", self.how_to_go_on());
+                self.say(&text, &json)?;
                 return Ok((Vec::new(), "undecided"));
             }
         };

@@ -1,6 +1,7 @@
 //! Prints results to stdout, and errors to stderr.
 
 use crate::lab::Failed;
+use crate::model::Model;
 use crate::picture::TEXT_WIDTH;
 use crate::text::program;
 use serde_json::Value;
@@ -36,6 +37,18 @@ pub fn width() -> usize {
 /// As [`print()`].
 pub fn print_json(value: &Value) -> Result<(), Failed> {
     print(&format!("{value:#}\n"))
+}
+
+/// Qualifies a clean verdict about a model without overflow checks. Beside JSON, the line goes to stderr.
+pub(super) fn warn_of_overflow(model: &impl Model, is_json: bool) -> Result<(), Failed> {
+    let line = "overflow checks are off, so a number may have wrapped around unnoticed: set `overflow-checks = true` \
+                under [profile.release] in Cargo.toml";
+    match (model.checks_overflow(), is_json) {
+        (true, _) => {}
+        (false, true) => error(line),
+        (false, false) => print(&format!("{line}\n"))?,
+    }
+    Ok(())
 }
 
 /// Prints an error.

@@ -1,11 +1,45 @@
-//! Regression tests from a folder of scenario files.
+//! Tests in one line: a search, and the replay of saved scenarios.
 
+use crate::check;
 use crate::files::files_in;
 use crate::lab::Lab;
+use crate::model::{Checked, Model};
 use crate::picture::{Picture, TEXT_WIDTH};
+use crate::report::{coverage_json, not_covered};
+use crate::search::SequenceOptions;
 use std::path::Path;
 
 impl Lab {
+    /// Searches every model with this number of sequences, like the command `search --require-coverage`. A violation is
+    /// shrunk, and saved in `folder` as a scenario file.
+    ///
+    /// # Panics
+    /// If a property is violated or was never tested, if no operation was applied or every run reached a limit, if a
+    /// model is faulty, or if there is no model.
+    #[track_caller]
+    pub fn check_search(&self, sequences: u64, folder: impl AsRef<Path>) {
+        assert!(!self.guests.is_empty(), "there is no model; register one with `Lab::model`");
+        for guest in &self.guests {
+            let model = &guest.model;
+            check::require_usable(model);
+            let (source, lengths) =
+                guest.sequences.source_of_usual_length(model, &SequenceOptions::default());
+            let tally = match check::search(model, &source, sequences, Some(folder.as_ref())) {
+                Ok(tally) => tally,
+                Err(failure) => panic!("{failure}"),
+            };
+            let (title, min, max) = (model.title(), lengths.start(), lengths.end());
+            assert!(!model.usual().is_empty(), "{title} has no property to check");
+            assert!(tally.halted < tally.sequences, "a limit of {title} ended every sequence");
+            let untested = not_covered(&coverage_json(model, &tally, model.usual()));
+            assert!(
+                untested.is_empty(),
+                "{title}: NOT TESTED in {sequences} sequences, lengths {min} to {max}: {}",
+                untested.join(", ")
+            );
+        }
+    }
+
     /// Replays every scenario file of a folder, for a regression test in one line.
     ///
     /// # Panics

@@ -10,14 +10,15 @@ mod together;
 use crate::guest::Guest;
 use crate::lab::certify::CertifyOptions;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
-use crate::lab::options::{InvariantOptions, ModelArguments};
+use crate::lab::options::{InvariantOptions, ModelArguments, thread_pool};
 use crate::lab::parse::Covered;
 use crate::lab::team::TeamOptions;
 use crate::lab::{Exit, Failed, Lab, parse};
 use crate::model::Checked;
-use crate::search::{Source, Stop, next_stop};
+use crate::search::{Stop, next_stop};
 use clap::Args;
-pub(super) use drawn::DrawnOptions;
+use drawn::Drawn;
+pub(super) use drawn::{DrawnOptions, LengthOption};
 use driven::Driven;
 pub(super) use driven::not_again;
 pub(super) use progress::of_ablation;
@@ -38,8 +39,8 @@ end and reports every kind of violation. The result depends on the seed, not on 
 states within bounds. An invariant that no sequence exercised is reported as NOT TESTED.
 
 Exit code 0 if nothing was found, 1 if an invariant is violated, 2 for bad input, 3 if the search was
-inconclusive (--invariant none, a limit of the checker, or --require-coverage is not met), 4 if the model is
-not deterministic, 130 if interrupted before anything was found.
+inconclusive (--invariant none, every operation was refused, a limit of the checker, or --require-coverage is not
+met), 4 if the model is not deterministic, 130 if interrupted before anything was found.
 
 Examples:
   highwater search
@@ -137,9 +138,8 @@ impl Search {
         &self,
         guest: &Guest<M>,
         model: &M,
-    ) -> Result<Box<dyn Source<M> + Send>, Failed> {
-        let wishes = self.drawn.of(guest, model)?;
-        Ok(guest.sequences.source(model, &wishes))
+    ) -> Result<Drawn<M>, Failed> {
+        Ok(self.drawn.length.source(guest, model, self.drawn.of(guest, model)?))
     }
 
     pub(super) fn run<M: Checked>(
@@ -148,9 +148,12 @@ impl Search {
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let model = given.configure(guest.model.clone())?;
+        let (source, lengths) =
+            thread_pool(self.threads)?.install(|| self.source(guest, &model))?;
         Driven {
             search: self,
-            source: Arc::new(self.source(guest, &model)?),
+            source: Arc::new(source),
+            lengths,
             selection: self.invariants.selection(&model, model.usual())?,
             model,
         }

@@ -33,7 +33,8 @@ pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) 
                 return (Ending::NotRun, why);
             }
         };
-        let source = plan.sequences.source(&without, &SequenceOptions::default());
+        let (source, _) =
+            plan.sequences.source_of_usual_length(&without, &SequenceOptions::default());
         let campaign = |range: Range<u64>| Campaign {
             source: &source,
             seed: plan.seed,

@@ -50,7 +50,7 @@ fn search<M: Checked>(
 ) -> Result<(Ending, String), NightlyError> {
     let plan = journal.plan;
     let wishes = SequenceOptions { profile, ..SequenceOptions::default() };
-    let source = plan.sequences.source(&plan.model, &wishes);
+    let (source, _) = plan.sequences.source_of_usual_length(&plan.model, &wishes);
     let campaign = Campaign {
         source: &source,
         seed: plan.seed,

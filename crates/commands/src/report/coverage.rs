@@ -209,6 +209,11 @@ pub(super) fn not_covered_of(coverage: &Value, asked_for: &Value) -> Vec<String>
     not_covered(coverage).into_iter().filter(is_asked_for).collect()
 }
 
+/// Whether some operation was applied, and not refused.
+pub(crate) fn has_applied(coverage: &Value) -> bool {
+    fields(&coverage["operations"]).any(|(_, counts)| counts["applied"] != 0)
+}
+
 pub(super) fn fields(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }

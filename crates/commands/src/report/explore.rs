@@ -10,6 +10,13 @@ use crate::text::counted;
 use highwater_invariants::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 
+/// The hint for an exploration that does not end.
+pub(crate) const UNBOUNDED: &str =
+    "if the states never end, bound them with `StateMachine::in_bounds`, or with --operations";
+
+/// Maximum number of levels whose sizes are printed.
+const LEVELS_SHOWN: usize = 200;
+
 /// A finished exploration.
 #[derive(Debug)]
 pub struct ExploreReport<'e, M: Checked> {
@@ -186,7 +193,10 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                 "{beyond} successors beyond the model's own bounds: checked, but not expanded\n"
             ));
         }
-        let levels: Vec<_> = explored.levels.iter().map(u64::to_string).collect();
+        let mut levels: Vec<_> = explored.levels.iter().map(u64::to_string).collect();
+        if levels.len() > LEVELS_SHOWN {
+            levels.splice(LEVELS_SHOWN / 2..levels.len() - LEVELS_SHOWN / 2, ["…".into()]);
+        }
         text.push_str(&format!("states per level: {}\n", levels.join(" ")));
         text.push_str(&format!("bounds: {}\n", self.exploration.bounds));
         let configuration = self.configuration();
@@ -198,6 +208,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "probability of a fingerprint collision: {:.1e} calculated, {:.1e} from the fingerprints\n",
             collisions.calculated, collisions.actual
         ));
+        text.push_str(&self.soundness());
         let [never_applied, not_tested] = if explored.is_reduced {
             ["never applied, or left out", "not tested, or left out"]
         } else {
@@ -220,6 +231,32 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         }
         text.push_str(&format!("\n{}\n", self.conclusion()));
         text
+    }
+
+    /// Number of audited states, if all were visited and the audit has passed.
+    fn audited(&self) -> Option<u64> {
+        let Explored { extent, unsound, .. } = self.explored;
+        let is_audited =
+            *extent == Extent::Exhausted && unsound.is_none() && self.overlooks().is_none();
+        is_audited.then(|| self.explored.audited())
+    }
+
+    /// A line on how far the model was audited, or on why it was not exhausted; may be empty.
+    fn soundness(&self) -> String {
+        let what = "audited for determinism and state identity";
+        let Explored { extent, counts, unsound, .. } = self.explored;
+        match self.audited() {
+            Some(states) if states == self.explored.distinct() => format!("{what}: every state\n"),
+            Some(states) => format!("{what}: {states} states, from every depth\n"),
+            None if *extent != Extent::Exhausted
+                && unsound.is_none()
+                && counts.beyond == 0
+                && !self.is_violated() =>
+            {
+                format!("{UNBOUNDED}\n")
+            }
+            None => String::new(),
+        }
     }
 
     /// The verdict, and its caveats.
@@ -342,6 +379,8 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "not_checked": self.not_checked(),
             "never_applied": self.never_applied(),
             "undecided": self.undecided(),
+            "audited": self.audited(),
+            "flaw": explored.unsound,
             "halted": explored.counts.halted,
             "beyond_bounds": explored.counts.beyond,
             "bytes": explored.bytes,

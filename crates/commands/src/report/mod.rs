@@ -12,8 +12,10 @@ pub mod survey;
 mod verdict;
 
 pub use confidence::{Confidence, UnseenResult};
+pub(crate) use coverage::has_applied;
 pub use coverage::{coverage_json, coverage_text, not_covered};
 pub use explore::ExploreReport;
+pub(crate) use explore::UNBOUNDED;
 pub use finding::Finding;
 pub use merge::{Shard, merge};
 pub use nightly::{Ending, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, Stage};

@@ -1,7 +1,7 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
 use crate::report::coverage::{
-    coverage_in_short, coverage_nonsense, coverage_text, not_covered_of, undecided_in,
+    coverage_in_short, coverage_nonsense, coverage_text, has_applied, not_covered_of, undecided_in,
 };
 use crate::report::{Confidence, SearchVerdict};
 use crate::run::Phase;
@@ -129,6 +129,7 @@ impl SearchResult {
             SearchVerdict::Violated
         } else if self.checked_nothing()
             || self.was_always_cut_off()
+            || self.was_always_refused()
             || !undecided_in(&self.coverage).is_empty()
         {
             SearchVerdict::Undecided
@@ -185,11 +186,25 @@ impl SearchResult {
         self.sequences > 0 && self.coverage["halted_sequences"] == self.sequences
     }
 
+    /// Whether operations were tried, and none was applied.
+    fn was_always_refused(&self) -> bool {
+        self.operations > 0 && !has_applied(&self.coverage)
+    }
+
+    /// The lengths of the sequences, as a part of the verdict.
+    fn lengths_in_words(&self) -> String {
+        let lengths = self.options["ops"][0].as_u64().zip(self.options["ops"][1].as_u64());
+        lengths.map_or(String::new(), |(min, max)| format!(", lengths {min} to {max}"))
+    }
+
     /// A caveat to the verdict, in parentheses; may be empty.
     fn reservation(&self) -> String {
         let undecided = undecided_in(&self.coverage);
         if self.verdict == SearchVerdict::Undecided && self.was_always_cut_off() {
             return " (a limit of the model ended every sequence)".into();
+        }
+        if self.verdict == SearchVerdict::Undecided && self.was_always_refused() {
+            return " (every operation was refused)".into();
         }
         if self.checked_nothing() {
             " (nothing was checked)".into()
@@ -225,7 +240,7 @@ impl SearchResult {
         // Times are optional, so missing ones count as 0.
         let number = |field: &str| self.timing[field].as_f64().unwrap_or(0.0);
         text.push_str(&format!(
-            "\n{}{}{}: {}, seed {}, {}, {} in {:.1} s ({:.0} operations/s)\n",
+            "\n{}{}{}: {}, seed {}, {}, {} in {:.1} s ({:.0} operations/s){}\n",
             self.configuration_in_words(),
             self.verdict,
             self.reservation(),
@@ -235,6 +250,7 @@ impl SearchResult {
             counted(self.operations, "operation"),
             number("seconds"),
             number("operations_per_second"),
+            self.lengths_in_words(),
         ));
         if let Some(confidence) = &self.confidence {
             let untested = not_covered_of(&self.coverage, &self.options["invariants"]);

@@ -50,25 +50,28 @@
 //!
 //! [`persist`] writes a scenario file for a failure that proptest has found.
 
+use crate::check::{SEED, require_usable, search};
 use crate::model::{Checked, Model, Outcome};
-use crate::picture::{Picture, TEXT_WIDTH};
 use crate::report::Finding;
 use crate::run::{Failure, Scenario, caught};
-use crate::scenario::ScenarioFile;
 use crate::search::shrink::{Shrinker, Target};
+use crate::search::{Source, Tally, Walk};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
-use proptest::test_runner::{TestError, TestRunner};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 /// Scenarios of a model, with operations that it offers in each state. They shrink towards fewer operations, and
 /// towards those that the model offers first.
+///
+/// # Panics
+/// If the model has no initial state.
 pub fn scenarios<M: Model>(
     model: M,
     operations: RangeInclusive<usize>,
 ) -> impl Strategy<Value = Scenario<M>> {
+    assert!(model.start(0).is_some(), "the model {} has no initial state", model.name());
     (any::<Index>(), vec(any::<Index>(), operations)).prop_map(move |(start, choices)| {
         let mut initial: Vec<_> = model.initial().into_iter().collect();
         let start = start.index(initial.len());
@@ -92,8 +95,12 @@ pub fn scenarios<M: Model>(
     })
 }
 
-/// A property test of a model: runs as many scenarios as proptest is configured for (`PROPTEST_CASES`), each with a
-/// number of operations in this range.
+/// Minimum number of sequences of [`check`].
+const SEQUENCES_MIN: u64 = 16_384;
+
+/// A property test of a model: searches 16,384 sequences, or more if `PROPTEST_CASES` says so, each with a number of
+/// operations in this range. [`Lab::check_search`](crate::lab::Lab::check_search) also chooses the lengths, saves the
+/// scenario, and fails if a property was never tested.
 ///
 /// ```
 /// # use highwater::prelude::*;
@@ -113,26 +120,26 @@ pub fn scenarios<M: Model>(
 /// ```
 ///
 /// # Panics
-/// If a property is violated, or a limit of the model is reached. The message has the shrunk run and its scenario file.
+/// If a property is violated, a limit of the model is reached, no operation was applied, or the model is faulty. The
+/// message of a violation has the shrunk run and its scenario file.
+#[track_caller]
 pub fn check<M: Checked>(model: &M, operations: RangeInclusive<usize>) {
-    let config = ProptestConfig { failure_persistence: None, ..ProptestConfig::default() };
-    let tested = TestRunner::new(config).run(&scenarios(model.clone(), operations), |scenario| {
-        let verdict = scenario.verdict();
-        let is_fine = verdict.failures.is_empty() && verdict.halted.is_none();
-        if is_fine { Ok(()) } else { Err(TestCaseError::fail("see below")) }
-    });
-    let failing = match tested {
-        Ok(()) => return,
-        Err(TestError::Fail(_, scenario)) => scenario,
-        Err(TestError::Abort(why)) => panic!("{}: {why}", model.title()),
-    };
-    let shrunk = failing.verdict().failures.first().and_then(|failure| {
-        let case = Shrinker::new(Target::of(failure), || true).shrink(&failing)?;
-        Some(ScenarioFile::new(case.scenario).expecting(&case.failure))
-    });
-    let file = shrunk.unwrap_or_else(|| ScenarioFile::new(failing));
-    let told = Picture::of(&file).text_of_a_finding(TEXT_WIDTH);
-    panic!("{told}\nas a scenario, to be saved and replayed:\n{}", file.to_json())
+    require_usable(model);
+    let source = Walk::new(model.clone(), *operations.start() as u32..=*operations.end() as u32);
+    let sequences = SEQUENCES_MIN.max(ProptestConfig::default().cases.into());
+    match search(model, &source, sequences, None) {
+        Err(failure) => panic!("{failure}"),
+        Ok(Tally { halted: 0, .. }) => {}
+        Ok(Tally { halted, .. }) => {
+            let limit =
+                (0..sequences).find_map(|one| source.draw(SEED, one, Vec::new()).verdict().halted);
+            panic!(
+                "a limit of {} ended {halted} sequences: {}",
+                model.title(),
+                limit.unwrap_or_default()
+            );
+        }
+    }
 }
 
 /// Saves a failure that a property test found: shrinks `case`, writes it into `folder` as a scenario file, and returns

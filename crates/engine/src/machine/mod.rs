@@ -16,6 +16,7 @@ use crate::model::{self, Footprint, Identity, Model, Outcome, Parameter, Places,
 use crate::panel::{Legend, Panel, Story};
 use crate::property::{Properties, Property};
 use std::fmt::Debug;
+use std::ops::RangeInclusive;
 
 /// A protocol, or any other system with states and operations, and the properties that it must have.
 ///
@@ -90,6 +91,12 @@ pub trait StateMachine: Declared {
         let _ = state;
         true
     }
+
+    /// The number of operations in a random run, as in `Some(100..=300)`. By default, a search tries 5 to 40, and
+    /// longer runs as long as they reach states that shorter ones do not.
+    fn run_length(&self) -> Option<RangeInclusive<u32>> {
+        None
+    }
 }
 
 type State<M> = <M as StateMachine>::State;
@@ -127,6 +134,10 @@ impl<M: StateMachine> Model for M {
 
     fn name(&self) -> &'static str {
         M::declared_name()
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        self.run_length()
     }
 
     fn parameters() -> Vec<Parameter<M>> {

@@ -1,7 +1,7 @@
 //! Models with the checks of their runs.
 
 use crate::explore::{Expand, Expander, Exploration};
-use crate::model::{Model, Outcome, Places, RunFacts, Words};
+use crate::model::{Model, Outcome, Places, RunFacts, Words, continuation};
 use crate::panel::{Notices, Story};
 use highwater_invariants::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
 use std::fmt::Debug;
@@ -187,6 +187,17 @@ pub trait Checked: Model {
             phases: Self::phases_in_words(),
             counted: Self::counted(),
         }
+    }
+
+    /// Whether a bounded search from this point of a run violates `property`; for `None`, whether it finds a panic.
+    #[doc(hidden)]
+    fn can_violate(
+        &self,
+        state: &Self::State,
+        ghost: &Self::Ghost,
+        property: Option<PropertyId>,
+    ) -> bool {
+        continuation::can_violate(self, &(state.clone(), ghost.clone()), property)
     }
 
     /// Creates the expander, the only part of an exploration that depends on the type of the model.

@@ -38,6 +38,7 @@
 
 mod checked;
 mod configure;
+mod continuation;
 mod facts;
 mod flaw;
 mod footprint;
@@ -62,9 +63,12 @@ pub use parameter::{BadParameter, Parameter, Scope};
 pub use rule::Rule;
 
 use crate::panel::{Legend, Panel, Story};
+use crate::panics::caught;
 use highwater_invariants::Renaming;
 use serde_json::Value;
 use std::fmt::Debug;
+use std::hint::black_box;
+use std::ops::{Add, RangeInclusive};
 
 /// A protocol, with its configuration.
 ///
@@ -104,6 +108,12 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     fn weight(kind: Kind) -> u32 {
         let _ = kind;
         1
+    }
+
+    /// The number of operations in a random run. By default, a search tries 5 to 40, and longer runs as long as they
+    /// reach states that shorter ones do not.
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        None
     }
 
     // ---- configuration ----
@@ -443,6 +453,14 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     #[doc(hidden)]
     fn facts(&self) -> Facts {
         Facts::of::<Self>()
+    }
+
+    /// Whether arithmetic overflow panics in the model's crate, instead of wrapping around.
+    #[doc(hidden)]
+    fn checks_overflow(&self) -> bool {
+        // This method is compiled in the crate that registers the model. Unlike `+`, `Add::add` follows the setting of
+        // that crate. If a panic cannot be caught, the test would end the program.
+        cfg!(panic = "unwind") && caught(|| Add::add(black_box(u8::MAX), black_box(1))).is_err()
     }
 
     /// [`Model::parameters`].

@@ -171,17 +171,16 @@ impl<M: Properties> PropertyGhost<M> {
         for (number, property) in self.checked() {
             let applies = |it: &Self| it.is_due(number) && property.applies(model, step.after);
             let judgement = match property.check {
-                Check::Transition(holds) if applies(self) => match holds(model, step) {
-                    true => Judgement::Holds,
-                    false => Judgement::Violated(step_in_words(model, step)),
-                },
+                Check::Transition(_) if !applies(self) => continue,
+                Check::Transition(holds) if holds(model, step) => Judgement::Holds,
+                Check::Transition(_) => Judgement::Violated(step_in_words(model, step)),
                 Check::Monitor(_) => {
                     // It watches even if a premise is false, or it would forget a part of the run.
                     let monitor = self.monitors.iter_mut().find(|(place, _)| *place == number);
                     let judgement = monitor.map(|(_, monitor)| monitor.watch(model, step));
                     judgement.filter(|_| applies(self)).unwrap_or(Judgement::Untested)
                 }
-                Check::Transition(_) | Check::Always(_) | Check::Reachable(_) => continue,
+                Check::Always(_) | Check::Reachable(_) => continue,
             };
             findings.tested[number] += u64::from(judgement != Judgement::Untested);
             if let Judgement::Violated(mut words) = judgement {

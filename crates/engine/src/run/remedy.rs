@@ -1,9 +1,13 @@
 //! Explains a violation: the rules that would have prevented it, and the operation after which they come too late.
+//!
+//! Rules *avert* a violation if the same operations no longer show it. That may only delay it. They *prevent* it if a
+//! bounded search from the end of that run does not show it either. The search has all rules of the corrected model,
+//! so what it finds is harm that the run has done, and not the effect of another missing rule.
 
 use crate::model::{Checked, Rule, ablated};
 use crate::panics::caught;
 use crate::run::panics::needed_for;
-use crate::run::{Failure, Phase, Run, Scenario};
+use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario};
 use highwater_invariants::PropertyId;
 
 /// Rules that would have prevented a violation.
@@ -14,16 +18,22 @@ pub struct Remedy<M> {
     /// Names and statements of these rules; empty if the model is corrected by something other than its named rules.
     pub rules: Vec<(&'static str, &'static str)>,
     /// The harmful operation, from 1: if these rules are enabled before it, there is no violation; if they are enabled
-    /// only after it, there is one. `None` if they help even after the last operation.
+    /// only after it, there is one, in this run or in a continuation. `None` if they help even after the last operation.
     pub harm: Option<usize>,
 }
 
 /// Finds rules that would have prevented a violation. Returns each rule that suffices alone or, if none does, a minimal
 /// set of rules. Empty if no corrected variant of the model prevents it.
 pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Remedy<M>> {
-    let case = Case { scenario, property: failure.property() };
-    let mut mended = scenario.model.mended().into_iter();
-    let Some(whole) = mended.find(|model| case.is_averted(model, 0)) else { return Vec::new() };
+    let mut cases = scenario.model.mended().into_iter().map(|whole| Case {
+        scenario,
+        property: failure.property(),
+        whole,
+    });
+    let Some(case) = cases.find(|case| case.is_prevented(&case.whole, 0)) else {
+        return Vec::new();
+    };
+    let whole = case.whole.clone();
     let is_lacking = |rule: &Rule<M>| {
         rule.is_on(&whole) == Some(true) && rule.is_on(&scenario.model) != Some(true)
     };
@@ -31,21 +41,21 @@ pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Re
     let named = |rule: &Rule<M>| (rule.name(), rule.statement());
     let less = |model: M, rule: &Rule<M>| ablated(&model, rule).unwrap_or(model);
     let mut found = Vec::new();
-    if case.is_averted(&lacking.iter().fold(whole.clone(), less), 0) {
+    if case.is_prevented(&lacking.iter().fold(whole.clone(), less), 0) {
         // The corrected model prevents the violation even without these rules.
         found.push((whole.clone(), Vec::new()));
     } else {
         found.extend(lacking.iter().filter_map(|rule| {
             let others = lacking.iter().filter(|other| other.name() != rule.name());
             let model = others.fold(whole.clone(), less);
-            case.is_averted(&model, 0).then(|| (model, vec![named(rule)]))
+            case.is_prevented(&model, 0).then(|| (model, vec![named(rule)]))
         }));
     }
     if found.is_empty() {
         let (mut model, mut rules) = (whole, Vec::new());
         for rule in &lacking {
             let without = less(model.clone(), rule);
-            if case.is_averted(&without, 0) {
+            if case.is_prevented(&without, 0) {
                 model = without;
             } else {
                 rules.push(named(rule));
@@ -60,51 +70,82 @@ pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Re
 struct Case<'s, M: Checked> {
     scenario: &'s Scenario<M>,
     property: PropertyId,
+    /// The corrected model, with all its rules.
+    whole: M,
 }
 
 impl<M: Checked> Case<'_, M> {
+    /// The run in which `model` takes over after this number of operations, before its later phases.
+    fn run_under<'m>(&'m self, model: &'m M, after: usize) -> Run<'m, M> {
+        let (first, rest) = self.scenario.operations.split_at(after);
+        let start = if after == 0 { model } else { &self.scenario.model };
+        let mut run = Run::new(start, self.scenario.start, needed_for(self.property, model));
+        for operation in first {
+            run.apply(operation);
+        }
+        let mut run = run.under(model);
+        for operation in rest {
+            if run.is_halted() {
+                break;
+            }
+            run.apply(operation);
+        }
+        run
+    }
+
     /// Whether the property holds to the end if `model` takes over after this number of operations.
     fn is_averted(&self, model: &M, after: usize) -> bool {
-        let Self { scenario, property } = *self;
-        let (first, rest) = scenario.operations.split_at(after);
         let verdict = caught(|| {
-            let selection = needed_for(property, model);
-            let start = if after == 0 { model } else { &scenario.model };
-            let mut run = Run::new(start, scenario.start, selection);
-            for operation in first {
-                run.apply(operation);
-            }
-            let mut run = run.under(model);
-            for operation in rest {
-                if run.is_halted() {
-                    break;
-                }
-                run.apply(operation);
-            }
+            let mut run = self.run_under(model, after);
             run.finish();
             run.verdict()
         });
         verdict.is_ok_and(|verdict| {
-            verdict.failure_of(property).is_none()
+            verdict.failure_of(self.property).is_none()
                 && verdict.halted.is_none()
-                && !verdict.undecided.contains(property)
+                && !verdict.undecided.contains(self.property)
         })
     }
 
-    /// The last operation before which switching to `model` prevents the violation.
+    /// Whether it also holds if that run is continued.
+    fn is_prevented(&self, model: &M, after: usize) -> bool {
+        let comes_later = || {
+            let whole = self.whole.offering_like(&self.scenario.operations);
+            let run = self.run_under(model, after).under(&whole);
+            whole.can_violate(
+                run.state(),
+                run.ghost(),
+                Some(self.property).filter(|&it| it != NO_PANIC),
+            )
+        };
+        self.is_averted(model, after) && caught(comes_later) == Ok(false)
+    }
+
+    /// The last operation before which switching to `model` prevents the violation. Switching at the start does.
     fn harm(&self, model: &M, failure: &Failure) -> Option<usize> {
-        let (mut averted, mut too_late) = (0, failure.operation);
-        if failure.phase != Phase::Operations && self.is_averted(model, too_late) {
+        if failure.phase != Phase::Operations && self.is_prevented(model, failure.operation) {
             return None;
         }
-        while averted + 1 < too_late {
-            let middle = usize::midpoint(averted, too_late);
-            if self.is_averted(model, middle) {
-                averted = middle;
-            } else {
-                too_late = middle;
-            }
+        // Searching takes much longer than running, and usually confirms it.
+        let latest = too_late(failure.operation, |after| self.is_averted(model, after));
+        if latest <= 1 || self.is_prevented(model, latest - 1) {
+            return Some(latest);
         }
-        Some(too_late)
+        Some(too_late(latest - 1, |after| self.is_prevented(model, after)))
     }
+}
+
+/// Bisects between 0, for which `helps` is true, and `too_late`, for which it is false. Returns a number for which it
+/// is false, and true for the one before.
+fn too_late(mut too_late: usize, helps: impl Fn(usize) -> bool) -> usize {
+    let mut in_time = 0;
+    while in_time + 1 < too_late {
+        let middle = usize::midpoint(in_time, too_late);
+        if helps(middle) {
+            in_time = middle;
+        } else {
+            too_late = middle;
+        }
+    }
+    too_late
 }

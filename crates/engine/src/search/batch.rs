@@ -6,7 +6,7 @@ use crate::run::{
 };
 use crate::search::groups::Groups;
 use crate::search::unseen::Course;
-use crate::search::{Answered, Tally};
+use crate::search::{Answered, Tally, trial};
 use crate::stop;
 use highwater_invariants::Selection;
 use serde::{Deserialize, Serialize};
@@ -31,6 +31,17 @@ pub trait Source<M: Model>: Sync {
         M: Checked,
     {
         job.run(self, range)
+    }
+
+    /// Runs a sequence of a fixed seed. Returns the fingerprints of its states, as long as they are within the model's
+    /// bounds.
+    #[doc(hidden)]
+    fn trial(&self, index: u64) -> Vec<u64>
+    where
+        M: Checked,
+    {
+        let drawn = drawn(self, u64::MAX, index, Vec::new());
+        drawn.map_or(Vec::new(), |(scenario, _)| trial::states_of(&scenario))
     }
 }
 
@@ -105,6 +116,13 @@ pub(super) struct Round {
 impl Batch {
     pub(super) fn new<M: Checked>() -> Self {
         Self { tally: Tally::new::<M>(), groups: Groups::default(), unsound: None }
+    }
+
+    /// Adds the batch of the next sequences.
+    pub(super) fn add(&mut self, next: Self) {
+        self.tally.add(&next.tally);
+        self.groups.add(&next.groups);
+        self.unsound = next.unsound;
     }
 }
 

@@ -192,9 +192,7 @@ impl<S> Campaign<'_, S> {
                 break;
             };
             round.is_whole = batch.tally.sequences == batch_of(start).count() as u64;
-            round.batch.tally.add(&batch.tally);
-            round.batch.groups.add(&batch.groups);
-            round.batch.unsound = batch.unsound;
+            round.batch.add(batch);
             if round.batch.unsound.is_some() || !round.is_whole {
                 break;
             }

@@ -10,6 +10,7 @@ mod campaign;
 mod findings;
 mod groups;
 mod known;
+mod lengths;
 mod lots;
 mod priorities;
 mod queue;
@@ -17,6 +18,7 @@ mod sequences;
 pub mod shrink;
 mod tally;
 mod together;
+mod trial;
 mod unseen;
 mod walk;
 

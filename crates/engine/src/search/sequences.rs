@@ -132,4 +132,11 @@ impl<M: Model, S: Source<M> + Send + ?Sized> Source<M> for Box<S> {
     {
         (**self).run(job, range)
     }
+
+    fn trial(&self, index: u64) -> Vec<u64>
+    where
+        M: Checked,
+    {
+        (**self).trial(index)
+    }
 }

@@ -14,6 +14,7 @@ use highwater_invariants::{
     Checker, Evidence, Findings, InvariantId, PropertyId, Renaming, SPECIFIED, Selection,
 };
 use serde_json::Value;
+use std::ops::RangeInclusive;
 
 /// The models `kip:truncate-to-hw` to `kip:320`; the settings select one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -88,6 +89,10 @@ impl Model for KipModel {
 
     fn parameters() -> Vec<Parameter<Self>> {
         parameters::parameters()
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        Some(5..=40)
     }
 
     /// This and all later specifications, with all their rules.

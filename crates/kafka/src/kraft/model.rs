@@ -8,6 +8,7 @@ use crate::kraft::{drawn, parameters, simplify, story};
 use crate::model::{BadOperation, BadParameter, Kind, Model, Operation, Outcome, Parameter, Rule};
 use crate::panel::{Legend, Panel, Story};
 use serde_json::Value;
+use std::ops::RangeInclusive;
 
 /// The models `kraft:3.5` and `kraft:kip-966`; the settings select one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -69,6 +70,10 @@ impl Model for KraftModel {
     fn complete(&mut self) -> Result<(), BadParameter> {
         crate::model::check_parameters(self)?;
         self.settings.check()
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        Some(5..=40)
     }
 
     /// This published model and the later one, each with all its rules.

@@ -1,13 +1,17 @@
-//! Progress of an exploration, on stderr and only on a terminal.
+//! Progress of an exploration, on stderr.
 
 use crate::explore::Progress;
+use crate::report::UNBOUNDED;
 use indicatif::{HumanBytes, HumanCount, HumanDuration, ProgressBar, ProgressStyle};
 use std::time::{Duration, Instant};
 
 /// Number of levels needed to estimate the remaining time from their growth.
 const LEVELS_MIN: usize = 6;
 
-/// The progress line of an exploration.
+/// The depth at which an exploration hints that the model may be unbounded.
+const SUSPICIOUS_DEPTH: usize = 10_000;
+
+/// The progress line of an exploration, shown only on a terminal.
 pub(super) struct Bar {
     bar: ProgressBar,
     started: Instant,
@@ -31,6 +35,9 @@ impl Bar {
         let (level, _, frontier) = self.level;
         if level != done.level {
             self.level = (done.level, frontier, done.frontier);
+            if done.level == SUSPICIOUS_DEPTH {
+                self.bar.suspend(|| eprintln!("depth {SUSPICIOUS_DEPTH}: {UNBOUNDED}"));
+            }
         }
         let (_, before, _) = self.level;
         let rate = done.distinct as f64 / seconds;

@@ -4,16 +4,41 @@ use crate::guest::Guest;
 use crate::lab::help::WHAT;
 use crate::lab::{Failed, parse};
 use crate::model::{Checked, Kind};
-use crate::search::{Profile, SequenceOptions};
+use crate::search::{Profile, SequenceOptions, Source};
 use crate::text::expected;
 use clap::Args;
 use std::ops::RangeInclusive;
 
+/// A source of sequences, and their lengths.
+pub(in crate::lab) type Drawn<M> = (Box<dyn Source<M> + Send>, RangeInclusive<u32>);
+
+#[derive(Args, Debug)]
+pub(in crate::lab) struct LengthOption {
+    /// Number of operations in a sequence [default: the model's, or 5..40 and longer runs while they reach new states]
+    #[arg(long = "ops", help_heading = WHAT, value_name = "MIN..MAX", value_parser = parse::range)]
+    pub(super) operations: Option<RangeInclusive<u32>>,
+}
+
+impl LengthOption {
+    /// The sequences of `model` with these options, but with the length that the user or the model gives.
+    pub(in crate::lab) fn source<M: Checked>(
+        &self,
+        guest: &Guest<M>,
+        model: &M,
+        options: SequenceOptions,
+    ) -> Drawn<M> {
+        let Some(operations) = self.operations.clone() else {
+            return guest.sequences.source_of_usual_length(model, &options);
+        };
+        let options = SequenceOptions { operations, ..options };
+        (guest.sequences.source(model, &options), options.operations)
+    }
+}
+
 #[derive(Args, Debug)]
 pub(in crate::lab) struct DrawnOptions {
-    /// Number of operations in a sequence
-    #[arg(long = "ops", help_heading = WHAT, default_value = "5..40", value_name = "MIN..MAX", value_parser = parse::range)]
-    pub(super) operations: RangeInclusive<u32>,
+    #[command(flatten)]
+    pub(super) length: LengthOption,
 
     /// Mix of operations; see `list profiles` [default: random per sequence]
     #[arg(long, help_heading = WHAT, value_name = "NAME")]
@@ -31,8 +56,9 @@ impl DrawnOptions {
         guest: &Guest<M>,
         model: &M,
     ) -> Result<SequenceOptions, Failed> {
+        let operations = self.length.operations.clone().or_else(|| model.usual_length());
         Ok(SequenceOptions {
-            operations: self.operations.clone(),
+            operations: operations.unwrap_or(SequenceOptions::default().operations),
             profile: self.profile_of(guest)?,
             weights: self.weights_of(model.facts().kinds)?,
         })

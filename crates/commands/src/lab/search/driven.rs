@@ -2,7 +2,7 @@
 
 use super::{Search, progress};
 use crate::lab::options::{require_writable, thread_pool};
-use crate::lab::output::{error, print, print_json, width};
+use crate::lab::output::{error, print, print_json, warn_of_overflow, width};
 use crate::lab::pages::Pages;
 use crate::lab::until::say_until;
 use crate::lab::{Exit, Failed, interrupt};
@@ -15,10 +15,11 @@ use crate::report::{
 use crate::scenario::Found;
 use crate::search::shrink::Target;
 use crate::search::{
-    Campaign, Candidate, Ended, Group, Groups, Results, Shrunk, Source, shrink_all,
+    Campaign, Candidate, Ended, Group, Groups, Results, SequenceOptions, Shrunk, Source, shrink_all,
 };
 use highwater_invariants::Selection;
 use serde_json::{Map, Value, json};
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -29,6 +30,8 @@ pub(super) struct Driven<'s, M: Checked> {
     /// The model; sequences may draw some of its parameters.
     pub(super) model: M,
     pub(super) source: Arc<Box<dyn Source<M> + Send>>,
+    /// The numbers of operations in sequences.
+    pub(super) lengths: RangeInclusive<u32>,
     /// The checked properties.
     pub(super) selection: Selection,
 }
@@ -221,12 +224,18 @@ impl<M: Checked> Driven<'_, M> {
         let mut options = json!({
             "profile": search.drawn.profile,
             "weights": search.drawn.weights.iter().map(|(name, weight)| json!([name, weight])).collect::<Vec<_>>(),
-            "ops": [search.drawn.operations.start(), search.drawn.operations.end()],
+            "ops": [self.lengths.start(), self.lengths.end()],
             "invariants": search.invariants.names(),
             "keep_going": search.keep_going,
             "max_findings": search.max_findings,
             "sequences": search.sequences.or(search.default_sequences()),
         });
+        // Such sequences are not those of `--ops` with the same range: long ones are rarer.
+        let is_chosen =
+            search.drawn.length.operations.is_none() && self.model.usual_length().is_none();
+        if is_chosen && self.lengths != SequenceOptions::default().operations {
+            options["ops_lengthened"] = true.into();
+        }
         if let Some(covered) = &search.until_covered {
             options["until_covered"] = covered.typed.as_str().into();
         }
@@ -260,6 +269,9 @@ impl<M: Checked> Driven<'_, M> {
                 print(&Picture::of(&finding.file).coloured_text_of_a_finding(width()))?;
             }
             print(&result.text())?;
+        }
+        if result.verdict == SearchVerdict::Clean {
+            warn_of_overflow(&self.model, self.search.json)?;
         }
         if let Ended::Unsound(unsound) = &results.ended {
             let (sequence, seed) = (unsound.sequence, self.search.seed);

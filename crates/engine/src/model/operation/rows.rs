@@ -73,6 +73,12 @@ pub trait Changes<T, D = Plain> {
 /// assert!(all[1].is_among(1..3) && !Step::Dim { percent: 9 }.is_among(1..3));
 /// ```
 ///
+/// Fields need names. For a tuple variant, the error says what to write:
+///
+/// ```compile_fail
+/// highwater::operations! { enum Step { Dim(u8) } }
+/// ```
+///
 /// A field can have a domain, as in `{ node: u8 as Follower }`: a type of the model that defines how the field is
 /// written and read. If files contain names, of nodes for example, a type of the model translates them, as in `enum
 /// Step, spelled by Names`. Rows can have further options, as in `enum Step: Row { Tick = Row { weight: 3 } }`; they

@@ -19,6 +19,7 @@ use highwater_invariants::{
     Checker, Evidence, Findings, InvariantId, NodeId, PropertyId, Renaming, Selection, Sink,
 };
 use serde_json::Value;
+use std::ops::RangeInclusive;
 
 /// The model `kip:async-isr`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -70,6 +71,10 @@ impl Model for AsyncIsrModel {
 
     fn parameters() -> Vec<Parameter<Self>> {
         parameters::parameters()
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        Some(5..=40)
     }
 
     fn mended(&self) -> Vec<Self> {

@@ -71,7 +71,7 @@ impl Search {
         for guest in meant.map_or_else(all, |guest| vec![guest]) {
             eprintln!("{}", guest.name());
             let model = given.configure(guest.strict.clone())?;
-            let source = self.source(guest, &model)?;
+            let (source, _) = self.source(guest, &model)?;
             match pool.install(|| self.calibrate(&model, &source, searches)) {
                 Some(row) => rows.push(row),
                 None => return Ok(Exit::Interrupted),

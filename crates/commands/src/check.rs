@@ -1,0 +1,82 @@
+//! A search as a test in `cargo test`.
+
+use crate::model::{Checked, flaw};
+use crate::picture::{Picture, TEXT_WIDTH};
+use crate::report::{Finding, coverage_json, has_applied};
+use crate::run::{Promise, caught, first_breach};
+use crate::scenario::Found;
+use crate::search::{Campaign, Ended, Source, Stop, Tally, shrink_all};
+use std::path::Path;
+
+pub(crate) const SEED: u64 = 0;
+
+/// Number of sequences that run twice, to test that the model is deterministic and that refusals change nothing.
+const REPEATED: u64 = 256;
+
+/// Refuses a model that no engine can run.
+///
+/// # Panics
+/// With the reason.
+#[track_caller]
+pub(crate) fn require_usable<M: Checked>(model: &M) {
+    if let Some(flaw) = flaw(model) {
+        panic!("the model {} cannot be used: {flaw}", model.name());
+    }
+}
+
+/// Searches a model, and returns the counters of a clean search.
+///
+/// # Errors
+/// The shrunk violation, which is saved in `folder` if there is one; or why the search says nothing.
+pub(crate) fn search<M: Checked>(
+    model: &M,
+    source: &impl Source<M>,
+    sequences: u64,
+    folder: Option<&Path>,
+) -> Result<Tally, String> {
+    let (selection, title) = (model.usual(), model.title());
+    for sequence in 0..sequences.min(REPEATED) {
+        // The search reports panics. A `Hash` may omit what does not matter.
+        let breach = caught(|| first_breach(&source.draw(SEED, sequence, Vec::new()), selection));
+        if let Ok(Some(breach)) = breach
+            && breach.promise != Promise::IdentityIsEquality
+        {
+            return Err(format!("{title}, sequence {sequence}: {breach}"));
+        }
+    }
+    let (range, stop) = (0..sequences, Stop::AtFirstViolation);
+    let campaign =
+        Campaign { source, seed: SEED, range, selection, stop, check_determinism: false };
+    let results = campaign.run::<M>(|| true, |_| ());
+    if let Ended::Unsound(unsound) = results.ended {
+        return Err(format!("{title}, sequence {}: {}", unsound.sequence, unsound.flaw));
+    }
+    let shrunk = shrink_all(source, SEED, &results.groups.soonest(), || true, || ());
+    let shrunk = shrunk.map_err(|(target, _)| {
+        format!(
+            "{title} is not deterministic: a violation of {} does not recur",
+            target.property.name()
+        )
+    })?;
+    if let Some(shrunk) = shrunk.iter().min_by_key(|one| one.case.scenario.operations.len()) {
+        let found = Found { seed: SEED, sequence: shrunk.candidate.sequence };
+        return Err(told(&Finding::new(&shrunk.case, Some(found)), folder));
+    }
+    if !has_applied(&coverage_json(model, &results.tally, selection)) {
+        return Err(format!("{title}: no operation was applied in {sequences} sequences"));
+    }
+    Ok(results.tally)
+}
+
+/// The run of a finding, and where its scenario is.
+fn told<M: Checked>(finding: &Finding<M>, folder: Option<&Path>) -> String {
+    let run = Picture::of(&finding.file).text_of_a_finding(TEXT_WIDTH);
+    let scenario = finding.file.to_json();
+    match folder.map(|folder| (folder.display(), finding.save(folder))) {
+        Some((_, Ok(file))) => format!("{run}\nsaved as {}", file.display()),
+        Some((folder, Err(error))) => {
+            format!("{run}\n{folder}: cannot be written: {error}\n{scenario}")
+        }
+        None => format!("{run}\nas a scenario, to be saved and replayed:\n{scenario}"),
+    }
+}

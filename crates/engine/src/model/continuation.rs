@@ -1,0 +1,79 @@
+//! Continues a run in many ways, to see whether a violation is only delayed.
+
+use crate::dice::Dice;
+use crate::model::{Checked, Words};
+use crate::panics::caught;
+use highwater_invariants::{Findings, PropertyId};
+use std::collections::{HashSet, VecDeque};
+
+/// Number of operations that the breadth-first search tries. It finds violations that need a few exact steps.
+const TRIES_MAX: usize = 4096;
+/// Number of random walks, and of operations in each. They find violations that need many ordinary steps.
+const WALKS: u64 = 128;
+const OPERATIONS_MAX: usize = 96;
+
+/// A run so far.
+type Prefix<M> = (<M as crate::model::Model>::State, <M as Checked>::Ghost);
+
+/// See [`Checked::can_violate`].
+pub(super) fn can_violate<M: Checked>(
+    model: &M,
+    prefix: &Prefix<M>,
+    property: Option<PropertyId>,
+) -> bool {
+    let violates = |continuation: &dyn Fn(&mut Findings)| {
+        let mut findings = Findings::default();
+        let panics = caught(|| continuation(&mut findings)).is_err();
+        property.map_or(panics, |it| findings.violations.iter().any(|one| one.property == it))
+    };
+    violates(&|findings| breadth_first(model, prefix, findings))
+        || (0..WALKS).any(|walk| {
+            violates(&|findings| walk_from(model, prefix.clone(), Dice::new(0, walk), findings))
+        })
+}
+
+fn breadth_first<M: Checked>(model: &M, prefix: &Prefix<M>, findings: &mut Findings) {
+    let (mut queue, mut visited) = (VecDeque::from([prefix.clone()]), HashSet::new());
+    let (mut words, mut offered, mut tries) = (Words::default(), Vec::new(), 0);
+    while let Some(before) = queue.pop_front().filter(|_| tries < TRIES_MAX) {
+        offered.clear();
+        model.offer(&before.0, &mut offered);
+        tries += offered.len();
+        for operation in &offered {
+            let (mut state, mut ghost) = before.clone();
+            let outcome = model.apply_watched(&mut state, operation, &mut ghost, findings);
+            if outcome.is_halted() || (outcome.is_refused() && !M::REFUSAL_CHANGES_STATE) {
+                continue;
+            }
+            words.clear();
+            model.identify(&state, &mut words);
+            model.identify_ghost(&ghost, &mut words);
+            if visited.insert(words.hash()) && model.is_within_bounds(&state) {
+                queue.push_back((state, ghost));
+            }
+        }
+    }
+}
+
+fn walk_from<M: Checked>(model: &M, prefix: Prefix<M>, mut dice: Dice, findings: &mut Findings) {
+    let (mut state, mut ghost) = prefix;
+    let mut offered = Vec::new();
+    'walk: for _ in 0..OPERATIONS_MAX {
+        offered.clear();
+        model.offer(&state, &mut offered);
+        while !offered.is_empty() {
+            let operation = offered.swap_remove(dice.below(offered.len() as u32) as usize);
+            let outcome = model.apply_watched(&mut state, &operation, &mut ghost, findings);
+            if outcome.is_halted() || !model.is_within_bounds(&state) {
+                return;
+            }
+            if !outcome.is_refused() {
+                continue 'walk;
+            }
+        }
+        break;
+    }
+    if model.settle(&mut state, &mut ghost, findings).is_none() {
+        model.recover(&mut state, &mut ghost, findings);
+    }
+}
