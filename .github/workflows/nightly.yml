@@ -78,6 +78,24 @@ jobs:
           path: out
           if-no-files-found: warn
 
+  engines:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+
+      - name: Install stable Rust
+        run: |
+          rustup toolchain install stable --profile minimal
+          rustup default stable
+
+      - name: Compare the engines with a naive reference, on new random models
+        env:
+          SEED: ${{ github.run_id }}
+        run: |
+          export HIGHWATER_CASES=${SEED}00000..${SEED}30000
+          cargo test --release --test own_models differential
+
   kafka:
     runs-on: ubuntu-latest
     timeout-minutes: 180

@@ -1,6 +1,7 @@
 //! Tests with their own models. The engines are compiled for each, so these tests are optimized less.
 
 mod deadlock;
+mod differential;
 mod flaws;
 mod initial_states;
 mod left_out;
@@ -12,3 +13,4 @@ mod pictures;
 mod properties;
 mod reduction;
 mod state_machine;
+mod user_mistakes;
