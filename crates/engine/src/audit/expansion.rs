@@ -8,6 +8,9 @@ use std::fmt;
 type State<A> = <<A as Audited>::Model as Model>::State;
 type Operation<A> = <<A as Audited>::Model as Model>::Operation;
 
+/// Room for the steps of most states.
+const USUAL_STEPS: usize = 16;
+
 /// The state space of an engine.
 pub(crate) trait Audited {
     type Model: Model;
@@ -108,7 +111,8 @@ impl<A: Audited> Expansion<A> {
     /// A refusal has changed the state, or `Eq` misses a change.
     pub fn of(space: &A, from: &Visited<A>, words: &mut Words) -> Result<Self, String> {
         let (model, before) = (space.model(), A::state(&from.node));
-        let (mut offered, mut steps, mut successors) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut offered, mut steps, mut successors) =
+            (Vec::with_capacity(USUAL_STEPS), Vec::with_capacity(USUAL_STEPS), Vec::new());
         if caught(|| model.offer(before, &mut offered)).is_err() {
             offered.clear();
             steps.push((0, None));

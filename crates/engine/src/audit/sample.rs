@@ -6,7 +6,7 @@ use std::ops::Range;
 /// An exploration of at most this many steps is audited completely. Of a larger one, at least about as many are.
 const STEPS_MAX: u64 = 100_000;
 /// One state in this many is audited.
-const SHARE: u64 = 256;
+const SHARE: u64 = 512;
 /// Minimum number of audited states of a level, if it has as many.
 const LEVEL_MIN: u64 = 64;
 /// Number of consecutive states that are audited together. Neighbours share successors, so many of these are merged.
@@ -204,7 +204,7 @@ mod tests {
         let widths: Vec<u64> = (0..11).map(|level| 1 << (2 * level)).chain([1000, 3]).collect();
         let sampled = sampled(&widths, 1 << 40);
         let numbers: Vec<_> = sampled.iter().map(BTreeSet::len).collect();
-        assert_eq!(numbers, [1, 4, 16, 64, 64, 64, 64, 64, 256, 1024, 4096, 64, 3]);
-        assert!(sampled[10].last().is_some_and(|&last| (15 << 16..1 << 20).contains(&last)));
+        assert_eq!(numbers, [1, 4, 16, 64, 64, 64, 64, 64, 128, 512, 2048, 64, 3]);
+        assert!(sampled[10].last().is_some_and(|&last| (7 << 17..1 << 20).contains(&last)));
     }
 }

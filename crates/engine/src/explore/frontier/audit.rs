@@ -8,7 +8,7 @@ use crate::explore::trouble::Result;
 use crate::{parallel, stop};
 
 /// A long exploration is audited once when it passes this number of encoded states, so that it fails early.
-const EARLY_STATES: u64 = 1 << 22;
+const EARLY_STATES: u64 = 1 << 24;
 
 impl Frontier<'_> {
     /// Audits the exploration if the level that was just expanded has made it a long one.
