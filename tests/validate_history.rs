@@ -138,9 +138,10 @@ fn of_log(sends: &[(i64, &str)], polled: &[(i64, &str)]) -> (i32, String, String
 #[test]
 fn all_kinds_of_log_errors_are_found() {
     let sends = [(0, "10"), (1, "11"), (4, "12")];
+    // The missing offsets may belong to markers.
     assert_eq!(of_log(&sends, &sends).0, 0);
-    // The missing offsets may belong to markers, and the last records may be polled later.
-    assert_eq!(of_log(&sends, &sends[..2]).0, 0);
+    // The last record may be lost, or not yet polled.
+    assert_eq!(of_log(&sends, &sends[..2]).0, 3);
     assert_eq!(of_log(&sends, &[]).0, 3);
     let cases: [(&[(i64, &str)], &str); 5] = [
         (&[(0, "10"), (4, "12")], "lost in x: 11 was acknowledged at offset 1 in line 4"),

@@ -355,3 +355,82 @@ fn a_queue_of_many_elements_needs_no_copies() {
             .starts_with("VIOLATED")
     );
 }
+
+#[test]
+fn no_line_that_resembles_an_operation_is_skipped() {
+    let write = "0 :invoke :write 1\n0 :ok :write 1\n";
+    for name in ["c1", ":reader", "n1/3", "-1"] {
+        let read =
+            |found| format!("{write}INFO {name} :invoke :read nil\n{name} :ok :read {found}\n");
+        assert_eq!((verdict(read(1)), verdict(read(7))), ("clean", "violated"), "{name}");
+    }
+    for line in ["1 :invoke read", "1 ok read 7", ":ok :read 7", "1 :ok"] {
+        assert!(refused(format!("{write}{line}\n")).starts_with("3: this resembles"), "{line}");
+    }
+    assert!(refused(format!("{write}1 :okay :read 7")).starts_with("3: its type is"));
+    let prose =
+        "status :ok :valid? true\n{:process 1 :type :ok :f :read}\n:nemesis :invoke :kill [\n";
+    assert_eq!(verdict(format!("{write}{prose}")), "clean");
+}
+
+#[test]
+fn only_operations_of_a_log_must_be_utf8() {
+    assert_eq!(verdict(b"caf\xe9\n0 :invoke :read nil\n0 :ok :read 7\n"), "violated");
+    let why = refused(b"caf\xe9\n0 :invoke :write \"\xe9\"\n");
+    assert!(why.starts_with("2: this operation is not UTF-8"), "{why}");
+    assert!(
+        refused(b"{:process 0 :type :invoke :f :write :value \"\xe9\"}\n").contains("not UTF-8")
+    );
+}
+
+#[test]
+fn only_the_tag_makes_a_tuple() {
+    for value in ["{:tuple [1 2]}", "[#jepsen.independent/tuple [1 2]]"] {
+        let history = operation(0, "write", value, value) + &operation(0, "read", "nil", "nil");
+        assert_eq!(verdict(history), "violated", "{value}");
+    }
+    let log = "0 :invoke :write #a/tuple [1 2]\n0 :ok :write\n0 :invoke :write #a/tuple [3 4]\n";
+    assert_eq!(register(log).report.keys.len(), 2);
+}
+
+#[test]
+fn returns_of_the_wrong_shape_or_key_are_refused() {
+    for tag in ["", "#jepsen.independent/tuple "] {
+        let why = refused(operation(0, "read", &format!("{tag}[1 nil]"), &format!("{tag}[2 5]")));
+        assert!(
+            why.starts_with("2: read returns for key 2, but line 1 calls it for key 1"),
+            "{why}"
+        );
+    }
+    let keyed = operation(0, "write", "1, :key 1", "1") + &operation(0, "read", "nil", "nil");
+    assert!(refused(keyed).starts_with("3: read has no key"));
+    assert!(refused("0 :invoke :read\n0 :ok :read\n").starts_with("2: read returns without"));
+    let list = answer(operation(0, "read", "nil", "7").as_bytes(), &Question::new(Model::Append));
+    assert_eq!(list.unwrap_err().reason, "read returns 7: expected a list");
+    assert!(refused(operation(0, "read", "nil", "1, :value nil")).contains("\"value\" twice"));
+    let keys = format!("{}:a 1}}{}", "{".repeat(40), " 1}".repeat(39));
+    assert!(refused(operation(0, "write", &keys, "nil")).contains("nested as keys"));
+}
+
+#[test]
+fn a_history_without_answers_is_undecided() {
+    let (write, read) = (operation(0, "write", "1", "1"), operation(1, "read", "nil", "1"));
+    for kind in [":fail", ":info"] {
+        assert_eq!(verdict((write.clone() + &read).replace(":ok", kind)), "undecided");
+    }
+    assert_eq!(verdict(write + &read.replace(":ok", ":fail")), "undecided");
+}
+
+#[test]
+fn the_read_of_a_failed_write_names_it() {
+    let text = register("0 :invoke :write 6\n0 :fail :write 6\n1 :invoke :read\n1 :ok :read 6\n")
+        .to_text();
+    assert!(text.contains("6, if the write in line 1") && !text.contains("--initial"), "{text}");
+}
+
+#[test]
+fn names_are_printed_escaped() {
+    let history = operation(0, "read", "nil", "1").replace(":process 0", r#":process "a\n\u001b""#);
+    assert!(register(&history).to_text().contains(r"process a\n\u{1b},"));
+    assert!(refused(history.replace(":ok", ":invoke")).contains(r"process a\n\u{1b} "));
+}

@@ -3,10 +3,14 @@
 use highwater_validation::history::{Logs, ask_logs};
 
 fn logs(history: &str) -> Logs {
+    ask(history).unwrap()
+}
+
+fn ask(history: &str) -> Result<Logs, String> {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("history.edn");
     std::fs::write(&file, history).unwrap();
-    ask_logs(&file).unwrap().unwrap()
+    ask_logs(&file).map(Option::unwrap).map_err(|error| format!("{}: {}", error.line, error.reason))
 }
 
 /// A call and its return, in the format of Jepsen's Kafka workload.
@@ -123,4 +127,139 @@ fn separate_losses_are_separate_findings() {
 fn sends_without_acknowledgement_have_no_offset() {
     let sends = send(-1, "1") + &send(-1, "2");
     assert_eq!(logs(&(sends + &poll(0, "[0 1] [1 2]"))).verdict(), "clean");
+}
+
+/// A transaction that ends with this type.
+fn txn(process: u32, kind: &str, input: &str, output: &str) -> String {
+    operation(process, "txn", input, output).replace(":ok", kind)
+}
+
+#[test]
+fn unpolled_acknowledged_records_leave_the_verdict_open() {
+    let unknown = txn(1, ":info", "[[:send :x 7]]", "nil");
+    let tail = logs(&(unknown + &send(1, "1") + &send(2, "2") + &poll(0, "[0 7] [1 1]")));
+    assert_eq!((tail.verdict(), &tail.to_json()["unpolled"]), ("undecided", &1.into()));
+    assert!(tail.to_text().contains("1 seen again, 0 known to be lost, 1 never polled"));
+    let without_offset = three() + &txn(1, ":ok", "[[:send :x 4]]", "[[:send :x 4]]");
+    assert_eq!(logs(&without_offset).verdict(), "undecided");
+    assert_eq!(logs(&(without_offset + &poll(0, "[4 4]"))).verdict(), "clean");
+}
+
+#[test]
+fn a_partly_polled_transaction_must_be_whole() {
+    let torn =
+        txn(1, ":info", "[[:send :y 5] [:send :x 6]]", "[[:send :y [0 5]] [:send :x [0 6]]]");
+    let half = poll(2, "[0 5]").replace(":x", ":y");
+    assert_eq!(logs(&(torn.clone() + &three())).verdict(), "clean");
+    assert_eq!(names(&logs(&(torn.clone() + &three() + &half))), ["lost"]);
+    assert_eq!(
+        logs(&(torn + &half + &(send(0, "1") + &poll(0, "[0 1]")).replace(":x", ":z"))).verdict(),
+        "undecided"
+    );
+}
+
+#[test]
+fn the_offsets_of_a_producer_ascend() {
+    let polled = poll(0, "[0 2] [1 1]");
+    assert_eq!(names(&logs(&(send(1, "1") + &send(0, "2") + &polled))), ["reordered"]);
+    let both = txn(1, ":info", "[[:send :x 1] [:send :x 2]]", "nil");
+    assert_eq!(names(&logs(&(both + &polled))), ["reordered"]);
+    // A send that timed out may arrive late.
+    let late = send(1, "1").replace(":ok", ":info") + &send(0, "2") + &polled;
+    assert_eq!(logs(&late).verdict(), "clean");
+}
+
+#[test]
+fn records_are_polled_only_after_their_commit() {
+    let exchange = |process, sent: &str, polled: &str| {
+        let output = format!("[[:send :{sent} [0 1]] [:poll {{:{polled} [[0 1]]}}]]");
+        txn(process, ":ok", &format!("[[:send :{sent} 1] [:poll]]"), &output)
+    };
+    let own = logs(&exchange(0, "x", "x")).to_text();
+    assert!(
+        own.contains("phantom in x: 1 was polled in line 2 by the transaction that sent it"),
+        "{own}"
+    );
+    let both = exchange(0, "x", "y") + &exchange(1, "y", "x");
+    let lines: Vec<_> = both.lines().collect();
+    let cycle = logs(&[0, 2, 1, 3].map(|line| lines[line]).join("\n")).to_text();
+    assert!(cycle.contains("depends on a send of the polling one"), "{cycle}");
+    assert_eq!(names(&logs(&(poll(0, "[0 1]") + &send(0, "1")))), ["phantom"]);
+}
+
+#[test]
+fn polls_of_failed_operations_were_seen() {
+    let polls = |kind: &str, records: &str| {
+        txn(1, kind, "[[:poll]]", &format!("[[:poll {{:x [{records}]}}]]"))
+    };
+    for kind in [":fail", ":info"] {
+        assert!(names(&logs(&(three() + &polls(kind, "[1 2]")))).contains(&"replaced"));
+        let start = three() + &polls(":ok", "[1 1]") + &polls(kind, "[2 2]");
+        assert_eq!(logs(&(start.clone() + &polls(":ok", "[2 2]"))).verdict(), "clean");
+        // An aborted transaction must rewind; one of unknown outcome may have committed.
+        let expected = if kind == ":fail" { "violated" } else { "clean" };
+        assert_eq!(logs(&(start + &polls(":ok", "[3 3]"))).verdict(), expected);
+    }
+}
+
+#[test]
+fn a_value_may_appear_once_for_each_send() {
+    let refused = send(1, "5").replace(":ok", ":fail");
+    assert_eq!(logs(&(send(0, "5") + &refused + &poll(0, "[0 5]"))).verdict(), "clean");
+    let twice = send(0, "5") + &send(1, "5") + &poll(0, "[0 5] [1 5]");
+    assert_eq!(logs(&twice).verdict(), "clean");
+    assert_eq!(names(&logs(&(twice + &poll(0, "[2 5]")))), ["duplicated"]);
+}
+
+#[test]
+fn sends_of_the_wrong_shape_are_refused() {
+    for output in [r#"[[:send :x ["0" 5]]]"#, "[[:send :x 0]]", "[[:send :y [0 5]]]", "[]", "nil"] {
+        let why = ask(&operation(0, "send", "[[:send :x 5]]", output)).unwrap_err();
+        assert!(why.starts_with("2: "), "{why}");
+    }
+    assert!(ask(&operation(0, "send", "5", "[0 5]")).unwrap_err().starts_with("1: send has"));
+}
+
+#[test]
+fn names_of_logs_are_printed_escaped() {
+    let text = logs(&poll(0, "[0 1]").replace(":x", r#""a\nb""#)).to_text();
+    assert!(text.starts_with(r"VIOLATED phantom in a\nb: "), "{text}");
+}
+
+/// Random transactions on a correct log, and a last poll of all records.
+fn simulated(mut seed: u64) -> String {
+    let mut below = |end: u64| {
+        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        ((seed >> 33) % end) as usize
+    };
+    let (mut history, mut log, mut positions) = (send(0, "0"), vec!["[0 0]".to_owned()], [0; 3]);
+    for number in 1..30 {
+        let (process, kind) = (below(3), [":ok", ":ok", ":fail", ":info"][below(4)]);
+        let end = log.len().min(positions[process] + below(4));
+        let mut input = "[:poll]".to_owned();
+        let mut output = format!("[:poll {{:x [{}]}}]", log[positions[process]..end].concat());
+        let commits = kind == ":ok" || kind == ":info" && below(2) == 0;
+        for value in number * 3..number * 3 + below(3) {
+            let record = format!("[{value} {value}]");
+            input += &format!("[:send :x {value}]");
+            output += &format!(
+                "[:send :x {}]",
+                if below(4) > 0 { record.clone() } else { value.to_string() }
+            );
+            log.extend(commits.then_some(record));
+        }
+        if commits {
+            positions[process] = end;
+        }
+        history += &txn(process as u32, kind, &format!("[{input}]"), &format!("[{output}]"));
+    }
+    history + &poll(7, &log.concat())
+}
+
+#[test]
+fn a_simulated_correct_log_is_clean() {
+    for seed in 0..300 {
+        let logs = logs(&simulated(seed));
+        assert_eq!(logs.verdict(), "clean", "{seed}: {}", logs.to_text());
+    }
 }

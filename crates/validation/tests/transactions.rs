@@ -147,6 +147,43 @@ fn invalid_transactions_are_refused_with_their_line() {
     );
 }
 
+#[test]
+fn appends_of_a_transaction_keep_their_order() {
+    let appends = ok(0, "[[:append :x 1] [:append :x 2] [:append :x 3]]");
+    let read = |values: &str| found(&(appends.clone() + &ok(1, &format!("[[:r :x [{values}]]]"))));
+    assert_eq!(read("1 2 3").0, [""; 0]);
+    assert_eq!(read("2 1 3"), (vec!["G0"], None));
+    for values in ["2 3", "1 3"] {
+        assert!(read(values).0.contains(&"incompatible-order"), "{values}");
+    }
+}
+
+#[test]
+fn a_missed_own_append_is_no_future_read() {
+    let history = ok(0, "[[:append :x 1] [:r :x []] [:r :x [1]]]");
+    assert_eq!(found(&history), (vec!["internal"], Some(Isolation::ReadCommitted)));
+}
+
+#[test]
+fn histories_need_neither_functions_nor_calls() {
+    let steps = ["[[:append :a 1] [:r :b []]]", "[[:append :b 1] [:r :a []]]"];
+    assert_eq!(found(&at_once(&steps).replace(":f :txn,", "")).0, ["G2-item"]);
+    assert_eq!(found(&(event(0, "ok", steps[0]) + &event(1, "ok", steps[1]))).0, ["G2-item"]);
+    // Without calls, these two may have overlapped.
+    let stale = event(0, "ok", "[[:append :a 1]]") + &event(1, "ok", "[[:r :a []]]");
+    assert_eq!(ask(&stale, Isolation::StrictSerializable).unwrap().verdict(), "undecided");
+    assert_eq!(ask(&stale, Isolation::Serializable).unwrap().verdict(), "clean");
+    let mixed = ask(&(stale + &ok(2, "[]")), Isolation::Serializable).unwrap_err();
+    assert!(mixed.starts_with("1: this returns, but was never called"), "{mixed}");
+}
+
+#[test]
+fn a_return_must_repeat_the_appends_of_its_call() {
+    let history = event(0, "invoke", "[[:append :x 1]]") + &event(0, "ok", "[[:r :x []]]");
+    let why = ask(&history, Isolation::Serializable).unwrap_err();
+    assert!(why.starts_with("2: txn returns other appends"), "{why}");
+}
+
 /// Random numbers, the same in every run.
 struct Dice(u64);
 

@@ -2,6 +2,8 @@
 
 use crate::history::decide::decide;
 use crate::history::error::HistoryError;
+use crate::history::event::Workload;
+use crate::history::evidence::{check_shape, why_untested};
 use crate::history::keys::{Keys, take_apart};
 use crate::history::object::Model;
 use crate::history::operation::Operation;
@@ -89,7 +91,7 @@ pub fn ask(
 /// If a line is invalid, an operation returns without a call, or a process has two open calls.
 pub fn read(file: &Path) -> Result<Vec<Operation>, HistoryError> {
     let (operations, has_memory) = operations(file)?;
-    if has_memory { Ok(operations) } else { Err(HistoryError::new(file, 1, NO_MEMORY.into())) }
+    if has_memory { Ok(operations) } else { Err(HistoryError::new(file, 1, NO_MEMORY)) }
 }
 
 /// Checks whether a history is linearizable, for each key separately, on the current rayon pool.
@@ -114,7 +116,7 @@ pub fn value(text: &str) -> Result<Value, String> {
         return equal::of_json(value);
     }
     match edn::read(text) {
-        Ok(Some((value, rest))) if rest.trim().is_empty() => Ok(value),
+        Ok(Some(edn::Read { value, rest, .. })) if rest.trim().is_empty() => Ok(value),
         _ => Err(format!("{text:?} is not a JSON or EDN value")),
     }
 }
@@ -122,9 +124,9 @@ pub fn value(text: &str) -> Result<Value, String> {
 /// The operations in the order of their calls, and whether memory sufficed for all of them.
 fn operations(file: &Path) -> Result<(Vec<Operation>, bool), HistoryError> {
     let mut operations = Vec::new();
-    let has_memory = each_operation(file, &mut |operation| {
+    let has_memory = each_operation(file, Workload::Objects, &mut |ended| {
         operations.try_reserve(1).map_err(|_| Stop::NoMemory)?;
-        operations.push(operation);
+        operations.push(ended.operation);
         Ok(())
     })?;
     operations.order_by_key(|operation| operation.called);
@@ -144,6 +146,8 @@ fn decide_all(
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<Report, Problem> {
     let Question { model, initial, limits, .. } = question;
+    operations.iter().try_for_each(|operation| check_shape(operation, *model))?;
+    let untested = why_untested(&operations, *model);
     let mut operations = operations;
     if !operations.iter().all(|one| one.key == operations[0].key) {
         operations.sort_by_cached_key(|one| one.key.to_string());
@@ -151,7 +155,10 @@ fn decide_all(
     let by_key: Vec<_> = operations.chunk_by(|one, next| one.key == next.key).collect();
     let keys = parallel::map(by_key.len(), |place| {
         let operations = by_key[place];
-        let verdict = decide(operations, *model, initial, *limits, go_on)?;
+        let verdict = match (decide(operations, *model, initial, *limits, go_on)?, untested) {
+            (Verdict::Linearizable, Some(why)) => Verdict::Undecided(why),
+            (verdict, _) => verdict,
+        };
         let around = match &verdict {
             Verdict::Violated { operation, .. } => around(operations, operation),
             _ => Vec::new(),

@@ -1,8 +1,8 @@
 //! Tracks the position of each consumer in each log.
 
-use crate::history::sends::name;
+use crate::history::clients::name;
 use serde_json::Value;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 /// An offset, and the line that reports its poll.
 pub(super) type Position = (i64, usize);
@@ -11,8 +11,10 @@ pub(super) type Position = (i64, usize);
 /// because the members share them.
 #[derive(Default)]
 pub(super) struct Consumer {
-    is_in_group: bool,
+    pub(super) is_in_group: bool,
     positions: HashMap<String, Position>,
+    /// Positions after polls that may have been rolled back.
+    tentative: HashMap<String, BTreeMap<i64, usize>>,
 }
 
 impl Consumer {
@@ -21,14 +23,23 @@ impl Consumer {
         self.is_in_group = is_in_group;
         let logs: Vec<_> = logs.as_array().into_iter().flatten().map(name).collect();
         self.positions.retain(|log, _| logs.contains(log));
+        self.tentative.retain(|log, _| logs.contains(log));
     }
 
-    /// The last position in a log. `None` in a consumer group, which need not continue there.
-    pub(super) fn position(&self, log: &str) -> Option<Position> {
-        self.positions.get(log).copied().filter(|_| !self.is_in_group)
+    /// The position in a log from which a poll that starts at `next` continues. `None` in a consumer group, which need
+    /// not continue there.
+    pub(super) fn position(&self, log: &str, next: i64) -> Option<Position> {
+        let tentative = self.tentative.get(log).and_then(|all| all.range(..next).next_back());
+        let tentative = tentative.map(|(offset, line)| (*offset, *line));
+        tentative.or_else(|| self.positions.get(log).copied()).filter(|_| !self.is_in_group)
+    }
+
+    pub(super) fn may_come_to(&mut self, log: &str, position: Position) {
+        self.tentative.entry(log.to_owned()).or_default().insert(position.0, position.1);
     }
 
     pub(super) fn come_to(&mut self, log: &str, position: Position) {
+        self.tentative.remove(log);
         if let Some(known) = self.positions.get_mut(log) {
             *known = position;
         } else {

@@ -33,6 +33,12 @@ pub(super) fn decide(
     };
     let mut verdict = decide(operations, initial)?;
     if let Verdict::Violated { operation, could_be, .. } = &mut verdict
+        && let Some(found) = found_in_register(operation, model)
+        && let Some(Operation { f, lines: (line, _), .. }) =
+            failed_write(operations, operation, found)
+    {
+        could_be.push(format!("{found}, if the {f} in line {line} took effect although it failed"));
+    } else if let Verdict::Violated { operation, could_be, .. } = &mut verdict
         && let Some(found) = found_in_register(operation, model).filter(|found| *found != initial)
         && let Some(until) = until_first_write(operations, operation)
         && decide(&until, found)? == Verdict::Linearizable
@@ -45,6 +51,22 @@ pub(super) fn decide(
         });
     }
     Ok(verdict)
+}
+
+/// The failed write of `value`, if only failed operations wrote it before `read` returned.
+fn failed_write<'h>(
+    operations: &'h [Operation],
+    read: &Operation,
+    value: &Value,
+) -> Option<&'h Operation> {
+    let writes = |one: &&Operation| match one.f.as_str() {
+        _ if Some(one.called) > read.returned => false,
+        "write" => one.input == *value,
+        "cas" => one.input.get(1) == Some(value),
+        _ => false,
+    };
+    let mut writes = operations.iter().filter(writes);
+    writes.clone().all(|one| one.is_refused).then(|| writes.next_back())?
 }
 
 /// The history until `last` returned; `None` if a write returned before `last` was called.

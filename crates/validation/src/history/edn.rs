@@ -1,13 +1,27 @@
 //! Reads extensible data notation (EDN), as Clojure prints it, into JSON values.
 //!
-//! Keywords, symbols and characters become strings, and sets become lists. Tags are dropped, except for the tag of
-//! Jepsen's independent keys. Equal values get equal forms: see [`crate::history::equal`].
+//! Keywords, symbols and characters become strings, and sets become lists. Tags are dropped; that of Jepsen's
+//! independent keys is reported beside the value. Equal values get equal forms: see [`crate::history::equal`].
 
 use crate::history::equal::{decimal, keys_sorted, ratio};
-use serde_json::{Map, Value, json};
+use serde_json::map::Entry;
+use serde_json::{Map, Value};
 
 /// Maximum nesting of collections.
 const DEPTH_MAX: usize = 128;
+
+/// Maximum nesting of maps in keys of maps. A key becomes a string, so each level doubles its escapes.
+const KEY_DEPTH_MAX: usize = 3;
+
+/// The first value of a text.
+pub(super) struct Read<'t> {
+    pub(super) value: Value,
+    /// Whether the value has the tag of Jepsen's independent keys.
+    pub(super) is_tuple: bool,
+    /// Whether the value is a map whose field `value` has that tag.
+    pub(super) has_tuple: bool,
+    pub(super) rest: &'t str,
+}
 
 /// A syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,19 +32,25 @@ pub(super) struct Invalid {
 }
 
 /// The first value of a text, and the remaining text. `None` if it contains only blanks and comments.
-pub(super) fn read(text: &str) -> Result<Option<(Value, &str)>, Invalid> {
-    let mut reader = Reader { rest: text, depth: 0 };
+pub(super) fn read(text: &str) -> Result<Option<Read<'_>>, Invalid> {
+    let mut reader =
+        Reader { rest: text, depth: 0, key_depth: 0, tuple_end: None, has_tuple: false };
     reader.skip_blanks()?;
     if reader.rest.is_empty() {
         return Ok(None);
     }
     let value = reader.value()?;
-    Ok(Some((value, reader.rest)))
+    let Reader { rest, has_tuple, .. } = reader;
+    Ok(Some(Read { value, is_tuple: reader.is_after_tuple(), has_tuple, rest }))
 }
 
 struct Reader<'t> {
     rest: &'t str,
     depth: usize,
+    key_depth: usize,
+    /// Number of unread bytes after the last tagged pair.
+    tuple_end: Option<usize>,
+    has_tuple: bool,
 }
 
 fn is_blank(letter: char) -> bool {
@@ -101,16 +121,45 @@ impl<'t> Reader<'t> {
         }
     }
 
-    fn map(&mut self) -> Result<Value, Invalid> {
-        let mut all = self.all_until(1, '}')?.into_iter();
-        let mut fields = Map::new();
-        while let Some(name) = all.next() {
-            let Some(value) = all.next() else {
-                return self.invalid(format!("{name} has no value in a map"));
-            };
-            let name = if let Value::String(name) = name { name } else { name.to_string() };
-            fields.insert(name, value);
+    fn is_after_tuple(&self) -> bool {
+        self.tuple_end == Some(self.rest.len())
+    }
+
+    /// Whether a map ends here.
+    fn is_at_brace(&mut self) -> Result<bool, Invalid> {
+        self.skip_blanks()?;
+        if self.rest.is_empty() {
+            return self.invalid("} is missing at the end");
         }
+        Ok(self.rest.starts_with('}'))
+    }
+
+    fn map(&mut self) -> Result<Value, Invalid> {
+        if self.key_depth > KEY_DEPTH_MAX {
+            return self.invalid(format!(
+                "maps are nested as keys more than {KEY_DEPTH_MAX} deep; write such a key as a string"
+            ));
+        }
+        self.rest = &self.rest[1..];
+        let mut fields = Map::new();
+        while !self.is_at_brace()? {
+            self.key_depth += 1;
+            let name = self.value()?;
+            self.key_depth -= 1;
+            if self.is_at_brace()? {
+                return self.invalid(format!("{name} has no value in a map"));
+            }
+            let value = self.value()?;
+            self.has_tuple |= self.depth == 1 && self.is_after_tuple() && name == "value";
+            let name = if let Value::String(name) = name { name } else { name.to_string() };
+            match fields.entry(name) {
+                Entry::Vacant(free) => free.insert(value),
+                Entry::Occupied(taken) => {
+                    return self.invalid(format!("a map has the key {:?} twice", taken.key()));
+                }
+            };
+        }
+        self.rest = &self.rest[1..];
         Ok(Value::Object(keys_sorted(fields)))
     }
 
@@ -201,7 +250,10 @@ impl<'t> Reader<'t> {
             return self.invalid("a tag is missing after #");
         }
         let value = self.value()?;
-        Ok(if tag.ends_with("/tuple") { json!({ "tuple": value }) } else { value })
+        if tag.ends_with("/tuple") {
+            self.tuple_end = Some(self.rest.len());
+        }
+        Ok(value)
     }
 
     /// The text up to the next blank, bracket or quote.

@@ -1,5 +1,6 @@
 //! Errors in a history file.
 
+use highwater_base::text::printable;
 use std::path::{Path, PathBuf};
 
 /// The reason why a file is not a valid history.
@@ -15,7 +16,11 @@ pub struct HistoryError {
 }
 
 impl HistoryError {
-    pub(super) fn new(file: &Path, line: usize, reason: String) -> Self {
-        Self { file: highwater_base::input::name(file).to_owned(), line, reason }
+    pub(super) fn new(file: &Path, line: usize, reason: impl AsRef<str>) -> Self {
+        Self {
+            file: highwater_base::input::name(file).to_owned(),
+            line,
+            reason: printable(reason.as_ref()),
+        }
     }
 }

@@ -126,9 +126,9 @@ impl Finding {
                 return format!("{records} at {offsets} are gone{others}; for example, {example}");
             }
             Wrong::Duplicated => "values appear at more than one offset",
-            Wrong::Phantom => "values were polled that nobody sent",
+            Wrong::Phantom => "values were polled that nobody had sent or committed",
             Wrong::Refused => "values were polled whose sends were refused",
-            Wrong::Reordered => "polls returned offsets that do not ascend",
+            Wrong::Reordered => "the offsets of polls or sends do not ascend",
             Wrong::Skipped => "consumers skipped records that others polled",
             Wrong::WentBack => "consumers went back to the same or an earlier offset",
         };

@@ -1,7 +1,7 @@
 //! Independent keys in Jepsen's form: each value is a pair `[key value]`, without a tag that distinguishes it from a
 //! list.
 
-use crate::history::operation::Operation;
+use crate::history::operation::{Operation, other_key};
 use crate::history::read::Problem;
 use serde_json::Value;
 
@@ -23,9 +23,17 @@ pub enum Keys {
 /// If a value should be a pair but is not: its line, and the reason.
 pub(super) fn take_apart(operations: &mut [Operation], keys: Keys) -> Result<bool, Problem> {
     let sign = operations.iter().find(|one| is_called_with_key(one));
+    let keyed = operations.iter().find(|one| !one.key.is_null());
+    if let Some(keyed) = keyed
+        && let Some(Operation { f, lines, .. }) = operations.iter().find(|one| one.key.is_null())
+    {
+        let other = keyed.lines.0;
+        let reason = format!("{f} has no key, unlike line {other}; give every operation a key");
+        return Err((lines.0, reason));
+    }
     let are_pairs = match keys {
         // The file has keys in tags or fields.
-        _ if operations.iter().any(|one| !one.key.is_null()) => false,
+        _ if keyed.is_some() => false,
         Keys::Seen => sign.is_some(),
         Keys::Pairs => true,
         Keys::None => false,
@@ -57,6 +65,11 @@ pub(super) fn take_apart(operations: &mut [Operation], keys: Keys) -> Result<boo
     }
     for operation in operations {
         let Some((key, input)) = pair(&operation.input) else { continue };
+        if let Some((other, _)) = operation.output.as_ref().and_then(pair)
+            && other != key
+        {
+            return Err((operation.lines.1, other_key(operation, key, other)));
+        }
         let (key, input) = (key.clone(), input.clone());
         (operation.key, operation.input) = (key, input);
         if let Some(output) = &mut operation.output {

@@ -3,6 +3,8 @@
 use crate::history::consumers::Position;
 use crate::history::findings::Findings;
 use crate::history::object::Table;
+use crate::history::operation::Operation;
+use crate::history::producers::{Dependency, Outcome, Sender};
 use crate::history::sends::{Wrong, WrongLog};
 use highwater_base::order::Order as _;
 use serde_json::Value;
@@ -30,42 +32,118 @@ struct Jump {
     is_in_list: bool,
 }
 
+/// The offset that a send returned.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Offset {
+    At(i64),
+    Unknown,
+    /// The producer did not wait for an acknowledgement.
+    Unacknowledged,
+}
+
+/// A send that was not refused.
+struct Send {
+    value: u32,
+    sender: u32,
+    offset: Offset,
+}
+
+/// A value that was sent or polled.
+struct Known {
+    text: Arc<str>,
+    /// An operation that sent it; a refused one only if there is no other.
+    sender: Option<u32>,
+    /// Number of its sends that were not refused.
+    sends: u32,
+    is_polled: bool,
+}
+
+impl Known {
+    /// The operation from which a polled value must come.
+    fn only_sender(&self) -> Option<u32> {
+        self.sender.filter(|_| self.sends == 1)
+    }
+}
+
+/// The numbers of records in a log.
+#[derive(Default)]
+pub(super) struct Counts {
+    pub(super) acknowledged: usize,
+    pub(super) polled: usize,
+    /// Acknowledged, but never polled.
+    pub(super) unpolled: usize,
+}
+
 #[derive(Default)]
 pub(super) struct Log {
-    /// Each value with the line of its send, if there was one, and whether the send was refused.
-    values: Table<Arc<str>, Option<(usize, bool)>>,
-    records: BTreeMap<(i64, Arc<str>), Record>,
+    numbers: Table<Arc<str>, u32>,
+    values: Vec<Known>,
+    /// The sends of each producer are in its order.
+    sends: Vec<Send>,
+    records: BTreeMap<(i64, u32), Record>,
     jumps: Vec<Jump>,
+    /// Values that were polled before their send ended, with the event number of the first such poll.
+    ahead: Table<u32, usize>,
+    /// Operations that send and poll, each with a value that it polled.
+    readers: Vec<(u32, u32)>,
 }
 
 impl Log {
-    pub(super) fn send(&mut self, value: &Value, line: usize, is_refused: bool) {
-        self.values.insert(value.to_string().into(), Some((line, is_refused)));
+    fn number(&mut self, value: &Value) -> u32 {
+        let text = value.to_string();
+        if let Some(number) = self.numbers.get(&*text) {
+            return *number;
+        }
+        let (text, number): (Arc<str>, _) = (text.into(), self.values.len() as u32);
+        self.numbers.insert(text.clone(), number);
+        let known = Known { text, sender: None, sends: 0, is_polled: false };
+        self.values.push(known);
+        number
     }
 
-    pub(super) fn acknowledge(&mut self, offset: i64, value: &Value, line: usize) {
-        // Kafka's producers return -1 if they wait for no acknowledgement.
-        if offset >= 0 {
-            self.record(offset, value).acknowledged = line;
+    /// Notes a send of `value`, which returned `offset` and `stored`.
+    pub(super) fn send(
+        &mut self,
+        value: &Value,
+        stored: &Value,
+        offset: Offset,
+        sender: u32,
+        is_refused: bool,
+    ) {
+        let number = self.number(value);
+        let known = &mut self.values[number as usize];
+        if known.sends == 0 {
+            known.sender = Some(sender);
+        }
+        if !is_refused {
+            known.sends += 1;
+            let value = if stored == value { number } else { self.number(stored) };
+            self.sends.push(Send { value, sender, offset });
         }
     }
 
-    pub(super) fn poll(&mut self, offset: i64, value: &Value, line: usize) {
-        let record = self.record(offset, value);
+    /// Notes a record that `operation` polled. `sender` is its index if it sends too.
+    pub(super) fn poll(
+        &mut self,
+        offset: i64,
+        value: &Value,
+        operation: &Operation,
+        sender: Option<u32>,
+    ) {
+        let (value, line) = (self.number(value), operation.lines.1);
+        let known = &mut self.values[value as usize];
+        known.is_polled = true;
+        if known.sends == 0
+            && let Some(returned) = operation.returned
+        {
+            let first = self.ahead.entry(value).or_insert(returned);
+            *first = returned.min(*first);
+        }
+        self.readers.extend(sender.map(|sender| (sender, value)));
+        let record = self.records.entry((offset, value)).or_default();
         if record.polled == 0 || line < record.polled {
             record.polled = line;
         }
-    }
-
-    fn record(&mut self, offset: i64, value: &Value) -> &mut Record {
-        let text = value.to_string();
-        let known = self.values.get_key_value(&*text).map(|(value, _)| value.clone());
-        let value = known.unwrap_or_else(|| {
-            let value: Arc<str> = text.into();
-            self.values.insert(value.clone(), None);
-            value
-        });
-        self.records.entry((offset, value)).or_default()
     }
 
     /// Notes that a consumer received the record `to` directly after `from`.
@@ -75,55 +153,173 @@ impl Log {
         }
     }
 
-    pub(super) fn acknowledged(&self) -> usize {
-        self.records.values().filter(|record| record.acknowledged > 0).count()
+    /// Marks the senders of unknown outcome whose values were polled.
+    pub(super) fn prove_commits(&self, senders: &mut [Sender]) {
+        for sender in self.values.iter().filter(|it| it.is_polled).filter_map(Known::only_sender) {
+            let outcome = &mut senders[sender as usize].outcome;
+            if *outcome == Outcome::Unknown {
+                *outcome = Outcome::Polled;
+            }
+        }
     }
 
-    pub(super) fn polled(&self) -> usize {
-        self.records.values().filter(|record| record.polled > 0).count()
+    /// Takes the dependencies between transactions. `log` is the number of this log.
+    pub(super) fn dependencies(&mut self, log: u32) -> impl Iterator<Item = Dependency> {
+        std::mem::take(&mut self.readers).into_iter().filter_map(move |(reader, value)| {
+            let writer = self.values[value as usize].only_sender()?;
+            Some(Dependency { writer, reader, log, value })
+        })
     }
 
-    /// The errors of the log.
-    pub(super) fn judge(&self, name: &str) -> Vec<WrongLog> {
+    /// Enters the sends that must be in the log, and counts the records. Call this once, before [`Self::judge`].
+    pub(super) fn acknowledge(&mut self, senders: &[Sender]) -> Counts {
+        let mut counts = Counts::default();
+        for &Send { value, sender, offset } in &self.sends {
+            let Sender { outcome, lines: (_, line), .. } = senders[sender as usize];
+            let is_acknowledged = outcome == Outcome::Acknowledged;
+            // Without an offset, a poll of a repeated value cannot be matched with a send.
+            let known = &self.values[value as usize];
+            let is_polled = known.is_polled && known.sends == 1;
+            match offset {
+                _ if outcome == Outcome::Unknown => {}
+                Offset::At(offset) => {
+                    let record = self.records.entry((offset, value)).or_default();
+                    if is_acknowledged || record.polled == 0 {
+                        record.acknowledged = line;
+                    }
+                }
+                Offset::Unknown if is_acknowledged || !is_polled => {
+                    counts.acknowledged += 1;
+                    counts.unpolled += usize::from(!is_polled);
+                }
+                Offset::Unknown | Offset::Unacknowledged => {}
+            }
+        }
+        for record in self.records.values() {
+            counts.acknowledged += usize::from(record.acknowledged > 0);
+            counts.polled += usize::from(record.polled > 0);
+            counts.unpolled += usize::from(record.polled == 0);
+        }
+        counts
+    }
+
+    /// The errors of the log. `cycle` is a poll of this log on a cycle of transactions.
+    pub(super) fn judge(
+        &self,
+        name: &str,
+        senders: &[Sender],
+        mut cycle: Option<Dependency>,
+    ) -> Vec<WrongLog> {
         let mut findings = Findings::default();
-        let mut first: Table<&str, (i64, usize)> = Table::default();
-        for ((offset, value), record) in &self.records {
-            let line = record.line();
-            let &mut (other, seen) = first.entry(value).or_insert((*offset, line));
-            if other != *offset {
-                findings.add(Wrong::Duplicated, *offset, || {
+        // For each value: its first offset, the line that reports it, and the number of its offsets.
+        let mut places = vec![(0, 0, 0); self.values.len()];
+        for (&(offset, number), record) in &self.records {
+            let (known, line) = (&self.values[number as usize], record.line());
+            let value = &known.text;
+            let place = &mut places[number as usize];
+            *place = if place.2 == 0 { (offset, line, 1) } else { (place.0, place.1, place.2 + 1) };
+            let (other, seen, times) = *place;
+            if times > known.sends.max(1) {
+                findings.add(Wrong::Duplicated, offset, || {
                     format!(
                         "{value} is at offset {other} in line {seen} and at {offset} in line {line}"
                     )
                 });
             }
             let polled = record.polled;
-            match self.values.get(value) {
-                _ if polled == 0 => {}
-                Some(Some((_, false))) => {}
-                Some(Some((sent, true))) => findings.add(Wrong::Refused, *offset, || {
+            if polled == 0 {
+                continue;
+            }
+            let Some(sender) = known.sender.map(|sender| &senders[sender as usize]) else {
+                findings.add(Wrong::Phantom, offset, || {
+                    format!("{value} was polled in line {polled}, and nobody sent it")
+                });
+                continue;
+            };
+            let sent = sender.lines.0;
+            if known.sends == 0 {
+                findings.add(Wrong::Refused, offset, || {
                     format!(
                         "{value} was polled in line {polled}; its send in line {sent} was refused"
                     )
-                }),
-                Some(None) | None => findings.add(Wrong::Phantom, *offset, || {
-                    format!("{value} was polled in line {polled}, and nobody sent it")
-                }),
+                });
+            } else if known.sends == 1
+                && self.ahead.get(&number).is_some_and(|at| *at < sender.called)
+            {
+                findings.add(Wrong::Phantom, offset, || {
+                    format!("{value} was polled in line {polled}, before its send in line {sent}")
+                });
+            } else if let Some(Dependency { writer, reader, .. }) =
+                cycle.take_if(|it| it.value == number)
+            {
+                let polled = senders[reader as usize].lines.1;
+                findings.add(Wrong::Phantom, offset, || {
+                    let whose = if writer == reader {
+                        "by the transaction that sent it".to_owned()
+                    } else {
+                        format!("and the transaction that sent it in line {sent} depends on a send of the polling one")
+                    };
+                    format!("{value} was polled in line {polled} {whose}: an uncommitted record was read")
+                });
             }
         }
         self.find_gone(&mut findings);
         self.jumps.iter().for_each(|jump| self.find_jump(jump, &mut findings));
+        let only_offset = |value: u32| {
+            let (offset, _, times) = places[value as usize];
+            (times == 1 && self.values[value as usize].sends == 1).then_some(offset)
+        };
+        self.find_sends_back(senders, only_offset, &mut findings);
         findings.into_all(name)
+    }
+
+    /// Whether an offset has several records. Then the log was truncated, and clients had to go back.
+    fn is_rewritten(&self, offset: i64) -> bool {
+        self.records.range((offset, 0)..=(offset, u32::MAX)).nth(1).is_some()
+    }
+
+    /// Finds producers whose offsets do not ascend.
+    fn find_sends_back(
+        &self,
+        senders: &[Sender],
+        only_offset: impl Fn(u32) -> Option<i64>,
+        findings: &mut Findings,
+    ) {
+        let mut last: Table<u32, (i64, u32)> = Table::default();
+        for send in &self.sends {
+            let Sender { process, outcome, lines: (_, line), .. } = senders[send.sender as usize];
+            let offset = match send.offset {
+                _ if outcome == Outcome::Unknown => None,
+                Offset::At(offset) => Some(offset),
+                Offset::Unknown => only_offset(send.value),
+                Offset::Unacknowledged => None,
+            };
+            let Some(offset) = offset else { continue };
+            let Some((before, earlier)) = last.insert(process, (offset, send.sender)) else {
+                continue;
+            };
+            let Sender { outcome, lines: (_, seen), .. } = senders[earlier as usize];
+            // A send that timed out may arrive after later ones.
+            let is_ordered = earlier == send.sender || outcome == Outcome::Acknowledged;
+            if is_ordered && offset < before && !self.is_rewritten(offset) {
+                findings.add(Wrong::Reordered, offset, || {
+                    format!("after offset {before} in line {seen} a producer's send got {offset} in line {line}")
+                });
+            }
+        }
     }
 
     /// Finds lost records: acknowledged ones that no poll returned, and offsets with several records.
     fn find_gone(&self, findings: &mut Findings) {
         let polled = self.records.iter().rev().find(|(_, record)| record.polled > 0);
         let last = polled.map_or(i64::MIN, |((offset, _), _)| *offset);
-        let mut records = self.records.iter().peekable();
+        let text = |number: u32| &self.values[number as usize].text;
+        let records =
+            self.records.iter().map(|((offset, it), record)| ((offset, text(*it)), record));
+        let mut records = records.peekable();
         while let Some(((offset, value), record)) = records.next() {
             let mut here = vec![(record.line(), value, record)];
-            while let Some(((_, value), record)) = records.next_if(|((it, _), _)| it == offset) {
+            while let Some(((_, value), record)) = records.next_if(|((it, _), _)| *it == offset) {
                 here.push((record.line(), value, record));
             }
             here.order_by_key(|(line, ..)| *line);
@@ -148,7 +344,7 @@ impl Log {
 
     fn find_jump(&self, jump: &Jump, findings: &mut Findings) {
         let Jump { from: (before, seen), to: (offset, line), is_in_list } = *jump;
-        let from = |offset: i64| (offset, Arc::from(""));
+        let from = |offset: i64| (offset, 0);
         if offset > before {
             let between = self.records.range(from(before + 1)..from(offset));
             let mut polled = between.filter(|(_, record)| record.polled > 0);
@@ -165,8 +361,7 @@ impl Log {
             findings.add(Wrong::Reordered, offset, || {
                 format!("offset {offset} comes after {before} in the poll of line {line}")
             });
-        } else if self.records.range(from(offset)..from(offset + 1)).nth(1).is_none() {
-            // If the offset has several records, the log was truncated, and consumers had to go back.
+        } else if !self.is_rewritten(offset) {
             findings.add(Wrong::WentBack, offset, || {
                 format!(
                     "after offset {before} in line {seen} a consumer got {offset} in line {line}"

@@ -1,5 +1,6 @@
 //! An operation: a call with its outcome.
 
+use crate::history::event::Workload;
 use crate::history::read::Problem;
 use highwater_base::order::Order as _;
 use serde_json::Value;
@@ -50,24 +51,63 @@ pub struct Operation {
     pub lines: (usize, usize),
 }
 
+/// An operation, with what its public form leaves out.
+pub(super) struct Ended {
+    pub(super) operation: Operation,
+    /// The value of a `fail` or `info` return; otherwise null.
+    pub(super) partial: Value,
+    /// Whether the history has the call.
+    pub(super) has_call: bool,
+}
+
 /// Matches calls with their returns.
-#[derive(Default)]
 pub(super) struct Pairs {
+    workload: Workload,
     open: HashMap<String, Operation>,
     /// Number of events so far.
     events: usize,
+    /// The first line of a history that has only returns.
+    first_return: Option<usize>,
 }
 
 impl Pairs {
+    pub(super) fn new(workload: Workload) -> Self {
+        Self { workload, open: HashMap::new(), events: 0, first_return: None }
+    }
+
     pub(super) const fn is_empty(&self) -> bool {
         self.events == 0
     }
 
     /// Adds an event. Returns the operation that it ends, if any.
-    pub(super) fn add(&mut self, event: Event) -> Result<Option<Operation>, Problem> {
+    pub(super) fn add(&mut self, event: Event) -> Result<Option<Ended>, Problem> {
         let Event { line, process, phase, f, key, value } = event;
         let number = self.events;
         self.events += 1;
+        if number == 0 && phase != Phase::Called && self.workload == Workload::Transactions {
+            self.first_return = Some(line);
+        }
+        let call = |process, f, key, input| Operation {
+            process,
+            f,
+            key,
+            input,
+            output: None,
+            is_refused: false,
+            called: number,
+            returned: None,
+            lines: (line, line),
+        };
+        if let Some(first) = self.first_return {
+            if phase == Phase::Called {
+                let reason = format!(
+                    "this returns, but was never called; line {line} has a call, so every operation needs one"
+                );
+                return Err((first, reason));
+            }
+            let ended = end(call(process, f, key, value.clone()), phase, number, value);
+            return Ok(Some(Ended { has_call: false, ..ended }));
+        }
         if phase == Phase::Called {
             if let Some(before) = self.open.get(&process) {
                 let before = before.lines.0;
@@ -76,18 +116,7 @@ impl Pairs {
                 );
                 return Err((line, reason));
             }
-            let operation = Operation {
-                process: process.clone(),
-                f,
-                key,
-                input: value,
-                output: None,
-                is_refused: false,
-                called: number,
-                returned: None,
-                lines: (line, line),
-            };
-            self.open.insert(process, operation);
+            self.open.insert(process.clone(), call(process, f, key, value));
             return Ok(None);
         }
         let Some(mut operation) = self.open.remove(&process) else {
@@ -97,19 +126,37 @@ impl Pairs {
             let called = &operation.f;
             return Err((line, format!("process {process} called {called}, but {f} returns")));
         }
-        operation.lines.1 = line;
-        match phase {
-            Phase::Returned => (operation.output, operation.returned) = (Some(value), Some(number)),
-            Phase::Failed => (operation.is_refused, operation.returned) = (true, Some(number)),
-            Phase::Called | Phase::Unknown => {}
+        if !key.is_null() && key != operation.key && self.workload != Workload::Transactions {
+            return Err((line, other_key(&operation, &operation.key, &key)));
         }
-        Ok(Some(operation))
+        operation.lines.1 = line;
+        Ok(Some(end(operation, phase, number, value)))
     }
 
     /// Operations that never returned, by process.
-    pub(super) fn never_returned(self) -> impl Iterator<Item = Operation> {
+    pub(super) fn never_returned(self) -> impl Iterator<Item = Ended> {
         let mut left: Vec<_> = self.open.into_values().collect();
         left.order_by(|one, other| one.process.cmp(&other.process));
-        left.into_iter()
+        left.into_iter().map(|operation| Ended { operation, partial: Value::Null, has_call: true })
     }
+}
+
+/// Ends an operation with the event of this `number`.
+fn end(mut operation: Operation, phase: Phase, number: usize, value: Value) -> Ended {
+    operation.is_refused = phase == Phase::Failed;
+    operation.returned = (phase != Phase::Unknown).then_some(number);
+    if phase == Phase::Returned {
+        operation.output = Some(value);
+        return Ended { operation, partial: Value::Null, has_call: true };
+    }
+    Ended { operation, partial: value, has_call: true }
+}
+
+/// The error for a return whose key differs from that of its call.
+pub(super) fn other_key(operation: &Operation, called: &Value, returned: &Value) -> String {
+    let Operation { f, lines: (line, _), .. } = operation;
+    format!(
+        "{f} returns for key {returned}, but line {line} calls it for key {called}; a call and its return need the \
+         same key"
+    )
 }

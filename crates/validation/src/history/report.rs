@@ -3,7 +3,7 @@
 use crate::history::object::Model;
 use crate::history::operation::Operation;
 use crate::history::verdict::Verdict;
-use highwater_base::text::counted;
+use highwater_base::text::{counted, printable};
 use serde_json::{Value, json};
 
 /// The result for one object.
@@ -44,11 +44,14 @@ impl Report {
     pub fn to_text(&self) -> String {
         let mut text = String::new();
         for KeyReport { key, verdict, .. } in &self.keys {
-            let name = if key.is_null() { String::new() } else { format!("key {key}: ") };
+            let name =
+                if key.is_null() { String::new() } else { printable(&format!("key {key}: ")) };
             match verdict {
                 Verdict::Linearizable => {}
                 Verdict::Violated { operation, could_be, .. } => {
                     let could_be = shortened(&could_be.join(" or "));
+                    let could_be =
+                        if could_be.is_empty() { could_be } else { printable(&could_be) };
                     text.push_str(&format!(
                         "VIOLATED {name}{} fits into no order\n    all operations that returned earlier fit; \
                          the state after them: {could_be}\n",
@@ -120,6 +123,8 @@ impl Operation {
             (Some(output), _) => format!("returned {}", shortened(&output.to_string())),
             (None, _) => "never returned".to_owned(),
         };
-        format!("{f}({input}) of process {process}, which {became} (lines {called} to {returned}),")
+        printable(&format!(
+            "{f}({input}) of process {process}, which {became} (lines {called} to {returned}),"
+        ))
     }
 }

@@ -5,14 +5,13 @@
 //! log name. A line has one such operation, or a list of them as in Jepsen's Kafka workload: `[[:send :x 3] [:poll {:x
 //! [[0 1] [1 2]]}]]`.
 
-use crate::history::consumers::Consumer;
+use crate::history::clients::Clients;
 use crate::history::error::HistoryError;
-use crate::history::log::Log;
+use crate::history::event::Workload;
 use crate::history::operation::Operation;
-use crate::history::read::{Problem, each_operation};
-use highwater_base::order::Order as _;
+use crate::history::read::each_operation;
+use highwater_base::text::printable;
 use serde_json::{Value, json};
-use std::collections::HashMap;
 use std::path::Path;
 
 /// The kinds of errors in a log.
@@ -24,9 +23,9 @@ pub enum Wrong {
     Duplicated,
     /// Two values are at one offset.
     Replaced,
-    /// A poll returned offsets that do not ascend.
+    /// The offsets of a poll, or of a producer's sends, do not ascend.
     Reordered,
-    /// A polled value was never sent.
+    /// A polled value was never sent, or was not yet sent or committed.
     Phantom,
     /// A value was polled although its send was refused.
     Refused,
@@ -74,9 +73,10 @@ pub struct WrongLog {
 pub struct Logs {
     /// The errors, by log and offset.
     pub wrong: Vec<WrongLog>,
-    /// Number of acknowledged sends.
+    /// Number of acknowledged sends. It includes the unpolled sends of a transaction that polls prove committed.
     pub acknowledged: usize,
-    /// Number of polled values.
+    /// Number of polled values. If the verdict is open because acknowledged sends were never polled, only acknowledged
+    /// values count, so that the difference is the number of those sends.
     pub polled: usize,
 }
 
@@ -86,7 +86,9 @@ pub struct Logs {
 /// If the file is not a history, or an operation is neither a send nor a poll.
 pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
     let mut clients = Clients::default();
-    let has_memory = each_operation(file, &mut |operation| Ok(clients.take(&operation)?))?;
+    let has_memory = each_operation(file, Workload::Logs, &mut |ended| {
+        Ok(clients.take(&ended.operation, &ended.partial)?)
+    })?;
     Ok(has_memory.then(|| clients.judge()))
 }
 
@@ -96,148 +98,40 @@ pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
 /// If an operation is neither a send nor a poll: its line, and the reason.
 pub fn check_logs(operations: &[Operation]) -> Result<Logs, (usize, String)> {
     let mut clients = Clients::default();
-    operations.iter().try_for_each(|operation| clients.take(operation))?;
+    operations.iter().try_for_each(|operation| clients.take(operation, &Value::Null))?;
     Ok(clients.judge())
 }
 
-/// The logs and consumers at the current position in the history.
-#[derive(Default)]
-struct Clients {
-    logs: HashMap<String, Log>,
-    consumers: HashMap<String, Consumer>,
-}
-
-impl Clients {
-    fn take(&mut self, operation: &Operation) -> Result<(), Problem> {
-        let Operation { f, key, input, output, lines: (called, returned), .. } = operation;
-        let problem = |line: usize| move |reason: String| (line, reason);
-        match f.as_str() {
-            "assign" | "subscribe" if !operation.is_refused => {
-                let consumer = self.consumers.entry(operation.process.clone()).or_default();
-                consumer.listen(f == "subscribe", input);
-                return Ok(());
-            }
-            "assign" | "subscribe" | "crash" | "debug-topic-partitions" => return Ok(()),
-            "send" if !key.is_null() => {
-                let log = self.logs.entry(name(key)).or_default();
-                log.send(input, *called, operation.is_refused);
-                if let Some((offset, value)) = output.as_ref().and_then(offset_and_value) {
-                    log.acknowledge(offset, value, *returned);
-                }
-                return Ok(());
-            }
-            "poll" if output.as_ref().is_some_and(|polled| !polled.is_array()) => {
-                let polled = output.as_ref().unwrap_or(&Value::Null);
-                return self.poll(operation, polled).map_err(problem(*returned));
-            }
-            "send" | "poll" | "txn" => {}
-            other => return Err((*called, format!("a log has no operation {other:?}"))),
-        }
-        for step in input.as_array().into_iter().flatten() {
-            if let Some([kind, log, value]) = step.as_array().map(Vec::as_slice)
-                && kind == "send"
-            {
-                let log = self.logs.entry(name(log)).or_default();
-                log.send(value, *called, operation.is_refused);
-            }
-        }
-        for step in output.iter().filter_map(Value::as_array).flatten() {
-            match step.as_array().map(Vec::as_slice).unwrap_or_default() {
-                [kind, log, at] if kind == "send" => {
-                    // Without a known offset, only the value is returned.
-                    if let Some((offset, value)) = offset_and_value(at) {
-                        let log = self.logs.entry(name(log)).or_default();
-                        log.acknowledge(offset, value, *returned);
-                    }
-                }
-                [kind, polled] if kind == "poll" => {
-                    self.poll(operation, polled).map_err(problem(*returned))?;
-                }
-                [kind] if kind == "poll" => {}
-                _ => return Err((*returned, format!("{step} is neither a send nor a poll"))),
-            }
-        }
-        Ok(())
-    }
-
-    /// Handles the values that one poll returned, by log.
-    fn poll(&mut self, operation: &Operation, polled: &Value) -> Result<(), String> {
-        if polled.is_null() {
-            return Ok(());
-        }
-        let line = operation.lines.1;
-        let polled = polled.as_object().ok_or("a poll must return values by log")?;
-        for (log, values) in polled {
-            let values =
-                values.as_array().ok_or("a poll must return a list of values for each log")?;
-            if !self.logs.contains_key(log) {
-                self.logs.insert(log.clone(), Log::default());
-            }
-            let Some(known) = self.logs.get_mut(log) else { continue };
-            if !self.consumers.contains_key(&operation.process) {
-                self.consumers.insert(operation.process.clone(), Consumer::default());
-            }
-            let mut before = self.consumers.get(&operation.process).and_then(|it| it.position(log));
-            let mut is_first = true;
-            for value in values {
-                let (offset, value) = offset_and_value(value)
-                    .ok_or_else(|| format!("{value} is not an [offset, value] pair"))?;
-                if let Some(before) = before {
-                    known.go_on(before, (offset, line), !is_first);
-                }
-                known.poll(offset, value, line);
-                (before, is_first) = (Some((offset, line)), false);
-            }
-            if let (Some(position), Some(consumer)) =
-                (before, self.consumers.get_mut(&operation.process))
-            {
-                consumer.come_to(log, position);
-            }
-        }
-        Ok(())
-    }
-
-    fn judge(self) -> Logs {
-        let mut report = Logs::default();
-        for (name, log) in &self.logs {
-            report.acknowledged += log.acknowledged();
-            report.polled += log.polled();
-            report.wrong.extend(log.judge(name));
-        }
-        report.wrong.order_by(|one, other| {
-            (&one.log, one.offset, one.what).cmp(&(&other.log, other.offset, other.what))
-        });
-        report
-    }
-}
-
-pub(super) fn name(log: &Value) -> String {
-    log.as_str().map_or_else(|| log.to_string(), str::to_owned)
-}
-
-fn offset_and_value(at: &Value) -> Option<(i64, &Value)> {
-    let [offset, value] = at.as_array()?.as_slice() else { return None };
-    Some((offset.as_i64()?, value))
-}
-
 impl Logs {
-    /// `violated`, `clean`, or `nothing tested` if nothing was polled.
+    /// The number of acknowledged sends that no poll returned; `None` if there are errors, which name the lost ones.
+    fn unpolled(&self) -> Option<usize> {
+        self.wrong.is_empty().then(|| self.acknowledged.saturating_sub(self.polled))
+    }
+
+    /// `violated`, `nothing tested` if nothing was polled, `undecided` if an acknowledged send was not, or `clean`.
     pub fn verdict(&self) -> &'static str {
         match () {
             () if !self.wrong.is_empty() => "violated",
             () if self.polled == 0 => "nothing tested",
+            () if self.polled < self.acknowledged => "undecided",
             () => "clean",
         }
     }
 
     /// The result as text.
     pub fn to_text(&self) -> String {
-        let wrong = self.wrong.iter();
-        let wrong =
-            wrong.map(|it| format!("VIOLATED {} in {}: {}\n", it.what.name(), it.log, it.words));
+        let wrong = self.wrong.iter().map(|it| {
+            printable(&format!("VIOLATED {} in {}: {}", it.what.name(), it.log, it.words)) + "\n"
+        });
         let (acknowledged, polled) = (self.acknowledged, self.polled);
         let verdict = self.verdict();
-        wrong.collect::<String>()
+        let open = self.unpolled().filter(|unpolled| *unpolled > 0).map(|unpolled| {
+            format!(
+                "acknowledged records: {polled} seen again, 0 known to be lost, {unpolled} never polled; to decide, end \
+                 the history with a new send to every log, and poll each from its beginning to its end\n"
+            )
+        });
+        wrong.chain(open).collect::<String>()
             + &format!("{verdict}: {acknowledged} acknowledged sends, {polled} values polled\n")
     }
 
@@ -258,6 +152,7 @@ impl Logs {
             "verdict": self.verdict(),
             "acknowledged": self.acknowledged,
             "polled": self.polled,
+            "unpolled": self.unpolled(),
             "wrong": wrong.collect::<Vec<_>>(),
         })
     }

@@ -17,11 +17,15 @@ pub use report::{Found, Isolated};
 
 use crate::history::ask::NO_MEMORY;
 use crate::history::error::HistoryError;
+use crate::history::event::Workload;
 use crate::history::read::each_operation;
 use highwater_base::order::Order as _;
 use order::Orders;
 use std::path::Path;
 use transaction::Transactions;
+
+const NO_CALLS: &str = "the history has no calls, so the order in real time is unknown; record them, or give \
+                        --isolation serializable";
 
 /// Reads a history of transactions, from standard input if `file` is `-`, and checks its isolation level.
 ///
@@ -33,7 +37,11 @@ pub fn ask_transactions(
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<Isolated, HistoryError> {
     let mut transactions = Transactions::default();
-    let has_memory = each_operation(file, &mut |operation| Ok(transactions.take(&operation)?))?;
+    let mut has_calls = true;
+    let has_memory = each_operation(file, Workload::Transactions, &mut |ended| {
+        has_calls = ended.has_call;
+        Ok(transactions.take(&ended.operation)?)
+    })?;
     let mut report = Isolated::new(level, &transactions);
     if !has_memory {
         report.undecided = Some(NO_MEMORY);
@@ -42,11 +50,15 @@ pub fn ask_transactions(
     transactions.finish();
     let orders = Orders::of(&transactions);
     report.found.extend(reads::wrong(&transactions, &orders));
-    match cycles::first(&transactions, &orders, level, go_on) {
+    let checked = if has_calls { level } else { level.min(Isolation::Serializable) };
+    match cycles::first(&transactions, &orders, checked, go_on) {
         Some(cycle) => report.found.extend(cycle),
         None => report.undecided = Some("it was stopped"),
     }
     report.found.retain(|found| found.anomaly.breaks() <= level);
+    if checked < level && report.found.is_empty() {
+        report.undecided.get_or_insert(NO_CALLS);
+    }
     report.found.order_by_key(|found| found.anomaly);
     Ok(report)
 }

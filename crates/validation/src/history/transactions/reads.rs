@@ -3,7 +3,7 @@
 use super::anomaly::Anomaly;
 use super::order::Orders;
 use super::report::{Examples, Found};
-use super::transaction::{Fate, List, Step, Transaction, Transactions};
+use super::transaction::{Append, Fate, List, Step, Transaction, Transactions};
 use std::collections::HashMap;
 
 /// All anomalies that need no cycle, each kind once with an example.
@@ -37,6 +37,17 @@ impl Marks {
         Self { last: last.collect(), reads: 0 }
     }
 
+    /// Finds a value that a read contains without, or before, the previous append of the same transaction.
+    fn early(&mut self, list: u32, of_list: &List, values: &[u32]) -> Option<(u32, Append)> {
+        self.reads += 1;
+        let last = &mut self.last[list as usize];
+        values.iter().find_map(|&value| {
+            last[value as usize] = self.reads;
+            let append = of_list.appends[value as usize]?;
+            (last[append.previous as usize] != self.reads).then_some((value, append))
+        })
+    }
+
     /// Finds a value that a read contains twice.
     fn twice(&mut self, list: u32, values: &[u32]) -> Option<u32> {
         self.reads += 1;
@@ -51,8 +62,10 @@ impl Marks {
 struct Known<'t> {
     /// The values of the last read; `None` if it has not read the list.
     read: Option<&'t [u32]>,
-    /// The values that it has appended since then.
+    /// The values that it has appended.
     appended: Vec<u32>,
+    /// The number of those that precede the last read.
+    before_read: usize,
 }
 
 struct Reader<'t> {
@@ -78,7 +91,9 @@ impl<'t> Reader<'t> {
                 }
                 Step::Read { list, values } => {
                     self.read(*list, values, examples, marks);
-                    self.lists.insert(*list, Known { read: Some(values), appended: Vec::new() });
+                    let known = self.lists.entry(*list).or_default();
+                    known.read = Some(values);
+                    known.before_read = known.appended.len();
                 }
             }
         }
@@ -99,11 +114,7 @@ impl<'t> Reader<'t> {
             };
             let writer = append.transaction;
             if writer == me {
-                let has = |known: &Known<'_>| {
-                    known.appended.contains(&value)
-                        || known.read.is_some_and(|it| it.contains(&value))
-                };
-                if !known.is_some_and(has) {
+                if !known.is_some_and(|known| known.appended.contains(&value)) {
                     examples.add(Anomaly::FutureRead, &[me], || {
                         format!("T1 read {} in list {name} before it appended it", spelled(value))
                     });
@@ -129,6 +140,20 @@ impl<'t> Reader<'t> {
                 )
             });
         }
+        if let Some((value, Append { transaction, previous, .. })) =
+            marks.early(list, of_list, values)
+        {
+            let (anomaly, how) = match values.contains(&previous) {
+                true => (Anomaly::G0, "before"),
+                // Weak levels let a transaction miss its own append.
+                false if transaction == me => (Anomaly::Internal, "without"),
+                false => (Anomaly::IncompatibleOrder, "without"),
+            };
+            examples.add(anomaly, &[me, transaction], || {
+                let (value, previous) = (spelled(value), spelled(previous));
+                format!("T1 read {value} {how} {previous} in list {name}, but T2 appended {previous} first")
+            });
+        }
         if let Some(twice) = marks.twice(list, values) {
             examples.add(Anomaly::Duplicate, &[me], || {
                 format!("T1 read {} twice in list {name}", spelled(twice))
@@ -145,7 +170,9 @@ impl<'t> Reader<'t> {
 impl Known<'_> {
     fn fits(&self, values: &[u32]) -> bool {
         match self.read {
-            Some(read) => values.strip_prefix(read).is_some_and(|rest| rest == self.appended),
+            Some(read) => values
+                .strip_prefix(read)
+                .is_some_and(|rest| *rest == self.appended[self.before_read..]),
             None => values.ends_with(&self.appended),
         }
     }

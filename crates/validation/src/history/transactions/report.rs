@@ -4,6 +4,7 @@ use super::anomaly::{Anomaly, Isolation};
 use super::order::reads;
 use super::transaction::{Step, Transaction, Transactions};
 use crate::history::report::shortened;
+use highwater_base::text::printable;
 use serde_json::{Value, json};
 
 /// A kind of anomaly, with an example.
@@ -74,8 +75,10 @@ impl Isolated {
         for Found { anomaly, times, words, transactions } in &self.found {
             let (name, forbids) = (anomaly.name(), anomaly.breaks().name());
             let times = if *times == 1 { String::new() } else { format!(" ({times} times)") };
+            let words = printable(words);
             text.push_str(&format!("VIOLATED {forbids}: {name}{times}: {words}\n"));
             for ((words, (called, returned)), number) in transactions.iter().zip(1..) {
+                let words = printable(words);
                 text.push_str(&format!("    T{number}: {words}, lines {called} and {returned}\n"));
             }
         }

@@ -39,6 +39,8 @@ pub(super) struct Append {
     pub(super) transaction: u32,
     /// Whether this is the transaction's last append to that list.
     pub(super) is_last: bool,
+    /// The transaction's previous value in that list; for its first one, that value itself.
+    pub(super) previous: u32,
 }
 
 #[derive(Default, Debug)]
@@ -84,6 +86,16 @@ impl Transactions {
             let expected = "expected a transaction such as [[:append x 1] [:r y nil]]";
             (line, format!("{f} has the value {steps}: {expected}"))
         })?;
+        // An empty call leaves the steps to its return.
+        if let Some(asked) = input.as_array().filter(|asked| !asked.is_empty())
+            && !appends(asked).eq(appends(steps))
+        {
+            let call = lines.0;
+            let reason = format!(
+                "{f} returns other appends than its call in line {call}; expected the same"
+            );
+            return Err((line, reason));
+        }
         let number = self.all.len() as u32;
         let steps: Result<Vec<_>, String> =
             steps.iter().filter_map(|step| self.step(step, fate, number).transpose()).collect();
@@ -124,7 +136,7 @@ impl Transactions {
                          order of appends"
                     ));
                 }
-                *append = Some(Append { transaction: number, is_last: true });
+                *append = Some(Append { transaction: number, is_last: true, previous: value });
                 Ok(Some(Step::Append { list, value }))
             }
             Some("r") if fate != Fate::Committed => Ok(None),
@@ -147,16 +159,21 @@ impl Transactions {
         }
     }
 
-    /// Marks the last append of each transaction to each list. Call this after the last transaction.
+    /// Links the appends of each transaction to each list. Call this after the last transaction.
     pub(super) fn finish(&mut self) {
         for transaction in &self.all {
             let mut last: Table<u32, u32> = Table::default();
             for step in &transaction.steps {
                 if let Step::Append { list, value } = *step
                     && let Some(before) = last.insert(list, value)
-                    && let Some(append) = &mut self.lists[list as usize].appends[before as usize]
                 {
-                    append.is_last = false;
+                    let appends = &mut self.lists[list as usize].appends;
+                    if let Some(append) = &mut appends[before as usize] {
+                        append.is_last = false;
+                    }
+                    if let Some(append) = &mut appends[value as usize] {
+                        append.previous = before;
+                    }
                 }
             }
         }
@@ -168,4 +185,8 @@ impl Transactions {
         let is_there = self.all[append.transaction as usize].fate != Fate::Aborted;
         is_there.then_some(append.transaction)
     }
+}
+
+fn appends(steps: &[Value]) -> impl Iterator<Item = &Value> {
+    steps.iter().filter(|step| step[0] == "append")
 }
