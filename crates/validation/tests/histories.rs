@@ -413,6 +413,17 @@ fn returns_of_the_wrong_shape_or_key_are_refused() {
 }
 
 #[test]
+fn a_keyword_is_not_taken_for_a_string() {
+    let history = |read| operation(0, "write", "[:a]", "nil") + &operation(0, "read", "nil", read);
+    assert_eq!(verdict(history("[:a]")), "clean");
+    assert!(refused(history("[\"a\"]")).starts_with("4: values have both the keyword :a"));
+    assert!(
+        refused("0 :invoke :write \"a\"\n0 :ok :write :a\n").starts_with("2: values have both")
+    );
+    assert_eq!(verdict(operation(0, "write", "\"write\"", "nil")), "clean");
+}
+
+#[test]
 fn a_history_without_answers_is_undecided() {
     let (write, read) = (operation(0, "write", "1", "1"), operation(1, "read", "nil", "1"));
     for kind in [":fail", ":info"] {

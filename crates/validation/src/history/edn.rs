@@ -4,8 +4,10 @@
 //! independent keys is reported beside the value. Equal values get equal forms: see [`crate::history::equal`].
 
 use crate::history::equal::{decimal, keys_sorted, ratio};
+use crate::history::keywords::Name;
 use serde_json::map::Entry;
 use serde_json::{Map, Value};
+use std::ops::Range;
 
 /// Maximum nesting of collections.
 const DEPTH_MAX: usize = 128;
@@ -20,6 +22,10 @@ pub(super) struct Read<'t> {
     pub(super) is_tuple: bool,
     /// Whether the value is a map whose field `value` has that tag.
     pub(super) has_tuple: bool,
+    /// The keywords and strings of the value, except keys of maps.
+    pub(super) names: Vec<Name>,
+    /// Those of its field `value`, if it is a map.
+    pub(super) in_value: Range<usize>,
     pub(super) rest: &'t str,
 }
 
@@ -33,15 +39,23 @@ pub(super) struct Invalid {
 
 /// The first value of a text, and the remaining text. `None` if it contains only blanks and comments.
 pub(super) fn read(text: &str) -> Result<Option<Read<'_>>, Invalid> {
-    let mut reader =
-        Reader { rest: text, depth: 0, key_depth: 0, tuple_end: None, has_tuple: false };
+    let mut reader = Reader {
+        rest: text,
+        depth: 0,
+        key_depth: 0,
+        tuple_end: None,
+        has_tuple: false,
+        names: Vec::new(),
+        in_value: 0..0,
+    };
     reader.skip_blanks()?;
     if reader.rest.is_empty() {
         return Ok(None);
     }
     let value = reader.value()?;
-    let Reader { rest, has_tuple, .. } = reader;
-    Ok(Some(Read { value, is_tuple: reader.is_after_tuple(), has_tuple, rest }))
+    let is_tuple = reader.is_after_tuple();
+    let Reader { rest, has_tuple, names, in_value, .. } = reader;
+    Ok(Some(Read { value, is_tuple, has_tuple, names, in_value, rest }))
 }
 
 struct Reader<'t> {
@@ -51,6 +65,8 @@ struct Reader<'t> {
     /// Number of unread bytes after the last tagged pair.
     tuple_end: Option<usize>,
     has_tuple: bool,
+    names: Vec<Name>,
+    in_value: Range<usize>,
 }
 
 fn is_blank(letter: char) -> bool {
@@ -83,7 +99,8 @@ impl<'t> Reader<'t> {
         }
         self.depth += 1;
         self.skip_blanks()?;
-        let value = match self.rest.chars().next() {
+        let first = self.rest.chars().next();
+        let value = match first {
             None => self.invalid("a value is missing at the end"),
             Some('[') => Ok(self.all_until(1, ']')?.into()),
             Some('(') => Ok(self.all_until(1, ')')?.into()),
@@ -100,6 +117,11 @@ impl<'t> Reader<'t> {
             Some(bracket @ (']' | ')' | '}')) => self.invalid(format!("{bracket} closes nothing")),
             Some(_) => Ok(atom(self.word())),
         };
+        if let (Some(first @ (':' | '"')), Ok(Value::String(text)), 0) =
+            (first, &value, self.key_depth)
+        {
+            self.names.push(Name::of(text, first == ':'));
+        }
         self.depth -= 1;
         value
     }
@@ -149,8 +171,11 @@ impl<'t> Reader<'t> {
             if self.is_at_brace()? {
                 return self.invalid(format!("{name} has no value in a map"));
             }
+            let before = self.names.len();
             let value = self.value()?;
-            self.has_tuple |= self.depth == 1 && self.is_after_tuple() && name == "value";
+            if self.depth == 1 && name == "value" {
+                (self.has_tuple, self.in_value) = (self.is_after_tuple(), before..self.names.len());
+            }
             let name = if let Value::String(name) = name { name } else { name.to_string() };
             match fields.entry(name) {
                 Entry::Vacant(free) => free.insert(value),

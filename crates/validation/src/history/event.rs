@@ -1,5 +1,6 @@
 //! Turns the fields of a line into an event.
 
+use crate::history::keywords::{Keywords, Name};
 use crate::history::operation::{Event, Phase};
 use crate::history::read::Problem;
 use serde_json::{Map, Value};
@@ -19,14 +20,20 @@ pub(super) struct Fields {
     pub(super) line: usize,
     /// Whether the value is tagged as a pair of key and value.
     pub(super) has_tuple: bool,
+    /// The keywords and strings in the value, if it is EDN.
+    pub(super) names: Vec<Name>,
     /// Returns the canonical form of a value.
     pub(super) equal: fn(Value) -> Result<Value, String>,
 }
 
 impl Fields {
     /// The event; `None` if it does not belong to a client.
-    pub(super) fn event(self, workload: Workload) -> Result<Option<Event>, Problem> {
-        let Self { mut fields, line, has_tuple, equal } = self;
+    pub(super) fn event(
+        self,
+        workload: Workload,
+        keywords: &mut Keywords,
+    ) -> Result<Option<Event>, Problem> {
+        let Self { mut fields, line, has_tuple, names, equal } = self;
         let missing = |name: &str| (line, format!("there is no field {name:?}"));
         let process = fields.remove("process").ok_or_else(|| missing("process"))?;
         let process = equal(process).map_err(|reason| (line, reason))?;
@@ -74,7 +81,9 @@ impl Fields {
             value = None;
         }
         let process = if let Value::String(name) = process { name } else { process.to_string() };
-        Ok(Some(Event { line, process, phase, f, key, value: value.unwrap_or_default() }))
+        let event = Event { line, process, phase, f, key, value: value.unwrap_or_default() };
+        keywords.add(&event, &names)?;
+        Ok(Some(event))
     }
 }
 

@@ -22,6 +22,7 @@ mod evidence;
 mod findings;
 mod grown;
 mod keys;
+mod keywords;
 mod linearizable;
 mod lines;
 mod log;

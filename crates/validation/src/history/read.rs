@@ -3,6 +3,7 @@
 use crate::history::edn::{self, Invalid};
 use crate::history::error::HistoryError;
 use crate::history::event::{Fields, Workload};
+use crate::history::keywords::Keywords;
 use crate::history::operation::{Ended, Pairs};
 use crate::history::{equal, lines};
 use highwater_base::{input, memory};
@@ -61,6 +62,7 @@ fn each_of_text(
     take: &mut dyn FnMut(Ended) -> Result<(), Stop>,
 ) -> Result<(), Stop> {
     let mut pairs = Pairs::new(workload);
+    let mut keywords = Keywords::default();
     let mut looked = text.len();
     let mut add = |fields: Option<Fields>, left: usize| {
         if looked - left >= MEMORY_STEP {
@@ -69,7 +71,8 @@ fn each_of_text(
                 return Err(Stop::NoMemory);
             }
         }
-        let event = fields.map(|fields| fields.event(workload)).transpose()?.flatten();
+        let event =
+            fields.map(|fields| fields.event(workload, &mut keywords)).transpose()?.flatten();
         let operation = event.map(|event| pairs.add(event)).transpose()?.flatten();
         operation.map_or(Ok(()), &mut *take)
     };
@@ -169,7 +172,13 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             (place.line + why.line().max(1) - 1, format!("unexpected JSON: {words}"))
         })?;
         let end = values.byte_offset();
-        let fields = Fields { fields, line: place.line, has_tuple: false, equal: equal::of_json };
+        let fields = Fields {
+            fields,
+            line: place.line,
+            has_tuple: false,
+            names: Vec::new(),
+            equal: equal::of_json,
+        };
         add(Some(fields), place.rest.len())?;
         place.go_to(&place.rest[end..]);
     }
@@ -183,7 +192,8 @@ fn of_edn(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             place.go_to(&place.rest[place.rest.find('\n').unwrap_or(place.rest.len())..]);
             continue;
         }
-        let edn::Read { value, has_tuple, rest, .. } = match edn::read(place.rest) {
+        let edn::Read { value, has_tuple, names, in_value, rest, .. } = match edn::read(place.rest)
+        {
             Ok(Some(read)) => read,
             Ok(None) => return Ok(()),
             Err(Invalid { left, reason }) => {
@@ -195,7 +205,11 @@ fn of_edn(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             let reason = format!("{value} is not an operation: expected a map");
             return Err((place.line, reason).into());
         };
-        add(Some(Fields { fields, line: place.line, has_tuple, equal: Ok }), place.rest.len())?;
+        let names = names[in_value].to_vec();
+        add(
+            Some(Fields { fields, line: place.line, has_tuple, names, equal: Ok }),
+            place.rest.len(),
+        )?;
         place.go_to(rest);
     }
 }
