@@ -73,15 +73,14 @@ impl Fields {
         if value.is_none() && phase == Phase::Called && takes_a_value(&f) {
             return Err((line, format!("{f} is called without a `value` (null is allowed)")));
         }
-        if value.is_none() && phase == Phase::Returned && returns_a_value(&f) {
-            return Err((line, format!("{f} returns without a `value` (null is allowed)")));
-        }
+        let lacks_result = value.is_none() && phase == Phase::Returned && returns_a_value(&f);
         if f == "assign" && fields.get("seek-to-beginning?") == Some(&true.into()) {
             // The consumer starts again, so it keeps no position.
             value = None;
         }
         let process = if let Value::String(name) = process { name } else { process.to_string() };
-        let event = Event { line, process, phase, f, key, value: value.unwrap_or_default() };
+        let event =
+            Event { line, process, phase, f, key, value: value.unwrap_or_default(), lacks_result };
         keywords.add(&event, &names)?;
         Ok(Some(event))
     }

@@ -15,6 +15,8 @@ pub(super) struct Event {
     pub(super) f: String,
     pub(super) key: Value,
     pub(super) value: Value,
+    /// Whether it is a return that needs a value, and has none.
+    pub(super) lacks_result: bool,
 }
 
 /// The stage of an operation that an event reports.
@@ -81,7 +83,7 @@ impl Pairs {
 
     /// Adds an event. Returns the operation that it ends, if any.
     pub(super) fn add(&mut self, event: Event) -> Result<Option<Ended>, Problem> {
-        let Event { line, process, phase, f, key, value } = event;
+        let Event { line, process, phase, f, key, value, lacks_result } = event;
         let number = self.events;
         self.events += 1;
         if number == 0 && phase != Phase::Called && self.workload == Workload::Transactions {
@@ -125,6 +127,9 @@ impl Pairs {
         if operation.f != f {
             let called = &operation.f;
             return Err((line, format!("process {process} called {called}, but {f} returns")));
+        }
+        if lacks_result {
+            return Err((line, format!("{f} returns without a `value` (null is allowed)")));
         }
         if !key.is_null() && key != operation.key && self.workload != Workload::Transactions {
             return Err((line, other_key(&operation, &operation.key, &key)));
