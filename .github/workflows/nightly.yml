@@ -89,12 +89,13 @@ jobs:
           rustup toolchain install stable --profile minimal
           rustup default stable
 
-      - name: Compare the engines with a naive reference, on new random models
+      - name: Test the engines and validate kafka against generated truth, with new seeds
         env:
           SEED: ${{ github.run_id }}
         run: |
           export HIGHWATER_CASES=${SEED}00000..${SEED}30000
           cargo test --release --test own_models differential
+          cargo test --release -p highwater-validation --test kafka never_clean
 
   kafka:
     runs-on: ubuntu-latest

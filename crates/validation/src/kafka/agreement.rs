@@ -4,11 +4,11 @@ use crate::kafka::align::{Committed, Outcome, align};
 use crate::kafka::compacted::{self, UNKNOWN_POLICY};
 use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::folder::{Folder, PartitionName};
-use crate::kafka::kept;
 use crate::kafka::metadata::{METADATA_LOG, Registry};
 use crate::kafka::replica::Replica;
 use crate::kafka::report::PartitionReport;
 use crate::kafka::topics::{one_topic, topics};
+use crate::kafka::{aside, holes, kept};
 use highwater_base::order::Order as _;
 
 /// Reads the replicas of a partition in these folders and compares them.
@@ -21,8 +21,8 @@ pub(super) fn check(
     registry: Option<&Registry>,
     on_bytes: &(dyn Fn(u64) + Sync),
 ) -> PartitionReport {
-    let folders = folders.iter().filter(|folder| folder.has(partition));
-    let replicas = folders.map(|folder| Replica::open(folder, partition, on_bytes)).collect();
+    let with_it = folders.iter().filter(|folder| folder.has(partition));
+    let replicas = with_it.map(|folder| Replica::open(folder, partition, on_bytes)).collect();
     let is_current =
         |id: &str| registry.is_some_and(|registry| registry.is_current(&partition.topic, id));
     let is_removed = |id: &str| registry.is_some_and(|registry| registry.is_removed(id));
@@ -41,11 +41,22 @@ pub(super) fn check(
             topic.iter_mut().for_each(Replica::finish);
             continue;
         }
+        // The controller's log has the leaders and replicas of the current topic only.
+        let current = registry.filter(|_| id.as_deref().is_none_or(is_current));
+        for replica in &mut *topic {
+            // A broker forgets an epoch in which it wrote nothing, when it starts again.
+            let led = current.zip(replica.node).and_then(|(it, node)| it.last_led(partition, node));
+            replica.latest_epoch = replica.latest_epoch.max(led);
+        }
+        let known = report.findings.len();
         compare(topic, partition, committed, registry, &mut report);
         report.findings.extend(kept::given_up(topic));
-        // The controller's log has the replicas of the current topic only.
-        let registry = registry.filter(|_| id.as_deref().is_none_or(is_current));
-        report.findings.extend(kept::check(topic, partition, committed, registry));
+        report.findings.extend(kept::check(topic, partition, committed, current));
+        for finding in &mut report.findings[known..] {
+            if matches!(finding.kind, Kind::CommittedKept | Kind::NotHere) {
+                aside::name_rescue(finding, folders, partition, id.as_deref());
+            }
+        }
     }
     let replicas = topics.into_iter().flatten();
     report.replicas = replicas.map(|replica| replica.report).collect();
@@ -73,12 +84,14 @@ fn compare(
     replicas.iter_mut().for_each(Replica::finish);
     let policy = registry.map_or(UNKNOWN_POLICY, |registry| registry.policy(&partition.topic));
     if outcome.is_like_compaction && !is_metadata && policy.is_compacted != Some(false) {
-        let logs: Vec<_> =
-            replicas.iter().map(|replica| (replica.path.as_path(), &replica.report)).collect();
-        outcome = compacted::compare(&logs, policy, committed).unwrap_or_else(|error| {
+        outcome = compacted::compare(replicas, policy, committed).unwrap_or_else(|error| {
             let words = format!("{partition} cannot be read again: {error}");
             Outcome { findings: vec![Finding::new(Kind::Unreadable, words)], ..outcome }
         });
+    }
+    let is_told = |it: &Finding| it.kind.is_violation() || it.kind == Kind::Compacted;
+    if !outcome.findings.iter().any(is_told) {
+        outcome.findings.extend(holes::check(replicas, policy.is_compacted));
     }
     report.agreed += outcome.agreed;
     report.findings.extend(outcome.findings);

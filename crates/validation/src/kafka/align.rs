@@ -39,6 +39,8 @@ pub(super) trait Side {
     fn head(&self) -> Option<&Entry>;
     fn advance(&mut self);
     fn report(&self) -> &ReplicaReport;
+    /// The last epoch in which the broker is known to have led, or to have followed a leader.
+    fn latest_epoch(&self) -> Option<i32>;
     /// Whether this log may legitimately lack the entry.
     fn may_lack(&self, entry: &Entry) -> bool;
 }
@@ -67,12 +69,21 @@ struct Version {
     sides: Vec<usize>,
     entry: Option<Entry>,
     epoch: Option<i32>,
+    /// The latest epoch of any of these logs.
+    latest_epoch: Option<i32>,
     /// Whether one of these logs has a high watermark above the offset.
     is_committed: bool,
 }
 
-/// Compares logs until one is left. Where they differ, only those with the latest epoch are compared further, because
-/// brokers truncate the others on startup.
+impl Version {
+    /// The greater version replaces the other. A leader's log is the truth, whatever the epochs of its batches are.
+    fn rank(&self) -> (Option<i32>, Option<i32>) {
+        (self.latest_epoch.max(self.epoch), self.epoch)
+    }
+}
+
+/// Compares logs until one is left. Where they differ, only those that agree with the latest leader are compared
+/// further, because brokers truncate the others on startup.
 pub(super) fn align<S: Side>(sides: &mut [S], committed: Committed) -> Outcome {
     let mut outcome = Outcome::default();
     let mut open: Vec<_> = (0..sides.len()).collect();
@@ -84,7 +95,7 @@ pub(super) fn align<S: Side>(sides: &mut [S], committed: Committed) -> Outcome {
         let (Some(offset), 2..) = (offset, open.len()) else { return outcome };
         let mut versions = versions(sides, &open, offset);
         let latest = (0..versions.len())
-            .max_by_key(|at| (versions[*at].epoch, versions[*at].entry.is_some(), !at));
+            .max_by_key(|at| (versions[*at].rank(), versions[*at].entry.is_some(), !at));
         let latest = versions.remove(latest.unwrap_or_default());
         let is_same = versions.is_empty() && latest.sides.len() > 1;
         for other in versions {
@@ -122,16 +133,18 @@ fn versions<S: Side>(sides: &[S], open: &[usize], offset: i64) -> Vec<Version> {
             continue;
         };
         let is_committed = sides[side].report().committed().is_some_and(|it| offset < it);
+        let latest_epoch = sides[side].latest_epoch();
         let mut known = versions.iter_mut();
         let known = known
             .find(|it| it.entry.as_ref().is_some_and(|known| identity(known) == identity(entry)));
         if let Some(known) = known {
             known.sides.push(side);
             known.is_committed |= is_committed;
+            known.latest_epoch = known.latest_epoch.max(latest_epoch);
         } else {
             let epoch = entry.batch.leader_epoch;
             let entry = Some(entry.clone());
-            versions.push(Version { sides: vec![side], entry, epoch, is_committed });
+            versions.push(Version { sides: vec![side], entry, epoch, latest_epoch, is_committed });
         }
     }
     if without.is_empty() {
@@ -146,7 +159,14 @@ fn versions<S: Side>(sides: &[S], open: &[usize], offset: i64) -> Vec<Version> {
         }
         let epoch = report.epoch_at(offset).or(there[0].batch.leader_epoch);
         let is_committed = report.committed().is_some_and(|it| offset < it);
-        versions.push(Version { sides: vec![side], entry: None, epoch, is_committed });
+        let latest_epoch = sides[side].latest_epoch();
+        versions.push(Version {
+            sides: vec![side],
+            entry: None,
+            epoch,
+            latest_epoch,
+            is_committed,
+        });
     }
     versions
 }
@@ -161,10 +181,14 @@ fn difference<S: Side>(
 ) -> Finding {
     let is_any_committed = first.is_committed || second.is_committed;
     let are_committed = first.is_committed && second.is_committed;
-    let older = if first.epoch < second.epoch { first } else { second };
+    let older = if first.rank() < second.rank() { first } else { second };
     let name = |version: &Version| sides[version.sides[0]].report().broker.clone();
     let kind = match (first.epoch, second.epoch) {
         (Some(one), Some(other)) if one != other && older.is_committed => Kind::CommittedBatches,
+        // Logs of one leader are never truncated to match each other.
+        (Some(_), Some(_)) if first.rank().0 == second.rank().0 && is_any_committed => {
+            Kind::CommittedBatches
+        }
         (Some(one), Some(other)) if one != other => Kind::Divergence,
         (Some(_), Some(_)) if is_any_committed => Kind::CommittedBatches,
         (Some(_), Some(_)) => Kind::OneOrigin,

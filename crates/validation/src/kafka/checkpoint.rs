@@ -1,11 +1,12 @@
 //! Reads checkpoint files: a version, the number of lines, and the lines.
 
+use crate::kafka::finding::{Finding, Kind};
 use std::collections::HashMap;
 use std::io::ErrorKind;
 use std::path::Path;
 
-/// The lines of a checkpoint file, without version and number. There are none if the file is missing, or empty because
-/// the broker has not written it yet.
+/// The lines of a checkpoint file, without version and number. There are none if the file is missing, zeroed, or
+/// empty because the broker has not written it yet.
 ///
 /// # Errors
 /// The reason why the file is invalid.
@@ -15,7 +16,7 @@ fn lines(file: &Path) -> Result<Vec<String>, String> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         Err(error) => return Err(error.to_string()),
     };
-    if text.is_empty() {
+    if text.bytes().all(|byte| byte == 0) {
         return Ok(Vec::new());
     }
     let mut lines = text.lines();
@@ -34,6 +35,17 @@ fn lines(file: &Path) -> Result<Vec<String>, String> {
         return Err(format!("line 2: {number} lines are declared, but there are {}", lines.len()));
     }
     Ok(lines)
+}
+
+/// A note if the file has only zeros: its length reached the disk before a power cut, but its content did not.
+pub(super) fn zeroed(file: &Path) -> Option<Finding> {
+    let bytes = std::fs::read(file).ok()?;
+    let words = format!(
+        "{} has only zeros, as after a power cut: the logs are checked without it",
+        file.display()
+    );
+    let is_zeroed = !bytes.is_empty() && bytes.iter().all(|byte| *byte == 0);
+    is_zeroed.then(|| Finding::new(Kind::DamagedEnd, words))
 }
 
 fn bad_line(index: usize, line: &str, what: &str) -> String {

@@ -34,18 +34,23 @@ fn all_of(decoder: impl Read) -> Option<Cow<'static, [u8]>> {
 /// Decompresses snappy. Java clients wrap its blocks in a frame: sixteen bytes, then each block after its length.
 fn snappy(records: &[u8]) -> Option<Cow<'static, [u8]>> {
     const MAGIC: &[u8] = b"\x82SNAPPY\0";
-    let mut decoder = snap::raw::Decoder::new();
     if !records.starts_with(MAGIC) {
-        return decoder.decompress_vec(records).ok().map(Cow::Owned);
+        return snappy_block(records).map(Cow::Owned);
     }
     let mut rest = records.get(16..)?;
     let mut bytes = Vec::new();
     while let Some((length, behind)) = rest.split_first_chunk() {
         let (block, behind) = behind.split_at_checked(u32::from_be_bytes(*length) as usize)?;
-        bytes.extend(decoder.decompress_vec(block).ok()?);
+        bytes.extend(snappy_block(block)?);
         rest = behind;
     }
     Some(Cow::Owned(bytes))
+}
+
+/// The decoder allocates the length that a block claims. No block can grow more: three bytes copy at most 64.
+fn snappy_block(block: &[u8]) -> Option<Vec<u8>> {
+    let is_possible = snap::raw::decompress_len(block).ok()? / 22 <= block.len();
+    is_possible.then(|| snap::raw::Decoder::new().decompress_vec(block).ok())?
 }
 
 #[cfg(test)]

@@ -7,11 +7,12 @@ use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::keys::Keys;
 use crate::kafka::log::{Log, Read};
 use crate::kafka::record::{Record, records};
+use crate::kafka::replica::Replica;
 use crate::kafka::report::ReplicaReport;
+use highwater_base::text::counted;
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::io;
-use std::path::Path;
 
 /// The cleanup policy of a topic.
 #[derive(Clone, Copy, Debug)]
@@ -35,8 +36,10 @@ struct Cleaning {
     latest_ms: i64,
     /// Number of missing records that compaction explains.
     missing: Cell<u64>,
-    /// For each log, the number of records with the fate `Unclear`, and the offset of the first.
-    unclear: RefCell<Vec<(u64, i64)>>,
+    /// For each log with such, the number of records with the fate `Unclear`, and the first.
+    unclear: RefCell<BTreeMap<usize, (u64, Entry)>>,
+    /// For each log with such, the first offset and the producer of its first transaction that never got its marker.
+    unended: RefCell<BTreeMap<usize, (i64, i64)>>,
 }
 
 /// Why a log lacks a record that another log has.
@@ -48,18 +51,18 @@ enum Fate {
     Lost,
 }
 
-/// Compares these replicas. Each path is the folder of a replica.
+/// Compares these replicas, whose logs were read to their ends.
 ///
 /// # Errors
 /// If a log cannot be read.
 pub(super) fn compare(
-    replicas: &[(&Path, &ReplicaReport)],
+    replicas: &[Replica<'_>],
     policy: Policy,
     committed: Committed,
 ) -> io::Result<Outcome> {
-    let through = replicas.iter().filter_map(|(_, report)| report.cleaned).max();
+    let through = replicas.iter().filter_map(|replica| replica.report.cleaned).max();
     let keys: Result<Vec<_>, _> =
-        replicas.iter().map(|(path, report)| Keys::read(path, report.end)).collect();
+        replicas.iter().map(|replica| Keys::read(&replica.path, replica.report.end)).collect();
     let keys = keys?;
     let is_compacted = policy.is_compacted.or(through.map(|_| true));
     let cleaning = Cleaning {
@@ -68,10 +71,11 @@ pub(super) fn compare(
         latest_ms: keys.iter().map(|keys| keys.latest_ms).max().unwrap_or_default(),
         keys,
         missing: Cell::default(),
-        unclear: RefCell::new(vec![(0, 0); replicas.len()]),
+        unclear: RefCell::default(),
+        unended: RefCell::default(),
     };
     let sides = replicas.iter().enumerate();
-    let sides = sides.map(|(side, (path, report))| Records::open(path, report, side, &cleaning));
+    let sides = sides.map(|(side, replica)| Records::open(replica, side, &cleaning));
     let mut sides = sides.collect::<Result<Vec<_>, _>>()?;
     let mut outcome = align(&mut sides, committed);
     let missing = cleaning.missing.get();
@@ -82,26 +86,74 @@ pub(super) fn compare(
         );
         outcome.findings.push(Finding::new(Kind::Compacted, words));
     }
-    let unclear = cleaning.unclear.into_inner().into_iter().enumerate();
-    for (side, (number, offset)) in unclear.filter(|(_, (number, _))| *number > 0) {
+    for (side, (number, first)) in cleaning.unclear.take() {
+        let finding = unclear(&replicas[side].report.broker, number, first, policy);
+        outcome.findings.push(finding);
+    }
+    for (side, (offset, producer)) in cleaning.unended.take() {
         let words = format!(
-            "{} lacks the last values of {number} keys that another broker has. If that broker was ever down for longer \
-             than delete.retention.ms ({} s), the keys were deleted meanwhile; else their values were lost",
-            replicas[side].1.broker,
-            policy.delete_retention_ms / 1000
+            "{} lacks the marker of the transaction that producer {producer} began at offset {offset}, although it \
+             has ended in another replica: read_committed consumers stop there, or get the outcome of the \
+             producer's next transaction",
+            replicas[side].report.broker
         );
-        outcome.findings.push(Finding::new(Kind::DeletedOrLost, words).at(offset, []));
+        outcome.findings.push(Finding::new(Kind::CommittedBatches, words).at(offset, []));
     }
     Ok(outcome)
 }
 
+/// Reports that a broker lacks this number of records with the fate `Unclear`.
+fn unclear(broker: &str, number: u64, first: Entry, policy: Policy) -> Finding {
+    let Entry { offset, batch, place, .. } = first;
+    let or_aborted = if batch.is_transactional() {
+        format!(
+            ", or the transaction of producer {} was aborted, yet that broker serves it",
+            batch.producer
+        )
+    } else {
+        String::new()
+    };
+    let words = format!(
+        "{broker} lacks the last values of {} that another broker has, the first at offset {offset}. If that broker \
+         was ever down for longer than delete.retention.ms ({} s), the keys were deleted meanwhile{or_aborted}; else \
+         their values were lost",
+        counted(number, "key"),
+        policy.delete_retention_ms / 1000
+    );
+    Finding::new(Kind::DeletedOrLost, words).at(offset, [place])
+}
+
 impl Cleaning {
+    /// Notes transactions that never get their marker, given that the log `side` lacks this entry. The cleaner removes
+    /// a marker some time after the records, so a follower that is down for longer misses it.
+    fn check_markers(&self, side: usize, entry: &Entry) {
+        let (producer, offset) = (entry.batch.producer, entry.offset);
+        let note = |side: usize, first: i64| {
+            self.unended.borrow_mut().entry(side).or_insert((first, producer));
+        };
+        if entry.batch.is_control() {
+            if let Some(transaction) = self.keys[side].transaction(producer, offset) {
+                note(side, transaction.first);
+            }
+            return;
+        }
+        // No record of an open transaction is cleaned, so this one has ended.
+        for (other, keys) in self.keys.iter().enumerate() {
+            let open = keys.transaction(producer, offset).filter(|it| it.marker.is_none());
+            let can_fetch = || self.keys.iter().any(|it| it.has_marker_from(producer, keys.end));
+            if let Some(open) = open.filter(|_| other != side && !can_fetch()) {
+                note(other, open.first);
+            }
+        }
+    }
+
     /// Why the log `side` lacks a record that another log has.
     fn fate(&self, side: usize, entry: &Entry, record: Keyed) -> Fate {
         let (keys, offset) = (&self.keys[side], entry.offset);
         let is_compacted = self.policy.is_compacted == Some(true);
-        let is_aborted = |keys: &Keys| keys.is_aborted(entry.batch.producer, offset);
-        if entry.batch.is_control() || self.keys.iter().any(is_aborted) {
+        let transactions =
+            self.keys.iter().map(|keys| keys.transaction(entry.batch.producer, offset));
+        if entry.batch.is_control() || transactions.flatten().any(|it| it.is_aborted) {
             return Fate::Cleaned;
         }
         let Some(key) = record.key else {
@@ -135,6 +187,7 @@ impl Cleaning {
 /// Iterates over the records of a log.
 struct Records<'r> {
     report: &'r ReplicaReport,
+    latest_epoch: Option<i32>,
     side: usize,
     cleaning: &'r Cleaning,
     log: Log,
@@ -142,14 +195,11 @@ struct Records<'r> {
 }
 
 impl<'r> Records<'r> {
-    fn open(
-        folder: &Path,
-        report: &'r ReplicaReport,
-        side: usize,
-        cleaning: &'r Cleaning,
-    ) -> io::Result<Self> {
-        let log = Log::open(folder, &report.broker)?;
-        let mut records = Self { report, side, cleaning, log, heads: VecDeque::new() };
+    fn open(replica: &'r Replica<'_>, side: usize, cleaning: &'r Cleaning) -> io::Result<Self> {
+        let (report, latest_epoch) = (&replica.report, replica.latest_epoch);
+        let log = Log::open(&replica.path, &report.broker)?;
+        let mut records =
+            Self { report, latest_epoch, side, cleaning, log, heads: VecDeque::new() };
         records.fill();
         Ok(records)
     }
@@ -196,6 +246,10 @@ impl Side for Records<'_> {
         self.report
     }
 
+    fn latest_epoch(&self) -> Option<i32> {
+        self.latest_epoch
+    }
+
     fn may_lack(&self, entry: &Entry) -> bool {
         if self.cleaning.keys[self.side].is_unknown(entry.offset) {
             return true;
@@ -204,13 +258,13 @@ impl Side for Records<'_> {
         match self.cleaning.fate(self.side, entry, record) {
             Fate::Cleaned => self.cleaning.missing.set(self.cleaning.missing.get() + 1),
             Fate::Unclear => {
-                let (number, first) = &mut self.cleaning.unclear.borrow_mut()[self.side];
-                if *number == 0 {
-                    *first = entry.offset;
-                }
-                *number += 1;
+                let mut unclear = self.cleaning.unclear.borrow_mut();
+                unclear.entry(self.side).or_insert_with(|| (0, entry.clone())).0 += 1;
             }
             Fate::Lost => return false,
+        }
+        if entry.batch.is_transactional() {
+            self.cleaning.check_markers(self.side, entry);
         }
         true
     }

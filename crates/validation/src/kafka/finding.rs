@@ -50,7 +50,7 @@ macro_rules! kinds {
 
             /// Whether these folders are insufficient to decide if it is a violation.
             pub const fn is_open(self) -> bool {
-                matches!(self, Self::NotHere | Self::DeletedOrLost)
+                matches!(self, Self::NotHere | Self::DeletedOrLost | Self::Compacted | Self::NotRead)
             }
 
             /// Whether a requirement is violated. Other findings are only worth knowing.
@@ -97,7 +97,8 @@ kinds! {
     TopicId = "one-topic-id", false;
     /// Replicas differ in records that are not known to be committed; truncation will repair this.
     Divergence = "divergence-above-hw", false;
-    /// A log ends in a damaged batch, as after an unclean shutdown; its broker truncates the log there on startup.
+    /// A log ends in a damaged batch, or a checkpoint is zeroed, as after an unclean shutdown; its broker repairs this
+    /// on startup.
     DamagedEnd = "damaged-end", false;
     /// A replica lacks records whose keys have later values. That is normal in a compacted topic, but the topic's
     /// policy is unknown.

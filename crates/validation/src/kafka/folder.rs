@@ -1,6 +1,9 @@
 //! The data folder of a broker.
 
+use crate::kafka::aside::Aside;
 use crate::kafka::checkpoint;
+use crate::kafka::finding::Finding;
+use crate::kafka::metadata::METADATA_LOG;
 use highwater_base::order::Order as _;
 use std::collections::HashMap;
 use std::fmt;
@@ -51,7 +54,12 @@ pub struct Folder {
     pub(super) cleaned: HashMap<String, i64>,
     /// For each log, the end of the flushed part; `None` if this file is missing.
     recovery_points: Option<HashMap<String, i64>>,
+    /// Whether the broker flushed all logs and stopped. It does not check them when it starts.
+    is_shut_down: bool,
     partitions: Vec<PartitionName>,
+    pub(super) set_aside: Vec<Aside>,
+    /// The findings about its checkpoints.
+    pub(super) findings: Vec<Finding>,
 }
 
 /// The reason why a folder is not a broker's, or cannot be compared with others.
@@ -80,8 +88,10 @@ impl Folder {
         let entries = entries.map_err(|error| bad(path.to_owned(), error.to_string()))?;
         let folders = entries.iter().filter(|entry| entry.path().is_dir());
         let names = folders.filter_map(|entry| entry.file_name().into_string().ok());
+        let mut names: Vec<_> = names.collect();
+        names.order();
         let mut partitions: Vec<_> =
-            names.filter_map(|name| PartitionName::of_folder(&name)).collect();
+            names.iter().filter_map(|name| PartitionName::of_folder(name)).collect();
         partitions.order();
         let meta = std::fs::read_to_string(path.join("meta.properties")).ok();
         if meta.is_none() && partitions.is_empty() {
@@ -97,8 +107,10 @@ impl Folder {
                 .find(|(key, _)| key.trim() == name)
                 .map(|(_, value)| value.trim().to_owned())
         };
-        let offsets = |name: &str| {
+        let mut findings = Vec::new();
+        let mut offsets = |name: &str| {
             let file = path.join(name);
+            findings.extend(checkpoint::zeroed(&file));
             checkpoint::offsets(&file).map_err(|reason| bad(file, reason))
         };
         Ok(Self {
@@ -114,15 +126,26 @@ impl Folder {
                 .exists()
                 .then(|| offsets(RECOVERY_POINTS))
                 .transpose()?,
+            is_shut_down: path.join(".kafka_cleanshutdown").exists(),
             partitions,
+            set_aside: names.iter().filter_map(|name| Aside::of_folder(path, name)).collect(),
+            findings,
         })
     }
 
     /// The offset from which the broker reads the log again after a crash, to truncate it where it is damaged. `None`
     /// if unknown.
     pub(super) fn recovery_point(&self, partition: &str) -> Option<i64> {
+        if self.is_whole(partition) {
+            return Some(i64::MAX);
+        }
         let points = self.recovery_points.as_ref()?;
         Some(points.get(partition).copied().unwrap_or_default())
+    }
+
+    /// Whether the broker takes the log to be whole when it starts. It always checks the controller's log.
+    pub(super) fn is_whole(&self, partition: &str) -> bool {
+        self.is_shut_down && partition != METADATA_LOG
     }
 
     /// The reason why these folders cannot be compared, if there is one: they belong to several clusters, or two are

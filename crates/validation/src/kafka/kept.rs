@@ -52,7 +52,7 @@ pub(super) fn check(
 }
 
 /// Formats a range of offsets; `to` is exclusive.
-fn offsets(from: i64, to: i64) -> String {
+pub(super) fn offsets(from: i64, to: i64) -> String {
     if to - from == 1 { format!("offset {from}") } else { format!("offsets {from} to {}", to - 1) }
 }
 
@@ -77,8 +77,11 @@ fn last_leader_lacks(
 /// Detects a new leader that lacks committed records of an earlier epoch. It has not written anything in its own epoch
 /// yet, so the logs do not contradict each other. But other replicas will truncate their logs when they follow it.
 pub(super) fn given_up(replicas: &[Replica<'_>]) -> Option<Finding> {
+    let latest = replicas.iter().filter_map(|replica| replica.latest_epoch).max()?;
     replicas.iter().map(|replica| &replica.report).find_map(|leader| {
-        let (epoch, start) = *leader.epoch_file.last().filter(|(_, start)| *start == leader.end)?;
+        // Nobody follows a leader that has been replaced.
+        let is_new = |(epoch, start): &&(i32, i64)| *epoch == latest && *start == leader.end;
+        let (epoch, start) = *leader.epoch_file.last().filter(is_new)?;
         let has_more = |other: &&ReplicaReport| {
             other.committed().unwrap_or_default().min(other.end) > start
                 && other.log_start <= start

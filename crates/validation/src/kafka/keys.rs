@@ -15,10 +15,22 @@ pub(super) struct Keys {
     pub(super) latest_ms: i64,
     latest: HashMap<u64, i64>,
     tombstones: HashMap<u64, i64>,
-    /// For each producer, the first and last offsets of its aborted transactions.
-    aborted: HashMap<i64, Vec<(i64, i64)>>,
+    /// For each producer, its transactions that have records here, in order.
+    transactions: HashMap<i64, Vec<Transaction>>,
+    /// For each producer, the offset of its last marker.
+    markers: HashMap<i64, i64>,
     /// Ranges of offsets with unreadable records, ends exclusive.
     unknown: Vec<(i64, i64)>,
+}
+
+/// A transaction, as a `read_committed` consumer of this log sees it: the producer's next marker ends it.
+#[derive(Clone, Copy)]
+pub(super) struct Transaction {
+    /// The offset of its first record.
+    pub(super) first: i64,
+    /// The offset of its marker; `None` while it is open.
+    pub(super) marker: Option<i64>,
+    pub(super) is_aborted: bool,
 }
 
 impl Keys {
@@ -47,22 +59,31 @@ impl Keys {
             if std::mem::take(&mut is_damaged) {
                 keys.unknown.push((keys.end, batch.base_offset));
             }
-            keys.end = batch.last_offset + 1;
+            keys.end = batch.last_offset.saturating_add(1);
             keys.latest_ms = keys.latest_ms.max(batch.max_timestamp_ms);
             let Some(records) = records(&batch, &bytes) else {
                 keys.unknown.push((batch.base_offset, keys.end));
                 continue;
             };
+            // The cleaner leaves the last batch of a producer, without its records.
+            let (Some(first), Some(last)) = (records.first(), records.last()) else { continue };
             if batch.is_control() {
-                let ended = open.remove(&batch.producer).unwrap_or_default();
-                let is_abort = records.last().is_some_and(|record| record.is_abort);
-                if let (true, Some(first)) = (is_abort, ended.first()) {
-                    let range = (first.offset, batch.last_offset);
-                    keys.aborted.entry(batch.producer).or_default().push(range);
-                } else {
+                keys.markers.insert(batch.producer, batch.last_offset);
+                let Some(ended) = open.remove(&batch.producer) else { continue };
+                let transactions = keys.transactions.entry(batch.producer).or_default();
+                if let Some(transaction) = transactions.last_mut() {
+                    transaction.marker = Some(batch.last_offset);
+                    transaction.is_aborted = last.is_abort;
+                }
+                if !last.is_abort {
                     keys.take(&ended);
                 }
             } else if batch.is_transactional() {
+                if !open.contains_key(&batch.producer) {
+                    let begun =
+                        Transaction { first: first.offset, marker: None, is_aborted: false };
+                    keys.transactions.entry(batch.producer).or_default().push(begun);
+                }
                 open.entry(batch.producer).or_default().extend(records);
             } else {
                 keys.take(&records);
@@ -95,10 +116,16 @@ impl Keys {
         self.tombstones.get(&key).is_some_and(|last| *last > offset)
     }
 
-    /// Whether the producer's transaction at this offset was aborted.
-    pub(super) fn is_aborted(&self, producer: i64, offset: i64) -> bool {
-        let mut ranges = self.aborted.get(&producer).into_iter().flatten();
-        ranges.any(|(from, through)| (*from..=*through).contains(&offset))
+    /// The producer's transaction that spans this offset.
+    pub(super) fn transaction(&self, producer: i64, offset: i64) -> Option<Transaction> {
+        let all = self.transactions.get(&producer)?;
+        let last = all[..all.partition_point(|it| it.first <= offset)].last()?;
+        last.marker.is_none_or(|marker| offset <= marker).then_some(*last)
+    }
+
+    /// Whether the producer has a marker at or after this offset.
+    pub(super) fn has_marker_from(&self, producer: i64, offset: i64) -> bool {
+        self.markers.get(&producer).is_some_and(|last| *last >= offset)
     }
 
     /// Whether the record at this offset is unreadable.

@@ -41,12 +41,21 @@ struct Open {
 impl Log {
     /// Opens the log in a partition's folder.
     pub(super) fn open(folder: &Path, broker: &str) -> io::Result<Self> {
-        let mut segments = Vec::new();
-        for entry in std::fs::read_dir(folder)? {
-            let path = entry?.path();
-            if let Some(base) = base_offset(&path) {
-                segments.push((base, Arc::from(path)));
-            }
+        let paths = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+        let paths = paths.collect::<io::Result<Vec<_>>>()?;
+        let named = |suffix| {
+            paths
+                .iter()
+                .filter_map(move |path| Some((base_offset(path, suffix)?, Arc::from(&**path))))
+        };
+        let mut segments: Vec<(i64, Arc<Path>)> = named(".log").collect();
+        // A broker that starts replaces segments by their cleaned `.swap` file, unless the cleaner had not finished
+        // an earlier file.
+        let unfinished = named(".log.cleaned").map(|(base, _)| base).min().unwrap_or(i64::MAX);
+        for (base, swap) in named(".log.swap").filter(|(base, _)| *base < unfinished) {
+            let last = last_batch_of(&swap)?.map_or(base, |batch| batch.last_offset);
+            segments.retain(|(replaced, _)| !(base..=last).contains(replaced));
+            segments.push((base, swap));
         }
         segments.order();
         Ok(Self {
@@ -113,23 +122,26 @@ impl Log {
 /// The last readable batch of a log, searched from the last segment backwards.
 pub(super) fn last_batch(folder: &Path) -> io::Result<Option<Batch>> {
     for (_, segment) in Log::open(folder, "")?.segments.iter().rev() {
-        let mut segment = Log::of_file(segment);
-        let mut last = None;
-        while let Read::Batch(batch, _) = segment.read()?
-            && batch.is_intact
-        {
-            last = Some(batch);
-        }
-        if last.is_some() {
-            return Ok(last);
+        if let Some(last) = last_batch_of(segment)? {
+            return Ok(Some(last));
         }
     }
     Ok(None)
 }
 
-/// The first offset of a segment, from its file name: twenty digits and `.log`.
-fn base_offset(path: &Path) -> Option<i64> {
-    let is_log = path.extension().is_some_and(|extension| extension == "log");
-    let name = path.file_stem()?.to_str()?;
-    (is_log && name.len() == 20).then(|| name.parse().ok()).flatten()
+fn last_batch_of(segment: &Path) -> io::Result<Option<Batch>> {
+    let mut segment = Log::of_file(segment);
+    let mut last = None;
+    while let Read::Batch(batch, _) = segment.read()?
+        && batch.is_intact
+    {
+        last = Some(batch);
+    }
+    Ok(last)
+}
+
+/// The first offset of a segment, from its file name: twenty digits and this suffix.
+fn base_offset(path: &Path, suffix: &str) -> Option<i64> {
+    let name = path.file_name()?.to_str()?.strip_suffix(suffix)?;
+    (name.len() == 20).then(|| name.parse().ok()).flatten()
 }

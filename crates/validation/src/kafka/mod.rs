@@ -6,6 +6,7 @@
 
 mod agreement;
 mod align;
+mod aside;
 mod base64;
 mod batch;
 mod checkpoint;
@@ -13,6 +14,7 @@ mod codec;
 mod compacted;
 mod finding;
 mod folder;
+mod holes;
 mod kept;
 mod keys;
 mod log;
@@ -72,6 +74,12 @@ pub fn validate(folders: &[Folder], filter: &Filter, on_bytes: &(dyn Fn(u64) + S
     });
     let mut report = Report::default();
     report.partitions = names.into_iter().zip(partitions).collect();
+    findings.extend(folders.iter().flat_map(|folder| &folder.findings).cloned());
+    let set_aside = folders.iter().flat_map(|folder| &folder.set_aside);
+    for aside in set_aside.filter(|aside| filter.allows(&aside.partition)) {
+        findings.extend(aside::only_copy(aside, folders, registry.as_ref()));
+        report.set_aside.push(aside.path.clone());
+    }
     if let Some(mut registry) = registry {
         findings.extend(kept::absent(folders, &registry, |name| filter.allows(name)));
         registry.lives.retain(|name, _| filter.allows_name(name));

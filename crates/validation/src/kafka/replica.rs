@@ -5,7 +5,8 @@ use crate::kafka::batch::Batch;
 use crate::kafka::checkpoint;
 use crate::kafka::finding::{Finding, Kind, Place};
 use crate::kafka::folder::{Folder, PartitionName};
-use crate::kafka::log::{Log, Read};
+use crate::kafka::holes::Hole;
+use crate::kafka::log::{Log, Read, last_batch};
 use crate::kafka::metadata::{METADATA_LOG, snapshots};
 use crate::kafka::report::ReplicaReport;
 use std::path::{Path, PathBuf};
@@ -18,6 +19,10 @@ pub(super) struct Replica<'f> {
     /// Whether there is a log, even an empty one.
     pub(super) has_log: bool,
     pub(super) report: ReplicaReport,
+    /// The last epoch in which the broker is known to have led, or to have followed a leader.
+    pub(super) latest_epoch: Option<i32>,
+    /// The first missing committed offsets: between two segments if there are such, else within one.
+    pub(super) hole: Option<Hole>,
     /// The next batch to compare.
     head: Option<Entry>,
     log: Option<Log>,
@@ -26,6 +31,8 @@ pub(super) struct Replica<'f> {
     committed: i64,
     /// The offset from which the broker reads its log again on startup, to truncate it where it is damaged.
     recovery_point: Option<i64>,
+    /// Whether the broker takes the log to be whole when it starts.
+    is_whole: bool,
     /// Damage that is not yet followed by valid data.
     damage: Vec<Damage>,
     /// Ranges of damaged offsets that are followed by valid data, ends exclusive.
@@ -62,6 +69,11 @@ impl<'f> Replica<'f> {
             Ok(epochs) => report.epoch_file = epochs,
             Err(why) => report.find(Kind::Unreadable, format!("{}: {why}", file.display())),
         }
+        if let Some(finding) = checkpoint::zeroed(&file) {
+            report.note(finding);
+        }
+        let latest_epoch = report.epoch_file.last().map(|(epoch, _)| *epoch);
+        let latest_epoch = latest_epoch.or_else(|| last_batch(&path).ok()??.leader_epoch);
         let log = match Log::open(&path, &report.broker) {
             Ok(log) => Some(log),
             Err(error) => {
@@ -84,11 +96,14 @@ impl<'f> Replica<'f> {
             node: folder.node,
             has_log,
             report,
+            latest_epoch,
+            hole: None,
             head: None,
             log,
             last_epoch: None,
             committed: 0,
             recovery_point: folder.recovery_point(&name),
+            is_whole: folder.is_whole(&name),
             damage: Vec::new(),
             damaged: Vec::new(),
             on_bytes,
@@ -121,7 +136,8 @@ impl<'f> Replica<'f> {
             let last = report.end - 1;
             found.push(at(Kind::OffsetOrder, format!("offset {offset} comes after {last}")));
         }
-        if let Some(epoch) = batch.leader_epoch.filter(|epoch| *epoch >= 0) {
+        // No checksum covers the epoch. -1 stands for none.
+        if let Some(epoch) = batch.leader_epoch.filter(|epoch| *epoch != -1) {
             if let Some(last) = last_epoch.filter(|last| epoch < *last) {
                 let words = format!("epoch {epoch} at offset {offset} comes after epoch {last}");
                 found.push(at(Kind::EpochOrder, words));
@@ -147,6 +163,15 @@ impl<'f> Replica<'f> {
             report.note(finding);
         }
         report.end = report.end.max(batch.last_offset.saturating_add(1));
+    }
+
+    /// Notes that the log continues at this offset. Damage has been reported as such.
+    fn continues_at(&mut self, to: i64, is_between_segments: bool) {
+        let from = self.report.end.max(self.report.log_start);
+        let is_first = self.hole.is_none_or(|it| is_between_segments && !it.is_between_segments);
+        if is_first && from < to.min(self.committed) && self.damage.is_empty() {
+            self.hole = Some(Hole { from, to: to.min(self.committed), is_between_segments });
+        }
     }
 
     fn count(&mut self, batch: &Batch) {
@@ -190,13 +215,17 @@ impl<'f> Replica<'f> {
             return;
         }
         if self.damage.is_empty() {
+            self.continues_at(last_segment.unwrap_or_default(), true);
             self.report.end = self.report.end.max(last_segment.unwrap_or_default());
         }
         for Damage { offset, words, place } in std::mem::take(&mut self.damage) {
-            let broker = &self.report.broker;
-            let words =
-                format!("{broker}: {words}: the broker truncates its log there when it starts");
-            self.report.note(Finding::new(Kind::DamagedEnd, words).at(offset, [place]));
+            let (kind, what_follows) = if self.recovery_point.is_some_and(|it| offset < it) {
+                (Kind::Checksum, ", although it was flushed: the broker does not repair this")
+            } else {
+                (Kind::DamagedEnd, ": the broker truncates its log there when it starts")
+            };
+            let words = format!("{}: {words}{what_follows}", self.report.broker);
+            self.report.note(Finding::new(kind, words).at(offset, [place]));
         }
         self.check_end();
     }
@@ -206,12 +235,19 @@ impl<'f> Replica<'f> {
         let ReplicaReport { broker, end, log_start, high_watermark, .. } = self.report.clone();
         let Some(high_watermark) = high_watermark else { return };
         self.report.test(Kind::HighWatermark);
-        if high_watermark > end {
+        if high_watermark > end && !self.report.found.contains_key(&Kind::Checksum) {
+            let (kind, why) = if self.is_whole {
+                (
+                    Kind::CommittedBatches,
+                    "after a clean shutdown, the broker may lead without the rest",
+                )
+            } else {
+                (Kind::HighWatermark, "it lost its tail, as in a power cut")
+            };
             let words = format!(
-                "{broker}: the high watermark is {high_watermark}, but the log ends at {end}: it lost its tail, as \
-                 in a power cut"
+                "{broker}: the high watermark is {high_watermark}, but the log ends at {end}: {why}"
             );
-            self.report.find(Kind::HighWatermark, words);
+            self.report.find(kind, words);
         }
         self.report.test(Kind::LogStart);
         if log_start > high_watermark {
@@ -236,6 +272,10 @@ impl Side for Replica<'_> {
             match log.read() {
                 Ok(Read::Batch(batch, place)) => {
                     if batch.is_intact {
+                        // In formats without epochs, a compressed batch has the offset of its last record.
+                        if batch.leader_epoch.is_some() {
+                            self.continues_at(batch.base_offset, place.byte == 0);
+                        }
                         self.settle_damage(batch.base_offset);
                         self.check(&batch, &place);
                         self.count(&batch);
@@ -243,7 +283,8 @@ impl Side for Replica<'_> {
                         return;
                     }
                     self.count(&batch);
-                    let offset = batch.base_offset;
+                    // No checksum covers a batch's offset, so it may be damaged too.
+                    let offset = batch.base_offset.max(self.report.end);
                     let words = format!("the batch at offset {offset} does not match its checksum");
                     self.note_damage(offset, words, place);
                 }
@@ -265,6 +306,10 @@ impl Side for Replica<'_> {
         &self.report
     }
 
+    fn latest_epoch(&self) -> Option<i32> {
+        self.latest_epoch
+    }
+
     fn may_lack(&self, entry: &Entry) -> bool {
         self.damaged.iter().any(|(from, to)| *from <= entry.last && entry.offset < *to)
     }
@@ -276,7 +321,8 @@ fn snapshot(name: &str, path: &Path) -> Option<i64> {
     snapshots.last().map(|snapshot| snapshot.end)
 }
 
-fn topic_id(folder: &Path) -> Option<String> {
+/// The id of the topic in a partition's folder.
+pub(super) fn topic_id(folder: &Path) -> Option<String> {
     let text = std::fs::read_to_string(folder.join("partition.metadata")).ok()?;
     let line = text.lines().find_map(|line| line.strip_prefix("topic_id:"))?;
     Some(line.trim().to_owned())

@@ -5,6 +5,7 @@ use crate::kafka::folder::PartitionName;
 use crate::kafka::metadata::{Life, Registry};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// The result for one replica.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -69,6 +70,8 @@ pub struct Report {
     /// The findings in the controller's log.
     pub findings: Vec<Finding>,
     tested: BTreeMap<Kind, u64>,
+    /// The folders that brokers have set aside, which are not compared.
+    pub(super) set_aside: Vec<PathBuf>,
 }
 
 impl ReplicaReport {
@@ -79,8 +82,8 @@ impl ReplicaReport {
 
     /// The leader epoch at this offset, according to the broker's epoch file.
     pub(super) fn epoch_at(&self, offset: i64) -> Option<i32> {
-        let epoch = self.epoch_file.iter().rev().find(|(_, start)| *start <= offset);
-        epoch.map(|(epoch, _)| *epoch)
+        let begun = self.epoch_file.partition_point(|(_, start)| *start <= offset);
+        self.epoch_file[..begun].last().map(|(epoch, _)| *epoch)
     }
 
     pub(super) fn find(&mut self, kind: Kind, words: String) {
@@ -226,6 +229,7 @@ impl Report {
             "tested": by_name(&self.tested()),
             "findings": self.findings.iter().map(Finding::to_json).collect::<Vec<_>>(),
             "partitions": partitions,
+            "set_aside": self.set_aside.iter().map(|path| path.display().to_string()).collect::<Vec<_>>(),
             "lives": self.lives.iter().map(|(name, life)| (name.clone(), life.to_json()))
                 .collect::<Map<_, _>>(),
         })

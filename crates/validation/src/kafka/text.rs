@@ -28,6 +28,14 @@ impl Report {
         for finding in &self.findings {
             text.push_str(&format!("{}\n\n", finding.to_text()));
         }
+        if let Some(first) = self.set_aside.first() {
+            let folders = counted(self.set_aside.len() as u64, "folder");
+            let first = first.display().to_string();
+            let first = first.escape_debug();
+            text.push_str(&format!(
+                "not compared: {folders} that brokers set aside, such as {first}\n"
+            ));
+        }
         let agreed: u64 = self.partitions.values().map(|partition| partition.agreed).sum();
         let (violations, notes): (Vec<_>, Vec<_>) =
             self.findings().partition(|(_, finding)| finding.kind.is_violation());

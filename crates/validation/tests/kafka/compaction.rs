@@ -29,7 +29,7 @@ fn set_policy(cluster: &Cluster, policy: &str) {
 fn a_record_may_be_missing_where_its_key_has_a_later_value() {
     let all = [keyed(0, "k", Some("a")), keyed(1, "k", Some("b")), keyed(2, "j", Some("c"))];
     let cluster = two(&all, &all[1..]);
-    assert_eq!(cluster.result(), ("clean", vec![Kind::Compacted]));
+    assert_eq!(cluster.result(), ("undecided", vec![Kind::Compacted]));
     set_policy(&cluster, "compact");
     assert_eq!(cluster.result(), ("clean", vec![]));
     set_policy(&cluster, "delete");
@@ -137,4 +137,40 @@ fn unreadable_records_are_compared_after_the_cleaned_part() {
     cluster.write(1, "cleaner-offset-checkpoint", "0\n1\norders 0 3\n");
     assert_eq!(cluster.found(), []);
     assert_eq!(cluster.report().partitions.values().next().unwrap().agreed, 2);
+}
+
+/// A record of the producer 7, in a transaction.
+fn in_transaction(offset: i64, key: &str) -> Vec<u8> {
+    let header = Header { attributes: 1 << 4, producer: 7, ..Header::new(offset, 0, 1) };
+    header.with(&record(0, Some(key.as_bytes()), Some(b"value")))
+}
+
+fn commit_marker(offset: i64) -> Vec<u8> {
+    let header = Header { attributes: 3 << 4, producer: 7, ..Header::new(offset, 0, 1) };
+    header.with(&record(0, Some(&[0, 0, 0, 1]), Some(&[0; 6])))
+}
+
+#[test]
+fn a_transaction_whose_marker_was_cleaned_before_a_follower_got_it_is_named() {
+    let (begun, later) = (in_transaction(1, "k"), keyed(3, "k", Some("later")));
+    let cleaned = [later.clone()];
+    let with_marker = [commit_marker(2), later.clone()];
+    let whole = [begun.clone(), commit_marker(2), later.clone()];
+    let unended = [begun, later];
+    let cases: [(&[_], &[_], _); 5] = [
+        (&cleaned, &whole, "clean"),
+        (&with_marker, &whole, "clean"),
+        // It is still open in both.
+        (&unended, &unended, "clean"),
+        (&cleaned, &unended, "violated"),
+        (&whole, &unended, "violated"),
+    ];
+    for (first, second, verdict) in cases {
+        let cluster = two(first, second);
+        set_policy(&cluster, "compact");
+        let text = cluster.report().to_text(false);
+        assert_eq!(cluster.result().0, verdict, "{text}");
+        let words = "node 2 lacks the marker of the transaction that producer 7 began at offset 1";
+        assert_eq!(text.contains(words), verdict == "violated", "{text}");
+    }
 }

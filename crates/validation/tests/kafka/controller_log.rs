@@ -148,11 +148,11 @@ fn the_copy_that_ends_last_is_read_with_its_snapshot() {
 }
 
 #[test]
-fn a_controllers_log_without_its_snapshot_is_a_note() {
+fn a_controllers_log_without_its_snapshot_is_undecided() {
     let cluster = Cluster::new(2);
     let change = Change { isr: Some(&[2]), leader: Some(2), ..CHANGE }.value();
     cluster.write_log_from(402, 1, CONTROLLER_LOG, &metadata::log_from(402, 1, &[change]));
-    assert_eq!(cluster.result(), ("clean", vec![Kind::NotRead]));
+    assert_eq!(cluster.result(), ("undecided", vec![Kind::NotRead]));
 }
 
 /// A broker's copy may lack its end; a controller's copy does not.

@@ -3,12 +3,16 @@
 mod cluster;
 mod compaction;
 mod controller_log;
+mod damage;
 mod disks;
 mod elections;
+mod from_the_model;
 mod lost_ends;
 mod metadata;
 mod page;
 mod real_clusters;
 mod records;
 mod replicas;
+mod seeds;
+mod set_aside;
 mod topic_ids;

@@ -58,7 +58,7 @@ fn a_compacted_topic_is_compared_record_by_record() {
     let report = validate(&folders("compacted").1, &Filter { topic, partition: None }, &|_| ());
     assert_eq!((report.verdict(), found(&report)), ("undecided", vec![Kind::DeletedOrLost]));
     let text = report.to_text(false);
-    assert!(text.contains("node 2 lacks the last values of 1 keys"), "{text}");
+    assert!(text.contains("node 2 lacks the last values of 1 key that"), "{text}");
 }
 
 fn result(name: &str) -> (&'static str, Vec<Kind>) {

@@ -138,3 +138,20 @@ fn a_file_is_no_data_folder() {
     let error = Folder::read(Path::new("Cargo.toml")).unwrap_err().to_string();
     assert!(error.starts_with("Cargo.toml: is a file, not the data folder of a broker"), "{error}");
 }
+
+#[test]
+fn the_latest_leader_wins_whatever_the_epoch_at_the_offset() {
+    // Broker 1 has led epoch 2 with a record of epoch 0. Broker 2 has led epoch 1 without it.
+    let cluster = Cluster::without_topics(2);
+    cluster.write_log(1, "orders-0", &[batch(0, 0, 1, b"a"), batch(1, 0, 1, b"b")]);
+    cluster.write(1, "orders-0/leader-epoch-checkpoint", "0\n2\n0 0\n2 2\n");
+    cluster.commit(1, 2);
+    cluster.write(2, "orders-0/leader-epoch-checkpoint", "0\n2\n0 0\n1 1\n");
+    cluster.write_log(2, "orders-0", &[batch(0, 0, 1, b"a")]);
+    assert_eq!(cluster.result(), ("clean", vec![]));
+    cluster.write_log(2, "orders-0", &[batch(0, 0, 1, b"a"), batch(1, 1, 1, b"c")]);
+    assert_eq!(cluster.result(), ("clean", vec![Kind::Divergence]));
+    cluster.commit(1, 1);
+    cluster.commit(2, 2);
+    assert_eq!(cluster.result(), ("violated", vec![Kind::CommittedBatches]));
+}

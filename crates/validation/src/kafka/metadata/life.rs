@@ -96,10 +96,13 @@ impl Life {
     }
 }
 
-/// Formats a time, as in `2026-01-01T12:00:00Z`.
+/// Formats a time, as in `2026-01-01T12:00:00Z`; as a number if it is before 1970 or after 9999.
 pub(crate) fn in_words(timestamp_ms: i64) -> String {
-    let since = Duration::from_millis(u64::try_from(timestamp_ms).unwrap_or_default());
-    UNIX_EPOCH
-        .checked_add(since)
-        .map_or_else(String::new, |time| humantime::format_rfc3339_seconds(time).to_string())
+    const YEAR_10000_MS: u64 = 253_402_300_800_000;
+    match u64::try_from(timestamp_ms) {
+        Ok(since) if since < YEAR_10000_MS => {
+            humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(since)).to_string()
+        }
+        _ => timestamp_ms.to_string(),
+    }
 }

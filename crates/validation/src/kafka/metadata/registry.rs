@@ -89,7 +89,7 @@ impl Registry {
                     return Ok(());
                 }
             };
-            end = batch.last_offset + 1;
+            end = batch.last_offset.saturating_add(1);
             if batch.is_control() || batch.last_offset < from {
                 continue;
             }
@@ -99,8 +99,12 @@ impl Registry {
             };
             for value in values(&records, batch.records) {
                 let record = value.and_then(|(offset, timestamp, value)| {
-                    let offset = batch.base_offset + offset;
-                    Some((offset, batch.timestamp_ms + timestamp, Record::read(value)?))
+                    let offset = batch.base_offset.checked_add(offset)?;
+                    Some((
+                        offset,
+                        batch.timestamp_ms.saturating_add(timestamp),
+                        Record::read(value)?,
+                    ))
                 });
                 match record {
                     Some((offset, time, record)) if offset >= from => {
@@ -319,6 +323,12 @@ impl Registry {
     /// The last leader, even if there is none at the end.
     pub(in crate::kafka) fn last_leader(&self, name: &PartitionName) -> Option<i32> {
         self.lives.get(&name.to_string())?.last_leader()
+    }
+
+    /// The last epoch in which a broker led a partition.
+    pub(in crate::kafka) fn last_led(&self, name: &PartitionName, node: i32) -> Option<i32> {
+        let mut moments = self.lives.get(&name.to_string())?.moments.iter().rev();
+        moments.find(|moment| moment.leader == Some(node)).map(|moment| moment.leader_epoch)
     }
 
     /// All partitions at the end of the log, each with the brokers of its replicas.
