@@ -1,6 +1,7 @@
 //! `play`: runs scenarios on a real system.
 
 mod generated;
+mod progress;
 
 use crate::lab::any::{AnyGuest, AnyScenario};
 use crate::lab::options::ModelArguments;
@@ -14,7 +15,7 @@ use crate::scenario::{ScenarioError, ScenarioFile};
 use crate::text::{shell_quoted, typed};
 use clap::{Arg, ArgMatches, Args};
 use generated::{GeneratedOptions, needless};
-use indicatif::{ProgressBar, ProgressStyle};
+use progress::Progress;
 use std::ffi::OsString;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -135,7 +136,7 @@ impl Play {
         if self.all_steps {
             return self.play_all_steps(guest, &scenario, &chosen, &folder);
         }
-        let progress = spinner();
+        let progress = Progress::start();
         let manner = Manner { answers: answers(&scenario), ..Manner::default() };
         let played = play_in(
             &manner,
@@ -146,10 +147,10 @@ impl Play {
                 folder: &folder,
                 limit: self.limit,
                 go_on: &|| !interrupt::is_requested(),
-                tell: &|words| progress.set_message(words.to_owned()),
+                tell: &|words| progress.tell(words),
             },
         );
-        progress.finish_and_clear();
+        progress.finish();
         self.show(&played.map_err(failed)?, &folder)
     }
 
@@ -235,17 +236,6 @@ impl Play {
             arguments.collect::<String>()
         )
     }
-}
-
-/// Shows progress on standard error.
-fn spinner() -> ProgressBar {
-    let progress = ProgressBar::new_spinner();
-    if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {msg}") {
-        progress.set_style(style);
-    }
-    progress.enable_steady_tick(Duration::from_millis(100));
-    progress.set_message("preparing the driver");
-    progress
 }
 
 /// The exit code and message of a run without a result.

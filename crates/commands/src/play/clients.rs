@@ -68,6 +68,8 @@ pub(super) struct Clients {
     reads: BTreeMap<u64, Option<Vec<(i64, String)>>>,
     /// The last read with an answer.
     last_read: Option<u64>,
+    /// The writes that had to be kept when the latest read began.
+    due: Vec<u64>,
     /// The first write that does not belong to the scenario.
     besides: Option<u64>,
 }
@@ -80,7 +82,15 @@ impl Clients {
 
     fn of(history: File, log: &str) -> Self {
         let (writes, reads) = (BTreeMap::new(), BTreeMap::new());
-        Self { history, log: log.into(), writes, reads, last_read: None, besides: None }
+        Self {
+            history,
+            log: log.into(),
+            writes,
+            reads,
+            last_read: None,
+            due: Vec::new(),
+            besides: None,
+        }
     }
 
     /// Clients of another log, recorded in the same history.
@@ -99,6 +109,7 @@ impl Clients {
             Action::Read { read, .. } => {
                 self.tell(&format!("reader {read}"), "invoke", "poll", &Value::Null)?;
                 self.reads.insert(*read, None);
+                self.due = self.promises().map(|(number, _)| number).collect();
             }
             _ => {}
         }
@@ -202,6 +213,13 @@ impl Clients {
         let accepted = self.writes.values().filter(|it| it.accepted == Some(true));
         let by_leader = accepted.filter(|write| write.ack == Ack::Leader);
         by_leader.filter(|write| !read.iter().any(|(_, there)| *there == write.value)).count()
+    }
+
+    /// Whether the latest read lacks a record that all in-sync replicas had acknowledged before the read began.
+    pub(super) fn misses_promise(&self) -> bool {
+        let Some(Some(read)) = self.reads.values().last() else { return false };
+        let there: BTreeSet<_> = read.iter().map(|(_, value)| value).collect();
+        self.due.iter().any(|write| !there.contains(&self.writes[write].value))
     }
 
     /// Describes records that were acknowledged or read, and are missing in the last read.

@@ -27,6 +27,10 @@ pub(super) fn judge(
     played.findings =
         told.wrong.iter().map(|it| format!("{}: {}", it.what.name(), it.words)).collect();
     played.findings.extend(on_disk);
+    // A history alone does not say that its last read is complete. This one is, because it has the last write.
+    if played.findings.is_empty() && played.is_served && clients.misses_promise() {
+        played.findings.extend(clients.lost());
+    }
     if let Course::Wrong(why) = &played.way {
         played.findings.push(why.clone());
     }

@@ -40,7 +40,7 @@ impl Logs {
     ) -> io::Result<Vec<Value>> {
         self.each(is_meant, |clients| {
             let write = clients.next().0;
-            Action::Write { write, value: format!("v{write}"), ack, node: None }
+            Action::Write { write, value: format!("background-{write}"), ack, node: None }
         })
     }
 

@@ -59,6 +59,9 @@ impl Manner {
                 Course::Differs(why) | Course::Refused(why) => {
                     format!("{kept}; the system differs from the model at step {differs}: {why}")
                 }
+                Course::NotForced(why) => {
+                    format!("{kept}, but the scenario could not be forced: {why}")
+                }
                 _ => format!("every step was done, and {kept}"),
             };
         }

@@ -5,7 +5,7 @@ use crate::guest::Guest;
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
-use crate::lab::play::{Chosen, Play, failed, spinner};
+use crate::lab::play::{Chosen, Play, Progress, failed};
 use crate::lab::search::DrawnOptions;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::play::{Found, Hunt, Hunted, Trouble};
@@ -133,7 +133,7 @@ impl Play {
         folder: &Path,
         work: impl FnOnce(Hunt<'_>) -> Result<T, Trouble>,
     ) -> Result<T, Failed> {
-        let progress = spinner();
+        let progress = Progress::start();
         let done = work(Hunt {
             guest,
             model,
@@ -147,9 +147,9 @@ impl Play {
             may_begin: &|_| true,
             shrink_for: self.generated.shrink_for,
             go_on: &|| !interrupt::is_requested(),
-            tell: &|words| progress.set_message(words.to_owned()),
+            tell: &|words| progress.tell(words),
         });
-        progress.finish_and_clear();
+        progress.finish();
         done.map_err(failed)
     }
 

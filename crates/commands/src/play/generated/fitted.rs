@@ -71,6 +71,26 @@ impl Fitter<'_> {
         is_worth_it.then_some(fitted)
     }
 
+    /// A scenario as it is.
+    ///
+    /// # Errors
+    /// The reason why the driver cannot play it.
+    pub(super) fn whole(&self, scenario: &Scenario<AnyModel>) -> Result<Fitted, String> {
+        let plan = self.guest.plan(scenario).map_err(|Unplayable { operation, why }| {
+            format!("operation {operation} cannot be played: {why}")
+        })?;
+        let plan = without_holds(plan);
+        let is_lacked = |name: &String| self.steps.as_ref().is_some_and(|it| !it.contains(name));
+        for Stage { actions, words, .. } in &plan.stages {
+            if let Some(step) = actions.iter().map(Action::name).find(is_lacked) {
+                return Err(format!(
+                    "the driver has no step `{step}`, which is needed for: {words}"
+                ));
+            }
+        }
+        Ok(Fitted { scenario: scenario.clone(), plan })
+    }
+
     /// Removes or simplifies operations until all are possible.
     fn playable(&self, mut scenario: Scenario<AnyModel>) -> Option<Fitted> {
         loop {

@@ -200,18 +200,21 @@ impl Hunt<'_> {
         ))
     }
 
-    /// Plays all steps of a scenario that the driver supports.
+    /// Plays all steps of a scenario. With steps that are left out, it is adapted like a generated one.
     ///
     /// # Errors
-    /// If the driver fails or cannot be started, or supports no step.
+    /// If the driver fails or cannot be started, or lacks a step.
     pub fn again(&self, scenario: &Scenario<AnyModel>) -> Result<Played, Trouble> {
         Stage::new(self).with(self, |player| {
             let (_, steps) = player.greet()?;
             let (guest, left_out) = (self.guest, self.left_out);
             let fitter = Fitter { guest, steps, left_out, down_max: None };
-            let fitted = fitter.fit(scenario);
-            let nothing = "the driver supports no step of this scenario";
-            let fitted = fitted.ok_or_else(|| Trouble::NotStarted(nothing.into()))?;
+            let fitted = if left_out.is_empty() {
+                fitter.whole(scenario).map_err(Trouble::Failed)?
+            } else {
+                let nothing = "the driver supports no step of this scenario";
+                fitter.fit(scenario).ok_or_else(|| Trouble::NotStarted(nothing.into()))?
+            };
             Ok(player.play(&fitted, "")?.played)
         })
     }

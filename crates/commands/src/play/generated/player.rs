@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 const LOGS_MAX: u64 = 50;
 /// The folder of the current run.
 const RUN: &str = "run";
-/// The folder of the last run in which clients lost something.
+/// The folder of the reported run, in which clients lost something.
 const EVIDENCE: &str = "violated";
 
 /// The result of a run.
@@ -105,13 +105,31 @@ impl<'p> Player<'p> {
 
     /// Plays a scenario to its last step, and keeps the files of a violation.
     pub(super) fn play(&mut self, fitted: &Fitted, what: &str) -> Result<Done, Trouble> {
+        self.play_keeping(fitted, what, Some(&self.hunt.folder.join(EVIDENCE)))
+    }
+
+    /// Whether a scenario fails again. The files of the run that is reported stay.
+    pub(super) fn fails_again(&mut self, fitted: &Fitted, what: &str) -> Result<bool, Trouble> {
+        Ok(self.play_keeping(fitted, what, None)?.played.verdict == Verdict::Violated)
+    }
+
+    fn play_keeping(
+        &mut self,
+        fitted: &Fitted,
+        what: &str,
+        evidence: Option<&Path>,
+    ) -> Result<Done, Trouble> {
         what.clone_into(&mut self.what.borrow_mut());
         self.runs += 1;
-        if self.can_keep { self.play_on(&fitted.plan) } else { self.play_alone(fitted) }
+        if self.can_keep {
+            self.play_on(&fitted.plan, evidence)
+        } else {
+            self.play_alone(fitted, evidence)
+        }
     }
 
     /// Plays with a new system.
-    fn play_alone(&self, fitted: &Fitted) -> Result<Done, Trouble> {
+    fn play_alone(&self, fitted: &Fitted, evidence: Option<&Path>) -> Result<Done, Trouble> {
         let folder = self.empty_folder()?;
         let manner = Manner { answers: answers(&fitted.scenario), ..self.manner.clone() };
         let mut played = Played::default();
@@ -120,11 +138,10 @@ impl<'p> Player<'p> {
         let (plan, folder, tell) = (&fitted.plan, &*folder, self.tell);
         let request = Request { plan, violated: None, driver, folder, limit, go_on, tell };
         conduct(&manner, request, &mut played)?;
-        if played.verdict == Verdict::Violated {
-            let evidence = self.hunt.folder.join(EVIDENCE);
-            remove(&evidence)
-                .and_then(|()| fs::rename(folder, &evidence))
-                .map_err(|error| unwritable(&evidence, &error))?;
+        if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
+            remove(evidence)
+                .and_then(|()| fs::rename(folder, evidence))
+                .map_err(|error| unwritable(evidence, &error))?;
             let moved = |file: &PathBuf| Some(evidence.join(file.strip_prefix(folder).ok()?));
             for file in &mut played.folders {
                 *file = moved(file).unwrap_or_else(|| file.clone());
@@ -135,7 +152,7 @@ impl<'p> Player<'p> {
     }
 
     /// Plays with the existing system if it is still usable, on as many logs as it supports.
-    fn play_on(&mut self, plan: &Plan) -> Result<Done, Trouble> {
+    fn play_on(&mut self, plan: &Plan, evidence: Option<&Path>) -> Result<Done, Trouble> {
         let is_usable = |kept: &Kept<'_>| {
             kept.is_served
                 && kept.nodes == plan.nodes
@@ -164,14 +181,15 @@ impl<'p> Player<'p> {
         self.manner.judge(&mut played, Told::default(), |played| {
             judge(played, &system.clients, &history, None);
         });
-        if played.verdict == Verdict::Violated {
+        if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
             let lost = system.clients.lost().or_else(|| system.others.lost());
             played.reason = lost.unwrap_or(played.reason);
-            let evidence = self.hunt.folder.join(EVIDENCE);
-            remove(&evidence)
-                .and_then(|()| fs::create_dir(&evidence))
+            let driver_log = self.hunt.folder.join(RUN).join("driver.log");
+            remove(evidence)
+                .and_then(|()| fs::create_dir(evidence))
                 .and_then(|()| fs::copy(&history, evidence.join("history.jsonl")))
-                .map_err(|error| unwritable(&evidence, &error))?;
+                .and_then(|_| fs::copy(driver_log, evidence.join("driver.log")))
+                .map_err(|error| unwritable(evidence, &error))?;
         }
         fs::remove_file(&history).map_err(|error| unwritable(&history, &error))?;
         let acknowledged = system.clients.accepted().len() + system.others.accepted();

@@ -48,8 +48,8 @@ impl Hunt<'_> {
         let mut repeated = (0, 0);
         while repeated.1 < REPEATS && may_shrink() {
             let what = format!("again, {} of {REPEATS}: ", repeated.1 + 1);
-            let Ok(again) = player.play(&first, &what) else { break };
-            repeated.0 += u32::from(again.played.verdict == Verdict::Violated);
+            let Ok(fails) = player.fails_again(&first, &what) else { break };
+            repeated.0 += u32::from(fails);
             repeated.1 += 1;
         }
         let attempts = if repeated.0 == repeated.1 { 1 } else { REPEATS };
