@@ -566,3 +566,43 @@ fn logs_of_ten_raft_nodes_are_found_among_what_raft_can_do() {
         }
     }
 }
+
+/// Checks these lines after a header, against a model.
+fn against(model: &str, lines: &[String], code: i32) -> Assert {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("trace.jsonl");
+    let header = r#"{"format": "highwater-trace/1", "nodes": ["a", "b", "c"], "min_insync_replicas": 2, "leader": "a", "epoch": 1}"#;
+    std::fs::write(&file, format!("{header}\n{}\n", lines.join("\n"))).unwrap();
+    highwater(&["validate", "trace", file.to_str().unwrap(), "--against", model], code)
+}
+
+#[test]
+fn writes_may_have_any_numbers() {
+    for numbers in [[0, 1], [1, 2], [9, 4]] {
+        let write = |(write, offset): (u32, u32)| {
+            let record = format!(r#""key": "k", "value": "v{offset}", "write": {write}"#);
+            let append = |node| {
+                format!(
+                    r#"{{"event": "append", "node": "{node}", "offset": {offset}, "epoch": 1, {record}}}"#
+                )
+            };
+            [
+                format!(r#"{{"event": "write", "ack": "ALL_ISR", {record}}}"#),
+                append("a"),
+                append("b"),
+                append("c"),
+                format!(r#"{{"event": "hw", "node": "a", "end": {}}}"#, offset + 1),
+                format!(r#"{{"event": "ack", "write": {write}, "accepted": true}}"#),
+            ]
+        };
+        let lines: Vec<_> = numbers.into_iter().zip(0..).flat_map(write).collect();
+        against("isr", &lines, 0).stdout(contains("allows this trace"));
+    }
+}
+
+#[test]
+fn a_huge_offset_allocates_nothing() {
+    let line =
+        r#"{"event": "append", "node": "a", "offset": 4294967295, "epoch": 1, "value": "x"}"#;
+    against("isr", &[line.into()], 1).stdout(contains("DOES NOT FIT"));
+}

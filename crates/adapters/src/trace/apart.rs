@@ -11,6 +11,7 @@
 use crate::trace::comparable::{ComparableLine, Pairs};
 use crate::trace::line::Line;
 use crate::trace::position::{Miss, Position};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// From the first unexplained line on, only this many lines are checked for progress.
@@ -40,7 +41,8 @@ enum Kind {
 /// The epochs of a node's log, and its last election.
 #[derive(Clone, Default)]
 struct Epochs {
-    log: Vec<u32>,
+    /// By offset, which may be any number in a trace.
+    log: BTreeMap<u32, u32>,
     /// The epoch in which the node was last elected.
     elected: Option<u32>,
 }
@@ -58,17 +60,17 @@ impl Lanes {
             let epochs = &mut logs[lane];
             let kind = match &said.line {
                 Line::Append { offset, epoch, .. } => {
-                    epochs.log.resize(*offset as usize, 0);
-                    epochs.log.push(*epoch);
+                    epochs.log.split_off(offset);
+                    epochs.log.insert(*offset, *epoch);
                     Kind::Log
                 }
                 Line::Truncate { end, .. } => {
-                    epochs.log.truncate(*end as usize);
+                    epochs.log.split_off(end);
                     Kind::Log
                 }
                 Line::Sync { .. } => Kind::Log,
                 Line::Hw { end, .. } => {
-                    let last = end.checked_sub(1).and_then(|last| epochs.log.get(last as usize));
+                    let last = end.checked_sub(1).and_then(|last| epochs.log.get(&last));
                     let leads = epochs.elected == Some(latest);
                     let is_own = last.copied() == epochs.elected;
                     if leads && !is_own { Kind::Decided(*end) } else { Kind::Known(*end) }
