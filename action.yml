@@ -11,7 +11,7 @@ inputs:
     description: Pass if nothing is violated but not all was checked, as when --for has ended an exploration
     default: "false"
   artifact:
-    description: The name under which findings are kept
+    description: The name under which findings are kept; each use in a run needs its own
     default: highwater-findings
 
 outputs:

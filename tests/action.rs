@@ -5,14 +5,20 @@
 use crate::command::limited;
 use assert_cmd::cargo::cargo_bin;
 use std::{env, fs, iter};
+use tempfile::TempDir;
 
 /// Runs the script as GitHub does. Returns the exit code, the outputs and the summary.
 fn run(arguments: &str, accept_undecided: bool) -> (i32, String, String) {
-    let folder = tempfile::tempdir().unwrap();
+    run_in(&tempfile::tempdir().unwrap(), arguments, accept_undecided)
+}
+
+/// The same as a step of a job with this temporary folder.
+fn run_in(folder: &TempDir, arguments: &str, accept_undecided: bool) -> (i32, String, String) {
     let highwater = cargo_bin("highwater").parent().unwrap().to_owned();
     let path = env::var_os("PATH").unwrap_or_default();
     let path = env::join_paths(iter::once(highwater).chain(env::split_paths(&path))).unwrap();
     let [outputs, summary] = ["outputs", "summary"].map(|name| folder.path().join(name));
+    fs::write(&summary, "").unwrap();
     let mut bash = limited("bash");
     bash.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/.ci/action-run"))
         .current_dir(env!("CARGO_MANIFEST_DIR"))
@@ -55,4 +61,16 @@ fn an_error_is_in_the_summary() {
     let (code, outputs, summary) = run("search --model rfat", true);
     assert!(code == 2 && outputs.starts_with("verdict=\n"), "{code} {outputs}");
     assert!(summary.contains("unknown model \"rfat\"; did you mean raft?"), "{summary}");
+}
+
+#[test]
+fn each_step_shows_its_own_findings_wherever_they_are_saved() {
+    let job = tempfile::tempdir().unwrap();
+    for out in [String::new(), format!("--out {}", job.path().join("mine").display())] {
+        let (code, _, summary) = run_in(&job, &format!("search --sequences 500 {out}"), false);
+        assert!(code == 1 && summary.contains("\nsequenceDiagram\n"), "{code} {summary}");
+        let clean = format!("search --variant hardened --sequences 500 {out}");
+        let (code, _, summary) = run_in(&job, &clean, true);
+        assert!(code == 0 && !summary.contains("sequenceDiagram"), "{code} {summary}");
+    }
 }
