@@ -28,7 +28,7 @@ impl Hosts {
     /// `bind`.
     pub fn read(process: usize, file: &Path, bind: Option<SocketAddr>) -> Result<Self, BadHosts> {
         let name = file.display();
-        let text = std::fs::read_to_string(file)
+        let text = highwater_base::input::read(file)
             .map_err(|error| BadHosts(format!("{name}: cannot be read: {error}")))?;
         let mut addresses = Vec::new();
         for (line, number) in text.lines().zip(1..) {
@@ -111,7 +111,7 @@ pub(super) mod tests {
 
     #[test]
     fn a_file_names_processes_by_its_lines() {
-        let text = "# all here\n127.0.0.1:2101\n\n127.0.0.1:2102 # the second\n";
+        let text = "\u{feff}# all here\n127.0.0.1:2101\n\n127.0.0.1:2102 # the second\n";
         let hosts = read(1, text, None).unwrap();
         assert_eq!(hosts.addresses, ["127.0.0.1:2101", "127.0.0.1:2102"]);
         assert_eq!(hosts.bind.to_string(), "127.0.0.1:2102");

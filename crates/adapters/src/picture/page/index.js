@@ -27,6 +27,9 @@ function invariantsOf(all) {
 /** The model's name and title, without repeating the name. */
 const nameOf = ({ model, title: rules }) => (rules.startsWith(model) ? rules : `${model} ${rules}`);
 
+/** The address of a file, whose name may contain `#`, `?` or `%`. */
+const address = (path) => path.split('/').map(encodeURIComponent).join('/');
+
 /** An entry for one scenario, with the text that the filter searches. */
 function entryOf(scenario) {
   const { name, file, page, actors, operations, verdict, expectation_met: isMet, evidence, words } = scenario;
@@ -38,7 +41,7 @@ function entryOf(scenario) {
     html(
       'p',
       { class: 'link-line' },
-      page === null ? html('b', {}, named(label)) : html('a', { href: page }, named(label)),
+      page === null ? html('b', {}, named(label)) : html('a', { href: address(page) }, named(label)),
       span(
         'size',
         [plural(operations, 'operation'), actors > 0 && plural(actors, 'actor'), nameOf(scenario)]
