@@ -567,13 +567,13 @@ fn logs_of_ten_raft_nodes_are_found_among_what_raft_can_do() {
     }
 }
 
-/// Checks these lines after a header, against a model.
-fn against(model: &str, lines: &[String], code: i32) -> Assert {
+/// Checks these lines after a header, against the model `isr`.
+fn against_isr(lines: &[String], code: i32) -> Assert {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("trace.jsonl");
     let header = r#"{"format": "highwater-trace/1", "nodes": ["a", "b", "c"], "min_insync_replicas": 2, "leader": "a", "epoch": 1}"#;
     std::fs::write(&file, format!("{header}\n{}\n", lines.join("\n"))).unwrap();
-    highwater(&["validate", "trace", file.to_str().unwrap(), "--against", model], code)
+    highwater(&["validate", "trace", file.to_str().unwrap(), "--against", "isr"], code)
 }
 
 #[test]
@@ -596,13 +596,13 @@ fn writes_may_have_any_numbers() {
             ]
         };
         let lines: Vec<_> = numbers.into_iter().zip(0..).flat_map(write).collect();
-        against("isr", &lines, 0).stdout(contains("allows this trace"));
+        against_isr(&lines, 0).stdout(contains("allows this trace"));
     }
 }
 
 #[test]
-fn a_huge_offset_allocates_nothing() {
+fn an_offset_that_no_run_can_reach_is_refused() {
     let line =
         r#"{"event": "append", "node": "a", "offset": 4294967295, "epoch": 1, "value": "x"}"#;
-    against("isr", &[line.into()], 1).stdout(contains("DOES NOT FIT"));
+    against_isr(&[line.into()], 2).stderr(contains("trace.jsonl:2: `offset` is 4294967295"));
 }

@@ -2,7 +2,7 @@
 
 use crate::files::replace;
 use crate::lab::{Exit, Failed, Lab, Pages, print, print_json, width};
-use crate::trace::{Ending, Fit, Found, Trace, TraceError};
+use crate::trace::{Ending, Fit, Found, Line, Trace, TraceError};
 use crate::validate::trace::TraceReport;
 use bytesize::ByteSize;
 use clap::Args;
@@ -107,6 +107,7 @@ impl TraceCommand {
         if let Some(out) = self.scenario_out.as_deref().filter(|out| out.exists()) {
             return Err(failed(out, "already exists; choose another name".into()));
         }
+        require_beginning(trace).map_err(|error| Failed::from(error.to_string()))?;
         let fit = lab.fit_within(model, trace, self.max_states, self.max_memory)?;
         if let (Some(out), Ending::Fits(found)) = (&self.scenario_out, &fit.ending) {
             replace(out, found.scenario.as_bytes())
@@ -114,6 +115,25 @@ impl TraceCommand {
         }
         Ok(Some(fit))
     }
+}
+
+/// Refuses an offset that no run can reach with the lines of this trace. The search for one would never end.
+fn require_beginning(trace: &Trace) -> Result<(), TraceError> {
+    /// A model's logs may have records in its initial state.
+    const INITIAL_RECORDS_MAX: usize = 1000;
+    for (place, (_, line)) in trace.lines.iter().enumerate() {
+        if let Line::Append { offset, .. } = line
+            && *offset as usize > place + INITIAL_RECORDS_MAX
+        {
+            let (file, line) = trace.place(place);
+            let reason = format!(
+                "`offset` is {offset}, but the records before it are not in the trace: --against needs every \
+                 append, from offset 0 on"
+            );
+            return Err(TraceError { file: file.to_owned(), line, reason });
+        }
+    }
+    Ok(())
 }
 
 /// Describes how lines are compared if the trace marks its steps.
