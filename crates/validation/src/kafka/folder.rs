@@ -136,16 +136,18 @@ impl Folder {
     /// The offset from which the broker reads the log again after a crash, to truncate it where it is damaged. `None`
     /// if unknown.
     pub(super) fn recovery_point(&self, partition: &str) -> Option<i64> {
-        if self.is_whole(partition) {
+        if self.end_at_shutdown(partition).is_some() {
             return Some(i64::MAX);
         }
         let points = self.recovery_points.as_ref()?;
         Some(points.get(partition).copied().unwrap_or_default())
     }
 
-    /// Whether the broker takes the log to be whole when it starts. It always checks the controller's log.
-    pub(super) fn is_whole(&self, partition: &str) -> bool {
-        self.is_shut_down && partition != METADATA_LOG
+    /// The end of the log at a clean shutdown, or `i64::MAX` if it was not saved. `None` if the broker checks the log
+    /// when it starts, as it always does with the controller's.
+    pub(super) fn end_at_shutdown(&self, partition: &str) -> Option<i64> {
+        let saved = self.recovery_points.as_ref().and_then(|points| points.get(partition));
+        (self.is_shut_down && partition != METADATA_LOG).then(|| saved.copied().unwrap_or(i64::MAX))
     }
 
     /// The reason why these folders cannot be compared, if there is one: they belong to several clusters, or two are

@@ -31,8 +31,8 @@ pub(super) struct Replica<'f> {
     committed: i64,
     /// The offset from which the broker reads its log again on startup, to truncate it where it is damaged.
     recovery_point: Option<i64>,
-    /// Whether the broker takes the log to be whole when it starts.
-    is_whole: bool,
+    /// The end of the log at a clean shutdown.
+    end_at_shutdown: Option<i64>,
     /// Damage that is not yet followed by valid data.
     damage: Vec<Damage>,
     /// Ranges of damaged offsets that are followed by valid data, ends exclusive.
@@ -103,7 +103,7 @@ impl<'f> Replica<'f> {
             last_epoch: None,
             committed: 0,
             recovery_point: folder.recovery_point(&name),
-            is_whole: folder.is_whole(&name),
+            end_at_shutdown: folder.end_at_shutdown(&name),
             damage: Vec::new(),
             damaged: Vec::new(),
             on_bytes,
@@ -236,7 +236,7 @@ impl<'f> Replica<'f> {
         let Some(high_watermark) = high_watermark else { return };
         self.report.test(Kind::HighWatermark);
         if high_watermark > end && !self.report.found.contains_key(&Kind::Checksum) {
-            let (kind, why) = if self.is_whole {
+            let (kind, why) = if self.end_at_shutdown.is_some_and(|it| it > end) {
                 (
                     Kind::CommittedBatches,
                     "after a clean shutdown, the broker may lead without the rest",

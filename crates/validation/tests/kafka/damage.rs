@@ -149,3 +149,14 @@ fn a_time_after_the_year_9999_is_shown_as_a_number() {
     cluster.write_log(1, CONTROLLER_LOG, &log);
     assert!(cluster.report().to_text(true).contains(&i64::MAX.to_string()));
 }
+
+#[test]
+fn a_tail_that_was_lost_before_a_clean_shutdown_is_a_note() {
+    let cluster = Cluster::new(2);
+    cluster.write_log(1, "orders-0", &log()[..3]);
+    cluster.write(1, ".kafka_cleanshutdown", "");
+    cluster.write(1, "recovery-point-offset-checkpoint", "0\n1\norders 0 4\n");
+    assert_eq!(cluster.result(), ("clean", vec![Kind::HighWatermark]));
+    cluster.write(1, "recovery-point-offset-checkpoint", "0\n1\norders 0 6\n");
+    assert_eq!(cluster.result(), ("violated", vec![Kind::CommittedBatches]));
+}
