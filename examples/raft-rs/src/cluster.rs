@@ -48,7 +48,7 @@ pub struct Cluster {
     pub history: History,
     /// Whether nodes sync their data before they answer.
     pub syncs_before_answering: bool,
-    proposed: u8,
+    proposed: u32,
 }
 
 impl Cluster {
@@ -91,7 +91,7 @@ impl Cluster {
         match *step {
             Step::Propose { node } => {
                 self.proposed += 1;
-                let data = vec![self.proposed];
+                let data = self.proposed.to_string().into_bytes();
                 // A node that knows no leader drops the proposal.
                 self.with(node, |node, at_once| {
                     node.with(|raw| drop(raw.propose(vec![], data)), at_once)

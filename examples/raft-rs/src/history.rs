@@ -79,5 +79,6 @@ pub fn in_words(entry: &Entry) -> String {
 
 /// A new leader proposes an empty entry, so that it can commit earlier ones.
 pub fn proposed(entry: &Entry) -> String {
-    entry.data.first().map_or("nothing".into(), |number| format!("#{number}"))
+    let number = String::from_utf8_lossy(&entry.data);
+    if number.is_empty() { "nothing".into() } else { format!("#{number}") }
 }
