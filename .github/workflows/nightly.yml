@@ -96,6 +96,7 @@ jobs:
           export HIGHWATER_CASES=${SEED}00000..${SEED}30000
           cargo test --release --test own_models differential
           cargo test --release -p highwater-validation --test kafka never_clean
+          echo "# Highwater nightly: all agree with generated truth, seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 
   kafka:
     runs-on: ubuntu-latest
