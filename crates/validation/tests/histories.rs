@@ -1,7 +1,9 @@
 //! Histories in all supported formats, with their expected verdicts.
 
 use flate2::write::GzEncoder;
-use highwater_validation::history::{Answer, HistoryError, Keys, Model, Question, ask, value};
+use highwater_validation::history::{
+    Answer, HistoryError, Keys, Model, Question, account_objects, ask, value,
+};
 use std::io::Write;
 
 /// Checks a history with this content.
@@ -103,7 +105,6 @@ INFO [2017-03-30 15:28:18,315] jepsen worker 0 - jepsen.util 0  :invoke :write 2
 INFO [2017-03-30 15:28:18,325] jepsen worker 0 - jepsen.util 0  :ok :write 2
 ";
     for text in [log, nemesis, history, numbered, console] {
-        assert_eq!(verdict(text), "clean", "{text}");
         assert_eq!(verdict(format!("{text}7 :invoke :read nil\n7 :ok :read 2\n")), "clean");
         let stale = register(format!("{text}7 :invoke :read nil\n7 :ok :read nil\n"));
         assert_eq!(stale.report.verdict(), "violated", "{text}");
@@ -133,10 +134,8 @@ fn an_option_sets_the_initial_value_of_a_register() {
     };
     for initial in ["0", "0.0", "0N"] {
         assert_eq!(decide(&reads("0"), initial).report.verdict(), "clean");
-        assert_eq!(
-            decide(&operation(0, "cas", "[0 1]", "[0 1]"), initial).report.verdict(),
-            "clean"
-        );
+        let swap = operation(0, "cas", "[0 1]", "[0 1]") + &reads("1");
+        assert_eq!(decide(&swap, initial).report.verdict(), "clean");
     }
     // A verdict that depends on the initial value says so.
     for history in [reads("0"), operation(0, "cas", "[0 1]", "[0 1]")] {
@@ -187,6 +186,8 @@ fn edn_values_are_read_everywhere() {
 
 const LINES: &str = r#"{"process":0,"type":"invoke","f":"write","value":1}
 {"process":0,"type":"ok","f":"write","value":1}
+{"process":0,"type":"invoke","f":"read"}
+{"process":0,"type":"ok","f":"read","value":1}
 "#;
 
 #[test]
@@ -204,7 +205,7 @@ fn json_is_read_in_every_layout() {
     ];
     for form in forms {
         let report = register(&form).report;
-        assert_eq!((report.verdict(), report.keys[0].operations), ("clean", 1));
+        assert_eq!((report.verdict(), report.keys[0].operations), ("clean", 2));
     }
     assert!(refused(array.replace("\"ok\",", "\"ok\"")).starts_with("2: unexpected JSON"));
     assert!(refused(LINES.replace('\n', "\n\n").replace("\"ok\",", "\"ok\"")).starts_with("3: "));
@@ -370,7 +371,7 @@ fn no_line_that_resembles_an_operation_is_skipped() {
     assert!(refused(format!("{write}1 :okay :read 7")).starts_with("3: its type is"));
     let prose =
         "status :ok :valid? true\n{:process 1 :type :ok :f :read}\n:nemesis :invoke :kill [\n";
-    assert_eq!(verdict(format!("{write}{prose}")), "clean");
+    assert_eq!(verdict(format!("{write}{prose}1 :invoke :read\n1 :ok :read 1\n")), "clean");
 }
 
 #[test]
@@ -420,7 +421,7 @@ fn a_keyword_is_not_taken_for_a_string() {
     assert!(
         refused("0 :invoke :write \"a\"\n0 :ok :write :a\n").starts_with("2: values have both")
     );
-    assert_eq!(verdict(operation(0, "write", "\"write\"", "nil")), "clean");
+    assert_eq!(verdict(history("[:a]").replace("[:a]", "\"write\"")), "clean");
 }
 
 #[test]
@@ -430,6 +431,52 @@ fn a_history_without_answers_is_undecided() {
         assert_eq!(verdict((write.clone() + &read).replace(":ok", kind)), "undecided");
     }
     assert_eq!(verdict(write + &read.replace(":ok", ":fail")), "undecided");
+}
+
+#[test]
+fn writes_that_nobody_read_again_are_undecided() {
+    for (model, f, before, after) in [
+        (Model::Register, "write", "nil", "1"),
+        (Model::Kv, "put", "nil", "1"),
+        (Model::Counter, "add", "0", "1"),
+        (Model::Set, "add", "[]", "[1]"),
+        (Model::Append, "append", "[]", "[1]"),
+        (Model::Queue, "enqueue", "nil", "1"),
+    ] {
+        let read = |it| operation(1, if f == "enqueue" { "dequeue" } else { "read" }, "nil", it);
+        let write = operation(0, f, "1", "1");
+        for unread in [write.clone(), read(before) + &write] {
+            let text = decide(model, &unread);
+            assert!(text.starts_with("undecided") && text.contains("to decide"), "{text}");
+        }
+        assert!(decide(model, &(write + &read(after))).starts_with("clean"), "{model:?}");
+    }
+    let other_key =
+        operation(0, "write", "[0 1]", "nil") + &operation(0, "read", "[1 nil]", "[1 nil]");
+    assert_eq!(verdict(other_key), "undecided");
+}
+
+#[test]
+fn acknowledged_elements_are_accounted_for() {
+    let numbers = |model, history: &str| {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, history).unwrap();
+        let (answer, account) =
+            account_objects(file.path(), &Question::new(model), &|| true).unwrap();
+        let account = account.unwrap();
+        (answer.report.verdict(), [account.seen, account.lost, account.not_checked()])
+    };
+    let (add, read) = (|it| operation(0, "add", it, it), |it| operation(1, "read", "nil", it));
+    for model in [Model::Set, Model::Append] {
+        let start = add("1") + &add("2") + &read("[1 2]");
+        assert_eq!(numbers(model, &(start.clone() + &add("3"))), ("undecided", [2, 0, 1]));
+        assert_eq!(numbers(model, &(start + &read("[1]") + &add("3"))), ("violated", [1, 1, 1]));
+    }
+    let three = ["1", "2", "3"].map(|it| operation(0, "enqueue", it, it)).concat();
+    let dequeue = |it| operation(1, "dequeue", "nil", it);
+    assert_eq!(numbers(Model::Queue, &(three.clone() + &dequeue("2"))), ("violated", [1, 1, 1]));
+    let unknown = three + &dequeue("nil").replace(":ok", ":info") + &dequeue("2") + &dequeue("3");
+    assert_eq!(numbers(Model::Queue, &unknown), ("clean", [2, 0, 1]));
 }
 
 #[test]

@@ -1,16 +1,18 @@
 //! Histories of producers and consumers. Each error in a log must be found, and reported once.
 
-use highwater_validation::history::{Logs, ask_logs};
+use highwater_validation::history::{AccountedLogs, account_logs};
 
-fn logs(history: &str) -> Logs {
+fn logs(history: &str) -> AccountedLogs {
     ask(history).unwrap()
 }
 
-fn ask(history: &str) -> Result<Logs, String> {
+fn ask(history: &str) -> Result<AccountedLogs, String> {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("history.edn");
     std::fs::write(&file, history).unwrap();
-    ask_logs(&file).map(Option::unwrap).map_err(|error| format!("{}: {}", error.line, error.reason))
+    account_logs(&file)
+        .map(Option::unwrap)
+        .map_err(|error| format!("{}: {}", error.line, error.reason))
 }
 
 /// A call and its return, in the format of Jepsen's Kafka workload.
@@ -39,8 +41,8 @@ fn three() -> String {
     send(1, "1") + &send(2, "2") + &send(3, "3") + &poll(0, "[1 1] [2 2] [3 3]")
 }
 
-fn names(logs: &Logs) -> Vec<&'static str> {
-    logs.wrong.iter().map(|wrong| wrong.what.name()).collect()
+fn names(logs: &AccountedLogs) -> Vec<&'static str> {
+    logs.logs.wrong.iter().map(|wrong| wrong.what.name()).collect()
 }
 
 #[test]
@@ -54,7 +56,7 @@ fn a_consumer_must_not_go_back_or_skip() {
     for skipping in [poll(1, "[1 1] [3 3]"), poll(1, "[1 1]") + &poll(1, "[3 3]")] {
         let skipped = logs(&(three() + &skipping));
         assert_eq!(names(&skipped), ["skipped"], "{}", skipped.to_text());
-        assert!(skipped.wrong[0].words.contains("without 2, which was polled in line 8"));
+        assert!(skipped.logs.wrong[0].words.contains("without 2, which was polled in line 8"));
     }
     // Offsets without a record belong to control markers.
     let gap = send(1, "1") + &send(5, "5") + &poll(0, "[1 1]") + &poll(0, "[5 5]");
@@ -111,13 +113,15 @@ fn separate_losses_are_separate_findings() {
     };
     let two = logs(&polled(&|offset| (3..6).contains(&offset) || offset == 9));
     assert_eq!(names(&two), ["lost", "lost"]);
-    assert!(two.wrong[0].words.starts_with("acknowledged records at offsets 3 to 5 are gone; "));
-    assert!(two.wrong[1].words.starts_with("9 was acknowledged at offset 9 in line 20; "));
+    assert!(
+        two.logs.wrong[0].words.starts_with("acknowledged records at offsets 3 to 5 are gone; ")
+    );
+    assert!(two.logs.wrong[1].words.starts_with("9 was acknowledged at offset 9 in line 20; "));
     // Many small ranges are reported together.
     let many = logs(&polled(&|offset| offset % 2 == 1));
     assert_eq!(names(&many), ["lost"]);
     assert!(
-        many.wrong[0].words.contains("at 9 offsets from 1 to 17 are gone"),
+        many.logs.wrong[0].words.contains("at 9 offsets from 1 to 17 are gone"),
         "{}",
         many.to_text()
     );
@@ -138,11 +142,27 @@ fn txn(process: u32, kind: &str, input: &str, output: &str) -> String {
 fn unpolled_acknowledged_records_leave_the_verdict_open() {
     let unknown = txn(1, ":info", "[[:send :x 7]]", "nil");
     let tail = logs(&(unknown + &send(1, "1") + &send(2, "2") + &poll(0, "[0 7] [1 1]")));
-    assert_eq!((tail.verdict(), &tail.to_json()["unpolled"]), ("undecided", &1.into()));
-    assert!(tail.to_text().contains("1 seen again, 0 known to be lost, 1 never polled"));
+    assert_eq!((tail.verdict(), tail.logs.acknowledged, tail.logs.polled), ("undecided", 2, 2));
+    let told = "1 seen again, 0 lost, 1 not checked (no poll reached their offsets)\nto decide, ";
+    assert!(tail.to_text().contains(told), "{}", tail.to_text());
     let without_offset = three() + &txn(1, ":ok", "[[:send :x 4]]", "[[:send :x 4]]");
     assert_eq!(logs(&without_offset).verdict(), "undecided");
     assert_eq!(logs(&(without_offset + &poll(0, "[4 4]"))).verdict(), "clean");
+}
+
+#[test]
+fn every_verdict_accounts_for_all_acknowledged_records() {
+    let numbers = |history: &str| {
+        let records = logs(history).to_json()["records"].take();
+        ["acknowledged", "seen", "lost", "not_checked"].map(|name| records[name].as_u64().unwrap())
+    };
+    assert_eq!(numbers(&three()), [3, 3, 0, 0]);
+    assert_eq!(numbers(&send(0, "1")), [1, 0, 0, 1]);
+    let more = three() + &send(4, "4") + &send(5, "5") + &send(6, "6");
+    assert_eq!(numbers(&(more + &poll(0, "[5 5]"))), [6, 4, 1, 1]);
+    // A record that was polled and then replaced is lost.
+    assert_eq!(numbers(&(three() + &send(3, "4"))), [4, 2, 1, 1]);
+    assert_eq!(numbers(&after_power_cut(2..5, 6)), [9, 6, 3, 0]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Transactions of appends and reads. Each anomaly must be found and named, and violate the levels that forbid it.
 
-use highwater_validation::history::{Isolated, Isolation, ask_transactions};
+use highwater_validation::history::{Isolated, Isolation, account_transactions, ask_transactions};
 
 fn ask(history: &str, level: Isolation) -> Result<Isolated, String> {
     let folder = tempfile::tempdir().unwrap();
@@ -184,6 +184,25 @@ fn a_return_must_repeat_the_appends_of_its_call() {
     assert!(why.starts_with("2: txn returns other appends"), "{why}");
 }
 
+#[test]
+fn acknowledged_appends_are_accounted_for() {
+    let numbers = |history: &str, level| {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, history).unwrap();
+        let (report, account) = account_transactions(file.path(), level, &|| true).unwrap();
+        let account = account.unwrap();
+        (report.verdict(), [account.seen, account.lost, account.not_checked()])
+    };
+    let (append, strict) =
+        (|it| ok(0, &format!("[[:append :x {it}]]")), Isolation::StrictSerializable);
+    let (none, first) = (ok(1, "[[:r :x []]]"), ok(1, "[[:r :x [1]]]"));
+    assert_eq!(numbers(&(none + &append(1)), strict), ("undecided", [0, 0, 1]));
+    assert_eq!(numbers(&(append(1) + &first + &append(2)), strict), ("clean", [1, 0, 1]));
+    let stale = append(1) + &append(2) + &first;
+    assert_eq!(numbers(&stale, strict), ("violated", [1, 1, 0]));
+    assert_eq!(numbers(&stale, Isolation::Serializable), ("clean", [1, 0, 1]));
+}
+
 /// Random numbers, the same in every run.
 struct Dice(u64);
 
@@ -300,7 +319,12 @@ fn verdicts_agree_with_exhaustive_search() {
         {
             let is_possible = has_order(&transactions, &mut Vec::new(), &[vec![], vec![]], in_time);
             let report = ask(&history, level).unwrap();
-            assert_eq!(report.verdict() == "clean", is_possible, "{history}{}", report.to_text());
+            assert_eq!(
+                report.verdict() != "violated",
+                is_possible,
+                "{history}{}",
+                report.to_text()
+            );
             counts[usize::from(in_time)][usize::from(is_possible)] += 1;
         }
     }

@@ -1,5 +1,6 @@
 //! Reads a history from a file, and checks it.
 
+use crate::history::account::Account;
 use crate::history::decide::decide;
 use crate::history::error::HistoryError;
 use crate::history::event::Workload;
@@ -10,7 +11,7 @@ use crate::history::operation::Operation;
 use crate::history::read::{Problem, Stop, each_operation};
 use crate::history::report::{KeyReport, Report};
 use crate::history::verdict::{Limits, Verdict};
-use crate::history::{edn, equal};
+use crate::history::{edn, elements, equal};
 use highwater_base::order::Order as _;
 use highwater_base::parallel;
 use serde_json::Value;
@@ -74,15 +75,25 @@ pub fn ask(
     question: &Question,
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<Answer, HistoryError> {
+    Ok(account_objects(file, question, go_on)?.0)
+}
+
+/// Like [`ask`], with an account of the elements of sets, lists and queues if memory suffices.
+#[doc(hidden)]
+pub fn account_objects(
+    file: &Path,
+    question: &Question,
+    go_on: &(dyn Fn() -> bool + Sync),
+) -> Result<(Answer, Option<Account>), HistoryError> {
     let error = |(line, reason): Problem| HistoryError::new(file, line, reason);
     let (mut operations, has_memory) = operations(file)?;
     if !has_memory {
         let report = without_memory(question.model, operations.len());
-        return Ok(Answer { report, has_pairs: false });
+        return Ok((Answer { report, has_pairs: false }, None));
     }
     let has_pairs = take_apart(&mut operations, question.keys).map_err(error)?;
-    let report = decide_all(operations, question, go_on).map_err(error)?;
-    Ok(Answer { report, has_pairs: has_pairs && question.keys == Keys::Seen })
+    let (report, account) = decide_all(operations, question, go_on).map_err(error)?;
+    Ok((Answer { report, has_pairs: has_pairs && question.keys == Keys::Seen }, account))
 }
 
 /// Reads a history in any supported format. Pairs of keys and values are not split.
@@ -104,7 +115,7 @@ pub fn check(
     limits: Limits,
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<Report, (usize, String)> {
-    decide_all(operations, &Question { limits, ..Question::new(model) }, go_on)
+    Ok(decide_all(operations, &Question { limits, ..Question::new(model) }, go_on)?.0)
 }
 
 /// Parses a value in the notation of histories: JSON or EDN.
@@ -144,18 +155,20 @@ fn decide_all(
     operations: Vec<Operation>,
     question: &Question,
     go_on: &(dyn Fn() -> bool + Sync),
-) -> Result<Report, Problem> {
+) -> Result<(Report, Option<Account>), Problem> {
     let Question { model, initial, limits, .. } = question;
     operations.iter().try_for_each(|operation| check_shape(operation, *model))?;
-    let untested = why_untested(&operations, *model);
     let mut operations = operations;
     if !operations.iter().all(|one| one.key == operations[0].key) {
         operations.sort_by_cached_key(|one| one.key.to_string());
     }
     let by_key: Vec<_> = operations.chunk_by(|one, next| one.key == next.key).collect();
+    let untested = why_untested(&by_key, *model);
     let keys = parallel::map(by_key.len(), |place| {
         let operations = by_key[place];
-        let verdict = match (decide(operations, *model, initial, *limits, go_on)?, untested) {
+        let verdict = decide(operations, *model, initial, *limits, go_on)?;
+        let account = elements::account(operations, *model);
+        let verdict = match (verdict, untested.or_else(|| elements::why_open(&account))) {
             (Verdict::Linearizable, Some(why)) => Verdict::Undecided(why),
             (verdict, _) => verdict,
         };
@@ -164,9 +177,15 @@ fn decide_all(
             _ => Vec::new(),
         };
         let (key, operations) = (operations[0].key.clone(), operations.len());
-        Ok(KeyReport { key, operations, verdict, around })
+        Ok::<_, Problem>((KeyReport { key, operations, verdict, around }, account))
     });
-    Ok(Report { model: *model, keys: keys.into_iter().collect::<Result<Vec<_>, _>>()? })
+    let (mut report, mut all) = (Report { model: *model, keys: Vec::new() }, Account::default());
+    for key in keys {
+        let (key, account) = key?;
+        report.keys.push(key);
+        all.add(&account);
+    }
+    Ok((report, elements::has_elements(*model).then_some(all)))
 }
 
 /// Number of operations shown around the one that cannot be placed.

@@ -1,11 +1,12 @@
 //! Applies the operations of producers and consumers to the logs.
 
+use crate::history::account::Account;
 use crate::history::consumers::{Consumer, Position};
 use crate::history::log::{Log, Offset};
 use crate::history::operation::Operation;
 use crate::history::producers::{Outcome, Sender, on_cycle};
 use crate::history::read::Problem;
-use crate::history::sends::Logs;
+use crate::history::sends::{AccountedLogs, Logs};
 use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::HashMap;
@@ -179,7 +180,7 @@ impl Clients {
         Ok(())
     }
 
-    pub(super) fn judge(self) -> Logs {
+    pub(super) fn judge(self) -> AccountedLogs {
         let Self { logs, mut senders, .. } = self;
         let mut logs: Vec<_> = logs.into_iter().collect();
         logs.order_by(|one, other| one.0.cmp(&other.0));
@@ -189,21 +190,17 @@ impl Clients {
             dependencies.extend(log.dependencies(number));
         }
         let cycle = on_cycle(dependencies, senders.len());
-        let (mut report, mut unpolled) = (Logs::default(), 0);
+        let (mut report, mut account) = (Logs::default(), Account::default());
         for ((name, mut log), number) in logs.into_iter().zip(0..) {
-            let counts = log.acknowledge(&senders);
-            report.acknowledged += counts.acknowledged;
-            report.polled += counts.polled;
-            unpolled += counts.unpolled;
+            log.acknowledge(&senders, &mut account);
+            report.polled += log.polled();
             report.wrong.extend(log.judge(&name, &senders, cycle.filter(|it| it.log == number)));
         }
-        if unpolled > 0 && report.wrong.is_empty() {
-            report.polled = report.acknowledged - unpolled;
-        }
+        report.acknowledged = account.acknowledged();
         report.wrong.order_by(|one, other| {
             (&one.log, one.offset, one.what).cmp(&(&other.log, other.offset, other.what))
         });
-        report
+        AccountedLogs { logs: report, account }
     }
 }
 

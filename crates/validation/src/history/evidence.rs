@@ -1,6 +1,7 @@
 //! Checks that the answers of a history can support a verdict.
 
-use crate::history::object::Model;
+use crate::history::elements::has_elements;
+use crate::history::object::{Model, Table};
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
 use serde_json::Value;
@@ -17,17 +18,50 @@ pub(super) fn check_shape(operation: &Operation, model: Model) -> Result<(), Pro
     Err((operation.lines.1, format!("{} returns {output}: {expected}", operation.f)))
 }
 
-/// The reason why a history tests nothing, if it does not.
-pub(super) fn why_untested(operations: &[Operation], model: Model) -> Option<&'static str> {
-    let is_answered = |one: &Operation| {
-        one.output.is_some()
-            || one.is_refused && one.f == "cas" && model == Model::StrictCasRegister
-    };
-    if !operations.iter().any(is_answered) {
+/// The reason why a history tests nothing, if it does not. `objects` has the operations of each key.
+pub(super) fn why_untested(objects: &[&[Operation]], model: Model) -> Option<&'static str> {
+    let all = || objects.iter().copied().flatten();
+    if !all().any(|one| is_answered(one, model)) {
         return Some("no operation succeeded, so nothing was tested");
     }
-    let observes = |one: &&Operation| matches!(one.f.as_str(), "read" | "get" | "dequeue" | "cas");
-    let reads = || operations.iter().filter(observes);
-    (reads().any(|one| one.is_refused) && !reads().any(is_answered))
-        .then_some("reads failed and none succeeded, so nothing was tested")
+    let reads = || all().filter(|one| is_read(one));
+    if reads().any(|one| one.is_refused) && !reads().any(|one| is_answered(one, model)) {
+        return Some("reads failed and none succeeded, so nothing was tested");
+    }
+    // Elements are accounted for one by one. Other writes replace each other, so a read of each cannot be required.
+    let is_unread = !has_elements(model)
+        && all().any(is_acknowledged_write)
+        && !objects.iter().any(|operations| is_read_again(operations, model));
+    is_unread.then_some("no acknowledged write was read again; to decide, end with a read")
+}
+
+fn is_answered(one: &Operation, model: Model) -> bool {
+    one.output.is_some() || one.is_refused && one.f == "cas" && model == Model::StrictCasRegister
+}
+
+fn is_read(one: &Operation) -> bool {
+    matches!(one.f.as_str(), "read" | "get" | "dequeue" | "cas")
+}
+
+fn is_acknowledged_write(one: &Operation) -> bool {
+    one.output.is_some() && (one.f == "cas" || !is_read(one))
+}
+
+/// Whether a read began after an acknowledged write, or returned its value.
+fn is_read_again(operations: &[Operation], model: Model) -> bool {
+    let writes = || operations.iter().filter(|one| is_acknowledged_write(one));
+    let reads = || operations.iter().filter(|one| is_read(one) && is_answered(one, model));
+    let Some(first) = writes().filter_map(|one| one.returned).min() else { return false };
+    if reads().any(|one| one.called > first) {
+        return true;
+    }
+    let mut last_read: Table<&Value, Option<usize>> = Table::default();
+    for one in reads().filter(|one| one.f != "cas") {
+        let last = last_read.entry(one.output.as_ref().unwrap_or(&Value::Null)).or_default();
+        *last = one.returned.max(*last);
+    }
+    writes().any(|one| {
+        let written = if one.f == "cas" { &one.input[1] } else { &one.input };
+        last_read.get(written).is_some_and(|last| *last > Some(one.called))
+    })
 }

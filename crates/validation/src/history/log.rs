@@ -1,5 +1,6 @@
 //! The state of one log: sent values, acknowledged offsets, and polled values.
 
+use crate::history::account::Account;
 use crate::history::consumers::Position;
 use crate::history::findings::Findings;
 use crate::history::object::Table;
@@ -11,6 +12,9 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+const NOT_POLLED: &str = "no poll reached their offsets";
+const NO_OFFSET: &str = "their sends returned no offset, and no poll can be matched with them";
+
 /// The lines that report a record; 0 if there is none.
 #[derive(Clone, Copy, Default)]
 struct Record {
@@ -21,6 +25,10 @@ struct Record {
 impl Record {
     const fn line(self) -> usize {
         if self.acknowledged > 0 { self.acknowledged } else { self.polled }
+    }
+
+    fn last_line(self) -> usize {
+        self.acknowledged.max(self.polled)
     }
 }
 
@@ -63,15 +71,6 @@ impl Known {
     fn only_sender(&self) -> Option<u32> {
         self.sender.filter(|_| self.sends == 1)
     }
-}
-
-/// The numbers of records in a log.
-#[derive(Default)]
-pub(super) struct Counts {
-    pub(super) acknowledged: usize,
-    pub(super) polled: usize,
-    /// Acknowledged, but never polled.
-    pub(super) unpolled: usize,
 }
 
 #[derive(Default)]
@@ -171,9 +170,8 @@ impl Log {
         })
     }
 
-    /// Enters the sends that must be in the log, and counts the records. Call this once, before [`Self::judge`].
-    pub(super) fn acknowledge(&mut self, senders: &[Sender]) -> Counts {
-        let mut counts = Counts::default();
+    /// Enters the sends that must be in the log, and accounts for them. Call this once, before [`Self::judge`].
+    pub(super) fn acknowledge(&mut self, senders: &[Sender], account: &mut Account) {
         for &Send { value, sender, offset } in &self.sends {
             let Sender { outcome, lines: (_, line), .. } = senders[sender as usize];
             let is_acknowledged = outcome == Outcome::Acknowledged;
@@ -188,19 +186,37 @@ impl Log {
                         record.acknowledged = line;
                     }
                 }
-                Offset::Unknown if is_acknowledged || !is_polled => {
-                    counts.acknowledged += 1;
-                    counts.unpolled += usize::from(!is_polled);
-                }
-                Offset::Unknown | Offset::Unacknowledged => {}
+                Offset::Unknown if !is_polled => account.skip(NO_OFFSET, 1),
+                Offset::Unknown => account.seen += usize::from(is_acknowledged),
+                Offset::Unacknowledged => {}
             }
         }
-        for record in self.records.values() {
-            counts.acknowledged += usize::from(record.acknowledged > 0);
-            counts.polled += usize::from(record.polled > 0);
-            counts.unpolled += usize::from(record.polled == 0);
+        let last = self.last_polled();
+        // The latest report of a record at the current offset. It replaces the other records there.
+        let mut latest = (None, 0);
+        for (&(offset, _), record) in self.records.iter().filter(|(_, it)| it.acknowledged > 0) {
+            if latest.0 != Some(offset) {
+                let here = self.records.range((offset, 0)..=(offset, u32::MAX));
+                latest = (Some(offset), here.map(|(_, it)| it.last_line()).max().unwrap_or(0));
+            }
+            match record.polled {
+                _ if record.last_line() < latest.1 => account.lost += 1,
+                1.. => account.seen += 1,
+                0 if offset < last => account.lost += 1,
+                0 => account.skip(NOT_POLLED, 1),
+            }
         }
-        counts
+    }
+
+    /// Number of polled records.
+    pub(super) fn polled(&self) -> usize {
+        self.records.values().filter(|record| record.polled > 0).count()
+    }
+
+    /// The highest polled offset.
+    fn last_polled(&self) -> i64 {
+        let polled = self.records.iter().rev().find(|(_, record)| record.polled > 0);
+        polled.map_or(i64::MIN, |((offset, _), _)| *offset)
     }
 
     /// The errors of the log. `cycle` is a poll of this log on a cycle of transactions.
@@ -311,8 +327,7 @@ impl Log {
 
     /// Finds lost records: acknowledged ones that no poll returned, and offsets with several records.
     fn find_gone(&self, findings: &mut Findings) {
-        let polled = self.records.iter().rev().find(|(_, record)| record.polled > 0);
-        let last = polled.map_or(i64::MIN, |((offset, _), _)| *offset);
+        let last = self.last_polled();
         let text = |number: u32| &self.values[number as usize].text;
         let records =
             self.records.iter().map(|((offset, it), record)| ((offset, text(*it)), record));

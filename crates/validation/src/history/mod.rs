@@ -5,6 +5,7 @@
 //! "Linearizability: a correctness condition for concurrent objects", 1990). Objects with different keys are checked
 //! separately, because a history is linearizable if and only if the history of each object is.
 
+mod account;
 mod ahead;
 mod ask;
 mod asked;
@@ -15,6 +16,7 @@ mod consumers;
 mod counter;
 mod decide;
 mod edn;
+mod elements;
 mod equal;
 mod error;
 mod event;
@@ -41,12 +43,15 @@ mod transactions;
 mod verdict;
 mod zones;
 
-pub use ask::{Answer, Question, ask, check, read, value};
+pub use account::Account;
+pub use ask::{Answer, Question, account_objects, ask, check, read, value};
 pub use error::HistoryError;
 pub use keys::Keys;
 pub use object::Model;
 pub use operation::Operation;
 pub use report::{KeyReport, Report};
-pub use sends::{Logs, Wrong, WrongLog, ask_logs, check_logs};
-pub use transactions::{Anomaly, Found, Isolated, Isolation, ask_transactions};
+pub use sends::{AccountedLogs, Logs, Wrong, WrongLog, account_logs, ask_logs, check_logs};
+pub use transactions::{
+    Anomaly, Found, Isolated, Isolation, account_transactions, ask_transactions,
+};
 pub use verdict::{Limits, Verdict};

@@ -5,6 +5,7 @@
 //! log name. A line has one such operation, or a list of them as in Jepsen's Kafka workload: `[[:send :x 3] [:poll {:x
 //! [[0 1] [1 2]]}]]`.
 
+use crate::history::account::Account;
 use crate::history::clients::Clients;
 use crate::history::error::HistoryError;
 use crate::history::event::Workload;
@@ -75,16 +76,33 @@ pub struct Logs {
     pub wrong: Vec<WrongLog>,
     /// Number of acknowledged sends. It includes the unpolled sends of a transaction that polls prove committed.
     pub acknowledged: usize,
-    /// Number of polled values. If the verdict is open because acknowledged sends were never polled, only acknowledged
-    /// values count, so that the difference is the number of those sends.
+    /// Number of polled values.
     pub polled: usize,
+}
+
+/// The result for all logs, with an account of the acknowledged records.
+#[derive(Clone, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct AccountedLogs {
+    /// The errors, and the numbers of sends and polled values.
+    pub logs: Logs,
+    /// What became of the acknowledged records.
+    pub account: Account,
+}
+
+/// Like [`account_logs`], without the account.
+///
+/// # Errors
+/// If the file is not a history, or an operation is neither a send nor a poll.
+pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
+    Ok(account_logs(file)?.map(|all| all.logs))
 }
 
 /// Reads a history, from standard input if `file` is `-`, and checks every log. `None` if memory does not suffice.
 ///
 /// # Errors
 /// If the file is not a history, or an operation is neither a send nor a poll.
-pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
+pub fn account_logs(file: &Path) -> Result<Option<AccountedLogs>, HistoryError> {
     let mut clients = Clients::default();
     let has_memory = each_operation(file, Workload::Logs, &mut |ended| {
         Ok(clients.take(&ended.operation, &ended.partial)?)
@@ -99,16 +117,43 @@ pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
 pub fn check_logs(operations: &[Operation]) -> Result<Logs, (usize, String)> {
     let mut clients = Clients::default();
     operations.iter().try_for_each(|operation| clients.take(operation, &Value::Null))?;
-    Ok(clients.judge())
+    Ok(clients.judge().logs)
+}
+
+impl AccountedLogs {
+    /// `violated`, `nothing tested` if nothing was polled, `undecided` if an acknowledged record was not, or `clean`.
+    pub fn verdict(&self) -> &'static str {
+        match self.logs.verdict() {
+            "clean" if self.account.not_checked() > 0 => "undecided",
+            verdict => verdict,
+        }
+    }
+
+    /// The result as text.
+    pub fn to_text(&self) -> String {
+        let advice = self.advice().map_or(String::new(), |advice| format!("{advice}\n"));
+        self.logs.text(&format!("{}\n{advice}", self.account.to_text()), self.verdict())
+    }
+
+    /// The result as JSON.
+    pub fn to_json(&self) -> Value {
+        let mut json = self.logs.to_json();
+        (json["verdict"], json["why"]) = (self.verdict().into(), self.advice().into());
+        json["records"] = self.account.to_json();
+        json
+    }
+
+    fn advice(&self) -> Option<&'static str> {
+        (self.logs.wrong.is_empty() && self.account.not_checked() > 0).then_some(
+            "to decide, end the history with a new send to every log, and poll each from its beginning to its end",
+        )
+    }
 }
 
 impl Logs {
-    /// The number of acknowledged sends that no poll returned; `None` if there are errors, which name the lost ones.
-    fn unpolled(&self) -> Option<usize> {
-        self.wrong.is_empty().then(|| self.acknowledged.saturating_sub(self.polled))
-    }
-
-    /// `violated`, `nothing tested` if nothing was polled, `undecided` if an acknowledged send was not, or `clean`.
+    /// `violated`, `nothing tested` if nothing was polled, `undecided` if fewer values were polled than acknowledged,
+    /// or `clean`. Polled values of unacknowledged sends can hide unpolled ones here; [`AccountedLogs::verdict`] checks
+    /// each record.
     pub fn verdict(&self) -> &'static str {
         match () {
             () if !self.wrong.is_empty() => "violated",
@@ -120,18 +165,17 @@ impl Logs {
 
     /// The result as text.
     pub fn to_text(&self) -> String {
+        self.text("", self.verdict())
+    }
+
+    /// The errors, then the lines `between`, then the summary.
+    fn text(&self, between: &str, verdict: &str) -> String {
         let wrong = self.wrong.iter().map(|it| {
             printable(&format!("VIOLATED {} in {}: {}", it.what.name(), it.log, it.words)) + "\n"
         });
         let (acknowledged, polled) = (self.acknowledged, self.polled);
-        let verdict = self.verdict();
-        let open = self.unpolled().filter(|unpolled| *unpolled > 0).map(|unpolled| {
-            format!(
-                "acknowledged records: {polled} seen again, 0 known to be lost, {unpolled} never polled; to decide, end \
-                 the history with a new send to every log, and poll each from its beginning to its end\n"
-            )
-        });
-        wrong.chain(open).collect::<String>()
+        wrong.collect::<String>()
+            + between
             + &format!("{verdict}: {acknowledged} acknowledged sends, {polled} values polled\n")
     }
 
@@ -152,7 +196,6 @@ impl Logs {
             "verdict": self.verdict(),
             "acknowledged": self.acknowledged,
             "polled": self.polled,
-            "unpolled": self.unpolled(),
             "wrong": wrong.collect::<Vec<_>>(),
         })
     }

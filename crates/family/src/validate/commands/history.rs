@@ -2,7 +2,8 @@
 
 use crate::lab::{Exit, Failed, Pages, interrupt, print, print_json, thread_pool};
 use crate::validate::history::{
-    Isolation, Keys, Logs, Model, Question, ask, ask_logs, ask_transactions, value,
+    Account, Isolation, Keys, Logs, Model, Question, account_logs, account_objects,
+    account_transactions, value,
 };
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
@@ -107,6 +108,16 @@ pub(in crate::validate) struct History {
     json: bool,
 }
 
+/// A result as text and as JSON, and its verdict.
+type Printed = (String, Value, &'static str);
+
+fn with(account: Option<Account>, (mut text, mut json, verdict): Printed) -> Printed {
+    if let Some(account) = account {
+        account.add_to(&mut text, &mut json);
+    }
+    (text, json, verdict)
+}
+
 impl History {
     pub(in crate::validate) fn run(&self) -> Result<Exit, Failed> {
         interrupt::listen()?;
@@ -132,7 +143,7 @@ impl History {
         })
     }
 
-    fn of_objects(&self, model: Model) -> Result<(String, Value, &'static str), Failed> {
+    fn of_objects(&self, model: Model) -> Result<Printed, Failed> {
         if self.initial.is_some() && !model.is_register() {
             return Err(Failed::from(
                 "only a register can have an initial value: leave out --initial",
@@ -147,14 +158,14 @@ impl History {
         };
         let go_on = self.go_on();
         let pool = thread_pool(self.threads)?;
-        let answer = pool.install(|| ask(&self.file, &question, &go_on));
-        let answer = answer.map_err(|error| Failed::from(error.to_string()))?;
+        let answer = pool.install(|| account_objects(&self.file, &question, &go_on));
+        let (answer, account) = answer.map_err(|error| Failed::from(error.to_string()))?;
         if let Some(out) = &self.html {
             let mut pages = Pages::default();
             pages.add(out.clone(), &answer.report.to_html())?;
             pages.write()?;
         }
-        Ok((answer.to_text(), answer.to_json(), answer.report.verdict()))
+        Ok(with(account, (answer.to_text(), answer.to_json(), answer.report.verdict())))
     }
 
     /// A function that tells whether time is left.
@@ -176,15 +187,15 @@ impl History {
         Ok(())
     }
 
-    fn of_transactions(&self) -> Result<(String, Value, &'static str), Failed> {
+    fn of_transactions(&self) -> Result<Printed, Failed> {
         let level = self.isolation.unwrap_or(Isolation::StrictSerializable);
-        let report = ask_transactions(&self.file, level, &self.go_on());
-        let report = report.map_err(|error| Failed::from(error.to_string()))?;
-        Ok((report.to_text(), report.to_json(), report.verdict()))
+        let report = account_transactions(&self.file, level, &self.go_on());
+        let (report, account) = report.map_err(|error| Failed::from(error.to_string()))?;
+        Ok(with(account, (report.to_text(), report.to_json(), report.verdict())))
     }
 
-    fn of_logs(&self) -> Result<(String, Value, &'static str), Failed> {
-        let logs = ask_logs(&self.file).map_err(|error| Failed::from(error.to_string()))?;
+    fn of_logs(&self) -> Result<Printed, Failed> {
+        let logs = account_logs(&self.file).map_err(|error| Failed::from(error.to_string()))?;
         if let Some(logs) = logs {
             return Ok((logs.to_text(), logs.to_json(), logs.verdict()));
         }

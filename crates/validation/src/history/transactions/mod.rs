@@ -4,6 +4,7 @@
 //! isolation level forbids certain cycles of them. After Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies
 //! from Experimental Observations", 2020; the names of anomalies are theirs and Adya's.
 
+mod account;
 mod anomaly;
 mod cycles;
 mod graph;
@@ -15,6 +16,7 @@ mod transaction;
 pub use anomaly::{Anomaly, Isolation};
 pub use report::{Found, Isolated};
 
+use crate::history::account::Account;
 use crate::history::ask::NO_MEMORY;
 use crate::history::error::HistoryError;
 use crate::history::event::Workload;
@@ -27,6 +29,9 @@ use transaction::Transactions;
 const NO_CALLS: &str = "the history has no calls, so the order in real time is unknown; record them, or give \
                         --isolation serializable";
 
+const NOT_READ: &str =
+    "no list was read again after an acknowledged append; to decide, end with a read of every list";
+
 /// Reads a history of transactions, from standard input if `file` is `-`, and checks its isolation level.
 ///
 /// # Errors
@@ -36,6 +41,16 @@ pub fn ask_transactions(
     level: Isolation,
     go_on: &(dyn Fn() -> bool + Sync),
 ) -> Result<Isolated, HistoryError> {
+    Ok(account_transactions(file, level, go_on)?.0)
+}
+
+/// Like [`ask_transactions`], with an account of the appends if memory suffices.
+#[doc(hidden)]
+pub fn account_transactions(
+    file: &Path,
+    level: Isolation,
+    go_on: &(dyn Fn() -> bool + Sync),
+) -> Result<(Isolated, Option<Account>), HistoryError> {
     let mut transactions = Transactions::default();
     let mut has_calls = true;
     let has_memory = each_operation(file, Workload::Transactions, &mut |ended| {
@@ -45,7 +60,7 @@ pub fn ask_transactions(
     let mut report = Isolated::new(level, &transactions);
     if !has_memory {
         report.undecided = Some(NO_MEMORY);
-        return Ok(report);
+        return Ok((report, None));
     }
     transactions.finish();
     let orders = Orders::of(&transactions);
@@ -59,6 +74,13 @@ pub fn ask_transactions(
     if checked < level && report.found.is_empty() {
         report.undecided.get_or_insert(NO_CALLS);
     }
+    let account = account::of(&transactions, checked == Isolation::StrictSerializable);
+    if report.verdict() == "clean"
+        && account.acknowledged() > 0
+        && !account::is_read_again(&transactions)
+    {
+        report.undecided = Some(NOT_READ);
+    }
     report.found.order_by_key(|found| found.anomaly);
-    Ok(report)
+    Ok((report, Some(account)))
 }
