@@ -27,6 +27,14 @@ pub fn name(path: &Path) -> &Path {
 /// If the file cannot be read, its gzip data are damaged, it is not UTF-8, or it is larger than [`BYTES_MAX`]. The kind
 /// is [`ErrorKind::OutOfMemory`] if memory does not suffice.
 pub fn read(path: &Path) -> Result<String> {
+    text(bytes(path)?)
+}
+
+/// Like [`read`], but the bytes need not be UTF-8.
+///
+/// # Errors
+/// As for [`read`].
+pub fn bytes(path: &Path) -> Result<Vec<u8>> {
     let bytes = if path == Path::new("-") {
         limited(std::io::stdin().lock(), 0, BYTES_MAX)?
     } else {
@@ -34,7 +42,7 @@ pub fn read(path: &Path) -> Result<String> {
         let length = file.metadata()?.len();
         limited(file, length, BYTES_MAX)?
     };
-    decode(bytes, BYTES_MAX)
+    unwrapped(bytes, BYTES_MAX)
 }
 
 /// Returns the new content of an existing file: `text`, compressed if the file is a gzip file.
@@ -52,7 +60,7 @@ pub fn packed_like(file: &Path, text: String) -> Result<Vec<u8>> {
     gzip.finish()
 }
 
-fn decode(bytes: Vec<u8>, bytes_max: u64) -> Result<String> {
+fn unwrapped(bytes: Vec<u8>, bytes_max: u64) -> Result<Vec<u8>> {
     let mut bytes = bytes;
     if bytes.starts_with(&GZIP) {
         bytes =
@@ -63,7 +71,6 @@ fn decode(bytes: Vec<u8>, bytes_max: u64) -> Result<String> {
                 kind => Error::new(kind, format!("the gzip is damaged or cut off: {error}")),
             })?;
     }
-    let invalid = |reason: String| Error::new(ErrorKind::InvalidData, reason);
     if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0, 1..=255, ..] | [1..=255, 0, ..] = bytes[..] {
         let remedy = "convert it first, as with `iconv -f UTF-16 -t UTF-8 FILE`";
         return Err(invalid(format!("the text is UTF-16, but UTF-8 is expected: {remedy}")));
@@ -74,6 +81,18 @@ fn decode(bytes: Vec<u8>, bytes_max: u64) -> Result<String> {
     if bytes.contains(&b'\r') && !bytes.contains(&b'\n') {
         bytes.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
     }
+    Ok(bytes)
+}
+
+fn invalid(reason: String) -> Error {
+    Error::new(ErrorKind::InvalidData, reason)
+}
+
+/// Converts the result of [`bytes`] to text.
+///
+/// # Errors
+/// If it is not UTF-8, with the line and column.
+pub fn text(bytes: Vec<u8>) -> Result<String> {
     String::from_utf8(bytes).map_err(|error| {
         let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
         let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
@@ -100,6 +119,10 @@ fn limited(from: impl Read, length: u64, bytes_max: u64) -> Result<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn decode(bytes: Vec<u8>, bytes_max: u64) -> Result<String> {
+        text(unwrapped(bytes, bytes_max)?)
+    }
 
     fn packed(bytes: &[u8]) -> Vec<u8> {
         let mut gzip = GzEncoder::new(Vec::new(), Compression::fast());

@@ -3,12 +3,8 @@
 use crate::history::edn;
 use crate::history::event::{Fields, is_known};
 use crate::history::read::Problem;
-use flate2::read::MultiGzDecoder;
-use highwater_base::input;
 use serde_json::{Map, Value};
 use std::borrow::Cow;
-use std::io::{Error, Read as _};
-use std::path::Path;
 
 /// Reads a line of a log: any prefix, then process, type, function and value, as in `INFO  jepsen.util - 3 :invoke
 /// :write 4`. An error may follow. `None` for other lines.
@@ -78,31 +74,18 @@ fn without_colours(line: &str) -> Cow<'_, str> {
     after.fold(first.to_owned(), |text, (_, rest)| text + rest).into()
 }
 
-/// Reads a file again that [`input::read`] refused with `error` for bytes that are not UTF-8. Logs quote other programs,
-/// so such bytes are replaced in lines without an operation. `None` if `error` stands.
-pub(super) fn with_foreign_bytes(file: &Path, error: &Error) -> Option<Result<String, Problem>> {
-    // A pipe cannot be read twice.
-    if !error.to_string().contains("is not UTF-8") || input::name(file) != file || !file.is_file() {
-        return None;
-    }
-    let mut bytes = std::fs::read(file).ok()?;
-    if bytes.starts_with(&[0x1f, 0x8b]) {
-        let packed = std::mem::take(&mut bytes);
-        MultiGzDecoder::new(&packed[..]).take(input::BYTES_MAX).read_to_end(&mut bytes).ok()?;
-    }
-    if !bytes.contains(&b'\n') {
-        return None;
-    }
-    if bytes.starts_with("\u{feff}".as_bytes()) {
-        bytes.drain(..3);
-    }
+/// Replaces bytes that are not UTF-8 in lines without an operation, because logs quote other programs.
+///
+/// # Errors
+/// If an operation has such bytes.
+pub(super) fn replace_foreign_bytes(bytes: &mut [u8]) -> Result<(), Problem> {
     for (line, number) in bytes.split_mut(|byte| *byte == b'\n').zip(1..) {
         let Cow::Owned(text) = String::from_utf8_lossy(line) else { continue };
         if !matches!(fields(&text, number), Ok(None)) {
             let remedy = "convert the file first, as with `iconv -f WINDOWS-1252 -t UTF-8 FILE`";
-            return Some(Err((number, format!("this operation is not UTF-8: {remedy}"))));
+            return Err((number, format!("this operation is not UTF-8: {remedy}")));
         }
         line.iter_mut().filter(|byte| !byte.is_ascii()).for_each(|byte| *byte = b'?');
     }
-    String::from_utf8(bytes).ok().map(Ok)
+    Ok(())
 }

@@ -40,20 +40,26 @@ pub(super) fn each_operation(
     workload: Workload,
     take: &mut dyn FnMut(Ended) -> Result<(), Stop>,
 ) -> Result<bool, HistoryError> {
-    let text = match input::read(file) {
-        Ok(text) => text,
-        Err(error) if error.kind() == ErrorKind::OutOfMemory => return Ok(false),
-        Err(error) => match lines::with_foreign_bytes(file, &error) {
-            Some(Ok(text)) if Form::of(&text) == Form::Log => text,
-            Some(Err((line, reason))) => return Err(HistoryError::new(file, line, reason)),
-            _ => return Err(HistoryError::new(file, 1, error.to_string())),
-        },
-    };
-    match each_of_text(&text, workload, take) {
+    match text_of(file).and_then(|text| each_of_text(&text, workload, take)) {
         Ok(()) => Ok(true),
         Err(Stop::NoMemory) => Ok(false),
         Err(Stop::Problem((line, reason))) => Err(HistoryError::new(file, line, reason)),
     }
+}
+
+fn text_of(file: &Path) -> Result<String, Stop> {
+    let stop = |error: std::io::Error| match error.kind() {
+        ErrorKind::OutOfMemory => Stop::NoMemory,
+        _ => Stop::Problem((1, error.to_string())),
+    };
+    let mut bytes = match String::from_utf8(input::bytes(file).map_err(stop)?) {
+        Ok(text) => return Ok(text),
+        Err(error) => error.into_bytes(),
+    };
+    if Form::of(&String::from_utf8_lossy(&bytes)) == Form::Log {
+        lines::replace_foreign_bytes(&mut bytes)?;
+    }
+    input::text(bytes).map_err(stop)
 }
 
 fn each_of_text(
