@@ -12,17 +12,11 @@ use highwater::live::{self, LiveReport};
 use highwater::model::Checked;
 use highwater::run::run;
 use highwater::search::{Campaign, Dice, Stop, Walk};
+use highwater_base::dice::seeds;
 use model::{Flaw, Table};
 use options::Options;
 use reference::Truth;
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
-
-fn seeds(usual: u64) -> Range<u64> {
-    let Ok(text) = std::env::var("HIGHWATER_CASES") else { return 0..usual };
-    let ends = text.split_once("..").and_then(|(a, b)| Some(a.parse().ok()?..b.parse().ok()?));
-    ends.expect("HIGHWATER_CASES is FIRST..END, as in 0..100000")
-}
 
 /// Runs `case` for each seed. It returns what it has covered, and all of `expected` must occur.
 fn for_each_seed(usual: u64, expected: &[&str], case: impl Fn(&mut Dice) -> Vec<&'static str>) {

@@ -54,6 +54,17 @@ const fn split_mix(word: u64) -> u64 {
     word ^ (word >> 31)
 }
 
+/// The seeds of a property test: the first `usual` ones, or those of `HIGHWATER_CASES=FIRST..END`, as at night.
+///
+/// # Panics
+/// If the variable has another form.
+#[doc(hidden)]
+pub fn seeds(usual: u64) -> std::ops::Range<u64> {
+    let Ok(text) = std::env::var("HIGHWATER_CASES") else { return 0..usual };
+    let ends = text.split_once("..").and_then(|(a, b)| Some(a.parse().ok()?..b.parse().ok()?));
+    ends.expect("HIGHWATER_CASES is FIRST..END, as in 0..100000")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -27,6 +27,10 @@ impl Account {
 
     /// The three numbers and the reasons, in one line without a line feed.
     pub fn to_text(&self) -> String {
+        format!("acknowledged records: {}", self.numbers())
+    }
+
+    pub(crate) fn numbers(&self) -> String {
         let Self { seen, lost, reasons } = self;
         let reasons = match reasons[..] {
             [] => String::new(),
@@ -37,7 +41,7 @@ impl Account {
             }
         };
         let open = self.not_checked();
-        format!("acknowledged records: {seen} seen again, {lost} lost, {open} not checked{reasons}")
+        format!("{seen} seen again, {lost} lost, {open} not checked{reasons}")
     }
 
     /// The account as JSON.
@@ -63,7 +67,8 @@ impl Account {
     }
 
     /// Counts records that were not checked.
-    pub(super) fn skip(&mut self, reason: &'static str, records: usize) {
+    #[doc(hidden)]
+    pub fn skip(&mut self, reason: &'static str, records: usize) {
         match self.reasons.iter_mut().find(|(known, _)| *known == reason) {
             Some((_, known)) => *known += records,
             None if records > 0 => self.reasons.push((reason, records)),
@@ -71,7 +76,8 @@ impl Account {
         }
     }
 
-    pub(super) fn add(&mut self, other: &Self) {
+    /// Adds the records of another account.
+    pub fn add(&mut self, other: &Self) {
         self.seen += other.seen;
         self.lost += other.lost;
         other.reasons.iter().for_each(|(reason, records)| self.skip(reason, *records));

@@ -1,5 +1,6 @@
 //! Compares the replicas of one partition.
 
+use crate::history::Account;
 use crate::kafka::align::{Committed, Outcome, align};
 use crate::kafka::compacted::{self, UNKNOWN_POLICY};
 use crate::kafka::finding::{Finding, Kind};
@@ -8,7 +9,7 @@ use crate::kafka::metadata::{METADATA_LOG, Registry};
 use crate::kafka::replica::Replica;
 use crate::kafka::report::PartitionReport;
 use crate::kafka::topics::{one_topic, topics};
-use crate::kafka::{aside, holes, kept};
+use crate::kafka::{account, aside, holes, kept};
 use highwater_base::order::Order as _;
 
 /// Reads the replicas of a partition in these folders and compares them.
@@ -20,14 +21,14 @@ pub(super) fn check(
     partition: &PartitionName,
     registry: Option<&Registry>,
     on_bytes: &(dyn Fn(u64) + Sync),
-) -> PartitionReport {
+) -> (PartitionReport, Account) {
     let with_it = folders.iter().filter(|folder| folder.has(partition));
     let replicas = with_it.map(|folder| Replica::open(folder, partition, on_bytes)).collect();
     let is_current =
         |id: &str| registry.is_some_and(|registry| registry.is_current(&partition.topic, id));
     let is_removed = |id: &str| registry.is_some_and(|registry| registry.is_removed(id));
     let mut topics = topics(replicas, is_current);
-    let mut report = PartitionReport::default();
+    let (mut report, mut records) = (PartitionReport::default(), Account::default());
     report.findings.extend(one_topic(&topics, is_removed));
     for topic in &mut topics {
         let committed = topic.iter().filter_map(|replica| replica.report.committed()).max();
@@ -48,19 +49,26 @@ pub(super) fn check(
             let led = current.zip(replica.node).and_then(|(it, node)| it.last_led(partition, node));
             replica.latest_epoch = replica.latest_epoch.max(led);
         }
-        let known = report.findings.len();
-        compare(topic, partition, committed, registry, &mut report);
-        report.findings.extend(kept::given_up(topic));
-        report.findings.extend(kept::check(topic, partition, committed, current));
-        for finding in &mut report.findings[known..] {
+        let mut outcome = compare(topic, partition, committed, registry, &mut report);
+        if let Some((finding, offsets)) = kept::given_up(topic) {
+            outcome.findings.push(finding);
+            outcome.replaced = outcome.replaced.max(offsets);
+        }
+        outcome.findings.extend(kept::check(topic, partition, committed, current));
+        if partition.to_string() != METADATA_LOG {
+            records.add(&account::count(topic, committed, &outcome));
+        }
+        for finding in &mut outcome.findings {
             if matches!(finding.kind, Kind::CommittedKept | Kind::NotHere) {
                 aside::name_rescue(finding, folders, partition, id.as_deref());
             }
         }
+        report.agreed += outcome.agreed;
+        report.findings.append(&mut outcome.findings);
     }
     let replicas = topics.into_iter().flatten();
     report.replicas = replicas.map(|replica| replica.report).collect();
-    report
+    (report, records)
 }
 
 /// Reads these logs to their ends, and compares them.
@@ -70,7 +78,7 @@ fn compare(
     committed: i64,
     registry: Option<&Registry>,
     report: &mut PartitionReport,
-) {
+) -> Outcome {
     let is_metadata = partition.to_string() == METADATA_LOG;
     // Raft saves no high watermark, so a batch on a majority of the replicas counts as committed.
     let quorum = is_metadata.then(|| replicas.len() / 2 + 1);
@@ -93,6 +101,5 @@ fn compare(
     if !outcome.findings.iter().any(is_told) {
         outcome.findings.extend(holes::check(replicas, policy.is_compacted));
     }
-    report.agreed += outcome.agreed;
-    report.findings.extend(outcome.findings);
+    outcome
 }

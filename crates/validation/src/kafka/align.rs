@@ -60,6 +60,10 @@ pub(super) struct Outcome {
     pub(super) findings: Vec<Finding>,
     /// Number of committed batches that are equal in at least two logs.
     pub(super) agreed: u64,
+    /// Number of their records.
+    pub(super) agreed_records: i64,
+    /// Number of committed offsets that a log must give up, because a later leader lacks their records.
+    pub(super) replaced: i64,
     /// Whether compaction at different times could explain the difference.
     pub(super) is_like_compaction: bool,
 }
@@ -104,9 +108,17 @@ pub(super) fn align<S: Side>(sides: &mut [S], committed: Committed) -> Outcome {
             let (first, second) =
                 if other.sides < latest.sides { (&other, &latest) } else { (&latest, &other) };
             outcome.findings.push(difference(sides, (first, second), offset, committed.below));
+            if other.is_committed && other.entry.is_some() && other.rank().0 < latest.rank().0 {
+                let ends = other.sides.iter().map(|side| sides[*side].report().committed());
+                let replaced = ends.flatten().max().unwrap_or_default().saturating_sub(offset);
+                outcome.replaced = outcome.replaced.max(replaced);
+            }
             open.retain(|side| !other.sides.contains(side));
         }
-        if let Some(Entry { batch, .. }) = latest.entry.filter(|_| is_same) {
+        if let Some(Entry { batch, record, last, .. }) = latest.entry.filter(|_| is_same) {
+            if last < committed.below {
+                outcome.agreed_records += if record.is_some() { 1 } else { batch.records };
+            }
             let is_quorum = committed.quorum.is_some_and(|quorum| latest.sides.len() >= quorum);
             let is_new = counted != Some(batch.base_offset);
             if is_new && (batch.last_offset < committed.below || is_quorum) {

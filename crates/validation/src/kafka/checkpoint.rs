@@ -10,13 +10,19 @@ use std::path::Path;
 ///
 /// # Errors
 /// The reason why the file is invalid.
-fn lines(file: &Path) -> Result<Vec<String>, String> {
+fn lines(file: &Path, notes: &mut Vec<Finding>) -> Result<Vec<String>, String> {
     let text = match std::fs::read_to_string(file) {
         Ok(text) => text,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         Err(error) => return Err(error.to_string()),
     };
     if text.bytes().all(|byte| byte == 0) {
+        // The file's length reached the disk before a power cut, but its content did not.
+        let words = format!(
+            "{} has only zeros, as after a power cut: the logs are checked without it",
+            file.display()
+        );
+        notes.extend((!text.is_empty()).then(|| Finding::new(Kind::DamagedEnd, words)));
         return Ok(Vec::new());
     }
     let mut lines = text.lines();
@@ -37,17 +43,6 @@ fn lines(file: &Path) -> Result<Vec<String>, String> {
     Ok(lines)
 }
 
-/// A note if the file has only zeros: its length reached the disk before a power cut, but its content did not.
-pub(super) fn zeroed(file: &Path) -> Option<Finding> {
-    let bytes = std::fs::read(file).ok()?;
-    let words = format!(
-        "{} has only zeros, as after a power cut: the logs are checked without it",
-        file.display()
-    );
-    let is_zeroed = !bytes.is_empty() && bytes.iter().all(|byte| *byte == 0);
-    is_zeroed.then(|| Finding::new(Kind::DamagedEnd, words))
-}
-
 fn bad_line(index: usize, line: &str, what: &str) -> String {
     format!("line {}: {line:?} is not a valid {what}", index + 3)
 }
@@ -56,7 +51,10 @@ fn bad_line(index: usize, line: &str, what: &str) -> String {
 ///
 /// # Errors
 /// The reason why the file is invalid.
-pub(super) fn offsets(file: &Path) -> Result<HashMap<String, i64>, String> {
+pub(super) fn offsets(
+    file: &Path,
+    notes: &mut Vec<Finding>,
+) -> Result<HashMap<String, i64>, String> {
     let offset = |(index, line): (usize, &String)| {
         let mut parts = line.rsplitn(3, ' ');
         let (offset, partition, topic) = (parts.next(), parts.next(), parts.next());
@@ -69,14 +67,14 @@ pub(super) fn offsets(file: &Path) -> Result<HashMap<String, i64>, String> {
             _ => Err(bad_line(index, line, "topic, partition and offset")),
         }
     };
-    lines(file)?.iter().enumerate().map(offset).collect()
+    lines(file, notes)?.iter().enumerate().map(offset).collect()
 }
 
 /// The start offset of each leader epoch, in order.
 ///
 /// # Errors
 /// The reason why the file is invalid.
-pub(super) fn epochs(file: &Path) -> Result<Vec<(i32, i64)>, String> {
+pub(super) fn epochs(file: &Path, notes: &mut Vec<Finding>) -> Result<Vec<(i32, i64)>, String> {
     let epoch = |(index, line): (usize, &String)| {
         let parts = line.split_once(' ').map(|(epoch, start)| (epoch.parse(), start.parse()));
         match parts {
@@ -84,5 +82,5 @@ pub(super) fn epochs(file: &Path) -> Result<Vec<(i32, i64)>, String> {
             _ => Err(bad_line(index, line, "epoch and offset")),
         }
     };
-    lines(file)?.iter().enumerate().map(epoch).collect()
+    lines(file, notes)?.iter().enumerate().map(epoch).collect()
 }

@@ -4,7 +4,7 @@
 use crate::kafka::align::{Committed, Entry, Keyed, Outcome, Side, align};
 use crate::kafka::batch::Batch;
 use crate::kafka::finding::{Finding, Kind};
-use crate::kafka::keys::Keys;
+use crate::kafka::keys::{Keys, name_key};
 use crate::kafka::log::{Log, Read};
 use crate::kafka::record::{Record, records};
 use crate::kafka::replica::Replica;
@@ -90,6 +90,7 @@ pub(super) fn compare(
         let finding = unclear(&replicas[side].report.broker, number, first, policy);
         outcome.findings.push(finding);
     }
+    outcome.findings.iter_mut().for_each(name_key);
     for (side, (offset, producer)) in cleaning.unended.take() {
         let words = format!(
             "{} lacks the marker of the transaction that producer {producer} began at offset {offset}, although it \

@@ -110,8 +110,7 @@ impl Folder {
         let mut findings = Vec::new();
         let mut offsets = |name: &str| {
             let file = path.join(name);
-            findings.extend(checkpoint::zeroed(&file));
-            checkpoint::offsets(&file).map_err(|reason| bad(file, reason))
+            checkpoint::offsets(&file, &mut findings).map_err(|reason| bad(file, reason))
         };
         Ok(Self {
             path: path.to_owned(),

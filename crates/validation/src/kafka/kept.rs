@@ -76,7 +76,8 @@ fn last_leader_lacks(
 
 /// Detects a new leader that lacks committed records of an earlier epoch. It has not written anything in its own epoch
 /// yet, so the logs do not contradict each other. But other replicas will truncate their logs when they follow it.
-pub(super) fn given_up(replicas: &[Replica<'_>]) -> Option<Finding> {
+/// Also returns the number of committed offsets that they give up.
+pub(super) fn given_up(replicas: &[Replica<'_>]) -> Option<(Finding, i64)> {
     let latest = replicas.iter().filter_map(|replica| replica.latest_epoch).max()?;
     replicas.iter().map(|replica| &replica.report).find_map(|leader| {
         // Nobody follows a leader that has been replaced.
@@ -93,7 +94,8 @@ pub(super) fn given_up(replicas: &[Replica<'_>]) -> Option<Finding> {
              truncates them when it follows",
             leader.broker, other.broker
         );
-        Some(Finding::new(Kind::CommittedBatches, words).at(start, []))
+        let offsets = other.committed()?.saturating_sub(start);
+        Some((Finding::new(Kind::CommittedBatches, words).at(start, []), offsets))
     })
 }
 

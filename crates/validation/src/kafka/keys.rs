@@ -1,7 +1,8 @@
 //! The last position of each key in a log, which decides what compaction keeps.
 
+use crate::kafka::finding::Finding;
 use crate::kafka::log::{Log, Read};
-use crate::kafka::record::{Record, records};
+use crate::kafka::record::{Record, key_at, records};
 use std::collections::HashMap;
 use std::io;
 use std::path::Path;
@@ -131,5 +132,33 @@ impl Keys {
     /// Whether the record at this offset is unreadable.
     pub(super) fn is_unknown(&self, offset: i64) -> bool {
         self.unknown.iter().any(|(from, to)| (*from..*to).contains(&offset))
+    }
+}
+
+/// A finding shows at most this many bytes of a key.
+const SHOWN_MAX: usize = 100;
+
+/// Adds the key to a finding about a record that only one log has. The log is read again, because only hashes are kept.
+pub(super) fn name_key(finding: &mut Finding) {
+    let (Some(offset), [place]) = (finding.offset, &finding.places[..]) else { return };
+    let Some(key) = place.file.parent().and_then(|folder| read_key(folder, offset)) else { return };
+    let shown = &key[..key.len().min(SHOWN_MAX)];
+    let shown = str::from_utf8(shown)
+        .map_or_else(|_| format!("\"{}\"", shown.escape_ascii()), |it| format!("{it:?}"));
+    let how = if key.len() > SHOWN_MAX { "begins with" } else { "is" };
+    finding.words.push_str(&format!("; the key at offset {offset} {how} {shown}"));
+}
+
+fn read_key(folder: &Path, offset: i64) -> Option<Vec<u8>> {
+    let (mut log, mut bytes) = (Log::open(folder, "").ok()?, Vec::new());
+    loop {
+        bytes.clear();
+        match log.read_with(|piece| bytes.extend_from_slice(piece)).ok()? {
+            Read::Batch(batch, _) if batch.is_intact && batch.last_offset >= offset => {
+                return key_at(&batch, &bytes, offset);
+            }
+            Read::End => return None,
+            Read::Batch(..) | Read::Damaged(..) => {}
+        }
     }
 }

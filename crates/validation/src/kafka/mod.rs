@@ -4,6 +4,7 @@
 //! differ. Logs are read sequentially, in pieces. Kafka's documentation describes the layout ("Implementation: Message
 //! Format, Log"); checkpoint files have the format that brokers write.
 
+mod account;
 mod agreement;
 mod align;
 mod aside;
@@ -73,7 +74,10 @@ pub fn validate(folders: &[Folder], filter: &Filter, on_bytes: &(dyn Fn(u64) + S
         agreement::check(folders, &names[place], registry.as_ref(), on_bytes)
     });
     let mut report = Report::default();
-    report.partitions = names.into_iter().zip(partitions).collect();
+    for (name, (partition, records)) in names.into_iter().zip(partitions) {
+        report.partitions.insert(name, partition);
+        report.records.add(&records);
+    }
     findings.extend(folders.iter().flat_map(|folder| &folder.findings).cloned());
     let set_aside = folders.iter().flat_map(|folder| &folder.set_aside);
     for aside in set_aside.filter(|aside| filter.allows(&aside.partition)) {

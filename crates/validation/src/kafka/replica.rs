@@ -23,6 +23,8 @@ pub(super) struct Replica<'f> {
     pub(super) latest_epoch: Option<i32>,
     /// The first missing committed offsets: between two segments if there are such, else within one.
     pub(super) hole: Option<Hole>,
+    /// Number of records that were read below the highest high watermark of all replicas.
+    pub(super) committed_records: i64,
     /// The next batch to compare.
     head: Option<Entry>,
     log: Option<Log>,
@@ -65,11 +67,12 @@ impl<'f> Replica<'f> {
             ..ReplicaReport::default()
         };
         let file = path.join("leader-epoch-checkpoint");
-        match checkpoint::epochs(&file) {
+        let mut notes = Vec::new();
+        match checkpoint::epochs(&file, &mut notes) {
             Ok(epochs) => report.epoch_file = epochs,
             Err(why) => report.find(Kind::Unreadable, format!("{}: {why}", file.display())),
         }
-        if let Some(finding) = checkpoint::zeroed(&file) {
+        for finding in notes {
             report.note(finding);
         }
         let latest_epoch = report.epoch_file.last().map(|(epoch, _)| *epoch);
@@ -98,6 +101,7 @@ impl<'f> Replica<'f> {
             report,
             latest_epoch,
             hole: None,
+            committed_records: 0,
             head: None,
             log,
             last_epoch: None,
@@ -180,6 +184,12 @@ impl<'f> Replica<'f> {
         self.report.batches += 1;
         self.report.records += batch.records;
         self.report.bytes += batch.bytes;
+        // The number in a damaged batch may be anything, so that batch counts as one record.
+        if batch.is_intact && batch.last_offset < self.committed {
+            self.committed_records += batch.records;
+        } else if !batch.is_intact && self.report.end < self.committed {
+            self.committed_records += 1;
+        }
         self.report.bad_checksums += u64::from(!batch.is_intact);
     }
 

@@ -1,5 +1,6 @@
 //! The result of checking brokers' folders.
 
+use crate::history::Account;
 use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::folder::PartitionName;
 use crate::kafka::metadata::{Life, Registry};
@@ -72,6 +73,7 @@ pub struct Report {
     tested: BTreeMap<Kind, u64>,
     /// The folders that brokers have set aside, which are not compared.
     pub(super) set_aside: Vec<PathBuf>,
+    pub(super) records: Account,
 }
 
 impl ReplicaReport {
@@ -210,6 +212,11 @@ impl Report {
         all
     }
 
+    /// What became of the committed records of all topics. A record is seen again if two replicas have it.
+    pub const fn records(&self) -> &Account {
+        &self.records
+    }
+
     /// Number of bytes read.
     pub fn bytes(&self) -> u64 {
         let replicas = self.partitions.values().flat_map(|partition| &partition.replicas);
@@ -227,6 +234,7 @@ impl Report {
             "verdict": self.verdict(),
             "bytes": self.bytes(),
             "tested": by_name(&self.tested()),
+            "records": self.records.to_json(),
             "findings": self.findings.iter().map(Finding::to_json).collect::<Vec<_>>(),
             "partitions": partitions,
             "set_aside": self.set_aside.iter().map(|path| path.display().to_string()).collect::<Vec<_>>(),

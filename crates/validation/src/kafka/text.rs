@@ -2,7 +2,7 @@
 
 use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::report::{FINDINGS_MAX, PartitionReport, Report};
-use highwater_base::text::{counted, table};
+use highwater_base::text::{counted, printable, table};
 
 impl Report {
     /// Lists replicas with notable facts, and all findings; if `lives`, also the history of each partition.
@@ -10,12 +10,16 @@ impl Report {
     pub fn to_text(&self, lives: bool) -> String {
         let mut text = String::new();
         for (name, life) in self.lives.iter().filter(|_| lives) {
-            text.push_str(&format!("{name}\n{}\n", life.to_text()));
+            text.push_str(&format!("{}\n{}\n", printable(name), life.to_text()));
         }
         let (mut equal, mut listed, mut untested, mut empty) = (0, 0, 0, 0);
         for (name, partition) in &self.partitions {
             if partition.findings().next().is_some() {
-                text.push_str(&format!("{name}\n{}\n\n", partition.to_text()));
+                text.push_str(&format!(
+                    "{}\n{}\n\n",
+                    printable(&name.to_string()),
+                    partition.to_text()
+                ));
                 listed += 1;
             } else if partition.replicas.iter().all(|replica| replica.batches == 0) {
                 empty += 1;
@@ -30,8 +34,7 @@ impl Report {
         }
         if let Some(first) = self.set_aside.first() {
             let folders = counted(self.set_aside.len() as u64, "folder");
-            let first = first.display().to_string();
-            let first = first.escape_debug();
+            let first = printable(&first.display().to_string());
             text.push_str(&format!(
                 "not compared: {folders} that brokers set aside, such as {first}\n"
             ));
@@ -45,6 +48,7 @@ impl Report {
             counted(self.partitions.len() as u64, "partition"),
             if agreed == 1 { "1 committed batch is".into() } else { format!("{agreed} committed batches are") }
         ));
+        text.push_str(&format!("committed records: {}\n", self.records.numbers()));
         if !notes.is_empty() {
             text.push_str(&format!("{}\n", counted(notes.len() as u64, "note")));
         }
@@ -71,7 +75,7 @@ impl PartitionReport {
             let high_watermark = replica.high_watermark.map_or("-".into(), |it| it.to_string());
             let epochs: Vec<_> = replica.epochs.iter().map(ToString::to_string).collect();
             rows.push(vec![
-                replica.broker.clone(),
+                printable(&replica.broker),
                 replica.log_start.to_string(),
                 high_watermark,
                 replica.end.to_string(),
@@ -84,7 +88,12 @@ impl PartitionReport {
         for replica in &self.replicas {
             let more = replica.found.iter().filter(|(_, found)| **found > FINDINGS_MAX);
             findings.extend(more.map(|(kind, found)| {
-                format!("{}: {} more of {}", replica.broker, found - FINDINGS_MAX, kind.name())
+                format!(
+                    "{}: {} more of {}",
+                    printable(&replica.broker),
+                    found - FINDINGS_MAX,
+                    kind.name()
+                )
             }));
         }
         format!("{}\n{}", table(&rows), findings.join("\n"))
@@ -96,7 +105,8 @@ impl Finding {
     pub(super) fn to_text(&self) -> String {
         let Self { kind, words, places, .. } = self;
         let heading = if kind.is_violation() { "VIOLATED" } else { "note" };
-        let places: String = places.iter().map(|place| format!("\n    {place}")).collect();
-        format!("{heading} {}: {words}{places}", Kind::name(*kind))
+        let places: String =
+            places.iter().map(|place| format!("\n    {}", printable(&place.to_string()))).collect();
+        format!("{heading} {}: {}{places}", Kind::name(*kind), printable(words))
     }
 }

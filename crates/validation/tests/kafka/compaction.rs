@@ -84,6 +84,8 @@ fn a_value_on_one_replica_was_deleted_or_lost() {
         }
         set_policy(&cluster, "compact");
         assert_eq!(cluster.result(), expected);
+        let text = cluster.report().to_text(false);
+        assert!(text.contains(r#"; the key at offset 0 is "k""#), "{text}");
     }
 }
 

@@ -3,8 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, batch, record};
-use crate::seeds::seeds;
-use highwater_base::dice::Dice;
+use highwater_base::dice::{Dice, seeds};
 use highwater_validation::kafka::Kind;
 
 /// A segment: its first offset and its batches.

@@ -3,8 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Change, Partition, TOPIC};
 use crate::records::batch;
-use crate::seeds::seeds;
-use highwater_base::dice::Dice;
+use highwater_base::dice::{Dice, seeds};
 use highwater_engine::model::{Model, Operation, Outcome, without};
 use highwater_engine::panel::{LogEntry, Look, Panel};
 use highwater_kafka::kraft::{KraftModel, Preset, Rules};
@@ -186,6 +185,12 @@ fn a_healthy_state_is_never_violated_and_a_shown_loss_is_never_clean() {
                 "clean" => shows_loss,
                 _ => false,
             };
+            // Each committed offset has one record here, and only a violation loses one.
+            let (records, known) =
+                (report.records(), world.disks.iter().map(|it| it.high_watermark).max());
+            let wrong = wrong
+                || Some(records.acknowledged()) != known
+                || records.lost > 0 && !report.is_violated();
             assert!(!wrong, "seed {seed}:\n{}\n{world:?}", report.to_text(true));
             diverged += u32::from(has_diverged && !world.is_harmed);
             losses += u32::from(shows_loss);

@@ -1,5 +1,6 @@
 //! Data folders as real clusters leave them. Errors must be found and named, and correct data must cause no finding.
 
+mod account;
 mod cluster;
 mod compaction;
 mod controller_log;
@@ -13,6 +14,5 @@ mod page;
 mod real_clusters;
 mod records;
 mod replicas;
-mod seeds;
 mod set_aside;
 mod topic_ids;
