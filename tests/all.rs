@@ -66,6 +66,7 @@ mod pending_writes;
 mod pictures;
 mod play_command;
 mod play_generated;
+mod play_mocks;
 mod printed;
 mod promises;
 mod protocol_details;

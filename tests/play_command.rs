@@ -1,7 +1,7 @@
 //! `play`: scenarios on a replicated log of real processes (`examples/replicated-log`), and on drivers that fail.
 
 use crate::command::{LIMIT, command, limited, until};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use tempfile::TempDir;
@@ -206,63 +206,6 @@ fn no_process_is_left_even_if_play_is_killed() {
     play.kill().unwrap();
     play.wait().unwrap();
     until("the driver's child ends with play", || !runs(&child()));
-}
-
-/// A system without processes. Its argument says what happens to its log when a node is killed.
-const MOCK: &str = r"
-import json, sys
-log, answers = [], []
-after_kill = {'correct': lambda: log, 'everything': lambda: [], 'tail': lambda: log[:-1],
-              'reorders': lambda: log[::-1], 'duplicates': lambda: log + log[-1:]}[sys.argv[1]]
-for line in sys.stdin:
-    request, answer = json.loads(line), {}
-    step = request.get('step', {})
-    if request['do'] == 'hello':
-        answer = {'steps': ['write', 'read', 'kill', 'start']}
-    if step.get('op') == 'write':
-        log.append(step['value'])
-        answers.append({'write': step['write'], 'accepted': True, 'offset': len(log) - 1})
-    if step.get('op') == 'read':
-        answers.append({'read': step['read'], 'records': list(enumerate(log))})
-    if step.get('op') == 'kill':
-        log = after_kill()
-    if request['do'] == 'observe':
-        answer, answers = {'answers': answers, 'at_rest': True}, []
-    print(json.dumps(answer), flush=True)
-";
-
-/// Plays these writes and then a crash on the mock system.
-fn play_mock(system: &str, acks: &[&str], loses_power: bool, options: &[&str]) -> Output {
-    let out = TempDir::new().unwrap();
-    let write = |(ack, value): (&&str, char)| json!({"op": "write", "key": "k", "value": value, "ack": ack});
-    let crash = json!({"op": "crash", "node": "node-3", "lose_unfsynced": loses_power});
-    let operations: Vec<_> = acks.iter().zip('a'..).map(write).chain([crash]).collect();
-    let scenario = json!({
-        "format": "highwater-scenario/2", "model": "isr", "parameters": {"variant": "hardened"},
-        "operations": operations,
-    });
-    let file = out.path().join("scenario.json");
-    std::fs::write(&file, scenario.to_string()).unwrap();
-    play(&out, file.to_str().unwrap(), options, &["python3", "-c", MOCK, system])
-}
-
-#[test]
-fn every_faulty_mock_system_is_caught_whatever_came_before() {
-    for before in [&["LEADER"][..], &["ALL_ISR"], &["LEADER", "LEADER"], &["ALL_ISR", "LEADER"]] {
-        let acks = [before, &["ALL_ISR"]].concat();
-        for options in [&[][..], &["--all-steps"]] {
-            expect(&play_mock("correct", &acks, false, options), 0, "nothing is lost");
-            for system in ["everything", "tail", "reorders", "duplicates"] {
-                expect(&play_mock(system, &acks, false, options), 1, "VIOLATED");
-            }
-        }
-    }
-}
-
-#[test]
-fn a_step_that_the_driver_lacks_is_not_replaced() {
-    let output = play_mock("correct", &["ALL_ISR"], true, &["--all-steps"]);
-    expect(&output, 3, "the driver has no step `lose-power`");
 }
 
 #[test]

@@ -89,12 +89,13 @@ jobs:
           rustup toolchain install stable --profile minimal
           rustup default stable
 
-      - name: Test the engines and validate kafka against generated truth, with new seeds
+      - name: Test the engines, validate and play against generated truth, with new seeds
         env:
           SEED: ${{ github.run_id }}
         run: |
           export HIGHWATER_CASES=${SEED}00000..${SEED}30000
           cargo test --release --test own_models differential
+          cargo test --release --test all play_mocks::a_harmed
           cargo test --release -p highwater-validation --test kafka never_clean
           echo "# Highwater nightly: all agree with generated truth, seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 

@@ -54,7 +54,7 @@ class Driver:
     def client(self, now, step):
         """Sends a request to the leader, and repeats it until the leader knows of its election or is replaced.
 
-        Without an answer, a write counts as refused, and a read as empty.
+        Without an answer, a write counts as refused, and a read as failed.
         """
         question = {'value': step['value']} if step['op'] == 'write' else {}
         try:
@@ -67,8 +67,10 @@ class Driver:
             answer = {'accepted': False, 'log': None}
         if step['op'] == 'write':
             self.answers.append({'write': step['write'], 'offset': None, **answer})
+        elif answer['log'] is None:
+            self.answers.append({'read': step['read'], 'failed': 'no leader answers'})
         else:
-            self.answers.append({'read': step['read'], 'records': list(enumerate(answer['log'] or []))})
+            self.answers.append({'read': step['read'], 'records': list(enumerate(answer['log']))})
 
     def observe(self):
         now = self.ask({})

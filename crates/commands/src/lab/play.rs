@@ -8,13 +8,14 @@ use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
 use crate::lab::{Exit, Failed, Lab, System, interrupt};
-use crate::plan::{Plan, Unplayable, answers};
-use crate::play::{Manner, Played, Request, Trouble, Verdict, play_in};
+use crate::plan::{Action, Plan, Unplayable, answers};
+use crate::play::{Downtime, Manner, Played, Request, Trouble, Verdict, play_with_account};
 use crate::run::run;
 use crate::scenario::{ScenarioError, ScenarioFile};
 use crate::text::{shell_quoted, typed};
 use clap::{Arg, ArgMatches, Args};
 use generated::{GeneratedOptions, needless};
+use highwater_validation::history::Account;
 use progress::Progress;
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -80,6 +81,14 @@ pub(super) struct Play {
     #[arg(long, requires = "file")]
     all_steps: bool,
 
+    /// With --all-steps, shut these nodes down where FILE kills them, as in 1,3
+    #[arg(long, requires = "all_steps", value_name = "NODES", value_delimiter = ',')]
+    stop: Vec<String>,
+
+    /// With --all-steps, pause these nodes where FILE kills them, and resume them where it starts them
+    #[arg(long, requires = "all_steps", value_name = "NODES", value_delimiter = ',')]
+    pause: Vec<String>,
+
     /// Write a page to this file that compares system and model step by step
     #[arg(long, value_name = "OUT")]
     html: Option<PathBuf>,
@@ -124,21 +133,21 @@ impl Play {
         let guest = lab.author(file, &bytes)?;
         let scenario = ScenarioFile::parse(&guest.model, file, &bytes)?;
         let (plan, violated) = plan(guest, file, &scenario)?;
-        let scenario = scenario.scenario;
+        let (scenario, downtime) = (scenario.scenario, self.downtime(&plan)?);
         self.html.as_deref().map(require_place).transpose()?;
         interrupt::listen()?;
         let stem = file.file_stem().unwrap_or_default().to_string_lossy();
         let folder = self.folder(&stem)?;
         let unwritable = |error| Failed::from(format!("{}: {error}", folder.display()));
         std::fs::write(folder.join("scenario.json"), &bytes).map_err(unwritable)?;
-        let again = self.again(&chosen, &folder, self.all_steps);
+        let again = self.again(&chosen, &folder, self.all_steps.then_some(&downtime));
         std::fs::write(folder.join("again.sh"), again).map_err(unwritable)?;
         if self.all_steps {
-            return self.play_all_steps(guest, &scenario, &chosen, &folder);
+            return self.play_all_steps(guest, &scenario, downtime, &chosen, &folder);
         }
         let progress = Progress::start();
         let manner = Manner { answers: answers(&scenario), ..Manner::default() };
-        let played = play_in(
+        let played = play_with_account(
             &manner,
             Request {
                 plan: &plan,
@@ -154,8 +163,30 @@ impl Play {
         self.show(&played.map_err(failed)?, &folder)
     }
 
+    /// The nodes that are not killed. Each must be one that the plan kills.
+    fn downtime(&self, plan: &Plan) -> Result<Downtime, Failed> {
+        let is_killed = |node: &String| {
+            let kill = Action::Kill { node: node.clone() };
+            plan.stages.iter().any(|stage| stage.actions.contains(&kill))
+        };
+        if let Some(node) = self.stop.iter().chain(&self.pause).find(|node| !is_killed(node)) {
+            let nodes = plan.nodes.join(", ");
+            return Err(format!(
+                "--stop, --pause: the scenario kills no node {node:?}; its nodes are {nodes}"
+            )
+            .into());
+        }
+        if let Some(node) = self.stop.iter().find(|node| self.pause.contains(node)) {
+            return Err(format!("--stop and --pause both name the node {node}: keep one").into());
+        }
+        Ok(Downtime {
+            stopped: self.stop.iter().cloned().collect(),
+            paused: self.pause.iter().cloned().collect(),
+        })
+    }
+
     /// Prints the result in the requested form.
-    fn show(&self, played: &Played, folder: &Path) -> Result<Exit, Failed> {
+    fn show(&self, (played, account): &(Played, Account), folder: &Path) -> Result<Exit, Failed> {
         if let Some(out) = &self.html {
             let mut pages = Pages::default();
             let title = self.file.as_deref().unwrap_or(folder).display().to_string();
@@ -165,6 +196,7 @@ impl Play {
         if self.json {
             let mut json = played.to_json();
             json["run"] = folder.display().to_string().into();
+            json["records"] = account.to_json();
             print_json(&json)?;
         } else {
             print(&format!("{}all files are in {}\n", played.to_text(), folder.display()))?;
@@ -215,8 +247,15 @@ impl Play {
         }
     }
 
-    /// A script that repeats the run.
-    fn again(&self, chosen: &Chosen, folder: &Path, all_steps: bool) -> String {
+    /// A script that repeats the run; `all_steps` says how nodes go down if all steps are played.
+    fn again(&self, chosen: &Chosen, folder: &Path, all_steps: Option<&Downtime>) -> String {
+        let all_steps = all_steps.map_or_else(String::new, |Downtime { stopped, paused }| {
+            let nodes =
+                stopped.iter().map(|it| ("stop", it)).chain(paused.iter().map(|it| ("pause", it)));
+            nodes.fold("--all-steps ".into(), |all, (step, node)| {
+                format!("{all}--{step} {} ", shell_quoted(node))
+            })
+        });
         let quoted = |path: &Path| shell_quoted(&path.to_string_lossy());
         let here = std::env::current_dir().unwrap_or_default();
         // The absolute path of this program, which may be missing in PATH.
@@ -228,7 +267,7 @@ impl Play {
             quoted(&here),
             program,
             quoted(&folder.join("scenario.json")),
-            if all_steps { "--all-steps " } else { "" },
+            all_steps,
             chosen.option,
             quoted(&chosen.value),
             shell_quoted(&humantime::format_duration(self.limit).to_string()),

@@ -1,13 +1,13 @@
 //! Requests and answers of clients, as a history for `validate history --model kafka`.
 
 use crate::plan::{Ack, Action};
+use highwater_validation::history::Account;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Write};
-use std::path::Path;
 
 /// The name of the log that is compared with the model.
 const LOG: &str = "log";
@@ -18,9 +18,12 @@ const LOG: &str = "log";
 pub(super) enum Answer {
     /// `offset` counts from 0; `None` if it is unknown.
     Write { write: u64, accepted: bool, offset: Option<i64> },
-    /// All records that a consumer received, each with its offset.
-    Read { read: u64, records: Vec<(i64, String)> },
+    /// `records` is `None` if the read failed.
+    Read { read: u64, records: Option<Records> },
 }
+
+/// All records that a consumer received, each with its offset.
+type Records = Vec<(i64, String)>;
 
 impl TryFrom<Value> for Answer {
     type Error = String;
@@ -42,10 +45,9 @@ impl TryFrom<Value> for Answer {
             });
         }
         if answer.get("read").is_some() {
-            return Ok(Self::Read {
-                read: take(answer, "read")?,
-                records: take(answer, "records")?,
-            });
+            let failed: Option<String> = take(answer, "failed")?;
+            let records = failed.is_none().then(|| take(answer, "records")).transpose()?;
+            return Ok(Self::Read { read: take(answer, "read")?, records });
         }
         Err(format!("{answer} names neither a `write` nor a `read`"))
     }
@@ -58,58 +60,56 @@ struct Written {
     accepted: Option<bool>,
     /// The known ISR at the time of the acknowledgement.
     by: BTreeSet<String>,
+    /// The line of the history that has its answer.
+    answered: u64,
+    /// Whether it began after the end of all faults, and so is not part of the scenario.
+    is_closing: bool,
 }
 
-/// All clients of a run.
+/// A read and its outcome.
+struct Read {
+    /// The lines of the history that have its request and its answer.
+    begun: u64,
+    answered: Option<u64>,
+    records: Option<Records>,
+    /// Whether it began after the end of all faults.
+    is_closing: bool,
+}
+
+/// All clients of one log.
 pub(super) struct Clients {
     history: File,
+    lines: u64,
     log: String,
     writes: BTreeMap<u64, Written>,
-    reads: BTreeMap<u64, Option<Vec<(i64, String)>>>,
-    /// The last read with an answer.
-    last_read: Option<u64>,
-    /// The writes that had to be kept when the latest read began.
-    due: Vec<u64>,
-    /// The first write that does not belong to the scenario.
-    besides: Option<u64>,
+    reads: BTreeMap<u64, Read>,
+    /// Whether all faults have ended.
+    pub(super) is_closing: bool,
 }
 
 impl Clients {
-    pub(super) fn new(history: &Path) -> io::Result<Self> {
-        let history = File::create(history)?;
-        Ok(Self::of(history, LOG))
-    }
-
-    fn of(history: File, log: &str) -> Self {
+    /// Clients of the log with this number, from 1. All logs share one history.
+    pub(super) fn new(history: File, log: u64) -> Self {
+        let log = if log == 1 { LOG.into() } else { format!("{LOG}-{log}") };
         let (writes, reads) = (BTreeMap::new(), BTreeMap::new());
-        Self {
-            history,
-            log: log.into(),
-            writes,
-            reads,
-            last_read: None,
-            due: Vec::new(),
-            besides: None,
-        }
-    }
-
-    /// Clients of another log, recorded in the same history.
-    pub(super) fn beside(&self, log: &str) -> io::Result<Self> {
-        Ok(Self::of(self.history.try_clone()?, log))
+        Self { history, lines: 0, log, writes, reads, is_closing: false }
     }
 
     /// Records the request of a client, if the action is a write or a read.
     pub(super) fn call(&mut self, action: &Action) -> io::Result<()> {
+        let is_closing = self.is_closing;
         match action {
             Action::Write { write, value, ack, .. } => {
                 let (value, by) = (value.clone(), BTreeSet::new());
                 self.tell(&format!("writer {write}"), "invoke", "send", &json!(value))?;
-                self.writes.insert(*write, Written { value, ack: *ack, accepted: None, by });
+                let written =
+                    Written { value, ack: *ack, accepted: None, by, answered: 0, is_closing };
+                self.writes.insert(*write, written);
             }
             Action::Read { read, .. } => {
                 self.tell(&format!("reader {read}"), "invoke", "poll", &Value::Null)?;
-                self.reads.insert(*read, None);
-                self.due = self.promises().map(|(number, _)| number).collect();
+                let begun = self.lines;
+                self.reads.insert(*read, Read { begun, answered: None, records: None, is_closing });
             }
             _ => {}
         }
@@ -121,13 +121,14 @@ impl Clients {
     /// # Errors
     /// If no client waits for this answer, if an accepted write has no offset, or if the history cannot be written.
     pub(super) fn hear(&mut self, answer: Answer, isr: &BTreeSet<String>) -> Result<(), String> {
+        let line = self.lines + 1;
         let told = match answer {
             Answer::Write { write, accepted, offset } => {
                 let known = self.writes.get_mut(&write).filter(|it| it.accepted.is_none());
                 let Some(known) = known else {
                     return Err(format!("write {write} is answered, but is not pending"));
                 };
-                (known.accepted, known.by) = (Some(accepted), isr.clone());
+                (known.accepted, known.by, known.answered) = (Some(accepted), isr.clone(), line);
                 let value = json!(known.value);
                 let process = format!("writer {write}");
                 // Only records that all in-sync replicas have acknowledged must survive.
@@ -142,33 +143,32 @@ impl Clients {
                 }
             }
             Answer::Read { read, records } => {
-                let Some(known @ None) = self.reads.get_mut(&read) else {
+                let known = self.reads.get_mut(&read).filter(|it| it.answered.is_none());
+                let Some(known) = known else {
                     return Err(format!("read {read} is answered, but is not pending"));
                 };
-                let polled = json!({&self.log: records});
-                *known = Some(records);
-                self.last_read = Some(read);
-                self.tell(&format!("reader {read}"), "ok", "poll", &polled)
+                let (kind, polled) = match &records {
+                    Some(records) => ("ok", json!({&self.log: records})),
+                    None => ("fail", Value::Null),
+                };
+                (known.answered, known.records) = (Some(line), records);
+                self.tell(&format!("reader {read}"), kind, "poll", &polled)
             }
         };
         told.map_err(|error| format!("the history cannot be written: {error}"))
     }
 
     fn tell(&mut self, process: &str, kind: &str, f: &str, value: &Value) -> io::Result<()> {
+        self.lines += 1;
         let log = &self.log;
         let process = if log == LOG { process.into() } else { format!("{log} {process}") };
         let line = json!({"process": process, "type": kind, "f": f, "key": log, "value": value});
         writeln!(self.history, "{line}")
     }
 
-    /// The outcome of a write; `None` if unknown.
-    pub(super) fn is_accepted(&self, write: u64) -> Option<bool> {
-        self.writes.get(&write)?.accepted
-    }
-
-    /// The result of a read; `None` if unknown.
-    pub(super) fn read(&self, read: u64) -> Option<&[(i64, String)]> {
-        self.reads.get(&read)?.as_deref()
+    /// Whether a read has ended, with records or with a failure.
+    pub(super) fn is_answered(&self, read: u64) -> bool {
+        self.reads.get(&read).is_some_and(|it| it.answered.is_some())
     }
 
     /// Whether the last write was accepted; `None` if unknown.
@@ -176,9 +176,9 @@ impl Clients {
         self.writes.values().last()?.accepted
     }
 
-    /// Whether the last read was answered.
-    pub(super) fn is_read(&self) -> bool {
-        self.reads.values().last().is_some_and(Option::is_some)
+    /// Whether the last read has not ended.
+    pub(super) fn is_reading(&self) -> bool {
+        self.reads.values().last().is_some_and(|it| it.answered.is_none())
     }
 
     /// The writes that were acknowledged.
@@ -187,49 +187,64 @@ impl Clients {
         accepted.map(|(number, _)| *number).collect()
     }
 
-    /// The numbers of the next write and the next read. This write and all later ones are not part of the scenario.
-    pub(super) fn next(&mut self) -> (u64, u64) {
+    /// The numbers of the next write and the next read.
+    pub(super) fn next(&self) -> (u64, u64) {
         let after = |last: Option<&u64>| last.copied().unwrap_or_default() + 1;
-        let (write, read) = (after(self.writes.keys().last()), after(self.reads.keys().last()));
-        self.besides.get_or_insert(write);
-        (write, read)
+        (after(self.writes.keys().last()), after(self.reads.keys().last()))
     }
 
-    /// Number of the scenario's writes that all in-sync replicas acknowledged.
-    pub(super) fn promised(&self) -> usize {
-        let promises = self.promises();
-        promises.filter(|(number, _)| self.besides.is_none_or(|besides| *number < besides)).count()
+    /// The scenario's writes that were acknowledged in this way.
+    fn acknowledged(&self, ack: Ack) -> impl Iterator<Item = &Written> {
+        let writes = self.writes.values().filter(|write| !write.is_closing);
+        writes.filter(move |write| write.accepted == Some(true) && write.ack == ack)
     }
 
-    fn promises(&self) -> impl Iterator<Item = (u64, &Written)> {
-        let writes = self.writes.iter().map(|(number, write)| (*number, write));
-        writes.filter(|(_, write)| write.accepted == Some(true) && write.ack == Ack::All)
+    /// The last read, if it began after the end of all faults and succeeded: its line in the history, and its values.
+    fn final_read(&self) -> Option<(u64, BTreeSet<&str>)> {
+        let read = self.reads.values().last().filter(|read| read.is_closing)?;
+        Some((read.begun, read.records.as_ref()?.iter().map(|(_, value)| &**value).collect()))
     }
 
-    /// Number of records that only the leader acknowledged and that are missing in the last read. No guarantee covers
+    /// Whether the final read has the last write, and no other record is still to be checked.
+    pub(super) fn is_served(&self) -> bool {
+        let last =
+            self.writes.values().last().filter(|it| it.is_closing && it.accepted == Some(true));
+        let has_last = last
+            .zip(self.final_read())
+            .is_some_and(|(last, (_, there))| there.contains(&*last.value));
+        has_last && self.account().not_checked() == 0
+    }
+
+    /// What became of the scenario's records that all in-sync replicas acknowledged.
+    pub(super) fn account(&self) -> Account {
+        let (mut account, read) = (Account::default(), self.final_read());
+        for write in self.acknowledged(Ack::All) {
+            match &read {
+                Some((_, there)) if there.contains(&*write.value) => account.seen += 1,
+                Some((begun, _)) if write.answered < *begun => account.lost += 1,
+                Some(_) => account.skip("acknowledged after the last read began", 1),
+                None => account.skip("no read succeeded at the end", 1),
+            }
+        }
+        account
+    }
+
+    /// Number of records that only the leader acknowledged and that are missing in the final read. No guarantee covers
     /// them.
     pub(super) fn lost_by_leader(&self) -> usize {
-        let Some(read) = self.last_read.and_then(|read| self.read(read)) else { return 0 };
-        let accepted = self.writes.values().filter(|it| it.accepted == Some(true));
-        let by_leader = accepted.filter(|write| write.ack == Ack::Leader);
-        by_leader.filter(|write| !read.iter().any(|(_, there)| *there == write.value)).count()
+        let Some((_, there)) = self.final_read() else { return 0 };
+        self.acknowledged(Ack::Leader).filter(|write| !there.contains(&*write.value)).count()
     }
 
-    /// Whether the latest read lacks a record that all in-sync replicas had acknowledged before the read began.
-    pub(super) fn misses_promise(&self) -> bool {
-        let Some(Some(read)) = self.reads.values().last() else { return false };
-        let there: BTreeSet<_> = read.iter().map(|(_, value)| value).collect();
-        self.due.iter().any(|write| !there.contains(&self.writes[write].value))
-    }
-
-    /// Describes records that were acknowledged or read, and are missing in the last read.
+    /// Describes records that were acknowledged or read before the final read began, and are missing in it.
     pub(super) fn lost(&self) -> Option<String> {
-        let read = self.read(self.last_read?)?;
-        let is_there = |value: &str| read.iter().any(|(_, there)| there == value);
-        let lost: Vec<_> = self.promises().filter(|(_, write)| !is_there(&write.value)).collect();
-        let Some((_, first)) = lost.first() else {
-            let mut earlier = self.reads.values().flatten().flatten();
-            let (_, gone) = earlier.find(|(_, value)| !is_there(value))?;
+        let (begun, there) = self.final_read()?;
+        let is_lost = |write: &&Written| write.answered < begun && !there.contains(&*write.value);
+        let lost: Vec<_> = self.acknowledged(Ack::All).filter(is_lost).collect();
+        let Some(first) = lost.first() else {
+            let earlier = self.reads.values().filter(|it| it.answered.is_some_and(|at| at < begun));
+            let mut earlier = earlier.filter_map(|read| read.records.as_ref()).flatten();
+            let (_, gone) = earlier.find(|(_, value)| !there.contains(&**value))?;
             return Some(format!("a consumer has read the record {gone}, and it is gone"));
         };
         let by: Vec<_> = first.by.iter().map(String::as_str).collect();
@@ -259,8 +274,10 @@ mod tests {
         assert_eq!(read(json!({"write": 1, "accepted": true, "offset": 4})), Ok(written));
         let failed = Answer::Write { write: 1, accepted: false, offset: None };
         assert_eq!(read(json!({"write": 1, "accepted": false})), Ok(failed));
-        let answers = Answer::Read { read: 2, records: vec![(0, "v".into())] };
+        let answers = Answer::Read { read: 2, records: Some(vec![(0, "v".into())]) };
         assert_eq!(read(json!({"read": 2, "records": [[0, "v"]]})), Ok(answers));
+        let failed = Answer::Read { read: 2, records: None };
+        assert_eq!(read(json!({"read": 2, "failed": "no leader"})), Ok(failed));
         for (wrong, why) in [
             (json!({"write": 1}), "`accepted` is missing"),
             (json!({"write": 1, "accepted": "yes"}), "`accepted` is \"yes\""),

@@ -1,22 +1,20 @@
 //! Plays the stages of a plan, as long as the system follows the model. Then it ends all faults, and makes a last write
 //! and a last read, which show the remaining data.
 
-use crate::plan::{Ack, Action, ClusterView, Plan};
-use crate::play::clients::Clients;
+use crate::plan::{Action, ClusterView, Plan};
+use crate::play::downtime::node_of;
 use crate::play::driver::{Driver, Trouble};
 use crate::play::judge::judge;
+use crate::play::logs::Logs;
 use crate::play::manner::{Manner, Told, is_answer};
 use crate::play::report::{Course as Way, Played, Stage, Verdict};
-use crate::play::system::{Done, System};
+use crate::play::roles::Roles;
+use crate::play::system::{Done, System, lacked_step};
+use highwater_validation::history::Account;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
-
-/// Delay before an unsuccessful write is repeated.
-const RETRY: Duration = Duration::from_millis(250);
-/// Value of the last write, which checks that the system works.
-const LAST: &str = "written-last";
 
 /// The scenario to play, and its options.
 pub struct Request<'r> {
@@ -50,13 +48,22 @@ pub fn play(request: Request<'_>) -> Result<Played, Trouble> {
 /// # Errors
 /// As [`play`].
 pub fn play_in(manner: &Manner, request: Request<'_>) -> Result<Played, Trouble> {
+    play_with_account(manner, request).map(|(played, _)| played)
+}
+
+/// As [`play_in`], with the numbers that the report has in words.
+pub(crate) fn play_with_account(
+    manner: &Manner,
+    request: Request<'_>,
+) -> Result<(Played, Account), Trouble> {
     let mut played = Played::default();
     match conduct(manner, request, &mut played) {
-        Ok(()) => {}
-        Err(Trouble::Failed(why)) => (played.verdict, played.reason) = (Verdict::Undecided, why),
-        Err(trouble) => return Err(trouble),
+        Ok(account) => Ok((played, account)),
+        Err(Trouble::Failed(reason)) => {
+            Ok((Played { verdict: Verdict::Undecided, reason, ..played }, Account::default()))
+        }
+        Err(trouble) => Err(trouble),
     }
-    Ok(played)
 }
 
 /// Plays a scenario until its end, or until the driver fails.
@@ -64,24 +71,24 @@ pub(super) fn conduct(
     manner: &Manner,
     request: Request<'_>,
     played: &mut Played,
-) -> Result<(), Trouble> {
+) -> Result<Account, Trouble> {
     let Request { plan, violated, driver, folder, limit, go_on, tell } = request;
     let history = folder.join("history.jsonl");
     let driver = Driver::start(driver, folder.join("driver.log"), go_on)?;
     let mut run = Run::new(manner, driver, folder, limit, tell)?;
     run.go(plan, folder, played)?;
     (run.tell)("stopping the system");
-    let (folders, clients) = run.system.end()?;
+    let (folders, logs) = run.system.end()?;
     (run.tell)("checking the client history and the disks");
     played.folders = folders;
-    manner.judge(played, run.told, |played| judge(played, &clients, &history, violated));
-    Ok(())
+    manner.judge(played, run.told, |played| judge(played, &logs, &history, violated));
+    Ok(logs.account())
 }
 
 /// A system with the history of a run.
 pub(super) struct Run<'r> {
     pub(super) system: System<'r>,
-    pub(super) limit: Duration,
+    limit: Duration,
     pub(super) manner: &'r Manner,
     pub(super) told: Told,
     pub(super) tell: &'r dyn Fn(&str),
@@ -97,8 +104,8 @@ impl<'r> Run<'r> {
         tell: &'r dyn Fn(&str),
     ) -> Result<Self, Trouble> {
         let unwritable = |error| Trouble::NotStarted(format!("{}: {error}", folder.display()));
-        let clients = Clients::new(&folder.join("history.jsonl")).map_err(unwritable)?;
-        let mut system = System::new(driver, clients, limit);
+        let logs = Logs::new(&folder.join("history.jsonl"), 1).map_err(unwritable)?;
+        let mut system = System::new(driver, logs, limit);
         system.patience = manner.patience.unwrap_or(limit);
         Ok(Self { system, limit, manner, told: Told::default(), tell })
     }
@@ -107,19 +114,17 @@ impl<'r> Run<'r> {
     fn go(&mut self, plan: &Plan, folder: &Path, played: &mut Played) -> Result<(), Trouble> {
         (self.tell)("starting the system");
         played.system = self.system.greet(plan, folder)?;
-        if let Some((stage, step)) = self.system.unknown(plan) {
-            let words = &plan.stages[stage].words;
-            played.way = Way::NotForced(format!(
-                "the driver has no step `{step}`, which is needed for: {words}"
-            ));
+        if let Some(why) = lacked_step(self.system.steps(), plan) {
+            played.way = Way::NotForced(why);
             return Ok(());
         }
-        self.system.start()?;
+        self.system.start(plan, None)?;
         self.follow(plan, played)
     }
 
     /// Executes a plan on a running system.
     pub(super) fn follow(&mut self, plan: &Plan, played: &mut Played) -> Result<(), Trouble> {
+        played.notes.extend(self.system.roles.as_ref().map(Roles::in_words));
         self.system.down_max = self.manner.all_steps.then(|| most_down(plan));
         for (number, stage) in plan.stages.iter().enumerate() {
             let (number_of, words) = (plan.stages.len() - 1, &stage.words);
@@ -129,7 +134,7 @@ impl<'r> Run<'r> {
                 format!("step {number} of {number_of}: {words}")
             });
             if played.way != Way::AsModel {
-                played.stages.push(self.beyond(stage)?);
+                played.stages.push(self.beyond(stage, number)?);
                 continue;
             }
             let way = self.stage(stage, number)?;
@@ -184,9 +189,12 @@ impl<'r> Run<'r> {
     }
 
     /// Performs the external actions without comparing states, and waits until nothing changes.
-    fn beyond(&mut self, stage: &crate::plan::Stage) -> Result<Stage, Trouble> {
+    fn beyond(&mut self, stage: &crate::plan::Stage, number: usize) -> Result<Stage, Trouble> {
+        let mut differs = None;
         for action in &stage.actions {
-            self.system.act(action)?;
+            if let Done::Refused(why) | Done::Cannot(why) = self.act(action, number)? {
+                differs = Some(format!("not done: {why}"));
+            }
         }
         self.system.settle()?;
         Ok(Stage {
@@ -196,8 +204,19 @@ impl<'r> Run<'r> {
             expected: ClusterView::default(),
             seen: self.system.seen.clone(),
             compared: 0,
-            differs: None,
+            differs,
         })
+    }
+
+    /// Performs an action of the stage with this number, and remembers the first one that the driver cannot do.
+    fn act(&mut self, action: &Action, number: usize) -> Result<Done, Trouble> {
+        let done = self.system.act(action)?;
+        if let Done::Cannot(why) = &done {
+            self.told
+                .not_done
+                .get_or_insert_with(|| format!("step {number} could not be done: {why}"));
+        }
+        Ok(done)
     }
 
     /// Performs the external actions, and waits until the system has reached the model's state.
@@ -205,7 +224,7 @@ impl<'r> Run<'r> {
         for action in &stage.actions {
             let is_auxiliary = stage.actions.len() > 1
                 && matches!(action, Action::Hold { .. } | Action::Release { .. });
-            match self.system.act(action)? {
+            match self.act(action, number)? {
                 Done::Yes => {}
                 Done::Refused(why) if !is_auxiliary => return Ok(Way::Refused(why)),
                 Done::Refused(why) | Done::Cannot(why) => return Ok(Way::NotForced(why)),
@@ -213,7 +232,7 @@ impl<'r> Run<'r> {
         }
         let expected = &stage.expected;
         let has_read = |system: &System<'_>, action: &Action| match action {
-            Action::Read { read, .. } => system.clients.read(*read).is_some(),
+            Action::Read { read, .. } => system.logs.first().is_answered(*read),
             _ => true,
         };
         self.system.until(|system| {
@@ -223,7 +242,9 @@ impl<'r> Run<'r> {
         let differences = expected.compare(&self.system.seen).differences;
         if differences.is_empty() {
             // An election is a separate step in the model, so a system that elects by itself needs time for it.
-            if self.manner.all_steps && stage.actions.iter().any(Action::stops_a_node) {
+            let is_out =
+                |action: &Action| action.stops_a_node() || node_of(action, "pause").is_some();
+            if self.manner.all_steps && stage.actions.iter().any(is_out) {
                 self.system.settle_if_known()?;
             }
             let wrong = stage.wrong.clone().filter(|_| expected.is_known(&self.system.seen));
@@ -263,25 +284,7 @@ impl<'r> Run<'r> {
         for action in self.system.remedies() {
             self.system.act(&action)?;
         }
-        let end = Instant::now() + self.limit;
-        while Instant::now() < end {
-            let (write, read) = self.system.clients.next();
-            let value = format!("{LAST}-{write}");
-            let last = Action::Write { write, value: value.clone(), ack: Ack::All, node: None };
-            self.system.act(&last)?;
-            self.system.until(|system| system.clients.is_accepted(write).is_some())?;
-            if self.system.clients.is_accepted(write) != Some(true) {
-                std::thread::sleep(RETRY);
-                continue;
-            }
-            self.system.act(&Action::Read { read, node: None })?;
-            self.system.until(|system| system.clients.read(read).is_some())?;
-            let records = self.system.clients.read(read).unwrap_or_default();
-            if records.iter().any(|(_, there)| *there == value) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        self.system.close()
     }
 }
 

@@ -1,59 +1,61 @@
 //! Judges a system by the answers to clients and the data on disk, never by the plan.
 
 use crate::plan::Action;
-use crate::play::clients::Clients;
+use crate::play::logs::Logs;
 use crate::play::report::{Course, Played, Verdict};
 use crate::text::counted;
+use highwater_validation::history::Account;
 use highwater_validation::history::ask_logs;
 use highwater_validation::kafka::{Filter, Folder, Kind, validate};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// Sets the verdict and its reason. `violated` is the property that the model violates.
-pub(super) fn judge(
-    played: &mut Played,
-    clients: &Clients,
-    history: &Path,
-    violated: Option<&str>,
-) {
+pub(super) fn judge(played: &mut Played, logs: &Logs, history: &Path, violated: Option<&str>) {
+    let account = logs.account();
+    let promised = account.acknowledged();
+    if promised > 0 {
+        played.notes.push(account.to_text());
+    }
     let told = match ask_logs(history) {
         Ok(Some(logs)) => logs,
         Ok(None) => return undecided(played, "not enough memory to check the history".into()),
         // The history is empty if no client has sent a request, and reading it then fails.
-        Err(_) if clients.accepted().is_empty() => return undecided(played, why_open(played, 0)),
+        Err(_) if logs.first().accepted().is_empty() => {
+            return undecided(played, why_open(played, &account));
+        }
         Err(error) => return undecided(played, error.to_string()),
     };
     let on_disk = on_disk(&played.folders);
     played.findings =
         told.wrong.iter().map(|it| format!("{}: {}", it.what.name(), it.words)).collect();
     played.findings.extend(on_disk);
-    // A history alone does not say that its last read is complete. This one is, because it has the last write.
-    if played.findings.is_empty() && played.is_served && clients.misses_promise() {
-        played.findings.extend(clients.lost());
+    // A history alone does not say that its last read is complete. A driver does.
+    if played.findings.is_empty() {
+        played.findings.extend(logs.lost());
     }
     if let Course::Wrong(why) = &played.way {
         played.findings.push(why.clone());
     }
     if let Some(first) = played.findings.first() {
         played.verdict = Verdict::Violated;
-        played.reason = clients.lost().unwrap_or_else(|| first.clone());
+        played.reason = logs.lost().unwrap_or_else(|| first.clone());
         return;
     }
-    match clients.lost_by_leader() {
+    match logs.first().lost_by_leader() {
         0 => {}
         lost => played.notes.push(format!(
             "also gone, which is allowed: {} that only the leader had acknowledged",
             counted(lost as u64, "record")
         )),
     }
-    let promised = clients.promised();
     let mut actions = played.stages.iter().flat_map(|stage| &stage.actions);
     let writes = actions.any(|action| matches!(action, Action::Write { .. }));
     let is_looked_at = (promised > 0 || !writes && played.way.why().is_some()) && played.is_served;
     let was_compared = played.stages.iter().any(|stage| stage.compared > 0);
     match (&played.way, violated) {
-        _ if !is_looked_at => undecided(played, why_open(played, promised)),
-        (Course::NotForced(_), _) => undecided(played, why_open(played, promised)),
+        _ if !is_looked_at => undecided(played, why_open(played, &account)),
+        (Course::NotForced(_), _) => undecided(played, why_open(played, &account)),
         (Course::Refused(why) | Course::Differs(why), _) => {
             let step = played.stages.len() - 1;
             played.reason =
@@ -78,15 +80,18 @@ fn undecided(played: &mut Played, why: String) {
     (played.verdict, played.reason) = (Verdict::Undecided, why);
 }
 
-/// The reason for an undecided verdict. `promised` is the number of acknowledged writes.
-fn why_open(played: &Played, promised: usize) -> String {
+/// The reason for an undecided verdict.
+fn why_open(played: &Played, account: &Account) -> String {
+    let before = played.way.why().map_or(String::new(), |why| format!(" (before that: {why})"));
     match &played.way {
         Course::NotForced(why) => format!("the scenario could not be forced: {why}"),
-        _ if promised == 0 => "no write was acknowledged, so nothing could be lost".into(),
-        way => {
-            let why = way.why().map_or(String::new(), |why| format!(" (before that: {why})"));
-            format!("the system no longer accepts writes, so data loss cannot be checked{why}")
-        }
+        _ if account.not_checked() > 0 => format!(
+            "the system no longer answers reads, so data loss cannot be checked; a longer --limit may help{before}"
+        ),
+        _ if account.seen == 0 => "no write was acknowledged, so nothing could be lost".into(),
+        _ => format!(
+            "the system no longer accepts writes, but it has all acknowledged records{before}"
+        ),
     }
 }
 

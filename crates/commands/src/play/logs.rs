@@ -1,62 +1,81 @@
-//! Further logs of a system. All are affected by the same faults, so each fault is tested many times.
+//! The logs of a system. All are affected by the same faults, so each fault is tested many times.
 //!
 //! The first log is compared with the model. For the other logs, only the history is checked. These logs have different
 //! leaders, and clients write to them before and after each fault without waiting.
 
 use crate::plan::{Ack, Action};
 use crate::play::clients::{Answer, Clients};
-use serde_json::{Value, json};
+use highwater_validation::history::Account;
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::fs::File;
 use std::io;
+use std::path::Path;
 
 /// Range of numbers per log, so that numbers of writes and reads identify the log.
 const SPAN: u64 = 1_000_000;
 
-/// All logs except the first.
-#[derive(Default)]
+/// The clients of each log; there is at least one.
 pub(super) struct Logs(Vec<Clients>);
 
 impl Logs {
-    /// Creates `number` further logs, which share the first log's history.
-    pub(super) fn beside(first: &Clients, number: u64) -> io::Result<Self> {
-        let logs = (0..number).map(|log| first.beside(&format!("log-{}", log + 2)));
+    /// Creates `number` logs with one history.
+    pub(super) fn new(history: &Path, number: u64) -> io::Result<Self> {
+        let history = File::create(history)?;
+        let logs = (1..=number.max(1)).map(|log| Ok(Clients::new(history.try_clone()?, log)));
         logs.collect::<io::Result<_>>().map(Self)
     }
 
-    /// The clients' steps on these logs during `action`: a read of each log if `action` is a read, otherwise a write to
-    /// each log.
-    pub(super) fn steps(&mut self, action: &Action) -> io::Result<Vec<Value>> {
-        let ack = match action {
-            Action::Read { .. } => return self.reads(),
-            Action::Write { ack, .. } => *ack,
-            _ => Ack::All,
-        };
-        self.writes(ack, |_| true)
+    /// The log that is compared with the model.
+    pub(super) fn first(&self) -> &Clients {
+        &self.0[0]
     }
 
-    pub(super) fn writes(
-        &mut self,
-        ack: Ack,
-        is_meant: impl Fn(&Clients) -> bool,
-    ) -> io::Result<Vec<Value>> {
-        self.each(is_meant, |clients| {
-            let write = clients.next().0;
-            Action::Write { write, value: format!("background-{write}"), ack, node: None }
+    pub(super) fn iter(&self) -> impl ExactSizeIterator<Item = &Clients> {
+        self.0.iter()
+    }
+
+    /// Records a step of the scenario.
+    pub(super) fn call(&mut self, action: &Action) -> io::Result<()> {
+        self.0[0].call(action)
+    }
+
+    /// The steps on the other logs during `action`: a read of each if `action` is a read, otherwise a write to each.
+    pub(super) fn background(&mut self, action: &Action) -> io::Result<Vec<Value>> {
+        self.each(1, |clients| {
+            Some(match action {
+                Action::Read { .. } => next_read(clients),
+                Action::Write { ack, .. } => next_write(clients, "background", *ack),
+                _ => next_write(clients, "background", Ack::All),
+            })
         })
     }
 
-    pub(super) fn reads(&mut self) -> io::Result<Vec<Value>> {
-        self.each(|_| true, |clients| Action::Read { read: clients.next().1, node: None })
+    /// A write to each log that has not yet shown that it works after the end of all faults.
+    pub(super) fn closing_writes(&mut self) -> io::Result<Vec<Value>> {
+        self.each(0, |clients| {
+            clients.is_closing = true;
+            (!clients.is_served()).then(|| next_write(clients, "written-last", Ack::All))
+        })
     }
 
-    /// A step for each affected log, in the driver's form.
+    /// A read of each such log that has accepted its write, or of `all` of them.
+    pub(super) fn closing_reads(&mut self, all: bool) -> io::Result<Vec<Value>> {
+        self.each(0, |clients| {
+            let is_meant = !clients.is_served() && (all || clients.last_write() == Some(true));
+            is_meant.then(|| next_read(clients))
+        })
+    }
+
+    /// Records an action on each log after the first `skipped`, and returns the steps in the driver's form.
     fn each(
         &mut self,
-        is_meant: impl Fn(&Clients) -> bool,
-        action: impl Fn(&mut Clients) -> Action,
+        skipped: usize,
+        action: impl Fn(&mut Clients) -> Option<Action>,
     ) -> io::Result<Vec<Value>> {
-        let logs = self.0.iter_mut().zip(1_u64..).filter(|(clients, _)| is_meant(clients));
-        let steps = logs.map(|(clients, log)| {
-            let action = action(clients);
+        let mut steps = Vec::new();
+        for (clients, log) in self.0.iter_mut().zip(0_u64..).skip(skipped) {
+            let Some(action) = action(clients) else { continue };
             clients.call(&action)?;
             let mut step = action.to_json();
             for field in ["write", "read"] {
@@ -64,62 +83,52 @@ impl Logs {
                     step[field] = (log * SPAN + number).into();
                 }
             }
-            step["log"] = (log + 1).into();
-            Ok(json!({"do": "step", "step": step}))
-        });
-        steps.collect()
+            if log > 0 {
+                step["log"] = (log + 1).into();
+            }
+            steps.push(step);
+        }
+        Ok(steps)
     }
 
-    /// Passes an answer to the clients of its log. An answer for the first log is returned instead.
-    pub(super) fn hear(&mut self, answer: Answer) -> Result<Option<Answer>, String> {
-        let (log, answer) = match answer {
-            Answer::Write { write, accepted, offset } => {
-                (write / SPAN, Answer::Write { write: write % SPAN, accepted, offset })
-            }
-            Answer::Read { read, records } => {
-                (read / SPAN, Answer::Read { read: read % SPAN, records })
-            }
-        };
-        let Some(place) = log.checked_sub(1) else { return Ok(Some(answer)) };
-        let clients = self.0.get_mut(place as usize);
+    /// Passes an answer to the clients of its log. `isr` is that of the first log.
+    pub(super) fn hear(
+        &mut self,
+        mut answer: Answer,
+        isr: &BTreeSet<String>,
+    ) -> Result<(), String> {
+        let (Answer::Write { write: number, .. } | Answer::Read { read: number, .. }) = &mut answer;
+        let log = *number / SPAN;
+        *number %= SPAN;
+        let clients = self.0.get_mut(log as usize);
         let clients = clients.ok_or_else(|| format!("there is no log {}", log + 1))?;
-        clients.hear(answer, &std::collections::BTreeSet::new()).map(|()| None)
-    }
-
-    /// Whether the last write to each log was answered.
-    pub(super) fn have_answered(&self) -> bool {
-        self.0.iter().all(|clients| clients.last_write().is_some())
-    }
-
-    /// Whether the last write to each log was accepted.
-    pub(super) fn have_accepted(&self) -> bool {
-        self.0.iter().all(|clients| clients.last_write() == Some(true))
-    }
-
-    /// Whether the last read of each log was answered.
-    pub(super) fn are_read(&self) -> bool {
-        self.0.iter().all(Clients::is_read)
-    }
-
-    /// Another write to each log that refused its last one.
-    pub(super) fn writes_again(&mut self) -> io::Result<Vec<Value>> {
-        self.writes(Ack::All, |clients| clients.last_write() == Some(false))
+        if log == 0 { clients.hear(answer, isr) } else { clients.hear(answer, &BTreeSet::new()) }
     }
 
     /// Describes a loss in one of the logs.
     pub(super) fn lost(&self) -> Option<String> {
-        self.0.iter().zip(2..).find_map(|(clients, log)| {
-            Some(format!("in log {log} of {}, {}", self.0.len() + 1, clients.lost()?))
-        })
+        let in_other = |(clients, log): (&Clients, u64)| {
+            Some(format!("in log {log} of {}, {}", self.0.len(), clients.lost()?))
+        };
+        self.first().lost().or_else(|| self.iter().zip(1..).skip(1).find_map(in_other))
     }
 
-    /// Number of logs.
-    pub(super) const fn len(&self) -> usize {
-        self.0.len()
+    /// What became of the records that all in-sync replicas acknowledged.
+    pub(super) fn account(&self) -> Account {
+        let mut account = Account::default();
+        for clients in self.iter() {
+            account.add(&clients.account());
+        }
+        account
     }
+}
 
-    /// Number of acknowledged writes.
-    pub(super) fn accepted(&self) -> usize {
-        self.0.iter().map(|clients| clients.accepted().len()).sum()
-    }
+/// A write with a value that no step of a scenario has.
+fn next_write(clients: &Clients, purpose: &str, ack: Ack) -> Action {
+    let write = clients.next().0;
+    Action::Write { write, value: format!("{purpose}-{write}"), ack, node: None }
+}
+
+fn next_read(clients: &Clients) -> Action {
+    Action::Read { read: clients.next().1, node: None }
 }

@@ -5,13 +5,15 @@ use crate::play::report::{Course, Played, Verdict};
 use serde_json::Value;
 use std::time::Duration;
 
-/// The comparison of the system's answers with the model's.
+/// What the driver answered to the steps of a run.
 #[derive(Default)]
 pub(super) struct Told {
     /// Number of compared answers.
     pub(super) compared: usize,
     /// A wrong answer.
     pub(super) wrong: Option<String>,
+    /// The first step that the driver could not do.
+    pub(super) not_done: Option<String>,
 }
 
 /// Options for playing a plan.
@@ -64,6 +66,10 @@ impl Manner {
                 }
                 _ => format!("every step was done, and {kept}"),
             };
+            if let Some(why) = told.not_done {
+                (played.verdict, played.reason) =
+                    (Verdict::Undecided, format!("{kept}, but {why}"));
+            }
         }
     }
 }

@@ -7,6 +7,7 @@
 mod calm;
 mod clients;
 mod course;
+mod downtime;
 mod driver;
 mod generated;
 mod group;
@@ -15,9 +16,12 @@ mod logs;
 mod manner;
 mod page;
 mod report;
+mod roles;
 mod system;
 
+pub(crate) use course::play_with_account;
 pub use course::{Request, play, play_in};
+pub(crate) use downtime::Downtime;
 pub use driver::Trouble;
 pub use generated::{Difference, Found, Hunt, Hunted, Tally};
 pub use manner::Manner;

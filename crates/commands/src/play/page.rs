@@ -8,7 +8,8 @@ impl Played {
     /// The page, as HTML.
     pub fn to_html(&self, title: &str) -> String {
         let rows = self.stages.iter().enumerate().map(|(number, stage)| stage.to_html(number));
-        let findings = self.findings.iter().map(|it| format!("<li>{}</li>", escaped(it)));
+        let findings =
+            self.findings.iter().chain(&self.notes).map(|it| format!("<li>{}</li>", escaped(it)));
         let verdict = format!("{:?}", self.verdict).to_lowercase();
         let body = format!(
             "<p><strong>{verdict}</strong>: {}</p><p>{}</p><table><tr><th></th><th>action</th><th>the \

@@ -1,6 +1,7 @@
 //! The result of a run, as text and as JSON.
 
 use crate::plan::{Action, ClusterView};
+use crate::text::printable;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -94,9 +95,9 @@ pub struct Played {
 impl Played {
     /// As text.
     pub fn to_text(&self) -> String {
-        let mut text = String::new();
+        let mut lines = Vec::new();
         if !self.system.is_empty() {
-            text.push_str(&format!("{}\n", self.system));
+            lines.push(self.system.clone());
         }
         for (number, stage) in self.stages.iter().enumerate() {
             let way = match &stage.differs {
@@ -104,27 +105,31 @@ impl Played {
                 None if stage.compared == 0 => "done".into(),
                 None => "as in the model".into(),
             };
-            text.push_str(&format!("{number:>4}  {}: {way}\n", stage.words));
+            lines.push(format!("{number:>4}  {}: {way}", stage.words));
         }
         if !self.remedies.is_empty() {
             let remedies: Vec<_> = self.remedies.iter().map(Action::in_short).collect();
-            text.push_str(&format!("      then all faults end: {}\n", remedies.join(", ")));
+            lines.push(format!("      then all faults end: {}", remedies.join(", ")));
         }
         let verdict = match self.verdict {
             Verdict::Violated => "VIOLATED",
             Verdict::Protected => "protected",
             Verdict::Undecided => "undecided",
         };
-        text.push_str(&format!("{verdict}: {}\n", self.reason));
+        let reason = format!("{verdict}: {}", self.reason);
+        if self.verdict == Verdict::Undecided {
+            // If the driver failed, the last lines of its log follow.
+            lines.extend(reason.lines().map(str::to_owned));
+        } else {
+            lines.push(reason);
+        }
         let is_new = |finding: &&String| **finding != self.reason;
         let findings = self.findings.iter().take(SHOWN_MAX).filter(is_new);
-        for finding in findings.chain(&self.notes) {
-            text.push_str(&format!("      {finding}\n"));
-        }
+        lines.extend(findings.chain(&self.notes).map(|finding| format!("      {finding}")));
         if let Some(more) = self.findings.len().checked_sub(SHOWN_MAX).filter(|&more| more > 0) {
-            text.push_str(&format!("      and {more} more; --json shows all\n"));
+            lines.push(format!("      and {more} more; --json shows all"));
         }
-        text
+        lines.iter().map(|line| printable(line) + "\n").collect()
     }
 
     /// As JSON.

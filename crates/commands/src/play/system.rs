@@ -1,10 +1,12 @@
 //! A system controlled by its driver: actions and observations.
 
-use crate::plan::{Ack, Action, ClusterView, Plan};
+use crate::plan::{Action, ClusterView, Plan};
 use crate::play::calm::Calm;
 use crate::play::clients::{Answer, Clients};
+use crate::play::downtime::{node_of, step};
 use crate::play::driver::{Driver, Trouble};
 use crate::play::logs::Logs;
+use crate::play::roles::Roles;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,6 +23,8 @@ const OBSERVED: [&str; 9] =
 const LOOK: [Duration; 2] = [Duration::from_millis(10), Duration::from_millis(250)];
 /// The start may take this many times as long as another action.
 const START: u32 = 5;
+/// Delay before an unsuccessful write is repeated.
+const RETRY: Duration = Duration::from_millis(250);
 
 /// The result of an action.
 pub(super) enum Done {
@@ -33,9 +37,9 @@ pub(super) enum Done {
 
 pub(super) struct System<'r> {
     driver: Driver<'r>,
-    pub(super) clients: Clients,
-    /// Logs that are not compared with the model.
-    pub(super) others: Logs,
+    pub(super) logs: Logs,
+    /// The nodes that play each other's part, if the system began with another leader than the plan.
+    pub(super) roles: Option<Roles>,
     limit: Duration,
     /// The supported actions; `None` if the driver does not list them.
     steps: Option<BTreeSet<String>>,
@@ -56,16 +60,16 @@ pub(super) struct System<'r> {
     down: BTreeSet<String>,
     /// Maximum number of nodes that are down at the same time, including those that are starting; `None` for no limit.
     pub(super) down_max: Option<usize>,
-    /// Actions that release held messages and heal links.
+    /// Actions that release held messages, heal links and resume nodes.
     held: Vec<Action>,
 }
 
 impl<'r> System<'r> {
-    pub(super) fn new(driver: Driver<'r>, clients: Clients, limit: Duration) -> Self {
+    pub(super) fn new(driver: Driver<'r>, logs: Logs, limit: Duration) -> Self {
         Self {
             driver,
-            clients,
-            others: Logs::default(),
+            logs,
+            roles: None,
             limit,
             steps: None,
             logs_max: 0,
@@ -100,38 +104,48 @@ impl<'r> System<'r> {
         Ok(self.take(&mut hello, "hello", "system")?.unwrap_or_default())
     }
 
-    pub(super) fn start(&mut self) -> Result<(), Trouble> {
-        self.driver.ask(&json!({"do": "start"}), START * self.limit)?;
+    /// Starts the system; with `logs`, it starts again with these, which are empty.
+    pub(super) fn start(&mut self, plan: &Plan, logs: Option<Logs>) -> Result<(), Trouble> {
+        let mut start = json!({"do": "start"});
+        if let Some(logs) = logs {
+            start["logs"] = logs.iter().len().into();
+            self.logs = logs;
+        }
+        (self.base, self.roles) = Default::default();
+        self.driver.ask(&start, START * self.limit)?;
         self.seen = self.observe()?;
+        self.give_roles(plan)?;
         self.base = ends(&self.seen);
         Ok(())
     }
 
-    /// The first step of a plan that the driver does not know, and its stage.
-    pub(super) fn unknown(&self, plan: &Plan) -> Option<(usize, String)> {
-        let steps = self.steps.as_ref()?;
-        let stages = plan.stages.iter().enumerate();
-        let mut names = stages.flat_map(|(number, stage)| {
-            stage.actions.iter().map(move |action| (number, action.name()))
-        });
-        names.find(|(_, name)| !steps.contains(name))
+    /// Lets the system's leader play the plan's.
+    fn give_roles(&mut self, plan: &Plan) -> Result<(), Trouble> {
+        let planned = plan.stages.first().and_then(|stage| stage.expected.leader.clone().flatten());
+        let (Some(planned), Some(seen)) = (planned, &self.seen.leader) else { return Ok(()) };
+        if seen.as_ref() == Some(&planned) {
+            return Ok(());
+        }
+        self.until(|system| system.seen.leader != Some(None))?;
+        self.settle()?;
+        let real = self.seen.leader.clone().flatten();
+        if let Some(real) = real.filter(|real| *real != planned && plan.nodes.contains(real)) {
+            self.roles = Some(Roles { planned, real });
+            self.seen = self.observe()?;
+        }
+        Ok(())
     }
 
     pub(super) fn act(&mut self, action: &Action) -> Result<Done, Trouble> {
         if let Action::Kill { node } | Action::Stop { node } | Action::LosePower { node } = action {
             self.wait_for_others(node)?;
         }
-        let called = self.clients.call(action);
-        called
-            .map_err(|error| Trouble::Failed(format!("the history cannot be written: {error}")))?;
+        self.logs.call(action).map_err(|error| unwritable(&error))?;
         let is_fault = !matches!(action, Action::Write { .. } | Action::Read { .. });
-        let beside = self.others.steps(action);
-        self.take_steps(beside)?;
-        let request = json!({"do": "step", "step": action.to_json()});
-        let mut answer = self.driver.ask(&request, self.limit)?;
+        self.take_steps(|logs| logs.background(action))?;
+        let mut answer = self.take_step(action.to_json())?;
         if is_fault {
-            let beside = self.others.steps(action);
-            self.take_steps(beside)?;
+            self.take_steps(|logs| logs.background(action))?;
         }
         if let Some(why) = self.take(&mut answer, "step", "refused")? {
             return Ok(Done::Refused(why));
@@ -149,48 +163,48 @@ impl<'r> System<'r> {
             Action::Cut { from, to } => {
                 self.held.push(Action::Heal { from: from.clone(), to: to.clone() });
             }
-            Action::Release { .. } | Action::Heal { .. } => self.held.retain(|held| held != action),
-            _ => {}
+            _ => self.held.retain(|held| held != action),
+        }
+        if self.steps.as_ref().is_some_and(|steps| steps.contains("resume")) {
+            self.held.extend(node_of(action, "pause").map(|node| step("resume", &node)));
         }
         Ok(Done::Yes)
     }
 
-    /// Sends steps of the clients of other logs.
-    fn take_steps(&mut self, steps: io::Result<Vec<Value>>) -> Result<(), Trouble> {
-        let steps = steps
-            .map_err(|error| Trouble::Failed(format!("the history cannot be written: {error}")))?;
-        steps.iter().try_for_each(|step| self.driver.ask(step, self.limit).map(drop))
+    fn take_step(&mut self, mut step: Value) -> Result<Map<String, Value>, Trouble> {
+        if let Some(roles) = &self.roles {
+            roles.translate(&mut step);
+        }
+        self.driver.ask(&json!({"do": "step", "step": step}), self.limit)
     }
 
-    /// Starts again with empty logs.
-    pub(super) fn begin(&mut self, clients: Clients, others: Logs) -> Result<(), Trouble> {
-        (self.clients, self.others) = (clients, others);
-        self.base.clear();
-        let start = json!({"do": "start", "logs": self.others.len() + 1});
-        self.driver.ask(&start, START * self.limit)?;
-        self.seen = self.observe()?;
-        self.base = ends(&self.seen);
-        Ok(())
+    /// Sends steps of clients that are not part of the scenario.
+    fn take_steps(
+        &mut self,
+        steps: impl FnOnce(&mut Logs) -> io::Result<Vec<Value>>,
+    ) -> Result<(), Trouble> {
+        let steps = steps(&mut self.logs).map_err(|error| unwritable(&error))?;
+        steps.into_iter().try_for_each(|step| self.take_step(step).map(drop))
     }
 
-    /// Writes to every other log until it accepts a write, and reads all of them. Returns whether that succeeded.
-    pub(super) fn close_others(&mut self) -> Result<bool, Trouble> {
+    /// Writes to each log until it accepts a write and returns it to a reader. Returns whether all logs did so in
+    /// time. The others are read all the same, because they may show a loss.
+    pub(super) fn close(&mut self) -> Result<bool, Trouble> {
         let end = Instant::now() + self.limit;
-        let mut writes = self.others.writes(Ack::All, |_| true);
-        while !self.others.have_accepted() || writes.as_ref().is_ok_and(|it| !it.is_empty()) {
-            self.take_steps(writes)?;
-            self.until(|system| system.others.have_answered())?;
-            if Instant::now() > end {
-                return Ok(false);
+        loop {
+            self.take_steps(Logs::closing_writes)?;
+            self.until(|system| system.logs.iter().all(|log| log.last_write().is_some()))?;
+            let is_late = Instant::now() >= end;
+            let is_stuck =
+                self.is_at_rest && self.logs.iter().any(|log| log.last_write() == Some(false));
+            self.take_steps(|logs| logs.closing_reads(is_late || is_stuck))?;
+            self.until_within(self.limit, |system| !system.logs.iter().any(Clients::is_reading))?;
+            let is_served = self.logs.iter().all(Clients::is_served);
+            if is_served || is_late || is_stuck && self.logs.lost().is_some() {
+                return Ok(is_served);
             }
-            writes = self.others.writes_again();
+            std::thread::sleep(RETRY);
         }
-        let reads = self.others.reads();
-        self.take_steps(reads)?;
-        while !self.others.are_read() && Instant::now() < end {
-            self.until(|system| system.others.are_read())?;
-        }
-        Ok(self.others.are_read())
     }
 
     /// Polls until `is_so` holds, the system is idle, or `patience` has elapsed.
@@ -255,18 +269,22 @@ impl<'r> System<'r> {
             let why = format!("unknown field `{unknown}`, expected one of `{known}`");
             return Err(self.not_as_expected("observe", &why));
         }
-        let view = ClusterView::deserialize(Value::Object(answer));
+        let mut answer = Value::Object(answer);
+        if let Some(roles) = &self.roles {
+            roles.translate(&mut answer);
+        }
+        let view = ClusterView::deserialize(answer);
         let mut view = view.map_err(|why| self.not_as_expected("observe", &why.to_string()))?;
         let isr = view.isr.clone().unwrap_or_default();
-        for answer in answers.into_iter().flatten() {
-            let answer = self.others.hear(answer);
-            let heard = answer.and_then(|answer| match answer {
-                Some(answer) => self.clients.hear(answer, &isr),
-                None => Ok(()),
-            });
+        for mut answer in answers.into_iter().flatten() {
+            // Some drivers answer a failed read with no records. Without a leader, that is no evidence of a loss.
+            if let Answer::Read { records, .. } = &mut answer {
+                records.take_if(|records| records.is_empty() && view.leader == Some(None));
+            }
+            let heard = self.logs.hear(answer, &isr);
             heard.map_err(|why| self.not_as_expected("observe", &why))?;
         }
-        view.accepted = self.clients.accepted();
+        view.accepted = self.logs.first().accepted();
         for (name, node) in &mut view.nodes {
             let base = self.base.get(name).copied().unwrap_or_default();
             node.end = node.end.map(|end| end - base);
@@ -316,12 +334,25 @@ impl<'r> System<'r> {
     }
 
     /// Stops the system and the driver. Returns copies of the nodes' folders, in the order of copying, and the clients.
-    pub(super) fn end(self) -> Result<(Vec<PathBuf>, Clients), Trouble> {
+    pub(super) fn end(self) -> Result<(Vec<PathBuf>, Logs), Trouble> {
         let answer = self.driver.stop(self.limit)?;
         let folders = answer.get("folders").and_then(Value::as_array).into_iter().flatten();
         let folders = folders.filter_map(Value::as_str).map(PathBuf::from);
-        Ok((folders.collect(), self.clients))
+        Ok((folders.collect(), self.logs))
     }
+}
+
+/// Says which step of a plan is not among a driver's `steps`.
+pub(super) fn lacked_step(steps: Option<&BTreeSet<String>>, plan: &Plan) -> Option<String> {
+    let steps = steps?;
+    plan.stages.iter().find_map(|stage| {
+        let step = stage.actions.iter().map(Action::name).find(|name| !steps.contains(name))?;
+        Some(format!("the driver has no step `{step}`, which is needed for: {}", stage.words))
+    })
+}
+
+fn unwritable(error: &io::Error) -> Trouble {
+    Trouble::Failed(format!("the history cannot be written: {error}"))
 }
 
 fn ends(view: &ClusterView) -> BTreeMap<String, i64> {

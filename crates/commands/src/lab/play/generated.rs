@@ -8,10 +8,10 @@ use crate::lab::pages::{Pages, require_place};
 use crate::lab::play::{Chosen, Play, Progress, failed};
 use crate::lab::search::DrawnOptions;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::play::{Found, Hunt, Hunted, Trouble};
+use crate::play::{Downtime, Found, Hunt, Hunted, Trouble};
 use crate::run::Scenario;
 use crate::scenario::ScenarioFile;
-use crate::text::counted;
+use crate::text::{counted, printable};
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args};
 use serde_json::{Value, json};
@@ -116,11 +116,13 @@ impl Play {
         &self,
         guest: &Guest<AnyModel>,
         scenario: &Scenario<AnyModel>,
+        downtime: Downtime,
         chosen: &Chosen,
         folder: &Path,
     ) -> Result<Exit, Failed> {
         let model = scenario.model.clone();
-        let played = self.hunt(guest, model, chosen, folder, |hunt| hunt.again(scenario))?;
+        let played =
+            self.hunt(guest, model, chosen, folder, |hunt| hunt.again_with(scenario, downtime))?;
         self.show(&played, folder)
     }
 
@@ -158,7 +160,8 @@ impl Play {
         if let Some(found) = &hunted.found {
             let scenario = ScenarioFile::new(found.scenario.clone()).to_json();
             fs::write(folder.join("scenario.json"), scenario).map_err(failed)?;
-            let again = self.again(chosen, folder, true);
+            let actions = found.played.stages.iter().flat_map(|stage| &stage.actions);
+            let again = self.again(chosen, folder, Some(&Downtime::of(actions)));
             fs::write(folder.join("again.sh"), again).map_err(failed)?;
         }
         if let (Some(out), Some(found)) = (&self.html, &hunted.found) {
@@ -182,7 +185,7 @@ impl Play {
         if self.json {
             print_json(&json)?;
         } else {
-            let mut text = format!("{}\n{}", hunted.system, hunted.tally.to_text());
+            let mut text = format!("{}\n{}", printable(&hunted.system), hunted.tally.to_text());
             if let Some(found) = &hunted.found {
                 text.push_str(&found_text(found));
             } else if let Some(trouble) = &hunted.ended {

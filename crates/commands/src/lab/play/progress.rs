@@ -28,14 +28,34 @@ impl Progress {
     pub(super) fn tell(&self, words: &str) {
         self.bar.set_message(words.to_owned());
         let elapsed = self.bar.elapsed();
-        if self.bar.is_hidden() && elapsed >= self.next_line.get() {
-            self.next_line.set(elapsed + PAUSE);
+        if self.bar.is_hidden() && self.is_due(elapsed) {
             // A closed pipe must not end the run.
             let _ = writeln!(std::io::stderr(), "{}s {words}", elapsed.as_secs());
         }
     }
 
+    fn is_due(&self, elapsed: Duration) -> bool {
+        let is_due = elapsed >= self.next_line.get();
+        if is_due {
+            self.next_line.set(elapsed + PAUSE);
+        }
+        is_due
+    }
+
     pub(super) fn finish(&self) {
         self.bar.finish_and_clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_gets_a_line_now_and_then() {
+        let progress = Progress { bar: ProgressBar::hidden(), next_line: Cell::new(PAUSE) };
+        let seconds = [1, 29, 35, 36, 64, 65, 200].into_iter();
+        let due: Vec<_> = seconds.filter(|it| progress.is_due(Duration::from_secs(*it))).collect();
+        assert_eq!(due, [35, 65, 200]);
     }
 }

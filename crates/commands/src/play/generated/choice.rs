@@ -3,10 +3,12 @@
 //! A situation is the set of faults in effect, not the state of the system.
 
 use crate::plan::{Action, Plan};
+use crate::play::downtime::{Downtime, node_of};
 use crate::play::generated::Hunt;
 use crate::play::generated::fitted::{Fitted, Fitter};
 use crate::run::Scenario;
 use std::collections::BTreeSet;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// Number of candidates.
 const CANDIDATES: usize = 32;
@@ -52,16 +54,22 @@ impl<'h> Choice<'h> {
 
     fn draw(&mut self) {
         let Some(source) = &self.hunt.source else { return };
+        let (nodes, steps) = (self.hunt.nodes(), self.fitter.downtime_steps());
         let mut idle = 0;
         while self.candidates.len() < CANDIDATES && idle < IDLE_MAX && (self.hunt.go_on)() {
-            if idle == IDLE_AT_FIRST_MAX && self.known.is_empty() && self.hunt.is_cluster() {
+            if idle == IDLE_AT_FIRST_MAX && self.known.is_empty() && !nodes.is_empty() {
                 return;
             }
             let drawn = source.draw_carefully(self.hunt.seed, self.index);
+            let random = xxh3_64_with_seed(&self.index.to_le_bytes(), self.hunt.seed);
+            let fitter = Fitter {
+                downtime: Downtime::choose(&nodes, &steps, random),
+                ..self.fitter.clone()
+            };
             self.index += 1;
             idle += 1;
             // Some generators draw a configuration too, but the system's configuration is fixed.
-            let fitted = self.fitter.fit(&Scenario { model: self.hunt.model.clone(), ..drawn });
+            let fitted = fitter.fit(&Scenario { model: self.hunt.model.clone(), ..drawn });
             if let Some(fitted) = fitted.filter(|one| self.known.insert(one.digest())) {
                 self.candidates.push(fitted);
                 idle = 0;
@@ -78,9 +86,16 @@ fn worlds(plan: &Plan) -> BTreeSet<Vec<String>> {
     for action in plan.stages.iter().flat_map(|stage| &stage.actions) {
         let mut now = None;
         match action {
-            Action::Kill { node } | Action::Stop { node } => down.push((node, "is down")),
-            Action::LosePower { node } => down.push((node, "has lost its disk")),
-            Action::Start { node } => down.retain(|(one, _)| *one != node),
+            Action::Kill { node } => down.push((node.clone(), "is down")),
+            Action::Stop { node } => down.push((node.clone(), "is shut down")),
+            Action::LosePower { node } => down.push((node.clone(), "has lost its disk")),
+            Action::Start { node } => down.retain(|(one, _)| one != node),
+            Action::Own(_)
+                if !plan.nodes.is_empty() && ["pause", "resume"].contains(&&*action.name()) =>
+            {
+                down.extend(node_of(action, "pause").map(|node| (node, "is paused")));
+                down.retain(|(one, _)| Some(one) != node_of(action, "resume").as_ref());
+            }
             Action::Cut { from, to } => drop(links.insert(("cut", from, to))),
             Action::Heal { from, to } => drop(links.remove(&("cut", from, to))),
             Action::Hold { from, to, .. } => drop(links.insert(("held", from, to))),

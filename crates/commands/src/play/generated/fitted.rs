@@ -4,6 +4,8 @@ use crate::any::AnyModel;
 use crate::guest::Guest;
 use crate::model::{Model, Operation, Outcome};
 use crate::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
+use crate::play::downtime::{Downtime, change_out_of_service};
+use crate::play::system::lacked_step;
 use crate::run::{Scenario, caught};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -13,9 +15,11 @@ use std::collections::BTreeSet;
 pub(super) struct Fitted {
     pub(super) scenario: Scenario<AnyModel>,
     pub(super) plan: Plan,
+    pub(super) downtime: Downtime,
 }
 
 /// Adapts scenarios to a driver.
+#[derive(Clone)]
 pub(super) struct Fitter<'g> {
     pub(super) guest: &'g Guest<AnyModel>,
     /// The supported actions; `None` if the driver does not list them.
@@ -24,6 +28,7 @@ pub(super) struct Fitter<'g> {
     pub(super) left_out: &'g [String],
     /// Maximum number of nodes that are down at the same time; `None` for no limit.
     pub(super) down_max: Option<usize>,
+    pub(super) downtime: Downtime,
 }
 
 impl Fitted {
@@ -76,32 +81,44 @@ impl Fitter<'_> {
     /// # Errors
     /// The reason why the driver cannot play it.
     pub(super) fn whole(&self, scenario: &Scenario<AnyModel>) -> Result<Fitted, String> {
-        let plan = self.guest.plan(scenario).map_err(|Unplayable { operation, why }| {
+        let plan = self.plan(scenario).map_err(|Unplayable { operation, why }| {
             format!("operation {operation} cannot be played: {why}")
         })?;
-        let plan = without_holds(plan);
-        let is_lacked = |name: &String| self.steps.as_ref().is_some_and(|it| !it.contains(name));
-        for Stage { actions, words, .. } in &plan.stages {
-            if let Some(step) = actions.iter().map(Action::name).find(is_lacked) {
-                return Err(format!(
-                    "the driver has no step `{step}`, which is needed for: {words}"
-                ));
+        match lacked_step(self.steps.as_ref(), &plan) {
+            Some(why) => Err(why),
+            None => {
+                Ok(Fitted { scenario: scenario.clone(), plan, downtime: self.downtime.clone() })
             }
         }
-        Ok(Fitted { scenario: scenario.clone(), plan })
+    }
+
+    /// The steps that can take a node out of service while it keeps its log.
+    pub(super) fn downtime_steps(&self) -> Vec<&'static str> {
+        let has = |step: &str| self.steps.as_ref().map_or(step == "kill", |it| it.contains(step));
+        let can = |step: &&str| {
+            has(step)
+                && (*step != "pause" || has("resume"))
+                && !self.left_out.iter().any(|out| out == step)
+        };
+        ["kill", "stop", "pause"].into_iter().filter(can).collect()
+    }
+
+    fn plan(&self, scenario: &Scenario<AnyModel>) -> Result<Plan, Unplayable> {
+        let mut plan = without_holds(self.guest.plan(scenario)?);
+        self.downtime.apply(&mut plan);
+        Ok(plan)
     }
 
     /// Removes or simplifies operations until all are possible.
     fn playable(&self, mut scenario: Scenario<AnyModel>) -> Option<Fitted> {
         loop {
-            let unfit = match self.guest.plan(&scenario) {
-                Ok(plan) => {
-                    let plan = without_holds(plan);
-                    match self.unfit(&scenario, &plan) {
-                        Some(operation) => operation,
-                        None => return Some(Fitted { scenario, plan }),
+            let unfit = match self.plan(&scenario) {
+                Ok(plan) => match self.unfit(&scenario, &plan) {
+                    Some(operation) => operation,
+                    None => {
+                        return Some(Fitted { scenario, plan, downtime: self.downtime.clone() });
                     }
-                }
+                },
                 Err(Unplayable { operation, .. }) => operation,
             };
             let place = unfit.checked_sub(1).filter(|&place| place < scenario.operations.len())?;
@@ -121,7 +138,7 @@ impl Fitter<'_> {
             let mut operations = scenario.operations.clone();
             operations[place] = operation;
             let scenario = scenario.with(operations);
-            let plan = self.guest.plan(&scenario);
+            let plan = self.plan(&scenario);
             let unfit =
                 plan.map_or_else(|it| Some(it.operation), |plan| self.unfit(&scenario, &plan));
             unfit.is_none_or(|unfit| unfit > place + 1).then_some(scenario)
@@ -136,7 +153,7 @@ impl Fitter<'_> {
         let may_lose = in_sync.map(|in_sync| in_sync.saturating_sub(1) as usize);
         let (mut lost, mut down) = (BTreeSet::new(), BTreeSet::new());
         let mut can = |action: &Action| {
-            action.change_down(&mut down);
+            change_out_of_service(action, &mut down);
             if let Action::LosePower { node } = action {
                 lost.insert(node.clone());
             }
@@ -210,7 +227,10 @@ fn without_holds(mut plan: Plan) -> Plan {
         if stage.actions.len() > 1 {
             let before = stage.actions.len();
             stage.actions.retain(|it| !matches!(it, Action::Hold { .. } | Action::Release { .. }));
-            is_forced |= stage.actions.len() < before;
+            if stage.actions.len() < before {
+                stage.words.push_str(", without holding back messages");
+                is_forced = true;
+            }
         }
         if is_forced {
             (stage.expected, stage.wrong) = (ClusterView::default(), None);

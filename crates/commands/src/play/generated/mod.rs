@@ -16,6 +16,7 @@ use crate::any::AnyModel;
 use crate::guest::Guest;
 use crate::model::Model;
 use crate::plan::Action;
+use crate::play::downtime::Downtime;
 use crate::play::driver::Trouble;
 use crate::play::report::{Played, Verdict};
 use crate::run::Scenario;
@@ -23,6 +24,7 @@ use crate::scenario::ScenarioFile;
 use crate::search::Source;
 use choice::Choice;
 use fitted::{Fitted, Fitter};
+use highwater_validation::history::Account;
 use player::{Player, Stage};
 use std::collections::BTreeSet;
 use std::fs;
@@ -120,7 +122,8 @@ impl Hunt<'_> {
     ) -> Result<Hunted, Trouble> {
         let (system, steps) = player.greet()?;
         self.check_steps(steps.as_ref())?;
-        let fitter = Fitter { guest: self.guest, steps, left_out: self.left_out, down_max };
+        let (guest, left_out, downtime) = (self.guest, self.left_out, Downtime::default());
+        let fitter = Fitter { guest, steps, left_out, down_max, downtime };
         let mut hunted = Hunted { system, tally: Tally::default(), found: None, ended: None };
         let mut choice = Choice::new(self, &fitter);
         let mut failures = 0;
@@ -158,7 +161,7 @@ impl Hunt<'_> {
     /// Refuses a driver without the steps that every run needs, and excluded steps that do not exist.
     fn check_steps(&self, steps: Option<&BTreeSet<String>>) -> Result<(), Trouble> {
         let lacks = |step: &&str| steps.is_some_and(|steps| !steps.contains(*step));
-        if self.is_cluster()
+        if !self.nodes().is_empty()
             && let Some(step) = ["write", "read"].iter().find(|step| lacks(step))
         {
             return Err(Trouble::NotStarted(format!(
@@ -182,18 +185,18 @@ impl Hunt<'_> {
         }
     }
 
-    /// Whether the model's plans have nodes, so that they can be played on any replicated system.
-    fn is_cluster(&self) -> bool {
+    /// The nodes in the model's plans. With nodes, plans can be played on any replicated system.
+    fn nodes(&self) -> Vec<String> {
         let nothing = Scenario::new(self.model.clone(), Vec::new());
-        self.guest.plan(&nothing).is_ok_and(|plan| !plan.nodes.is_empty())
+        self.guest.plan(&nothing).map(|plan| plan.nodes).unwrap_or_default()
     }
 
     fn nothing_to_play(&self) -> Trouble {
         let model = self.model.name();
-        let steps = if self.is_cluster() {
-            "a fault, such as `kill` with `start`".to_owned()
-        } else {
+        let steps = if self.nodes().is_empty() {
             format!("operations of the model; see highwater list operations --model {model}")
+        } else {
+            "a fault, such as `kill` with `start`".to_owned()
         };
         Trouble::NotStarted(format!(
             "no sequence of the model {model} can be played: the driver's answer to `hello` must name {steps}"
@@ -205,17 +208,26 @@ impl Hunt<'_> {
     /// # Errors
     /// If the driver fails or cannot be started, or lacks a step.
     pub fn again(&self, scenario: &Scenario<AnyModel>) -> Result<Played, Trouble> {
+        self.again_with(scenario, Downtime::default()).map(|(played, _)| played)
+    }
+
+    /// As [`again`](Self::again), with other steps in place of kills, and with the numbers that the report has in words.
+    pub(crate) fn again_with(
+        &self,
+        scenario: &Scenario<AnyModel>,
+        downtime: Downtime,
+    ) -> Result<(Played, Account), Trouble> {
         Stage::new(self).with(self, |player| {
             let (_, steps) = player.greet()?;
             let (guest, left_out) = (self.guest, self.left_out);
-            let fitter = Fitter { guest, steps, left_out, down_max: None };
+            let fitter = Fitter { guest, steps, left_out, down_max: None, downtime };
             let fitted = if left_out.is_empty() {
                 fitter.whole(scenario).map_err(Trouble::Failed)?
             } else {
                 let nothing = "the driver supports no step of this scenario";
                 fitter.fit(scenario).ok_or_else(|| Trouble::NotStarted(nothing.into()))?
             };
-            Ok(player.play(&fitted, "")?.played)
+            player.play(&fitted, "").map(|done| (done.played, done.account))
         })
     }
 

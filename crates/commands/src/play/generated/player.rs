@@ -1,17 +1,17 @@
 //! Provides a system for each run: a new one, or the same one if its driver can start again with empty logs.
 
 use crate::plan::{Plan, answers};
-use crate::play::clients::Clients;
 use crate::play::course::{Request, Run, conduct};
 use crate::play::driver::{Driver, Trouble};
 use crate::play::generated::Hunt;
 use crate::play::generated::fitted::Fitted;
 use crate::play::judge::judge;
 use crate::play::logs::Logs;
-use crate::play::manner::{Manner, Told};
+use crate::play::manner::Manner;
 use crate::play::report::{Played, Verdict};
 use crate::run::Scenario;
 use highwater_base::order::Order as _;
+use highwater_validation::history::Account;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -33,6 +33,7 @@ pub(super) struct Done {
     pub(super) logs: usize,
     /// Number of acknowledged writes.
     pub(super) acknowledged: usize,
+    pub(super) account: Account,
 }
 
 /// The data that a player borrows: its settings, and the prefix of its progress messages.
@@ -137,7 +138,7 @@ impl<'p> Player<'p> {
         let driver = driver(&folder).map_err(Trouble::NotStarted)?;
         let (plan, folder, tell) = (&fitted.plan, &*folder, self.tell);
         let request = Request { plan, violated: None, driver, folder, limit, go_on, tell };
-        conduct(&manner, request, &mut played)?;
+        let account = conduct(&manner, request, &mut played)?;
         if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
             remove(evidence)
                 .and_then(|()| fs::rename(folder, evidence))
@@ -148,7 +149,7 @@ impl<'p> Player<'p> {
             }
         }
         let acknowledged = played.stages.last().map_or(0, |stage| stage.seen.accepted.len());
-        Ok(Done { played, logs: 1, acknowledged })
+        Ok(Done { played, logs: 1, acknowledged, account })
     }
 
     /// Plays with the existing system if it is still usable, on as many logs as it supports.
@@ -166,34 +167,22 @@ impl<'p> Player<'p> {
         };
         let run = &mut kept.run;
         let history = self.hunt.folder.join(RUN).join(format!("history-{}.jsonl", self.runs));
-        let clients = Clients::new(&history).map_err(|error| unwritable(&history, &error))?;
-        let others = run.system.logs_max.min(LOGS_MAX) - 1;
-        let others =
-            Logs::beside(&clients, others).map_err(|error| unwritable(&history, &error))?;
+        let logs = Logs::new(&history, run.system.logs_max.min(LOGS_MAX));
+        let logs = logs.map_err(|error| unwritable(&history, &error))?;
         (self.tell)("waiting for the system, with empty logs");
-        run.system.begin(clients, others)?;
+        run.system.start(plan, Some(logs))?;
         let mut played = Played::default();
         run.follow(plan, &mut played)?;
-        (self.tell)("reading all logs");
-        played.is_served &= run.system.close_others()?;
         (self.tell)("judging what clients were told");
-        let system = &run.system;
-        self.manner.judge(&mut played, Told::default(), |played| {
-            judge(played, &system.clients, &history, None);
-        });
+        let (logs, told) = (&run.system.logs, std::mem::take(&mut run.told));
+        self.manner.judge(&mut played, told, |played| judge(played, logs, &history, None));
         if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
-            let lost = system.clients.lost().or_else(|| system.others.lost());
-            played.reason = lost.unwrap_or(played.reason);
-            let driver_log = self.hunt.folder.join(RUN).join("driver.log");
-            remove(evidence)
-                .and_then(|()| fs::create_dir(evidence))
-                .and_then(|()| fs::copy(&history, evidence.join("history.jsonl")))
-                .and_then(|_| fs::copy(driver_log, evidence.join("driver.log")))
+            copy_evidence(&history, &self.hunt.folder.join(RUN), evidence)
                 .map_err(|error| unwritable(evidence, &error))?;
         }
         fs::remove_file(&history).map_err(|error| unwritable(&history, &error))?;
-        let acknowledged = system.clients.accepted().len() + system.others.accepted();
-        let done = Done { logs: system.others.len() + 1, acknowledged, played };
+        let acknowledged = logs.iter().map(|clients| clients.accepted().len()).sum();
+        let done = Done { logs: logs.iter().len(), acknowledged, account: logs.account(), played };
         kept.is_served = done.played.is_served;
         self.kept = Some(kept);
         Ok(done)
@@ -206,6 +195,21 @@ impl<'p> Player<'p> {
         made.map_err(|error| unwritable(&folder, &error))?;
         Ok(folder)
     }
+}
+
+/// Copies a history, and the logs of a driver and its nodes, which go on running.
+fn copy_evidence(history: &Path, run: &Path, evidence: &Path) -> io::Result<()> {
+    remove(evidence)?;
+    fs::create_dir_all(evidence.join("system"))?;
+    fs::copy(history, evidence.join("history.jsonl"))?;
+    fs::copy(run.join("driver.log"), evidence.join("driver.log"))?;
+    for entry in fs::read_dir(run.join("system"))? {
+        let file = Path::new("system").join(entry?.file_name());
+        if file.extension().is_some_and(|it| it == "log") && run.join(&file).is_file() {
+            fs::copy(run.join(&file), evidence.join(&file))?;
+        }
+    }
+    Ok(())
 }
 
 /// Keeps the files of a run in which the driver failed. Returns the reason in one line.

@@ -43,6 +43,7 @@ impl Hunt<'_> {
         played: Played,
     ) -> Found {
         let steps_before = first.steps();
+        let fitter = &Fitter { downtime: first.downtime.clone(), ..fitter.clone() };
         let started = Instant::now();
         let may_shrink = || started.elapsed() < self.shrink_for && (self.go_on)();
         let mut repeated = (0, 0);

@@ -3,8 +3,9 @@
 use crate::plan::Action;
 use crate::play::generated::player::Done;
 use crate::play::report::{Course, Played, Verdict};
-use crate::text::counted;
-use serde::Serialize;
+use crate::text::{counted, printable};
+use highwater_validation::history::Account;
+use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
 /// An important situation, and the test for it.
@@ -67,6 +68,8 @@ pub struct Tally {
     pub differences: Vec<Difference>,
     /// Problems of the system after the end of all faults, and failures of the driver, with the number of runs.
     pub stuck: BTreeMap<String, u64>,
+    #[serde(serialize_with = "as_json")]
+    records: Account,
     #[serde(skip)]
     been: [bool; SITUATIONS.len()],
     #[serde(skip)]
@@ -76,7 +79,8 @@ pub struct Tally {
 impl Tally {
     /// Adds a run. Returns the number, from 1, of a new kind of difference.
     pub(super) fn count(&mut self, done: &Done) -> Option<usize> {
-        let Done { played, logs, acknowledged } = done;
+        let Done { played, logs, acknowledged, account } = done;
+        self.records.add(account);
         self.runs += 1;
         self.acknowledged += *acknowledged as u64;
         for action in played.stages.iter().flat_map(|stage| &stage.actions) {
@@ -138,20 +142,31 @@ impl Tally {
     pub fn to_text(&self) -> String {
         let mut text = format!("{}\n", self.in_short());
         text.push_str(&format!("histories of clients checked: {}\n", self.judged));
+        if self.records != Account::default() {
+            text.push_str(&format!("{}\n", self.records.to_text()));
+        }
         if !self.never.is_empty() {
             text.push_str(&format!("never reached: {}\n", self.never.join(", ")));
         }
         for (number, Difference { words, runs, first_run }) in (1..).zip(&self.differences) {
-            let runs = counted(*runs, "run");
+            let (runs, words) = (counted(*runs, "run"), printable(words));
             text.push_str(&format!(
                 "differs from the model in {runs}, first in run {first_run}: {words} (differs-{number}.json)\n"
             ));
         }
         for (why, runs) in &self.stuck {
-            text.push_str(&format!("no verdict in {}: {why}\n", counted(*runs, "run")));
+            text.push_str(&format!(
+                "no verdict in {}: {}\n",
+                counted(*runs, "run"),
+                printable(why)
+            ));
         }
         text
     }
+}
+
+fn as_json<S: Serializer>(account: &Account, serializer: S) -> Result<S::Ok, S::Error> {
+    account.to_json().serialize(serializer)
 }
 
 /// Whether a step is not a fault.
