@@ -58,7 +58,7 @@ pub enum Anomaly {
     G1c,
     /// A read contradicts earlier reads and appends of its own transaction.
     Internal,
-    /// Two transactions read the same version of a list, and both appended to it.
+    /// Two transactions appended to a list, and neither can have seen the other.
     LostUpdate,
     /// A cycle in which one transaction missed a write of the next one.
     GSingle,

@@ -1,6 +1,7 @@
 //! Finds cycles of dependencies that an isolation level forbids.
 
 use super::anomaly::{Anomaly, Isolation};
+use super::conflicts;
 use super::graph::{Edge, Graph, Why};
 use super::order::Orders;
 use super::report::{Examples, Found};
@@ -12,23 +13,32 @@ use std::collections::VecDeque;
 const SHOWN_WORK: usize = 20_000_000;
 
 /// Returns a cycle that `level` forbids. Weaker levels are checked first, and the first violated one ends the check,
-/// because stronger levels would mostly repeat its cycles. `None` if the check was interrupted.
+/// because stronger levels would mostly repeat its cycles.
+///
+/// # Errors
+/// If the check was interrupted or reached a limit: the reason.
 pub(super) fn first(
     transactions: &Transactions,
     orders: &Orders,
     level: Isolation,
     go_on: &(dyn Fn() -> bool + Sync),
-) -> Option<Vec<Found>> {
+) -> Result<Vec<Found>, &'static str> {
     let mut graph = Graph::of(transactions, orders, false);
     for of_level in Isolation::ALL.into_iter().filter(|one| *one <= level) {
         if !go_on() {
-            return None;
+            return Err("it was stopped");
         }
         if of_level == Isolation::StrictSerializable {
             graph = Graph::of(transactions, orders, true);
         }
         let rule = Rule { graph: &graph, level: of_level };
         let components = rule.components();
+        if of_level == Isolation::Serializable
+            && let Ok(found) = conflicts::find(transactions, orders, &graph, &components)
+            && !found.is_empty()
+        {
+            return Ok(found);
+        }
         let mut examples = Examples::new(transactions);
         if let Some(cycle) = rule.shortest(&components) {
             show(transactions, &cycle, &mut examples);
@@ -36,17 +46,21 @@ pub(super) fn first(
             for found in &mut found {
                 found.times = components.len();
             }
-            return Some(found);
+            return Ok(found);
         }
         if of_level == Isolation::SnapshotIsolation {
             find_lost_updates(transactions, &mut examples);
             let found = examples.into_found();
             if !found.is_empty() {
-                return Some(found);
+                return Ok(found);
             }
         }
     }
-    Some(Vec::new())
+    if level == Isolation::SnapshotIsolation {
+        let components = Rule { graph: &graph, level: Isolation::Serializable }.components();
+        return conflicts::find(transactions, orders, &graph, &components);
+    }
+    Ok(Vec::new())
 }
 
 /// Finds lost updates whose order no read shows; the others appear as cycles.
@@ -81,18 +95,18 @@ fn find_lost_updates(transactions: &Transactions, examples: &mut Examples<'_>) {
 
 /// The edges that must not form a cycle at a level. The search visits states: a state is twice the number of a node,
 /// plus 1 if the level is snapshot isolation and the last edge was [`Why::Rw`].
-struct Rule<'g> {
-    graph: &'g Graph,
-    level: Isolation,
+pub(super) struct Rule<'g> {
+    pub(super) graph: &'g Graph,
+    pub(super) level: Isolation,
 }
 
 impl Rule<'_> {
-    const fn node(state: u32) -> u32 {
+    pub(super) const fn node(state: u32) -> u32 {
         state / 2
     }
 
     /// The next state after an edge; `None` if the level ignores the edge.
-    fn follow(&self, state: u32, edge: &Edge) -> Option<u32> {
+    pub(super) fn follow(&self, state: u32, edge: &Edge) -> Option<u32> {
         let is_snapshot = self.level == Isolation::SnapshotIsolation;
         let after_rw = state % 2;
         let after_rw = match edge.why {
@@ -106,7 +120,7 @@ impl Rule<'_> {
     }
 
     /// The strongly connected components with more than one state, by Tarjan's algorithm.
-    fn components(&self) -> Vec<Vec<u32>> {
+    pub(super) fn components(&self) -> Vec<Vec<u32>> {
         const NEW: u32 = u32::MAX;
         let states = self.graph.nodes as usize * 2;
         let (mut found, mut lowest) = (vec![NEW; states], vec![0; states]);

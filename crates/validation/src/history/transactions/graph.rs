@@ -47,7 +47,15 @@ impl Graph {
         if with_time {
             builder.time(transactions);
         }
-        let Builder { nodes, mut edges } = builder;
+        Self::new(builder.nodes, transactions_count, builder.edges)
+    }
+
+    /// A copy with more edges.
+    pub(super) fn with(&self, more: &[Edge]) -> Self {
+        Self::new(self.nodes, self.transactions, [&self.edges, more].concat())
+    }
+
+    fn new(nodes: u32, transactions: u32, mut edges: Vec<Edge>) -> Self {
         edges.order_by_key(|edge| edge.from);
         let mut starts = vec![0; nodes as usize + 1];
         for edge in &edges {
@@ -56,7 +64,7 @@ impl Graph {
         for node in 0..nodes as usize {
             starts[node + 1] += starts[node];
         }
-        Self { nodes, transactions: transactions_count, edges, starts }
+        Self { nodes, transactions, edges, starts }
     }
 
     pub(super) fn from(&self, node: u32) -> &[Edge] {

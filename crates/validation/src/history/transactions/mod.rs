@@ -6,6 +6,7 @@
 
 mod account;
 mod anomaly;
+mod conflicts;
 mod cycles;
 mod graph;
 mod order;
@@ -67,8 +68,8 @@ pub fn account_transactions(
     report.found.extend(reads::wrong(&transactions, &orders));
     let checked = if has_calls { level } else { level.min(Isolation::Serializable) };
     match cycles::first(&transactions, &orders, checked, go_on) {
-        Some(cycle) => report.found.extend(cycle),
-        None => report.undecided = Some("it was stopped"),
+        Ok(cycle) => report.found.extend(cycle),
+        Err(why) => report.undecided = Some(why),
     }
     report.found.retain(|found| found.anomaly.breaks() <= level);
     if checked < level && report.found.is_empty() {

@@ -145,8 +145,6 @@ impl<'t> Reader<'t> {
         {
             let (anomaly, how) = match values.contains(&previous) {
                 true => (Anomaly::G0, "before"),
-                // Weak levels let a transaction miss its own append.
-                false if transaction == me => (Anomaly::Internal, "without"),
                 false => (Anomaly::IncompatibleOrder, "without"),
             };
             examples.add(anomaly, &[me, transaction], || {
