@@ -212,6 +212,21 @@ fn options_resolve_ambiguous_histories() {
 }
 
 #[test]
+fn a_log_from_a_pipe_may_quote_latin1() {
+    let mut command = command();
+    command.args(["validate", "history", "-", "--model", "register"]);
+    command.write_stdin(*b"caf\xe9\n0 :invoke :read nil\n0 :ok :read 7\n").assert().code(1);
+}
+
+#[test]
+fn workloads_without_a_model_are_refused_by_name() {
+    for name in ["rw-register", "bank", "broadcast"] {
+        let (code, _, err) = decide("h", STALE, name);
+        assert!(code == 2 && err.contains(name), "{err}");
+    }
+}
+
+#[test]
 fn transactions_are_held_against_the_level_that_is_promised() {
     let folder = TempDir::new().unwrap();
     let file = folder.path().join("history.edn");

@@ -1,5 +1,6 @@
 //! Histories of producers and consumers. Each error in a log must be found, and reported once.
 
+use crate::checked::file;
 use highwater_validation::history::{AccountedLogs, account_logs};
 
 fn logs(history: &str) -> AccountedLogs {
@@ -7,10 +8,7 @@ fn logs(history: &str) -> AccountedLogs {
 }
 
 fn ask(history: &str) -> Result<AccountedLogs, String> {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.edn");
-    std::fs::write(&file, history).unwrap();
-    account_logs(&file)
+    account_logs(file(history).path())
         .map(Option::unwrap)
         .map_err(|error| format!("{}: {}", error.line, error.reason))
 }
@@ -244,42 +242,4 @@ fn sends_of_the_wrong_shape_are_refused() {
 fn names_of_logs_are_printed_escaped() {
     let text = logs(&poll(0, "[0 1]").replace(":x", r#""a\nb""#)).to_text();
     assert!(text.starts_with(r"VIOLATED phantom in a\nb: "), "{text}");
-}
-
-/// Random transactions on a correct log, and a last poll of all records.
-fn simulated(mut seed: u64) -> String {
-    let mut below = |end: u64| {
-        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        ((seed >> 33) % end) as usize
-    };
-    let (mut history, mut log, mut positions) = (send(0, "0"), vec!["[0 0]".to_owned()], [0; 3]);
-    for number in 1..30 {
-        let (process, kind) = (below(3), [":ok", ":ok", ":fail", ":info"][below(4)]);
-        let end = log.len().min(positions[process] + below(4));
-        let mut input = "[:poll]".to_owned();
-        let mut output = format!("[:poll {{:x [{}]}}]", log[positions[process]..end].concat());
-        let commits = kind == ":ok" || kind == ":info" && below(2) == 0;
-        for value in number * 3..number * 3 + below(3) {
-            let record = format!("[{value} {value}]");
-            input += &format!("[:send :x {value}]");
-            output += &format!(
-                "[:send :x {}]",
-                if below(4) > 0 { record.clone() } else { value.to_string() }
-            );
-            log.extend(commits.then_some(record));
-        }
-        if commits {
-            positions[process] = end;
-        }
-        history += &txn(process as u32, kind, &format!("[{input}]"), &format!("[{output}]"));
-    }
-    history + &poll(7, &log.concat())
-}
-
-#[test]
-fn a_simulated_correct_log_is_clean() {
-    for seed in 0..300 {
-        let logs = logs(&simulated(seed));
-        assert_eq!(logs.verdict(), "clean", "{seed}: {}", logs.to_text());
-    }
 }

@@ -1,12 +1,10 @@
 //! Transactions of appends and reads. Each anomaly must be found and named, and violate the levels that forbid it.
 
+use crate::checked::file;
 use highwater_validation::history::{Isolated, Isolation, account_transactions, ask_transactions};
 
 fn ask(history: &str, level: Isolation) -> Result<Isolated, String> {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("history.edn");
-    std::fs::write(&file, history).unwrap();
-    ask_transactions(&file, level, &|| true)
+    ask_transactions(file(history).path(), level, &|| true)
         .map_err(|error| format!("{}: {}", error.line, error.reason))
 }
 
@@ -71,6 +69,14 @@ fn every_anomaly_has_its_name_and_breaks_its_level() {
         (
             "lost-update",
             at_once(&["[[:r :x nil] [:append :x 1]]", "[[:r :x nil] [:append :x 2]]"]),
+            Some(ReadCommitted),
+        ),
+        (
+            "lost-update",
+            at_once(&[
+                "[[:r :y nil] [:append :z 1] [:append :x 1]]",
+                "[[:r :z nil] [:append :y 1] [:append :x 2]]",
+            ]),
             Some(ReadCommitted),
         ),
         (
@@ -187,8 +193,7 @@ fn a_return_must_repeat_the_appends_of_its_call() {
 #[test]
 fn acknowledged_appends_are_accounted_for() {
     let numbers = |history: &str, level| {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(&file, history).unwrap();
+        let file = file(history);
         let (report, account) = account_transactions(file.path(), level, &|| true).unwrap();
         let account = account.unwrap();
         (report.verdict(), [account.seen, account.lost, account.not_checked()])
@@ -201,132 +206,4 @@ fn acknowledged_appends_are_accounted_for() {
     let stale = append(1) + &append(2) + &first;
     assert_eq!(numbers(&stale, strict), ("violated", [1, 1, 0]));
     assert_eq!(numbers(&stale, Isolation::Serializable), ("clean", [1, 0, 1]));
-}
-
-/// Random numbers, the same in every run.
-struct Dice(u64);
-
-impl Dice {
-    fn below(&mut self, end: usize) -> usize {
-        self.0 =
-            self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) as usize % end
-    }
-}
-
-#[derive(Clone)]
-enum Step {
-    Append(usize, usize),
-    Read(usize, Vec<usize>),
-}
-
-/// Random transactions, each reading from some earlier ones. Each overlaps in time only with the one before it and the
-/// one after it.
-fn drawn(dice: &mut Dice) -> Vec<Vec<Step>> {
-    let mut transactions: Vec<Vec<Step>> = Vec::new();
-    for number in 0..2 + dice.below(4) {
-        let seen: Vec<_> = transactions.iter().filter(|_| dice.below(6) > 0).cloned().collect();
-        let mut lists = vec![Vec::new(); 2];
-        let appends = |steps: &[Step], lists: &mut Vec<Vec<usize>>| {
-            for step in steps {
-                if let Step::Append(list, value) = step {
-                    lists[*list].push(*value);
-                }
-            }
-        };
-        for steps in &seen {
-            appends(steps, &mut lists);
-        }
-        let mut steps = Vec::new();
-        for value in 0..=dice.below(3) {
-            let list = dice.below(2);
-            if dice.below(2) == 0 {
-                steps.push(Step::Append(list, number * 10 + value));
-                appends(&steps[steps.len() - 1..], &mut lists);
-            } else {
-                steps.push(Step::Read(list, lists[list].clone()));
-            }
-        }
-        transactions.push(steps);
-    }
-    transactions
-}
-
-fn written(transactions: &[Vec<Step>]) -> String {
-    let steps = |steps: &[Step]| {
-        let steps = steps.iter().map(|step| match step {
-            Step::Append(list, value) => format!("[:append {list} {value}]"),
-            Step::Read(list, values) => format!("[:r {list} {values:?}]").replace(',', ""),
-        });
-        format!("[{}]", steps.collect::<String>())
-    };
-    let mut history = String::new();
-    for (number, transaction) in transactions.iter().enumerate() {
-        history += &event(number, "invoke", "[]");
-        if number > 0 {
-            history += &event(number - 1, "ok", &steps(&transactions[number - 1]));
-        }
-        if number + 1 == transactions.len() {
-            history += &event(number, "ok", &steps(transaction));
-        }
-    }
-    history
-}
-
-/// Whether the transactions have a common order, found by trying all orders.
-fn has_order(
-    transactions: &[Vec<Step>],
-    done: &mut Vec<usize>,
-    lists: &[Vec<usize>],
-    in_time: bool,
-) -> bool {
-    if done.len() == transactions.len() {
-        return true;
-    }
-    (0..transactions.len()).any(|next| {
-        // All earlier transactions except the previous one have returned before this one is called.
-        let is_early = in_time && (0..next.saturating_sub(1)).any(|before| !done.contains(&before));
-        if done.contains(&next) || is_early {
-            return false;
-        }
-        let mut lists = lists.to_vec();
-        let fits = transactions[next].iter().all(|step| match step {
-            Step::Append(list, value) => {
-                lists[*list].push(*value);
-                true
-            }
-            Step::Read(list, values) => lists[*list] == *values,
-        });
-        done.push(next);
-        let is_found = fits && has_order(transactions, done, &lists, in_time);
-        done.pop();
-        is_found
-    })
-}
-
-#[test]
-fn verdicts_agree_with_exhaustive_search() {
-    let mut dice = Dice(1);
-    let mut counts = [[0; 2]; 2];
-    for _ in 0..1_500 {
-        let transactions = drawn(&mut dice);
-        if !transactions.iter().flatten().any(|step| matches!(step, Step::Read(..))) {
-            continue;
-        }
-        let history = written(&transactions);
-        for (level, in_time) in
-            [(Isolation::Serializable, false), (Isolation::StrictSerializable, true)]
-        {
-            let is_possible = has_order(&transactions, &mut Vec::new(), &[vec![], vec![]], in_time);
-            let report = ask(&history, level).unwrap();
-            assert_eq!(
-                report.verdict() != "violated",
-                is_possible,
-                "{history}{}",
-                report.to_text()
-            );
-            counts[usize::from(in_time)][usize::from(is_possible)] += 1;
-        }
-    }
-    assert!(counts.iter().flatten().all(|count| *count > 100), "{counts:?}");
 }

@@ -1,0 +1,14 @@
+//! Histories of clients: examples with their expected verdicts, and random ones against brute force.
+
+mod brute_force;
+mod checked;
+mod evidence;
+mod keys;
+mod lines;
+mod logs;
+mod objects;
+mod random_logs;
+mod random_objects;
+mod random_transactions;
+mod transactions;
+mod values;
