@@ -3,7 +3,6 @@ package highwater;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,16 +104,20 @@ final class Clients {
         answers.add(failed(number, new IllegalStateException("the partition has no leader")));
     }
 
-    /** Reads all committed records, from the leader or any replica; none if `port` is null. */
-    void read(int number, Integer port, boolean atFollower) throws IOException {
+    /** Answers a read with those of these records that belong to this run. */
+    void read(int number, List<Topic.Entry> entries) {
         ObjectNode answer = JsonNodeFactory.instance.objectNode().put("read", number);
         ArrayNode records = answer.putArray("records");
-        List<Topic.Entry> entries = port == null ? List.of() : Topic.read(port, atFollower);
         for (Topic.Entry entry : entries) {
             if (entry.offset() >= begin) {
                 records.addArray().add(entry.offset()).add(entry.value());
             }
         }
         answers.add(answer);
+    }
+
+    /** Answers a read that did not reach the end. A short read would make the remaining records look lost. */
+    void failRead(int number, String why) {
+        answers.add(JsonNodeFactory.instance.objectNode().put("read", number).put("failed", why));
     }
 }

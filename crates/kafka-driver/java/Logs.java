@@ -3,6 +3,7 @@ package highwater;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,7 +38,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class Logs {
     /** Maximum number of logs, including the log that is compared with a model. */
     static final int MAX = 50;
-    private static final String TOPIC = "logs";
+    static final String TOPIC = "logs";
+    /** The time for which a read waits for a leader that knows the end of the log. */
+    static final long ELECTION_NANOS = 10_000_000_000L;
+    static final int RETRY_MILLIS = 100;
     private static final int READY_SECONDS = 300;
     private static final int CLIENT_MILLIS = 30_000;
     /** Maximum time for which one send may block. A run sends to many logs, so these times add up. */
@@ -47,6 +52,7 @@ final class Logs {
     private final Map<String, KafkaProducer<String, String>> producers = new HashMap<>();
     private final Map<TopicPartition, Long> begins = new HashMap<>();
     private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>();
+    private final AtomicInteger unanswered = new AtomicInteger();
     private List<String> topics;
     private Admin admin;
 
@@ -68,7 +74,7 @@ final class Logs {
             reader.start();
         }
         producers.values().forEach(KafkaProducer::flush);
-        cluster.until("clients of the last run have ended", READY_SECONDS, clients::areIdle);
+        cluster.until("clients of the last run have ended", READY_SECONDS, () -> clients.areIdle() && !isReading());
         cluster.until("all replicas are in sync", READY_SECONDS, () -> partitions().allMatch(
                 partition -> partition.leader() != null && partition.isr().size() == partition.replicas().size()));
         cluster.until("the first replicas lead", READY_SECONDS, () -> {
@@ -159,7 +165,12 @@ final class Logs {
     }
 
     void read(int number, int log) {
+        unanswered.incrementAndGet();
         reads.add(new Read(number, new TopicPartition(TOPIC, log - 2)));
+    }
+
+    boolean isReading() {
+        return unanswered.get() > 0;
     }
 
     /** Answers waiting reads, until the process ends. */
@@ -170,41 +181,75 @@ final class Logs {
                 waiting.add(reads.take());
                 reads.drainTo(waiting);
                 answer(waiting);
-            } catch (KafkaException notYet) {
-                System.err.println("reads are tried again: " + notYet);
-                reads.addAll(waiting);
+                unanswered.addAndGet(-waiting.size());
             } catch (InterruptedException over) {
                 return;
             }
         }
     }
 
-    private void answer(List<Read> waiting) {
-        List<TopicPartition> logs = waiting.stream().map(Read::log).distinct().toList();
+    /** Answers each read with its whole log, or with a failure. A log that fails does not make the others fail. */
+    private void answer(List<Read> waiting) throws InterruptedException {
+        Map<TopicPartition, String> failures = new HashMap<>();
+        Map<TopicPartition, Long> ends = ends(waiting.stream().map(Read::log).distinct().toList(), failures);
         Map<TopicPartition, ArrayNode> records = new HashMap<>();
+        ends.keySet().forEach(log -> records.put(log, JsonNodeFactory.instance.arrayNode()));
+        // Skip logs without records of this run. If one ends before the run's start, it has lost older records.
+        List<TopicPartition> unread = new ArrayList<>(ends.keySet());
+        unread.removeIf(log -> ends.get(log) <= begins.get(log));
         Map<String, Object> options = options();
         options.putAll(Map.of("auto.offset.reset", "none", "enable.auto.commit", false));
         try (var consumer = new KafkaConsumer<>(options, new StringDeserializer(), new StringDeserializer())) {
-            Map<TopicPartition, Long> ends = consumer.endOffsets(logs, Duration.ofMillis(CLIENT_MILLIS));
-            logs.forEach(log -> records.put(log, JsonNodeFactory.instance.arrayNode()));
-            // Skip logs without records of this run. If one ends before the run's start, it has lost older records.
-            List<TopicPartition> longer = logs.stream().filter(log -> ends.get(log) > begins.get(log)).toList();
-            consumer.assign(longer);
-            longer.forEach(log -> consumer.seek(log, begins.get(log)));
+            consumer.assign(unread);
+            unread.forEach(log -> consumer.seek(log, begins.get(log)));
             long limit = System.nanoTime() + CLIENT_MILLIS * 1_000_000L;
-            while (longer.stream().anyMatch(log -> consumer.position(log) < ends.get(log))) {
+            while (!unread.isEmpty()) {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
                     TopicPartition log = new TopicPartition(record.topic(), record.partition());
                     records.get(log).addArray().add(record.offset()).add(record.value());
+                    if (record.offset() + 1 >= ends.get(log)) {
+                        unread.remove(log);
+                    }
                 }
-                if (System.nanoTime() > limit) {
+                if (!unread.isEmpty() && System.nanoTime() > limit) {
                     throw new KafkaException("not all records came within " + CLIENT_MILLIS + " ms");
                 }
             }
+        } catch (KafkaException why) {
+            unread.forEach(log -> failures.put(log, why.toString()));
         }
         for (Read read : waiting) {
-            ObjectNode answer = JsonNodeFactory.instance.objectNode().put("read", read.number());
-            clients.add(answer.set("records", records.get(read.log()).deepCopy()));
+            if (failures.containsKey(read.log())) {
+                clients.failRead(read.number(), failures.get(read.log()));
+            } else {
+                ObjectNode answer = JsonNodeFactory.instance.objectNode().put("read", read.number());
+                clients.add(answer.set("records", records.get(read.log()).deepCopy()));
+            }
+        }
+    }
+
+    /** The ends of these logs. For a log whose end stays unknown, adds the reason to `failures`. */
+    private Map<TopicPartition, Long> ends(List<TopicPartition> logs, Map<TopicPartition, String> failures)
+            throws InterruptedException {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        logs.forEach(log -> failures.put(log, "the leaders of other logs did not answer in time"));
+        long limit = System.nanoTime() + ELECTION_NANOS;
+        while (true) {
+            for (TopicPartition log : List.copyOf(failures.keySet())) {
+                if (System.nanoTime() > limit) {
+                    return ends;
+                }
+                try {
+                    ends.put(log, Topic.end(cluster, log).offset());
+                    failures.remove(log);
+                } catch (IOException why) {
+                    failures.put(log, why.getMessage() == null ? why.toString() : why.getMessage());
+                }
+            }
+            if (failures.isEmpty()) {
+                return ends;
+            }
+            Thread.sleep(RETRY_MILLIS);
         }
     }
 }

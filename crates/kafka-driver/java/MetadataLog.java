@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
 import org.apache.kafka.common.metadata.FenceBrokerRecord;
@@ -37,6 +38,9 @@ final class MetadataLog {
     private final Map<Integer, Long> registrations = new HashMap<>();
     /** The partition of the topic, or null if it does not exist yet. */
     private PartitionRegistration partition;
+    private Uuid logsTopic;
+    /** The partitions of the further logs, by number. */
+    private final Map<Integer, PartitionRegistration> logs = new HashMap<>();
 
     MetadataLog(Path controller) {
         segment = controller.resolve("__cluster_metadata-0/00000000000000000000.log");
@@ -46,6 +50,12 @@ final class MetadataLog {
     synchronized PartitionRegistration partition() throws IOException {
         read();
         return partition;
+    }
+
+    /** The current state of any log's partition, or null if it does not exist. */
+    synchronized PartitionRegistration partition(TopicPartition log) throws IOException {
+        read();
+        return log.equals(Topic.LOG) ? partition : logs.get(log.partition());
     }
 
     /** The unfenced brokers, which may lead and be in sync. */
@@ -79,6 +89,12 @@ final class MetadataLog {
             partition = new PartitionRegistration(record);
         } else if (message instanceof PartitionChangeRecord record && record.topicId().equals(topic)) {
             partition = partition.merge(record);
+        } else if (message instanceof TopicRecord record && record.name().equals(Logs.TOPIC)) {
+            logsTopic = record.topicId();
+        } else if (message instanceof PartitionRecord record && record.topicId().equals(logsTopic)) {
+            logs.put(record.partitionId(), new PartitionRegistration(record));
+        } else if (message instanceof PartitionChangeRecord record && record.topicId().equals(logsTopic)) {
+            logs.put(record.partitionId(), logs.get(record.partitionId()).merge(record));
         } else if (message instanceof RegisterBrokerRecord record) {
             registrations.put(record.brokerId(), record.brokerEpoch());
             fence(record.brokerId(), record.fenced() ? 1 : -1);

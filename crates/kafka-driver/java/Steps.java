@@ -178,9 +178,30 @@ final class Steps {
             logs.read(needed(step, "read").asInt(), step.get("log").asInt());
             return;
         }
-        boolean isChosen = step.hasNonNull("node");
-        int at = isChosen ? up(step).id : leader();
-        clients.read(needed(step, "read").asInt(), cluster.ports.get(at), isChosen);
+        int number = needed(step, "read").asInt();
+        try {
+            clients.read(number, step.hasNonNull("node")
+                    ? Topic.read(cluster.ports.get(up(step).id), true, 0)
+                    : readAtLeader());
+        } catch (IOException why) {
+            clients.failRead(number, why.getMessage() == null ? why.toString() : why.getMessage());
+        }
+    }
+
+    /** All committed records. A new leader gets some time to learn that it leads, and what is committed. */
+    private List<Topic.Entry> readAtLeader() throws Exception {
+        long limit = System.nanoTime() + Logs.ELECTION_NANOS;
+        while (true) {
+            try {
+                Topic.End end = Topic.end(cluster, Topic.LOG);
+                return Topic.read(end.port(), false, end.offset());
+            } catch (IOException | Answer why) {
+                if (cluster.leader() < 0 || System.nanoTime() > limit) {
+                    throw why instanceof IOException failed ? failed : new IOException(why.getMessage());
+                }
+                Thread.sleep(Logs.RETRY_MILLIS);
+            }
+        }
     }
 
     /** The leader, as soon as it serves clients; -1 if there is none. */
@@ -227,6 +248,6 @@ final class Steps {
                 return false;
             }
         }
-        return System.nanoTime() - since > 2 * Options.sessionMillis() * 1_000_000;
+        return !logs.isReading() && System.nanoTime() - since > 2 * Options.sessionMillis() * 1_000_000;
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestDataJsonConverter;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestDataJsonConverter;
@@ -17,10 +18,15 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestDataJsonConverter;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
@@ -28,10 +34,12 @@ import org.apache.kafka.metadata.PartitionRegistration;
  * the names of its classes differ between versions.
  */
 final class Topic {
+    static final TopicPartition LOG = new TopicPartition(Settings.TOPIC, 0);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LIMIT_MILLIS = 30_000;
     /** A broker that does not answer within this time is described without its high watermark. */
     private static final int GLANCE_MILLIS = 1000;
+    private static final int END_MILLIS = 10_000;
     private static final int MEGABYTE = 1 << 20;
     private static final String MIN_ISR = "min.insync.replicas";
 
@@ -40,10 +48,16 @@ final class Topic {
     /** Since version 11, consumers can read from any replica (KIP-392); since version 13, topics have no names. */
     private static final int AT_ANY_REPLICA = 12;
 
+    /** The first version of a request for offsets that a leader refuses while its high watermark lags (KIP-207). */
+    private static final int WITHOUT_LAG = 5;
+
     /** The replica id of consumers. Before Kafka 3.5, this was not the default. */
     private static final int CONSUMER = -1;
 
     record Entry(long offset, String value) {}
+
+    /** The offset after a log's committed records, and the port of the leader that reported it. */
+    record End(int port, long offset) {}
 
     private Topic() {}
 
@@ -127,8 +141,38 @@ final class Topic {
         }
     }
 
-    /** The records that a consumer reads, up to the high watermark, from the leader or any replica. */
-    static List<Entry> read(int port, boolean atFollower) throws IOException {
+    /**
+     * An end that is beyond all acknowledged records of a log. Leader and epoch are those of the controller, because a
+     * deposed leader would report an earlier end. Throws an IOException if no leader can tell the end.
+     */
+    static End end(Cluster cluster, TopicPartition log) throws IOException {
+        PartitionRegistration state = cluster.metadata.partition(log);
+        if (state == null || state.leader < 0) {
+            throw new IOException("the partition has no leader");
+        }
+        if (cluster.broker(state.leader).isPaused()) {
+            throw new IOException("the leader is paused");
+        }
+        ListOffsetsPartition partition = new ListOffsetsPartition()
+                .setPartitionIndex(log.partition())
+                .setCurrentLeaderEpoch(state.leaderEpoch)
+                .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP);
+        ListOffsetsTopic topic = new ListOffsetsTopic().setName(log.topic()).setPartitions(List.of(partition));
+        ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(CONSUMER).setTopics(List.of(topic));
+        int port = cluster.ports.get(state.leader);
+        var answer = Wire.ask(port, ApiKeys.LIST_OFFSETS, WITHOUT_LAG, request, new ListOffsetsResponseData(), END_MILLIS)
+                .topics().get(0).partitions().get(0);
+        if (answer.errorCode() != 0) {
+            throw new IOException("broker " + state.leader + " answers " + Errors.forCode(answer.errorCode()));
+        }
+        return new End(port, answer.offset());
+    }
+
+    /**
+     * The records that a consumer reads, up to the high watermark, from the leader or any replica. Throws an
+     * IOException if they stop before the offset `end`.
+     */
+    static List<Entry> read(int port, boolean atFollower, long end) throws IOException {
         List<Entry> entries = new ArrayList<>();
         long next = 0;
         while (true) {
@@ -147,6 +191,9 @@ final class Topic {
                 next = batch.nextOffset();
             }
             if (next == before || next >= answer.highWatermark()) {
+                if (next < end) {
+                    throw new IOException("the records stop at offset " + next + ", before the end at " + end);
+                }
                 return entries;
             }
         }

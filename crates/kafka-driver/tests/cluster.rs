@@ -9,6 +9,8 @@ use std::time::{Duration, Instant};
 
 /// Generous, for busy machines.
 const LIMIT: Duration = Duration::from_secs(300);
+/// Keeps a follower in the ISR while its fetches are held.
+const PATIENT: &str = "replica.lag.time.max.ms=600000";
 
 /// The driver's process, which ends when its standard input is closed.
 struct Driver {
@@ -75,6 +77,21 @@ impl Driver {
             assert!(Instant::now() < end, "expected {expected}, and it is {seen}");
             std::thread::sleep(Duration::from_millis(100));
         }
+    }
+
+    /// Starts a cluster of these brokers, all of which are replicas.
+    fn start_cluster(&mut self, folder: &Path, nodes: &[&str], logs: u64) {
+        let mut hello = hello(folder);
+        hello["nodes"] = json!(nodes);
+        hello["settings"] = json!({"min_insync_replicas": nodes.len().min(2)});
+        self.ask(&hello);
+        self.ask(&json!({"do": "start", "logs": logs}));
+    }
+
+    /// Reads a log, and waits for the answer.
+    fn read(&mut self, number: u64, log: u64) -> Value {
+        self.step(&json!({"op": "read", "read": number, "log": log}));
+        self.answer("read", number)
     }
 
     /// Waits for the answer to this client's write or read.
@@ -184,11 +201,63 @@ fn kafka_loses_a_record_that_two_brokers_acknowledged() {
     driver.step(&json!({"op": "start", "node": "1"}));
     driver.step(&json!({"op": "start", "node": "2"}));
     driver.wait_for(&json!({"leader": "2"}));
-    driver.step(&json!({"op": "read", "read": 1}));
-    assert_eq!(driver.answer("read", 1), json!({"read": 1, "records": []}), "the record is lost");
+    // Broker 1 rejoins only after broker 2 has begun to serve clients.
+    driver.wait_until("both are in sync", |seen| seen["isr"].as_array().unwrap().len() == 2);
+    assert_eq!(driver.read(1, 1), json!({"read": 1, "records": []}), "the record is lost");
 
     let copies = driver.ask(&json!({"do": "stop"}))["folders"].take();
     let report = validate(&with_first_copy_of("1", &copies), &Filter::default(), &|_| {});
     let mut found = report.findings().map(|(_, finding)| finding.kind);
     assert!(found.any(|kind| matches!(kind, Kind::CommittedBatches | Kind::CommittedKept)));
+}
+
+#[test]
+fn a_read_fails_unless_it_reaches_the_end() {
+    let Some(kafka) = kafka() else { return };
+    let folder = tempfile::tempdir().unwrap();
+    let mut driver = Driver::start(&kafka, folder.path(), &[PATIENT]);
+    // Broker 1 leads the logs 1 and 2, and broker 3 leads log 3.
+    driver.start_cluster(folder.path(), &["1", "2", "3"], 3);
+    driver.step(&json!({"op": "write", "write": 3, "log": 3, "value": "v3"}));
+    assert_eq!(driver.answer("write", 3)["accepted"], true);
+
+    // Broker 2 takes over with a record above its high watermark. It cannot know whether that was acknowledged.
+    driver.step(&json!({"op": "hold", "kind": "fetch", "from": "3", "to": "1"}));
+    driver.step(&json!({"op": "hold", "kind": "fetch", "from": "3", "to": "2"}));
+    driver.step(&json!({"op": "write", "write": 1, "value": "v1"}));
+    driver.step(&json!({"op": "write", "write": 2, "log": 2, "value": "v2"}));
+    let second = folder.path().join("nodes/2/logs-0/00000000000000000000.log");
+    driver.wait_until("broker 2 has both records", |seen| {
+        seen["nodes"]["2"]["end"] == 1 && second.metadata().is_ok_and(|file| file.len() > 0)
+    });
+    driver.step(&json!({"op": "kill", "node": "1"}));
+    driver.wait_for(&json!({"leader": "2"}));
+    let mut reads = 0..;
+    let mut read_until = |driver: &mut Driver, log, field: &str, expected: Value| {
+        let end = Instant::now() + LIMIT;
+        loop {
+            let answer = driver.read(reads.next().unwrap(), log);
+            if answer[field] == expected {
+                return;
+            }
+            // A slow broker can make a read fail for another reason, but never makes it short.
+            assert!(answer["failed"].is_string() && Instant::now() < end, "log {log}: {answer}");
+        }
+    };
+    for log in [1, 2] {
+        read_until(&mut driver, log, "failed", json!("broker 2 answers OFFSET_NOT_AVAILABLE"));
+    }
+    read_until(&mut driver, 3, "records", json!([[0, "v3"]]));
+    driver.step(&json!({"op": "read", "read": 1000, "node": "2"}));
+    assert_eq!(driver.answer("read", 1000)["records"], json!([]), "a named node shows its view");
+
+    driver.step(&json!({"op": "release", "kind": "fetch", "from": "3", "to": "2"}));
+    read_until(&mut driver, 1, "records", json!([[0, "v1"]]));
+    read_until(&mut driver, 2, "records", json!([[0, "v2"]]));
+
+    driver.step(&json!({"op": "kill", "node": "2"}));
+    driver.step(&json!({"op": "kill", "node": "3"}));
+    for log in [1, 2] {
+        read_until(&mut driver, log, "failed", json!("the partition has no leader"));
+    }
 }
