@@ -70,7 +70,7 @@ final class Clients {
                 "request.timeout.ms", WAIT_MILLIS,
                 "delivery.timeout.ms", WAIT_MILLIS,
                 "max.block.ms", WAIT_MILLIS));
-        options.putAll(settings);
+        Settings.override(options, settings);
         KafkaProducer<String, String> producer =
                 new KafkaProducer<>(options, new StringSerializer(), new StringSerializer());
         waiting.incrementAndGet();

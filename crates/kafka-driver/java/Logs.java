@@ -160,7 +160,7 @@ final class Logs {
                 "max.block.ms", BLOCK_MILLIS,
                 // Otherwise the producer forgets all logs when no broker is up, and then blocks for each of them.
                 "metadata.recovery.strategy", "none"));
-        options.putAll(cluster.settings.producer);
+        Settings.override(options, cluster.settings.producer);
         return new KafkaProducer<>(options, new StringSerializer(), new StringSerializer());
     }
 

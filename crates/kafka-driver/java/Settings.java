@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
@@ -15,6 +16,25 @@ final class Settings {
     private static final String PRODUCER = "producer.";
     private static final String LISTENER = "listener.name.";
     private static final String LOST_BATCHES = "disk.lost.batches";
+    private static final String MIN_ISR = "min.insync.replicas";
+    /** Settings that would have no effect or break the driver, separated by spaces, each group with the reason. */
+    private static final Map<String, String> FIXED = Map.of(
+            "process.roles node.id broker.id controller.quorum.voters controller.quorum.bootstrap.servers",
+            "the driver runs one controller, and a broker for each node of the scenario; leave it out",
+            "listeners advertised.listeners controller.listener.names listener.security.protocol.map "
+                    + "inter.broker.listener.name security.inter.broker.protocol producer.bootstrap.servers "
+                    + "producer.security.protocol",
+            "the driver relays plain text between ports of its choice on this machine; leave it out",
+            "log.dir log.dirs metadata.log.dir",
+            "the driver keeps each node's data in the folder of the run; choose its place with --out",
+            "num.partitions default.replication.factor",
+            "the driver assigns the replicas of its topics; set their number with the model's --nodes or "
+                    + "--replication-factor, or in the \"parameters\" of the scenario file",
+            "producer.key.serializer producer.value.serializer producer.transactional.id",
+            "the driver writes text, without transactions; leave it out",
+            "producer.partitioner.class producer.partitioner.ignore.keys producer.partitioner.availability.timeout.ms "
+                    + "producer.partitioner.adaptive.partitioning.enable",
+            "the driver chooses the partition of each record; leave it out");
 
     final Path folder;
     final List<Integer> brokers;
@@ -44,7 +64,6 @@ final class Settings {
         JsonNode settings = hello.path("settings");
         brokers = numbers(hello.path("nodes"));
         replicas = settings.has("replicas") ? numbers(settings.get("replicas")) : brokers;
-        minInsyncReplicas = settings.path("min_insync_replicas").asInt(1);
         hasEligibleReplicas = settings.path("eligible_leader_replicas").asBoolean(true);
         JsonNode more = settings.path("properties");
         more.fieldNames().forEachRemaining(name -> properties.put(name, more.get(name).asText()));
@@ -55,6 +74,7 @@ final class Settings {
             }
             take(setting[0], setting[1]);
         }
+        minInsyncReplicas = minInsyncReplicas(settings.path("min_insync_replicas"));
         if (brokers.isEmpty()) {
             throw Answer.error("\"nodes\" names no broker: scenarios of the models kraft:... and isr do, while kip:... is "
                     + "about versions that had no KRaft");
@@ -64,8 +84,28 @@ final class Settings {
         }
     }
 
+    /** The topics' value, which overrides that of the brokers. The model depends on it, so the two must agree. */
+    private int minInsyncReplicas(JsonNode ofScenario) {
+        String given = properties.getOrDefault(MIN_ISR, ofScenario.asText("1")).trim();
+        if (!given.matches("[0-9]{1,6}")) {
+            throw Answer.error(MIN_ISR + " is \"" + given + "\", expected a number of replicas");
+        }
+        int number = Integer.parseInt(given);
+        if (number != ofScenario.asInt(number)) {
+            throw Answer.error(MIN_ISR + "=" + given + " contradicts the scenario, which has " + ofScenario
+                    + "; set it with the model's --min-insync-replicas or --min-isr, or in the \"parameters\" of the "
+                    + "scenario file");
+        }
+        return number;
+    }
+
     /** Refuses unknown names. Kafka would ignore them, so that a misspelt setting had no effect. */
     private void take(String name, String value) {
+        FIXED.forEach((names, why) -> {
+            if (List.of(names.split(" ")).contains(name)) {
+                throw Answer.error(name + " cannot be set: " + why);
+            }
+        });
         if (name.equals(LOST_BATCHES)) {
             if (!value.matches("[0-9]{1,6}")) {
                 throw Answer.error(name + " is \"" + value + "\", expected a number of batches from 0 to 999999");
@@ -76,13 +116,38 @@ final class Settings {
             if (!ProducerConfig.configNames().contains(own)) {
                 throw Answer.error("Kafka's producers have no setting \"" + own + "\"");
             }
-            producer.put(own, value);
+            producer.put(own, own.equals("acks") && value.equals("-1") ? "all" : value);
         } else if (KafkaConfig.configNames().contains(name) || name.startsWith(LISTENER)) {
             properties.put(name, value);
         } else {
             throw Answer.error("Kafka's brokers have no setting \"" + name + "\"; those of producers begin with "
                     + PRODUCER);
         }
+    }
+
+    /** Adds the user's settings to a producer's options, and adapts those options that Kafka would then reject. */
+    static void override(Map<String, Object> options, Map<String, String> user) {
+        options.putAll(user);
+        ToLongFunction<String> number = name -> Long.parseLong(options.getOrDefault(name, 0).toString().trim());
+        if (Boolean.parseBoolean(user.get("enable.idempotence"))) {
+            options.put("retries", user.getOrDefault("retries", "" + Integer.MAX_VALUE));
+        } else if (number.applyAsLong("retries") == 0 || number.applyAsLong("max.in.flight.requests.per.connection") > 5) {
+            options.put("enable.idempotence", false);
+        }
+        long linger = number.applyAsLong("linger.ms");
+        long request = number.applyAsLong("request.timeout.ms");
+        long delivery = number.applyAsLong("delivery.timeout.ms");
+        if (!user.containsKey("delivery.timeout.ms")) {
+            options.put("delivery.timeout.ms", (int) Math.min(Math.max(delivery, linger + request), Integer.MAX_VALUE));
+        } else if (!user.containsKey("request.timeout.ms")) {
+            options.put("request.timeout.ms", (int) Math.min(request, delivery - linger));
+        }
+    }
+
+    /** The time without heartbeats after which the controller fences a broker. */
+    long sessionMillis() {
+        String given = properties.get("broker.session.timeout.ms");
+        return given == null ? Options.sessionMillis() : Long.parseLong(given.trim());
     }
 
     int lostBatches() {

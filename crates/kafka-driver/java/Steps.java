@@ -248,6 +248,7 @@ final class Steps {
                 return false;
             }
         }
-        return !logs.isReading() && System.nanoTime() - since > 2 * Options.sessionMillis() * 1_000_000;
+        long quiet = 2 * Math.max(Options.sessionMillis(), cluster.settings.sessionMillis());
+        return !logs.isReading() && System.nanoTime() - since > quiet * 1_000_000;
     }
 }

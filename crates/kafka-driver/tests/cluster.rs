@@ -167,12 +167,20 @@ fn settings_that_kafka_would_ignore_are_refused() {
         ("producer.ack=1", "producers have no setting \"ack\""),
         ("disk.lost.batches=some", "expected a number of batches"),
         ("acks", "as in name=value"),
+        ("min.insync.replicas=1", "contradicts the scenario, which has 2; set it with"),
+        ("default.replication.factor=1", "cannot be set: the driver assigns the replicas"),
+        ("log.dir=elsewhere", "choose its place with --out"),
+        ("producer.value.serializer=Mine", "cannot be set: the driver writes text"),
     ] {
         let error = answer(setting).unwrap();
         assert!(error.contains(why), "{setting}: {error}");
     }
-    for setting in ["unclean.leader.election.enable=true", "producer.acks=1", "disk.lost.batches=1"]
-    {
+    for setting in [
+        "unclean.leader.election.enable=true",
+        "producer.acks=1",
+        "disk.lost.batches=1",
+        "min.insync.replicas=2",
+    ] {
         assert_eq!(answer(setting), None, "{setting}");
     }
 }
@@ -260,4 +268,27 @@ fn a_read_fails_unless_it_reaches_the_end() {
     for log in [1, 2] {
         read_until(&mut driver, log, "failed", json!("the partition has no leader"));
     }
+}
+
+#[test]
+fn settings_of_the_user_replace_those_of_the_driver() {
+    let Some(kafka) = kafka() else { return };
+    let folder = tempfile::tempdir().unwrap();
+    // Kafka rejects each of the first two together with the driver's own values.
+    let settings = [
+        "producer.enable.idempotence=true",
+        "producer.linger.ms=20000",
+        "producer.batch.size=0",
+        "min.insync.replicas=2",
+    ];
+    let mut driver = Driver::start(&kafka, folder.path(), &settings);
+    driver.ask(&json!({"do": "hello", "format": "highwater-driver/1", "folder": folder.path(), "nodes": ["1", "2"]}));
+    driver.ask(&json!({"do": "start", "logs": 2}));
+    for log in [1, 2] {
+        driver.step(&json!({"op": "write", "write": log, "log": log, "value": "v"}));
+        assert_eq!(driver.answer("write", log)["accepted"], true);
+    }
+    // The hello names no minimum, so the user's applies. With a minimum of 1, broker 2 would not stay eligible.
+    driver.step(&json!({"op": "kill", "node": "2"}));
+    driver.wait_for(&json!({"isr": ["1"], "eligible": ["2"]}));
 }
