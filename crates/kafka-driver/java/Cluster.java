@@ -215,7 +215,7 @@ final class Cluster {
     void losePower(Node broker) throws Exception {
         broker.kill();
         traffic.end("" + broker.id);
-        Disk.losePower(broker.data, snapshots.written(broker));
+        Disk.losePower(broker.data, snapshots.written(broker), broker.syncs.ends());
         snapshots.takeWritten(broker, "lost-power");
         Disk.loseBatches(broker.data, settings.lostBatches());
     }

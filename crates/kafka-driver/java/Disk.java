@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +22,8 @@ import java.util.stream.Stream;
  * <p>Kafka does not wait for its disk: a record is acknowledged when it is in the files of the ISR, which the operating
  * system writes to disk at any later time. A log is synced only when a segment is full, in a clean shutdown, and after
  * `log.flush.interval.messages` or `.ms`, which are off by default. A restart after a crash does not sync it either. So
- * a power loss can remove everything that was added to the last segment since the system last wrote it to disk, or
- * since the last clean shutdown or power loss.
+ * a power loss can remove everything that was added to the last segment since Kafka last synced it, since the system
+ * last wrote it to disk, or since the last power loss.
  *
  * <p>All other files are written, synced and then renamed: checkpoints, `leader-epoch-checkpoint`,
  * `partition.metadata`, `quorum-state`. They may refer to lost records, which Kafka repairs on startup. Indexes are
@@ -48,15 +49,23 @@ final class Disk {
         }
     }
 
-    /** Removes the unsynced data of a stopped broker. `written` is a copy of the synced data, or null. */
-    static void losePower(Path data, Path written) throws IOException {
+    /**
+     * Removes the unsynced data of a stopped broker. `written` is a copy of the data on disk at an earlier time, or
+     * null. `synced` has the offset up to which Kafka has synced each log.
+     */
+    static void losePower(Path data, Path written, Map<String, Long> synced) throws IOException {
         for (Path file : files(data)) {
             String name = file.getFileName().toString();
             if (name.endsWith("index")) {
                 Files.delete(file);
             } else if (name.endsWith(".log") && isLastSegment(file)) {
                 Path before = written == null ? null : written.resolve(data.relativize(file));
-                cut(file, before != null && Files.exists(before) ? common(file, before) : 0);
+                long kept = before != null && Files.exists(before) ? common(file, before) : 0;
+                long end = synced.getOrDefault(file.getParent().getFileName().toString(), 0L);
+                for (Batches.Batch batch : Batches.read(file, 0)) {
+                    kept = batch.end() <= end ? Math.max(kept, batch.fileEnd()) : kept;
+                }
+                cut(file, kept);
             }
         }
     }

@@ -15,6 +15,7 @@ final class Node {
     final int id;
     /** The folder in `log.dirs`. */
     final Path data;
+    final Syncs syncs;
     private final Path run;
     private final Reaper reaper;
     private Process process;
@@ -29,6 +30,7 @@ final class Node {
         this.run = run;
         this.reaper = reaper;
         data = run.resolve("nodes").resolve("" + id);
+        syncs = new Syncs(run.resolve(id + ".log"));
     }
 
     Path properties() {

@@ -39,15 +39,21 @@ final class Options {
                 log4j.appender.out=org.apache.log4j.ConsoleAppender
                 log4j.appender.out.layout=org.apache.log4j.PatternLayout
                 log4j.appender.out.layout.ConversionPattern=%d %p %m (%c)%n
-                """);
+                """ + debug("log4j.logger.%s=DEBUG"));
         Files.writeString(folder.resolve("java.options"), String.join("\n",
                 "-Xmx300m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", Archive.option(),
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
                 "-Dorg.slf4j.simpleLogger.showDateTime=true",
                 "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
+                debug("-Dorg.slf4j.simpleLogger.log.%s=debug"),
                 "-Dorg.apache.logging.log4j.level=INFO",
                 quoted("-Dlog4j.configuration=" + log4j.toUri()),
                 "-cp", quoted(jars), ""));
+    }
+
+    /** A line in this format for each logger that must write at the level DEBUG. */
+    private static String debug(String format) {
+        return String.join("\n", Syncs.LOGGERS.stream().map(format::formatted).toList());
     }
 
     static String quoted(String option) {

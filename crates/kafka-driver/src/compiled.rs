@@ -9,7 +9,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const SOURCES: [(&str, &str); 21] = [
+const SOURCES: [(&str, &str); 22] = [
     ("Answer.java", include_str!("../java/Answer.java")),
     ("Archive.java", include_str!("../java/Archive.java")),
     ("Batches.java", include_str!("../java/Batches.java")),
@@ -28,6 +28,7 @@ const SOURCES: [(&str, &str); 21] = [
     ("Settings.java", include_str!("../java/Settings.java")),
     ("Snapshots.java", include_str!("../java/Snapshots.java")),
     ("Steps.java", include_str!("../java/Steps.java")),
+    ("Syncs.java", include_str!("../java/Syncs.java")),
     ("Topic.java", include_str!("../java/Topic.java")),
     ("Traffic.java", include_str!("../java/Traffic.java")),
     ("Wire.java", include_str!("../java/Wire.java")),

@@ -88,6 +88,12 @@ impl Driver {
         self.ask(&json!({"do": "start", "logs": logs}));
     }
 
+    /// Cuts a broker's power, and returns the end of its first log.
+    fn end_after_power_loss(&mut self, node: &str) -> Value {
+        self.step(&json!({"op": "lose-power", "node": node}));
+        self.observe()["nodes"][node]["end"].take()
+    }
+
     /// Reads a log, and waits for the answer.
     fn read(&mut self, number: u64, log: u64) -> Value {
         self.step(&json!({"op": "read", "read": number, "log": log}));
@@ -115,13 +121,12 @@ impl Drop for Driver {
     }
 }
 
-/// Waits until a broker has saved its high watermark, which it does every few seconds. Without it, folders cannot prove
-/// a loss.
-fn wait_for_saved_high_watermark(file: &Path) {
+/// Waits until a broker has saved the offset 1 in this checkpoint, which it rewrites every few seconds.
+fn wait_for_saved_offset(file: &Path) {
     let end = Instant::now() + LIMIT;
     let is_saved = |line: &str| line.split(' ').nth(2) == Some("1");
     while !std::fs::read_to_string(file).is_ok_and(|saved| saved.lines().any(is_saved)) {
-        assert!(Instant::now() < end, "{} has no high watermark", file.display());
+        assert!(Instant::now() < end, "{} lacks the offset 1", file.display());
         std::thread::sleep(Duration::from_millis(100));
     }
 }
@@ -200,8 +205,9 @@ fn kafka_loses_a_record_that_two_brokers_acknowledged() {
     assert_eq!(seen["nodes"]["2"]["end"], 0, "a fetch got through: {seen}");
     driver.step(&json!({"op": "release", "kind": "fetch", "from": "2", "to": "1"}));
     assert_eq!(driver.answer("write", 1), json!({"write": 1, "accepted": true, "offset": 0}));
+    // Without the high watermark, folders cannot prove a loss.
     let saved = folder.path().join("nodes/1/replication-offset-checkpoint");
-    wait_for_saved_high_watermark(&saved);
+    wait_for_saved_offset(&saved);
     driver.step(&json!({"op": "kill", "node": "1"}));
     driver.wait_for(&json!({"leader": "2", "isr": ["2"]}));
     driver.step(&json!({"op": "lose-power", "node": "2"}));
@@ -291,4 +297,50 @@ fn settings_of_the_user_replace_those_of_the_driver() {
     // The hello names no minimum, so the user's applies. With a minimum of 1, broker 2 would not stay eligible.
     driver.step(&json!({"op": "kill", "node": "2"}));
     driver.wait_for(&json!({"isr": ["1"], "eligible": ["2"]}));
+}
+
+#[test]
+fn a_power_loss_removes_only_unsynced_records() {
+    let Some(kafka) = kafka() else { return };
+    let folder = tempfile::tempdir().unwrap();
+    let settings = ["log.flush.interval.messages=2", PATIENT];
+    let mut driver = Driver::start(&kafka, folder.path(), &settings);
+    driver.start_cluster(folder.path(), &["1", "2"], 0);
+    let write = |driver: &mut Driver, number: u64, ack: &str| {
+        driver.step(&json!({"op": "write", "write": number, "value": "v", "ack": ack}));
+        assert_eq!(driver.answer("write", number)["accepted"], true);
+    };
+    // Broker 1 syncs two records, and later truncates them. The record that replaces them is not synced.
+    driver.step(&json!({"op": "hold", "kind": "fetch", "from": "2", "to": "1"}));
+    write(&mut driver, 1, "1");
+    write(&mut driver, 2, "1");
+    driver.step(&json!({"op": "kill", "node": "1"}));
+    driver.step(&json!({"op": "start", "node": "1"}));
+    driver.wait_until("broker 1 follows", |seen| {
+        seen["leader"] == "2"
+            && seen["isr"].as_array().unwrap().len() == 2
+            && seen["nodes"]["1"]["end"] == 0
+    });
+    write(&mut driver, 3, "all");
+    assert_eq!(driver.end_after_power_loss("1"), 0);
+
+    write(&mut driver, 4, "1");
+    write(&mut driver, 5, "1");
+    assert_eq!(driver.end_after_power_loss("2"), 2, "two of three records are synced");
+}
+
+#[test]
+fn a_power_loss_keeps_records_that_a_timer_synced() {
+    let Some(kafka) = kafka() else { return };
+    let folder = tempfile::tempdir().unwrap();
+    let settings = [
+        "log.flush.interval.ms=100",
+        "log.flush.scheduler.interval.ms=100",
+        "log.flush.offset.checkpoint.interval.ms=100",
+    ];
+    let mut driver = Driver::start(&kafka, folder.path(), &settings);
+    driver.start_cluster(folder.path(), &["1"], 0);
+    driver.step(&json!({"op": "write", "write": 1, "value": "v"}));
+    wait_for_saved_offset(&folder.path().join("nodes/1/recovery-point-offset-checkpoint"));
+    assert_eq!(driver.end_after_power_loss("1"), 1);
 }
