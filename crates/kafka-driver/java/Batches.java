@@ -10,12 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
-/** Reads the batches of a segment file (format 2, uncompressed), whether its broker is up or not. */
+/** Reads the batches of a segment file (format 2), whether its broker is up or not. */
 final class Batches {
     private static final int HEADER = 61;
+    private static final int CODEC = 7;
     private static final int CONTROL = 1 << 5;
 
-    /** `end` is the offset after the last record, `fileEnd` the position after the batch, in bytes. */
+    /**
+     * `end` is the offset after the last record, `fileEnd` the position after the batch, in bytes. A compressed batch
+     * has no `values`: only those of the metadata log are needed, which is never compressed.
+     */
     record Batch(long end, int epoch, boolean control, long fileEnd, List<byte[]> values) {}
 
     private Batches() {}
@@ -35,7 +39,8 @@ final class Batches {
                 }
                 long end = bytes.getLong(start) + bytes.getInt(start + 23) + 1;
                 boolean control = (bytes.getShort(start + 21) & CONTROL) != 0;
-                int count = bytes.getInt(start + 57);
+                boolean isCompressed = (bytes.getShort(start + 21) & CODEC) != 0;
+                int count = isCompressed ? 0 : bytes.getInt(start + 57);
                 ByteBuffer records = bytes.slice(start + HEADER, length - HEADER);
                 int epoch = bytes.getInt(start + 12);
                 bytes.position(start + length);

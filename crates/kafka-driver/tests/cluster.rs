@@ -344,3 +344,23 @@ fn a_power_loss_keeps_records_that_a_timer_synced() {
     wait_for_saved_offset(&folder.path().join("nodes/1/recovery-point-offset-checkpoint"));
     assert_eq!(driver.end_after_power_loss("1"), 1);
 }
+
+#[test]
+fn records_of_every_codec_are_read_and_lose_power() {
+    let Some(kafka) = kafka() else { return };
+    for (codec, number) in ["gzip", "snappy", "lz4", "zstd"].into_iter().zip(1..) {
+        let folder = tempfile::tempdir().unwrap();
+        let setting = format!("producer.compression.type={codec}");
+        let mut driver = Driver::start(&kafka, folder.path(), &[&setting]);
+        driver.start_cluster(folder.path(), &["1"], 2);
+        for log in [1, 2] {
+            driver.step(&json!({"op": "write", "write": log, "log": log, "value": "v"}));
+            assert_eq!(driver.answer("write", log)["accepted"], true, "{codec}");
+            assert_eq!(driver.read(log, log)["records"], json!([[0, "v"]]), "{codec}");
+        }
+        let segment = folder.path().join("nodes/1/orders-0/00000000000000000000.log");
+        assert_eq!(std::fs::read(segment).unwrap()[22] & 7, number, "the batch is not in {codec}");
+        assert_eq!(driver.observe()["nodes"]["1"]["end"], 1, "{codec}");
+        assert_eq!(driver.end_after_power_loss("1"), 0, "{codec}");
+    }
+}
