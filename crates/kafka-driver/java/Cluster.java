@@ -32,6 +32,7 @@ final class Cluster {
     private final Requests requests;
     private final Node controller;
     private final Snapshots snapshots;
+    private final String cluster = Uuid.randomUuid().toString().replaceFirst("^-", "A");
     private int controllerPort;
     private boolean ended;
 
@@ -64,7 +65,6 @@ final class Cluster {
         }
         Files.createDirectories(settings.folder);
         Options.write(settings.folder);
-        String cluster = Uuid.randomUuid().toString().replaceFirst("^-", "A");
         controllerPort = freePort();
         int relay = new Relay(traffic, CONTROLLER, controllerPort).port();
         Options.controller(controller, controllerPort, relay, settings.properties);
@@ -218,6 +218,17 @@ final class Cluster {
         Disk.losePower(broker.data, snapshots.written(broker), broker.syncs.ends());
         snapshots.takeWritten(broker, "lost-power");
         Disk.loseBatches(broker.data, settings.lostBatches());
+    }
+
+    /** Gives a stopped broker an empty disk. Formatting gives its folder a new id, which the controller sees. */
+    void replaceDisk(Node broker) throws Exception {
+        if (broker.isUp()) {
+            throw Answer.refused("broker " + broker.id + " is up");
+        }
+        Disk.delete(broker.data);
+        broker.syncs.forget();
+        Kafka.format(cluster, broker.properties(), settings.hasEligibleReplicas);
+        snapshots.takeWritten(broker, "replaced-disk");
     }
 
     /** Marks the current files of this broker as written to disk. */

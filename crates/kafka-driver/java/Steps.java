@@ -12,7 +12,7 @@ import java.util.Set;
 final class Steps {
     static final List<String> NAMES = List.of(
             "write", "read", "kill", "stop", "start", "lose-power", "write-out", "pause", "resume", "fence", "cut",
-            "heal", "hold", "release", "reassign", "configure");
+            "heal", "hold", "release", "reassign", "configure", "replace-disk");
     private static final int LEADER_SECONDS = 300;
 
     private final Cluster cluster;
@@ -61,6 +61,7 @@ final class Steps {
                 cluster.losePower(broker(step));
                 notice(step);
             }
+            case "replace-disk" -> cluster.replaceDisk(broker(step));
             case "write-out" -> cluster.writeOut(broker(step));
             case "pause" -> {
                 up(step).pause();

@@ -49,4 +49,9 @@ final class Syncs {
         }
         return ends;
     }
+
+    /** Ignores all syncs so far. */
+    void forget() throws IOException {
+        ends().clear();
+    }
 }

@@ -81,6 +81,7 @@ impl Model for KraftModel {
         let presets = Preset::ALL.into_iter().filter(|&preset| preset >= self.settings.preset);
         let under = |preset: Preset| {
             let rules = Rules::of(preset).with_clients(self.settings.rules.has_clients());
+            let rules = rules.with_replaced_disks(self.settings.rules.replaces_disks());
             KraftSettings { preset, rules, ..self.settings }
         };
         presets.map(|preset| Self { settings: under(preset) }).collect()

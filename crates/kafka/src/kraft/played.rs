@@ -91,6 +91,9 @@ impl<'m> Course<'m> {
                 Some(Action::Kill { node }) => {
                     format!("broker {node} is killed, and keeps its log")
                 }
+                Some(Action::LosePower { node }) if self.model.settings.rules.replaces_disks() => {
+                    format!("broker {node} goes down, and gets a new, empty disk")
+                }
                 _ => self.model.operation_in_words(&step),
             };
             self.moments.push(Moment { decides, ..Moment::new(words, actions, state) });
@@ -174,7 +177,14 @@ impl<'m> Course<'m> {
                 }
                 start
             }
-            Step::DataLossShutdown { broker, .. } => Action::LosePower { node: broker.to_string() },
+            Step::DataLossShutdown { broker, .. } => {
+                let node = broker.to_string();
+                if self.model.settings.rules.replaces_disks() {
+                    let replace = Action::Own(json!({"op": "replace-disk", "node": node}));
+                    return Ok(vec![Action::LosePower { node }, replace]);
+                }
+                Action::LosePower { node }
+            }
             // Before KIP-966, clean shutdowns make no difference to the controller. They also flush the log, which
             // would leave a later power loss nothing to destroy.
             Step::NoDataLossShutdown { broker, clean: IsClean(true), .. } if state.is_kip_966() => {

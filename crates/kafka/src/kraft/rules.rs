@@ -174,11 +174,12 @@ impl Protection {
     }
 }
 
-/// The enabled protections, and whether clients are enabled.
+/// The enabled protections, whether clients are enabled, and how a real broker loses its log.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Rules {
     protections: u32,
     has_clients: bool,
+    replaces_disks: bool,
 }
 
 impl Rules {
@@ -191,7 +192,7 @@ impl Rules {
             }
             number += 1;
         }
-        Self { protections: bits, has_clients: false }
+        Self { protections: bits, has_clients: false, replaces_disks: false }
     }
 
     /// Enables or disables clients.
@@ -204,6 +205,15 @@ impl Rules {
     #[inline]
     pub const fn has_clients(self) -> bool {
         self.has_clients
+    }
+
+    /// Chooses whether a real broker that loses its log gets a new disk. The model does not depend on this.
+    pub(super) const fn with_replaced_disks(self, replaces_disks: bool) -> Self {
+        Self { replaces_disks, ..self }
+    }
+
+    pub(super) const fn replaces_disks(self) -> bool {
+        self.replaces_disks
     }
 
     /// Whether the protection is enabled.
