@@ -44,10 +44,16 @@
 
 #[doc(inline)]
 #[cfg(feature = "protocols")]
-pub use highwater_family::{family, validate};
+pub use highwater_async_primary as async_primary;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
-pub use highwater_isr::isr;
+pub use highwater_cli::validate;
+#[doc(inline)]
+#[cfg(feature = "protocols")]
+pub use highwater_experiments::family;
+#[doc(inline)]
+#[cfg(feature = "protocols")]
+pub use highwater_isr as isr;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_kafka::kraft;
@@ -63,12 +69,15 @@ pub use highwater_light::{
 };
 #[doc(inline)]
 #[cfg(feature = "protocols")]
-pub use highwater_protocols::{async_primary, raft, wal};
+pub use highwater_raft as raft;
+#[doc(inline)]
+#[cfg(feature = "protocols")]
+pub use highwater_wal as wal;
 
 /// Kafka's replication as its published specifications describe it, from truncation at the high watermark to KIP-320.
 #[cfg(feature = "protocols")]
 pub mod kip {
-    pub use highwater_family::ladder::Ladder;
+    pub use highwater_experiments::ladder::Ladder;
     #[doc(inline)]
     pub use highwater_kafka::kip::*;
 }

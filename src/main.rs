@@ -1,7 +1,7 @@
 //! The command `highwater`: a lab with this project's models.
 
 use highwater::lab::{Lab, System};
-use highwater::{family, kip, validate};
+use highwater::{async_primary, family, kip, raft, validate, wal};
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
@@ -12,7 +12,11 @@ fn main() -> ExitCode {
         )
         .guests(highwater_isr::guests())
         .guests(highwater_kafka::guests())
-        .guests(highwater_protocols::guests())
+        .guests([
+            async_primary::guest().into_any(),
+            wal::guest().into_any(),
+            raft::guest().into_any(),
+        ])
         .system(KAFKA)
         .command::<kip::Ladder>()
         .command::<family::Experiments>()

@@ -90,7 +90,7 @@ fn published_has_the_guards_of_its_protocol_page() {
 #[test]
 fn every_guard_names_the_file_that_uses_it() {
     for &guard in Guard::ALL {
-        let file = format!("{}/crates/isr/src/isr/{}", env!("CARGO_MANIFEST_DIR"), guard.place());
+        let file = format!("{}/models/isr/src/{}", env!("CARGO_MANIFEST_DIR"), guard.place());
         let content = std::fs::read_to_string(&file).unwrap();
         assert!(
             content.contains(&format!("Guard::{guard:?}")),

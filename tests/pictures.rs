@@ -336,8 +336,7 @@ fn unusual() -> Picture {
 
 /// The documented schema.
 fn schema() -> Value {
-    let text =
-        std::fs::read_to_string(project("crates/adapters/src/picture/replay.schema.json")).unwrap();
+    let text = std::fs::read_to_string(project("crates/render/src/replay.schema.json")).unwrap();
     let mut schema = serde_json::from_str(&text).unwrap();
     allow_no_other_fields(&mut schema);
     schema

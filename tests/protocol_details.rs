@@ -1,7 +1,7 @@
 //! Details that golden runs do not show (PROTOCOL.md section 10).
 //!
 //! Some appear only in states that no sequence of calls reaches. Their tests are beside the code, in
-//! `crates/isr/src/isr/`: removing a dead ISR member (`refresh.rs`), the order of nodes during synchronization, a
+//! `models/isr/src/`: removing a dead ISR member (`refresh.rs`), the order of nodes during synchronization, a
 //! snapshot older than the high watermark, the reason `non_current_leader` (`replication.rs`), and a new leader with
 //! unapplied entries (`election.rs`).
 
@@ -67,7 +67,7 @@ fn dropping_a_dead_follower_records_nothing() {
 }
 
 // PROTOCOL.md section 5 has two refreshes while an `ALL_ISR` write waits. The second changes nothing, because nothing
-// happens between them: `crates/isr/src/isr/refresh.rs` tests that. This test shows that there is a refresh between the
+// happens between them: `models/isr/src/protocol/refresh.rs` tests that. This test shows that there is a refresh between the
 // append and the answer.
 #[test]
 fn a_single_isr_member_accepts_writes_at_once() {

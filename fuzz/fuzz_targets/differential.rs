@@ -2,8 +2,8 @@
 
 #![no_main]
 
-use highwater_isr::isr::fuzz;
-use highwater_isr::isr::{Rules, Variant};
+use highwater_isr::fuzz;
+use highwater_isr::{Rules, Variant};
 use libfuzzer_sys::{fuzz_crossover, fuzz_mutator, fuzz_target};
 
 fuzz_target!(

@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use highwater_isr::isr::{Rules, fuzz};
+use highwater_isr::{Rules, fuzz};
 use libfuzzer_sys::{fuzz_crossover, fuzz_mutator, fuzz_target};
 use std::sync::LazyLock;
 

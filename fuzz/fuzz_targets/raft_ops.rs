@@ -2,8 +2,8 @@
 
 #![no_main]
 
-use highwater_adapters::fuzz::check;
-use highwater_protocols::raft::{RaftModel, guest};
+use highwater_fuzzing::check;
+use highwater_raft::{RaftModel, guest};
 use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 

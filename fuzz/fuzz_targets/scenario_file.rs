@@ -2,8 +2,8 @@
 
 #![no_main]
 
-use highwater_adapters::fuzz::scenario_file;
-use highwater_isr::isr::IsrModel;
+use highwater_fuzzing::scenario_file;
+use highwater_isr::IsrModel;
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(

@@ -2,8 +2,8 @@
 
 #![no_main]
 
-use highwater_adapters::fuzz::check;
-use highwater_protocols::wal::{WalModel, guest};
+use highwater_fuzzing::check;
+use highwater_wal::{WalModel, guest};
 use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 

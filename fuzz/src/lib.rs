@@ -1,5 +1,5 @@
 //! Shared by the fuzz targets: libFuzzer's arguments, and the mutators. The targets' logic is in the library, in
-//! `highwater::fuzz` and `highwater_isr::isr::fuzz`.
+//! `highwater::fuzz` and `highwater_isr::fuzz`.
 
 mod arguments;
 mod mutators;
@@ -7,7 +7,7 @@ mod mutators;
 pub use arguments::plant;
 pub use mutators::{cross, mutate};
 
-use highwater_adapters::fuzz::{Bug, Fuzzed};
+use highwater_fuzzing::{Bug, Fuzzed};
 use libfuzzer_sys::Corpus;
 
 /// Panics on a bug, as libFuzzer expects.

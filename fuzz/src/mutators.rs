@@ -1,8 +1,8 @@
 //! Mutates operations instead of bytes.
 
 use highwater_engine::search::Dice;
-use highwater_isr::isr::Rules;
-use highwater_isr::isr::fuzz_input::mutate;
+use highwater_isr::Rules;
+use highwater_isr::fuzz_input::mutate;
 use libfuzzer_sys::fuzzer_mutate;
 
 /// libFuzzer makes one in this many mutations itself, because it knows which comparisons have failed.

@@ -1,10 +1,10 @@
 //! Checks all invariants as a model runs.
 
-use crate::canonical::{Canonical, Sink};
 use crate::ledger::Ledger;
 use crate::properties::{GENERAL, Ghosts, InvariantId, OPTIONAL, SPECIFIED};
-use crate::property::{Findings, Selection, Violation};
 use crate::vocabulary::{Event, Evidence, Observer, Renaming, View};
+use highwater_types::canonical::{Canonical, Sink};
+use highwater_types::property::{Findings, Selection, Violation};
 
 /// Ghost state of a partition's invariants during a run: the ledger, and the memory of each invariant. Violations are
 /// added to [`Findings`].

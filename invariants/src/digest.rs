@@ -1,6 +1,6 @@
 //! Detects changes without a copy of the old value.
 
-use crate::canonical::Sink;
+use highwater_types::canonical::Sink;
 
 /// A digest of words, for comparisons only: it never appears in a file or verdict. Two different sequences of words
 /// have the same digest with a probability of about 2^-64.

@@ -11,24 +11,21 @@
 // result.
 #![allow(clippy::result_large_err, clippy::large_enum_variant)]
 
-pub mod canonical;
 pub mod checker;
-mod clone_in_place;
 mod digest;
 pub mod ledger;
 pub mod properties;
-pub mod property;
-mod stamped;
 #[cfg(test)]
 mod testing;
 pub mod vocabulary;
 
 pub use canonical::{Canonical, Numbering, Sink};
 pub use checker::{Checker, Watch};
+#[doc(inline)]
+pub use highwater_types::{Stamped, canonical, clone_in_place, property};
 pub use ledger::Ledger;
 pub use properties::{GENERAL, INVARIANT_COUNT, InvariantId, OPTIONAL, SPECIFIED};
 pub use property::{Findings, PROPERTIES_MAX, PropertyId, Selection, Violation};
-pub use stamped::Stamped;
 pub use vocabulary::{
     AckLevel, Belief, Entry, Event, Evidence, Fact, KeyId, LeaderEpoch, Log, MAX_NODE_IDS,
     MAX_NODES, Names, NodeId, NodeSet, Numbered, Observer, Offset, Packet, ReadLevel, Renaming,

@@ -1,11 +1,11 @@
 //! A search as a test in `cargo test`.
 
-use crate::model::{Checked, flaw};
-use crate::picture::{Picture, TEXT_WIDTH};
 use crate::report::{Finding, coverage_json, has_applied};
-use crate::run::{Promise, caught, first_breach};
-use crate::scenario::Found;
-use crate::search::{Campaign, Ended, Source, Stop, Tally, shrink_all};
+use highwater_engine::model::{Checked, flaw};
+use highwater_engine::run::{Promise, caught, first_breach};
+use highwater_engine::scenario::Found;
+use highwater_engine::search::{Campaign, Ended, Source, Stop, Tally, shrink_all};
+use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 
 pub(crate) const SEED: u64 = 0;

@@ -1,12 +1,12 @@
 //! Encodes scenarios of any model as bytes.
 
-use crate::any::AnyModel;
-use crate::fuzz::Codec;
-use crate::model::Checked;
-use crate::run::Scenario;
+use crate::AnyModel;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_fuzzing::Codec;
 
 /// The codec of a concrete model, for its scenarios as `AnyModel`.
-pub(crate) struct AnyCodec<M: Checked>(pub(crate) Box<dyn Codec<M>>);
+pub struct AnyCodec<M: Checked>(pub Box<dyn Codec<M>>);
 
 impl<M: Checked> Codec<AnyModel> for AnyCodec<M> {
     fn decode(&self, model: &AnyModel, bytes: &[u8]) -> Result<Scenario<AnyModel>, String> {

@@ -1,9 +1,9 @@
 //! Expands states of `AnyModel` with the expander of the concrete type.
 
-use crate::any::AnyModel;
-use crate::any::values::typed;
-use crate::explore::{Expand, Expander, Exploration};
-use crate::model::Checked;
+use crate::AnyModel;
+use crate::values::typed;
+use highwater_engine::explore::{Expand, Expander, Exploration};
+use highwater_engine::model::Checked;
 
 /// Creates the expander of the concrete `model` that `exploration` wraps.
 pub(super) fn expander<'e, M: Checked>(

@@ -1,7 +1,7 @@
 //! One type for all models, so that code for it is compiled once instead of once per model.
 //!
 //! The hot loops keep the concrete type: [`Expand`] explores some hundred states in one call, and
-//! [`Source::run`](crate::search::Source::run) runs a batch of sequences. All other calls are dispatched at run time.
+//! [`Source::run`](highwater_engine::search::Source::run) runs a batch of sequences. All other calls are dispatched at run time.
 
 mod codec;
 mod expander;
@@ -9,20 +9,22 @@ mod object;
 mod source;
 mod values;
 
-pub(crate) use codec::AnyCodec;
-pub(crate) use source::sequences;
+#[doc(hidden)]
+pub use codec::AnyCodec;
+#[doc(hidden)]
+pub use source::sequences;
 pub use values::{AnyAnswer, AnyGhost, AnyOperation, AnyState};
 
-use crate::any::object::ModelObject;
-use crate::any::values::{known, typed, untyped};
-use crate::explore::{Expand, Exploration, Explored};
-use crate::model::{
+use crate::object::ModelObject;
+use crate::values::{known, typed, untyped};
+use highwater_engine::explore::{Expand, Exploration, Explored};
+use highwater_engine::model::{
     BadOperation, BadParameter, Checked, Class, Facts, Footprint, Model, Outcome, Parameter,
     Places, Rule, RunFacts, Words,
 };
-use crate::panel::{Notices, Panel, Story};
-use crate::run::Scenario;
-use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
+use highwater_engine::panel::{Notices, Panel, Story};
+use highwater_engine::run::Scenario;
+use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 use serde_json::Value;
 use std::any::Any;
 use std::fmt;

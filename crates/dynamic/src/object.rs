@@ -1,15 +1,15 @@
 //! The object-safe form of [`Model`] and [`Checked`], with values that carry their type.
 
-use crate::any::AnyModel;
-use crate::any::expander::expander;
-use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, each, typed, untyped};
-use crate::explore::{Expand, Exploration};
-use crate::model::{
+use crate::AnyModel;
+use crate::expander::expander;
+use crate::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, each, typed, untyped};
+use highwater_engine::explore::{Expand, Exploration};
+use highwater_engine::model::{
     BadOperation, BadParameter, Checked, Class, Facts, Footprint, Model, Outcome, Parameter,
     Places, Rule, RunFacts, Words,
 };
-use crate::panel::{Notices, Panel, Story};
-use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
+use highwater_engine::panel::{Notices, Panel, Story};
+use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 use serde_json::Value;
 use std::any::Any;
 use std::fmt::Debug;

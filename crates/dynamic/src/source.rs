@@ -1,10 +1,10 @@
 //! Sequences of any model. They are drawn and run with the concrete type; only violations are converted to `AnyModel`.
 
-use crate::any::AnyModel;
-use crate::any::values::AnyOperation;
-use crate::model::Checked;
-use crate::run::Scenario;
-use crate::search::{Batch, Job, Sequences, Source};
+use crate::AnyModel;
+use crate::values::AnyOperation;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_engine::search::{Batch, Job, Sequences, Source};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -30,7 +30,7 @@ impl<M: Checked> Source<AnyModel> for AnySource<M> {
 }
 
 /// Draws sequences of `AnyModel` with the `own` sequences of the concrete model.
-pub(crate) fn sequences<M: Checked>(own: Arc<Sequences<M>>) -> Sequences<AnyModel> {
+pub fn sequences<M: Checked>(own: Arc<Sequences<M>>) -> Sequences<AnyModel> {
     Sequences::through(own.profiles, move |model: &AnyModel, wishes| {
         Box::new(AnySource(own.source(model.of::<M>(), wishes)))
     })

@@ -1,6 +1,8 @@
 //! States, operations, answers and ghost states of any model. Each contains a value of the concrete type.
 
-use crate::model::{BadOperation, Checked, Class, Identity, Kind, Model, Operation, Words};
+use highwater_engine::model::{
+    BadOperation, Checked, Class, Identity, Kind, Model, Operation, Words,
+};
 use serde_json::Value;
 use std::any::Any;
 use std::fmt;

@@ -18,7 +18,5 @@ pub mod sim;
 pub mod team;
 pub mod walk;
 
-pub(crate) use highwater_base::{dice, files, input, panics, parallel, stop, text};
-
 // Code in this crate can call it `highwater_engine`, as other crates do.
 extern crate self as highwater_engine;

@@ -1,9 +1,9 @@
 //! The command `ladder`: which of Kafka's proposals repaired which violation.
 
-use crate::kip::{Preset, Rung, SIZES, Size, Tried, ladder};
-use crate::lab::{Command, Exit, Failed, Lab, interrupt, print, print_json, thread_pool};
-use crate::text::table;
 use clap::Args;
+use highwater_base::text::table;
+use highwater_cli::lab::{Command, Exit, Failed, Lab, interrupt, print, print_json, thread_pool};
+use highwater_kafka::kip::{Preset, Rung, SIZES, Size, Tried, ladder};
 use serde_json::{Value, json};
 
 /// Show how Kafka's replication protocol was broken and repaired, KIP by KIP

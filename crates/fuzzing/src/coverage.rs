@@ -1,8 +1,8 @@
 //! Measures the coverage of a fuzz input without a fuzzer, so that a corpus can be evaluated on stable Rust.
 
-use crate::model::{Checked, Kind, Operation};
-use crate::run::{Run, Scenario, careful_if_it_panics};
-use crate::search::Answered;
+use highwater_engine::model::{Checked, Kind, Operation};
+use highwater_engine::run::{Run, Scenario, careful_if_it_panics};
+use highwater_engine::search::Answered;
 use std::collections::BTreeSet;
 
 /// Behaviour that an input covers.

@@ -1,9 +1,9 @@
 //! Tests that recording a story does not change a run.
 
-use crate::fuzz::{Bug, Fuzzed};
-use crate::model::{Checked, Words};
-use crate::panel::Story;
-use crate::run::{Run, Scenario};
+use crate::{Bug, Fuzzed};
+use highwater_engine::model::{Checked, Words};
+use highwater_engine::panel::Story;
+use highwater_engine::run::{Run, Scenario};
 
 /// Runs a scenario with checkers, and again with a story. Both runs must reach the same states.
 ///

@@ -19,9 +19,9 @@ mod records;
 mod target;
 mod target_list;
 
-pub use crate::bytes::{Choices, Codec};
 pub use coverage::{Coverage, Feature, features_of};
 pub use differential::differential;
+pub use highwater_engine::bytes::{Choices, Codec};
 pub use minimize::minimize;
 pub use records::Records;
 pub use target::{MODEL_VARIABLE, check, fuzz, fuzz_within};

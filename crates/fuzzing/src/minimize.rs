@@ -1,9 +1,9 @@
 //! Minimizes a corpus: few, short inputs with the same total coverage.
 
-use crate::fuzz::{Codec, Coverage, Feature};
-use crate::model::Checked;
-use crate::parallel;
-use crate::run::Scenario;
+use crate::{Codec, Coverage, Feature};
+use highwater_base::parallel;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Selects inputs with the same total coverage as `inputs`, and removes operations that add no coverage. The result

@@ -1,8 +1,8 @@
 //! Fuzzes the parser of scenario files.
 
-use crate::fuzz::{Bug, Fuzzed};
-use crate::model::Checked;
-use crate::scenario::{Place, ScenarioFile};
+use crate::{Bug, Fuzzed};
+use highwater_engine::model::Checked;
+use highwater_engine::scenario::{Place, ScenarioFile};
 use std::path::Path;
 
 /// Parses `bytes` as a scenario file of a model. A valid file must stay the same when written and parsed again. The

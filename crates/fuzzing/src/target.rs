@@ -1,11 +1,11 @@
 //! The fuzz target of a model.
 
-use crate::fuzz::{Bug, Choices, Codec, Fuzzed};
-use crate::model::{Checked, Scope, rules_off};
-use crate::picture::{Picture, TEXT_WIDTH};
-use crate::run::{Room, Scenario, run_within};
-use crate::scenario::ScenarioFile;
-use crate::text::{call_program, typed};
+use crate::{Bug, Choices, Codec, Fuzzed};
+use highwater_base::text::{call_program, typed};
+use highwater_engine::model::{Checked, Scope, rules_off};
+use highwater_engine::run::{Room, Scenario, run_within};
+use highwater_engine::scenario::ScenarioFile;
+use highwater_render::{Picture, TEXT_WIDTH};
 
 /// The environment variable that tells fuzz targets which variant of the model to use, by its title. `nightly` sets it.
 pub const MODEL_VARIABLE: &str = "HIGHWATER_FUZZ_VARIANT";

@@ -1,6 +1,6 @@
 //! The fields of an operation in a golden run.
 
-use crate::model::BadOperation;
+use highwater_engine::model::BadOperation;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 

@@ -1,7 +1,7 @@
 //! Reads golden runs.
 
-use crate::scenario::{Place, ScenarioError};
 use flate2::read::MultiGzDecoder;
+use highwater_engine::scenario::{Place, ScenarioError};
 use serde::Deserialize;
 use serde_json::Value;
 use std::io::Read;

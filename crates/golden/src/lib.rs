@@ -14,9 +14,9 @@ pub use golden::{Golden, GoldenFile, Step};
 pub use replay::Running;
 pub use replay::{NotStarted, Reference, number};
 
-use crate::conform::replay::{Replay, replay};
-use crate::parallel;
-use crate::scenario::ScenarioError;
+use crate::replay::{Replay, replay};
+use highwater_base::parallel;
+use highwater_engine::scenario::ScenarioError;
 use std::path::{Path, PathBuf};
 
 /// The result of comparing a model with golden runs.

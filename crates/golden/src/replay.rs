@@ -2,8 +2,8 @@
 
 use super::compare::{Difference, first_difference};
 use super::golden::Golden;
-use crate::model::BadOperation;
-use crate::panel::Story;
+use highwater_engine::model::BadOperation;
+use highwater_engine::panel::Story;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::fmt::Display;

@@ -11,18 +11,30 @@
 pub mod prelude;
 
 #[doc(inline)]
-pub use highwater_adapters::{any, cluster, conform, fuzz, picture, plan, trace};
-#[doc(inline)]
-#[cfg(feature = "play")]
-pub use highwater_commands::play;
-#[doc(inline)]
 #[cfg(feature = "proptest")]
-pub use highwater_commands::strategy;
+pub use highwater_cli::strategy;
 #[doc(inline)]
-pub use highwater_commands::{lab, nightly, report};
+pub use highwater_cli::{lab, nightly, report};
+#[doc(inline)]
+pub use highwater_dynamic as any;
 #[doc(inline)]
 pub use highwater_engine::{
     collections, declare_model, explore, live, machine, model, operations, panel, property, run,
     scenario, search, sim, team, walk,
 };
+#[doc(inline)]
+pub use highwater_fuzzing as fuzz;
+#[doc(inline)]
+pub use highwater_golden as conform;
 pub use highwater_invariants as invariants;
+#[doc(inline)]
+#[cfg(feature = "play")]
+pub use highwater_play as play;
+#[doc(inline)]
+pub use highwater_registry::plan;
+#[doc(inline)]
+pub use highwater_render as picture;
+#[doc(inline)]
+pub use highwater_sim as cluster;
+#[doc(inline)]
+pub use highwater_validate::trace;

@@ -1,6 +1,6 @@
 //! Detects that a system has settled after a step, although it may act on its own later.
 
-use crate::plan::ClusterView;
+use highwater_registry::plan::ClusterView;
 use std::cell::RefCell;
 use std::time::{Duration, Instant};
 

@@ -1,16 +1,16 @@
 //! Plays the stages of a plan, as long as the system follows the model. Then it ends all faults, and makes a last write
 //! and a last read, which show the remaining data.
 
-use crate::plan::{Action, ClusterView, Plan};
-use crate::play::downtime::node_of;
-use crate::play::driver::{Driver, Trouble};
-use crate::play::judge::judge;
-use crate::play::logs::Logs;
-use crate::play::manner::{Manner, Told, is_answer};
-use crate::play::report::{Course as Way, Played, Stage, Verdict};
-use crate::play::roles::Roles;
-use crate::play::system::{Done, System, lacked_step};
-use highwater_validation::history::Account;
+use crate::downtime::node_of;
+use crate::driver::{Driver, Trouble};
+use crate::judge::judge;
+use crate::logs::Logs;
+use crate::manner::{Manner, Told, is_answer};
+use crate::report::{Course as Way, Played, Stage, Verdict};
+use crate::roles::Roles;
+use crate::system::{Done, System, lacked_step};
+use highwater_registry::plan::{Action, ClusterView, Plan};
+use highwater_validate::history::Account;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
@@ -52,7 +52,7 @@ pub fn play_in(manner: &Manner, request: Request<'_>) -> Result<Played, Trouble>
 }
 
 /// As [`play_in`], with the numbers that the report has in words.
-pub(crate) fn play_with_account(
+pub fn play_with_account(
     manner: &Manner,
     request: Request<'_>,
 ) -> Result<(Played, Account), Trouble> {
@@ -174,7 +174,7 @@ impl<'r> Run<'r> {
     }
 
     /// Compares the system's answer to a step with the model's. Returns the number of compared answers too.
-    fn with_answer(&mut self, stage: &crate::plan::Stage, way: Way) -> (Way, usize) {
+    fn with_answer(&mut self, stage: &highwater_registry::plan::Stage, way: Way) -> (Way, usize) {
         let answer = self.system.answer.take().filter(|_| way == Way::AsModel);
         let Some((answer, expected)) = answer.zip(self.manner.answer_to(stage)) else {
             return (way, 0);
@@ -189,7 +189,11 @@ impl<'r> Run<'r> {
     }
 
     /// Performs the external actions without comparing states, and waits until nothing changes.
-    fn beyond(&mut self, stage: &crate::plan::Stage, number: usize) -> Result<Stage, Trouble> {
+    fn beyond(
+        &mut self,
+        stage: &highwater_registry::plan::Stage,
+        number: usize,
+    ) -> Result<Stage, Trouble> {
         let mut differs = None;
         for action in &stage.actions {
             if let Done::Refused(why) | Done::Cannot(why) = self.act(action, number)? {
@@ -220,7 +224,11 @@ impl<'r> Run<'r> {
     }
 
     /// Performs the external actions, and waits until the system has reached the model's state.
-    fn stage(&mut self, stage: &crate::plan::Stage, number: usize) -> Result<Way, Trouble> {
+    fn stage(
+        &mut self,
+        stage: &highwater_registry::plan::Stage,
+        number: usize,
+    ) -> Result<Way, Trouble> {
         for action in &stage.actions {
             let is_auxiliary = stage.actions.len() > 1
                 && matches!(action, Action::Hold { .. } | Action::Release { .. });

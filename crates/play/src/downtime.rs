@@ -2,17 +2,17 @@
 //!
 //! A model treats the three alike: the node does nothing, and keeps its log. Real systems run other code for each.
 
-use crate::plan::{Action, ClusterView, Plan};
+use highwater_registry::plan::{Action, ClusterView, Plan};
 use serde_json::json;
 use std::collections::BTreeSet;
 
 /// The nodes that are not killed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Downtime {
+pub struct Downtime {
     /// These are shut down.
-    pub(crate) stopped: BTreeSet<String>,
+    pub stopped: BTreeSet<String>,
     /// These are paused, and resumed where the scenario starts them.
-    pub(crate) paused: BTreeSet<String>,
+    pub paused: BTreeSet<String>,
 }
 
 impl Downtime {
@@ -32,7 +32,7 @@ impl Downtime {
     }
 
     /// The choice that leads to these actions.
-    pub(crate) fn of<'a>(actions: impl Iterator<Item = &'a Action> + Clone) -> Self {
+    pub fn of<'a>(actions: impl Iterator<Item = &'a Action> + Clone) -> Self {
         let nodes = |op: &str| -> BTreeSet<_> {
             actions.clone().filter_map(|it| node_of(it, op)).collect()
         };

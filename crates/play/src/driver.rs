@@ -1,7 +1,7 @@
 //! The driver: a program that controls the system. Requests and answers are JSON, one object a line.
 
-use crate::play::group::Group;
-use crate::text::printable;
+use crate::group::Group;
+use highwater_base::text::printable;
 use serde_json::{Map, Value, json};
 use std::fmt;
 use std::fs::File;

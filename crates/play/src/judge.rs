@@ -1,12 +1,12 @@
 //! Judges a system by the answers to clients and the data on disk, never by the plan.
 
-use crate::plan::Action;
-use crate::play::logs::Logs;
-use crate::play::report::{Course, Played, Verdict};
-use crate::text::counted;
-use highwater_validation::history::Account;
-use highwater_validation::history::ask_logs;
-use highwater_validation::kafka::{Filter, Folder, Kind, validate};
+use crate::logs::Logs;
+use crate::report::{Course, Played, Verdict};
+use highwater_base::text::counted;
+use highwater_registry::plan::Action;
+use highwater_validate::history::Account;
+use highwater_validate::history::ask_logs;
+use highwater_validate::kafka::{Filter, Folder, Kind, validate};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

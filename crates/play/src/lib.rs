@@ -1,7 +1,7 @@
 //! Plays a scenario on a real system.
 //!
 //! A driver, which is a program in any language, controls the system. This module starts it (`driver`), follows the
-//! [`Plan`](crate::plan::Plan) of a scenario and observes the system (`course`), records answers to clients
+//! [`Plan`](highwater_registry::plan::Plan) of a scenario and observes the system (`course`), records answers to clients
 //! (`clients`), and reaches a verdict (`judge`). It knows no model. docs/drivers.md describes the protocol.
 
 mod calm;
@@ -19,9 +19,11 @@ mod report;
 mod roles;
 mod system;
 
-pub(crate) use course::play_with_account;
+#[doc(hidden)]
+pub use course::play_with_account;
 pub use course::{Request, play, play_in};
-pub(crate) use downtime::Downtime;
+#[doc(hidden)]
+pub use downtime::Downtime;
 pub use driver::Trouble;
 pub use generated::{Difference, Found, Hunt, Hunted, Tally};
 pub use manner::Manner;

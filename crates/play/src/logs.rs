@@ -3,9 +3,9 @@
 //! The first log is compared with the model. For the other logs, only the history is checked. These logs have different
 //! leaders, and clients write to them before and after each fault without waiting.
 
-use crate::plan::{Ack, Action};
-use crate::play::clients::{Answer, Clients};
-use highwater_validation::history::Account;
+use crate::clients::{Answer, Clients};
+use highwater_registry::plan::{Ack, Action};
+use highwater_validate::history::Account;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs::File;

@@ -1,7 +1,7 @@
 //! Options for playing a plan, and their effect on the verdict.
 
-use crate::plan::{self, Action};
-use crate::play::report::{Course, Played, Verdict};
+use crate::report::{Course, Played, Verdict};
+use highwater_registry::plan::{self, Action};
 use serde_json::Value;
 use std::time::Duration;
 

@@ -1,8 +1,8 @@
 //! A page that shows the model beside the observed system.
 
-use crate::picture::{document, escaped};
-use crate::plan::ClusterView;
-use crate::play::report::{Played, Stage};
+use crate::report::{Played, Stage};
+use highwater_registry::plan::ClusterView;
+use highwater_render::{document, escaped};
 
 impl Played {
     /// The page, as HTML.

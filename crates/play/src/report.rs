@@ -1,7 +1,7 @@
 //! The result of a run, as text and as JSON.
 
-use crate::plan::{Action, ClusterView};
-use crate::text::printable;
+use highwater_base::text::printable;
+use highwater_registry::plan::{Action, ClusterView};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::path::PathBuf;

@@ -1,12 +1,12 @@
 //! A system controlled by its driver: actions and observations.
 
-use crate::plan::{Action, ClusterView, Plan};
-use crate::play::calm::Calm;
-use crate::play::clients::{Answer, Clients};
-use crate::play::downtime::{node_of, step};
-use crate::play::driver::{Driver, Trouble};
-use crate::play::logs::Logs;
-use crate::play::roles::Roles;
+use crate::calm::Calm;
+use crate::clients::{Answer, Clients};
+use crate::downtime::{node_of, step};
+use crate::driver::{Driver, Trouble};
+use crate::logs::Logs;
+use crate::roles::Roles;
+use highwater_registry::plan::{Action, ClusterView, Plan};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,20 +1,22 @@
 //! A model for commands, with optional capabilities.
 
-use crate::any::{self, AnyCodec, AnyModel};
-use crate::conform::{Conformance, GoldenFile, Reference, conform};
-use crate::explore::{Bounds, Checkpoint};
-use crate::fuzz::FuzzTarget;
-use crate::fuzz::{Choices, Codec};
-use crate::live::{self, Ended, Hunt, Hunted, LiveReport, Lively};
-use crate::model::Checked;
+pub mod plan;
+
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
-use crate::run::Scenario;
-use crate::scenario::ScenarioError;
-use crate::search::{SequenceOptions, Sequences};
-use crate::trace::{
+use highwater_dynamic::{self as any, AnyCodec, AnyModel};
+use highwater_engine::explore::{Bounds, Checkpoint};
+use highwater_engine::live::{self, Ended, Hunt, Hunted, LiveReport, Lively};
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_engine::scenario::ScenarioError;
+use highwater_engine::search::{SequenceOptions, Sequences};
+use highwater_fuzzing::FuzzTarget;
+use highwater_fuzzing::{Choices, Codec};
+use highwater_golden::{Conformance, GoldenFile, Reference, conform};
+use highwater_types::Selection;
+use highwater_validate::trace::{
     ByEvents, ByPictures, Fit, FitLimits, Scribe, Trace, Traced, fit_within, record, written,
 };
-use highwater_invariants::Selection;
 use std::path::Path;
 use std::sync::Arc;
 

@@ -3,8 +3,8 @@
 //! A scenario names every step of a model, including steps that a real system takes on its own. A [`Plan`] lists the
 //! external actions, such as a write or a power loss, and the state that the system must reach before the next one.
 
-use crate::model::{Checked, Outcome};
-use crate::run::{Scenario, caught};
+use highwater_engine::model::{Checked, Outcome};
+use highwater_engine::run::{Scenario, caught};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};

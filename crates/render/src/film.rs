@@ -1,19 +1,17 @@
 //! Records a run for its picture. The operations are applied to two copies of the state: one is checked, the other
 //! reports events.
 
-use crate::model::{Checked, Model, Outcome, Scope};
-use crate::panel::{self, EventKind, Notice, Notices, Panel, Story};
-use crate::picture::LogId;
-use crate::picture::logs::Logs;
-use crate::picture::parts::{
-    Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture,
-};
-use crate::picture::state::{ActorState, Change, State};
-use crate::run::{Failure, NO_PANIC, Phase, Run, Verdict, careful_if_it_panics, caught};
-use crate::scenario::{Expectation, ScenarioFile};
-use crate::text::typed;
+use crate::LogId;
+use crate::logs::Logs;
+use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
+use crate::state::{ActorState, Change, State};
 use highwater_base::order::Order as _;
-use highwater_invariants::{Fact, NodeId, PropertyId, Selection};
+use highwater_base::text::typed;
+use highwater_engine::model::{Checked, Model, Outcome, Scope};
+use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
+use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Verdict, careful_if_it_panics, caught};
+use highwater_engine::scenario::{Expectation, ScenarioFile};
+use highwater_types::{Fact, NodeId, PropertyId, Selection};
 use serde_json::value::{RawValue, to_raw_value};
 use std::collections::HashMap;
 

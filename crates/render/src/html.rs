@@ -1,7 +1,7 @@
 //! HTML pages. Each is a single file without network access, framework or build step.
 
-use crate::page::{STYLE, escaped};
-use crate::picture::Picture;
+use crate::Picture;
+use highwater_base::page::{STYLE, escaped};
 use serde::Serialize;
 use std::borrow::Cow;
 

@@ -4,7 +4,7 @@
 //! An ITF state is complete: it contains every log in full. So a trace of every step grows with the square of the run's
 //! length, and its size is computed before any of it is written.
 
-use crate::picture::{ActorState, LogId, Picture, State, Step};
+use crate::{ActorState, LogId, Picture, State, Step};
 use highwater_base::order::Order as _;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
@@ -259,11 +259,11 @@ fn set(members: impl Iterator<Item = Value>) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Model, Outcome};
-    use crate::panel::{LogEntry, Panel};
-    use crate::run::Scenario;
-    use crate::scenario::ScenarioFile;
+    use highwater_engine::model::{Model, Outcome};
+    use highwater_engine::panel::{LogEntry, Panel};
     use highwater_engine::property::{Properties, Property, always};
+    use highwater_engine::run::Scenario;
+    use highwater_engine::scenario::ScenarioFile;
 
     /// A log that grows and is truncated, a second one that lags behind, and writes that wait for the second.
     #[derive(Clone, Debug)]

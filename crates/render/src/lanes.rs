@@ -1,10 +1,10 @@
 //! Draws a picture in the terminal: one lane for each actor, time runs downwards.
 
-use crate::model::notable_answer;
-use crate::panel::{EventKind, Look, Tone};
-use crate::picture::parts::NOTHING_MORE;
-use crate::picture::wrap::{columns, wrap};
-use crate::picture::{ActorState, Picture, State, Step};
+use crate::parts::NOTHING_MORE;
+use crate::wrap::{columns, wrap};
+use crate::{ActorState, Picture, State, Step};
+use highwater_engine::model::notable_answer;
+use highwater_engine::panel::{EventKind, Look, Tone};
 use std::borrow::Cow;
 
 /// Minimum width of a readable lane.

@@ -1,6 +1,6 @@
 //! Pictures of a run: a page, a diagram in the terminal, Mermaid, ITF, a Rust test.
 //!
-//! All formats are made from a [`Picture`], which uses only the types in [`crate::panel`].
+//! All formats are made from a [`Picture`], which uses only the types in [`highwater_engine::panel`].
 
 mod film;
 mod html;
@@ -18,7 +18,7 @@ mod text;
 mod trace;
 mod wrap;
 
-pub use crate::page::{document, escaped};
+pub use highwater_base::page::{document, escaped};
 pub use html::{Index, IndexEntry, walking_page};
 pub use itf::{ITF_BYTES_MAX, ItfTooLarge};
 pub use logs::{LogEntry, LogId};

@@ -1,9 +1,9 @@
 //! Exports a picture as a Mermaid sequence diagram, for READMEs, issues and wikis.
 
-use crate::model::notable_answer;
-use crate::panel::{EventKind, Fate, Message};
-use crate::picture::parts::NOTHING_MORE;
-use crate::picture::{Event, Picture, State, Step};
+use crate::parts::NOTHING_MORE;
+use crate::{Event, Picture, State, Step};
+use highwater_engine::model::notable_answer;
+use highwater_engine::panel::{EventKind, Fate, Message};
 
 impl Picture {
     /// The diagram. An arrow shows where a message arrives or is lost.

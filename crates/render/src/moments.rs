@@ -1,6 +1,6 @@
 //! Iterates over the steps of a picture, with the states before and after each.
 
-use crate::picture::{ActorChange, LogEntry, LogId, Picture, State, Step};
+use crate::{ActorChange, LogEntry, LogId, Picture, State, Step};
 
 /// The steps of a picture, each with the states before and after it. See [`Picture::moments`].
 #[derive(Debug)]

@@ -1,8 +1,10 @@
 //! The parts of a picture, which `replay --json` also prints. Their schema, `replay.schema.json` beside this file, is
 //! written by hand. Tests check the pictures of all regressions against it.
 
-use crate::panel::{Arrival, Difference, EventKind, Legend, Message, Value as EventValue};
-use crate::picture::{Change, LogEntry};
+use crate::{Change, LogEntry};
+use highwater_engine::panel::{
+    Arrival, Difference, EventKind, Legend, Message, Value as EventValue,
+};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::borrow::Cow;

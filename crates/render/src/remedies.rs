@@ -1,11 +1,11 @@
 //! Finds rules that would have prevented a violation, the step where they matter, and their effect there.
 
-use crate::model::{Checked, notable_answer};
-use crate::panel::{Difference, EventKind};
-use crate::picture::{Picture, RemedyPicture, State};
-use crate::run::{Remedy, Verdict, caught, remedies};
-use crate::scenario::ScenarioFile;
+use crate::{Picture, RemedyPicture, State};
 use highwater_base::order::Order as _;
+use highwater_engine::model::{Checked, notable_answer};
+use highwater_engine::panel::{Difference, EventKind};
+use highwater_engine::run::{Remedy, Verdict, caught, remedies};
+use highwater_engine::scenario::ScenarioFile;
 
 /// Number of changes named by a remedy.
 const CHANGES_MAX: usize = 3;

@@ -1,7 +1,7 @@
 //! Exports a scenario as a complete Rust test.
 
-use crate::model::Model;
-use crate::picture::Picture;
+use crate::Picture;
+use highwater_engine::model::Model;
 
 impl Picture {
     /// Adds the text of the Rust test before and after the scenario.

@@ -1,7 +1,7 @@
 //! The picture of one moment, and changes between moments.
 
-use crate::panel::Looks;
-use crate::picture::LogId;
+use crate::LogId;
+use highwater_engine::panel::Looks;
 use serde::Serialize;
 
 /// The state at one moment, as pictures show it.

@@ -1,6 +1,6 @@
 //! An HTML page for statistics of an engine, with bars and tables.
 
-use crate::picture::{document, escaped};
+use crate::{document, escaped};
 
 /// A page that is filled section by section.
 #[derive(Clone, Debug)]

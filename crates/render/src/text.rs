@@ -1,8 +1,8 @@
 //! A picture as text: the violation in a sentence, the run in lanes, and rules that would have prevented the violation.
 
-use crate::picture::{Picture, RemedyPicture, ViolationPicture};
-use crate::run::Phase;
+use crate::{Picture, RemedyPicture, ViolationPicture};
 use anstream::adapter::strip_str;
+use highwater_engine::run::Phase;
 
 /// Number of events that a remedy lists.
 const INSTEAD_MAX: usize = 3;

@@ -1,9 +1,9 @@
 //! Lists all events of a run, with every detail. Only their text is kept in memory.
 
-use crate::model::Checked;
-use crate::panel::{Record, Story};
-use crate::run::Phase;
-use crate::scenario::ScenarioFile;
+use highwater_engine::model::Checked;
+use highwater_engine::panel::{Record, Story};
+use highwater_engine::run::Phase;
+use highwater_engine::scenario::ScenarioFile;
 use serde_json::json;
 use serde_json::value::RawValue;
 

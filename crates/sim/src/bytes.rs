@@ -1,6 +1,6 @@
 //! Byte strings in JSON: text where they are UTF-8, `{"hex": "..."}` where they are not.
 
-use crate::text::printable;
+use highwater_base::text::printable;
 use serde::{Deserialize, Deserializer, de};
 use serde_json::{Value, json};
 use std::fmt::Write;

@@ -1,8 +1,8 @@
 //! Fields of events, as JSON and in words.
 
-use crate::cluster::{TraceNames, ack_level, read_level};
-use crate::panel;
-use crate::sim::{MessageId, Tick};
+use crate::{TraceNames, ack_level, read_level};
+use highwater_engine::panel;
+use highwater_engine::sim::{MessageId, Tick};
 use highwater_invariants::{
     AckLevel, Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ReadLevel, Table, ValueId,
 };
@@ -33,7 +33,7 @@ pub trait Detail {
 #[macro_export]
 macro_rules! object {
     ($names:ident: $($field:ident $(= $value:expr)?),* $(,)?) => {
-        $crate::cluster::object_of(&[$((stringify!($field), &$crate::object!(@value $field $($value)?))),*], $names)
+        $crate::object_of(&[$((stringify!($field), &$crate::object!(@value $field $($value)?))),*], $names)
     };
     (@value $field:ident) => { $field };
     (@value $field:ident $value:expr) => { $value };

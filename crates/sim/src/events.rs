@@ -1,15 +1,15 @@
 //! Defines the events of a protocol, one per row, and converts kernel events to JSON, with the names and fields of the
 //! reference simulator.
 
-use crate::cluster::{Carried, TraceNames};
-use crate::sim::{DropReason, KernelEvent, MessageId};
+use crate::{Carried, TraceNames};
+use highwater_engine::sim::{DropReason, KernelEvent, MessageId};
 use serde_json::{Value, json};
 
 /// Used by the code that [`events!`](crate::events) generates.
 #[doc(hidden)]
 pub mod written {
-    pub use crate::cluster::{Detail, Told, TraceNames};
-    pub use crate::panel::{EventKind, Story, Value};
+    pub use crate::{Detail, Told, TraceNames};
+    pub use highwater_engine::panel::{EventKind, Story, Value};
     pub use serde_json;
 
     /// The reason for a rejection, as the text of the event.
@@ -22,7 +22,7 @@ pub mod written {
 }
 
 /// The events of a protocol, one per row: the name in golden runs, the fields, and the text in stories. The macro
-/// defines the type and implements [`Told`](crate::cluster::Told), which gives JSON and stories.
+/// defines the type and implements [`Told`](crate::Told), which gives JSON and stories.
 ///
 /// ```text
 /// events! {
@@ -38,7 +38,7 @@ pub mod written {
 /// }
 /// ```
 ///
-/// The braces after the text set fields of [`EventKind`](crate::panel::EventKind); `like KIND` before them copies the
+/// The braces after the text set fields of [`EventKind`](highwater_engine::panel::EventKind); `like KIND` before them copies the
 /// remaining fields from `KIND`. An event at a node has the node's field before the text; `node rejects` marks the
 /// rejection of the message that the node has just received. `as { ... }` after the fields replaces the default JSON.
 #[doc(hidden)]
@@ -64,15 +64,15 @@ macro_rules! events {
         $visibility enum $Events { $($(#[$doc])* $Event { $($field: $type),* },)* }
 
         #[allow(unused_variables, reason = "not every field is told")]
-        impl $crate::cluster::written::Told for $Events {
+        impl $crate::written::Told for $Events {
             fn kind(&self) -> &'static str {
                 match self { $(Self::$Event { .. } => $kind,)* }
             }
 
             fn details(
                 &self,
-                $names: &dyn $crate::cluster::written::TraceNames,
-            ) -> $crate::cluster::written::serde_json::Value {
+                $names: &dyn $crate::written::TraceNames,
+            ) -> $crate::written::serde_json::Value {
                 match self {
                     $(Self::$Event { $($field),* } => {
                         $crate::events!(@json $names { $($field)* } $({ $($json)* })?)
@@ -82,10 +82,10 @@ macro_rules! events {
 
             fn tell(
                 &self,
-                $names: &dyn $crate::cluster::written::TraceNames,
-                story: &mut $crate::cluster::written::Story,
+                $names: &dyn $crate::written::TraceNames,
+                story: &mut $crate::written::Story,
             ) {
-                use $crate::cluster::written::{Detail, EventKind};
+                use $crate::written::{Detail, EventKind};
                 match self {
                     $(Self::$Event { $($field),* } => {
                         $(if $crate::events!(@guard $($guard)?) {
@@ -115,7 +115,7 @@ macro_rules! events {
         $story.happen(&$kind, Some($node.index()), $values)
     };
     (@happen $story:ident $kind:ident $values:ident $node:ident rejects) => {
-        $story.reject(&$kind, $node.index(), $crate::cluster::written::why($values))
+        $story.reject(&$kind, $node.index(), $crate::written::why($values))
     };
 }
 

@@ -1,8 +1,8 @@
 //! Applies the operations of golden runs to any cluster.
 
-use crate::cluster::{Bytes, Cluster, Fault, Served, ack_level_named, read_level_named};
-use crate::conform::{self, Fields};
-use crate::model::BadOperation;
+use crate::{Bytes, Cluster, Fault, Served, ack_level_named, read_level_named};
+use highwater_engine::model::BadOperation;
+use highwater_golden::{self as conform, Fields};
 use highwater_invariants::{AckLevel, ReadLevel};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};

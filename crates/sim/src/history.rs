@@ -3,7 +3,7 @@
 //! Each entry links to its predecessor, so the last entry identifies the whole log. Logs are equal if they end in the
 //! same entry, a message carries a part of a log as two numbers, and sending a log copies nothing.
 
-use crate::panel::{self, LogEntry};
+use highwater_engine::panel::{self, LogEntry};
 use highwater_invariants::{Entry, KeyId, LeaderEpoch, Log, Table, ValueId, clone_in_place};
 use smallvec::{SmallVec, smallvec};
 use std::num::NonZeroU16;

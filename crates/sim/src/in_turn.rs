@@ -1,8 +1,8 @@
 //! Random walks through several models, in rotation.
 
-use crate::model::Model;
-use crate::run::Scenario;
-use crate::search::{Profile, SequenceOptions, Sequences, Source};
+use highwater_engine::model::Model;
+use highwater_engine::run::Scenario;
+use highwater_engine::search::{Profile, SequenceOptions, Sequences, Source};
 
 /// Sources in rotation: each draws one sequence, then the next source follows.
 pub struct InTurn<M: Model>(Vec<Box<dyn Source<M> + Send>>);

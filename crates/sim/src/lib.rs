@@ -31,11 +31,6 @@ mod story;
 mod tables;
 mod trace;
 
-#[doc(hidden)]
-pub use crate::{
-    answers, branches, cluster_model, configuration, details, events, group_model, group_requests,
-    has_fields, log_model, object, offer, parameters, profiles, properties, rules, settings, state,
-};
 pub use bytes::Bytes;
 pub use detail::{Detail, object_of};
 #[doc(hidden)]

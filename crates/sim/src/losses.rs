@@ -1,6 +1,6 @@
 //! Accepted writes that every replica has lost, for any model that keeps a ledger.
 
-use crate::panel::{Notice, Notices};
+use highwater_engine::panel::{Notice, Notices};
 use highwater_invariants::ledger::Promises;
 use highwater_invariants::{AckLevel, Fact, Ledger, Names};
 

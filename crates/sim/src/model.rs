@@ -1,6 +1,6 @@
 //! Common methods of the models of simulated groups.
 
-/// The methods of [`Model`](crate::model::Model) that are the same for all simulated clusters. `$in_rust` is the
+/// The methods of [`Model`](highwater_engine::model::Model) that are the same for all simulated clusters. `$in_rust` is the
 /// model's type in the public library; the modules `$drawn` and `$operation` define the items used here. A model has
 /// `settings` with `nodes` and `rules`.
 #[doc(hidden)]
@@ -91,8 +91,7 @@ macro_rules! log_model {
                     || Op::NAMES[kind.0] == "crash" && is_offered(Class(Op::NAMES.len()))
             };
             let mut model = self.clone();
-            model.offers.left_out =
-                $crate::cluster::Offers::ALL.of_kinds::<Op>(is_offered).left_out;
+            model.offers.left_out = $crate::Offers::ALL.of_kinds::<Op>(is_offered).left_out;
             model
         }
 
@@ -112,7 +111,7 @@ macro_rules! log_model {
     };
 }
 
-/// [`cluster_model!`], and the methods for a model of a [`Group`](crate::cluster::Group). The model's method `begin`
+/// [`cluster_model!`], and the methods for a model of a [`Group`](crate::Group). The model's method `begin`
 /// starts its group. The rows of its operations begin with their weights.
 #[doc(hidden)]
 #[macro_export]

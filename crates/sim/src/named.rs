@@ -1,10 +1,8 @@
 //! Fields of operations in scenarios that name their nodes, keys and values: as JSON, as text, and renamed.
 
-use crate::cluster::prelude::*;
-use crate::cluster::{
-    Bytes, ScenarioNames, ack_level, ack_level_named, read_level, read_level_named,
-};
-use crate::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
+use crate::prelude::*;
+use crate::{Bytes, ScenarioNames, ack_level, ack_level_named, read_level, read_level_named};
+use highwater_engine::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
 use highwater_invariants::Names;
 use std::borrow::{Borrow, BorrowMut};
 

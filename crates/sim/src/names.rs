@@ -1,6 +1,6 @@
 //! Names for the ids inside a cluster.
 
-use crate::cluster::{Bytes, Fault, FaultKind, Interner, InternerFull};
+use crate::{Bytes, Fault, FaultKind, Interner, InternerFull};
 use highwater_base::order::Order as _;
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, NodeSet, Table, ValueId};
 use serde_json::{Map, Value, json};

@@ -32,7 +32,7 @@ impl News {
 
 /// The properties of a model, one per row: the name, the statement, the states that it applies to (`if`), and the
 /// condition (`=>`). A row with `=` after the name has no condition: it names a guarantee that
-/// [`News`](crate::cluster::News) records. `showing` describes a state, and `usual` selects the properties that are
+/// [`News`](crate::News) records. `showing` describes a state, and `usual` selects the properties that are
 /// checked by default.
 #[doc(hidden)]
 #[macro_export]

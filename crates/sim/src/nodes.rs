@@ -1,7 +1,7 @@
 //! Fields of operations: the spelling of nodes and keys, and the renumbering of nodes.
 
-use crate::model::BadOperation;
-use crate::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
+use highwater_engine::model::BadOperation;
+use highwater_engine::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
 use highwater_invariants::{KeyId, MAX_NODE_IDS, MAX_NODES, NodeId};
 use serde_json::Value;
 use std::ops::RangeInclusive;

@@ -1,7 +1,7 @@
 //! Selects the operations that a model of a simulated group offers.
 
-use crate::cluster::HasFields;
-use crate::model::{Class, Operation};
+use crate::HasFields;
+use highwater_engine::model::{Class, Operation};
 
 /// The selection of offered operations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,6 +1,6 @@
-//! Everything needed to write a simulated protocol: `use crate::cluster::prelude::*;`.
+//! Everything needed to write a simulated protocol: `use crate::prelude::*;`.
 
-pub use crate::cluster::{
+pub use crate::{
     ByName, ByNumber, CRASHES, Carried, ClusterNames, DELIVERY, Detail, EntryId, Fault, FaultKind,
     Field, FieldVisitor, GoldenCluster, Granted, Group, GroupCluster, HasFields, History, Hosts,
     IS_CUT_OFF, IS_REACHABLE, InLog, InTurn, Index, KEYS_MAX, News, Numbered, OF_NETWORK, Offers,
@@ -10,15 +10,17 @@ pub use crate::cluster::{
     number_of, object, offer, only_known, only_links, parameters, profiles, properties, renamed,
     rules, settings, state, value_name, without_node,
 };
-pub use crate::model::{
+pub use highwater_engine::model::{
     BRANCHES_MAX, BadOperation, BadParameter, Class, Identity, Kind, Model, Operation, Outcome,
     Parameter, Rule, Scope, Words, rules_off,
 };
-pub use crate::panel::{Legend, LogEntry, Look, Looks, Mark, Panel, Story, Tone};
-pub use crate::property::{Properties, Property, always};
-pub use crate::search::{Profile, SequenceOptions, Sequences, Source};
-pub use crate::sim::{Arrival, Message, MessageId, Network, NetworkFault, Slot, Slots, Tick};
 pub use highwater_engine::operations;
+pub use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel, Story, Tone};
+pub use highwater_engine::property::{Properties, Property, always};
+pub use highwater_engine::search::{Profile, SequenceOptions, Sequences, Source};
+pub use highwater_engine::sim::{
+    Arrival, Message, MessageId, Network, NetworkFault, Slot, Slots, Tick,
+};
 pub use highwater_invariants::{
     AckLevel, Canonical, Entry, KeyId, LeaderEpoch, Log, MAX_NODE_IDS, MAX_NODES, NodeId, NodeSet,
     Offset, ReadLevel, Renaming, Sink, Table, ValueId, WriteId, clone_in_place,

@@ -1,4 +1,4 @@
-//! The parts of [`Group`](crate::cluster::Group) that simulated groups share. A group has the fields `settings` and
+//! The parts of [`Group`](crate::Group) that simulated groups share. A group has the fields `settings` and
 //! `hosts`, and its events have the same names in all protocols.
 
 /// Defines a group's types, and accessors for its rules and hosts. With `primary`, also defines the requests shared by

@@ -1,8 +1,8 @@
 //! Rules of simulated protocols, each of which can be disabled.
 
 #[doc(hidden)]
-pub use crate::model::Parameter;
-use crate::model::Rule;
+pub use highwater_engine::model::Parameter;
+use highwater_engine::model::Rule;
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -197,7 +197,7 @@ macro_rules! rules {
             }
         }
 
-        impl $crate::cluster::ProtocolRule for $rules {
+        impl $crate::ProtocolRule for $rules {
             const ALL: &'static [(Self, &'static str, &'static str, bool)] =
                 &[$((Self::$rule, $name, $statement, $is_published)),*];
 
@@ -223,7 +223,7 @@ macro_rules! parameters {
         $name:literal = $($field:ident).+ in $numbers:expr, $help:literal $(, $more:ident($($what:expr),*))*;
     )*) => {
         vec![$(
-            $crate::cluster::Parameter::number($name, $help, $numbers, |model: &mut $model| {
+            $crate::Parameter::number($name, $help, $numbers, |model: &mut $model| {
                 &mut model.$($field).+
             })$(.$more($($what),*))*
         ),*]

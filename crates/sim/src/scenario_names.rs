@@ -1,7 +1,7 @@
 //! Names for the ids in a scenario.
 
-use crate::cluster::{Bytes, Interner, PROBE_VALUE, TraceNames, node_name, value_name};
-use crate::text::printable;
+use crate::{Bytes, Interner, PROBE_VALUE, TraceNames, node_name, value_name};
+use highwater_base::text::printable;
 use highwater_invariants::{KeyId, MAX_NODES, Names, NodeId, ValueId};
 
 /// Names of nodes, keys and values. Where a scenario gives none, nodes are `node-1`, keys `k0`, values `v1` and so on.

@@ -1,8 +1,8 @@
 //! Kernel events in words.
 
-use crate::cluster::{Carried, TraceNames};
-use crate::panel::{EventKind, Look, Mark, Panel, Story, Tone, event_kinds};
-use crate::sim::{DropReason, KernelEvent, Network};
+use crate::{Carried, TraceNames};
+use highwater_engine::panel::{EventKind, Look, Mark, Panel, Story, Tone, event_kinds};
+use highwater_engine::sim::{DropReason, KernelEvent, Network};
 use highwater_invariants::NodeSet;
 
 /// Events that are shown merged with the same node's next event: here, a message's arrival is merged with its effect.

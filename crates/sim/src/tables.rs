@@ -110,6 +110,6 @@ macro_rules! branches {
             pub const ALL: &'static [Self] = &[$(Self::$name),*];
         }
 
-        const _: () = assert!($type::ALL.len() <= $crate::cluster::prelude::BRANCHES_MAX);
+        const _: () = assert!($type::ALL.len() <= $crate::prelude::BRANCHES_MAX);
     };
 }

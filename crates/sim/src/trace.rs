@@ -1,8 +1,8 @@
 //! Records all events of a group, on request.
 
-use crate::cluster::{TraceNames, kernel_details, kernel_kind, tell_kernel};
-use crate::panel::{Record, Story};
-use crate::sim::{KernelEvent, KernelTrace, Tick};
+use crate::{TraceNames, kernel_details, kernel_kind, tell_kernel};
+use highwater_engine::panel::{Record, Story};
+use highwater_engine::sim::{KernelEvent, KernelTrace, Tick};
 use highwater_invariants::NodeId;
 use serde_json::{Value, json};
 

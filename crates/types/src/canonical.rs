@@ -1,7 +1,7 @@
 //! Canonical encodings: equal values have equal encodings, on every machine and in every build.
 
 use crate::stamped::Stamped;
-use crate::vocabulary::{Entry, Table};
+use crate::{Entry, Table};
 
 /// Receives the words of an encoding.
 pub trait Sink {
@@ -126,7 +126,11 @@ impl Canonical for Table {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::entry;
+    use crate::{KeyId, LeaderEpoch, ValueId};
+
+    fn entry(epoch: u32, key: u16, value: usize) -> Entry {
+        Entry::new(LeaderEpoch(epoch), KeyId(key), ValueId::from_index(value).unwrap())
+    }
 
     #[test]
     fn encodings_are_prefix_free() {
@@ -158,7 +162,7 @@ mod tests {
 
     #[test]
     fn numbers_of_writes_do_not_matter() {
-        use crate::vocabulary::WriteId;
+        use crate::WriteId;
         let of = |writes: [u32; 4]| writes.map(|write| entry(1, 0, 0).of_write(WriteId(write)));
         let patterns: [[u32; 4]; 15] = [
             [0, 0, 0, 0],

@@ -1,6 +1,6 @@
 //! A log entry in two machine words, and comparisons of logs.
 
-use crate::vocabulary::{KeyId, LeaderEpoch, Offset, ValueId, WriteId};
+use crate::{KeyId, LeaderEpoch, Offset, ValueId, WriteId};
 use std::fmt;
 use std::num::NonZeroU16;
 

@@ -1,6 +1,6 @@
 //! Proof of a violation: a kind, a sentence, and the facts in it.
 
-use crate::vocabulary::{Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ValueId, WriteId};
+use crate::{Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ValueId, WriteId};
 use arrayvec::ArrayVec;
 use std::fmt::Write;
 
@@ -124,9 +124,10 @@ impl Evidence {
     }
 
     /// The sentence's labels without facts. There must be none.
-    #[cfg(test)]
-    pub(crate) fn labels_without_fact(&self) -> Vec<&'static str> {
-        let labels = self.sentence.split('{').skip(1).map(|rest| rest.split('}').next().unwrap());
+    #[doc(hidden)]
+    pub fn labels_without_fact(&self) -> Vec<&'static str> {
+        let labels =
+            self.sentence.split('{').skip(1).map(|rest| rest.split('}').next().unwrap_or(rest));
         let labels = labels.map(|label| label.trim_start_matches('@'));
         labels.filter(|label| self.facts.iter().all(|(name, _)| name != label)).collect()
     }

@@ -1,6 +1,6 @@
 //! Permutations of node names.
 
-use crate::vocabulary::{MAX_NODES, NodeId, NodeSet};
+use crate::{MAX_NODES, NodeId, NodeSet};
 
 /// A permutation of the nodes of a configuration.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -1,6 +1,6 @@
 //! A key-value table that results from a log, indexed by key id.
 
-use crate::vocabulary::{Entry, KeyId, ValueId};
+use crate::{Entry, KeyId, ValueId};
 use std::fmt;
 use std::num::NonZeroU16;
 
@@ -114,7 +114,7 @@ impl fmt::Debug for Table {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::vocabulary::LeaderEpoch;
+    use crate::LeaderEpoch;
 
     #[test]
     fn the_last_write_of_a_key_wins() {

@@ -1,11 +1,8 @@
-//! Checks files of real systems, without a simulation.
-//!
-//! [`kafka`] reads brokers' data folders, and [`history`] reads the answers to clients.
-//!
-//! Functions that write a report are `#[inline]`, so that their caller compiles them. The commands do that without
-//! optimizing, which is much faster.
+//! Checks what real systems have recorded: the events of an implementation (`trace`), the answers to clients
+//! (`history`), and Kafka brokers' data folders (`kafka`).
 
+#[cfg(feature = "clusters")]
 pub mod history;
+#[cfg(feature = "clusters")]
 pub mod kafka;
-
-use highwater_base::page;
+pub mod trace;

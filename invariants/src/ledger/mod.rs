@@ -9,11 +9,11 @@ mod shadow;
 pub use promises::Promises;
 pub use shadow::{LogChange, Shadow};
 
-use crate::canonical::{Canonical, Sink};
-use crate::stamped::Stamped;
 use crate::vocabulary::{
     AckLevel, Entry, Event, Log, NodeId, NodeSet, Offset, Renaming, Table, View, is_prefix,
 };
+use highwater_types::Stamped;
+use highwater_types::canonical::{Canonical, Sink};
 
 /// The committed entries and acknowledged writes of a partition, and its last observation.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub struct Ledger {
     revision: Option<u64>,
 }
 
-crate::clone_in_place!(Ledger:
+highwater_types::clone_in_place!(Ledger:
     copied {} each { replicas } cloned { given, served_at_last, high_watermark, alive, changed, revision });
 
 /// Committed entries and acknowledged writes.
@@ -41,7 +41,7 @@ struct Given {
     accepted_by_leader: Promises,
 }
 
-crate::clone_in_place!(Given:
+highwater_types::clone_in_place!(Given:
     copied { history }
     cloned { committed, acknowledged, accepted_by_leader });
 

@@ -15,7 +15,7 @@ pub struct Promises {
     changes: u32,
 }
 
-crate::clone_in_place!(Promises: copied { made, gone } cloned { changes });
+highwater_types::clone_in_place!(Promises: copied { made, gone } cloned { changes });
 
 impl Promises {
     /// All writes.

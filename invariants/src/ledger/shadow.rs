@@ -1,7 +1,7 @@
 //! Stores the last observation of a replica, so that only changes are checked again.
 
-use crate::canonical::{Canonical, Sink};
 use crate::vocabulary::{Log, NodeId, Offset, Table, View, first_difference};
+use highwater_types::canonical::{Canonical, Sink};
 
 /// How a replica's log has changed since the previous state check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -45,7 +45,7 @@ pub struct Shadow {
     rewrites: Option<u64>,
 }
 
-crate::clone_in_place!(Shadow:
+highwater_types::clone_in_place!(Shadow:
     copied { log }
     cloned { data, committed_data, applied_high_watermark, applied_before, change, changed, revision, rewrites });
 

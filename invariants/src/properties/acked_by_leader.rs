@@ -1,5 +1,6 @@
 //! `acked-by-leader`: a durability that acks=1 does not guarantee.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::{Ledger, LogChange};
@@ -26,8 +27,8 @@ impl crate::Canonical for Verified {
 
 impl Invariant for AckedByLeader {
     type Ghost = Verified;
-    const NAME: &'static str = "acked-by-leader";
-    const STATEMENT: &'static str = "an accepted LEADER entry stays in every later live leader's log (acks=1 does not promise this)";
+    const NAME: &'static str = InvariantId::AckedByLeader.name();
+    const STATEMENT: &'static str = InvariantId::AckedByLeader.statement();
 
     #[inline]
     fn check<V: View>(

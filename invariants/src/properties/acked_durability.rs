@@ -1,5 +1,6 @@
 //! `acked-durability`: acknowledged writes are kept.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::{Ledger, LogChange};
@@ -25,8 +26,8 @@ impl crate::Canonical for Verified {
 
 impl Invariant for AckedDurability {
     type Ghost = Verified;
-    const NAME: &'static str = "acked-durability";
-    const STATEMENT: &'static str = "an accepted ALL_ISR entry stays in the committed history and in every later live leader's log";
+    const NAME: &'static str = InvariantId::AckedDurability.name();
+    const STATEMENT: &'static str = InvariantId::AckedDurability.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

@@ -21,11 +21,12 @@
 
 mod waiting;
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::Ledger;
-use crate::stamped::Stamped;
+use highwater_types::Stamped;
 use crate::vocabulary::{AckLevel, Event, Evidence, Fact, KeyId, ReadLevel, ValueId, View, WriteId};
 use smallvec::{SmallVec, smallvec};
 use waiting::{WaitingWrite, WaitingWrites};
@@ -47,7 +48,7 @@ pub struct Explanations {
     submitted: u32,
 }
 
-crate::clone_in_place!(Explanations: copied {} each { registers } cloned { waiting, submitted });
+highwater_types::clone_in_place!(Explanations: copied {} each { registers } cloned { waiting, submitted });
 
 /// The state of one key, without waiting writes.
 #[derive(Debug)]
@@ -89,8 +90,8 @@ const ABSENT: Candidate = Candidate { value: None, since: 0 };
 
 impl Invariant for ClientLinearizability {
     type Ghost = Stamped<Explanations>;
-    const NAME: &'static str = "client-linearizability";
-    const STATEMENT: &'static str = "per key, accepted ALL_ISR writes and LINEARIZABLE or lease reads are linearizable; LEADER writes and writes not accepted after their append may take effect once, even later, or never; a write refused at admission never does";
+    const NAME: &'static str = InvariantId::ClientLinearizability.name();
+    const STATEMENT: &'static str = InvariantId::ClientLinearizability.statement();
 
     #[inline]
     fn check<V: View>(

@@ -1,5 +1,6 @@
 //! `committed-data-replay`: a replica's data follow from its log.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -12,8 +13,8 @@ pub struct CommittedDataReplay;
 
 impl Invariant for CommittedDataReplay {
     type Ghost = ();
-    const NAME: &'static str = "committed-data-replay";
-    const STATEMENT: &'static str = "committed data equals the replay of the log up to the applied HW; data equals the replay of the whole log";
+    const NAME: &'static str = InvariantId::CommittedDataReplay.name();
+    const STATEMENT: &'static str = InvariantId::CommittedDataReplay.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

@@ -1,5 +1,6 @@
 //! `committed-on-min-insync`: no entry is committed on too few replicas.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -13,8 +14,8 @@ pub struct CommittedOnMinInsync;
 
 impl Invariant for CommittedOnMinInsync {
     type Ghost = ();
-    const NAME: &'static str = "committed-on-min-insync";
-    const STATEMENT: &'static str = "HW advances only while |ISR| >= min.insync";
+    const NAME: &'static str = InvariantId::CommittedOnMinInsync.name();
+    const STATEMENT: &'static str = InvariantId::CommittedOnMinInsync.statement();
 
     #[inline]
     fn check<V: View>(

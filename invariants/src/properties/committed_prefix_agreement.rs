@@ -1,7 +1,8 @@
 //! `committed-prefix-agreement`: replicas agree on committed entries.
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{
@@ -73,8 +74,8 @@ impl Compared {
 
 impl Invariant for CommittedPrefixAgreement {
     type Ghost = Compared;
-    const NAME: &'static str = "committed-prefix-agreement";
-    const STATEMENT: &'static str = "live ISR members hold the same entry at every offset <= HW that both have; live replicas agree on entries that both have applied; the live leader's log contains the whole committed history, unchanged";
+    const NAME: &'static str = InvariantId::CommittedPrefixAgreement.name();
+    const STATEMENT: &'static str = InvariantId::CommittedPrefixAgreement.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

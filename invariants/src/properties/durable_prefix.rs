@@ -1,5 +1,6 @@
 //! `durable-prefix`: the log after a power loss is a prefix of the log before.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -14,8 +15,8 @@ pub struct DurablePrefix;
 
 impl Invariant for DurablePrefix {
     type Ghost = ();
-    const NAME: &'static str = "durable-prefix";
-    const STATEMENT: &'static str = "the synced copy of a log is never longer than the log, and is a prefix of some log that the node had since its last truncation";
+    const NAME: &'static str = InvariantId::DurablePrefix.name();
+    const STATEMENT: &'static str = InvariantId::DurablePrefix.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

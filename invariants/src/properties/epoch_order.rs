@@ -1,10 +1,11 @@
 //! `epoch-order`: epochs never decrease, and an epoch and an offset identify an entry.
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::Ledger;
-use crate::stamped::Stamped;
+use highwater_types::Stamped;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Log, NodeId, Offset, View};
 use std::ops::Range;
 
@@ -21,7 +22,7 @@ pub struct NamedEntries {
     others: Vec<(Offset, Entry)>,
 }
 
-crate::clone_in_place!(NamedEntries: copied { first, others } cloned {});
+highwater_types::clone_in_place!(NamedEntries: copied { first, others } cloned {});
 
 impl Canonical for NamedEntries {
     fn encode(&self, sink: &mut impl Sink) {
@@ -98,8 +99,8 @@ impl NamedEntries {
 
 impl Invariant for EpochOrder {
     type Ghost = Stamped<NamedEntries>;
-    const NAME: &'static str = "epoch-order";
-    const STATEMENT: &'static str = "epochs never decrease along a log; an epoch and an offset identify one entry in the whole history";
+    const NAME: &'static str = InvariantId::EpochOrder.name();
+    const STATEMENT: &'static str = InvariantId::EpochOrder.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

@@ -1,5 +1,6 @@
 //! `hw-monotonicity`: committed entries stay committed.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -12,8 +13,8 @@ pub struct HwMonotonicity;
 
 impl Invariant for HwMonotonicity {
     type Ghost = ();
-    const NAME: &'static str = "hw-monotonicity";
-    const STATEMENT: &'static str = "the partition's HW never decreases; a replica's applied HW decreases only if the replica loses data in a crash";
+    const NAME: &'static str = InvariantId::HwMonotonicity.name();
+    const STATEMENT: &'static str = InvariantId::HwMonotonicity.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

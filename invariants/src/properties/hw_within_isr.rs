@@ -1,5 +1,6 @@
 //! `hw-within-isr`: every in-sync replica has all committed entries.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -11,8 +12,8 @@ pub struct HwWithinIsr;
 
 impl Invariant for HwWithinIsr {
     type Ghost = ();
-    const NAME: &'static str = "hw-within-isr";
-    const STATEMENT: &'static str = "HW <= log end of every live ISR member";
+    const NAME: &'static str = InvariantId::HwWithinIsr.name();
+    const STATEMENT: &'static str = InvariantId::HwWithinIsr.statement();
     const CHECKS_STATES: bool = true;
 
     #[inline]

@@ -1,6 +1,7 @@
 //! `leader-in-isr`: `LeaderInIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification). The published invariant
 //! fails in the initial state, which has no leader; this one allows that state.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -12,8 +13,8 @@ pub struct LeaderInIsr;
 
 impl Invariant for LeaderInIsr {
     type Ghost = ();
-    const NAME: &'static str = "leader-in-isr";
-    const STATEMENT: &'static str = "the leader, if there is one, is a member of the ISR";
+    const NAME: &'static str = InvariantId::LeaderInIsr.name();
+    const STATEMENT: &'static str = InvariantId::LeaderInIsr.statement();
 
     #[inline]
     fn check<V: View>(

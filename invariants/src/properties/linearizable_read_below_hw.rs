@@ -1,5 +1,6 @@
 //! `linearizable-read-below-hw`: a linearizable read returns only committed data.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -12,8 +13,8 @@ pub struct LinearizableReadBelowHw;
 
 impl Invariant for LinearizableReadBelowHw {
     type Ghost = ();
-    const NAME: &'static str = "linearizable-read-below-hw";
-    const STATEMENT: &'static str = "a LINEARIZABLE or lease read returns exactly the last committed value of the key, and an offset <= HW";
+    const NAME: &'static str = InvariantId::LinearizableReadBelowHw.name();
+    const STATEMENT: &'static str = InvariantId::LinearizableReadBelowHw.statement();
 
     #[inline]
     fn check<V: View>(

@@ -1,7 +1,8 @@
 //! `min-insync-admission`: a write is acknowledged only if all in-sync replicas have it.
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::digest::Digest;
 use crate::ledger::Ledger;
@@ -47,8 +48,8 @@ impl Canonical for LogAtSubmission {
 
 impl Invariant for MinInsyncAdmission {
     type Ghost = LogAtSubmission;
-    const NAME: &'static str = "min-insync-admission";
-    const STATEMENT: &'static str = "an ALL_ISR write is accepted only with |ISR| >= min.insync, every ISR member alive and holding that same entry, and HW at or past it; a write refused at admission leaves the log unchanged";
+    const NAME: &'static str = InvariantId::MinInsyncAdmission.name();
+    const STATEMENT: &'static str = InvariantId::MinInsyncAdmission.statement();
 
     #[inline]
     fn check<V: View>(

@@ -1,13 +1,14 @@
-//! The invariants, one file each. To add one, write its file and add it to the list at the end of this file.
+//! The invariants, one file each. To add one, write its file, add it to the list at the end of this file, and give its
+//! name and statement in `crates/types/src/property/known.rs`.
 //!
 //! General invariants apply to any replicated partition. Invariants of published specifications apply only to their
 //! models, and need no ledger. Optional invariants are not guaranteed by replication, and are checked only if named.
 
-use crate::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::Ledger;
-use crate::property::{Findings, PropertyId, Selection};
 use crate::vocabulary::{Event, View};
+use highwater_types::canonical::{Canonical, Sink};
+use highwater_types::property::{Findings, PropertyId, Selection};
 use std::fmt::Debug;
 
 /// A requirement that must hold for a partition at all times.
@@ -43,14 +44,10 @@ pub const SPECIFIED: Selection = Selection::of(&InvariantId::SPECIFIED);
 /// The invariants that are checked only if named.
 pub const OPTIONAL: Selection = Selection::of(&InvariantId::OPTIONAL);
 
-const fn identify<I: Invariant>(number: Number) -> InvariantId {
-    InvariantId::new(number as usize, I::NAME, I::STATEMENT)
-}
-
 /// Checks an invariant if it is in `$checked`.
 macro_rules! check {
     ($name:ident in $checked:ident, $ghost:expr, $ledger:ident, $event:ident, $view:ident, $active:ident, $findings:ident) => {
-        let number = Number::$name as usize;
+        let number = const { InvariantId::$name.index() };
         if $checked.contains_index(number)
             && let Err(finding) =
                 $name::check($ghost, $ledger, $event, $view, &mut $findings.tested[number])
@@ -74,44 +71,10 @@ macro_rules! invariants {
         pub const INVARIANT_COUNT: usize =
             [$(stringify!($name),)* $(stringify!($specified),)* $(stringify!($optional)),*].len();
 
-        // Assigns a number to each invariant.
-        enum Number { $($name,)* $($specified,)* $($optional),* }
-
-        /// The invariants as constants.
-        #[allow(non_upper_case_globals, reason = "named like their invariants")]
-        impl InvariantId {
-            $(
-                #[doc = concat!("See [`struct@", stringify!($name), "`].")]
-                pub const $name: Self = identify::<$name>(Number::$name);
-            )*
-            $(
-                #[doc = concat!("See [`struct@", stringify!($specified), "`].")]
-                pub const $specified: Self = identify::<$specified>(Number::$specified);
-            )*
-            $(
-                #[doc = concat!("See [`struct@", stringify!($optional), "`].")]
-                pub const $optional: Self = identify::<$optional>(Number::$optional);
-            )*
-
-            /// All general invariants, the five most important ones first.
-            pub const GENERAL: [Self; [$(Self::$name),*].len()] = [$(Self::$name),*];
-
-            /// The invariants of published specifications.
-            pub const SPECIFIED: [Self; [$(Self::$specified),*].len()] = [$(Self::$specified),*];
-
-            /// Invariants that are checked only if named, because no protocol guarantees them.
-            pub const OPTIONAL: [Self; [$(Self::$optional),*].len()] = [$(Self::$optional),*];
-
-            /// All invariants: general, specified, optional.
-            pub fn known() -> impl Iterator<Item = Self> {
-                Self::GENERAL.into_iter().chain(Self::SPECIFIED).chain(Self::OPTIONAL)
-            }
-
-            /// The invariant with this name.
-            pub fn from_name(name: &str) -> Option<Self> {
-                Self::known().find(|invariant| invariant.name() == name)
-            }
-        }
+        const _: () = assert!(
+            INVARIANT_COUNT == InvariantId::GENERAL.len() + InvariantId::SPECIFIED.len() + InvariantId::OPTIONAL.len(),
+            "every named invariant must have a check"
+        );
 
         /// The ghost state of every invariant.
         #[derive(Debug, Default)]
@@ -120,7 +83,7 @@ macro_rules! invariants {
             $($optional_module: <$optional as Invariant>::Ghost,)*
         }
 
-        crate::clone_in_place!(Ghosts:
+        highwater_types::clone_in_place!(Ghosts:
             copied {} cloned { $($module,)* $($optional_module),* });
 
         impl Ghosts {

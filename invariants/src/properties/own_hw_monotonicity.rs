@@ -1,5 +1,6 @@
 //! `own-hw-monotonicity`: a replica's own high watermark never decreases.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -14,8 +15,8 @@ pub struct OwnHwMonotonicity;
 
 impl Invariant for OwnHwMonotonicity {
     type Ghost = ();
-    const NAME: &'static str = "own-hw-monotonicity";
-    const STATEMENT: &'static str = "the HW that a replica knows decreases only if the replica loses data in a crash (Kafka does not promise this)";
+    const NAME: &'static str = InvariantId::OwnHwMonotonicity.name();
+    const STATEMENT: &'static str = InvariantId::OwnHwMonotonicity.statement();
 
     #[inline]
     fn check<V: View>(

@@ -1,5 +1,6 @@
 //! `quiescence`: without new operations, a partition becomes idle.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -12,8 +13,8 @@ pub struct Quiescence;
 
 impl Invariant for Quiescence {
     type Ghost = ();
-    const NAME: &'static str = "quiescence";
-    const STATEMENT: &'static str = "with no new operations the partition becomes idle within a bound and stays idle; messages in flight stay within a budget (no resend storm)";
+    const NAME: &'static str = InvariantId::Quiescence.name();
+    const STATEMENT: &'static str = InvariantId::Quiescence.statement();
 
     #[inline]
     fn check<V: View>(

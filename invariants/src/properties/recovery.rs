@@ -1,7 +1,8 @@
 //! `recovery`: after the last fault, the partition works again, unless committed entries are lost.
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, NodeSet, View};
@@ -24,8 +25,8 @@ impl Canonical for LostEverywhere {
 
 impl Invariant for Recovery {
     type Ghost = LostEverywhere;
-    const NAME: &'static str = "recovery";
-    const STATEMENT: &'static str = "after faults have stopped, all nodes have restarted and all links are healed, an ALL_ISR write is accepted within a bounded number of ticks, and every replica is back in the ISR with the leader's log; if every copy of a committed entry was lost, the partition refuses instead";
+    const NAME: &'static str = InvariantId::Recovery.name();
+    const STATEMENT: &'static str = InvariantId::Recovery.statement();
 
     #[inline]
     fn check<V: View>(

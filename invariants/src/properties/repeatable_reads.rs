@@ -1,7 +1,8 @@
 //! `repeatable-reads`: a record that was read stays readable.
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Offset, View};
@@ -25,8 +26,8 @@ impl Canonical for Readable {
 
 impl Invariant for RepeatableReads {
     type Ghost = Readable;
-    const NAME: &'static str = "repeatable-reads";
-    const STATEMENT: &'static str = "once a consumer could read a record at a replica, below its HW, every later read at that offset returns the same record";
+    const NAME: &'static str = InvariantId::RepeatableReads.name();
+    const STATEMENT: &'static str = InvariantId::RepeatableReads.statement();
 
     #[inline]
     fn check<V: View>(

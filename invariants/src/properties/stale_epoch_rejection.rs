@@ -1,7 +1,8 @@
 //! `stale-epoch-rejection`: packets of a deposed leader have no effect.
 
+use crate::InvariantId;
 use super::Invariant;
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::checker::Finding;
 use crate::digest::Digest;
 use crate::ledger::Ledger;
@@ -29,9 +30,8 @@ impl Canonical for ReceiverBefore {
 
 impl Invariant for StaleEpochRejection {
     type Ghost = ReceiverBefore;
-    const NAME: &'static str = "stale-epoch-rejection";
-    const STATEMENT: &'static str =
-        "a packet of another leader epoch, or from another leader, changes nothing at its receiver";
+    const NAME: &'static str = InvariantId::StaleEpochRejection.name();
+    const STATEMENT: &'static str = InvariantId::StaleEpochRejection.statement();
 
     #[inline]
     fn check<V: View>(

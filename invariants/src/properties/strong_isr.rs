@@ -1,5 +1,6 @@
 //! `strong-isr`: `StrongIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification).
 
+use crate::InvariantId;
 use super::Invariant;
 use super::weak_isr::believers_agree;
 use crate::checker::Finding;
@@ -13,8 +14,8 @@ pub struct StrongIsr;
 
 impl Invariant for StrongIsr {
     type Ghost = ();
-    const NAME: &'static str = "strong-isr";
-    const STATEMENT: &'static str = "every replica that believes that it leads agrees, up to its own HW, with each member of the true ISR, so that every new leader has all records that a consumer may have read";
+    const NAME: &'static str = InvariantId::StrongIsr.name();
+    const STATEMENT: &'static str = InvariantId::StrongIsr.statement();
 
     #[inline]
     fn check<V: View>(

@@ -1,5 +1,6 @@
 //! `truncation-above-own-hw`: no replica truncates entries that it has served as committed.
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -14,8 +15,8 @@ pub struct TruncationAboveOwnHw;
 
 impl Invariant for TruncationAboveOwnHw {
     type Ghost = ();
-    const NAME: &'static str = "truncation-above-own-hw";
-    const STATEMENT: &'static str = "a replica's log shrinks below the HW that it knows only if the replica loses data in a crash";
+    const NAME: &'static str = InvariantId::TruncationAboveOwnHw.name();
+    const STATEMENT: &'static str = InvariantId::TruncationAboveOwnHw.statement();
 
     #[inline]
     fn check<V: View>(

@@ -1,5 +1,6 @@
 //! `valid-high-watermark`: `ValidHighWatermark` of `AsyncIsr.tla` (hachikuji/kafka-specification).
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -11,8 +12,8 @@ pub struct ValidHighWatermark;
 
 impl Invariant for ValidHighWatermark {
     type Ghost = ();
-    const NAME: &'static str = "valid-high-watermark";
-    const STATEMENT: &'static str = "every member of the controller's ISR has all offsets up to the leader's HW";
+    const NAME: &'static str = InvariantId::ValidHighWatermark.name();
+    const STATEMENT: &'static str = InvariantId::ValidHighWatermark.statement();
 
     #[inline]
     fn check<V: View>(

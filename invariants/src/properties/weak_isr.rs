@@ -1,5 +1,6 @@
 //! `weak-isr`: `WeakIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification).
 
+use crate::InvariantId;
 use super::Invariant;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -12,8 +13,8 @@ pub struct WeakIsr;
 
 impl Invariant for WeakIsr {
     type Ghost = ();
-    const NAME: &'static str = "weak-isr";
-    const STATEMENT: &'static str = "every replica that believes that it leads agrees, up to its own HW, with each member of the ISR that it knows";
+    const NAME: &'static str = InvariantId::WeakIsr.name();
+    const STATEMENT: &'static str = InvariantId::WeakIsr.statement();
 
     #[inline]
     fn check<V: View>(

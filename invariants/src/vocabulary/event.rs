@@ -1,6 +1,8 @@
 //! Events that models report to checkers.
 
-use crate::vocabulary::{Entry, KeyId, LeaderEpoch, NodeId, Offset, ValueId, View, WriteId};
+use crate::vocabulary::{
+    Entry, KeyId, LeaderEpoch, NodeId, Offset, Settled, ValueId, View, WriteId,
+};
 
 /// The acknowledgement that a client waits for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -37,37 +39,6 @@ pub struct Packet {
     pub source_leader: NodeId,
     /// The leader epoch in which it was sent. Only packets of the current epoch may have an effect.
     pub leader_epoch: LeaderEpoch,
-}
-
-/// The result of the quiescence phase, which has no new operations.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Settled {
-    /// There are no messages in flight, and no activity without a new operation.
-    Idle {
-        /// Ticks until the partition was idle.
-        ticks: u64,
-    },
-    /// Messages are still in flight after `ticks`, the bound.
-    StillBusy {
-        /// Ticks waited: the bound.
-        ticks: u64,
-        /// Messages in flight at the end.
-        in_flight: usize,
-    },
-    /// The partition was idle at times, but messages are still being sent after `ticks`, which is at least the bound.
-    WakesAgain {
-        /// Ticks waited.
-        ticks: u64,
-        /// Messages in flight at that time.
-        in_flight: usize,
-    },
-    /// More than `budget` messages were in flight at once. This can happen in any phase, and ends the run.
-    OverBudget {
-        /// Messages in flight.
-        in_flight: usize,
-        /// The largest allowed number.
-        budget: usize,
-    },
 }
 
 /// An event. A model reports it when it happens, with a [`View`] of the partition at that moment.

@@ -1,6 +1,6 @@
 //! Applies operations, and records which guarantees they tested.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 /// Maximum writes per run: each needs a distinct value id.
 const WRITES_MAX: usize = u16::MAX as usize - 1;

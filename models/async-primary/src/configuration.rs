@@ -1,6 +1,6 @@
 //! The configuration of a group, and its validation (PROTOCOL.md section 2).
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 configuration! { AsyncPrimaryConfiguration:
     /// The first primary.

@@ -1,6 +1,6 @@
 //! Events of a group, with the names and fields of PROTOCOL.md section 8.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 /// Why a message was rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

@@ -5,7 +5,7 @@
 //! receiver, because the order between receivers has no effect: replicas send nothing, and the primary receives
 //! nothing.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 use smallvec::SmallVec;
 use std::hash::Hasher;
 

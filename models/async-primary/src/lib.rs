@@ -1,4 +1,4 @@
-//! An asynchronous primary and its replicas, on the simulation kernel of [`crate::sim`].
+//! An asynchronous primary and its replicas, on the simulation kernel of [`highwater_engine::sim`].
 //!
 //! `PROTOCOL.md` (below) specifies each step; comments refer to its sections. [`AsyncPrimaryCluster`] is the API for
 //! callers, with names and byte strings. [`AsyncPrimaryState`] is the same group with small ids, which the engines
@@ -21,8 +21,8 @@ mod rules;
 mod state;
 
 // Shared with the submodules through `prelude`.
-use crate::cluster::prelude::*;
-use crate::guest::Guest;
+use highwater_registry::Guest;
+use highwater_sim::prelude::*;
 use {
     apply::Answer,
     configuration::Settings,
@@ -33,10 +33,10 @@ use {
     state::{Image, Kept, Replica, State},
 };
 
-pub use crate::cluster::{Fault as ConfigurationError, Variant};
 pub use apply::Answer as AsyncPrimaryAnswer;
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};
 pub use events::{Event as AsyncPrimaryEvent, RejectReason};
+pub use highwater_sim::{Fault as ConfigurationError, Variant};
 pub use model::{AsyncPrimaryModel, guest};
 pub use operation::Op as AsyncPrimaryOperation;
 pub use packet::{EntryMode, ShownPacket};
@@ -47,5 +47,5 @@ pub use state::{AsyncPrimaryTrace, ReplicationId, State as AsyncPrimaryState, Sy
 
 /// The imports that all submodules share.
 mod prelude {
-    pub(super) use super::*;
+    pub(crate) use super::*;
 }

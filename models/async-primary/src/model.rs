@@ -1,6 +1,6 @@
 //! A primary and its replicas as a [`Model`] that engines drive.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 /// The model `async`: a group, and the operations that engines try on it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -139,7 +139,7 @@ const VARIANTS: &[(&str, &str)] = &[
 pub fn guest() -> Guest<AsyncPrimaryModel> {
     let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
     Guest::new(AsyncPrimaryModel::default())
-        .says("a primary that acknowledges at once, and replicas that follow it (crates/protocols/src/async_primary/PROTOCOL.md)")
+        .says("a primary that acknowledges at once, and replicas that follow it (models/async-primary/src/PROTOCOL.md)")
         .strictly(AsyncPrimaryModel::of(hardened))
         .variants(VARIANTS)
         .drawn_by(sequences())

@@ -1,6 +1,6 @@
 //! The operations of a scenario, one per row, and their simpler replacements for shrinking.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 operations! {
     /// An operation of a client or an operator, or a fault. Each row ends with its weight in random runs, and its

@@ -1,6 +1,6 @@
 //! The contents of replication messages.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 /// The reason for sending a write.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

@@ -1,6 +1,6 @@
 //! Requests of clients and operators, and faults (PROTOCOL.md sections 4, 6 and 7).
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 /// A deterministic simulation of a primary and its replicas, with a clock and a network.
 ///

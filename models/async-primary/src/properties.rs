@@ -1,6 +1,6 @@
 //! The properties of a primary and its replicas, including some that the protocol does not promise.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 properties! {
     AsyncPrimaryModel, showing in_words, usual: |_, name: &str| {

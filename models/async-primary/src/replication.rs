@@ -1,6 +1,6 @@
 //! Replication from the primary (PROTOCOL.md section 5). Replicas send no messages.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 impl State {
     /// Sends a message from the primary. A write keeps its original generation and replication id.

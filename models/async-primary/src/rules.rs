@@ -1,9 +1,9 @@
 //! Rules that keep replicas correct.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 
 /// The enabled guards.
-pub type Rules = crate::cluster::Rules<Guard>;
+pub type Rules = highwater_sim::Rules<Guard>;
 
 rules! {
     /// A rule without which something goes wrong.

@@ -1,6 +1,6 @@
 //! The complete state of a group, with small ids instead of names.
 
-use crate::async_primary::prelude::*;
+use crate::prelude::*;
 use std::fmt;
 
 /// The id of a history. Offsets are comparable only within one history.
@@ -87,7 +87,7 @@ pub type AsyncPrimaryTrace = Trace<ShownPacket, Event>;
 
 state! {
     /// A primary, its replicas, a clock and a network (PROTOCOL.md section 3). Callers with names and byte strings
-    /// use [`AsyncPrimaryCluster`](crate::async_primary::AsyncPrimaryCluster).
+    /// use [`AsyncPrimaryCluster`](crate::AsyncPrimaryCluster).
     pub struct State(settings: Settings, trace: AsyncPrimaryTrace) {
         pub(super) settings: Settings = settings,
         pub(super) hosts: Hosts<Packet, ShownPacket, Event> = Hosts::new(settings.nodes, settings.delay_ticks, trace),

@@ -1,13 +1,13 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
-use crate::cluster::losses;
-use crate::isr::prelude::*;
-use crate::live::{Fairness, Lively, Promise, eventually_always, leads_to, weakly};
-use crate::panel::Notices;
-use crate::trace::Traced;
+use crate::prelude::*;
+use highwater_engine::live::{Fairness, Lively, Promise, eventually_always, leads_to, weakly};
+use highwater_engine::panel::Notices;
 use highwater_invariants::{
     Checker, Evidence, Findings, GENERAL, InvariantId, PropertyId, Selection, Watch,
 };
+use highwater_sim::losses;
+use highwater_validate::trace::Traced;
 
 impl Checked for IsrModel {
     type Ghost = Checker;

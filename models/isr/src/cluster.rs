@@ -1,8 +1,8 @@
 //! The common cluster interface and the reference simulator's format, implemented for the partition.
 
-use crate::cluster::{Bytes, Cluster, Written, apply_golden};
-use crate::conform::{Golden, NotStarted, Reference};
-use crate::isr::prelude::*;
+use crate::prelude::*;
+use highwater_golden::{Golden, NotStarted, Reference};
+use highwater_sim::{Bytes, Cluster, Written, apply_golden};
 
 impl From<ReadResult> for Served {
     fn from(ReadResult { node, offset, value }: ReadResult) -> Self {

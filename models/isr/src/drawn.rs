@@ -1,7 +1,7 @@
 //! Draws a partition as a panel.
 
-use crate::cluster::draw_links;
-use crate::isr::prelude::*;
+use crate::prelude::*;
+use highwater_sim::draw_links;
 
 pub(super) const LEGEND: Legend =
     Legend { group: "ISR", committed: "HW", marks: &[APPLIED, SYNCED] };

@@ -6,8 +6,8 @@
 //! With endless writes, the logs never repeat. But entries that every replica has applied, the *past*, do not influence
 //! the future. Neither does the number of these entries. Without them, the partition can return to an equivalent state.
 
-use crate::isr::prelude::*;
-use crate::isr::state::in_common;
+use crate::prelude::*;
+use crate::protocol::state::in_common;
 
 impl Partition {
     /// Length of the prefix that all logs share and that no event can change. It never decreases. Entries beyond the
@@ -174,7 +174,7 @@ fn encode_messages(past: Past, state: &Partition, sink: &mut impl Sink) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::Run;
+    use highwater_engine::run::Run;
     use highwater_invariants::GENERAL;
     use std::collections::HashMap;
 

@@ -1,7 +1,7 @@
 //! Reasons for refusing a request to the partition.
 
-use crate::cluster::{ack_level, read_level};
-use crate::isr::prelude::*;
+use crate::prelude::*;
+use highwater_sim::{ack_level, read_level};
 use std::fmt;
 
 /// One error per row: its node or other value, its kind in the reference simulator, a short description, its message.

@@ -3,8 +3,8 @@
 //! There are two kinds of listeners, both type parameters: a trace for people and golden runs, and an observer for
 //! checkers (the vocabulary of [`highwater_invariants`]). A run without them has no overhead.
 
-use crate::isr::prelude::*;
-use crate::sim::{KernelEvent, KernelTrace};
+use crate::prelude::*;
+use highwater_engine::sim::{KernelEvent, KernelTrace};
 
 /// Why a packet was rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

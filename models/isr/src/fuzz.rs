@@ -1,12 +1,12 @@
 //! The fuzz targets of the partition. They are inline, so that only programs which call them compile them.
 
-use crate::fuzz::{self, Bug, Codec, Fuzzed, MODEL_VARIABLE};
-use crate::isr::fuzz_input::{decode, encode};
-use crate::isr::prelude::*;
-use crate::run::Room;
+use crate::fuzz_input::{decode, encode};
+use crate::prelude::*;
+use highwater_engine::run::Room;
+use highwater_fuzzing::{self as fuzz, Bug, Codec, Fuzzed, MODEL_VARIABLE};
 use std::cell::RefCell;
 
-/// The format of [`crate::isr::fuzz_input`], which includes configuration and rules.
+/// The format of [`crate::fuzz_input`], which includes configuration and rules.
 #[derive(Clone, Copy, Debug)]
 pub struct IsrBytes;
 

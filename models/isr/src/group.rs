@@ -1,6 +1,6 @@
 //! The API for callers, with names, byte strings and typed errors.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 use highwater_base::order::Order as _;
 
 /// A replicated partition: a leader, its followers, a controller, a clock and a network, all

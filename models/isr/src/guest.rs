@@ -1,12 +1,12 @@
 //! Registers the partition in a lab.
 
-use crate::fuzz::FuzzTarget;
-use crate::guest::Guest;
-use crate::isr::GoldenGroup;
-use crate::isr::fuzz::IsrBytes;
-use crate::isr::generate;
-use crate::isr::prelude::*;
-use crate::search::Profile;
+use crate::GoldenGroup;
+use crate::fuzz::IsrBytes;
+use crate::generate;
+use crate::prelude::*;
+use highwater_engine::search::Profile;
+use highwater_fuzzing::FuzzTarget;
+use highwater_registry::Guest;
 
 /// In the order of [`generate::Profile::ALL`].
 const PROFILES: &[Profile] = profiles! {
@@ -44,7 +44,9 @@ pub fn guest() -> Guest<IsrModel> {
         })
     });
     Guest::new(IsrModel::default())
-        .says("one Kafka-style partition: leader, followers, controller (crates/isr/src/isr/PROTOCOL.md)")
+        .says(
+            "one Kafka-style partition: leader, followers, controller (models/isr/src/PROTOCOL.md)",
+        )
         .strictly(IsrModel::of(hardened))
         .variants(VARIANTS)
         .drawn_by(sequences)

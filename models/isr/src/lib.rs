@@ -1,5 +1,5 @@
 //! The replicated partition: one Kafka-style leader, its followers and a controller that never
-//! fails, on the simulation kernel of [`crate::sim`].
+//! fails, on the simulation kernel of [`highwater_engine::sim`].
 //!
 //! `PROTOCOL.md` (below) specifies its behaviour step by step; comments refer to the sections of that page.
 //! [`IsrGroup`] is the API for callers, with names and byte strings. The engines drive its [`Partition`], where names
@@ -9,57 +9,58 @@
 
 mod branch;
 mod checked;
-mod client;
 mod cluster;
 mod drawn;
-mod election;
 mod encode;
 mod error;
 mod events;
-mod faults;
 pub mod fuzz;
 pub mod fuzz_input;
 pub mod generate;
 mod group;
-mod guards;
 mod guest;
-mod knowledge;
 mod model;
 mod offers;
 mod operation;
 mod parameters;
-mod partition;
-mod payload;
-mod pending;
 mod phases;
 mod played;
 mod prelude;
 mod probe;
-mod refresh;
-mod replication;
+mod protocol;
 mod settings;
 mod simplify;
-mod state;
 #[cfg(feature = "proptest")]
 pub mod strategy;
 
-pub use crate::cluster::{ScenarioNames as IsrNames, Variant};
 pub use branch::Branch;
 pub use cluster::GoldenGroup;
 pub use error::IsrError;
 pub use events::{IsrEvent, Observed, Recorder, RejectReason, Trace, TraceEvent};
 pub use generate::{Generator, Profile};
 pub use group::{IsrGroup, ReadResult, WriteResult, WriteTicket};
-pub use guards::{Guard, Rules};
 pub use guest::{TARGETS, guest};
 pub use highwater_invariants::{AckLevel, ReadLevel};
-pub use knowledge::{Hw, Reads};
+pub use highwater_sim::{ScenarioNames as IsrNames, Variant};
 pub use model::IsrModel;
 pub use offers::Offers;
 pub use operation::{Operation, Outcome, Row};
-pub use partition::Partition;
-pub use payload::ShownPayload;
-pub use pending::WriteReason;
 pub use probe::{NodeProbe, Probe, ProbeEntry};
+pub use protocol::guards::{Guard, Rules};
+pub use protocol::knowledge::{Hw, Reads};
+pub use protocol::partition::Partition;
+pub use protocol::payload::ShownPayload;
+pub use protocol::pending::WriteReason;
+pub use protocol::state::CatchUpMode;
 pub use settings::{ConfigurationError, GroupBuilder, Settings};
-pub use state::CatchUpMode;
+
+// The released path of everything above is `highwater_isr::isr`.
+#[doc(hidden)]
+pub extern crate self as isr;
+
+/// The model of this crate for a lab. Inline, so that only programs which call it compile its engines.
+#[doc(hidden)]
+#[inline]
+pub fn guests() -> Vec<highwater_registry::Guest<highwater_dynamic::AnyModel>> {
+    vec![guest().into_any()]
+}

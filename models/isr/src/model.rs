@@ -1,10 +1,10 @@
 //! The partition as a [`Model`] that engines drive.
 
-use crate::isr::encode::encode_future;
-use crate::isr::prelude::*;
-use crate::isr::{drawn, parameters, simplify};
-use crate::model::FormerFormat;
-use crate::model::rows::{FromJson, ToJson, ToWords};
+use crate::encode::encode_future;
+use crate::prelude::*;
+use crate::{drawn, parameters, simplify};
+use highwater_engine::model::FormerFormat;
+use highwater_engine::model::rows::{FromJson, ToJson, ToWords};
 use std::sync::{Arc, LazyLock};
 
 /// The model `isr`: a partition, and the operations offered to it.

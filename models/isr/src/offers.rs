@@ -1,6 +1,6 @@
 //! The operations offered in a state.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// Selects the offered operations, with only a few keys, values and delays.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

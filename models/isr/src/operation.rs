@@ -1,7 +1,7 @@
 //! The operations of a scenario, one per row, and their answers.
 
-use crate::cluster::{Lossy, Named, Renamer, Slow};
-use crate::isr::prelude::*;
+use crate::prelude::*;
+use highwater_sim::{Lossy, Named, Renamer, Slow};
 
 operations! {
     /// An operation of a client, an operator or a fault.
@@ -68,7 +68,7 @@ operations! {
 pub struct Row {
     /// Complexity for a reader, without the fields.
     pub(super) complexity: u64,
-    /// Weight in random sequences, by [`Profile`](crate::isr::Profile).
+    /// Weight in random sequences, by [`Profile`](crate::Profile).
     pub(super) mix: [u32; 5],
 }
 

@@ -1,7 +1,7 @@
 //! The phases after the last operation of a run: does the partition become idle, and does it recover once faults stop?
 
-use crate::isr::prelude::*;
-use crate::sim::Rest;
+use crate::prelude::*;
+use highwater_engine::sim::Rest;
 
 impl Partition {
     /// Runs the partition until it is permanently idle, within a bound.

@@ -3,9 +3,11 @@
 //! Only leaders and accepted writes are compared during the run. Logs and the ISR differ, because a real system is idle
 //! long before the model's next tick.
 
-use crate::isr::prelude::*;
-use crate::plan::{Ack, Action, ClusterView, Plan, Playable, STARTS, Stage, Unplayable};
+use crate::prelude::*;
 use highwater_base::order::set;
+use highwater_registry::plan::{
+    Ack, Action, ClusterView, Plan, Playable, STARTS, Stage, Unplayable,
+};
 use std::collections::BTreeSet;
 
 impl Playable for IsrModel {

@@ -1,7 +1,7 @@
 //! A partition's visible state, with names and bytes: for tests, and as JSON for golden runs.
 
-use crate::cluster::{Bytes, field_name};
-use crate::isr::prelude::*;
+use crate::prelude::*;
+use highwater_sim::{Bytes, field_name};
 use serde::Serializer;
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! The configuration of a partition, and its validation (PROTOCOL.md section 2).
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 settings! {
     /// Number of nodes.

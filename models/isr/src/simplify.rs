@@ -1,6 +1,6 @@
 //! Simplifies operations and configurations for shrinking.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// Complexity of a scenario, apart from its length.
 pub(super) fn complexity(model: &IsrModel, operations: &[Op]) -> u64 {

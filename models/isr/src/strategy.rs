@@ -20,8 +20,8 @@
 //!
 //! [`IsrReference`] is the partition as the reference of a state machine test, to check your own implementation.
 
-use crate::isr::fuzz_input;
-use crate::isr::prelude::*;
+use crate::fuzz_input;
+use crate::prelude::*;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest_state_machine::ReferenceStateMachine;
@@ -40,7 +40,7 @@ pub fn settings() -> impl Strategy<Value = Settings> {
 /// If `nodes` is 0 or more than a partition can have.
 pub fn operation(nodes: usize) -> impl Strategy<Value = Operation> {
     assert!((1..=MAX_NODES).contains(&nodes), "{nodes} nodes");
-    let times = |row: &crate::isr::operation::Row| row.mix[Profile::Chaos as usize] as usize;
+    let times = |row: &crate::operation::Row| row.mix[Profile::Chaos as usize] as usize;
     let kinds = (0..).zip(Op::ROWS).flat_map(|(kind, row)| std::iter::repeat_n(kind, times(row)));
     let kind = prop::sample::select(kinds.collect::<Vec<u8>>());
     (kind, any::<[u8; 3]>()).prop_map(move |(kind, [one, two, three])| {

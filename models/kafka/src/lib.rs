@@ -3,11 +3,8 @@
 pub mod kip;
 pub mod kraft;
 
-pub(crate) use highwater_adapters::{any, guest, plan, trace};
-pub(crate) use highwater_engine::{live, model, operations, panel, property, run};
-
-use any::AnyModel;
-use guest::Guest;
+use highwater_dynamic::AnyModel;
+use highwater_registry::Guest;
 
 /// The models of this crate, with their metadata for commands. Inline, so that only programs that call it compile the
 /// engines for these models.

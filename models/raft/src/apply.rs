@@ -1,6 +1,6 @@
 //! Applies operations, and lists those worth trying.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// Maximum messages in flight; more are a message storm.
 const MESSAGES_MAX: usize = 1_000;

@@ -1,6 +1,6 @@
 //! Reads, and writes that wait (PROTOCOL.md section 5).
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// A client's write, as an entry of a leader's log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,6 +1,6 @@
 //! Requests of clients and operators, and faults of nodes (PROTOCOL.md sections 5 and 9).
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// A deterministic simulation of a Raft group: nodes that elect a leader, with a clock and a network.
 ///

@@ -1,7 +1,7 @@
 //! The configuration of a group, and its validation.
 
-use crate::conform;
-use crate::raft::prelude::*;
+use crate::prelude::*;
+use highwater_golden as conform;
 use serde::Deserializer;
 
 settings! {

@@ -1,6 +1,6 @@
 //! Draws a group, and names its nodes and values.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 pub(super) const LEGEND: Legend = Legend {
     group: "",

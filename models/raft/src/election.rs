@@ -1,6 +1,6 @@
 //! Elections (PROTOCOL.md section 7).
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 impl RaftGroup {
     pub(super) fn stand_for_election(&mut self, node: NodeId) {

@@ -1,6 +1,6 @@
 //! Events of a group, with the names and fields of PROTOCOL.md section 10.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// Why a node has become a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

@@ -1,7 +1,7 @@
 //! The complete state of a group, its creation, election deadlines and message dispatch. The other parts of the
 //! protocol have a file each.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 use smallvec::SmallVec;
 
 /// The recorded events of a group.
@@ -76,7 +76,7 @@ impl Member {
 
 state! {
     /// A group of nodes with one replicated log (PROTOCOL.md section 4), and its clients. For names and byte strings, use
-    /// [`RaftCluster`](crate::raft::RaftCluster).
+    /// [`RaftCluster`](crate::RaftCluster).
     pub struct RaftGroup(settings: Settings, timeouts: Timeouts, trace: RaftTrace) {
         pub(super) settings: Settings = settings,
         pub(super) timeouts: Timeouts = timeouts,
@@ -152,8 +152,8 @@ impl RaftGroup {
         self.hosts.send(from, to, message, || message.shown(&self.history));
     }
 
-    pub(super) fn receive(&mut self, message: &crate::sim::Message<Message>) {
-        let crate::sim::Message { id, source, destination: node, payload } = *message;
+    pub(super) fn receive(&mut self, message: &highwater_engine::sim::Message<Message>) {
+        let highwater_engine::sim::Message { id, source, destination: node, payload } = *message;
         if !self.hosts.up.contains(source) || !self.hosts.up.contains(node) {
             return self.hosts.tell(|| Event::MessageIgnored { message_id: id });
         }

@@ -1,6 +1,6 @@
 //! Log entries, and their contents.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// An election term. Every candidacy starts a new one.
 pub type Term = u32;
@@ -27,7 +27,7 @@ pub struct Said {
 pub type Entry = InLog<Said>;
 
 /// All logs of a group.
-pub type History = crate::cluster::History<Said>;
+pub type History = highwater_sim::History<Said>;
 
 impl Said {
     /// The content in words, such as `k0=v1` or `no-op`.

@@ -4,7 +4,7 @@
 //! fields that a node's role does not use. A read is identified by its position among the waiting reads. Entries are
 //! numbered in order of first appearance in the state, so neither their age nor discarded entries matter.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 use smallvec::{SmallVec, smallvec};
 
 /// Numbers entries in order of first appearance.

@@ -1,4 +1,4 @@
-//! A Raft group on the simulation kernel of [`crate::sim`]: nodes elect a leader, which replicates its log to a
+//! A Raft group on the simulation kernel of [`highwater_engine::sim`]: nodes elect a leader, which replicates its log to a
 //! majority.
 //!
 //! [`RaftCluster`] is the API for callers, with names and byte strings. [`RaftGroup`] is the same group with small ids.
@@ -41,20 +41,20 @@ mod rules;
 mod timeouts;
 
 // Shared with the submodules through `prelude`.
-use crate::cluster::prelude::*;
-use crate::guest::Guest;
+use highwater_registry::Guest;
+use highwater_sim::prelude::*;
 use {
     clients::WaitingRead, configuration::Settings, drawn::in_words, events::Event, group::short,
     history::value, operation::Op,
 };
 
-pub use crate::cluster::{EntryId, Fault as RaftConfigurationError, Index, Variant as RaftVariant};
 pub use apply::Answered;
 pub use clients::Ticket;
 pub use cluster::{GoldenRaft, RaftCluster};
 pub use configuration::{RaftConfiguration, Settings as RaftSettings};
 pub use events::{Event as RaftEvent, Reason};
 pub use group::{Member, RaftGroup, RaftGroup as RaftState, RaftTrace, Role};
+pub use highwater_sim::{EntryId, Fault as RaftConfigurationError, Index, Variant as RaftVariant};
 pub use history::{Entry, History, Said, Term, Write};
 pub use message::{Append, Appended, Message, ReadContext, ShownMessage};
 pub use model::{RaftModel, guest, sequences};
@@ -66,5 +66,5 @@ pub use timeouts::Timeouts;
 
 /// The imports that all submodules share.
 mod prelude {
-    pub(super) use super::*;
+    pub(crate) use super::*;
 }

@@ -1,6 +1,6 @@
 //! The messages between nodes.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 use smallvec::SmallVec;
 
 /// The number of a LINEARIZABLE read, from 1.

@@ -1,6 +1,6 @@
 //! A Raft group as a [`Model`] that engines drive.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// A Raft group and its clients.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -112,7 +112,7 @@ pub fn guest() -> Guest<RaftModel> {
         ..Settings::DEFAULTS
     };
     Guest::new(RaftModel::default())
-        .says("a Raft group: elected leader, log replicated to a majority (crates/protocols/src/raft/PROTOCOL.md)")
+        .says("a Raft group: elected leader, log replicated to a majority (models/raft/src/PROTOCOL.md)")
         .strictly(RaftModel { settings, ..RaftModel::default() })
         .variants(VARIANTS)
         .drawn_by(sequences())

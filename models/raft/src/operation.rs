@@ -1,6 +1,6 @@
 //! The operations of a scenario, and their simpler replacements for shrinking.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 operations! {
     /// An operation of a client, a step of time, or a fault. Each row ends with its weight in random runs, and its

@@ -1,6 +1,6 @@
 //! Checks that a group makes progress when given time, during faults and after them.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 impl RaftGroup {
     /// The shortest election timeout that leaves time for a pre-vote, an election and the first heartbeat.

@@ -1,6 +1,6 @@
 //! Ghost state: the group's commitments so far, which no node knows completely.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 use smallvec::SmallVec;
 
 /// The commitments so far, and the guarantees that the last operation tested.

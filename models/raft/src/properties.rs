@@ -1,6 +1,6 @@
 //! The properties of the protocol: Raft's five safety guarantees, and those that clients observe.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 properties! {
     RaftModel, showing in_words, usual: |model: &RaftModel, name: &str| match name {

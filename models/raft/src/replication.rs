@@ -1,6 +1,6 @@
 //! Log replication and commitment (PROTOCOL.md section 8).
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 impl RaftGroup {
     /// Sends each peer its missing entries, or a heartbeat.

@@ -1,9 +1,9 @@
 //! The rules that keep a group safe. Disable one to see which failure it prevents.
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// The enabled rules.
-pub type Rules = crate::cluster::Rules<RaftRule>;
+pub type Rules = highwater_sim::Rules<RaftRule>;
 
 rules! {
     /// A rule that keeps a group safe.

@@ -1,6 +1,6 @@
 //! Sources of election timeouts (PROTOCOL.md section 3).
 
-use crate::raft::prelude::*;
+use crate::prelude::*;
 
 /// A source of election timeouts, shared by all nodes.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! Applies operations, and checks their answers.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// The outcome of a write.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,6 +1,6 @@
 //! The configuration of a group, and its validation (PROTOCOL.md section 2).
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 configuration! { WalConfiguration:
     /// The name of the first primary.

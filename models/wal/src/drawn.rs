@@ -1,6 +1,6 @@
 //! Draws a group as a panel: a lane for each node, with its log.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 pub(super) const LEGEND: Legend = Legend {
     group: "synchronous set",

@@ -1,6 +1,6 @@
 //! Events of a group, with the names and fields of PROTOCOL.md section 8.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// Why a packet was rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

@@ -1,6 +1,6 @@
 //! The complete state: the primary, the nodes, messages in flight and waiting writes.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// The recorded events of a group.
 pub type WalTrace = Trace<ShownPayload, Event>;

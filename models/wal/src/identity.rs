@@ -2,7 +2,7 @@
 //!
 //! It omits the clock (due times are relative), message ids, and sync modes, which affect no other state.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 impl Identity for WalGroup {
     fn identify(&self, words: &mut Words) {

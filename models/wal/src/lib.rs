@@ -1,5 +1,5 @@
 //! Log shipping: a primary, standbys that may be synchronous, and promotion by hand, on the simulation kernel of
-//! [`crate::sim`].
+//! [`highwater_engine::sim`].
 //!
 //! [`WalCluster`] is the API for callers, with names and byte strings. [`WalGroup`] is the same group with small ids,
 //! which the engines drive. `PROTOCOL.md` (below) specifies each step; comments refer to its sections.
@@ -24,8 +24,8 @@ mod rules;
 mod writes;
 
 // Shared with the submodules through `prelude`.
-use crate::cluster::prelude::*;
-use crate::guest::Guest;
+use highwater_registry::Guest;
+use highwater_sim::prelude::*;
 use {
     apply::Answer,
     configuration::Settings,
@@ -37,11 +37,11 @@ use {
     payload::{Content, Payload, encoded},
 };
 
-pub use crate::cluster::{Fault as WalConfigurationError, Offers, Variant as WalVariant};
 pub use apply::{Answer as WalAnswer, WalWritten};
 pub use configuration::{Settings as WalSettings, WalConfiguration};
 pub use events::{Event as WalEvent, WalRejectReason};
 pub use group::{WalGroup, WalNode, WalSyncMode, WalTrace};
+pub use highwater_sim::{Fault as WalConfigurationError, Offers, Variant as WalVariant};
 pub use model::{WalModel, guest};
 pub use operation::{Op as WalOperation, WalAck};
 pub use payload::ShownPayload;
@@ -50,5 +50,5 @@ pub use rules::{WalRule, WalRules};
 
 /// The imports that all submodules share.
 mod prelude {
-    pub(super) use super::*;
+    pub(crate) use super::*;
 }

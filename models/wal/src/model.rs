@@ -1,6 +1,6 @@
 //! Log shipping as a [`Model`] that engines drive.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// Maximum timeout, delay and window, so that a scenario ends within seconds.
 const NUMBER_MAX: u64 = 1_000;
@@ -68,7 +68,7 @@ impl Model for WalModel {
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
-        crate::model::check_parameters(self)?;
+        highwater_engine::model::check_parameters(self)?;
         let (synchronous, standbys) = (self.synchronous_standbys, self.settings.nodes - 1);
         if synchronous > standbys {
             let reason = format!("{synchronous} exceeds the number of standbys, {standbys}");
@@ -122,7 +122,7 @@ const PROFILES: &[Profile] = profiles! {
 #[inline]
 pub fn guest() -> Guest<WalModel> {
     Guest::new(WalModel::default())
-        .says("log shipping with synchronous standbys, and promotion by hand (crates/protocols/src/wal/PROTOCOL.md)")
+        .says("log shipping with synchronous standbys, and promotion by hand (models/wal/src/PROTOCOL.md)")
         .strictly(WalModel::of(Variant::Hardened))
         .variants(VARIANTS)
         .drawn_by(Sequences::walks(PROFILES))

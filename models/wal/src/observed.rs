@@ -1,6 +1,6 @@
 //! Ghost state, which the protocol never reads: acknowledged writes, and the branches that were reached.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Accepted {

@@ -1,6 +1,6 @@
 //! Which operations are worth trying in a state.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// Offers for a search for similar sequences. Network faults are included only if `operations` has one.
 pub(super) fn like(operations: &[Op]) -> Offers {

@@ -1,6 +1,6 @@
 //! The operations, one per row, the names of levels and values, and simpler replacements for shrinking.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 use std::fmt;
 use std::num::NonZeroU16;
 

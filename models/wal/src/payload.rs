@@ -1,6 +1,6 @@
 //! The contents of messages.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// The content of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

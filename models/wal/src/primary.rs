@@ -1,6 +1,6 @@
 //! Requests of clients and operators, and faults (PROTOCOL.md sections 4, 6 and 7).
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// A deterministic simulation of a primary that ships its log to standbys, with a clock and a network.
 ///

@@ -1,6 +1,6 @@
 //! The properties of the protocol, including some that it does not promise.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 properties! {
     WalModel, showing in_words, usual: |_, name: &str| {

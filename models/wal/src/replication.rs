@@ -1,6 +1,6 @@
 //! Replication from the primary to its standbys (PROTOCOL.md section 5).
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 use std::cmp::Ordering;
 
 impl WalGroup {

@@ -1,6 +1,6 @@
 //! The rules of the protocol, each of which can be disabled.
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 /// The enabled rules.
 pub type WalRules = Rules<WalRule>;

@@ -1,6 +1,6 @@
 //! Writes, and clients that wait for acknowledgements (PROTOCOL.md section 4).
 
-use crate::wal::prelude::*;
+use crate::prelude::*;
 
 impl WalGroup {
     /// Writes at QUORUM for a client that waits without a timeout, while other operations go on.

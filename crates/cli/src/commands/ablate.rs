@@ -1,20 +1,20 @@
 //! `ablate`: disables each rule in turn, and shows which invariants detect it.
 
-use crate::guest::Guest;
+use crate::commands::search::{LengthOption, not_again, of_ablation};
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::Pages;
-use crate::lab::search::{LengthOption, not_again, of_ablation};
 use crate::lab::{Exit, Failed, interrupt, parse};
-use crate::model::{Checked, Rule, ablated, rules_on};
-use crate::picture::Picture;
 use crate::report::Finding;
 use crate::report::survey::{self, FindingPage};
-use crate::scenario::Found;
-use crate::search::{Ablation, SequenceOptions, ablate_telling};
-use crate::text::{counted, expected, table};
 use clap::Args;
-use highwater_invariants::PropertyId;
+use highwater_base::text::{counted, expected, table};
+use highwater_engine::model::{Checked, Rule, ablated, rules_on};
+use highwater_engine::scenario::Found;
+use highwater_engine::search::{Ablation, SequenceOptions, ablate_telling};
+use highwater_registry::Guest;
+use highwater_render::Picture;
+use highwater_types::PropertyId;
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use std::ops::RangeInclusive;
@@ -33,7 +33,7 @@ Examples:
   highwater ablate
   highwater ablate --html pages
   highwater ablate --json")]
-pub(super) struct Ablate {
+pub(crate) struct Ablate {
     /// Disable only these rules, each in turn; see `list rules` [default: all]
     #[arg(long = "rule", alias = "guard", value_name = "RULES", value_delimiter = ',', value_parser = parse::name)]
     rules: Vec<String>,
@@ -76,7 +76,7 @@ struct Row<M: Checked> {
 }
 
 impl Ablate {
-    pub(super) fn run<M: Checked>(
+    pub(crate) fn run<M: Checked>(
         &self,
         guest: &Guest<M>,
         given: &ModelArguments,

@@ -1,11 +1,11 @@
 //! `conform`: compares models with golden runs of reference simulators.
 
-use crate::conform::{Conformance, FailedRun, GoldenFile};
 use crate::lab::output::{print, print_json};
 use crate::lab::{Exit, Failed, Lab};
-use crate::scenario::{Place, ScenarioError};
-use crate::text::expected;
 use clap::Args;
+use highwater_base::text::expected;
+use highwater_engine::scenario::{Place, ScenarioError};
+use highwater_golden::{Conformance, FailedRun, GoldenFile};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -19,7 +19,7 @@ Exit code 0 if all runs pass, 1 if one fails, 2 for bad input.
 
 Examples:
   highwater conform runs/*.jsonl --json")]
-pub(super) struct Conform {
+pub(crate) struct Conform {
     /// Golden runs, one JSON object a line, plain or gzip
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -30,7 +30,7 @@ pub(super) struct Conform {
 }
 
 impl Conform {
-    pub(super) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
+    pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         let progress = ProgressBar::new_spinner();
         progress.set_message("golden runs compared");
         let mut conformance = Conformance::default();

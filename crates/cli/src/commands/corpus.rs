@@ -7,11 +7,11 @@ mod inputs;
 mod minimize;
 mod to_scenario;
 
-use crate::guest::Guest;
 use crate::lab::options::{Base, ModelArguments, ModelOption, with_model_options};
 use crate::lab::{Exit, Failed, Lab};
-use crate::model::Checked;
 use clap::{Args, Subcommand};
+use highwater_engine::model::Checked;
+use highwater_registry::Guest;
 
 /// Convert, generate and minimize fuzz inputs, and upgrade old scenario files
 #[derive(Args, Debug)]
@@ -20,7 +20,7 @@ Exit code 0 if successful, 2 for bad input. For minimize, see its --help.
 
 Examples:
   highwater corpus convert findings/*.json")]
-pub(super) struct Corpus {
+pub(crate) struct Corpus {
     #[command(subcommand)]
     command: Command,
 }
@@ -38,7 +38,7 @@ enum Command {
 const OF_A_MODEL: [&str; 4] = ["to-scenario", "from-scenario", "minimize", "generate"];
 
 /// Adds the model options to these subcommands.
-pub(super) fn with_options(
+pub(crate) fn with_options(
     mut command: clap::Command,
     lab: &Lab,
     options: &[ModelOption],
@@ -52,14 +52,14 @@ pub(super) fn with_options(
 
 impl Corpus {
     /// Runs the subcommand with the selected model.
-    pub(super) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
+    pub(crate) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         match &self.command {
             Command::Convert(command) => command.run(lab),
             _ => self.run(given.guest(lab)?, given),
         }
     }
 
-    pub(super) fn run<M: Checked>(
+    pub(crate) fn run<M: Checked>(
         &self,
         guest: &Guest<M>,
         given: &ModelArguments,

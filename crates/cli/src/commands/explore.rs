@@ -1,15 +1,10 @@
 //! `explore`: checks every state that is reachable within bounds.
 
 mod progress;
-pub(super) mod resumed;
+pub(crate) mod resumed;
 #[cfg(feature = "cluster")]
 mod together;
 
-use crate::explore::{
-    Bounds, Checkpoint, CheckpointError, Exploration, Explored, Extent, Limits, Origin, Reduction,
-    Trouble, obstacle,
-};
-use crate::guest::Guest;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
 use crate::lab::options::{InvariantOptions, ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json, warn_of_overflow};
@@ -17,13 +12,18 @@ use crate::lab::pages::Pages;
 use crate::lab::team::{TEAM, TeamOptions};
 use crate::lab::until::say_until;
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
-use crate::model::{Checked, Facts};
-use crate::picture::Picture;
 use crate::report::{ExploreReport, Finding, survey};
-use crate::text::typed;
 use bytesize::ByteSize;
 use clap::Args;
-use highwater_invariants::{Renaming, Selection};
+use highwater_base::text::typed;
+use highwater_engine::explore::{
+    Bounds, Checkpoint, CheckpointError, Exploration, Explored, Extent, Limits, Origin, Reduction,
+    Trouble, obstacle,
+};
+use highwater_engine::model::{Checked, Facts};
+use highwater_registry::Guest;
+use highwater_render::Picture;
+use highwater_types::{Renaming, Selection};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -46,7 +46,7 @@ Examples:
   highwater explore --memory 512MiB --disk states
   highwater explore --resume states
   highwater explore --hosts hosts.txt --process 0")]
-pub(super) struct Explore {
+pub(crate) struct Explore {
     /// Allow only these operations, as in write=2,tick; see `list operations`
     #[arg(long, value_name = "LIST")]
     operations: Option<String>,
@@ -124,7 +124,7 @@ pub(super) struct Explore {
 }
 
 /// Help for --operations with the model's default; an empty default means all operations.
-pub(super) fn with_usual_bounds(command: clap::Command, usual: &str) -> clap::Command {
+pub(crate) fn with_usual_bounds(command: clap::Command, usual: &str) -> clap::Command {
     let usual = if usual.is_empty() { "all" } else { usual };
     command.mut_subcommand("explore", |explore| {
         explore.mut_arg("operations", |operations| {
@@ -135,7 +135,7 @@ pub(super) fn with_usual_bounds(command: clap::Command, usual: &str) -> clap::Co
 }
 
 /// The allowed operations: those of `--operations`, or the model's default.
-pub(super) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bounds, Failed> {
+pub(crate) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bounds, Failed> {
     let Facts { classes, usual_bounds: usual, .. } = model.facts();
     let Some(text) = asked.or((!usual.is_empty()).then_some(usual)) else {
         return Ok(Bounds::all_of(classes));
@@ -151,7 +151,7 @@ fn symmetries_of<M: Checked>(model: &M, selection: Selection) -> Result<Vec<Rena
 }
 
 /// A checkpoint that writes to the folder `new`, or else one that resumes from the folder `resume`.
-pub(super) fn checkpoint_in<F: Into<PathBuf>>(
+pub(crate) fn checkpoint_in<F: Into<PathBuf>>(
     new: Option<F>,
     resume: Option<F>,
 ) -> Option<Checkpoint> {
@@ -159,7 +159,7 @@ pub(super) fn checkpoint_in<F: Into<PathBuf>>(
 }
 
 /// The error for an unusable checkpoint.
-pub(super) fn unusable(error: &CheckpointError) -> Failed {
+pub(crate) fn unusable(error: &CheckpointError) -> Failed {
     // With a full disk, the last checkpoint remains valid, and there is no verdict yet.
     let exit = if error.is_full { Exit::Undecided } else { Exit::BadInput };
     Failed(error.to_string(), exit)
@@ -167,12 +167,12 @@ pub(super) fn unusable(error: &CheckpointError) -> Failed {
 
 impl Explore {
     /// Explores the selected model.
-    pub(super) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
+    pub(crate) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
         let given = resumed::with_model_of(self.resume.as_deref(), lab, given)?;
         self.run(given.guest(lab)?, &given)
     }
 
-    pub(super) fn run<M: Checked>(
+    pub(crate) fn run<M: Checked>(
         &self,
         guest: &Guest<M>,
         given: &ModelArguments,

@@ -1,11 +1,11 @@
 //! The command `list`.
 
-use crate::guest::Guest;
 use crate::lab::output::{print, print_json};
 use crate::lab::{Exit, Failed, Lab};
-use crate::model::{Checked, Class, choice_for};
 use clap::{Args, ValueEnum};
-use highwater_invariants::Selection;
+use highwater_engine::model::{Checked, Class, choice_for};
+use highwater_registry::Guest;
+use highwater_types::Selection;
 use serde_json::json;
 
 /// List models, variants, rules, invariants, operations or profiles
@@ -16,7 +16,7 @@ Exit code 0, or 2 for bad input.
 Examples:
   highwater list invariants
   highwater list operations --json")]
-pub(super) struct List {
+pub(crate) struct List {
     /// What to list
     what: Option<What>,
 
@@ -30,7 +30,7 @@ pub(super) struct List {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum, Debug)]
-pub(super) enum What {
+pub(crate) enum What {
     Models,
     Variants,
     /// Rules that --without disables
@@ -43,13 +43,13 @@ pub(super) enum What {
 
 /// A name with its description.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Row {
+pub(crate) struct Row {
     name: &'static str,
     statement: String,
 }
 
 impl List {
-    pub(super) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
+    pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         let rows = self.rows(self.what.ok_or_else(nothing_to_list)?, lab)?;
         if self.json {
             let rows: Vec<_> = rows

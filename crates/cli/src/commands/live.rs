@@ -1,19 +1,19 @@
 //! `live`: checks liveness properties.
 
-use crate::explore::{Origin, obstacle};
-use crate::files::save_beside;
-use crate::guest::{Guest, Living};
-use crate::lab::explore::resumed::{configured, origin_of, with_model_of};
-use crate::lab::explore::{bounds_of, checkpoint_in, unusable};
+use crate::commands::explore::resumed::{configured, origin_of, with_model_of};
+use crate::commands::explore::{bounds_of, checkpoint_in, unusable};
 use crate::lab::help::{BOUNDS, WHAT};
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::live::{Ended, Hunt, Kept};
-use crate::model::Checked;
 use crate::report::UNBOUNDED;
-use crate::text::expected;
 use clap::Args;
+use highwater_base::files::save_beside;
+use highwater_base::text::expected;
+use highwater_engine::explore::{Origin, obstacle};
+use highwater_engine::live::{Ended, Hunt, Kept};
+use highwater_engine::model::Checked;
+use highwater_registry::{Guest, Living};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -36,7 +36,7 @@ Examples:
   highwater live --variant hardened --for 10m --checkpoint states
   highwater live --resume states
   highwater live --out findings && highwater replay findings/*.json")]
-pub(super) struct Live {
+pub(crate) struct Live {
     /// Allow only these operations, as in write=2,tick [default: as `explore`]
     #[arg(long, value_name = "LIST")]
     operations: Option<String>,
@@ -85,12 +85,12 @@ pub(super) struct Live {
 
 impl Live {
     /// Checks the selected model.
-    pub(super) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
+    pub(crate) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
         let given = with_model_of(self.resume.as_deref(), lab, given)?;
         self.run(given.guest(lab)?, &given)
     }
 
-    pub(super) fn run<M: Checked>(
+    pub(crate) fn run<M: Checked>(
         &self,
         guest: &Guest<M>,
         given: &ModelArguments,

@@ -2,17 +2,17 @@
 
 mod totals;
 
-use crate::files::replace;
-use crate::guest::Guest;
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::model::{Checked, rules_off};
 use crate::nightly::{FuzzPlan, Plan, Replayed, run};
-use crate::picture::{Index, IndexEntry, Picture, TEXT_WIDTH};
 use crate::report::NightlyResult;
 use clap::Args;
+use highwater_base::files::replace;
+use highwater_engine::model::{Checked, rules_off};
+use highwater_registry::Guest;
+use highwater_render::{Index, IndexEntry, Picture, TEXT_WIDTH};
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -33,7 +33,7 @@ Examples:
   highwater nightly --out out --for 60s
   highwater nightly --out out --for 40m --shard 2/4 --seed 20260101
   highwater nightly --out out --for 60s --no-fuzz")]
-pub(super) struct Nightly {
+pub(crate) struct Nightly {
     /// Write all results into this folder
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
@@ -72,7 +72,7 @@ pub(super) struct Nightly {
 }
 
 impl Nightly {
-    pub(super) fn run<M: Checked>(
+    pub(crate) fn run<M: Checked>(
         &self,
         guest: &Guest<M>,
         given: &ModelArguments,

@@ -8,14 +8,14 @@ use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
 use crate::lab::{Exit, Failed, Lab, System, interrupt};
-use crate::plan::{Action, Plan, Unplayable, answers};
-use crate::play::{Downtime, Manner, Played, Request, Trouble, Verdict, play_with_account};
-use crate::run::run;
-use crate::scenario::{ScenarioError, ScenarioFile};
-use crate::text::{shell_quoted, typed};
 use clap::{Arg, ArgMatches, Args};
 use generated::{GeneratedOptions, needless};
-use highwater_validation::history::Account;
+use highwater_base::text::{shell_quoted, typed};
+use highwater_engine::run::run;
+use highwater_engine::scenario::{ScenarioError, ScenarioFile};
+use highwater_play::{Downtime, Manner, Played, Request, Trouble, Verdict, play_with_account};
+use highwater_registry::plan::{Action, Plan, Unplayable, answers};
+use highwater_validate::history::Account;
 use progress::Progress;
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -24,7 +24,7 @@ use std::process::Command;
 use std::time::Duration;
 
 /// Adds an option for each system that the lab knows.
-pub(super) fn with_systems(command: clap::Command, lab: &Lab) -> clap::Command {
+pub(crate) fn with_systems(command: clap::Command, lab: &Lab) -> clap::Command {
     lab.systems.iter().fold(command, |command, system| {
         let arg = Arg::new(system.option).long(system.option).value_name("DIR").help(system.help);
         let arg = arg.value_parser(clap::value_parser!(PathBuf)).conflicts_with("driver");
@@ -59,7 +59,7 @@ Examples:
   highwater play FILE.json --driver ./my-driver
   highwater play --driver ./my-driver --for 5m
   highwater play FILE.json --driver python3 --html page.html -- my-driver.py --port 7000")]
-pub(super) struct Play {
+pub(crate) struct Play {
     /// The scenario file; without one, scenarios are generated
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
@@ -113,7 +113,7 @@ struct Chosen {
 }
 
 impl Play {
-    pub(super) fn run(
+    pub(crate) fn run(
         &self,
         lab: &Lab,
         matches: &ArgMatches,

@@ -2,18 +2,18 @@
 
 mod step;
 
-use crate::files::replace;
-use crate::input;
 use crate::lab::any::AnyScenario;
 use crate::lab::help::OUTPUT;
 use crate::lab::options::InvariantOptions;
 use crate::lab::output::{print, width};
 use crate::lab::pages::{Pages, free_name, require_place};
 use crate::lab::{Exit, Failed, Lab};
-use crate::picture::{Picture, trace_json, trace_text};
-use crate::scenario::{ScenarioError, text_in};
-use crate::trace::Trace;
 use clap::Args;
+use highwater_base::files::replace;
+use highwater_base::input;
+use highwater_engine::scenario::{ScenarioError, text_in};
+use highwater_render::{Picture, trace_json, trace_text};
+use highwater_validate::trace::Trace;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeSet;
@@ -34,7 +34,7 @@ Examples:
   highwater replay FILE --mermaid > diagram.mmd
   highwater replay FILE --trace-out run.jsonl
   highwater replay FILE --itf --itf-stride 100 > trace.itf.json")]
-pub(super) struct Replay {
+pub(crate) struct Replay {
     /// Scenario files, plain or gzip; `-` is standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -74,7 +74,7 @@ pub(super) struct Replay {
     #[command(flatten)]
     invariants: InvariantOptions,
 
-    /// Print JSON, one line for each file; its schema is crates/adapters/src/picture/replay.schema.json
+    /// Print JSON, one line for each file; its schema is crates/render/src/replay.schema.json
     #[arg(long)]
     json: bool,
 }
@@ -95,7 +95,7 @@ fn exit_of(picture: &Picture) -> Exit {
 }
 
 impl Replay {
-    pub(super) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
+    pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         // Standard input can be read only once.
         let read = |file: &PathBuf| {
             let text = text_in(file)?;

@@ -5,8 +5,8 @@ mod merge;
 mod nightly;
 
 use crate::lab::{Exit, Failed, Lab};
-use crate::scenario::{ScenarioError, parse_json, text_of};
 use clap::{Args, Subcommand};
+use highwater_engine::scenario::{ScenarioError, parse_json, text_of};
 use serde::de::DeserializeOwned;
 use std::path::Path;
 
@@ -23,7 +23,7 @@ Exit code 0 if all pages were written, even if they show violations, 2 for bad i
 Examples:
   highwater report findings/*.json --out pages
   highwater report merge shard-1.json shard-2.json")]
-pub(super) struct Report {
+pub(crate) struct Report {
     #[command(subcommand)]
     command: Option<Command>,
 
@@ -38,7 +38,7 @@ enum Command {
 }
 
 impl Report {
-    pub(super) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
+    pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         match &self.command {
             None => self.index.run(lab),
             Some(Command::Merge(command)) => command.run(lab),

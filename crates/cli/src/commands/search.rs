@@ -7,21 +7,21 @@ mod progress;
 #[cfg(feature = "cluster")]
 mod together;
 
-use crate::guest::Guest;
 use crate::lab::certify::CertifyOptions;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
 use crate::lab::options::{InvariantOptions, ModelArguments, thread_pool};
 use crate::lab::parse::Covered;
 use crate::lab::team::TeamOptions;
 use crate::lab::{Exit, Failed, Lab, parse};
-use crate::model::Checked;
-use crate::search::{Stop, next_stop};
 use clap::Args;
 use drawn::Drawn;
-pub(super) use drawn::{DrawnOptions, LengthOption};
+pub(crate) use drawn::{DrawnOptions, LengthOption};
 use driven::Driven;
-pub(super) use driven::not_again;
-pub(super) use progress::of_ablation;
+pub(crate) use driven::not_again;
+use highwater_engine::model::Checked;
+use highwater_engine::search::{Stop, next_stop};
+use highwater_registry::Guest;
+pub(crate) use progress::of_ablation;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -50,7 +50,7 @@ Examples:
   highwater search --seed 7 --sequences 1000000 --threads 2
   highwater search --keep-going --shard 1/8 --json > shard-1.json
   highwater search --keep-going --for 8h --hosts hosts.txt --process 0")]
-pub(super) struct Search {
+pub(crate) struct Search {
     #[command(flatten)]
     invariants: InvariantOptions,
 
@@ -126,7 +126,7 @@ pub(super) struct Search {
 
 impl Search {
     /// Runs the search, or calibrates it.
-    pub(super) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
+    pub(crate) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         match self.calibrate {
             Some(searches) => self.calibrate_all(searches, lab, given),
             None => self.run(given.guest(lab)?, given),
@@ -134,7 +134,7 @@ impl Search {
     }
 
     /// The generator of sequences for `model`.
-    pub(super) fn source<M: Checked>(
+    pub(crate) fn source<M: Checked>(
         &self,
         guest: &Guest<M>,
         model: &M,
@@ -142,7 +142,7 @@ impl Search {
         Ok(self.drawn.length.source(guest, model, self.drawn.of(guest, model)?))
     }
 
-    pub(super) fn run<M: Checked>(
+    pub(crate) fn run<M: Checked>(
         &self,
         guest: &Guest<M>,
         given: &ModelArguments,

@@ -1,20 +1,20 @@
 //! `shrink`: shortens a failing scenario.
 
-use crate::guest::Guest;
-use crate::input;
 use crate::lab::certify::CertifyOptions;
 use crate::lab::options::{InvariantOptions, require_writable};
 use crate::lab::output::{error, print, print_json, width};
 use crate::lab::{Exit, Failed, Lab, interrupt};
-use crate::model::Checked;
-use crate::picture::Picture;
 use crate::report::Finding;
-use crate::run::run;
-use crate::scenario::{Expectation, ScenarioFile, text_in};
-use crate::search::shrink::{Shrinker, Target};
-use crate::text::counted;
 use clap::Args;
-use highwater_invariants::Selection;
+use highwater_base::input;
+use highwater_base::text::counted;
+use highwater_engine::model::Checked;
+use highwater_engine::run::run;
+use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_registry::Guest;
+use highwater_render::Picture;
+use highwater_types::Selection;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::path::PathBuf;
@@ -31,7 +31,7 @@ undecided or --certify gave up.
 Examples:
   highwater shrink long.json --out findings
   highwater shrink long.json --certify")]
-pub(super) struct Shrink {
+pub(crate) struct Shrink {
     /// Scenario file, plain or gzip; `-` is standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -57,12 +57,12 @@ pub(super) struct Shrink {
 
 impl Shrink {
     /// Shrinks a scenario of any model.
-    pub(super) fn of(&self, lab: &Lab) -> Result<Exit, Failed> {
+    pub(crate) fn of(&self, lab: &Lab) -> Result<Exit, Failed> {
         let text = text_in(&self.file)?;
         self.run(lab.author(&self.file, text.as_bytes())?, text.as_bytes())
     }
 
-    pub(super) fn run<M: Checked>(&self, guest: &Guest<M>, bytes: &[u8]) -> Result<Exit, Failed> {
+    pub(crate) fn run<M: Checked>(&self, guest: &Guest<M>, bytes: &[u8]) -> Result<Exit, Failed> {
         let scenario = ScenarioFile::parse(&guest.model, &self.file, bytes)?;
         require_writable(&self.out)?;
         let selection = match scenario.expectation {

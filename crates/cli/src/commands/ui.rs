@@ -5,9 +5,9 @@ mod http;
 mod server;
 mod walked;
 
+use crate::commands::ui::answer::Opened;
 use crate::lab::any::AnyScenario;
 use crate::lab::options::ModelArguments;
-use crate::lab::ui::answer::Opened;
 use crate::lab::{Exit, Failed, Lab, interrupt, print};
 use clap::Args;
 use std::net::{Ipv4Addr, TcpListener};
@@ -25,7 +25,7 @@ Examples:
   highwater ui
   highwater ui --variant hardened
   highwater ui findings/*.json")]
-pub(super) struct Ui {
+pub(crate) struct Ui {
     /// Scenario files to open [default: an empty run of the model]
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -36,7 +36,7 @@ pub(super) struct Ui {
 }
 
 impl Ui {
-    pub(super) fn run(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
+    pub(crate) fn run(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         let mut runs = Vec::new();
         for file in &self.files {
             runs.push(Opened::of(&file.display().to_string(), &lab.read(file)?));

@@ -1,16 +1,16 @@
 //! A registered model, whose type commands do not know.
 
-use crate::any::AnyModel;
-use crate::guest::Guest;
-use crate::model::{Model, flaw};
-use crate::scenario::{Heading, ScenarioFile};
+use highwater_dynamic::AnyModel;
+use highwater_engine::model::{Model, flaw};
+use highwater_engine::scenario::{Heading, ScenarioFile};
+use highwater_registry::Guest;
 use std::ops::Deref;
 
 /// A scenario file of any model.
-pub(super) type AnyScenario = ScenarioFile<AnyModel>;
+pub(crate) type AnyScenario = ScenarioFile<AnyModel>;
 
 /// A model of any type, with its metadata.
-pub(super) struct AnyGuest(pub(super) Guest<AnyModel>);
+pub(crate) struct AnyGuest(pub(crate) Guest<AnyModel>);
 
 impl Deref for AnyGuest {
     type Target = Guest<AnyModel>;
@@ -21,12 +21,12 @@ impl Deref for AnyGuest {
 }
 
 impl AnyGuest {
-    pub(super) fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         self.model.name()
     }
 
     /// The name of its family. Models of one family have the same options.
-    pub(super) fn family(&self) -> String {
+    pub(crate) fn family(&self) -> String {
         match self.family {
             "" => format!("the model {}", self.name()),
             family => family.to_owned(),
@@ -34,7 +34,7 @@ impl AnyGuest {
     }
 
     /// The first error in the definition of the model, if there is one.
-    pub(super) fn flaw(&self) -> Option<String> {
+    pub(crate) fn flaw(&self) -> Option<String> {
         flaw(&self.model).or_else(|| {
             let unknown = self.sequences.unknown_among(self.model.facts().kinds)?;
             Some(format!(
@@ -43,22 +43,22 @@ impl AnyGuest {
         })
     }
 
-    pub(super) fn has_rules(&self) -> bool {
+    pub(crate) fn has_rules(&self) -> bool {
         self.model.own_rules().iter().any(|rule| rule.is_on(&self.strict).is_some())
     }
 
     /// Whether it has liveness properties.
-    pub(super) fn is_lively(&self) -> bool {
+    pub(crate) fn is_lively(&self) -> bool {
         self.living.is_some()
     }
 
     /// The default bounds of an exploration; empty for no bounds.
-    pub(super) fn usual_bounds(&self) -> &'static str {
+    pub(crate) fn usual_bounds(&self) -> &'static str {
         self.model.facts().usual_bounds
     }
 
     /// Whether a file with this heading is one of its scenarios.
-    pub(super) fn has_written(&self, heading: &Heading) -> bool {
+    pub(crate) fn has_written(&self, heading: &Heading) -> bool {
         let former = self.model.facts().former_formats.iter();
         let mut former =
             former.filter(|former| heading.format.as_ref().is_some_and(|it| it == former.name));

@@ -1,20 +1,20 @@
 //! `--certify`: checks whether a counterexample is as short as possible.
 
-use crate::explore::{Certificate, Explored, Limits, certify, obstacle};
 use crate::lab::help::BOUNDS;
 use crate::lab::{Failed, interrupt};
-use crate::model::Checked;
-use crate::run::{Phase, Scenario};
-use crate::search::shrink::Case;
-use crate::text::counted;
 use clap::Args;
+use highwater_base::text::counted;
+use highwater_engine::explore::{Certificate, Explored, Limits, certify, obstacle};
+use highwater_engine::model::Checked;
+use highwater_engine::run::{Phase, Scenario};
+use highwater_engine::search::shrink::Case;
 
 /// Whether to certify, and with how much effort.
 #[derive(Args, Debug)]
-pub(super) struct CertifyOptions {
+pub(crate) struct CertifyOptions {
     /// Find a shorter failure with the same kinds of operations, or prove there is none
     #[arg(long)]
-    pub(super) certify: bool,
+    pub(crate) certify: bool,
 
     /// Give up --certify after N states
     #[arg(long, help_heading = BOUNDS, value_name = "N", default_value = "1000000", value_parser = clap::value_parser!(u64).range(1..))]
@@ -22,16 +22,16 @@ pub(super) struct CertifyOptions {
 }
 
 /// The result of `--certify`.
-pub(super) struct Certified {
+pub(crate) struct Certified {
     /// The result in one line.
-    pub(super) statement: String,
+    pub(crate) statement: String,
     /// `shortest`, `shorter` or `unknown`.
-    pub(super) word: &'static str,
+    pub(crate) word: &'static str,
 }
 
 impl CertifyOptions {
     /// Explores all sequences shorter than `case`, if `--certify` is given. A shorter counterexample replaces `case`.
-    pub(super) fn certify<M: Checked>(
+    pub(crate) fn certify<M: Checked>(
         &self,
         case: &mut Case<M>,
     ) -> Result<Option<Certified>, Failed> {

@@ -1,28 +1,28 @@
 //! Parses the command line and selects the command; each command has a file of its own.
 
-use crate::lab::ablate::Ablate;
+use crate::commands::ablate::Ablate;
+use crate::commands::conform::Conform;
+use crate::commands::corpus::{self, Corpus};
+use crate::commands::explore::{self, Explore};
+use crate::commands::list::List;
+use crate::commands::live::Live;
+use crate::commands::nightly::Nightly;
+#[cfg(feature = "play")]
+use crate::commands::play::{self, Play};
+use crate::commands::replay::Replay;
+use crate::commands::report::Report;
+use crate::commands::search::Search;
+use crate::commands::shrink::Shrink;
+#[cfg(feature = "web")]
+use crate::commands::ui::Ui;
 use crate::lab::any::AnyGuest;
-use crate::lab::conform::Conform;
-use crate::lab::corpus::{self, Corpus};
-use crate::lab::explore::{self, Explore};
-use crate::lab::list::List;
-use crate::lab::live::Live;
-use crate::lab::nightly::Nightly;
 use crate::lab::options::{Base, ModelArguments, ModelOption, options, with_model_options};
 use crate::lab::parse::with_whole_lists;
-#[cfg(feature = "play")]
-use crate::lab::play::{self, Play};
 use crate::lab::registry::AnyCommand;
-use crate::lab::replay::Replay;
-use crate::lab::report::Report;
-use crate::lab::search::Search;
-use crate::lab::shrink::Shrink;
-#[cfg(feature = "web")]
-use crate::lab::ui::Ui;
 use crate::lab::{Exit, Failed, Lab, features};
-use crate::text::program;
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
+use highwater_base::text::program;
 use std::ffi::OsString;
 use std::mem::ManuallyDrop;
 
@@ -162,7 +162,7 @@ fn named_in(arguments: &[OsString]) -> Option<&str> {
 }
 
 /// Runs the selected command.
-pub(super) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
+pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     let arguments = with_whole_lists(arguments);
     let options = options(lab, None);
     // Never dropped: it is needed until the process ends, and dropping it takes time.

@@ -4,7 +4,7 @@ use crate::lab::Failed;
 use clap::{Arg, Command};
 
 /// The commands that this program lacks, each with the feature that adds it.
-pub(super) const MISSING: &[(&str, &str)] = &[
+pub(crate) const MISSING: &[(&str, &str)] = &[
     #[cfg(not(feature = "web"))]
     ("ui", "web"),
     #[cfg(not(feature = "play"))]
@@ -12,7 +12,7 @@ pub(super) const MISSING: &[(&str, &str)] = &[
 ];
 
 /// The error for a command or option that needs `feature`.
-pub(super) fn missing(what: &str, feature: &str) -> Failed {
+pub(crate) fn missing(what: &str, feature: &str) -> Failed {
     Failed::from(format!(
         "{what}: this program was built without the feature `{feature}`; add it to the features of highwater-light \
          in Cargo.toml"
@@ -20,7 +20,7 @@ pub(super) fn missing(what: &str, feature: &str) -> Failed {
 }
 
 /// A command that accepts any arguments, so that the user learns of the feature and not of an unknown option.
-pub(super) fn stand_in(name: &'static str, feature: &str) -> Command {
+pub(crate) fn stand_in(name: &'static str, feature: &str) -> Command {
     let any = Arg::new("any").num_args(0..).allow_hyphen_values(true).hide(true);
     Command::new(name).about(format!("Needs the feature `{feature}`")).arg(any)
 }

@@ -2,10 +2,10 @@
 
 use crate::lab::any::AnyGuest;
 use crate::lab::{Failed, Lab, memory};
-use crate::model::Model;
-use crate::scenario::{FORMAT, ScenarioFile};
-use crate::trace::{Fit, FitLimits, Trace};
 use bytesize::ByteSize;
+use highwater_engine::model::Model;
+use highwater_engine::scenario::{FORMAT, ScenarioFile};
+use highwater_validate::trace::{Fit, FitLimits, Trace};
 use serde_json::json;
 
 impl Lab {

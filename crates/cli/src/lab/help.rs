@@ -3,22 +3,22 @@
 //! The most used options come first, without a heading; the others are grouped.
 
 use crate::lab::Lab;
-use crate::text::program;
 use clap::Command;
+use highwater_base::text::program;
 
 /// Options that select the model and the checks.
-pub(super) const WHAT: &str = "What to run";
+pub(crate) const WHAT: &str = "What to run";
 /// Options that limit time, memory and size.
-pub(super) const BOUNDS: &str = "Bounds";
+pub(crate) const BOUNDS: &str = "Bounds";
 /// Options for printed and written results.
-pub(super) const OUTPUT: &str = "Output";
+pub(crate) const OUTPUT: &str = "Output";
 
 /// Placeholder for the program's name in help texts.
 const PROGRAM: &str = "highwater";
 
 impl Lab {
     /// The command, with the program's name and examples in its help.
-    pub(super) fn helpful(&self, command: Command) -> Command {
+    pub(crate) fn helpful(&self, command: Command) -> Command {
         let name = command.get_name().to_owned();
         let own = self.examples.iter().filter(|(command, _)| *command == name);
         let own = own.flat_map(|(_, lines)| lines.lines());

@@ -1,7 +1,7 @@
 //! Ctrl-C: the first stops the work and prints its results so far, the second ends the program at once.
 
 use crate::lab::Failed;
-use crate::stop;
+use highwater_base::stop;
 
 /// Makes Ctrl-C request a stop.
 ///

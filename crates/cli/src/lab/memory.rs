@@ -7,7 +7,7 @@ use highwater_base::memory::available;
 
 /// The bytes for visited states: `asked_for`, which must be available, or by default three quarters of the available
 /// memory.
-pub(super) fn budget(asked_for: Option<ByteSize>) -> Result<usize, Failed> {
+pub(crate) fn budget(asked_for: Option<ByteSize>) -> Result<usize, Failed> {
     let available = available();
     let budget = match (asked_for, available) {
         (Some(ByteSize(asked_for)), Some(available)) if asked_for > available => {

@@ -39,45 +39,30 @@
 //! }
 //! ```
 //!
-//! This module parses commands, prints results and sets exit codes, with one file per command. Everything else is in
-//! other modules, for use without a command line.
+//! This module has what all commands share: options, output and exit codes. The engines are in other modules, for use
+//! without a command line.
 
-mod ablate;
-mod any;
-mod certify;
-mod choose;
-mod conform;
-mod corpus;
-mod exit;
-mod explore;
-mod features;
-mod fit;
-mod help;
+pub(crate) mod any;
+pub(crate) mod certify;
+pub(crate) mod choose;
+pub(crate) mod exit;
+pub(crate) mod features;
+pub(crate) mod fit;
+pub(crate) mod help;
 pub mod interrupt;
-mod list;
-mod live;
-mod memory;
-mod nightly;
-mod options;
-mod output;
-mod pages;
-mod parse;
-#[cfg(feature = "play")]
-mod play;
-mod registry;
-mod regressions;
-mod replay;
-mod report;
-mod search;
-mod shrink;
-mod start;
-mod team;
-#[cfg(feature = "web")]
-mod ui;
-mod until;
+pub(crate) mod memory;
+pub(crate) mod options;
+pub(crate) mod output;
+pub(crate) mod pages;
+pub(crate) mod parse;
+pub(crate) mod registry;
+pub(crate) mod regressions;
+pub(crate) mod start;
+pub(crate) mod team;
+pub(crate) mod until;
 
 pub use exit::{Exit, Failed};
-pub use highwater_adapters::guest::Guest;
+pub use highwater_registry::Guest;
 pub use options::thread_pool;
 pub use output::{print, print_json, width};
 pub use pages::Pages;

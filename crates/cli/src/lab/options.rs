@@ -1,43 +1,43 @@
 //! Options shared by several commands: the model, its parameters, and the properties to check.
 
-use crate::any::AnyModel;
 use crate::lab::any::AnyGuest;
 use crate::lab::help::WHAT;
 use crate::lab::{Failed, Lab, parse};
-use crate::model::{Checked, Model, Parameter, Scope, without};
-use crate::run::NO_PANIC;
-use crate::scenario::property_named;
-use crate::text::expected;
 use clap::{Arg, ArgAction, ArgMatches, Args};
-use highwater_invariants::{PropertyId, Selection};
+use highwater_base::text::expected;
+use highwater_dynamic::AnyModel;
+use highwater_engine::model::{Checked, Model, Parameter, Scope, without};
+use highwater_engine::run::NO_PANIC;
+use highwater_engine::scenario::property_named;
+use highwater_types::{PropertyId, Selection};
 use std::collections::BTreeSet;
 use std::path::Path;
 
 /// A parameter of a model as an option.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct ModelOption {
+pub(crate) struct ModelOption {
     /// The option, without the dashes.
-    pub(super) name: String,
+    pub(crate) name: String,
     /// The model of the parameter.
-    pub(super) model: &'static str,
-    pub(super) choices: &'static [&'static str],
-    pub(super) scope: Scope,
+    pub(crate) model: &'static str,
+    pub(crate) choices: &'static [&'static str],
+    pub(crate) scope: Scope,
     /// `None` unless help for this model is requested.
-    pub(super) help: Option<OptionHelp>,
+    pub(crate) help: Option<OptionHelp>,
 }
 
 /// The help text of a parameter.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct OptionHelp {
-    pub(super) words: String,
-    pub(super) heading: String,
+pub(crate) struct OptionHelp {
+    pub(crate) words: String,
+    pub(crate) heading: String,
     /// The default value for each [`Base`].
-    pub(super) defaults: [String; 3],
+    pub(crate) defaults: [String; 3],
 }
 
 /// The configuration that options start from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Base {
+pub(crate) enum Base {
     /// The model with its defaults, as `search` checks it.
     Usual,
     /// The model in its strictest variant, which should have no violation.
@@ -61,18 +61,18 @@ impl Base {
 
 /// The model and its parameters, as the user typed them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ModelArguments {
-    pub(super) model: Option<String>,
-    pub(super) without: Vec<String>,
+pub(crate) struct ModelArguments {
+    pub(crate) model: Option<String>,
+    pub(crate) without: Vec<String>,
     /// Names of options, and their values.
-    pub(super) parameters: Vec<(String, String)>,
+    pub(crate) parameters: Vec<(String, String)>,
 }
 
 const MODEL: &str = "model";
 const WITHOUT: &str = "without";
 
 /// The parameters of all models as options; with help for one model, if `shown` names one.
-pub(super) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
+pub(crate) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
     let is_shown = |guest: &AnyGuest| Some(guest.name()) == shown;
     // The shown model comes first, because models share options, and the first one provides the help.
     let (first, others): (Vec<_>, Vec<_>) = lab.guests.iter().partition(|guest| is_shown(guest));
@@ -111,7 +111,7 @@ fn with_choices(help: &str, choices: &[&str]) -> String {
 ///
 /// # Errors
 /// If the command has another option of that name.
-pub(super) fn with_model_options(
+pub(crate) fn with_model_options(
     command: clap::Command,
     lab: &Lab,
     options: &[ModelOption],
@@ -191,7 +191,7 @@ fn choices(options: &[ModelOption], name: &str) -> Vec<&'static str> {
 
 impl ModelArguments {
     /// Collects the user's options.
-    pub(super) fn of(matches: &ArgMatches, options: &[ModelOption]) -> Self {
+    pub(crate) fn of(matches: &ArgMatches, options: &[ModelOption]) -> Self {
         let text = |id: &str| matches.try_get_one::<String>(id).ok().flatten().cloned();
         let without = matches.try_get_many::<String>(WITHOUT).ok().flatten();
         let mut parameters: Vec<(String, String)> = Vec::new();
@@ -209,12 +209,12 @@ impl ModelArguments {
     }
 
     /// Whether no model and no model option was given.
-    pub(super) fn is_plain(&self) -> bool {
+    pub(crate) fn is_plain(&self) -> bool {
         self.model.is_none() && self.without.is_empty() && self.parameters.is_empty()
     }
 
     /// Warns of options that are ignored, because a search of this model draws their values at random.
-    pub(super) fn warn_of_drawn(&self, lab: &Lab, options: &[ModelOption]) {
+    pub(crate) fn warn_of_drawn(&self, lab: &Lab, options: &[ModelOption]) {
         let selected = self.guest(lab).map(AnyGuest::name).ok();
         for ModelOption { name, model, scope, .. } in options {
             let is_given = self.parameters.iter().any(|(given, _)| given == name);
@@ -227,7 +227,7 @@ impl ModelArguments {
     }
 
     /// The selected model.
-    pub(super) fn guest<'l>(&self, lab: &'l Lab) -> Result<&'l AnyGuest, Failed> {
+    pub(crate) fn guest<'l>(&self, lab: &'l Lab) -> Result<&'l AnyGuest, Failed> {
         let Some(name) = &self.model else {
             return lab.guests.first().ok_or_else(|| Failed::from("there is no model"));
         };
@@ -236,13 +236,13 @@ impl ModelArguments {
     }
 
     /// The model with the user's parameters, if there are any.
-    pub(super) fn asked_for<M: Checked>(&self, model: &M) -> Result<Option<M>, Failed> {
+    pub(crate) fn asked_for<M: Checked>(&self, model: &M) -> Result<Option<M>, Failed> {
         let is_plain = self.without.is_empty() && self.parameters.is_empty();
         (!is_plain).then(|| self.configure(model.clone())).transpose()
     }
 
     /// The model with the user's parameters. It must have an initial state.
-    pub(super) fn configure<M: Checked>(&self, model: M) -> Result<M, Failed> {
+    pub(crate) fn configure<M: Checked>(&self, model: M) -> Result<M, Failed> {
         let model = self.configured(model)?;
         if model.initial().into_iter().next().is_none() {
             let title = model.title();
@@ -285,19 +285,19 @@ impl ModelArguments {
 
 /// Selects invariants.
 #[derive(Args, Debug)]
-pub(super) struct InvariantOptions {
+pub(crate) struct InvariantOptions {
     /// Check only these invariants, or `none`; see `list invariants`
     #[arg(long = "invariant", value_name = "NAMES", value_delimiter = ',', value_parser = parse::name)]
     names: Vec<String>,
 }
 
 impl InvariantOptions {
-    pub(super) fn names(&self) -> &[String] {
+    pub(crate) fn names(&self) -> &[String] {
         &self.names
     }
 
     /// The properties to check; `usual` if none are named.
-    pub(super) fn selection<M: Checked>(
+    pub(crate) fn selection<M: Checked>(
         &self,
         model: &M,
         usual: Selection,
@@ -329,7 +329,7 @@ pub fn thread_pool(threads: Option<u16>) -> Result<rayon::ThreadPool, Failed> {
 }
 
 /// Fails early, before any work is done, if nothing could be written into `folder`.
-pub(super) fn require_writable(folder: &Path) -> Result<(), Failed> {
+pub(crate) fn require_writable(folder: &Path) -> Result<(), Failed> {
     let probe = || {
         std::fs::create_dir_all(folder)?;
         tempfile::Builder::new().prefix(".highwater-").tempfile_in(folder).map(drop)

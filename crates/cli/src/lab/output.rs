@@ -1,9 +1,9 @@
 //! Prints results to stdout, and errors to stderr.
 
 use crate::lab::Failed;
-use crate::model::Model;
-use crate::picture::TEXT_WIDTH;
-use crate::text::program;
+use highwater_base::text::program;
+use highwater_engine::model::Model;
+use highwater_render::TEXT_WIDTH;
 use serde_json::Value;
 use std::io::{ErrorKind, Write};
 
@@ -40,7 +40,7 @@ pub fn print_json(value: &Value) -> Result<(), Failed> {
 }
 
 /// Qualifies a clean verdict about a model without overflow checks. Beside JSON, the line goes to stderr.
-pub(super) fn warn_of_overflow(model: &impl Model, is_json: bool) -> Result<(), Failed> {
+pub(crate) fn warn_of_overflow(model: &impl Model, is_json: bool) -> Result<(), Failed> {
     let line = "overflow checks are off, so a number may have wrapped around unnoticed: set `overflow-checks = true` \
                 under [profile.release] in Cargo.toml";
     match (model.checks_overflow(), is_json) {
@@ -52,7 +52,7 @@ pub(super) fn warn_of_overflow(model: &impl Model, is_json: bool) -> Result<(), 
 }
 
 /// Prints an error.
-pub(super) fn error(message: &str) {
+pub(crate) fn error(message: &str) {
     // If stderr fails too, there is no other place for the error.
     let _ = writeln!(anstream::stderr(), "{}: {message}", program());
 }

@@ -1,10 +1,10 @@
 //! Pages that commands write in addition to their output.
 
-use crate::files::Together;
 use crate::lab::Failed;
 use crate::lab::output::print;
-use crate::picture::Picture;
 use crate::report::survey::FindingPage;
+use highwater_base::files::Together;
+use highwater_render::Picture;
 use std::collections::BTreeSet;
 use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ impl Pages {
     }
 
     /// Adds a page for a scenario, in `folder`, named after the scenario's `file`.
-    pub(super) fn add_of(
+    pub(crate) fn add_of(
         &mut self,
         folder: &Path,
         file: &Path,
@@ -47,7 +47,7 @@ impl Pages {
     ///
     /// # Errors
     /// As [`Pages::write`], or if stdout cannot be written.
-    pub(super) fn publish(self, is_told: bool) -> Result<(), Failed> {
+    pub(crate) fn publish(self, is_told: bool) -> Result<(), Failed> {
         let pages = self.write()?;
         let told = if is_told { pages } else { Vec::new() };
         print(&told.iter().map(|page| format!("page: {}\n", page.display())).collect::<String>())
@@ -65,7 +65,7 @@ impl Pages {
 }
 
 /// Makes sure that a page may be written to `file`.
-pub(super) fn require_place(file: &Path) -> Result<(), Failed> {
+pub(crate) fn require_place(file: &Path) -> Result<(), Failed> {
     let failed = |why: String| Err(Failed::from(format!("{}: {why}", file.display())));
     match is_free_for_a_page(file) {
         Ok(true) => Ok(()),
@@ -87,7 +87,7 @@ fn is_free_for_a_page(file: &Path) -> std::io::Result<bool> {
 }
 
 /// Returns a page name for `file` that is not in `names`, and adds it to `names`.
-pub(super) fn free_name(names: &mut BTreeSet<String>, file: &Path) -> String {
+pub(crate) fn free_name(names: &mut BTreeSet<String>, file: &Path) -> String {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     let numbered = (2..).map(|number| format!("{stem}-{number}.html"));
     let mut candidates = std::iter::once(format!("{stem}.html")).chain(numbered);

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::time::Duration;
 
 /// Parses a seed: a number, or `random`. A random seed comes from the keys of the standard library's hashers.
-pub(super) fn seed(text: &str) -> Result<u64, String> {
+pub(crate) fn seed(text: &str) -> Result<u64, String> {
     if text == "random" {
         return Ok(RandomState::new().hash_one(0));
     }
@@ -30,12 +30,12 @@ pub fn duration(text: &str) -> Result<Duration, String> {
 
 /// Parses a name from a list, which may have blanks after its commas.
 #[expect(clippy::unnecessary_wraps, reason = "parsers of options give a result")]
-pub(super) fn name(text: &str) -> Result<String, Infallible> {
+pub(crate) fn name(text: &str) -> Result<String, Infallible> {
     Ok(text.trim().to_owned())
 }
 
 /// Joins lists that the shell has split at blanks, such as `--nodes a, b`.
-pub(super) fn with_whole_lists(typed: Vec<OsString>) -> Vec<OsString> {
+pub(crate) fn with_whole_lists(typed: Vec<OsString>) -> Vec<OsString> {
     let mut whole: Vec<OsString> = Vec::with_capacity(typed.len());
     for word in typed {
         let is_of_option = whole.iter().rev().take(2).any(|word| is_option(word));
@@ -57,7 +57,7 @@ fn goes_on(word: &OsStr) -> bool {
 }
 
 /// `MIN..MAX`, both ends included.
-pub(super) fn range(text: &str) -> Result<RangeInclusive<u32>, String> {
+pub(crate) fn range(text: &str) -> Result<RangeInclusive<u32>, String> {
     let ends = text.split_once("..").and_then(|(min, max)| {
         Some(min.trim().parse().ok()?..=max.trim_start_matches('=').trim().parse().ok()?)
     });
@@ -69,7 +69,7 @@ pub(super) fn range(text: &str) -> Result<RangeInclusive<u32>, String> {
 }
 
 /// `I/N`, I from 1 to N.
-pub(super) fn shard(text: &str) -> Result<(u64, u64), String> {
+pub(crate) fn shard(text: &str) -> Result<(u64, u64), String> {
     let usage = || "expected I/N with I from 1 to N, as in 2/8".to_owned();
     let (shard, shards) = text.split_once('/').ok_or_else(usage)?;
     let (shard, shards): (u64, u64) =
@@ -79,15 +79,15 @@ pub(super) fn shard(text: &str) -> Result<(u64, u64), String> {
 
 /// The coverage target of `--until-covered`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Covered {
+pub(crate) struct Covered {
     /// The option as the user typed it.
-    pub(super) typed: String,
+    pub(crate) typed: String,
     /// Maximum number of sequences with new behaviour, per billion further sequences.
-    pub(super) unseen_of_billion: u32,
+    pub(crate) unseen_of_billion: u32,
 }
 
 /// Parses a share such as `99%`.
-pub(super) fn covered(text: &str) -> Result<Covered, String> {
+pub(crate) fn covered(text: &str) -> Result<Covered, String> {
     let percent = text.strip_suffix('%').and_then(|digits| digits.trim().parse::<f64>().ok());
     let unseen = percent.map(|percent| ((100.0 - percent) * 1e7).round());
     let unseen = unseen.filter(|unseen| (1.0..1e9).contains(unseen));
@@ -96,7 +96,7 @@ pub(super) fn covered(text: &str) -> Result<Covered, String> {
 }
 
 /// `OPERATION=N`: the name of an operation's kind, and its weight.
-pub(super) fn weight(text: &str) -> Result<(String, u32), String> {
+pub(crate) fn weight(text: &str) -> Result<(String, u32), String> {
     let (name, weight) = text.split_once('=').ok_or("expected OPERATION=N, as in write=9")?;
     let weight = weight.trim().parse().ok().filter(|&weight: &u32| weight <= 1_000_000);
     let weight = weight.ok_or("a weight is a whole number from 0 to 1000000, as in write=9")?;

@@ -1,14 +1,14 @@
 //! What a program registers: models, commands of its own, and real systems.
 
-use crate::any::AnyModel;
-use crate::guest::Guest;
 use crate::lab::any::{AnyGuest, AnyScenario};
 use crate::lab::{Exit, Failed};
-use crate::live::Lively;
-use crate::model::Checked;
-use crate::scenario::{Heading, Place, ScenarioError, ScenarioFile, text_in};
-use crate::text::expected;
 use clap::{ArgMatches, Args};
+use highwater_base::text::expected;
+use highwater_dynamic::AnyModel;
+use highwater_engine::live::Lively;
+use highwater_engine::model::Checked;
+use highwater_engine::scenario::{Heading, Place, ScenarioError, ScenarioFile, text_in};
+use highwater_registry::Guest;
 use serde_json::Value;
 use std::marker::PhantomData;
 use std::path::Path;
@@ -16,12 +16,12 @@ use std::path::Path;
 /// A program with all commands, for the models that are registered with it.
 #[derive(Default)]
 pub struct Lab {
-    pub(super) name: Option<&'static str>,
-    pub(super) about: &'static str,
-    pub(super) guests: Vec<AnyGuest>,
-    pub(super) commands: Vec<Box<dyn AnyCommand>>,
-    pub(super) systems: Vec<System>,
-    pub(super) examples: Vec<(&'static str, &'static str)>,
+    pub(crate) name: Option<&'static str>,
+    pub(crate) about: &'static str,
+    pub(crate) guests: Vec<AnyGuest>,
+    pub(crate) commands: Vec<Box<dyn AnyCommand>>,
+    pub(crate) systems: Vec<System>,
+    pub(crate) examples: Vec<(&'static str, &'static str)>,
 }
 
 impl Lab {
@@ -83,29 +83,29 @@ impl Lab {
     }
 
     /// The model with this name.
-    pub(super) fn guest_named(&self, name: &str) -> Option<&AnyGuest> {
+    pub(crate) fn guest_named(&self, name: &str) -> Option<&AnyGuest> {
         self.guests.iter().find(|guest| guest.name() == name)
     }
 
     /// The error for an unknown model name, with suggestions.
-    pub(super) fn unknown_model(&self, name: &str) -> String {
+    pub(crate) fn unknown_model(&self, name: &str) -> String {
         let known = self.guests.iter().map(AnyGuest::name);
         format!("unknown model {name:?}; {}", expected(name, known))
     }
 
     /// Reads a scenario file of any model, or standard input for `-`.
-    pub(super) fn read(&self, file: &Path) -> Result<AnyScenario, ScenarioError> {
+    pub(crate) fn read(&self, file: &Path) -> Result<AnyScenario, ScenarioError> {
         self.parse(file, text_in(file)?.as_bytes())
     }
 
     /// Parses a scenario file of any model; errors name `file`.
-    pub(super) fn parse(&self, file: &Path, bytes: &[u8]) -> Result<AnyScenario, ScenarioError> {
+    pub(crate) fn parse(&self, file: &Path, bytes: &[u8]) -> Result<AnyScenario, ScenarioError> {
         ScenarioFile::parse(&self.author(file, bytes)?.model, file, bytes)
     }
 
     /// The model that a scenario file belongs to.
-    pub(super) fn author(&self, file: &Path, bytes: &[u8]) -> Result<&AnyGuest, ScenarioError> {
-        let text = crate::scenario::text_of(file, bytes)?;
+    pub(crate) fn author(&self, file: &Path, bytes: &[u8]) -> Result<&AnyGuest, ScenarioError> {
+        let text = highwater_engine::scenario::text_of(file, bytes)?;
         let heading = Heading::of(text);
         if let Some(guest) = self.guests.iter().find(|guest| guest.has_written(&heading)) {
             return Ok(guest);
@@ -118,7 +118,7 @@ impl Lab {
                 || ScenarioError::new(file, Place::default(), "this program has no models");
             return first.ok_or_else(no_model);
         };
-        Err(crate::scenario::error_at(file, text, "model", self.unknown_model(unknown)))
+        Err(highwater_engine::scenario::error_at(file, text, "model", self.unknown_model(unknown)))
     }
 }
 
@@ -146,7 +146,7 @@ pub trait Command: Args + 'static {
 }
 
 /// A [`Command`] of any type, as a trait object.
-pub(super) trait AnyCommand: Send + Sync {
+pub(crate) trait AnyCommand: Send + Sync {
     fn name(&self) -> &'static str;
     fn clap(&self) -> clap::Command;
     fn run(&self, matches: &ArgMatches, lab: &Lab) -> Result<Exit, Failed>;

@@ -1,12 +1,12 @@
 //! Tests in one line: a search, and the replay of saved scenarios.
 
 use crate::check;
-use crate::files::files_in;
 use crate::lab::Lab;
-use crate::model::{Checked, Model};
-use crate::picture::{Picture, TEXT_WIDTH};
 use crate::report::{coverage_json, not_covered};
-use crate::search::SequenceOptions;
+use highwater_base::files::files_in;
+use highwater_engine::model::{Checked, Model};
+use highwater_engine::search::SequenceOptions;
+use highwater_render::{Picture, TEXT_WIDTH};
 use std::path::Path;
 
 impl Lab {

@@ -1,7 +1,7 @@
 //! Starts a program: checks its models, then runs its command line.
 
 use crate::lab::{Exit, Failed, Lab, choose, output};
-use crate::text::{call_program, shell_quoted};
+use highwater_base::text::{call_program, shell_quoted};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::ExitCode;

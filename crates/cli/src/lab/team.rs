@@ -1,7 +1,7 @@
 //! Options of commands that several workers can share.
 
 #[cfg(feature = "cluster")]
-pub(super) mod connect;
+pub(crate) mod connect;
 
 use clap::Args;
 use std::net::SocketAddr;
@@ -9,11 +9,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 /// The heading of these options in help.
-pub(super) const TEAM: &str = "Several machines";
+pub(crate) const TEAM: &str = "Several machines";
 
 /// Options for working in a team.
 #[derive(Args, Clone, Debug)]
-pub(super) struct TeamOptions {
+pub(crate) struct TeamOptions {
     /// Run as process I of --hosts, from 0; all need the same options
     #[arg(long, help_heading = TEAM, value_name = "I", requires = "hosts")]
     process: Option<usize>,
@@ -35,13 +35,13 @@ pub(super) struct TeamOptions {
 
 impl TeamOptions {
     /// Whether this process prints the result for the whole team.
-    pub(super) fn is_first(&self) -> bool {
+    pub(crate) fn is_first(&self) -> bool {
         self.process.is_none_or(|process| process == 0)
     }
 
     /// There is never a team. Options that ask for one are an error.
     #[cfg(not(feature = "cluster"))]
-    pub(super) fn workers(
+    pub(crate) fn workers(
         &self,
         threads: Option<usize>,
     ) -> Result<Option<std::convert::Infallible>, crate::lab::Failed> {

@@ -2,10 +2,10 @@
 
 use super::Journal;
 use super::searches::nondeterminism;
-use crate::model::{Checked, ablated, rules_on};
 use crate::report::{Ending, NightlyFinding};
-use crate::search::{Campaign, Ended, SequenceOptions, Stop};
-use crate::text::typed;
+use highwater_base::text::typed;
+use highwater_engine::model::{Checked, ablated, rules_on};
+use highwater_engine::search::{Campaign, Ended, SequenceOptions, Stop};
 use std::ops::Range;
 
 /// Maximum number of sequences for each rule.

@@ -1,12 +1,12 @@
 //! Replays known results: counterexamples must still fail, and fuzz inputs must still be clean.
 
 use super::{Journal, NightlyError};
-use crate::files::files_in;
-use crate::model::Checked;
 use crate::report::{Ending, Finding, NightlyFinding};
-use crate::run::{Scenario, Verdict, run};
-use crate::search::shrink::{Shrinker, Target};
-use crate::text::{counted, typed};
+use highwater_base::files::files_in;
+use highwater_base::text::{counted, typed};
+use highwater_engine::model::Checked;
+use highwater_engine::run::{Scenario, Verdict, run};
+use highwater_engine::search::shrink::{Shrinker, Target};
 use std::path::{Path, PathBuf};
 
 type Stage = Result<(Ending, String), NightlyError>;

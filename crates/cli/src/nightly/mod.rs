@@ -9,16 +9,16 @@ mod issues;
 mod searches;
 mod targets;
 
-pub use crate::fuzz::FuzzTarget;
+pub use highwater_fuzzing::FuzzTarget;
 pub use issues::open_issues;
 
-use crate::fuzz::Codec;
-use crate::model::Checked;
 use crate::report::{
     Ending, Finding, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched, Stage,
 };
-use crate::scenario::ScenarioError;
-use crate::search::Sequences;
+use highwater_engine::model::Checked;
+use highwater_engine::scenario::ScenarioError;
+use highwater_engine::search::Sequences;
+use highwater_fuzzing::Codec;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

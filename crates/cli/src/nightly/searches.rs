@@ -1,11 +1,11 @@
 //! Random searches, with equal time for each profile.
 
 use super::{Journal, NightlyError};
-use crate::model::Checked;
 use crate::report::{Ending, Finding, NightlyFinding, Searched, coverage_json};
-use crate::scenario::Found;
-use crate::search::shrink::Target;
-use crate::search::{
+use highwater_engine::model::Checked;
+use highwater_engine::scenario::Found;
+use highwater_engine::search::shrink::Target;
+use highwater_engine::search::{
     Campaign, Candidate, Ended, Group, Profile, Results, SequenceOptions, Source, Stop, Tally,
     shrink_all,
 };

@@ -1,11 +1,11 @@
 //! Runs the fuzz targets with `cargo fuzz`, each for its share of the time.
 
 use super::{FuzzPlan, Journal, NightlyError, Plan, corpora};
-use crate::files::{files_in, name_of, replace};
-use crate::fuzz::{FuzzTarget, MODEL_VARIABLE};
-use crate::model::Checked;
 use crate::report::{Ending, NightlyFinding, Stage};
-use crate::text::counted;
+use highwater_base::files::{files_in, name_of, replace};
+use highwater_base::text::counted;
+use highwater_engine::model::Checked;
+use highwater_fuzzing::{FuzzTarget, MODEL_VARIABLE};
 use std::collections::BTreeMap;
 use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};

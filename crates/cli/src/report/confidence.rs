@@ -1,6 +1,6 @@
 //! The statistical confidence that a clean search gives.
 
-use crate::search::{CONFIDENCE, Seen, Unseen, violating_below};
+use highwater_engine::search::{CONFIDENCE, Seen, Unseen, violating_below};
 use serde::{Deserialize, Serialize};
 
 /// Predictions for further sequences, based on the sequences that ran without a violation.

@@ -1,9 +1,9 @@
 //! Coverage of a search: generated and refused operations, tested premises, and reached branches of the protocol.
 
-use crate::model::{Checked, Kind};
-use crate::search::{Answered, Tally};
-use crate::text::counted;
-use highwater_invariants::Selection;
+use highwater_base::text::counted;
+use highwater_engine::model::{Checked, Kind};
+use highwater_engine::search::{Answered, Tally};
+use highwater_types::Selection;
 use serde_json::{Map, Value, json};
 
 /// Counts operations, reached branches, and how often each default or selected property was tested. All counts can be

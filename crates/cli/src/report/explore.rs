@@ -1,13 +1,13 @@
 //! The result of an exploration, as text and as JSON.
 
-use crate::explore::{Exploration, Explored, Extent};
-use crate::model::{Checked, Class, Parameter};
-use crate::picture::{Picture, TEXT_WIDTH};
 use crate::report::Finding;
-use crate::run::NO_PANIC;
-use crate::scenario::ScenarioFile;
-use crate::text::counted;
-use highwater_invariants::{PropertyId, Selection};
+use highwater_base::text::counted;
+use highwater_engine::explore::{Exploration, Explored, Extent};
+use highwater_engine::model::{Checked, Class, Parameter};
+use highwater_engine::run::NO_PANIC;
+use highwater_engine::scenario::ScenarioFile;
+use highwater_render::{Picture, TEXT_WIDTH};
+use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 
 /// The hint for an exploration that does not end.
@@ -36,7 +36,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         was_stopped: bool,
     ) -> Self {
         let findings = explored.counterexamples.iter();
-        let finding = |one: &crate::explore::Counterexample<M>| {
+        let finding = |one: &highwater_engine::explore::Counterexample<M>| {
             Finding::of(ScenarioFile::new(one.scenario.clone()), &one.failure)
         };
         let properties = exploration.model.properties();

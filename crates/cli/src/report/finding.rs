@@ -1,11 +1,11 @@
 //! Findings: shrunk scenarios, saved under unique names.
 
-use crate::files::save_beside;
-use crate::model::Checked;
-use crate::run::Failure;
-use crate::scenario::{Found, ScenarioFile};
-use crate::search::shrink::Case;
-use highwater_invariants::PropertyId;
+use highwater_base::files::save_beside;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Failure;
+use highwater_engine::scenario::{Found, ScenarioFile};
+use highwater_engine::search::shrink::Case;
+use highwater_types::PropertyId;
 use std::io::Error;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;

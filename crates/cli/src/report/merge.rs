@@ -1,10 +1,10 @@
 //! Adds up the JSON of several searches as if one machine had run them.
 
 use crate::report::search::{GroupResult, SearchResult};
-use crate::run::Phase;
-use crate::scenario::ScenarioError;
-use crate::search::CANDIDATES_MAX;
 use highwater_base::order::Order as _;
+use highwater_engine::run::Phase;
+use highwater_engine::scenario::ScenarioError;
+use highwater_engine::search::CANDIDATES_MAX;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;

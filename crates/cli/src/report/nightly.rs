@@ -1,11 +1,11 @@
 //! The result of a nightly run: one structure for JSON, for the Markdown summary and for merging shards.
 
-use crate::model::Checked;
-use crate::picture::{Picture, TEXT_WIDTH};
 use crate::report::coverage::{coverage_nonsense, coverage_text, not_covered, undecided_in};
 use crate::report::{Confidence, Finding, NightlyVerdict, Searched};
-use crate::text::{counted, typed};
 use highwater_base::order::Order as _;
+use highwater_base::text::{counted, typed};
+use highwater_engine::model::Checked;
+use highwater_render::{Picture, TEXT_WIDTH};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

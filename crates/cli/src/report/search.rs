@@ -4,10 +4,10 @@ use crate::report::coverage::{
     coverage_in_short, coverage_nonsense, coverage_text, has_applied, not_covered_of, undecided_in,
 };
 use crate::report::{Confidence, SearchVerdict};
-use crate::run::Phase;
-use crate::scenario::ScenarioError;
-use crate::search::Seen;
-use crate::text::{counted, shell_quoted, typed};
+use highwater_base::text::{counted, shell_quoted, typed};
+use highwater_engine::run::Phase;
+use highwater_engine::scenario::ScenarioError;
+use highwater_engine::search::Seen;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Totals of clean nights, which can be added up over shards and nights.
 
 use crate::report::Confidence;
-use crate::search::{Seen, Tally};
+use highwater_engine::search::{Seen, Tally};
 use serde::{Deserialize, Serialize};
 
 /// Random sequences without a violation, and their behaviours.

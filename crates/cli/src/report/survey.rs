@@ -1,9 +1,9 @@
 //! Pages about coverage, made from the JSON output of commands.
 
-use crate::picture::{Bar, Cell, Survey};
 use crate::report::coverage::fields;
-use crate::text::counted;
 use highwater_base::order::Order as _;
+use highwater_base::text::counted;
+use highwater_render::{Bar, Cell, Survey};
 use serde_json::Value;
 
 /// The page of a finding.

@@ -51,11 +51,11 @@
 //! [`persist`] writes a scenario file for a failure that proptest has found.
 
 use crate::check::{SEED, require_usable, search};
-use crate::model::{Checked, Model, Outcome};
 use crate::report::Finding;
-use crate::run::{Failure, Scenario, caught};
-use crate::search::shrink::{Shrinker, Target};
-use crate::search::{Source, Tally, Walk};
+use highwater_engine::model::{Checked, Model, Outcome};
+use highwater_engine::run::{Failure, Scenario, caught};
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::{Source, Tally, Walk};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;

@@ -1,8 +1,8 @@
 //! The steps from one state, as an engine takes them.
 
 use crate::model::{Identity, Model, Words};
-use crate::panics::caught;
 use crate::run::state_in_short;
+use highwater_base::panics::caught;
 use std::fmt;
 
 type State<A> = <<A as Audited>::Model as Model>::State;

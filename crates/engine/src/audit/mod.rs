@@ -17,9 +17,9 @@ use crate::audit::expansion::{Expansion, Visited};
 use crate::audit::merges::Merges;
 use crate::audit::sample::Member;
 use crate::model::{Model, Words};
-use crate::panics::caught;
 use crate::run::state_in_short;
-use crate::stop;
+use highwater_base::panics::caught;
+use highwater_base::stop;
 
 /// The error for a path that cannot be followed a second time.
 pub(crate) const NOT_REPEATABLE: &str = "the same operations led to another state when they were applied again; look for \

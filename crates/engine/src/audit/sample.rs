@@ -1,6 +1,6 @@
 //! Selects the states to audit: all of a small exploration, and a part of every level of a large one.
 
-use crate::dice::Dice;
+use highwater_base::dice::Dice;
 use std::ops::Range;
 
 /// An exploration of at most this many steps is audited completely. Of a larger one, at least about as many are.

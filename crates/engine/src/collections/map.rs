@@ -302,7 +302,7 @@ where
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
     use std::collections::BTreeMap;
 
     #[test]

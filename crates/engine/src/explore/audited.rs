@@ -3,7 +3,7 @@
 use crate::audit::{Arrival, Audited, Effect};
 use crate::explore::node::{Node, Space};
 use crate::model::{Checked, Words};
-use highwater_invariants::{Findings, Selection};
+use highwater_types::{Findings, Selection};
 use std::fmt;
 
 /// The states of an exploration, and its properties.

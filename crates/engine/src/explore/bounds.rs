@@ -1,8 +1,8 @@
 //! Bounds of an exploration: which operations are offered, and how often on one path.
 
 use crate::model::{Class, Model, Places};
-use crate::text::expected;
 use arrayvec::ArrayVec;
+use highwater_base::text::expected;
 use std::fmt;
 
 /// Maximum number of counted bounds, as in `write=2`.

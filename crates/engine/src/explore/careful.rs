@@ -5,7 +5,7 @@ use crate::explore::levels::Choice;
 use crate::explore::node::Node;
 use crate::model::Checked;
 use crate::run::{Phase, caught, panic_when_asked, panicked};
-use highwater_invariants::{Findings, Violation};
+use highwater_types::{Findings, Violation};
 
 impl<M: Checked> LevelExpander<'_, '_, M> {
     /// Records the panics in state number `index` and its operations. Returns the operations to skip there; `None` if

@@ -2,7 +2,7 @@
 
 use crate::explore::identity::Identity;
 use crate::explore::origin::Origin;
-use crate::files::{create_folder_durably, replace_durably};
+use highwater_base::files::{create_folder_durably, replace_durably};
 use std::io::{Error, ErrorKind};
 use std::path::{Path, PathBuf};
 
@@ -143,10 +143,10 @@ impl Checkpoint {
         if !self.folder.exists() {
             return Ok(None);
         }
-        let files = crate::files::files_in(&self.folder)
+        let files = highwater_base::files::files_in(&self.folder)
             .map_err(|error| CheckpointError::unread(&self.folder, &error))?;
         let is_taken = |file: &PathBuf| {
-            let name = crate::files::name_of(file);
+            let name = highwater_base::files::name_of(file);
             [IDENTITY_FILE, "progress", "ways", "graph"].contains(&&*name)
                 || name.starts_with("run-")
         };

@@ -4,7 +4,7 @@ use crate::explore::expand::Hit;
 use crate::explore::exploration::Exploration;
 use crate::model::Checked;
 use crate::run::{Failure, Phase, Run, Scenario, Verdict};
-use highwater_invariants::{PropertyId, Selection};
+use highwater_types::{PropertyId, Selection};
 
 /// A scenario that violates a property. Within the bounds there is none shorter.
 #[derive(Clone, Debug)]
@@ -82,7 +82,7 @@ fn run<M: Checked>(scenario: &Scenario<M>, selection: Selection, second_phase: b
 mod tests {
     use super::*;
     use crate::explore::counter::Counter;
-    use highwater_invariants::Fact;
+    use highwater_types::Fact;
 
     /// The only counterexample that an exploration of the counter finds.
     fn found(exploration: &Exploration<'_, Counter>) -> Counterexample<Counter> {

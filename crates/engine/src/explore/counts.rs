@@ -1,7 +1,7 @@
 //! Statistics of an exploration.
 
 use crate::model::Model;
-use highwater_invariants::{Findings, PROPERTIES_MAX, Selection};
+use highwater_types::{Findings, PROPERTIES_MAX, Selection};
 use serde::{Deserialize, Serialize};
 
 /// Counters of the work done. They can be summed over workers.
@@ -65,7 +65,7 @@ impl Counts {
 
 /// Serializes a selection as a bit mask, with one bit for each property.
 mod selection_as_number {
-    use highwater_invariants::Selection;
+    use highwater_types::Selection;
     use serde::{Deserialize, Deserializer, Serializer};
 
     #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks for it")]

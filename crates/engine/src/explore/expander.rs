@@ -10,9 +10,9 @@ use crate::explore::levels::Level;
 use crate::explore::node::{Node, Space};
 use crate::explore::reduction::Reduction;
 use crate::model::Checked;
-use crate::parallel;
 use crate::run::{NO_PANIC, careful_if_it_panics, caught};
-use highwater_invariants::{Findings, Selection};
+use highwater_base::parallel;
+use highwater_types::{Findings, Selection};
 use std::ops::Range;
 
 /// States of one level, to be rebuilt and expanded in pieces.

@@ -6,7 +6,7 @@ use crate::explore::identity::Identity;
 use crate::explore::origin::INITIAL;
 use crate::explore::reduction::Reduction;
 use crate::model::Checked;
-use highwater_invariants::{Renaming, Selection};
+use highwater_types::{Renaming, Selection};
 
 /// The reason why a model cannot be explored, if there is one.
 pub fn obstacle<M: Checked>(model: &M) -> Option<String> {

@@ -5,7 +5,7 @@ use crate::explore::collisions::Collisions;
 use crate::explore::counterexample::Counterexample;
 use crate::explore::counts::Counts;
 use crate::model::Checked;
-use highwater_invariants::Selection;
+use highwater_types::Selection;
 
 /// The extent of an exploration, which is also the reason for its end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -6,8 +6,8 @@ use crate::explore::exploration::Limits;
 use crate::explore::identity::Identity;
 use crate::explore::origin::Origin;
 use crate::explore::trouble::Result;
-use crate::files::sync_name;
 use crate::team::{Team, hear_all, who_differs};
+use highwater_base::files::sync_name;
 use std::fs::File;
 use std::io::{Read, Write};
 

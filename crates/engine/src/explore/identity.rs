@@ -2,8 +2,8 @@
 
 use crate::explore::bounds::Bounds;
 use crate::explore::origin::{INITIAL, Origin};
-use crate::files::program_digest;
 use crate::model::{Model, rules_off};
+use highwater_base::files::program_digest;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
@@ -103,7 +103,7 @@ impl Identity {
                 remove(fields, name);
             }
         }
-        crate::text::difference("identity", &own, &there)
+        highwater_base::text::difference("identity", &own, &there)
     }
 }
 

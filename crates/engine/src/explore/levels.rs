@@ -172,7 +172,7 @@ impl<'l> Walk<'l> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
 
     /// A tree with random numbers of children, and the path to each state of its last level.
     fn tree(seed: u64) -> (Vec<Level>, Vec<Vec<Choice>>) {

@@ -4,7 +4,7 @@ use crate::explore::bounds::{Bounds, Used};
 use crate::explore::fingerprint::Fingerprint;
 use crate::model::{Checked, Footprint, Identity, Outcome, Places, Words};
 use crate::run::NO_PANIC;
-use highwater_invariants::{Findings, Renaming, Selection, Sink};
+use highwater_types::{Findings, Renaming, Selection, Sink};
 
 /// How states are reached and compared. It is public, so that other engines can be compared with this one on the same
 /// states.

@@ -1,7 +1,7 @@
 //! Describes the exploration that a folder holds, so that the user need not repeat its options.
 
-use crate::files::program_digest;
 use crate::model::{BadParameter, Model, Rule, without};
+use highwater_base::files::program_digest;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::Path;

@@ -29,7 +29,7 @@ pub(super) use audit::audit;
 use crate::explore::node::{Node, Space};
 use crate::model::{Checked, Footprint, Places};
 use crate::run::NO_PANIC;
-use highwater_invariants::{PropertyId, Selection};
+use highwater_types::{PropertyId, Selection};
 
 /// Selects the operations to try in a state.
 #[derive(Clone, Debug)]

@@ -8,7 +8,7 @@ use crate::audit::{NOT_REPEATABLE, changed_by_refusal};
 use crate::explore::levels::Choice;
 use crate::explore::node::{Node, Space};
 use crate::model::{Checked, Identity};
-use crate::panics::caught;
+use highwater_base::panics::caught;
 use std::mem;
 
 /// One state in this many is compared after each refusal.

@@ -14,7 +14,7 @@ use crate::explore::node::{Node, Space};
 use crate::explore::reduction::audit;
 use crate::model::{Checked, Words};
 use crate::run::{NO_PANIC, Phase, Scenario, caught};
-use highwater_invariants::{Findings, PropertyId, Selection};
+use highwater_types::{Findings, PropertyId, Selection};
 use std::cell::RefCell;
 use std::collections::HashSet;
 

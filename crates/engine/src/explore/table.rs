@@ -15,7 +15,7 @@ mod shape;
 pub use marks::Marks;
 
 use crate::explore::fingerprint::Fingerprint;
-use crate::parallel;
+use highwater_base::parallel;
 use segment::{BATCH, Number, Place, Segment, fetch};
 use shape::Size;
 

@@ -6,7 +6,7 @@ use crate::live::found::{Found, identity_of};
 use crate::live::promise::{Lively, questions};
 use crate::live::steps::{Steps, Taken};
 use crate::model::{Model, Words};
-use crate::parallel;
+use highwater_base::parallel;
 use std::convert::Infallible;
 use std::fmt;
 

@@ -5,12 +5,12 @@ use crate::live::endless::Endless;
 use crate::live::kept::{fairness_in_words, in_json, in_words, names_of};
 use crate::live::{Fairness, Kept, Lively};
 use crate::model::Checked;
-use crate::parallel;
 use crate::run::{Failure, Phase, Scenario, caught};
 use crate::search::Source;
 use crate::search::shrink::{Judge, Shrinker, Target};
-use crate::stop;
-use highwater_invariants::{Evidence, PropertyId, Violation};
+use highwater_base::parallel;
+use highwater_base::stop;
+use highwater_types::{Evidence, PropertyId, Violation};
 use serde_json::{Value, json};
 
 /// Configuration of the sequences to draw.

@@ -9,8 +9,8 @@ use crate::live::lasso::Asked;
 use crate::live::promise::{Lively, question, speaks_of_steps};
 use crate::live::seen::{Next, Piece, Seen};
 use crate::live::steps::{Steps, panicked};
-use crate::panics::caught;
-use crate::{parallel, stop};
+use highwater_base::panics::caught;
+use highwater_base::{parallel, stop};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All reachable states of a model, and all steps between them.

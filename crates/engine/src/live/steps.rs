@@ -7,8 +7,8 @@ use crate::live::found::{Found, Way, identity_of};
 use crate::live::promise::{Lively, exceptions, questions, speaks_of_steps};
 use crate::live::seen::{Next, Piece, Seen};
 use crate::model::{Identity, Outcome, Words};
-use crate::panics::caught;
 use crate::property::Transition;
+use highwater_base::panics::caught;
 
 /// A model within bounds, under fairness conditions.
 pub(super) struct Steps<'s, M: Lively> {

@@ -65,7 +65,7 @@ pub trait StateMachine: Declared {
     /// An event, such as the arrival of a message, a client's request or a fault.
     type Operation: model::Operation;
 
-    /// The properties that must hold, fewer than [`PROPERTIES_MAX`](highwater_invariants::PROPERTIES_MAX).
+    /// The properties that must hold, fewer than [`PROPERTIES_MAX`](highwater_types::PROPERTIES_MAX).
     const PROPERTIES: &'static [Property<Self>];
 
     /// The possible initial states, in a fixed order.

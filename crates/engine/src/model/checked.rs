@@ -3,7 +3,7 @@
 use crate::explore::{Expand, Expander, Exploration};
 use crate::model::{Model, Outcome, Places, RunFacts, Words, continuation};
 use crate::panel::{Notices, Story};
-use highwater_invariants::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
+use highwater_types::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
 use std::fmt::Debug;
 
 /// A model with its checks: the interface of every engine.

@@ -1,7 +1,7 @@
 //! Configuring a model by names: for command lines and files.
 
 use crate::model::{BadParameter, Model, Parameter, Rule};
-use crate::text::expected;
+use highwater_base::text::expected;
 
 /// Checks that every parameter has a valid value.
 ///

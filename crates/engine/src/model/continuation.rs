@@ -1,9 +1,9 @@
 //! Continues a run in many ways, to see whether a violation is only delayed.
 
-use crate::dice::Dice;
 use crate::model::{Checked, Words};
-use crate::panics::caught;
-use highwater_invariants::{Findings, PropertyId};
+use highwater_base::dice::Dice;
+use highwater_base::panics::caught;
+use highwater_types::{Findings, PropertyId};
 use std::collections::{HashSet, VecDeque};
 
 /// Number of operations that the breadth-first search tries. It finds violations that need a few exact steps.

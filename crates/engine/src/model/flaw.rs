@@ -1,8 +1,8 @@
 //! Checks a model's definition once, before engines use it.
 
 use crate::model::{Checked, Parameter, Rule};
-use crate::panics::caught;
-use highwater_invariants::{Findings, PROPERTIES_MAX, PropertyId};
+use highwater_base::panics::caught;
+use highwater_types::{Findings, PROPERTIES_MAX, PropertyId};
 use std::collections::BTreeSet;
 
 /// Maximum number of branches of a protocol.

@@ -1,6 +1,6 @@
 //! Canonical encoding of a state.
 
-use highwater_invariants::{Canonical, Entry, Numbering, Sink, Stamped};
+use highwater_types::{Canonical, Entry, Numbering, Sink, Stamped};
 use std::fmt::Debug;
 use std::hash::{Hash, Hasher};
 use std::mem;

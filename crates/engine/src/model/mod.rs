@@ -63,8 +63,8 @@ pub use parameter::{BadParameter, Parameter, Scope};
 pub use rule::Rule;
 
 use crate::panel::{Legend, Panel, Story};
-use crate::panics::caught;
-use highwater_invariants::Renaming;
+use highwater_base::panics::caught;
+use highwater_types::Renaming;
 use serde_json::Value;
 use std::fmt::Debug;
 use std::hint::black_box;

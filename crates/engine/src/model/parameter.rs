@@ -1,6 +1,6 @@
 //! Parameters of a model, defined once for the command line, files, text and shrinking.
 
-use crate::text::expected;
+use highwater_base::text::expected;
 use serde_json::Value;
 use std::fmt;
 use std::ops::RangeInclusive;

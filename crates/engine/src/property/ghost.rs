@@ -3,7 +3,7 @@
 use crate::model::{Checked, Model, Outcome, Places, Words, notable_answer};
 use crate::property::monitor::Watching;
 use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
-use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
+use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
 use std::fmt;
 use std::hash::Hash;
 

@@ -30,11 +30,11 @@ pub use monitor::{Judgement, Monitor};
 
 use crate::model::{Model, Places};
 use crate::property::monitor::Watching;
-use highwater_invariants::PropertyId;
+use highwater_types::PropertyId;
 
 /// A model with properties to check.
 pub trait Properties: Model {
-    /// The properties, fewer than [`PROPERTIES_MAX`](highwater_invariants::PROPERTIES_MAX).
+    /// The properties, fewer than [`PROPERTIES_MAX`](highwater_types::PROPERTIES_MAX).
     const PROPERTIES: &'static [Property<Self>];
 
     /// Whether a property is checked by default. Others are checked only if named.

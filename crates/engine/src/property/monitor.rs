@@ -2,7 +2,7 @@
 
 use crate::model::{Model, Words};
 use crate::property::Transition;
-use highwater_invariants::Renaming;
+use highwater_types::Renaming;
 use std::fmt::Debug;
 use std::hash::Hash;
 

@@ -2,7 +2,7 @@
 
 use crate::model::{Checked, Identity, Model, Words};
 use crate::run::{Run, Scenario};
-use highwater_invariants::Selection;
+use highwater_types::Selection;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

@@ -10,8 +10,8 @@ mod remedy;
 mod room;
 mod verdict;
 
-pub use crate::panics::caught;
 pub use contract::{Breach, Promise, first_breach};
+pub use highwater_base::panics::caught;
 pub use panics::{NO_PANIC, careful_if_it_panics};
 pub(crate) use panics::{needed_for, panic_when_asked, panicked, state_in_short};
 pub use remedy::{Remedy, remedies};
@@ -19,7 +19,7 @@ pub use room::Room;
 pub use verdict::{Failure, Phase, Verdict};
 
 use crate::model::{Checked, Model, Outcome, Words};
-use highwater_invariants::{Findings, PROPERTIES_MAX, Selection};
+use highwater_types::{Findings, PROPERTIES_MAX, Selection};
 use std::fmt;
 
 /// A model, an initial state, and a sequence of operations.

@@ -1,8 +1,8 @@
 //! Treats a panic of a model as a violation.
 
 use crate::model::{Checked, Model};
-use crate::panics::caught;
-use highwater_invariants::{Evidence, PROPERTIES_MAX, PropertyId, Selection, Violation};
+use highwater_base::panics::caught;
+use highwater_types::{Evidence, PROPERTIES_MAX, PropertyId, Selection, Violation};
 
 /// A property of every model. It has the highest number, which no property of a model uses.
 pub const NO_PANIC: PropertyId = PropertyId::new(

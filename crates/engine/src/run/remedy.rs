@@ -5,10 +5,10 @@
 //! so what it finds is harm that the run has done, and not the effect of another missing rule.
 
 use crate::model::{Checked, Rule, ablated};
-use crate::panics::caught;
 use crate::run::panics::needed_for;
 use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario};
-use highwater_invariants::PropertyId;
+use highwater_base::panics::caught;
+use highwater_types::PropertyId;
 
 /// Rules that would have prevented a violation.
 #[derive(Clone, Debug)]

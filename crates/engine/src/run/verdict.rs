@@ -1,6 +1,6 @@
 //! The result of a run: violations with their positions, and the checked properties.
 
-use highwater_invariants::{PROPERTIES_MAX, PropertyId, Selection, Violation};
+use highwater_types::{PROPERTIES_MAX, PropertyId, Selection, Violation};
 
 /// A part of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -1,9 +1,9 @@
 //! Errors in files: the file, the place and the reason.
 
-use crate::input;
 use crate::scenario::json_error::{json_reason, path_in_words};
 use crate::scenario::place::Place;
-use crate::text::printable;
+use highwater_base::input;
+use highwater_base::text::printable;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 

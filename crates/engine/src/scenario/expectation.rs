@@ -1,7 +1,7 @@
 //! The expected result of a scenario.
 
 use crate::run::{Failure, Phase, Verdict};
-use highwater_invariants::PropertyId;
+use highwater_types::PropertyId;
 use serde_json::{Value, json};
 
 /// The expected result of a scenario.

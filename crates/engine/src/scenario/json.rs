@@ -1,8 +1,8 @@
 //! Strict JSON parsing: anything ambiguous or unexpected is an error.
 
-use crate::input;
 use crate::scenario::error::ScenarioError;
 use crate::scenario::place::Place;
+use highwater_base::input;
 use serde::de::{self, Deserialize, DeserializeOwned, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 use std::fmt;

@@ -1,6 +1,6 @@
 //! Rewrites errors of the JSON parser in terms of JSON instead of Rust.
 
-use crate::text::printable;
+use highwater_base::text::printable;
 use serde_json::error::Category;
 use serde_path_to_error::{Path, Segment};
 

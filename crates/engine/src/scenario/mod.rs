@@ -69,7 +69,7 @@ pub use write::parameters_json;
 
 use crate::model::{Checked, Operation, Words};
 use crate::run::{Failure, Scenario, run};
-use highwater_invariants::Selection;
+use highwater_types::Selection;
 use serde_json::Value;
 
 /// The format that this build writes. Older formats of models are read too.

@@ -1,6 +1,6 @@
 //! A place in a JSON file.
 
-use crate::text::printable;
+use highwater_base::text::printable;
 use serde_json::value::RawValue;
 use std::collections::HashMap;
 use std::fmt;

@@ -6,7 +6,7 @@ use crate::scenario::error::ScenarioError;
 use crate::scenario::json::{Unambiguous, parse_json, text_in, text_of};
 use crate::scenario::place::{Path, Place};
 use crate::scenario::{Expectation, FORMAT, Found, ScenarioFile};
-use highwater_invariants::PropertyId;
+use highwater_types::PropertyId;
 use serde_json::{Map, Value};
 use std::path;
 

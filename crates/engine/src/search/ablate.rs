@@ -4,7 +4,7 @@ use crate::model::Checked;
 use crate::run::Phase;
 use crate::search::shrink::{Case, Target};
 use crate::search::{Campaign, Candidate, Ended, Results, Shrunk, Source, Stop, shrink_all};
-use highwater_invariants::{PropertyId, Selection};
+use highwater_types::{PropertyId, Selection};
 use std::collections::BTreeMap;
 
 /// Minimum number of sequences, so that the result can have several violated properties, not only the first.

@@ -7,8 +7,8 @@ use crate::run::{
 use crate::search::groups::Groups;
 use crate::search::unseen::Course;
 use crate::search::{Answered, Tally, trial};
-use crate::stop;
-use highwater_invariants::Selection;
+use highwater_base::stop;
+use highwater_types::Selection;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::Range;

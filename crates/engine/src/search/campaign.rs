@@ -1,13 +1,13 @@
 //! Runs many batches in parallel, and merges them in order.
 
 use crate::model::Checked;
-use crate::parallel;
 use crate::search::batch::{Batch, Job, Round, Unsound};
 use crate::search::groups::Groups;
 use crate::search::together::all_rounds;
 use crate::search::{Source, Tally};
 use crate::team::{Lost, Team, share_of};
-use highwater_invariants::{PropertyId, Selection};
+use highwater_base::parallel;
+use highwater_types::{PropertyId, Selection};
 use std::ops::Range;
 
 /// Number of sequences in a batch: the unit of work of a thread. An interrupted search keeps all sequences before the

@@ -1,11 +1,11 @@
 //! Shrinks the violations of a search.
 
 use crate::model::Checked;
-use crate::parallel;
 use crate::search::Source;
 use crate::search::batch::drawn;
 use crate::search::groups::{Candidate, Groups};
 use crate::search::shrink::{Case, Shrinker, Target};
+use highwater_base::parallel;
 
 /// A shrunk candidate.
 #[derive(Clone, Debug)]

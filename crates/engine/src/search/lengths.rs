@@ -5,9 +5,9 @@
 //! model and its options, and are the same for all seeds, shards and machines.
 
 use crate::model::{Checked, Model};
-use crate::parallel;
 use crate::run::Scenario;
 use crate::search::{Batch, Job, SequenceOptions, Sequences, Source};
+use highwater_base::parallel;
 use std::collections::HashMap;
 use std::ops::{Range, RangeInclusive};
 

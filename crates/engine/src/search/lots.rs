@@ -1,6 +1,6 @@
 //! Random drawing without replacement.
 
-use crate::dice::Dice;
+use highwater_base::dice::Dice;
 
 /// Weighted items, each drawn at most once. The cost of a draw does not depend on the number of earlier draws.
 #[derive(Clone, Debug, Default)]

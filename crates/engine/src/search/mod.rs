@@ -22,13 +22,13 @@ mod trial;
 mod unseen;
 mod walk;
 
-pub use crate::dice::Dice;
 pub use ablate::{Ablation, ablate, ablate_telling};
 pub use answered::Answered;
 pub use batch::{Batch, Flaw, Job, Source, Unsound};
 pub use campaign::{Campaign, Ended, Results, Stop, next_stop};
 pub use findings::{Shrunk, shrink_all};
 pub use groups::{CANDIDATES_MAX, Candidate, Group, Groups};
+pub use highwater_base::dice::Dice;
 pub use sequences::{Profile, SequenceOptions, Sequences};
 pub use tally::{Answers, Tally};
 pub use unseen::{CONFIDENCE, Seen, Unseen, three_steps, violating_below};

@@ -7,11 +7,11 @@
 //! operations has a chance of at least 1 in *n k^(d-1)* (PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, "A
 //! randomized scheduler with probabilistic guarantees of finding bugs", ASPLOS 2010).
 
-use crate::dice::Dice;
 use crate::model::Operation;
 use crate::search::known::Known;
 use crate::search::lots::Lots;
 use crate::search::queue::{Queue, ones};
+use highwater_base::dice::Dice;
 use std::mem;
 
 /// Maximum weight. Greater weights are reduced to this.

@@ -178,7 +178,7 @@ pub(super) fn ones(words: &[u64]) -> impl Iterator<Item = usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
 
     #[test]
     fn similar_times_share_a_bucket_and_longer_ones_have_a_higher_one() {

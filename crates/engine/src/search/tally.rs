@@ -5,7 +5,7 @@ use crate::run::Verdict;
 use crate::search::answered::Answered;
 use crate::search::unseen::Seen;
 use highwater_base::order::Order as _;
-use highwater_invariants::PROPERTIES_MAX;
+use highwater_types::PROPERTIES_MAX;
 
 /// Counts over many sequences.
 #[derive(Clone, PartialEq, Eq, Debug)]

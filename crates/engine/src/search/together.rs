@@ -9,9 +9,9 @@ use crate::search::shrink::Target;
 use crate::search::tally::{Answers, Tally};
 use crate::search::unseen::Seen;
 use crate::team::{Lost, Team, hear_all};
-use crate::text::lasting;
 use highwater_base::order;
-use highwater_invariants::PropertyId;
+use highwater_base::text::lasting;
+use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};
 
 /// A round in serialized form, with names instead of process-local data.

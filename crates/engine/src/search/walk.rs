@@ -1,11 +1,11 @@
 //! Random walks: sequences of operations that are enabled when they are drawn.
 
-use crate::dice::Dice;
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
 use crate::run::{Scenario, caught};
 use crate::search::known::Known;
 use crate::search::priorities::Priorities;
 use crate::search::{Batch, Job, Source};
+use highwater_base::dice::Dice;
 use std::mem;
 use std::ops::{Range, RangeInclusive};
 use std::sync::{Mutex, PoisonError};

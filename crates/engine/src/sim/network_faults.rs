@@ -4,7 +4,7 @@
 use crate::sim::scheduler::Due;
 use crate::sim::trace::{DropReason, KernelEvent, KernelTrace};
 use crate::sim::{Message, Network};
-use highwater_invariants::{NodeId, NodeSet};
+use highwater_types::{NodeId, NodeSet};
 
 /// A fault of one message, or of one direction of a link. A message is identified by its index in the order of arrival,
 /// from 0.

@@ -1,6 +1,6 @@
 //! Decides whether a simulated system has become idle for good.
 
-use highwater_invariants::Settled;
+use highwater_types::Settled;
 
 /// Observes a system without new operations, before each tick. It must become idle within a bound.
 ///

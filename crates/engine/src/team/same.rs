@@ -1,8 +1,8 @@
 //! Checks that all workers have the same task, because each must reach the same decisions.
 
-use crate::files::program_digest;
 use crate::team::{Lost, Team, hear_all};
-use crate::text::difference;
+use highwater_base::files::program_digest;
+use highwater_base::text::difference;
 use serde_json::Value;
 
 /// The error if another worker has a different task.

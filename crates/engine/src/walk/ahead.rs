@@ -6,7 +6,7 @@ use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
 use crate::walk::goal::hear;
 use crate::walk::{Goal, arrived, offering_all, statements};
-use highwater_invariants::{PropertyId, Selection};
+use highwater_types::{PropertyId, Selection};
 use serde::Serialize;
 use std::collections::HashSet;
 

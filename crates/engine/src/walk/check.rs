@@ -3,7 +3,7 @@
 use crate::model::Checked;
 use crate::run::{NO_PANIC, Scenario};
 use crate::walk::arrived;
-use highwater_invariants::{PropertyId, Selection};
+use highwater_types::{PropertyId, Selection};
 use serde::Serialize;
 
 /// Status of one property after the operations of a scenario.

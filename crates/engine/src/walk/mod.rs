@@ -16,7 +16,7 @@ use crate::model::Checked;
 use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
 use crate::scenario::ScenarioFile;
-use highwater_invariants::Selection;
+use highwater_types::Selection;
 
 /// Keeps the first `keep` operations of a scenario, and appends one offered operation for each index in `take`. The
 /// expected result is kept only if nothing changes.

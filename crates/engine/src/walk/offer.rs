@@ -3,7 +3,7 @@
 use crate::model::{Checked, Operation, Outcome};
 use crate::run::{Scenario, caught};
 use crate::walk::{arrived, offering_all};
-use highwater_invariants::Selection;
+use highwater_types::Selection;
 use serde::Serialize;
 
 /// An offered operation and its effect.

@@ -1,14 +1,14 @@
 //! Runs experiments on protocols, and reports the runs, the observations, and their frequency in generated runs.
 
-use crate::cluster::read_level;
 use crate::family::drawn::{LEVELS, Trouble};
 use crate::family::experiments::{EXPERIMENTS, Trial};
 use crate::family::odds::Odds;
 use crate::family::protocol::Protocol;
 use crate::family::report::Report;
 use crate::family::watched::{BACK_TICKS_MAX, Contender};
-use crate::lab::{interrupt, width};
-use crate::text::table;
+use highwater_base::text::table;
+use highwater_cli::lab::{interrupt, width};
+use highwater_sim::read_level;
 use serde_json::{Map, Value, json};
 use std::ops::RangeInclusive;
 

@@ -4,9 +4,9 @@ use crate::family::PROTOCOLS;
 use crate::family::asked::ask;
 use crate::family::compare::compare;
 use crate::family::experiments::EXPERIMENTS;
-use crate::lab::{Command, Exit, Failed, Lab, interrupt, print, print_json, thread_pool};
-use crate::text::expected;
 use clap::Args;
+use highwater_base::text::expected;
+use highwater_cli::lab::{Command, Exit, Failed, Lab, interrupt, print, print_json, thread_pool};
 use std::path::PathBuf;
 
 /// Compare replication protocols by experiments

@@ -7,8 +7,8 @@ use crate::family::odds::{Odds, run_of};
 use crate::family::protocol::{Protocol, Setup};
 use crate::family::report::Report;
 use crate::family::watched::{Contender, Seen};
-use crate::lab::interrupt;
-use crate::text::table;
+use highwater_base::text::table;
+use highwater_cli::lab::interrupt;
 use serde_json::{Map, json};
 
 /// A guarantee that a protocol may break.

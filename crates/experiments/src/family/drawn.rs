@@ -1,6 +1,6 @@
 //! Random client requests and faults that every protocol understands.
 
-use crate::dice::Dice;
+use highwater_base::dice::Dice;
 use highwater_invariants::ReadLevel;
 
 /// A kind of fault.

@@ -2,12 +2,12 @@
 
 use crate::family::protocol::Variant;
 use crate::family::running::Running;
-use crate::model::{Identity, Model, Outcome, Words};
-use crate::panel::{Legend, LogEntry, Look, Looks, Panel, Story};
-use crate::picture::Picture;
-use crate::property::{Properties, Property};
-use crate::run::Scenario;
-use crate::scenario::ScenarioFile;
+use highwater_engine::model::{Identity, Model, Outcome, Words};
+use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Panel, Story};
+use highwater_engine::property::{Properties, Property};
+use highwater_engine::run::Scenario;
+use highwater_engine::scenario::ScenarioFile;
+use highwater_render::Picture;
 use serde_json::{Value, json};
 
 /// A model of a cluster with the operations and answers of golden runs.

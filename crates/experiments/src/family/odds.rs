@@ -1,11 +1,11 @@
 //! Frequencies of outcomes in many generated runs.
 
-use crate::cluster::read_level;
-use crate::dice::Dice;
 use crate::family::drawn::{Ask, LEVELS, Trouble, draw};
 use crate::family::protocol::Setup;
 use crate::family::watched::{Contender, Seen};
+use highwater_base::dice::Dice;
 use highwater_base::order::Order as _;
+use highwater_sim::read_level;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 

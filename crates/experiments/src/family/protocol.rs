@@ -1,13 +1,13 @@
 //! The protocols of the family, with their names for common concepts.
 
-use crate::async_primary::{AsyncPrimaryState, GoldenAsyncPrimary};
-use crate::cluster::{Cluster, Group, GroupCluster, Trace, Variant as Rulebook};
 use crate::family::running::{Running, start};
-use crate::isr::{self, GoldenGroup, GroupBuilder};
-use crate::raft::{GoldenRaft, RaftGroup};
-use crate::sim::Untraced;
-use crate::wal::{GoldenWal, WalGroup};
+use highwater_async_primary::{AsyncPrimaryState, GoldenAsyncPrimary};
+use highwater_engine::sim::Untraced;
 use highwater_invariants::AckLevel;
+use highwater_isr::{self as isr, GoldenGroup, GroupBuilder};
+use highwater_raft::{GoldenRaft, RaftGroup};
+use highwater_sim::{Cluster, Group, GroupCluster, Trace, Variant as Rulebook};
+use highwater_wal::{GoldenWal, WalGroup};
 use serde_json::{Value, json};
 use std::fmt;
 

@@ -1,7 +1,7 @@
 //! Results of experiments, as text, JSON and pages.
 
-use crate::lab::{Failed, Pages};
-use crate::picture::Picture;
+use highwater_cli::lab::{Failed, Pages};
+use highwater_render::Picture;
 use serde_json::Value;
 use std::path::Path;
 
@@ -27,7 +27,7 @@ impl Report {
         for (name, picture) in &self.pictures {
             pages.add(folder.join(name), &picture.html())?;
         }
-        let index = crate::picture::document(&self.title, &self.body);
+        let index = highwater_render::document(&self.title, &self.body);
         pages.add(folder.join("index.html"), &index)?;
         Ok(pages)
     }

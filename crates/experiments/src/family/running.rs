@@ -1,6 +1,6 @@
 //! A cluster of any protocol that takes the operations of golden runs.
 
-use crate::conform::{self, Golden, Reference};
+use highwater_golden::{self as conform, Golden, Reference};
 use serde_json::{Value, json};
 use std::fmt::Debug;
 

@@ -1,11 +1,11 @@
 //! The cluster of an experiment, and its requests so far.
 
-use crate::cluster::ack_level;
 use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup};
 use crate::family::running::Running;
-use crate::picture::Picture;
 use highwater_invariants::AckLevel;
+use highwater_render::Picture;
+use highwater_sim::ack_level;
 use serde_json::{Value, json};
 
 /// A cluster under experiment.

@@ -1,11 +1,11 @@
 //! A generated run of any protocol, with the observations of its clients.
 
-use crate::cluster::{Cluster, Fault, ack_level, read_level};
 use crate::family::drawn::{Ask, KEYS, LEVELS, Trouble};
 use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup, Variant};
-use crate::picture::Picture;
 use highwater_base::order::Order as _;
+use highwater_render::Picture;
+use highwater_sim::{Cluster, Fault, ack_level, read_level};
 use serde_json::{Value, json};
 
 /// Time limit for recovery after the last fault, in ticks.

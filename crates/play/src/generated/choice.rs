@@ -2,11 +2,11 @@
 //!
 //! A situation is the set of faults in effect, not the state of the system.
 
-use crate::plan::{Action, Plan};
-use crate::play::downtime::{Downtime, node_of};
-use crate::play::generated::Hunt;
-use crate::play::generated::fitted::{Fitted, Fitter};
-use crate::run::Scenario;
+use crate::downtime::{Downtime, node_of};
+use crate::generated::Hunt;
+use crate::generated::fitted::{Fitted, Fitter};
+use highwater_engine::run::Scenario;
+use highwater_registry::plan::{Action, Plan};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
@@ -120,7 +120,7 @@ fn worlds(plan: &Plan) -> BTreeSet<Vec<String>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::Stage;
+    use highwater_registry::plan::Stage;
     use serde_json::json;
 
     fn with(actions: &[serde_json::Value]) -> BTreeSet<Vec<String>> {

@@ -1,12 +1,12 @@
 //! Adapts generated scenarios to a driver: impossible steps are removed or simplified before the run.
 
-use crate::any::AnyModel;
-use crate::guest::Guest;
-use crate::model::{Model, Operation, Outcome};
-use crate::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
-use crate::play::downtime::{Downtime, change_out_of_service};
-use crate::play::system::lacked_step;
-use crate::run::{Scenario, caught};
+use crate::downtime::{Downtime, change_out_of_service};
+use crate::system::lacked_step;
+use highwater_dynamic::AnyModel;
+use highwater_engine::model::{Model, Operation, Outcome};
+use highwater_engine::run::{Scenario, caught};
+use highwater_registry::Guest;
+use highwater_registry::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
 

@@ -12,19 +12,19 @@ mod tally;
 
 pub use tally::{Difference, Tally};
 
-use crate::any::AnyModel;
-use crate::guest::Guest;
-use crate::model::Model;
-use crate::plan::Action;
-use crate::play::downtime::Downtime;
-use crate::play::driver::Trouble;
-use crate::play::report::{Played, Verdict};
-use crate::run::Scenario;
-use crate::scenario::ScenarioFile;
-use crate::search::Source;
+use crate::downtime::Downtime;
+use crate::driver::Trouble;
+use crate::report::{Played, Verdict};
 use choice::Choice;
 use fitted::{Fitted, Fitter};
-use highwater_validation::history::Account;
+use highwater_dynamic::AnyModel;
+use highwater_engine::model::Model;
+use highwater_engine::run::Scenario;
+use highwater_engine::scenario::ScenarioFile;
+use highwater_engine::search::Source;
+use highwater_registry::Guest;
+use highwater_registry::plan::Action;
+use highwater_validate::history::Account;
 use player::{Player, Stage};
 use std::collections::BTreeSet;
 use std::fs;
@@ -212,7 +212,8 @@ impl Hunt<'_> {
     }
 
     /// As [`again`](Self::again), with other steps in place of kills, and with the numbers that the report has in words.
-    pub(crate) fn again_with(
+    #[doc(hidden)]
+    pub fn again_with(
         &self,
         scenario: &Scenario<AnyModel>,
         downtime: Downtime,

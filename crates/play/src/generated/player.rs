@@ -1,17 +1,17 @@
 //! Provides a system for each run: a new one, or the same one if its driver can start again with empty logs.
 
-use crate::plan::{Plan, answers};
-use crate::play::course::{Request, Run, conduct};
-use crate::play::driver::{Driver, Trouble};
-use crate::play::generated::Hunt;
-use crate::play::generated::fitted::Fitted;
-use crate::play::judge::judge;
-use crate::play::logs::Logs;
-use crate::play::manner::Manner;
-use crate::play::report::{Played, Verdict};
-use crate::run::Scenario;
+use crate::course::{Request, Run, conduct};
+use crate::driver::{Driver, Trouble};
+use crate::generated::Hunt;
+use crate::generated::fitted::Fitted;
+use crate::judge::judge;
+use crate::logs::Logs;
+use crate::manner::Manner;
+use crate::report::{Played, Verdict};
 use highwater_base::order::Order as _;
-use highwater_validation::history::Account;
+use highwater_engine::run::Scenario;
+use highwater_registry::plan::{Plan, answers};
+use highwater_validate::history::Account;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::BTreeSet;

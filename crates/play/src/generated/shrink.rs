@@ -3,15 +3,15 @@
 //! A run takes seconds, and can differ each time. So only few candidates are tried, the largest removals first. If the
 //! first scenario does not always fail, each candidate is played more than once.
 
-use crate::any::AnyModel;
-use crate::model::{Checked, Model};
-use crate::play::driver::Trouble;
-use crate::play::generated::fitted::{Fitted, Fitter};
-use crate::play::generated::player::Player;
-use crate::play::generated::{Found, Hunt};
-use crate::play::report::{Played, Verdict};
-use crate::run::{Scenario, run};
-use crate::search::shrink::{Shrinker, Target};
+use crate::driver::Trouble;
+use crate::generated::fitted::{Fitted, Fitter};
+use crate::generated::player::Player;
+use crate::generated::{Found, Hunt};
+use crate::report::{Played, Verdict};
+use highwater_dynamic::AnyModel;
+use highwater_engine::model::{Checked, Model};
+use highwater_engine::run::{Scenario, run};
+use highwater_engine::search::shrink::{Shrinker, Target};
 use std::collections::BTreeSet;
 use std::time::Instant;
 

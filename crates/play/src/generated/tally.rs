@@ -1,10 +1,10 @@
 //! Statistics of generated runs, and situations that never occurred.
 
-use crate::plan::Action;
-use crate::play::generated::player::Done;
-use crate::play::report::{Course, Played, Verdict};
-use crate::text::{counted, printable};
-use highwater_validation::history::Account;
+use crate::generated::player::Done;
+use crate::report::{Course, Played, Verdict};
+use highwater_base::text::{counted, printable};
+use highwater_registry::plan::Action;
+use highwater_validate::history::Account;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 

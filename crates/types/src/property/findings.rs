@@ -1,7 +1,7 @@
 //! Results of checks.
 
+use crate::Evidence;
 use crate::property::{PROPERTIES_MAX, PropertyId, Selection};
-use crate::vocabulary::Evidence;
 
 /// A violated property, and what shows the violation.
 #[derive(Clone, Debug, PartialEq)]

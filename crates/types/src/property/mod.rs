@@ -1,7 +1,8 @@
-//! Properties of any model: names, selections and results. This module is independent of replicated partitions.
+//! Properties of any model: names, selections and results.
 
 mod findings;
 mod id;
+mod known;
 mod selection;
 
 pub use findings::{Findings, Violation};

@@ -3,8 +3,8 @@
 use crate::history::operation::Operation;
 use crate::history::report::{KeyReport, Report, shortened};
 use crate::history::verdict::Verdict;
-use crate::page::{document, escaped};
 use highwater_base::order::Order as _;
+use highwater_base::page::{document, escaped};
 use serde_json::Value;
 
 /// Width of the chart in pixels for few events, height of a row, and the left margin.

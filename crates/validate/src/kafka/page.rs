@@ -2,7 +2,7 @@
 
 use crate::kafka::metadata::{Life, in_words};
 use crate::kafka::report::{PartitionReport, Report};
-use crate::page::{document, escaped};
+use highwater_base::page::{document, escaped};
 
 impl Report {
     /// A page with every partition that has a finding or a history.

@@ -1,7 +1,7 @@
 //! Compares the lines of a model with those of a trace.
 
-use crate::model::Words;
 use crate::trace::line::Line;
+use highwater_engine::model::Words;
 use std::collections::HashMap;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;

@@ -1,9 +1,9 @@
 //! Records a model that reports no events: every change in its picture becomes a line.
 
-use crate::model::{Checked, Outcome};
-use crate::panel::{Actor, LogEntry, Look, Looks, Panel};
 use crate::trace::line::{Header, Line};
 use crate::trace::traced::Scribe;
+use highwater_engine::model::{Checked, Outcome};
+use highwater_engine::panel::{Actor, LogEntry, Look, Looks, Panel};
 
 /// Records the changes in a model's pictures.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,9 +1,9 @@
 //! The result of matching a trace with a model, and its limits.
 
-use crate::any::AnyModel;
-use crate::model::Checked;
-use crate::run::{Scenario, run};
-use crate::scenario::ScenarioFile;
+use highwater_dynamic::AnyModel;
+use highwater_engine::model::Checked;
+use highwater_engine::run::{Scenario, run};
+use highwater_engine::scenario::ScenarioFile;
 use highwater_invariants::Selection;
 
 /// The result of matching a trace with a model.

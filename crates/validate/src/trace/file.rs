@@ -1,11 +1,11 @@
 //! Reads and writes trace files.
 
-use crate::run::Scenario;
 use crate::trace::line::{Header, Line};
 use crate::trace::mirror::Mirror;
 use crate::trace::model::TraceModel;
 use crate::trace::names::Called;
 use crate::trace::text::{self, Objects};
+use highwater_engine::run::Scenario;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -38,9 +38,9 @@ impl Trace {
     /// # Errors
     /// If the file is not a trace. The error has the line and the reason.
     pub fn read(file: &Path) -> Result<Self, TraceError> {
-        let name = crate::input::name(file);
+        let name = highwater_base::input::name(file);
         let error = |(line, reason)| TraceError { file: name.to_owned(), line, reason };
-        let text = crate::input::read(file).map_err(|why| error((1, why.to_string())))?;
+        let text = highwater_base::input::read(file).map_err(|why| error((1, why.to_string())))?;
         let mut objects = Objects::of(&text);
         let first = objects.next().ok_or_else(|| error((1, "it is empty".into())))?;
         let (number, fields) = first.map_err(error)?;

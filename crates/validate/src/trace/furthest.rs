@@ -1,9 +1,9 @@
 //! Records the furthest point that a model reaches in a trace, and the steps that it allows there.
 
-use crate::model::{Checked, Model};
 use crate::trace::ending::Ending;
 use crate::trace::position::Position;
 use crate::trace::requirements::Requirements;
+use highwater_engine::model::{Checked, Model};
 use std::collections::BTreeSet;
 
 /// Number of allowed steps to name.
@@ -45,7 +45,7 @@ impl<M: Checked> Furthest<M> {
 
 /// A state on a few lines, drawn like a picture.
 fn in_words<M: Model>(model: &M, state: &M::State) -> String {
-    let mut panel = crate::panel::Panel::default();
+    let mut panel = highwater_engine::panel::Panel::default();
     model.draw(state, &mut panel);
     let actors = panel.actors.iter().map(|actor| {
         let entries = actor.log.entries().iter();

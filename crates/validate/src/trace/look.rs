@@ -5,11 +5,6 @@
 //! offer are tried before unusual ones. Often a step explains the next line, but contradicts the trace at another node.
 //! Then operations that keep the other node out of the step, such as the loss of a message, get priority.
 
-use crate::explore::{Bounds, Used};
-use crate::memory;
-use crate::model::{Checked, Model, Words};
-use crate::panel::Panel;
-use crate::run::Scenario;
 use crate::trace::ending::{Ending, Fit, FitLimits, Found};
 use crate::trace::file::Trace;
 use crate::trace::furthest::Furthest;
@@ -19,6 +14,11 @@ use crate::trace::position::{Miss, Position};
 use crate::trace::queue::{Queue, Reached};
 use crate::trace::requirements::{Named, Requirements};
 use crate::trace::traced::Scribe;
+use highwater_base::memory;
+use highwater_engine::explore::{Bounds, Used};
+use highwater_engine::model::{Checked, Model, Words};
+use highwater_engine::panel::Panel;
+use highwater_engine::run::Scenario;
 use std::collections::HashSet;
 use std::hash::Hash;
 use std::marker::PhantomData;

@@ -1,6 +1,5 @@
 //! The state of a partition, reconstructed from a trace.
 
-use crate::cluster::read_level_named;
 use crate::trace::line::{Header, Line};
 use crate::trace::names::Called;
 use arrayvec::ArrayVec;
@@ -8,6 +7,7 @@ use highwater_invariants::{
     AckLevel, Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, Table,
     View, WriteId,
 };
+use highwater_sim::read_level_named;
 use std::collections::BTreeMap;
 
 /// The state of a partition after some lines of its trace.

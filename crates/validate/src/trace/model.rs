@@ -1,11 +1,11 @@
 //! A trace as a model: each line is an operation, so the usual checks apply.
 
-use crate::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
-use crate::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use crate::trace::line::{Header, Line};
 use crate::trace::mirror::{Mirror, Misfit};
 use crate::trace::misfit;
 use crate::trace::names::Called;
+use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
+use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_invariants::{
     Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, InvariantId, Names, NodeSet,
     Observer, PropertyId, SPECIFIED, Selection, View, Watch,

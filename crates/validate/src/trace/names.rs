@@ -1,10 +1,10 @@
 //! Maps the names in a trace to ids.
 
-use crate::cluster::{Bytes, Interner, InternerFull};
 use crate::trace::line::{Header, Line};
 use highwater_invariants::{
     Entry, KeyId, MAX_NODE_IDS, Names, NodeId, NodeSet, Offset, ValueId, WriteId,
 };
+use highwater_sim::{Bytes, Interner, InternerFull};
 use std::collections::HashMap;
 
 /// Names of nodes, keys and values.

@@ -1,8 +1,8 @@
 //! Selects the next state to visit.
 
-use crate::model::Model;
 use crate::trace::comparable::Pairs;
 use crate::trace::position::Position;
+use highwater_engine::model::Model;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 

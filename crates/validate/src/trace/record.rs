@@ -1,10 +1,10 @@
 //! Records runs as traces.
 
-use crate::model::{Checked, rules_off};
-use crate::run::Scenario;
-use crate::scenario::parameters_json;
 use crate::trace::line::{Header, Line};
 use crate::trace::traced::Scribe;
+use highwater_engine::model::{Checked, rules_off};
+use highwater_engine::run::Scenario;
+use highwater_engine::scenario::parameters_json;
 use highwater_invariants::Selection;
 
 /// The trace of a run. Its header names the properties in `selection`.

@@ -1,10 +1,10 @@
 //! Records a run of a model as a trace.
 
-use crate::cluster::{ack_level, read_level};
 use crate::trace::line::{Header, Line};
 use highwater_invariants::{
     Belief, Entry, Event, LeaderEpoch, Names, NodeId, NodeSet, Observer, Offset, Settled, View,
 };
+use highwater_sim::{ack_level, read_level};
 
 /// Observes a model, and writes lines for its events and changes.
 pub struct Recorder<'n> {

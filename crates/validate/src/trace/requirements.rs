@@ -1,12 +1,12 @@
 //! The requirements of a trace for a run of a model.
 
-use crate::model::Checked;
 use crate::trace::apart::Lanes;
 use crate::trace::comparable::{ComparableLine, Pairs};
 use crate::trace::file::Trace;
 use crate::trace::line::Line;
 use crate::trace::position::{Miss, Position};
 use crate::trace::traced::Scribe;
+use highwater_engine::model::Checked;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -1,8 +1,8 @@
 //! Converts the steps of a model to trace lines, from its events or from its pictures.
 
-use crate::model::{Checked, Outcome};
 use crate::trace::line::{Header, Line};
 use crate::trace::recorder::Recorder;
+use highwater_engine::model::{Checked, Outcome};
 use highwater_invariants::{KeyId, Names, NodeId, Observer, ValueId, View};
 
 /// A model whose states can be viewed as a replicated partition, through [`View`].

@@ -1,6 +1,6 @@
 //! Writes histories to files, and checks them.
 
-use highwater_validation::history::{Answer, HistoryError, Model, Question, ask};
+use highwater_validate::history::{Answer, HistoryError, Model, Question, ask};
 use tempfile::NamedTempFile;
 
 pub fn file(content: impl AsRef<[u8]>) -> NamedTempFile {

@@ -1,7 +1,7 @@
 //! A history is clean only if its writes were read again.
 
 use crate::checked::{decide, file, operation, verdict};
-use highwater_validation::history::{Model, Question, account_objects};
+use highwater_validate::history::{Model, Question, account_objects};
 
 #[test]
 fn a_history_without_answers_is_undecided() {

@@ -1,7 +1,7 @@
 //! Independent keys, in pairs and in tags.
 
 use crate::checked::{answer, operation, refused, register, verdict};
-use highwater_validation::history::{Keys, Model, Question};
+use highwater_validate::history::{Keys, Model, Question};
 
 const TWO_KEYS: &str = "\
 {:type :invoke, :f :write, :value [0 1], :process 0, :time 10, :index 0}

@@ -1,7 +1,7 @@
 //! Histories of producers and consumers. Each error in a log must be found, and reported once.
 
 use crate::checked::file;
-use highwater_validation::history::{AccountedLogs, account_logs};
+use highwater_validate::history::{AccountedLogs, account_logs};
 
 fn logs(history: &str) -> AccountedLogs {
     ask(history).unwrap()

@@ -1,7 +1,7 @@
 //! Registers, lists, queues, sets and counters: verdicts and their explanations.
 
 use crate::checked::{answer, decide, operation, register, verdict};
-use highwater_validation::history::{Model, Question, value};
+use highwater_validate::history::{Model, Question, value};
 
 #[test]
 fn the_read_is_named_and_not_the_write_that_it_missed() {

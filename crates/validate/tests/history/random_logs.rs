@@ -3,7 +3,7 @@
 use crate::brute_force::Outcome;
 use crate::checked::file;
 use highwater_base::dice::{Dice, seeds};
-use highwater_validation::history::{AccountedLogs, Wrong, account_logs};
+use highwater_validate::history::{AccountedLogs, Wrong, account_logs};
 use serde_json::{Value, json};
 
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -4,7 +4,7 @@ use crate::brute_force::{Call, Outcome, assert_both_occur, final_span, has_order
 use crate::checked::file;
 use Model::{Append, CasRegister, Counter, Kv, Queue, Register, Set, StrictCasRegister};
 use highwater_base::dice::{Dice, seeds};
-use highwater_validation::history::{Model, Question, account_objects};
+use highwater_validate::history::{Model, Question, account_objects};
 use serde_json::{Value, json};
 
 /// Two objects.

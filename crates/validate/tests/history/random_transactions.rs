@@ -3,7 +3,7 @@
 use crate::brute_force::{Call, Outcome, assert_both_occur, final_span, has_order, span, written};
 use crate::checked::file;
 use highwater_base::dice::{Dice, seeds};
-use highwater_validation::history::{Isolation, account_transactions};
+use highwater_validate::history::{Isolation, account_transactions};
 use serde_json::{Value, json};
 
 type Lists = [Vec<Value>; 3];

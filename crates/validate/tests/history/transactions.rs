@@ -1,7 +1,7 @@
 //! Transactions of appends and reads. Each anomaly must be found and named, and violate the levels that forbid it.
 
 use crate::checked::file;
-use highwater_validation::history::{Isolated, Isolation, account_transactions, ask_transactions};
+use highwater_validate::history::{Isolated, Isolation, account_transactions, ask_transactions};
 
 fn ask(history: &str, level: Isolation) -> Result<Isolated, String> {
     ask_transactions(file(history).path(), level, &|| true)

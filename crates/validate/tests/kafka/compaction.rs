@@ -3,7 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, batch, keyed, record};
-use highwater_validation::kafka::Kind;
+use highwater_validate::kafka::Kind;
 
 /// Two replicas of `orders-0` with these logs, all committed.
 fn two(first: &[Vec<u8>], second: &[Vec<u8>]) -> Cluster {

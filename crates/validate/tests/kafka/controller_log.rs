@@ -3,7 +3,7 @@
 use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Change, Partition, TOPIC, register};
 use crate::records::batch;
-use highwater_validation::kafka::{Kind, RECORD_TYPES};
+use highwater_validate::kafka::{Kind, RECORD_TYPES};
 use std::path::Path;
 
 /// The findings for a controller's log with these records. The brokers' logs have batches of epoch 2.

@@ -4,7 +4,7 @@ use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, batch, record};
 use highwater_base::dice::{Dice, seeds};
-use highwater_validation::kafka::Kind;
+use highwater_validate::kafka::Kind;
 
 /// A segment: its first offset and its batches.
 type Segment = (i64, Vec<Vec<u8>>);

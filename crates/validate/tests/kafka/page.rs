@@ -1,6 +1,6 @@
 //! `docs/real-clusters.md` must explain every finding, and list for every record type whether it is read.
 
-use highwater_validation::kafka::{Kind, RECORD_TYPES};
+use highwater_validate::kafka::{Kind, RECORD_TYPES};
 
 const PAGE: &str = include_str!("../../../../docs/real-clusters.md");
 

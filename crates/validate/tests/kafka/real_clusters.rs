@@ -3,7 +3,7 @@
 
 use crate::cluster::{found, report};
 use flate2::read::GzDecoder;
-use highwater_validation::kafka::{Filter, Folder, Kind, Report, validate};
+use highwater_validate::kafka::{Filter, Folder, Kind, Report, validate};
 use std::fs;
 use std::io::Read;
 use std::path::Path;

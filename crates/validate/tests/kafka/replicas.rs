@@ -2,7 +2,7 @@
 
 use crate::cluster::{Cluster, log};
 use crate::records::batch;
-use highwater_validation::kafka::{Folder, Kind};
+use highwater_validate::kafka::{Folder, Kind};
 use std::path::Path;
 
 #[test]

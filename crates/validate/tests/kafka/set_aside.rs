@@ -1,7 +1,7 @@
 //! Files and folders that brokers have renamed.
 
 use crate::cluster::{Cluster, log};
-use highwater_validation::kafka::Kind;
+use highwater_validate::kafka::Kind;
 
 const ID: &str = "abababababababababababababababab";
 

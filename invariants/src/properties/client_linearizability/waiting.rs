@@ -19,7 +19,7 @@
 //!
 //! Each event updates the bits so that these numbers stay right.
 
-use crate::canonical::{Canonical, Sink};
+use highwater_types::canonical::{Canonical, Sink};
 use crate::vocabulary::{KeyId, ValueId, WriteId};
 
 /// The waiting writes, in the order of submission.
@@ -28,7 +28,7 @@ pub(super) struct WaitingWrites {
     writes: Vec<WaitingWrite>,
 }
 
-crate::clone_in_place!(WaitingWrites: copied { writes } cloned {});
+highwater_types::clone_in_place!(WaitingWrites: copied { writes } cloned {});
 
 /// A write without an answer.
 #[derive(Clone, Copy, Debug)]

@@ -16,7 +16,7 @@
 
 pub mod mutate;
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// First byte of every input. Increment it whenever the meaning of any byte changes.
 pub const FUZZ_INPUT_VERSION: u8 = 1;

@@ -1,9 +1,9 @@
 //! Mutates the operations of inputs instead of their bytes.
 
 use super::{FUZZ_INPUT_VERSION, HEADER, OPERATIONS_MAX, RECORD, encode, header, scenario};
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
-type Input = crate::fuzz::Records<{ HEADER - 5 }>;
+type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
 
 /// A mutant of `bytes` with at most `max_size` bytes and these `rules`. Invalid bytes are first replaced by an input
 /// without operations.

@@ -4,7 +4,7 @@
 //! wrong, and is sometimes ignored, because refusals must be tested too.
 
 use super::Weights;
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// One in this many nodes is drawn regardless of its estimated state.
 const BLIND_ONE_IN: u32 = 12;

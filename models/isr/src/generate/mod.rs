@@ -5,7 +5,7 @@
 
 mod guess;
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 use std::ops::RangeInclusive;
 
 /// A mix of operations for a purpose.

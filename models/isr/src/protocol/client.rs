@@ -1,10 +1,10 @@
 //! Client reads and writes (PROTOCOL.md section 5).
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 impl Partition {
     /// Submits a write, and ticks until it is answered.
-    pub(super) fn write(
+    pub(crate) fn write(
         &mut self,
         key: KeyId,
         value: ValueId,
@@ -27,7 +27,7 @@ impl Partition {
     }
 
     /// Submits a write. If it is not answered at once, a later tick answers it.
-    pub(super) fn submit(
+    pub(crate) fn submit(
         &mut self,
         key: KeyId,
         value: ValueId,
@@ -83,7 +83,7 @@ impl Partition {
     }
 
     /// Reads a key at a consistency level. Reads never refresh.
-    pub(super) fn read(
+    pub(crate) fn read(
         &mut self,
         key: KeyId,
         level: ReadLevel,
@@ -109,7 +109,7 @@ impl Partition {
     }
 
     /// Reads at `node`, which must be the leader and have a valid lease.
-    pub(super) fn lease_read(
+    pub(crate) fn lease_read(
         &mut self,
         node: NodeId,
         key: KeyId,

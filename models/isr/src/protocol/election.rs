@@ -1,10 +1,10 @@
 //! The controller elects a leader (PROTOCOL.md section 7).
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 impl Partition {
     /// Refuses to elect `node` unless it is a live follower in the ISR.
-    pub(super) fn require_candidate(&self, node: NodeId) -> Granted<()> {
+    pub(crate) fn require_candidate(&self, node: NodeId) -> Granted<()> {
         self.require_up(node)?;
         if self.has(Guard::ElectFromIsr) && !self.isr().contains(node) {
             return Err(IsrError::NotInIsr(node));
@@ -15,7 +15,7 @@ impl Partition {
     /// Replaces a leader that lost entries in a crash and restarted. Candidates are live nodes that have all committed
     /// entries, ISR members first. Without a candidate, every copy of a committed entry may be lost, and the partition
     /// refuses to serve.
-    pub(super) fn replace_fenced_leader(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn replace_fenced_leader(&mut self, out: &mut impl Recorder) {
         if let Some(node) = self.fit_to_replace_fenced_leader() {
             self.reach(Branch::LeaderReplaced);
             // Cannot fail: all nodes involved are up.
@@ -24,12 +24,12 @@ impl Partition {
     }
 
     /// The replacement for a fenced leader, if the rules allow one and there is a candidate.
-    pub(super) fn fit_to_replace_fenced_leader(&self) -> Option<NodeId> {
+    pub(crate) fn fit_to_replace_fenced_leader(&self) -> Option<NodeId> {
         if self.has(Guard::ReplaceFencedLeader) { self.fit_to_lead_instead() } else { None }
     }
 
     /// The candidate to replace a fenced leader, whether or not the rules allow it.
-    pub(super) fn fit_to_lead_instead(&self) -> Option<NodeId> {
+    pub(crate) fn fit_to_lead_instead(&self) -> Option<NodeId> {
         let alive = self.alive();
         if !self.leader_is_fenced || !alive.contains(self.current_leader()) {
             return None;
@@ -40,7 +40,7 @@ impl Partition {
 
     /// Starts a new epoch with `node` as leader. Truncates its log to the high watermark, unless nodes learn high
     /// watermarks only from packets. Applies no entries and does not refresh.
-    pub(super) fn begin_epoch(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+    pub(crate) fn begin_epoch(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
         let old_leader = self.current_leader();
         let controller = self.controller.changed();
         controller.leader = node;

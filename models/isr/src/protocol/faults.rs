@@ -1,12 +1,12 @@
 //! Slow followers, syncs, crashes and partitions (PROTOCOL.md section 8), and faults of single messages and of one
 //! direction of a link (section 11). [`Partition::admit`] has checked their preconditions.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 impl Partition {
     /// Marks a follower slow (no entries are sent to it, and it cannot join the ISR), or removes the mark and catches
     /// it up.
-    pub(super) fn set_replica_slow(
+    pub(crate) fn set_replica_slow(
         &mut self,
         node: NodeId,
         slow: bool,
@@ -23,14 +23,14 @@ impl Partition {
     }
 
     /// Makes the current log of `node` durable.
-    pub(super) fn fsync(&mut self, node: NodeId, out: &mut impl Recorder) {
+    pub(crate) fn fsync(&mut self, node: NodeId, out: &mut impl Recorder) {
         self.replica_mut(node).fsync();
         let offset = self.durable_offset(node);
         self.trace(out, || IsrEvent::NodeFsynced { node, offset });
     }
 
     /// Crashes `node`. With `loses`, its log reverts to the durable image.
-    pub(super) fn crash(&mut self, node: NodeId, loses: bool, out: &mut impl Recorder) {
+    pub(crate) fn crash(&mut self, node: NodeId, loses: bool, out: &mut impl Recorder) {
         let is_leader = node == self.current_leader();
         let has_lost = loses && self.durable_offset(node) < self.log_end_offset(node);
         self.reach_if(is_leader, Branch::LeaderCrashes);
@@ -59,7 +59,7 @@ impl Partition {
     }
 
     /// Restarts a node that is down, and catches it up. If catch-up fails, returns the error, but the node stays up.
-    pub(super) fn restart(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+    pub(crate) fn restart(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
         self.controller.changed().alive.insert(node);
         self.reconnect(node, out);
         self.trace(out, || IsrEvent::NodeRestarted { node });
@@ -72,7 +72,7 @@ impl Partition {
     }
 
     /// Cuts `node` off from every peer.
-    pub(super) fn isolate(&mut self, node: NodeId, out: &mut impl Recorder) {
+    pub(crate) fn isolate(&mut self, node: NodeId, out: &mut impl Recorder) {
         self.network.isolate(node, self.nodes(), out);
         self.controller.leave_isr(node);
         self.refresh(out);
@@ -80,7 +80,7 @@ impl Partition {
     }
 
     /// Heals all links of `node`, including those to isolated and crashed peers.
-    pub(super) fn heal(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+    pub(crate) fn heal(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
         self.reconnect(node, out);
         self.trace(out, || IsrEvent::NodeHealed { node });
         self.synchronize_unless_leader(node, out)
@@ -97,7 +97,7 @@ impl Partition {
     }
 
     /// Applies a fault to a message in flight or to one direction of a link.
-    pub(super) fn suffer(&mut self, fault: NetworkFault, out: &mut impl Recorder) -> Granted<()> {
+    pub(crate) fn suffer(&mut self, fault: NetworkFault, out: &mut impl Recorder) -> Granted<()> {
         use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend, Reorder};
         let (nth, branch) = match fault {
             Drop(nth) => (nth, Some(Branch::MessageLost)),

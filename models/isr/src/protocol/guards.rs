@@ -4,9 +4,9 @@
 //! guards; `highwater ablate` disables each in turn, and finds the violation. To add a guard, add a line to the list
 //! below, and enforce it in the protocol.
 
-use crate::cluster::{self, Variant, rules};
-use crate::isr::knowledge::{Hw, Reads};
+use crate::protocol::knowledge::{Hw, Reads};
 use highwater_invariants::InvariantId;
+use highwater_sim::{self as cluster, Variant, rules};
 use std::fmt;
 
 macro_rules! guards {
@@ -22,7 +22,7 @@ macro_rules! guards {
                 match self { $(Self::$name => InvariantId::$catcher),* }
             }
 
-            /// The file in `crates/isr/src/isr/` that enforces the guard.
+            /// The file in `models/isr/src/` that enforces the guard.
             pub const fn place(self) -> &'static str {
                 match self { $(Self::$name => $place),* }
             }

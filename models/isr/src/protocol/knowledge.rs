@@ -7,7 +7,7 @@
 //! In the reference simulator, all nodes share one high watermark. Between real nodes, the leader's packets carry it,
 //! so a new leader may know a lower one until it has heard from its followers.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// How nodes learn the high watermark.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -40,7 +40,7 @@ fn epoch_at(log: &[Entry], offset: usize) -> Option<LeaderEpoch> {
 
 impl Partition {
     /// Compares the logs of `nodes` with the leader's. Must be called after one of these logs has changed.
-    pub(super) fn compare_logs(&mut self, nodes: NodeSet) {
+    pub(crate) fn compare_logs(&mut self, nodes: NodeSet) {
         let leader = &self.replicas[self.controller.leader.index()].log;
         self.equal_to_leader = self.equal_to_leader.without(nodes);
         for node in nodes.iter() {
@@ -57,32 +57,32 @@ impl Partition {
     }
 
     /// The end of the prefix that `node` shares with the leader.
-    pub(super) fn matching_end(&self, node: NodeId) -> Offset {
+    pub(crate) fn matching_end(&self, node: NodeId) -> Offset {
         self.matching_ends[node.index()]
     }
 
     /// Whether the log of `node` is a prefix of the leader's.
-    pub(super) fn is_prefix_of_leader(&self, node: NodeId) -> bool {
+    pub(crate) fn is_prefix_of_leader(&self, node: NodeId) -> bool {
         self.matching_end(node) == self.log_end_offset(node)
     }
 
     /// The epoch of the leader's entry at `offset`; 0 if there is none.
-    pub(super) fn leaders_epoch_at(&self, offset: usize) -> LeaderEpoch {
+    pub(crate) fn leaders_epoch_at(&self, offset: usize) -> LeaderEpoch {
         epoch_at(self.log(self.current_leader()), offset).unwrap_or(LeaderEpoch(0))
     }
 
     /// Whether `node` has all committed entries.
-    pub(super) fn has_all_that_is_committed(&self, node: NodeId) -> bool {
+    pub(crate) fn has_all_that_is_committed(&self, node: NodeId) -> bool {
         let end = self.high_watermark().entries();
         end == 0 || epoch_at(self.log(node), end) == Some(self.committed_epoch)
     }
 
-    pub(super) fn learns_by_packets(&self) -> bool {
+    pub(crate) fn learns_by_packets(&self) -> bool {
         self.settings.rules.hw == Hw::KnownPerNode
     }
 
     /// The high watermark that `node` knows.
-    pub(super) fn known_high_watermark(&self, node: NodeId) -> Offset {
+    pub(crate) fn known_high_watermark(&self, node: NodeId) -> Offset {
         if self.learns_by_packets() {
             self.applied_high_watermark(node)
         } else {
@@ -91,14 +91,14 @@ impl Partition {
     }
 
     /// Updates `node` from a received high watermark.
-    pub(super) fn learn(&mut self, node: NodeId, told: Offset) {
+    pub(crate) fn learn(&mut self, node: NodeId, told: Offset) {
         if self.learns_by_packets() {
             self.apply_through(node, told);
         }
     }
 
     /// Whether a leader must refuse authoritative reads, because it may not know of all committed entries.
-    pub(super) fn may_know_too_little(&self, leader: NodeId) -> bool {
+    pub(crate) fn may_know_too_little(&self, leader: NodeId) -> bool {
         let (known, log) = (self.known_high_watermark(leader).entries(), self.log(leader));
         match self.settings.rules.reads {
             Reads::Settled => log.len() > known,

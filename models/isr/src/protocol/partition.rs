@@ -3,56 +3,56 @@
 //! This file has the state, its creation, the tick and the view for checkers. The files beside it implement the
 //! sections of PROTOCOL.md.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 state! {
-    /// A replicated partition (PROTOCOL.md section 3). Callers with names and byte strings use [`crate::isr::IsrGroup`].
+    /// A replicated partition (PROTOCOL.md section 3). Callers with names and byte strings use [`crate::IsrGroup`].
     pub struct Partition(settings: Settings, nodes: NodeSet) {
         /// The configuration.
         pub settings: Settings = settings,
-        pub(super) network: Network<Payload> = Network::new(settings.replication_delay_ticks),
-        pub(super) controller: Controller = Controller::initial(nodes, settings.leader),
+        pub(crate) network: Network<Payload> = Network::new(settings.replication_delay_ticks),
+        pub(crate) controller: Controller = Controller::initial(nodes, settings.leader),
         /// The last tick at which authoritative reads are served. It may be in the past, or before the start.
         pub lease_expiry: i64 = settings.lease_duration_ticks,
         /// Nodes marked slow.
         pub slow: NodeSet,
-        pub(super) last_caught_up: [Tick; MAX_NODES],
+        pub(crate) last_caught_up: [Tick; MAX_NODES],
         /// The latest entries that leaders appended, oldest first, for replay to followers. After an election, their
         /// offsets may be neither contiguous nor sorted, and entries truncated from the leader's log may remain.
-        pub(super) retained: Vec<(Offset, Entry)> as copied,
+        pub(crate) retained: Vec<(Offset, Entry)> as copied,
         /// On the heap, so that moving a state does not copy them.
-        pub(super) replicas: Vec<Stamped<Replica>> as each = nodes.iter().map(|_| Stamped::default()).collect(),
+        pub(crate) replicas: Vec<Stamped<Replica>> as each = nodes.iter().map(|_| Stamped::default()).collect(),
         /// The results of [`Partition::compare_logs`].
-        pub(super) matching_ends: [Offset; MAX_NODES],
-        pub(super) equal_to_leader: NodeSet = nodes,
-        pub(super) snapshots: Slots<Snapshot>,
-        pub(super) pending: PendingWrites,
+        pub(crate) matching_ends: [Offset; MAX_NODES],
+        pub(crate) equal_to_leader: NodeSet = nodes,
+        pub(crate) snapshots: Slots<Snapshot>,
+        pub(crate) pending: PendingWrites,
         /// The leader lost entries in a crash, so it must not continue in its epoch.
-        pub(super) leader_is_fenced: bool,
+        pub(crate) leader_is_fenced: bool,
         /// The leader epoch of the last committed entry; with its offset, it identifies the entry.
-        pub(super) committed_epoch: LeaderEpoch,
+        pub(crate) committed_epoch: LeaderEpoch,
         /// When each entry of the leader's log was appended; for older entries, when the leader was elected.
-        pub(super) appended_at: Vec<Tick> as copied,
+        pub(crate) appended_at: Vec<Tick> as copied,
         /// When the last catch-up of each follower was started.
-        pub(super) catch_up_started: [Option<Tick>; MAX_NODES],
+        pub(crate) catch_up_started: [Option<Tick>; MAX_NODES],
         /// Influences no behaviour.
-        pub(super) catch_up_modes: [CatchUpMode; MAX_NODES],
+        pub(crate) catch_up_modes: [CatchUpMode; MAX_NODES],
         /// Number of messages sent directly by operations since the network was last idle, without reactions to messages or
         /// time.
-        pub(super) sent_by_operations: usize,
+        pub(crate) sent_by_operations: usize,
         /// Whether messages are sent in reaction to a message or to time, not to an operation.
-        pub(super) is_reacting: bool,
+        pub(crate) is_reacting: bool,
         /// The limit of the run that was exceeded; see [`Partition::is_halted`].
-        pub(super) halted: Option<&'static str>,
+        pub(crate) halted: Option<&'static str>,
         /// Tick, revision and slow nodes at the last refresh. Until one of them changes, another refresh would have no
         /// effect.
-        pub(super) refreshed: Option<(Tick, u64, NodeSet)>,
+        pub(crate) refreshed: Option<(Tick, u64, NodeSet)>,
         /// Bit mask of the reached [branches](Branch).
-        pub(super) branches: u64,
+        pub(crate) branches: u64,
         /// The ISR at the last refresh, which explains changes of the high watermark. For `branches` only.
-        pub(super) isr_at_refresh: NodeSet = nodes,
+        pub(crate) isr_at_refresh: NodeSet = nodes,
         /// Nodes that led an earlier epoch. For `branches` only.
-        pub(super) have_led: NodeSet,
+        pub(crate) have_led: NodeSet,
     }
 }
 
@@ -89,18 +89,18 @@ impl Partition {
         self.halted
     }
 
-    pub(super) const OVER_MESSAGE_BUDGET: &'static str = "message budget exceeded";
-    pub(super) const NOT_IDLE: &'static str = "did not become idle";
+    pub(crate) const OVER_MESSAGE_BUDGET: &'static str = "message budget exceeded";
+    pub(crate) const NOT_IDLE: &'static str = "did not become idle";
 
-    pub(super) fn reach(&mut self, branch: Branch) {
+    pub(crate) fn reach(&mut self, branch: Branch) {
         self.reach_if(true, branch);
     }
 
-    pub(super) fn reach_if(&mut self, is_reached: bool, branch: Branch) {
+    pub(crate) fn reach_if(&mut self, is_reached: bool, branch: Branch) {
         self.branches |= u64::from(is_reached) << branch as u32;
     }
 
-    pub(super) fn has_reached(&self, branch: Branch) -> bool {
+    pub(crate) fn has_reached(&self, branch: Branch) -> bool {
         self.branches >> branch as u32 & 1 != 0
     }
 
@@ -139,7 +139,7 @@ impl Partition {
     }
 
     /// Ticks while messages are in flight, then refreshes. Returns the number of ticks.
-    pub(super) fn run_until_idle(&mut self, out: &mut impl Recorder) -> Granted<u64> {
+    pub(crate) fn run_until_idle(&mut self, out: &mut impl Recorder) -> Granted<u64> {
         let ticks_max = self.idle_bound();
         let mut ticks = 0;
         while self.in_flight() > 0 {
@@ -160,7 +160,7 @@ impl Partition {
     }
 
     /// Ticks within which the partition must become idle, including delays of messages by faults.
-    pub(super) fn idle_bound(&self) -> u64 {
+    pub(crate) fn idle_bound(&self) -> u64 {
         let latest = self.network.messages().map(|(due, _)| due).max();
         let left = latest.map_or(0, |latest| latest.since(self.now()));
         let by_faults = left.saturating_sub(self.settings.replication_delay_ticks);
@@ -168,7 +168,7 @@ impl Partition {
     }
 
     /// Ends the run if too many messages are in flight: more than operations have sent, plus a limit for reactions.
-    pub(super) fn check_message_budget(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn check_message_budget(&mut self, out: &mut impl Recorder) {
         let in_flight = self.in_flight();
         if in_flight == 0 {
             self.sent_by_operations = 0;
@@ -181,47 +181,47 @@ impl Partition {
         }
     }
 
-    pub(super) fn has(&self, guard: Guard) -> bool {
+    pub(crate) fn has(&self, guard: Guard) -> bool {
         self.settings.rules.guards.has(guard)
     }
 
     /// Whether a guard needs the append times of the leader's entries.
-    pub(super) fn keeps_append_times(&self) -> bool {
+    pub(crate) fn keeps_append_times(&self) -> bool {
         self.has(Guard::LagByFirstMissing) || self.has(Guard::RetryCatchUp)
     }
 
     /// Whether the leader is up and may act.
-    pub(super) fn leader_serves(&self) -> bool {
+    pub(crate) fn leader_serves(&self) -> bool {
         self.live_leader().is_some()
     }
 
     /// The leader, if it may act.
-    pub(super) fn require_leader(&self) -> Granted<NodeId> {
+    pub(crate) fn require_leader(&self) -> Granted<NodeId> {
         let leader = self.current_leader();
         self.require_up(leader)?;
         if self.leader_is_fenced { Err(IsrError::LeaderFenced(leader)) } else { Ok(leader) }
     }
 
-    pub(super) fn require_up(&self, node: NodeId) -> Granted<()> {
+    pub(crate) fn require_up(&self, node: NodeId) -> Granted<()> {
         if self.alive().contains(node) { Ok(()) } else { Err(IsrError::NodeCrashed(node)) }
     }
 
     /// All nodes but `node`, in configuration order.
-    pub(super) fn peers(&self, node: NodeId) -> NodeSet {
+    pub(crate) fn peers(&self, node: NodeId) -> NodeSet {
         self.nodes().except(node)
     }
 
-    pub(super) fn replica(&self, node: NodeId) -> &Replica {
+    pub(crate) fn replica(&self, node: NodeId) -> &Replica {
         &self.replicas[node.index()]
     }
 
     /// Counts a change, and returns the replica to be changed.
-    pub(super) fn replica_mut(&mut self, node: NodeId) -> &mut Replica {
+    pub(crate) fn replica_mut(&mut self, node: NodeId) -> &mut Replica {
         self.controller.revision += 1;
         &mut self.replicas[node.index()]
     }
 
-    pub(super) fn trace<R: Recorder>(&self, out: &mut R, event: impl FnOnce() -> IsrEvent) {
+    pub(crate) fn trace<R: Recorder>(&self, out: &mut R, event: impl FnOnce() -> IsrEvent) {
         if out.is_on() {
             out.isr(self.now(), event());
         }

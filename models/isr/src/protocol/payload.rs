@@ -1,6 +1,6 @@
 //! The content of replication messages.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// A message's content as the network carries it: small and `Copy`. A [`Snapshot`] is stored beside the network.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

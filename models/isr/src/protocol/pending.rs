@@ -1,6 +1,6 @@
 //! Writes that wait for the ISR. They do not block: ticks resolve them, so that faults can happen during a wait.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 /// Why a write was accepted or not.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -27,7 +27,7 @@ impl WriteReason {
     }
 
     /// The answer to a write at `offset`.
-    pub(super) const fn at(self, offset: Offset) -> WriteResult {
+    pub(crate) const fn at(self, offset: Offset) -> WriteResult {
         let accepted = matches!(self, Self::LeaderAppended | Self::IsrAcknowledged);
         WriteResult { accepted, offset: offset.0, reason: self }
     }
@@ -84,7 +84,7 @@ impl Partition {
         self.pending.waiting.iter().map(|pending| pending.ticket.offset)
     }
 
-    pub(super) fn look_at_pending_writes(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn look_at_pending_writes(&mut self, out: &mut impl Recorder) {
         let mut index = 0;
         while index < self.pending.waiting.len() {
             let mut pending = self.pending.waiting[index];
@@ -99,7 +99,7 @@ impl Partition {
     }
 
     /// Checks a pending write, and returns its answer once it is decided. If no checks remain, the write fails.
-    pub(super) fn look_at(
+    pub(crate) fn look_at(
         &mut self,
         pending: &mut PendingWrite,
         out: &mut impl Recorder,
@@ -135,7 +135,7 @@ impl Partition {
     }
 
     /// Creates the answer for the client, and records it.
-    pub(super) fn answer(
+    pub(crate) fn answer(
         &self,
         pending: PendingWrite,
         reason: WriteReason,

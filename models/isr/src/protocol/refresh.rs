@@ -1,10 +1,10 @@
 //! Membership, then high watermark, then apply, then lease (PROTOCOL.md section 4).
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 impl Partition {
     /// Updates everything that follows from the replicas' logs. Does nothing while the leader is down or fenced.
-    pub(super) fn refresh(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn refresh(&mut self, out: &mut impl Recorder) {
         // A refresh depends only on these values, and a second one changes nothing.
         if self.refreshed != Some((self.now(), self.controller.revision, self.slow))
             && self.leader_serves()
@@ -107,7 +107,7 @@ impl Partition {
 
     /// The last of the leader's offsets that `node` has acknowledged.
     #[inline]
-    pub(super) fn acknowledged_end(&self, node: NodeId) -> Offset {
+    pub(crate) fn acknowledged_end(&self, node: NodeId) -> Offset {
         if self.has(Guard::CountMatching) {
             self.matching_end(node)
         } else {
@@ -117,7 +117,7 @@ impl Partition {
 
     /// Applies committed entries on `node`, as far as allowed. If none is new, the replica is unchanged.
     #[inline]
-    pub(super) fn apply_through(&mut self, node: NodeId, high_watermark: Offset) {
+    pub(crate) fn apply_through(&mut self, node: NodeId, high_watermark: Offset) {
         let end = self.applicable_end(node, high_watermark).min(self.log_end_offset(node));
         if end > self.applied_high_watermark(node) {
             self.replica_mut(node).apply_through(end);
@@ -126,7 +126,7 @@ impl Partition {
 
     /// The end of the committed entries that `node` may apply.
     #[inline]
-    pub(super) fn applicable_end(&self, node: NodeId, high_watermark: Offset) -> Offset {
+    pub(crate) fn applicable_end(&self, node: NodeId, high_watermark: Offset) -> Offset {
         if self.has(Guard::ApplyMatching) {
             self.matching_end(node).min(high_watermark)
         } else {
@@ -136,7 +136,7 @@ impl Partition {
 
     /// Sends missing entries to followers again, after the network had time to deliver them.
     #[inline]
-    pub(super) fn retry_catch_up(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn retry_catch_up(&mut self, out: &mut impl Recorder) {
         for follower in self.to_be_caught_up().iter() {
             let had_time = || self.ticks_behind(follower) > self.settings.replication_delay_ticks;
             if had_time() && !self.is_catching_up(follower) {
@@ -149,7 +149,7 @@ impl Partition {
 
     /// Live followers that are not slow, and whose log differs from the leader's.
     #[inline]
-    pub(super) fn to_be_caught_up(&self) -> NodeSet {
+    pub(crate) fn to_be_caught_up(&self) -> NodeSet {
         if !self.has(Guard::RetryCatchUp) || !self.leader_serves() {
             return NodeSet::EMPTY;
         }
@@ -165,16 +165,16 @@ impl Partition {
     }
 
     #[inline]
-    pub(super) fn has_min_insync(&self) -> bool {
+    pub(crate) fn has_min_insync(&self) -> bool {
         self.isr().len() >= self.settings.min_insync_replicas
     }
 
-    pub(super) fn renew_lease(&mut self) {
+    pub(crate) fn renew_lease(&mut self) {
         let now = self.now().0 as i64;
         self.lease_expiry = now.saturating_add(self.settings.lease_duration_ticks);
     }
 
-    pub(super) fn lease_is_valid(&self) -> bool {
+    pub(crate) fn lease_is_valid(&self) -> bool {
         self.now().0 as i64 <= self.lease_expiry
     }
 }

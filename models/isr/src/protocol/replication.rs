@@ -1,10 +1,10 @@
 //! Sending, catching up and receiving (PROTOCOL.md section 6).
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 
 impl Partition {
     /// Sends one entry to a follower, unless it is marked slow.
-    pub(super) fn send_entry(
+    pub(crate) fn send_entry(
         &mut self,
         follower: NodeId,
         offset: Offset,
@@ -34,14 +34,14 @@ impl Partition {
         }
     }
 
-    pub(super) fn release(&mut self, content: Content) {
+    pub(crate) fn release(&mut self, content: Content) {
         if let Content::Snapshot(slot) = content {
             self.snapshots.release(slot);
         }
     }
 
     /// Catches up a follower, by replaying retained entries or by a snapshot.
-    pub(super) fn synchronize(&mut self, follower: NodeId, out: &mut impl Recorder) -> Granted<()> {
+    pub(crate) fn synchronize(&mut self, follower: NodeId, out: &mut impl Recorder) -> Granted<()> {
         let leader = self.require_leader()?;
         self.require_up(follower)?;
         self.catch_up_started[follower.index()] = Some(self.now());
@@ -90,7 +90,7 @@ impl Partition {
         self.send(follower, Content::Snapshot(slot), out);
     }
 
-    pub(super) fn deliver_what_is_due(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn deliver_what_is_due(&mut self, out: &mut impl Recorder) {
         while let Some(arrival) = self.network.arrive(|it| it.shown(&self.snapshots), out) {
             let (Arrival::Dropped(message) | Arrival::Delivered(message)) = arrival;
             if let Arrival::Delivered(_) = arrival {
@@ -186,7 +186,7 @@ impl Partition {
     }
 
     /// Whether messages of the receiver's last catch-up may still be in flight.
-    pub(super) fn is_catching_up(&self, receiver: NodeId) -> bool {
+    pub(crate) fn is_catching_up(&self, receiver: NodeId) -> bool {
         let started = self.catch_up_started[receiver.index()];
         let delay = self.settings.replication_delay_ticks;
         started.is_some_and(|started| self.now().since(started) <= delay)

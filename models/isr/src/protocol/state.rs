@@ -2,7 +2,7 @@
 //!
 //! Fields are read directly, and changed by methods, which count the changes so that observers can detect them cheaply.
 
-use crate::isr::prelude::*;
+use crate::prelude::*;
 use highwater_invariants::first_difference;
 
 state! {
@@ -143,7 +143,7 @@ impl Replica {
 }
 
 /// Length of the common prefix of two logs.
-pub(super) fn in_common(first: &[Entry], second: &[Entry]) -> usize {
+pub(crate) fn in_common(first: &[Entry], second: &[Entry]) -> usize {
     let shorter = first.len().min(second.len());
     first_difference(first, second).map_or(shorter, |offset| offset.entries() - 1)
 }

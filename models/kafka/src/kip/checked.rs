@@ -1,6 +1,6 @@
 //! Invariant checks that all `kip` models share.
 
-use crate::model::{Outcome, Words};
+use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::{
     Canonical, Checker, Event, Findings, InvariantId, PropertyId, Renaming, Selection, View,
 };

@@ -3,7 +3,7 @@
 use crate::kip::names::{name, names};
 use crate::kip::state::{KipState, NOBODY, Replica};
 use crate::kip::step::Step;
-use crate::panel::{Legend, LogEntry, Look, Looks, Mark, Panel, Story};
+use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel, Story};
 use highwater_invariants::{NodeId, View};
 
 pub(super) const LEGEND: Legend = Legend {

@@ -1,7 +1,7 @@
 //! The `kip` models with their metadata for commands.
 
-use crate::guest::Guest;
 use crate::kip::{AsyncIsrModel, KipModel, Preset};
+use highwater_registry::Guest;
 
 /// The model of a specification.
 #[inline]

@@ -1,9 +1,9 @@
 //! The smallest size at which each specification violates an invariant, and whether the next specification fixes it.
 
-use crate::any::AnyModel;
 use crate::kip::model::KipModel;
 use crate::kip::rules::Preset;
 use crate::kip::state::KipSettings;
+use highwater_dynamic::AnyModel;
 use highwater_invariants::{InvariantId, Selection};
 
 /// Constants of a specification.

@@ -5,11 +5,11 @@ use crate::kip::rules::Preset;
 use crate::kip::state::{KipSettings, KipState};
 use crate::kip::step::Step;
 use crate::kip::{checked, drawn, parameters, simplify};
-use crate::model::{
+use highwater_engine::model::{
     BadOperation, Checked, FormerFormat, Identity, Model, Operation, Outcome, Parameter, Rule,
     Words,
 };
-use crate::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_invariants::{
     Checker, Evidence, Findings, InvariantId, PropertyId, Renaming, SPECIFIED, Selection,
 };

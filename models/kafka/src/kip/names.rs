@@ -1,8 +1,8 @@
 //! Replicas are called r1, r2 and so on, in files and in words.
 
 use crate::kip::state::{REPLICAS_MAX, members};
-use crate::model::BadOperation;
-use crate::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
+use highwater_engine::model::BadOperation;
+use highwater_engine::model::rows::{Changes, FromJson, Supplies, ToJson, ToWords, Visits};
 use highwater_invariants::{Entry, KeyId, Names, NodeId, ValueId};
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use crate::kip::model::KipModel;
 use crate::kip::rules::Rules;
 use crate::kip::state::{EPOCH_MAX, RECORDS_MAX, REPLICAS_MAX};
-use crate::model::{Parameter, Rule};
+use highwater_engine::model::{Parameter, Rule};
 
 pub(super) fn parameters() -> Vec<Parameter<KipModel>> {
     vec![

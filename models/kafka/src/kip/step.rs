@@ -1,7 +1,7 @@
 //! The steps of the controller, leaders and followers.
 
 use crate::kip::names::Replica;
-use crate::operations;
+use highwater_engine::operations;
 
 operations! {
     /// An atomic step. Replicas by number, epochs from 0.

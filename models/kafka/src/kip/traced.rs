@@ -3,9 +3,9 @@
 use crate::kip::async_isr::AsyncIsrModel;
 use crate::kip::model::KipModel;
 use crate::kip::names::ReplicaNames;
-use crate::model::{Model, Outcome};
-use crate::trace::Traced;
+use highwater_engine::model::{Model, Outcome};
 use highwater_invariants::{Event, Names, Observer};
+use highwater_validate::trace::Traced;
 
 macro_rules! traced {
     ($($model:ty),*) => {

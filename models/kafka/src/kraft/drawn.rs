@@ -5,7 +5,7 @@ use crate::kraft::ids::{BrokerId, Brokers};
 use crate::kraft::model::KraftModel;
 use crate::kraft::producers::Producers;
 use crate::kraft::state::{KraftState, Partition};
-use crate::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 
 pub(super) const LEGEND: Legend = Legend {
     group: "ISR",

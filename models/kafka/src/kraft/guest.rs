@@ -1,7 +1,7 @@
 //! The published models with their metadata for commands.
 
-use crate::guest::Guest;
 use crate::kraft::{KraftModel, KraftSettings, Preset};
+use highwater_registry::Guest;
 
 /// A published model.
 #[inline]

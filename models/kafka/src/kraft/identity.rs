@@ -8,7 +8,7 @@ use crate::kraft::messages::{AlterPartition, Fetch};
 use crate::kraft::producers::Producers;
 use crate::kraft::settings::{VALUES_MAX, View};
 use crate::kraft::state::{Clients, Counters, KraftState, Partition};
-use crate::model::{Identity, Words};
+use highwater_engine::model::{Identity, Words};
 use highwater_invariants::Sink;
 
 impl Identity for KraftState {

@@ -7,8 +7,8 @@ use crate::kraft::ids::Leader;
 use crate::kraft::model::KraftModel;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
-use crate::model::Model;
-use crate::run::{Failure, Scenario};
+use highwater_engine::model::Model;
+use highwater_engine::run::{Failure, Scenario};
 use std::mem::discriminant;
 
 /// A step with its number in the original scenario.

@@ -8,8 +8,10 @@ use crate::kraft::recovery::Recovery;
 use crate::kraft::settings::VALUES_MAX;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
-use crate::live::{Fairness, Lively, Promise, always_eventually, leads_to, leads_to_each, weakly};
-use crate::model::Operation;
+use highwater_engine::live::{
+    Fairness, Lively, Promise, always_eventually, leads_to, leads_to_each, weakly,
+};
+use highwater_engine::model::Operation;
 
 impl Lively for KraftModel {
     const PROMISES: &'static [Promise<Self>] = &[

@@ -5,8 +5,10 @@ use crate::kraft::settings::{KraftSettings, Preset, View};
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use crate::kraft::{drawn, parameters, simplify, story};
-use crate::model::{BadOperation, BadParameter, Kind, Model, Operation, Outcome, Parameter, Rule};
-use crate::panel::{Legend, Panel, Story};
+use highwater_engine::model::{
+    BadOperation, BadParameter, Kind, Model, Operation, Outcome, Parameter, Rule,
+};
+use highwater_engine::panel::{Legend, Panel, Story};
 use serde_json::Value;
 use std::ops::RangeInclusive;
 
@@ -68,7 +70,7 @@ impl Model for KraftModel {
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
-        crate::model::check_parameters(self)?;
+        highwater_engine::model::check_parameters(self)?;
         self.settings.check()
     }
 

@@ -4,8 +4,8 @@ use crate::kraft::broker::Record;
 use crate::kraft::ids::{BrokerId, Brokers};
 use crate::kraft::messages::{AlterPartition, Fetch};
 use crate::kraft::state::KraftState;
-use crate::plan::{Action, ClusterView, Message, NodeView, Unplayable};
 use highwater_base::order::{map, set};
+use highwater_registry::plan::{Action, ClusterView, Message, NodeView, Unplayable};
 use std::collections::BTreeSet;
 
 /// The controller's name as a receiver of messages.

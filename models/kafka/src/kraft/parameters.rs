@@ -5,7 +5,7 @@ use crate::kraft::model::KraftModel;
 use crate::kraft::recovery::Recovery;
 use crate::kraft::rules::Protection;
 use crate::kraft::settings::{LIMIT_MAX, VALUES_MAX, View};
-use crate::model::{Parameter, Rule, Scope};
+use highwater_engine::model::{Parameter, Rule, Scope};
 
 const BROKERS: std::ops::RangeInclusive<u8> = 1..=BROKERS_MAX as u8;
 

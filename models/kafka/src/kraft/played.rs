@@ -13,9 +13,9 @@ use crate::kraft::moment::{Held, Moment, names, undecided};
 use crate::kraft::properties::incomplete_candidates;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
-use crate::model::Model;
-use crate::plan::{Ack, Action, Plan, Playable, STARTS, Stage, Unplayable};
-use crate::run::Scenario;
+use highwater_engine::model::Model;
+use highwater_engine::run::Scenario;
+use highwater_registry::plan::{Ack, Action, Plan, Playable, STARTS, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
 

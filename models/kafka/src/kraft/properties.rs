@@ -10,7 +10,7 @@ use crate::kraft::ids::BrokerId;
 use crate::kraft::model::KraftModel;
 use crate::kraft::settings::Preset;
 use crate::kraft::state::KraftState;
-use crate::property::{Properties, Property, always};
+use highwater_engine::property::{Properties, Property, always};
 
 impl Properties for KraftModel {
     const PROPERTIES: &'static [Property<Self>] = &[

@@ -3,7 +3,7 @@
 use crate::kraft::ids::BROKERS_MAX;
 use crate::kraft::recovery::Recovery;
 use crate::kraft::rules::{Protection, Rules};
-use crate::model::BadParameter;
+use highwater_engine::model::BadParameter;
 use std::fmt;
 
 /// Maximum number of values that producers write, and so of records in a log.

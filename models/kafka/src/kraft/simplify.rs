@@ -3,8 +3,8 @@
 use crate::kraft::ids::{BROKERS_MAX, BrokerId, Brokers, IsClean, Leader};
 use crate::kraft::settings::KraftSettings;
 use crate::kraft::step::Step;
-use crate::model::BadOperation;
-use crate::model::rows::Changes;
+use highwater_engine::model::BadOperation;
+use highwater_engine::model::rows::Changes;
 
 /// Renumbers brokers.
 struct Renumber<F> {

@@ -1,7 +1,7 @@
 //! The actions of the published models, by their names.
 
 use crate::kraft::ids::{BrokerId, Brokers, IsClean, Leader};
-use crate::operations;
+use highwater_engine::operations;
 
 operations! {
     /// An atomic step, and how often random runs take it in proportion to others: faults are rare.

@@ -258,7 +258,7 @@ impl KraftState {
 mod tests {
     use super::*;
     use crate::kraft::{KraftModel, Preset};
-    use crate::model::{Model, Outcome};
+    use highwater_engine::model::{Model, Outcome};
 
     #[test]
     fn a_full_metadata_log_ends_the_run_with_a_limit() {

@@ -5,9 +5,9 @@ use crate::kraft::messages::{Decision, Fetch, Fetched, Message};
 use crate::kraft::model::KraftModel;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
-use crate::model::{Model, Outcome};
-use crate::panel::Story;
 use highwater_base::order;
+use highwater_engine::model::{Model, Outcome};
+use highwater_engine::panel::Story;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_64;
 

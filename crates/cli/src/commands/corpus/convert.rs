@@ -1,10 +1,10 @@
 //! `corpus convert`: rewrites scenario files of earlier versions in the current format.
 
-use crate::files::replace;
-use crate::input;
 use crate::lab::output::print;
 use crate::lab::{Exit, Failed, Lab};
 use clap::Args;
+use highwater_base::files::replace;
+use highwater_base::input;
 use std::path::{Path, PathBuf};
 
 /// Rewrite scenario files in the format of this version

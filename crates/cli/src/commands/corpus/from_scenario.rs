@@ -1,14 +1,14 @@
 //! `corpus from-scenario`: converts scenarios to fuzz inputs.
 
 use super::inputs;
-use crate::guest::Guest;
-use crate::input;
 use crate::lab::options::require_writable;
 use crate::lab::output::print;
 use crate::lab::{Exit, Failed};
-use crate::model::Checked;
-use crate::scenario::ScenarioFile;
 use clap::Args;
+use highwater_base::input;
+use highwater_engine::model::Checked;
+use highwater_engine::scenario::ScenarioFile;
+use highwater_registry::Guest;
 use std::path::{Path, PathBuf};
 
 /// Write scenario files as inputs of a fuzz target

@@ -1,16 +1,16 @@
 //! `corpus generate`: fuzz inputs from the sequence generator of `search`.
 
 use super::inputs;
-use crate::fuzz::{Coverage, Feature, features_of, minimize};
-use crate::guest::Guest;
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::print;
 use crate::lab::{Exit, Failed, parse};
-use crate::model::Checked;
-use crate::parallel;
-use crate::run::Scenario;
-use crate::search::{SequenceOptions, Source};
 use clap::Args;
+use highwater_base::parallel;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_engine::search::{SequenceOptions, Source};
+use highwater_fuzzing::{Coverage, Feature, features_of, minimize};
+use highwater_registry::Guest;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 

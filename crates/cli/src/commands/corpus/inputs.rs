@@ -1,10 +1,10 @@
 //! Reads and writes fuzz inputs.
 
-use crate::files::{files_in, name_of, save_beside};
-use crate::guest::Guest;
 use crate::lab::Failed;
-use crate::model::Checked;
-use crate::run::Scenario;
+use highwater_base::files::{files_in, name_of, save_beside};
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_registry::Guest;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;

@@ -1,14 +1,14 @@
 //! `corpus minimize`: fewer and shorter inputs with the same coverage.
 
 use super::inputs;
-use crate::fuzz::{Coverage, features_of, minimize};
-use crate::guest::Guest;
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::print;
 use crate::lab::{Exit, Failed};
-use crate::model::Checked;
-use crate::run::Scenario;
 use clap::Args;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_fuzzing::{Coverage, features_of, minimize};
+use highwater_registry::Guest;
 use std::path::PathBuf;
 
 /// Replace the inputs of a folder by fewer and shorter ones with the same coverage

@@ -1,19 +1,19 @@
 //! `corpus to-scenario`: converts fuzz inputs to readable scenarios.
 
 use super::inputs;
-use crate::files::save_beside;
-use crate::guest::Guest;
 use crate::lab::options::{ModelArguments, require_writable};
 use crate::lab::output::{print, width};
 use crate::lab::{Exit, Failed};
-use crate::model::Checked;
-use crate::picture::Picture;
 use crate::report::Finding;
-use crate::run::{Scenario, run};
-use crate::scenario::{Expectation, ScenarioFile};
-use crate::search::shrink::{Shrinker, Target};
-use crate::text::{counted, typed};
 use clap::Args;
+use highwater_base::files::save_beside;
+use highwater_base::text::{counted, typed};
+use highwater_engine::model::Checked;
+use highwater_engine::run::{Scenario, run};
+use highwater_engine::scenario::{Expectation, ScenarioFile};
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_registry::Guest;
+use highwater_render::Picture;
 use std::path::{Path, PathBuf};
 
 /// Write inputs of a fuzz target as scenario files

@@ -1,7 +1,7 @@
 //! Progress of an exploration, on stderr.
 
-use crate::explore::Progress;
 use crate::report::UNBOUNDED;
+use highwater_engine::explore::Progress;
 use indicatif::{HumanBytes, HumanCount, HumanDuration, ProgressBar, ProgressStyle};
 use std::time::{Duration, Instant};
 

@@ -1,22 +1,22 @@
 //! Takes the model and its options from the folder that `--resume` names.
 
-use crate::explore::{Checkpoint, Origin};
 use crate::lab::any::AnyGuest;
 use crate::lab::options::ModelArguments;
 use crate::lab::{Failed, Lab};
-use crate::model::Checked;
-use crate::scenario::property_named;
-use highwater_invariants::Selection;
+use highwater_engine::explore::{Checkpoint, Origin};
+use highwater_engine::model::Checked;
+use highwater_engine::scenario::property_named;
+use highwater_types::Selection;
 use std::path::Path;
 
 /// The exploration that a folder belongs to, if any. The folder's other files are checked later, when it is opened.
-pub(in crate::lab) fn origin_of(folder: Option<&Path>) -> Result<Option<Origin>, Failed> {
+pub(crate) fn origin_of(folder: Option<&Path>) -> Result<Option<Origin>, Failed> {
     let origin = folder.map(|folder| Checkpoint::resume(folder).origin()).transpose();
     origin.map(Option::flatten).map_err(|error| Failed::from(error.to_string()))
 }
 
 /// The command-line arguments. If they name no model, the folder's model is used.
-pub(in crate::lab) fn with_model_of(
+pub(crate) fn with_model_of(
     folder: Option<&Path>,
     lab: &Lab,
     given: ModelArguments,
@@ -41,7 +41,7 @@ pub(in crate::lab) fn with_model_of(
 
 /// The model with the folder's configuration and the command-line options. If they contradict each other, opening the
 /// folder fails.
-pub(in crate::lab) fn configured<M: Checked>(
+pub(crate) fn configured<M: Checked>(
     model: M,
     origin: Option<&Origin>,
     given: &ModelArguments,

@@ -2,11 +2,11 @@
 
 use super::Explore;
 use super::progress::Bar;
-use crate::explore::{Exploration, Explored};
 use crate::lab::team::connect::share_threads;
 use crate::lab::{Failed, interrupt};
-use crate::model::Checked;
-use crate::team::{Workers, run_on};
+use highwater_engine::explore::{Exploration, Explored};
+use highwater_engine::model::Checked;
+use highwater_engine::team::{Workers, run_on};
 use std::time::Instant;
 
 impl Explore {

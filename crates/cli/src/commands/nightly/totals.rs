@@ -1,10 +1,10 @@
 //! Results of earlier nights, stored beside the corpora of the fuzz targets.
 
-use crate::files::{program_digest, replace};
 use crate::lab::Failed;
 use crate::lab::output::error;
-use crate::model::Checked;
 use crate::report::{NightlyResult, Searched};
+use highwater_base::files::{program_digest, replace};
+use highwater_engine::model::Checked;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::io::ErrorKind;

@@ -1,19 +1,19 @@
 //! `play` without a file: plays generated scenarios until clients lose something.
 
-use crate::any::AnyModel;
-use crate::guest::Guest;
+use crate::commands::play::{Chosen, Play, Progress, failed};
+use crate::commands::search::DrawnOptions;
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
-use crate::lab::play::{Chosen, Play, Progress, failed};
-use crate::lab::search::DrawnOptions;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::play::{Downtime, Found, Hunt, Hunted, Trouble};
-use crate::run::Scenario;
-use crate::scenario::ScenarioFile;
-use crate::text::{counted, printable};
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args};
+use highwater_base::text::{counted, printable};
+use highwater_dynamic::AnyModel;
+use highwater_engine::run::Scenario;
+use highwater_engine::scenario::ScenarioFile;
+use highwater_play::{Downtime, Found, Hunt, Hunted, Trouble};
+use highwater_registry::Guest;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;

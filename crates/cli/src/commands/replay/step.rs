@@ -1,9 +1,9 @@
 //! `replay --step`: a run in the terminal, one step at a time.
 
 use crate::lab::output::width;
-use crate::picture::Picture;
 use anstream::adapter::strip_str;
 use console::{Key, Term};
+use highwater_render::Picture;
 use std::io;
 
 const KEYS: &str = "← → step · Home End · v violation · q quit";
@@ -64,10 +64,10 @@ fn after(picture: &Picture, place: usize, key: &Key) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Model, Outcome};
-    use crate::run::Scenario;
-    use crate::scenario::ScenarioFile;
+    use highwater_engine::model::{Model, Outcome};
     use highwater_engine::property::{Properties, Property, always};
+    use highwater_engine::run::Scenario;
+    use highwater_engine::scenario::ScenarioFile;
 
     #[derive(Clone, Debug)]
     struct Counter;

@@ -4,8 +4,8 @@ use crate::lab::output::{error, print, print_json};
 use crate::lab::{Exit, Failed};
 use crate::nightly::open_issues;
 use crate::report::{NIGHTLY_FORMAT, NightlyResult};
-use crate::scenario::ScenarioError;
 use clap::Args;
+use highwater_engine::scenario::ScenarioError;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
@@ -58,7 +58,7 @@ fn read(file: &Path) -> Result<NightlyResult, ScenarioError> {
     let refused = |place: &str, reason: String| {
         Err(ScenarioError::new(
             file,
-            crate::scenario::Place { path: place.into(), ..Default::default() },
+            highwater_engine::scenario::Place { path: place.into(), ..Default::default() },
             reason,
         ))
     };

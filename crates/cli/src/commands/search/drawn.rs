@@ -1,19 +1,19 @@
 //! Configuration of the sequences to draw.
 
-use crate::guest::Guest;
 use crate::lab::help::WHAT;
 use crate::lab::{Failed, parse};
-use crate::model::{Checked, Kind};
-use crate::search::{Profile, SequenceOptions, Source};
-use crate::text::expected;
 use clap::Args;
+use highwater_base::text::expected;
+use highwater_engine::model::{Checked, Kind};
+use highwater_engine::search::{Profile, SequenceOptions, Source};
+use highwater_registry::Guest;
 use std::ops::RangeInclusive;
 
 /// A source of sequences, and their lengths.
-pub(in crate::lab) type Drawn<M> = (Box<dyn Source<M> + Send>, RangeInclusive<u32>);
+pub(crate) type Drawn<M> = (Box<dyn Source<M> + Send>, RangeInclusive<u32>);
 
 #[derive(Args, Debug)]
-pub(in crate::lab) struct LengthOption {
+pub(crate) struct LengthOption {
     /// Number of operations in a sequence [default: the model's, or 5..40 and longer runs while they reach new states]
     #[arg(long = "ops", help_heading = WHAT, value_name = "MIN..MAX", value_parser = parse::range)]
     pub(super) operations: Option<RangeInclusive<u32>>,
@@ -21,7 +21,7 @@ pub(in crate::lab) struct LengthOption {
 
 impl LengthOption {
     /// The sequences of `model` with these options, but with the length that the user or the model gives.
-    pub(in crate::lab) fn source<M: Checked>(
+    pub(crate) fn source<M: Checked>(
         &self,
         guest: &Guest<M>,
         model: &M,
@@ -36,7 +36,7 @@ impl LengthOption {
 }
 
 #[derive(Args, Debug)]
-pub(in crate::lab) struct DrawnOptions {
+pub(crate) struct DrawnOptions {
     #[command(flatten)]
     pub(super) length: LengthOption,
 
@@ -51,7 +51,7 @@ pub(in crate::lab) struct DrawnOptions {
 
 impl DrawnOptions {
     /// The command-line options, validated for this model.
-    pub(in crate::lab) fn of<M: Checked>(
+    pub(crate) fn of<M: Checked>(
         &self,
         guest: &Guest<M>,
         model: &M,

@@ -6,18 +6,18 @@ use crate::lab::output::{error, print, print_json, warn_of_overflow, width};
 use crate::lab::pages::Pages;
 use crate::lab::until::say_until;
 use crate::lab::{Exit, Failed, interrupt};
-use crate::model::{Checked, Scope};
-use crate::picture::Picture;
 use crate::report::{
     CandidateResult, Finding, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
     coverage_json, not_covered, survey,
 };
-use crate::scenario::Found;
-use crate::search::shrink::Target;
-use crate::search::{
+use highwater_engine::model::{Checked, Scope};
+use highwater_engine::scenario::Found;
+use highwater_engine::search::shrink::Target;
+use highwater_engine::search::{
     Campaign, Candidate, Ended, Group, Groups, Results, SequenceOptions, Shrunk, Source, shrink_all,
 };
-use highwater_invariants::Selection;
+use highwater_render::Picture;
+use highwater_types::Selection;
 use serde_json::{Map, Value, json};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -40,7 +40,7 @@ pub(super) struct Driven<'s, M: Checked> {
 type Saved<M> = Vec<(PathBuf, Finding<M>)>;
 
 /// The error for a violation that did not recur when its sequence was repeated for shrinking.
-pub(in crate::lab) fn not_again(target: Target, candidate: Candidate, seed: u64) -> Failed {
+pub(crate) fn not_again(target: Target, candidate: Candidate, seed: u64) -> Failed {
     let (property, sequence) = (target.property.name(), candidate.sequence);
     let why = format!(
         "seed {seed}, sequence {sequence}: {property} was violated, but not when the sequence ran again: the model is \

@@ -1,6 +1,6 @@
 //! Progress of a search, on stderr and only on a terminal.
 
-use crate::search::Results;
+use highwater_engine::search::Results;
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 use std::time::{Duration, Instant};
 
@@ -20,7 +20,7 @@ pub(super) fn of_shrinking(findings: u64) -> ProgressBar {
 }
 
 /// Progress of disabling rules in turn.
-pub(in crate::lab) fn of_ablation(rules: u64) -> ProgressBar {
+pub(crate) fn of_ablation(rules: u64) -> ProgressBar {
     let bar = styled(ProgressBar::new(rules), "{spinner} {elapsed} {pos} of {len} rules, {msg}");
     bar.enable_steady_tick(Duration::from_millis(200));
     bar

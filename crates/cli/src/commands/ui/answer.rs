@@ -1,12 +1,12 @@
 //! Answers the requests of a page. Each request contains the whole scenario, so the server keeps no state: any number
 //! of pages can send requests, and reloading loses nothing.
 
+use crate::commands::ui::walked;
 use crate::lab::Lab;
 use crate::lab::options::ModelArguments;
-use crate::lab::ui::walked;
-use crate::picture::Picture;
-use crate::scenario::ScenarioError;
-use crate::walk::going_on;
+use highwater_engine::scenario::ScenarioError;
+use highwater_engine::walk::going_on;
+use highwater_render::Picture;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::num::NonZeroUsize;

@@ -1,14 +1,14 @@
 //! The server of `ui`. It listens on this machine only, and requires the key in the printed address. So other pages in
 //! the same browser and other programs cannot use it.
 
-use crate::lab::ui::answer::{Asked, Opened, answer};
-use crate::lab::ui::http::{
+use crate::commands::ui::answer::{Asked, Opened, answer};
+use crate::commands::ui::http::{
     A_MOMENT, Answer, BAD_REQUEST, CONTENT_TOO_LARGE, Client, FORBIDDEN, Head, NOT_FOUND, OK,
     UNAVAILABLE,
 };
 use crate::lab::{Failed, Lab, interrupt};
-use crate::picture::walking_page;
-use crate::run::caught;
+use highwater_engine::run::caught;
+use highwater_render::walking_page;
 use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -3,12 +3,12 @@
 use crate::lab::Failed;
 use crate::lab::any::{AnyGuest, AnyScenario};
 use crate::lab::options::ModelArguments;
-use crate::model::Checked;
-use crate::picture::Picture;
-use crate::run::Scenario;
-use crate::scenario::ScenarioFile;
-use crate::walk::{self, Ahead, Goal};
-use highwater_invariants::Selection;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_engine::scenario::ScenarioFile;
+use highwater_engine::walk::{self, Ahead, Goal};
+use highwater_render::Picture;
+use highwater_types::Selection;
 use serde_json::{Value, json};
 
 /// A scenario without operations.

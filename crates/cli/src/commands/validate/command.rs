@@ -1,9 +1,9 @@
 //! The command `validate`.
 
+use crate::commands::validate::history_command::History;
+use crate::commands::validate::kafka_command::Kafka;
+use crate::commands::validate::trace::TraceCommand;
 use crate::lab::{Command, Exit, Failed, Lab};
-use crate::validate::commands::history::History;
-use crate::validate::commands::kafka::Kafka;
-use crate::validate::trace::TraceCommand;
 use clap::{Args, Subcommand};
 
 /// Check data of real clusters: broker folders, client histories, traces

@@ -7,8 +7,9 @@
 //! * [`trace`]: events that an implementation has logged, for `highwater validate trace`.
 
 mod command;
-mod commands;
+mod history_command;
+mod kafka_command;
 pub mod trace;
 
 pub use command::Validate;
-pub use highwater_validation::{history, kafka};
+pub use highwater_validate::{history, kafka};

@@ -2,8 +2,8 @@
 
 use super::TeamOptions;
 use crate::lab::{Exit, Failed, interrupt};
-use crate::parallel;
-use crate::team::{Hosts, Workers};
+use highwater_base::parallel;
+use highwater_engine::team::{Hosts, Workers};
 use std::time::{Duration, Instant};
 
 /// Waiting time before a message about missing processes appears.
@@ -11,10 +11,7 @@ const SOON: Duration = Duration::from_secs(2);
 
 impl TeamOptions {
     /// The workers, once all processes are connected. `None` without a team.
-    pub(in crate::lab) fn workers(
-        &self,
-        threads: Option<usize>,
-    ) -> Result<Option<Workers>, Failed> {
+    pub(crate) fn workers(&self, threads: Option<usize>) -> Result<Option<Workers>, Failed> {
         let (Some(process), Some(file)) = (self.process, &self.hosts) else {
             return Ok(threads.map(Workers::threads));
         };
@@ -43,7 +40,7 @@ impl TeamOptions {
 }
 
 /// Sets the number of threads that the workers share; by default, one for each core.
-pub(in crate::lab) fn share_threads(threads: Option<u16>) -> Result<(), Failed> {
+pub(crate) fn share_threads(threads: Option<u16>) -> Result<(), Failed> {
     parallel::use_threads(threads.map_or(0, usize::from))
         .map_err(|error| Failed::from(format!("cannot start threads: {error}")))
 }

@@ -1,6 +1,6 @@
 use super::*;
-use crate::dice::Dice;
 use crate::model::Words;
+use highwater_base::dice::Dice;
 
 #[test]
 fn a_list_does_what_a_standard_one_does() {

@@ -2,7 +2,7 @@
 //! foreign data are always detected.
 
 use crate::explore::checkpoint::{CheckpointError, Result};
-use crate::files::sync_name;
+use highwater_base::files::sync_name;
 use serde::{Deserialize, Serialize};
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{Seek, SeekFrom, Write};
@@ -136,7 +136,7 @@ impl Drop for BlockFile {
 }
 
 fn seed(path: &Path, digest: u64) -> u64 {
-    xxh3_64_with_seed(crate::files::name_of(path).as_bytes(), digest)
+    xxh3_64_with_seed(highwater_base::files::name_of(path).as_bytes(), digest)
 }
 
 /// Reads without the shared position of the file, so that threads do not interfere.

@@ -73,7 +73,7 @@ pub(super) fn unpack(packed: &[u8], bits: u32, fingerprints: &mut Vec<Fingerprin
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
 
     fn random(dice: &mut Dice, number: usize, bits: u32) -> Vec<Fingerprint> {
         let word = |dice: &mut Dice| {

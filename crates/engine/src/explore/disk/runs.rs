@@ -7,7 +7,7 @@ use crate::explore::disk::run::{Kind, RunWriter, SortedRun};
 use crate::explore::disk::wanted::Wanted;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::table::{Marks, SEGMENTS, Table};
-use crate::parallel;
+use highwater_base::parallel;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
@@ -51,10 +51,12 @@ fn name(number: u32) -> String {
 impl Runs {
     /// Opens the named runs, and deletes files written later.
     pub(super) fn open(folder: &Path, kind: Kind, named: &[Named]) -> Result<Self> {
-        let files = crate::files::files_in(folder);
+        let files = highwater_base::files::files_in(folder);
         for file in files.map_err(|error| CheckpointError::unread(folder, &error))? {
-            let is_named = |one: &Named| crate::files::name_of(&file) == name(one.number);
-            if crate::files::name_of(&file).starts_with("run-") && !named.iter().any(is_named) {
+            let is_named = |one: &Named| highwater_base::files::name_of(&file) == name(one.number);
+            if highwater_base::files::name_of(&file).starts_with("run-")
+                && !named.iter().any(is_named)
+            {
                 std::fs::remove_file(&file)
                     .map_err(|error| CheckpointError::unwritten(&file, &error))?;
             }
@@ -184,7 +186,7 @@ fn remove(file: &Path) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
     use std::collections::BTreeSet;
 
     fn all(runs: &Runs) -> Vec<Fingerprint> {

@@ -1,7 +1,7 @@
 //! The file with the saved progress. It is replaced atomically, so it is always complete.
 
 use crate::explore::checkpoint::{CheckpointError, Result};
-use crate::files::{replace_durably, sync_name};
+use highwater_base::files::{replace_durably, sync_name};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::path::Path;

@@ -4,7 +4,7 @@ use crate::explore::disk::wanted::Wanted;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::levels::Choice;
 use crate::explore::table::{Marks, Table};
-use crate::parallel;
+use highwater_base::parallel;
 
 /// Waiting states, in the order of parents and operations.
 #[derive(Debug)]

@@ -339,8 +339,8 @@ impl<'c> Unpacked<'c> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
     use crate::explore::levels::Walk;
+    use highwater_base::dice::Dice;
 
     /// A tree with random numbers of children, reopened after some level, and the path to each state of its last level.
     fn tree(seed: u64, folder: &std::path::Path) -> (Ways, Vec<Vec<Choice>>) {

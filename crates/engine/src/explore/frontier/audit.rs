@@ -5,7 +5,7 @@ use crate::explore::checkpoint;
 use crate::explore::explored::Extent;
 use crate::explore::frontier::{Frontier, share_of};
 use crate::explore::trouble::Result;
-use crate::{parallel, stop};
+use highwater_base::{parallel, stop};
 
 /// A long exploration is audited once when it passes this number of encoded states, so that it fails early.
 const EARLY_STATES: u64 = 1 << 24;

@@ -14,7 +14,7 @@ use crate::explore::origin::Origin;
 use crate::explore::subject::Plan;
 use crate::explore::tree::Tree;
 use crate::explore::trouble::Result;
-use crate::panics::caught;
+use highwater_base::panics::caught;
 use std::path::Path;
 use xxhash_rust::xxh3::Xxh3;
 

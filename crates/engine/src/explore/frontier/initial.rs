@@ -12,8 +12,8 @@ use crate::explore::subject::{Beginning, Plan};
 use crate::explore::table::Table;
 use crate::explore::tree::Tree;
 use crate::explore::trouble::Result;
-use crate::parallel;
 use crate::team::{Team, hear_all, who_has_changed};
+use highwater_base::parallel;
 use std::path::Path;
 
 impl<'e> Frontier<'e> {

@@ -4,7 +4,7 @@
 use crate::explore::expand::{Expanded, Successor};
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::table::Table;
-use crate::parallel;
+use highwater_base::parallel;
 use std::ops::Range;
 
 /// The new states among some successors.

@@ -110,7 +110,8 @@ impl Found {
     /// for all states, on all its threads.
     pub(super) fn read_all(parcels: &[Vec<u8>]) -> Vec<(u32, Choice)> {
         let mut found =
-            crate::parallel::map(parcels.len(), |worker| Self::read(&parcels[worker])).concat();
+            highwater_base::parallel::map(parcels.len(), |worker| Self::read(&parcels[worker]))
+                .concat();
         found.par_sort();
         found
     }

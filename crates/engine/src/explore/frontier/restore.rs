@@ -9,7 +9,7 @@ use crate::explore::frontier::{Frontier, share_of};
 use crate::explore::levels::Place;
 use crate::explore::table::{SEGMENT_BITS, SEGMENTS};
 use crate::explore::trouble::Result;
-use crate::stop;
+use highwater_base::stop;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use std::path::Path;

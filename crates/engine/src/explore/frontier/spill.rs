@@ -14,7 +14,7 @@ use crate::explore::levels::Choice;
 use crate::explore::table::{Marks, SEGMENTS, Table};
 use crate::explore::tree::Tree;
 use crate::explore::trouble::Result;
-use crate::parallel;
+use highwater_base::parallel;
 
 impl Frontier<'_> {
     /// Whether this many more states fit into memory.

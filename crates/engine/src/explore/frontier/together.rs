@@ -15,7 +15,7 @@ use crate::explore::levels::Choice;
 use crate::explore::trouble::Result;
 use crate::run::{NO_PANIC, Phase};
 use crate::team::{self, Team, hear_all};
-use highwater_invariants::PropertyId;
+use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 

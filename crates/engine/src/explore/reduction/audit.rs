@@ -1,12 +1,12 @@
 //! Tests the declarations of a model on random walks.
 
-use crate::dice::Dice;
 use crate::explore::audited::satisfied;
 use crate::explore::node::{Node, Space};
 use crate::explore::reduction::{Reduction, not_listed};
 use crate::model::{Checked, Footprint, Places, Words};
-use crate::panics::caught;
-use highwater_invariants::{Findings, Selection};
+use highwater_base::dice::Dice;
+use highwater_base::panics::caught;
+use highwater_types::{Findings, Selection};
 
 /// Number of walks, and the maximum number of operations in each.
 const WALKS: u64 = 256;

@@ -81,7 +81,7 @@ impl Shape {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
 
     #[test]
     fn home_and_remainder_identify_a_fingerprint() {

@@ -1,5 +1,5 @@
 use super::*;
-use crate::dice::Dice;
+use highwater_base::dice::Dice;
 use std::collections::BTreeSet;
 
 fn random(dice: &mut Dice) -> u64 {

@@ -4,7 +4,7 @@
 
 use crate::model::operation::rows::{Plain, Supplies, Supply, Visits};
 use crate::model::operation::{BadOperation, Kind, Operation};
-use crate::text::expected;
+use highwater_base::text::expected;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};

@@ -12,8 +12,8 @@ mod replace;
 
 use crate::model::Checked;
 use crate::run::{Failure, Phase, Run, Scenario, careful_if_it_panics, needed_for};
-use crate::stop;
-use highwater_invariants::PropertyId;
+use highwater_base::stop;
+use highwater_types::PropertyId;
 use std::fmt;
 
 /// The violation that must remain.

@@ -7,7 +7,7 @@ use crate::model::Kind;
 use crate::search::Answered;
 use crate::search::unseen::pairs::Pairs;
 use crate::search::unseen::seen::Seen;
-use highwater_invariants::{PROPERTIES_MAX, Selection};
+use highwater_types::{PROPERTIES_MAX, Selection};
 
 /// Branches are numbered below `PREMISES`, and premises from there on. `START` stands for the start of a run.
 const PREMISES: u16 = 64;

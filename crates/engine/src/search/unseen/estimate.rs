@@ -95,7 +95,7 @@ fn ends(alone: f64, shared: f64, deviations: f64) -> (f64, f64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dice::Dice;
+    use highwater_base::dice::Dice;
 
     #[test]
     fn nothing_in_n_sequences_means_less_than_3_of_n() {

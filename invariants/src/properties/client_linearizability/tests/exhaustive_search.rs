@@ -2,7 +2,7 @@
 //! read returns the right value. The incremental checker must agree with it at every step of many random histories.
 
 use super::{history, tell};
-use crate::canonical::Canonical;
+use highwater_types::canonical::Canonical;
 use crate::testing::Dice;
 use std::collections::{HashMap, HashSet};
 

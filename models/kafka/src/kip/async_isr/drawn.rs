@@ -5,7 +5,7 @@ use crate::kip::async_isr::steps::AsyncIsrStep;
 use crate::kip::drawn::draw_controller;
 use crate::kip::names::{name, names};
 use crate::kip::state::NOBODY;
-use crate::panel::{LogEntry, Look, Looks, Panel, Story};
+use highwater_engine::panel::{LogEntry, Look, Looks, Panel, Story};
 use highwater_invariants::View;
 
 pub(super) fn draw(state: &AsyncIsrState, panel: &mut Panel) {

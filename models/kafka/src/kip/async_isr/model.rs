@@ -10,11 +10,11 @@ use crate::kip::drawn::LEGEND;
 use crate::kip::model::FORMER_FORMATS;
 use crate::kip::names::{ReplicaNames, require_known};
 use crate::kip::state::nodes_of;
-use crate::model::{
+use highwater_engine::model::{
     BadOperation, Checked, FormerFormat, Identity, Model, Operation, Outcome, Parameter, Rule,
     Words,
 };
-use crate::panel::{Legend, Panel, Story};
+use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_invariants::{
     Checker, Evidence, Findings, InvariantId, NodeId, PropertyId, Renaming, Selection, Sink,
 };

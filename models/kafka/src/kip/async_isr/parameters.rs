@@ -2,7 +2,7 @@
 
 use crate::kip::async_isr::model::AsyncIsrModel;
 use crate::kip::async_isr::state::{HwOver, OFFSET_MAX, REPLICAS_MAX, VERSIONS};
-use crate::model::{Parameter, Rule};
+use highwater_engine::model::{Parameter, Rule};
 
 pub(super) fn parameters() -> Vec<Parameter<AsyncIsrModel>> {
     let choices =

@@ -3,7 +3,7 @@
 use crate::kip::async_isr::state::{AsyncIsrState, HwOver, LEADER, Versioned};
 use crate::kip::names::{Replica, Replicas};
 use crate::kip::state::NOBODY;
-use crate::operations;
+use highwater_engine::operations;
 
 operations! {
     /// A step.

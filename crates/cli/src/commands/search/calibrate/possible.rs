@@ -1,7 +1,7 @@
 //! Enumerates all behaviours of a model with a small state space.
 
-use crate::model::{Checked, Kind, Operation, Outcome, Words};
-use crate::search::{Answered, three_steps};
+use highwater_engine::model::{Checked, Kind, Operation, Outcome, Words};
+use highwater_engine::search::{Answered, three_steps};
 use std::collections::{BTreeSet, HashMap};
 
 /// Maximum number of states to visit.

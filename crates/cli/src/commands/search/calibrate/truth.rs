@@ -1,10 +1,10 @@
 //! A large sample, to measure how much behaviour smaller ones have missed.
 
 use crate::lab::interrupt;
-use crate::model::Checked;
-use crate::parallel;
-use crate::search::{Campaign, Seen, Source, Stop};
-use highwater_invariants::Selection;
+use highwater_base::parallel;
+use highwater_engine::model::Checked;
+use highwater_engine::search::{Campaign, Seen, Source, Stop};
+use highwater_types::Selection;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -1,17 +1,17 @@
 //! The command `validate trace`.
 
-use crate::files::replace;
+use crate::commands::validate::trace::TraceReport;
 use crate::lab::{Exit, Failed, Lab, Pages, print, print_json, width};
-use crate::trace::{Ending, Fit, Found, Line, Trace, TraceError};
-use crate::validate::trace::TraceReport;
 use bytesize::ByteSize;
 use clap::Args;
+use highwater_base::files::replace;
+use highwater_validate::trace::{Ending, Fit, Found, Line, Trace, TraceError};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
 /// The traces to check, and the output options.
 #[derive(Args, Debug)]
-pub(in crate::validate) struct TraceCommand {
+pub(in crate::commands::validate) struct TraceCommand {
     /// Traces of one cluster (format: docs/traces.md), in one file or one per node, plain or gzip; `-` is standard
     /// input
     #[arg(required = true, value_name = "FILE")]
@@ -47,7 +47,7 @@ pub(in crate::validate) struct TraceCommand {
 }
 
 impl TraceCommand {
-    pub(in crate::validate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
+    pub(in crate::commands::validate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         let failed = |error: TraceError| Failed::from(error.to_string());
         let traces = self.files.iter().map(|file| Trace::read(file)).collect::<Result<Vec<_>, _>>();
         let traces = traces.map_err(failed)?;

@@ -5,4 +5,4 @@ mod report;
 
 pub use report::TraceReport;
 
-pub(in crate::validate) use command::TraceCommand;
+pub(in crate::commands::validate) use command::TraceCommand;

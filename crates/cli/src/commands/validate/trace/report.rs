@@ -1,12 +1,12 @@
 //! The result of checking a trace.
 
-use crate::model::{Checked, Outcome};
-use crate::picture::Picture;
-use crate::run::{Run, Scenario};
-use crate::scenario::ScenarioFile;
-use crate::text::counted;
-use crate::trace::{Across, Trace, TraceError, TraceModel, across};
-use highwater_invariants::Selection;
+use highwater_base::text::counted;
+use highwater_engine::model::{Checked, Outcome};
+use highwater_engine::run::{Run, Scenario};
+use highwater_engine::scenario::ScenarioFile;
+use highwater_render::Picture;
+use highwater_types::Selection;
+use highwater_validate::trace::{Across, Trace, TraceError, TraceModel, across};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 

@@ -1,10 +1,10 @@
 //! The command `validate history`.
 
-use crate::lab::{Exit, Failed, Pages, interrupt, print, print_json, thread_pool};
-use crate::validate::history::{
+use crate::commands::validate::history::{
     Account, Isolation, Keys, Logs, Model, Question, account_logs, account_objects,
     account_transactions, value,
 };
+use crate::lab::{Exit, Failed, Pages, interrupt, print, print_json, thread_pool};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use serde_json::Value;
@@ -64,7 +64,7 @@ fn isolation() -> impl TypedValueParser<Value = Isolation> {
 
 /// The options of `validate history`.
 #[derive(Args, Debug)]
-pub(in crate::validate) struct History {
+pub(in crate::commands::validate) struct History {
     /// Jepsen's `history.edn`, `history.txt` or log, or JSON with process, type, f, key and value; `-` for standard
     /// input
     #[arg(value_name = "FILE")]
@@ -119,7 +119,7 @@ fn with(account: Option<Account>, (mut text, mut json, verdict): Printed) -> Pri
 }
 
 impl History {
-    pub(in crate::validate) fn run(&self) -> Result<Exit, Failed> {
+    pub(in crate::commands::validate) fn run(&self) -> Result<Exit, Failed> {
         interrupt::listen()?;
         if self.isolation.is_some() && self.model != Objects::ListAppend {
             return Err(Failed::from("--isolation is for --model list-append"));

@@ -1,14 +1,14 @@
 //! The command `validate kafka`.
 
+use crate::commands::validate::kafka::{Filter, Folder, Report, validate};
 use crate::lab::{Exit, Failed, Pages, print, print_json, thread_pool};
-use crate::validate::kafka::{Filter, Folder, Report, validate};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use std::path::PathBuf;
 
 /// The folders to check, and the output options.
 #[derive(Args, Debug)]
-pub(in crate::validate) struct Kafka {
+pub(in crate::commands::validate) struct Kafka {
     /// Data folders of brokers
     #[arg(required = true, value_name = "DIR")]
     folders: Vec<PathBuf>,
@@ -39,7 +39,7 @@ pub(in crate::validate) struct Kafka {
 }
 
 impl Kafka {
-    pub(in crate::validate) fn run(&self) -> Result<Exit, Failed> {
+    pub(in crate::commands::validate) fn run(&self) -> Result<Exit, Failed> {
         let folders: Result<Vec<_>, _> =
             self.folders.iter().map(|path| Folder::read(path)).collect();
         let folders = folders.map_err(|error| Failed::from(error.to_string()))?;

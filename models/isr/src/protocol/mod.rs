@@ -1,0 +1,15 @@
+//! The protocol itself. It depends on no checker and no engine.
+//!
+//! [`partition`] has the state, and each other file has some of its steps. The high watermark advances in [`refresh`].
+
+pub(crate) mod client;
+pub(crate) mod election;
+pub(crate) mod faults;
+pub(crate) mod guards;
+pub(crate) mod knowledge;
+pub(crate) mod partition;
+pub(crate) mod payload;
+pub(crate) mod pending;
+pub(crate) mod refresh;
+pub(crate) mod replication;
+pub(crate) mod state;
