@@ -1,7 +1,7 @@
 //! States, operations, answers and ghost states of any model. Each contains a value of the concrete type.
 
 use highwater_engine::model::{
-    BadOperation, Checked, Class, Identity, Kind, Model, Operation, Words,
+    BadOperation, Checked, Class, Identity, Kind, Model, Operation, Outcome, Words,
 };
 use serde_json::Value;
 use std::any::Any;
@@ -358,4 +358,13 @@ pub(super) fn each<A, B>(all: impl IntoIterator<Item = A>, convert: impl Fn(A) -
         converted.push(convert(one));
     }
     converted
+}
+
+/// An outcome with an answer of any type.
+pub(crate) fn answered<M: Model>(outcome: Outcome<M::Answer>) -> Outcome<AnyAnswer> {
+    match outcome {
+        Outcome::Applied(answer) => Outcome::Applied(AnyAnswer::new::<M>(answer)),
+        Outcome::Refused(why) => Outcome::Refused(why),
+        Outcome::Halted(limit) => Outcome::Halted(limit),
+    }
 }
