@@ -1,7 +1,6 @@
 //! The models of `KRaft` under every engine except exploration, and refused options.
 
-use crate::command::command;
-use crate::command::highwater;
+use crate::command::{command, highwater};
 use crate::kip_engines::{shrinks, survives_its_file};
 use highwater::kip::AsyncIsrModel;
 use highwater::kraft::{KraftModel, Preset};

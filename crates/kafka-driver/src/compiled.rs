@@ -3,11 +3,10 @@
 use crate::Error;
 use crate::java::{Jdk, class_path};
 use std::ffi::OsString;
-use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{fs, io};
 
 const SOURCES: [(&str, &str); 22] = [
     ("Answer.java", include_str!("../java/Answer.java")),

@@ -10,8 +10,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::{SequenceOptions, Sequences};
-use highwater_fuzzing::FuzzTarget;
-use highwater_fuzzing::{Choices, Codec};
+use highwater_fuzzing::{Choices, Codec, FuzzTarget};
 use highwater_golden::{Conformance, GoldenFile, Reference, conform};
 use highwater_types::Selection;
 use highwater_validate::trace::{

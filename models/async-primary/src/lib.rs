@@ -21,17 +21,15 @@ mod rules;
 mod state;
 
 // Shared with the submodules through `prelude`.
+use apply::Answer;
+use configuration::Settings;
+use drawn::in_words;
+use events::Event;
 use highwater_registry::Guest;
 use highwater_sim::prelude::*;
-use {
-    apply::Answer,
-    configuration::Settings,
-    drawn::in_words,
-    events::Event,
-    operation::Op,
-    packet::{Content, Packet},
-    state::{Image, Kept, Replica, State},
-};
+use operation::Op;
+use packet::{Content, Packet};
+use state::{Image, Kept, Replica, State};
 
 pub use apply::Answer as AsyncPrimaryAnswer;
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};

@@ -1,10 +1,13 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
-use crate::prelude::*;
+use crate::{IsrModel, Observed, Offers, Operation, Operation as Op, Outcome, Partition};
 use highwater_engine::live::{Fairness, Lively, Promise, eventually_always, leads_to, weakly};
-use highwater_engine::panel::Notices;
+use highwater_engine::model;
+use highwater_engine::model::{Checked, Words};
+use highwater_engine::panel::{Notices, Story};
 use highwater_invariants::{
-    Checker, Evidence, Findings, GENERAL, InvariantId, PropertyId, Selection, Watch,
+    Canonical, Checker, Event, Evidence, Findings, GENERAL, InvariantId, Names, Observer,
+    PropertyId, Selection, View, Watch,
 };
 use highwater_sim::losses;
 use highwater_validate::trace::Traced;

@@ -1,8 +1,12 @@
 //! The common cluster interface and the reference simulator's format, implemented for the partition.
 
-use crate::prelude::*;
+use crate::{GroupBuilder, IsrGroup, ReadResult, Recorder, Rules, Trace, WriteResult};
+use highwater_engine::model::BadOperation;
+use highwater_engine::panel::Story;
 use highwater_golden::{Golden, NotStarted, Reference};
-use highwater_sim::{Bytes, Cluster, Written, apply_golden};
+use highwater_invariants::{AckLevel, ReadLevel};
+use highwater_sim::{Bytes, Cluster, Fault, Served, Variant, Written, apply_golden};
+use serde_json::{Value, json};
 
 impl From<ReadResult> for Served {
     fn from(ReadResult { node, offset, value }: ReadResult) -> Self {

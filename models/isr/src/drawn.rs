@@ -1,7 +1,9 @@
 //! Draws a partition as a panel.
 
-use crate::prelude::*;
-use highwater_sim::draw_links;
+use crate::Partition;
+use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_invariants::{Entry, Names, View};
+use highwater_sim::{SYNCED, draw_links};
 
 pub(super) const LEGEND: Legend =
     Legend { group: "ISR", committed: "HW", marks: &[APPLIED, SYNCED] };

@@ -6,8 +6,11 @@
 //! With endless writes, the logs never repeat. But entries that every replica has applied, the *past*, do not influence
 //! the future. Neither does the number of these entries. Without them, the partition can return to an equivalent state.
 
-use crate::prelude::*;
-use crate::protocol::state::in_common;
+use crate::protocol::payload::Content;
+use crate::protocol::state::{Replica, in_common};
+use crate::{Guard, Partition, Settings};
+use highwater_engine::model::{Identity, Words};
+use highwater_invariants::{Canonical, Entry, NodeId, Offset, Sink, Table, View};
 
 impl Partition {
     /// Length of the prefix that all logs share and that no event can change. It never decreases. Entries beyond the
@@ -174,8 +177,12 @@ fn encode_messages(past: Past, state: &Partition, sink: &mut impl Sink) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{IsrModel, Rules};
+    use highwater_base::dice::Dice;
+    use highwater_engine::model::Model;
     use highwater_engine::run::Run;
     use highwater_invariants::GENERAL;
+    use highwater_sim::Variant;
     use std::collections::HashMap;
 
     /// If each write has a distinct value, digests of parts identify the same states as the complete encoding.

@@ -1,7 +1,8 @@
 //! Reasons for refusing a request to the partition.
 
-use crate::prelude::*;
-use highwater_sim::{ack_level, read_level};
+use crate::Partition;
+use highwater_invariants::{AckLevel, NodeId, ReadLevel};
+use highwater_sim::{Fault, FaultKind, ack_level, read_level};
 use std::fmt;
 
 /// One error per row: its node or other value, its kind in the reference simulator, a short description, its message.

@@ -3,8 +3,18 @@
 //! There are two kinds of listeners, both type parameters: a trace for people and golden runs, and an observer for
 //! checkers (the vocabulary of [`highwater_invariants`]). A run without them has no overhead.
 
-use crate::prelude::*;
-use highwater_engine::sim::{KernelEvent, KernelTrace};
+use crate::{Partition, ShownPayload};
+use highwater_engine::panel::{Look, Tone};
+use highwater_engine::sim::{KernelEvent, KernelTrace, Tick, Untraced};
+use highwater_invariants::{
+    AckLevel, Event, LeaderEpoch, NodeId, NodeSet, Observer, Offset, ReadLevel, ValueId,
+};
+use highwater_sim as cluster;
+use highwater_sim::{
+    CRASHES, DELIVERY, Detail, IS_CUT_OFF, IS_REACHABLE, RESTARTS, TraceNames, details, events,
+};
+use serde::Serialize;
+use serde_json::{Value, json};
 
 /// Why a packet was rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]

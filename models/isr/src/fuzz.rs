@@ -1,9 +1,10 @@
 //! The fuzz targets of the partition. They are inline, so that only programs which call them compile them.
 
 use crate::fuzz_input::{decode, encode};
-use crate::prelude::*;
-use highwater_engine::run::Room;
+use crate::{IsrModel, Rules};
+use highwater_engine::run::{Room, Scenario};
 use highwater_fuzzing::{self as fuzz, Bug, Codec, Fuzzed, MODEL_VARIABLE};
+use highwater_sim::Variant;
 use std::cell::RefCell;
 
 /// The format of [`crate::fuzz_input`], which includes configuration and rules.

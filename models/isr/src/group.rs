@@ -1,7 +1,13 @@
 //! The API for callers, with names, byte strings and typed errors.
 
-use crate::prelude::*;
+use crate::error::Granted;
+use crate::{
+    GroupBuilder, IsrError, Operation as Op, Partition, Recorder, Settings, Trace, WriteReason,
+};
 use highwater_base::order::Order as _;
+use highwater_engine::sim::Untraced;
+use highwater_invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId};
+use highwater_sim::{ClusterNames, ReadAnswer};
 
 /// A replicated partition: a leader, its followers, a controller, a clock and a network, all
 /// simulated, all deterministic.

@@ -1,12 +1,11 @@
 //! Registers the partition in a lab.
 
-use crate::GoldenGroup;
 use crate::fuzz::IsrBytes;
-use crate::generate;
-use crate::prelude::*;
-use highwater_engine::search::Profile;
+use crate::{Generator, GoldenGroup, IsrModel, Rules, Settings, generate};
+use highwater_engine::search::{Profile, Sequences};
 use highwater_fuzzing::FuzzTarget;
 use highwater_registry::Guest;
+use highwater_sim::{VARIANTS, Variant, profiles};
 
 /// In the order of [`generate::Profile::ALL`].
 const PROFILES: &[Profile] = profiles! {

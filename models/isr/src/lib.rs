@@ -25,7 +25,6 @@ mod operation;
 mod parameters;
 mod phases;
 mod played;
-mod prelude;
 mod probe;
 mod protocol;
 mod settings;

@@ -1,10 +1,22 @@
 //! The partition as a [`Model`] that engines drive.
 
 use crate::encode::encode_future;
-use crate::prelude::*;
-use crate::{drawn, parameters, simplify};
-use highwater_engine::model::FormerFormat;
+use crate::{
+    Branch, Offers, Operation, Operation as Op, Outcome, Partition, Rules, Settings, Trace, drawn,
+    parameters, simplify,
+};
+use highwater_engine::model;
 use highwater_engine::model::rows::{FromJson, ToJson, ToWords};
+use highwater_engine::model::{
+    BadOperation, BadParameter, Class, FormerFormat, Identity, Model, Operation as _, Parameter,
+    Rule, Words,
+};
+use highwater_engine::panel::{Legend, Panel, Story};
+use highwater_engine::sim::Untraced;
+use highwater_invariants::{Renaming, Sink};
+use highwater_sim as cluster;
+use highwater_sim::{ScenarioNames as IsrNames, Variant, cluster_model, log_model};
+use serde_json::Value;
 use std::sync::{Arc, LazyLock};
 
 /// The model `isr`: a partition, and the operations offered to it.

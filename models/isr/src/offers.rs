@@ -1,6 +1,9 @@
 //! The operations offered in a state.
 
-use crate::prelude::*;
+use crate::{Operation as Op, Partition};
+use highwater_engine::model::Operation as _;
+use highwater_invariants::{AckLevel, KeyId, NodeId, ReadLevel, ValueId};
+use highwater_sim::offer;
 
 /// Selects the offered operations, with only a few keys, values and delays.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

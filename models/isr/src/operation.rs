@@ -1,7 +1,13 @@
 //! The operations of a scenario, one per row, and their answers.
 
-use crate::prelude::*;
-use highwater_sim::{Lossy, Named, Renamer, Slow};
+use crate::error::Granted;
+use crate::{
+    IsrError, Operation as Op, Partition, Recorder, WriteReason, WriteResult, WriteTicket,
+};
+use highwater_engine::sim::NetworkFault;
+use highwater_engine::{model, operations};
+use highwater_invariants::{AckLevel, KeyId, Names, NodeId, Offset, ReadLevel, ValueId, View};
+use highwater_sim::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames as IsrNames, Slow, answers};
 
 operations! {
     /// An operation of a client, an operator or a fault.

@@ -1,6 +1,10 @@
 //! The parameters and the rules of a partition.
 
-use crate::prelude::*;
+use crate::{ConfigurationError, Guard, Hw, IsrModel, Offers, Reads, Rules};
+use highwater_engine::model::{BadParameter, Parameter, Rule, Scope};
+use highwater_sim as cluster;
+use highwater_sim::{NUMBER_MAX, ScenarioNames as IsrNames, Variant, parameters};
+use serde_json::{Value, json};
 use std::sync::Arc;
 
 /// The names of [`Hw`] and [`Reads`], in order.

@@ -3,11 +3,16 @@
 //! Only leaders and accepted writes are compared during the run. Logs and the ISR differ, because a real system is idle
 //! long before the model's next tick.
 
-use crate::prelude::*;
+use crate::{IsrModel, Operation as Op, Outcome, Partition};
 use highwater_base::order::set;
+use highwater_engine::model;
+use highwater_engine::model::Model;
+use highwater_engine::run::Scenario;
+use highwater_invariants::{AckLevel, Names, NodeId, View};
 use highwater_registry::plan::{
     Ack, Action, ClusterView, Plan, Playable, STARTS, Stage, Unplayable,
 };
+use serde_json::json;
 use std::collections::BTreeSet;
 
 impl Playable for IsrModel {

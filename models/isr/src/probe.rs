@@ -1,8 +1,10 @@
 //! A partition's visible state, with names and bytes: for tests, and as JSON for golden runs.
 
-use crate::prelude::*;
+use crate::protocol::state::Controller;
+use crate::{CatchUpMode, IsrGroup};
+use highwater_invariants::{Entry, NodeId, Table, View};
 use highwater_sim::{Bytes, field_name};
-use serde::Serializer;
+use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
 /// The state of a group at one moment.

@@ -1,6 +1,11 @@
 //! The configuration of a partition, and its validation (PROTOCOL.md section 2).
 
-use crate::prelude::*;
+use crate::{IsrGroup, Recorder, Rules, Trace};
+use highwater_engine::sim::Untraced;
+use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
+use highwater_sim as cluster;
+use highwater_sim::{ClusterNames, Variant, has_twins, number, settings};
+use serde::Deserialize;
 
 settings! {
     /// Number of nodes.

@@ -1,6 +1,9 @@
 //! Simplifies operations and configurations for shrinking.
 
-use crate::prelude::*;
+use crate::{IsrModel, Operation as Op, Settings};
+use highwater_engine::model::Operation as _;
+use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
+use highwater_sim::number_of;
 
 /// Complexity of a scenario, apart from its length.
 pub(super) fn complexity(model: &IsrModel, operations: &[Op]) -> u64 {

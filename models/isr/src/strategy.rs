@@ -20,8 +20,12 @@
 //!
 //! [`IsrReference`] is the partition as the reference of a state machine test, to check your own implementation.
 
-use crate::fuzz_input;
-use crate::prelude::*;
+use crate::{
+    IsrModel, Operation, Operation as Op, Partition, Profile, Rules, Settings, fuzz_input,
+};
+use highwater_engine::run::Scenario;
+use highwater_engine::sim::Untraced;
+use highwater_invariants::MAX_NODES;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest_state_machine::ReferenceStateMachine;

@@ -41,12 +41,15 @@ mod rules;
 mod timeouts;
 
 // Shared with the submodules through `prelude`.
+use clients::WaitingRead;
+use configuration::Settings;
+use drawn::in_words;
+use events::Event;
+use group::short;
 use highwater_registry::Guest;
 use highwater_sim::prelude::*;
-use {
-    clients::WaitingRead, configuration::Settings, drawn::in_words, events::Event, group::short,
-    history::value, operation::Op,
-};
+use history::value;
+use operation::Op;
 
 pub use apply::Answered;
 pub use clients::Ticket;

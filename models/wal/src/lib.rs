@@ -24,18 +24,16 @@ mod rules;
 mod writes;
 
 // Shared with the submodules through `prelude`.
+use apply::Answer;
+use configuration::Settings;
+use drawn::in_words;
+use events::Event;
+use group::Waiting;
 use highwater_registry::Guest;
 use highwater_sim::prelude::*;
-use {
-    apply::Answer,
-    configuration::Settings,
-    drawn::in_words,
-    events::Event,
-    group::Waiting,
-    observed::{Accepted, Promises, WalBranch},
-    operation::{Op, record_in_words, value_at, value_in_words},
-    payload::{Content, Payload, encoded},
-};
+use observed::{Accepted, Promises, WalBranch};
+use operation::{Op, record_in_words, value_at, value_in_words};
+use payload::{Content, Payload, encoded};
 
 pub use apply::{Answer as WalAnswer, WalWritten};
 pub use configuration::{Settings as WalSettings, WalConfiguration};

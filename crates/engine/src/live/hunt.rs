@@ -8,8 +8,7 @@ use crate::model::Checked;
 use crate::run::{Failure, Phase, Scenario, caught};
 use crate::search::Source;
 use crate::search::shrink::{Judge, Shrinker, Target};
-use highwater_base::parallel;
-use highwater_base::stop;
+use highwater_base::{parallel, stop};
 use highwater_types::{Evidence, PropertyId, Violation};
 use serde_json::{Value, json};
 

@@ -52,8 +52,7 @@ pub use fair::{Fairness, Strength, strongly, weakly};
 pub use graph::{Edge, Graph};
 pub use hunt::{Hunt, Hunted, hunt};
 pub use judge::{Judged, Lasso, judge};
-pub use kept::Kept;
-pub use kept::names_of;
+pub use kept::{Kept, names_of};
 pub use lasso::{Asked, fair_component};
 pub use promise::{
     Lively, Promise, always_eventually, eventually, eventually_always, eventually_every_step,

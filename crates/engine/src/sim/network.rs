@@ -2,8 +2,7 @@
 
 use crate::sim::trace::{DropReason, KernelEvent, KernelTrace};
 use crate::sim::{Message, MessageId, Scheduler, Tick};
-use highwater_types::clone_in_place;
-use highwater_types::{MAX_NODE_IDS, NodeId, NodeSet};
+use highwater_types::{MAX_NODE_IDS, NodeId, NodeSet, clone_in_place};
 
 /// The fate of a message that is due.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -15,9 +15,8 @@ use highwater_validate::history::Account;
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 /// Maximum number of logs that are written at once.
 const LOGS_MAX: u64 = 50;

@@ -16,7 +16,11 @@
 
 pub mod mutate;
 
-use crate::prelude::*;
+use crate::{Guard, Hw, IsrModel, Operation as Op, Reads, Rules, Settings};
+use highwater_engine::model::Operation as _;
+use highwater_engine::run::Scenario;
+use highwater_invariants::{AckLevel, KeyId, MAX_NODES, NodeId, ReadLevel, ValueId};
+use highwater_sim::{Variant, number_of};
 
 /// First byte of every input. Increment it whenever the meaning of any byte changes.
 pub const FUZZ_INPUT_VERSION: u8 = 1;

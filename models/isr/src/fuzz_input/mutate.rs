@@ -1,7 +1,8 @@
 //! Mutates the operations of inputs instead of their bytes.
 
 use super::{FUZZ_INPUT_VERSION, HEADER, OPERATIONS_MAX, RECORD, encode, header, scenario};
-use crate::prelude::*;
+use crate::{Operation as Op, Rules, Settings};
+use highwater_base::dice::Dice;
 
 type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
 

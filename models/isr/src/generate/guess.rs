@@ -4,7 +4,9 @@
 //! wrong, and is sometimes ignored, because refusals must be tested too.
 
 use super::Weights;
-use crate::prelude::*;
+use crate::{Operation as Op, Settings};
+use highwater_base::dice::Dice;
+use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
 
 /// One in this many nodes is drawn regardless of its estimated state.
 const BLIND_ONE_IN: u32 = 12;

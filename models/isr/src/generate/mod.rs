@@ -5,7 +5,11 @@
 
 mod guess;
 
-use crate::prelude::*;
+use crate::{IsrModel, Operation, Operation as Op, Rules, Settings};
+use highwater_base::dice::Dice;
+use highwater_engine::model::Kind;
+use highwater_engine::run::Scenario;
+use highwater_engine::search::Source;
 use std::ops::RangeInclusive;
 
 /// A mix of operations for a purpose.

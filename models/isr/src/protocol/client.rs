@@ -1,6 +1,16 @@
 //! Client reads and writes (PROTOCOL.md section 5).
 
-use crate::prelude::*;
+use crate::error::Granted;
+use crate::group::Submission;
+use crate::protocol::pending::PendingWrite;
+use crate::{
+    Branch, CatchUpMode, Guard, IsrError, IsrEvent, Partition, Recorder, WriteReason, WriteResult,
+    WriteTicket,
+};
+use highwater_invariants::{
+    AckLevel, Entry, Event, KeyId, NodeId, Offset, ReadLevel, ValueId, View,
+};
+use highwater_sim::ReadAnswer;
 
 impl Partition {
     /// Submits a write, and ticks until it is answered.

@@ -1,6 +1,9 @@
 //! The controller elects a leader (PROTOCOL.md section 7).
 
-use crate::prelude::*;
+use crate::error::Granted;
+use crate::protocol::state::Controller;
+use crate::{Branch, Guard, IsrError, IsrEvent, Partition, Recorder};
+use highwater_invariants::{Event, MAX_NODES, NodeId, Offset, View};
 
 impl Partition {
     /// Refuses to elect `node` unless it is a live follower in the ISR.
@@ -97,6 +100,9 @@ impl Partition {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Settings;
+    use highwater_engine::sim::Untraced;
+    use highwater_invariants::{Entry, KeyId, LeaderEpoch, Table, ValueId};
 
     /// Every refresh applies committed entries, and no operation advances the high watermark or a follower's log
     /// without a refresh. So the test builds a candidate with unapplied entries by hand, to check that elections do not

@@ -1,7 +1,11 @@
 //! Slow followers, syncs, crashes and partitions (PROTOCOL.md section 8), and faults of single messages and of one
 //! direction of a link (section 11). [`Partition::admit`] has checked their preconditions.
 
-use crate::prelude::*;
+use crate::error::Granted;
+use crate::protocol::payload::{Content, Payload};
+use crate::{Branch, Guard, IsrError, IsrEvent, Partition, Recorder};
+use highwater_engine::sim::NetworkFault;
+use highwater_invariants::{Event, NodeId, View};
 
 impl Partition {
     /// Marks a follower slow (no entries are sent to it, and it cannot join the ISR), or removes the mark and catches

@@ -7,7 +7,8 @@
 //! In the reference simulator, all nodes share one high watermark. Between real nodes, the leader's packets carry it,
 //! so a new leader may know a lower one until it has heard from its followers.
 
-use crate::prelude::*;
+use crate::Partition;
+use highwater_invariants::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, View};
 
 /// How nodes learn the high watermark.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

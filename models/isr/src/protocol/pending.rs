@@ -1,6 +1,9 @@
 //! Writes that wait for the ISR. They do not block: ticks resolve them, so that faults can happen during a wait.
 
-use crate::prelude::*;
+use crate::{Branch, Guard, IsrEvent, Partition, Recorder, WriteResult, WriteTicket};
+use highwater_invariants::{
+    AckLevel, Entry, Event, Offset, ValueId, View, WriteId, clone_in_place,
+};
 
 /// Why a write was accepted or not.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -1,6 +1,7 @@
 //! Membership, then high watermark, then apply, then lease (PROTOCOL.md section 4).
 
-use crate::prelude::*;
+use crate::{Branch, Guard, IsrEvent, Partition, Recorder};
+use highwater_invariants::{Event, NodeId, NodeSet, Offset, View};
 
 impl Partition {
     /// Updates everything that follows from the replicas' logs. Does nothing while the leader is down or fenced.
@@ -182,6 +183,12 @@ impl Partition {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Generator, Operation as Op, Rules, Settings, Trace};
+    use highwater_engine::run::Scenario;
+    use highwater_engine::search::Source;
+    use highwater_engine::sim::Untraced;
+    use highwater_invariants::AckLevel;
+    use highwater_sim::Variant;
 
     /// A crash removes its node from the ISR at once, so no sequence of operations leaves a dead member. Only a
     /// constructed state shows that a refresh removes it too, without an event.

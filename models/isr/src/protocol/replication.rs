@@ -1,6 +1,11 @@
 //! Sending, catching up and receiving (PROTOCOL.md section 6).
 
-use crate::prelude::*;
+use crate::error::Granted;
+use crate::protocol::payload::{Content, Payload};
+use crate::protocol::state::Replica;
+use crate::{Branch, CatchUpMode, Guard, IsrEvent, Partition, Recorder, RejectReason};
+use highwater_engine::sim::{Arrival, Message, Slot};
+use highwater_invariants::{Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, View};
 
 impl Partition {
     /// Sends one entry to a follower, unless it is marked slow.
@@ -196,6 +201,10 @@ impl Partition {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::protocol::payload::Snapshot;
+    use crate::{IsrError, Settings};
+    use highwater_engine::sim::Untraced;
+    use highwater_invariants::{KeyId, Table, ValueId};
 
     const NODE_1: NodeId = NodeId::new(0);
     const NODE_2: NodeId = NodeId::new(1);

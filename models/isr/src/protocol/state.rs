@@ -2,8 +2,11 @@
 //!
 //! Fields are read directly, and changed by methods, which count the changes so that observers can detect them cheaply.
 
-use crate::prelude::*;
-use highwater_invariants::first_difference;
+use highwater_invariants::{
+    Entry, LeaderEpoch, Log, NodeId, NodeSet, Offset, Table, clone_in_place, first_difference,
+};
+use highwater_sim::state;
+use serde::Serialize;
 
 state! {
     /// Leader, epochs, ISR and high watermark, and which nodes are up.
@@ -151,6 +154,7 @@ pub(crate) fn in_common(first: &[Entry], second: &[Entry]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use highwater_invariants::{KeyId, ValueId};
 
     fn append(replica: &mut Replica, values: std::ops::Range<usize>) {
         for value in values {
