@@ -33,6 +33,8 @@ final class Options {
     static void write(Path folder) throws IOException {
         String jars = System.getProperty("java.class.path");
         jars = jars.substring(0, jars.lastIndexOf(File.pathSeparator)); // The last entry is this driver.
+        // Codecs unpack their native libraries, which a killed node does not delete.
+        Path temporary = Files.createDirectories(folder.resolve("tmp"));
         Path log4j = folder.resolve("log4j.properties");
         Files.writeString(log4j, """
                 log4j.rootLogger=INFO,out
@@ -48,6 +50,7 @@ final class Options {
                 debug("-Dorg.slf4j.simpleLogger.log.%s=debug"),
                 "-Dorg.apache.logging.log4j.level=INFO",
                 quoted("-Dlog4j.configuration=" + log4j.toUri()),
+                quoted("-Djava.io.tmpdir=" + temporary),
                 "-cp", quoted(jars), ""));
     }
 
