@@ -131,7 +131,8 @@ final class Settings {
         ToLongFunction<String> number = name -> Long.parseLong(options.getOrDefault(name, 0).toString().trim());
         if (Boolean.parseBoolean(user.get("enable.idempotence"))) {
             options.put("retries", user.getOrDefault("retries", "" + Integer.MAX_VALUE));
-        } else if (number.applyAsLong("retries") == 0 || number.applyAsLong("max.in.flight.requests.per.connection") > 5) {
+        } else if (number.applyAsLong("retries") == 0
+                || number.applyAsLong("max.in.flight.requests.per.connection") > 5) {
             options.put("enable.idempotence", false);
         }
         long linger = number.applyAsLong("linger.ms");

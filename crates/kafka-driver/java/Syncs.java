@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  */
 final class Syncs {
     /** The loggers that announce syncs, at the level DEBUG. The name depends on the version. */
-    static final List<String> LOGGERS = List.of("kafka.log.UnifiedLog", "org.apache.kafka.storage.internals.log.UnifiedLog");
+    static final List<String> LOGGERS =
+            List.of("kafka.log.UnifiedLog", "org.apache.kafka.storage.internals.log.UnifiedLog");
     private static final Pattern LINE = Pattern.compile("\\[UnifiedLog partition=([^,]+), dir=.*\\] "
             + "(?:Flushing log up to offset .*with recovery point ([0-9]+)|Truncating to offset ([0-9]+))");
 

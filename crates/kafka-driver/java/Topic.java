@@ -160,8 +160,9 @@ final class Topic {
         ListOffsetsTopic topic = new ListOffsetsTopic().setName(log.topic()).setPartitions(List.of(partition));
         ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(CONSUMER).setTopics(List.of(topic));
         int port = cluster.ports.get(state.leader);
-        var answer = Wire.ask(port, ApiKeys.LIST_OFFSETS, WITHOUT_LAG, request, new ListOffsetsResponseData(), END_MILLIS)
-                .topics().get(0).partitions().get(0);
+        ListOffsetsResponseData response = new ListOffsetsResponseData();
+        Wire.ask(port, ApiKeys.LIST_OFFSETS, WITHOUT_LAG, request, response, END_MILLIS);
+        var answer = response.topics().get(0).partitions().get(0);
         if (answer.errorCode() != 0) {
             throw new IOException("broker " + state.leader + " answers " + Errors.forCode(answer.errorCode()));
         }
