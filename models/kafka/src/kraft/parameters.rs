@@ -98,19 +98,23 @@ pub(super) fn parameters() -> Vec<Parameter<KraftModel>> {
             },
         )
         .usually("never"),
-        Parameter::choice(
-            "disks",
-            "The disk of a real broker that loses its log in `play`: `kept`, without the unsynced data, or `replaced` \
-             by an empty one",
-            &["kept", "replaced"],
-            |it: &KraftModel| if it.settings.rules.replaces_disks() { "replaced" } else { "kept" },
-            |it: &mut KraftModel, choice| {
-                it.settings.rules = it.settings.rules.with_replaced_disks(choice == "replaced");
-            },
-        )
-        .usually("kept")
-        .of(Scope::Files),
+        disks(),
     ]
+}
+
+fn disks() -> Parameter<KraftModel> {
+    Parameter::choice(
+        "disks",
+        "The disk of a real broker that loses its log in `play`: `kept`, without the unsynced data, or `replaced` \
+         by an empty one",
+        &["kept", "replaced"],
+        |it: &KraftModel| if it.settings.rules.replaces_disks() { "replaced" } else { "kept" },
+        |it: &mut KraftModel, choice| {
+            it.settings.rules = it.settings.rules.with_replaced_disks(choice == "replaced");
+        },
+    )
+    .usually("kept")
+    .of(Scope::Files)
 }
 
 pub(super) fn rules() -> Vec<Rule<KraftModel>> {
