@@ -222,7 +222,7 @@ fn a_log_from_a_pipe_may_quote_latin1() {
 fn workloads_without_a_model_are_refused_by_name() {
     for name in ["rw-register", "bank", "broadcast"] {
         let (code, _, err) = decide("h", STALE, name);
-        assert!(code == 2 && err.contains(name), "{err}");
+        assert!(code == 2 && err.contains(&format!("workload {name} is not supported")), "{err}");
     }
 }
 

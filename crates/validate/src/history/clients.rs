@@ -3,7 +3,7 @@
 use crate::history::account::Account;
 use crate::history::consumers::{Consumer, Position};
 use crate::history::log::{Log, Offset};
-use crate::history::operation::Operation;
+use crate::history::operation::{Ended, Operation};
 use crate::history::producers::{Outcome, Sender, on_cycle};
 use crate::history::read::Problem;
 use crate::history::sends::{AccountedLogs, Logs};
@@ -54,8 +54,9 @@ impl<'v> Steps<'v> {
 }
 
 impl Clients {
-    /// Applies an operation. `partial` is the value of its `fail` or `info` return.
-    pub(super) fn take(&mut self, operation: &Operation, partial: &Value) -> Result<(), Problem> {
+    /// Applies an operation.
+    pub(super) fn take(&mut self, ended: &Ended) -> Result<(), Problem> {
+        let Ended { operation, partial, .. } = ended;
         let Operation { f, input, output, lines: (called, returned), .. } = operation;
         let problem = |line: usize| move |reason: String| (line, reason);
         match f.as_str() {
@@ -83,7 +84,7 @@ impl Clients {
             None => Steps::default(),
         };
         let sender = self.send(operation, &asked, &answered).map_err(problem(*returned))?;
-        self.poll(operation, &answered.polls, sender).map_err(problem(*returned))
+        self.poll(ended, &answered.polls, sender).map_err(problem(*returned))
     }
 
     /// Handles the sends of an operation. Returns its index among the senders, if it has any.
@@ -138,7 +139,7 @@ impl Clients {
     /// Handles the polls of an operation. Their values were seen even if the operation failed.
     fn poll(
         &mut self,
-        operation: &Operation,
+        Ended { operation, may_rebalance, .. }: &Ended,
         polls: &[&Value],
         sender: Option<u32>,
     ) -> Result<(), String> {
@@ -155,7 +156,7 @@ impl Clients {
                 for value in values {
                     let (offset, value) = offset_and_value(value)?;
                     let before = last.or_else(|| match reached.get(name.as_str()) {
-                        Some(_) if consumer.is_in_group => None,
+                        Some(_) if consumer.is_in_group && *may_rebalance => None,
                         Some(position) => Some(*position),
                         None => consumer.position(name, offset),
                     });

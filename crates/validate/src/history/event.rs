@@ -20,6 +20,8 @@ pub(super) struct Fields {
     pub(super) line: usize,
     /// Whether the value is tagged as a pair of key and value.
     pub(super) has_tuple: bool,
+    /// Whether the file has all fields of the event. A log has only some.
+    pub(super) is_whole: bool,
     /// The keywords and strings in the value, if it is EDN.
     pub(super) names: Vec<Name>,
     /// Returns the canonical form of a value.
@@ -33,7 +35,7 @@ impl Fields {
         workload: Workload,
         keywords: &mut Keywords,
     ) -> Result<Option<Event>, Problem> {
-        let Self { mut fields, line, has_tuple, names, equal } = self;
+        let Self { mut fields, line, has_tuple, is_whole, names, equal } = self;
         let missing = |name: &str| (line, format!("there is no field {name:?}"));
         let process = fields.remove("process").ok_or_else(|| missing("process"))?;
         let process = equal(process).map_err(|reason| (line, reason))?;
@@ -78,9 +80,19 @@ impl Fields {
             // The consumer starts again, so it keeps no position.
             value = None;
         }
+        let rebalances = fields.get("rebalance-log").and_then(Value::as_array);
+        let may_rebalance = !is_whole || rebalances.is_some_and(|all| !all.is_empty());
         let process = if let Value::String(name) = process { name } else { process.to_string() };
-        let event =
-            Event { line, process, phase, f, key, value: value.unwrap_or_default(), lacks_result };
+        let event = Event {
+            line,
+            process,
+            phase,
+            f,
+            key,
+            value: value.unwrap_or_default(),
+            lacks_result,
+            may_rebalance,
+        };
         keywords.add(&event, &names)?;
         Ok(Some(event))
     }

@@ -6,8 +6,22 @@ use crate::history::operation::Operation;
 use crate::history::read::Problem;
 use serde_json::Value;
 
-/// Refuses a result that the model would take for another one.
+/// Refuses an operation of another workload, even a failed one, and a result that the model would take for another.
 pub(super) fn check_shape(operation: &Operation, model: Model) -> Result<(), Problem> {
+    let workload = match operation.f.as_str() {
+        "transfer" => Some("bank"),
+        "broadcast" => Some("broadcast"),
+        "txn" if operation.input.as_array().into_iter().flatten().any(|it| it[0] == "w") => {
+            Some("rw-register")
+        }
+        _ => None,
+    };
+    if let Some(workload) = workload {
+        return Err((operation.lines.0, unsupported(workload)));
+    }
+    if !functions(model).contains(&operation.f.as_str()) {
+        return Err((operation.lines.0, format!("the model has no operation {:?}", operation.f)));
+    }
     let Some(output) = &operation.output else { return Ok(()) };
     let expected = match (operation.f.as_str(), model, output) {
         ("read", Model::Append, Value::Array(_) | Value::Null) => return Ok(()),
@@ -16,6 +30,22 @@ pub(super) fn check_shape(operation: &Operation, model: Model) -> Result<(), Pro
         _ => return Ok(()),
     };
     Err((operation.lines.1, format!("{} returns {output}: {expected}", operation.f)))
+}
+
+const fn functions(model: Model) -> &'static [&'static str] {
+    match model {
+        Model::Register => &["read", "write"],
+        Model::CasRegister | Model::StrictCasRegister => &["read", "write", "cas"],
+        Model::Kv => &["get", "read", "put", "write", "append"],
+        Model::Append => &["read", "append", "add"],
+        Model::Queue => &["enqueue", "dequeue"],
+        Model::Set | Model::Counter => &["read", "add"],
+    }
+}
+
+/// The error for an operation of a workload that has no model.
+pub(super) fn unsupported(workload: &str) -> String {
+    format!("this is an operation of Jepsen's workload {workload}, which no --model checks")
 }
 
 /// The reason why a history tests nothing, if it does not. `objects` has the operations of each key.

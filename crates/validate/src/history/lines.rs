@@ -32,7 +32,7 @@ pub(super) fn fields(line: &str, number: usize) -> Result<Option<Fields>, Proble
     let (value, names) = value.map(|read| (read.value, read.names)).unzip();
     fields.extend(value.map(|value| ("value".to_owned(), value)));
     let names = names.unwrap_or_default();
-    Ok(Some(Fields { fields, line: number, has_tuple, names, equal: Ok }))
+    Ok(Some(Fields { fields, line: number, has_tuple, is_whole: false, names, equal: Ok }))
 }
 
 fn bare(word: &str) -> &str {

@@ -17,6 +17,8 @@ pub(super) struct Event {
     pub(super) value: Value,
     /// Whether it is a return that needs a value, and has none.
     pub(super) lacks_result: bool,
+    /// Whether a consumer group may have reassigned logs during the operation.
+    pub(super) may_rebalance: bool,
 }
 
 /// The stage of an operation that an event reports.
@@ -60,6 +62,14 @@ pub(super) struct Ended {
     pub(super) partial: Value,
     /// Whether the history has the call.
     pub(super) has_call: bool,
+    /// Whether a consumer group may have reassigned logs during the operation.
+    pub(super) may_rebalance: bool,
+}
+
+impl Ended {
+    pub(super) const fn of(operation: Operation) -> Self {
+        Self { operation, partial: Value::Null, has_call: true, may_rebalance: true }
+    }
 }
 
 /// Matches calls with their returns.
@@ -83,7 +93,7 @@ impl Pairs {
 
     /// Adds an event. Returns the operation that it ends, if any.
     pub(super) fn add(&mut self, event: Event) -> Result<Option<Ended>, Problem> {
-        let Event { line, process, phase, f, key, value, lacks_result } = event;
+        let Event { line, process, phase, f, key, value, lacks_result, may_rebalance } = event;
         let number = self.events;
         self.events += 1;
         if number == 0 && phase != Phase::Called && self.workload == Workload::Transactions {
@@ -135,14 +145,14 @@ impl Pairs {
             return Err((line, other_key(&operation, &operation.key, &key)));
         }
         operation.lines.1 = line;
-        Ok(Some(end(operation, phase, number, value)))
+        Ok(Some(Ended { may_rebalance, ..end(operation, phase, number, value) }))
     }
 
     /// Operations that never returned, by process.
     pub(super) fn never_returned(self) -> impl Iterator<Item = Ended> {
         let mut left: Vec<_> = self.open.into_values().collect();
         left.order_by(|one, other| one.process.cmp(&other.process));
-        left.into_iter().map(|operation| Ended { operation, partial: Value::Null, has_call: true })
+        left.into_iter().map(Ended::of)
     }
 }
 
@@ -152,9 +162,9 @@ fn end(mut operation: Operation, phase: Phase, number: usize, value: Value) -> E
     operation.returned = (phase != Phase::Unknown).then_some(number);
     if phase == Phase::Returned {
         operation.output = Some(value);
-        return Ended { operation, partial: Value::Null, has_call: true };
+        return Ended::of(operation);
     }
-    Ended { operation, partial: value, has_call: true }
+    Ended { partial: value, ..Ended::of(operation) }
 }
 
 /// The error for a return whose key differs from that of its call.

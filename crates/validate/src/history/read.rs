@@ -182,6 +182,7 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             fields,
             line: place.line,
             has_tuple: false,
+            is_whole: true,
             names: Vec::new(),
             equal: equal::of_json,
         };
@@ -213,7 +214,7 @@ fn of_edn(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
         };
         let names = names[in_value].to_vec();
         add(
-            Some(Fields { fields, line: place.line, has_tuple, names, equal: Ok }),
+            Some(Fields { fields, line: place.line, has_tuple, is_whole: true, names, equal: Ok }),
             place.rest.len(),
         )?;
         place.go_to(rest);

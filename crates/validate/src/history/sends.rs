@@ -9,7 +9,7 @@ use crate::history::account::Account;
 use crate::history::clients::Clients;
 use crate::history::error::HistoryError;
 use crate::history::event::Workload;
-use crate::history::operation::Operation;
+use crate::history::operation::{Ended, Operation};
 use crate::history::read::each_operation;
 use highwater_base::text::printable;
 use serde_json::{Value, json};
@@ -104,9 +104,7 @@ pub fn ask_logs(file: &Path) -> Result<Option<Logs>, HistoryError> {
 /// If the file is not a history, or an operation is neither a send nor a poll.
 pub fn account_logs(file: &Path) -> Result<Option<AccountedLogs>, HistoryError> {
     let mut clients = Clients::default();
-    let has_memory = each_operation(file, Workload::Logs, &mut |ended| {
-        Ok(clients.take(&ended.operation, &ended.partial)?)
-    })?;
+    let has_memory = each_operation(file, Workload::Logs, &mut |ended| Ok(clients.take(&ended)?))?;
     Ok(has_memory.then(|| clients.judge()))
 }
 
@@ -116,7 +114,7 @@ pub fn account_logs(file: &Path) -> Result<Option<AccountedLogs>, HistoryError> 
 /// If an operation is neither a send nor a poll: its line, and the reason.
 pub fn check_logs(operations: &[Operation]) -> Result<Logs, (usize, String)> {
     let mut clients = Clients::default();
-    operations.iter().try_for_each(|operation| clients.take(operation, &Value::Null))?;
+    operations.iter().try_for_each(|operation| clients.take(&Ended::of(operation.clone())))?;
     Ok(clients.judge().logs)
 }
 

@@ -75,6 +75,25 @@ fn a_consumer_with_new_logs_may_start_elsewhere() {
     }
 }
 
+#[test]
+fn polls_of_one_operation_are_contiguous_without_a_rebalance() {
+    for (second, expected) in [("[3 3]", "skipped"), ("[1 1]", "went-back")] {
+        let output = format!("[[:poll {{:x [[1 1]]}}] [:poll {{:x [{second}]}}]]");
+        let history = |more: &str| {
+            three()
+                + &operation(1, "subscribe", "[:x]", "[:x]")
+                + &operation(1, "poll", "[[:poll] [:poll]]", &(output.clone() + more))
+        };
+        assert_eq!(names(&logs(&history(""))), [expected]);
+        assert_eq!(logs(&history(", :rebalance-log [{:keys [:x]}]")).verdict(), "clean");
+        // Jepsen's log does not show rebalances.
+        let log =
+            [("{:process ", ""), (", :type", ""), (", :f", ""), (", :value", ""), ("}\n", "\n")];
+        let log = log.iter().fold(history(""), |text, (from, to)| text.replace(from, to));
+        assert_eq!(logs(&log).verdict(), "clean");
+    }
+}
+
 /// A log whose end was lost at a power loss, and written again.
 fn after_power_cut(lost: std::ops::Range<i64>, end: i64) -> String {
     let first = (0..lost.end).map(|offset| send(offset, &format!("{offset}")));

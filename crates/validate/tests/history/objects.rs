@@ -1,6 +1,6 @@
 //! Registers, lists, queues, sets and counters: verdicts and their explanations.
 
-use crate::checked::{answer, decide, operation, register, verdict};
+use crate::checked::{answer, decide, operation, refused, register, verdict};
 use highwater_validate::history::{Model, Question, value};
 
 #[test]
@@ -124,4 +124,17 @@ fn the_read_of_a_failed_write_names_it() {
     let text = register("0 :invoke :write 6\n0 :fail :write 6\n1 :invoke :read\n1 :ok :read 6\n")
         .to_text();
     assert!(text.contains("6, if the write in line 1") && !text.contains("--initial"), "{text}");
+}
+
+#[test]
+fn operations_of_other_workloads_are_refused_even_if_failed() {
+    for (f, input, words) in [
+        ("transfer", "{:from 0}", "workload bank"),
+        ("broadcast", "1", "workload broadcast"),
+        ("txn", "[[:w 1 2]]", "workload rw-register"),
+        ("cas", "[1 2]", "no operation \"cas\""),
+    ] {
+        let why = refused(operation(0, f, input, input).replace(":ok", ":fail"));
+        assert!(why.starts_with("1: ") && why.contains(words), "{why}");
+    }
 }

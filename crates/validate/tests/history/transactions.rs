@@ -143,9 +143,7 @@ fn the_example_names_the_conflicting_transactions() {
 fn invalid_transactions_are_refused_with_their_line() {
     let refused = |history: &str| ask(history, Isolation::Serializable).unwrap_err();
     assert!(refused(&ok(0, "7")).starts_with("2: txn has the value 7: expected a"));
-    assert!(
-        refused(&ok(0, "[[:w :x 1]]")).starts_with("2: [\"w\",\"x\",1]: a transaction appends")
-    );
+    assert!(refused(&ok(0, "[[:w :x 1]]")).contains("workload rw-register"));
     let twice = ok(0, "[[:append :x 1]]") + &ok(1, "[[:append :x 1]]");
     assert!(
         refused(&twice)

@@ -35,6 +35,13 @@ enum Objects {
     Kafka,
     /// `txn` of appends to lists and reads, as in `[[:append x 1] [:r y nil]]`, checked against `--isolation`
     ListAppend,
+    // Workloads without a model. Otherwise clap would suggest a model with a similar name.
+    #[value(hide = true)]
+    RwRegister,
+    #[value(hide = true)]
+    Bank,
+    #[value(hide = true)]
+    Broadcast,
 }
 
 impl Objects {
@@ -49,7 +56,9 @@ impl Objects {
             Self::Queue => Model::Queue,
             Self::Set => Model::Set,
             Self::Counter => Model::Counter,
-            Self::Kafka | Self::ListAppend => return None,
+            Self::Kafka | Self::ListAppend | Self::RwRegister | Self::Bank | Self::Broadcast => {
+                return None;
+            }
         })
     }
 }
@@ -177,6 +186,11 @@ impl History {
     fn refuse_what_is_for_objects(&self) -> Result<(), Failed> {
         let model = self.model.to_possible_value();
         let model = model.as_ref().map_or("", |model| model.get_name());
+        if !matches!(self.model, Objects::Kafka | Objects::ListAppend) {
+            return Err(Failed::from(format!(
+                "the workload {model} is not supported; --help lists the models"
+            )));
+        }
         if self.html.is_some() {
             return Err(Failed::from(format!("--html does not support --model {model}")));
         }

@@ -1,5 +1,6 @@
 //! The transactions of a history, with numbers for names and values.
 
+use crate::history::evidence::unsupported;
 use crate::history::object::Table;
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
@@ -153,6 +154,7 @@ impl Transactions {
                 let values = values.iter().map(|value| known.number(value)).collect();
                 Ok(Some(Step::Read { list, values }))
             }
+            Some("w") => Err(unsupported("rw-register")),
             _ => Err(format!(
                 "{step}: a transaction appends to lists and reads them ([:append list value], [:r list values])"
             )),
