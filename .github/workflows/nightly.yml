@@ -100,6 +100,41 @@ jobs:
           cargo test --release -p highwater-validate --test history never_clean
           echo "# Highwater nightly: all agree with generated truth, seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 
+  parsers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [history_file, trace_file, segment_file]
+    steps:
+      - uses: actions/checkout@v7
+
+      - name: Install stable and nightly Rust, and cargo-fuzz
+        run: |
+          rustup toolchain install stable --profile minimal
+          rustup toolchain install nightly --profile minimal
+          rustup default stable
+          cargo install cargo-fuzz --locked
+
+      - name: Fuzz a parser
+        env:
+          TARGET: ${{ matrix.target }}
+          # Each input is written to a file.
+          TMPDIR: /dev/shm
+        run: |
+          mkdir -p fuzz/artifacts
+          cargo +nightly fuzz run --sanitizer none "$TARGET" -- -max_total_time=1200 -timeout=60
+          echo "# Highwater nightly: $TARGET found nothing" >>"$GITHUB_STEP_SUMMARY"
+
+      - name: Keep what was found
+        if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: fuzz-${{ matrix.target }}
+          path: fuzz/artifacts
+          if-no-files-found: ignore
+
   kafka:
     runs-on: ubuntu-latest
     timeout-minutes: 180

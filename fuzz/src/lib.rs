@@ -9,6 +9,17 @@ pub use mutators::{cross, mutate};
 
 use highwater_fuzzing::{Bug, Fuzzed};
 use libfuzzer_sys::Corpus;
+use tempfile::NamedTempFile;
+
+/// A temporary file with this content, for parsers that take a path.
+///
+/// # Panics
+/// If it cannot be written.
+pub fn file_with(bytes: &[u8]) -> NamedTempFile {
+    let file = NamedTempFile::new().unwrap();
+    std::fs::write(&file, bytes).unwrap();
+    file
+}
 
 /// Panics on a bug, as libFuzzer expects.
 ///
