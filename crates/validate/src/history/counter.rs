@@ -52,7 +52,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Option<Verdict>, Proble
     let Some((place, could_be)) = misplaced(&spans) else {
         return Ok(Some(Verdict::Linearizable));
     };
-    let sum = |steps: usize| (steps as i64 * step).to_string();
+    let sum = |steps: usize| (steps as i128 * i128::from(step)).to_string();
     let could_be = match could_be[..] {
         [least, .., most] if could_be.len() > COULD_BE_MAX => {
             vec![format!("{} to {}", sum(least), sum(most))]

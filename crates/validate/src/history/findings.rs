@@ -118,7 +118,7 @@ impl Finding {
                     all if all == times => ", and other records replaced them".to_owned(),
                     some => format!(", and other records replaced {some} of them"),
                 };
-                let offsets = if last - first + 1 == *times as i64 {
+                let offsets = if last.abs_diff(*first) == *times as u64 - 1 {
                     format!("offsets {first} to {last}")
                 } else {
                     format!("{times} offsets from {first} to {last}")

@@ -43,7 +43,7 @@ impl Model {
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum State {
     One(u32),
-    Sum(i64),
+    Sum(i128),
     Grown {
         /// The index of all added content in [`Grown`].
         all: u32,
@@ -58,7 +58,7 @@ enum State {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Identity {
     One(u32),
-    Sum(i64),
+    Sum(i128),
     Grown(Content),
     Unseen,
 }
@@ -246,7 +246,7 @@ impl Objects {
         let now = self.states[state as usize];
         match (now, act) {
             (State::One(now), Act::Find(Found::One(value))) => is_so(now == *value),
-            (State::Sum(now), Act::Find(Found::Sum(sum))) => is_so(now == *sum),
+            (State::Sum(now), Act::Find(Found::Sum(sum))) => is_so(now == i128::from(*sum)),
             (
                 State::Grown { all, taken },
                 Act::Find(Found::Text(_, found) | Found::Many(_, found)),
@@ -258,7 +258,7 @@ impl Objects {
                 (false, _) => Some(state),
             },
             (State::Sum(now), Act::Add(number)) => {
-                Some(self.state(State::Sum(now.saturating_add(*number))))
+                Some(self.state(State::Sum(now + i128::from(*number))))
             }
             (State::Unseen, Act::AppendText(_) | Act::Push(_)) => Some(state),
             (State::Grown { .. } | State::Unseen, Act::PutText(text)) => {

@@ -138,3 +138,13 @@ fn operations_of_other_workloads_are_refused_even_if_failed() {
         assert!(why.starts_with("1: ") && why.contains(words), "{why}");
     }
 }
+
+#[test]
+fn sums_beyond_64_bits_do_not_overflow() {
+    let most = i64::MAX.to_string();
+    for (step, sum) in [("1", "9223372036854775808"), (&most, "18446744073709551614")] {
+        let adds = operation(0, "add", &most, "nil") + &operation(0, "add", step, "nil");
+        let text = decide(Model::Counter, &(adds + &operation(0, "read", "nil", &most)));
+        assert!(text.contains(&format!("the state after them: {sum}\n")), "{text}");
+    }
+}
