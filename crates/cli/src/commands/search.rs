@@ -33,8 +33,8 @@ const DEFAULT_SEQUENCES: u64 = 1_000_000;
 /// Search random runs for violations, and shrink what is found
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Stops at the first violation, shrinks it, shows it, and writes it as a scenario file. With --keep-going it runs to the
-end and reports every kind of violation. The result depends on the seed, not on threads or time (unless --for or
+Stops once it has met a violation. It shrinks the gravest one, shows it, and writes it as a scenario file. With
+--keep-going it runs to the end and reports every kind of violation. The result depends on the seed, not on threads or time (unless --for or
 --shrink-for ends it). A clean search is not a proof, but prints an estimate of what it missed; `explore` covers all
 states within bounds. An invariant that no sequence exercised is reported as NOT TESTED.
 

@@ -5,7 +5,7 @@
 
 use crate::run::Failure;
 use crate::search::shrink::Target;
-use highwater_base::order;
+use highwater_types::PropertyId;
 use std::collections::BTreeMap;
 
 /// Number of sequences of a group that are kept, and shrunk.
@@ -76,12 +76,21 @@ impl Groups {
     /// Returns only the violation that occurs after the fewest operations, in its group.
     #[must_use]
     pub fn soonest(&self) -> Self {
-        let soonest = self.iter().min_by_key(|&(target, group)| (group.candidates.first(), target));
+        self.gravest(&[])
+    }
+
+    /// As [`soonest`](Self::soonest), but a violation of one of the `grave` properties comes before all others.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn gravest(&self, grave: &[PropertyId]) -> Self {
+        let soonest = self.iter().min_by_key(|&(target, group)| {
+            (!grave.contains(&target.property), group.candidates.first(), target)
+        });
         let only = soonest.map(|(target, group)| {
             let candidates = group.candidates[..1].to_vec();
             (target, Group { candidates, ..group.clone() })
         });
-        Self(order::map(only))
+        Self(only.into_iter().collect())
     }
 }
 

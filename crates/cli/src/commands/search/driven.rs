@@ -17,12 +17,15 @@ use highwater_engine::search::{
     Campaign, Candidate, Ended, Group, Groups, Results, SequenceOptions, Shrunk, Source, shrink_all,
 };
 use highwater_render::Picture;
-use highwater_types::Selection;
+use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+
+/// A record is lost, or replicas differ. Other violations are often only steps towards these.
+const GRAVE: [PropertyId; 2] = [PropertyId::AckedDurability, PropertyId::CommittedPrefixAgreement];
 
 /// A search of the model `M`.
 pub(super) struct Driven<'s, M: Checked> {
@@ -86,8 +89,11 @@ impl<M: Checked> Driven<'_, M> {
             let verdict = self.result(&results, Vec::new(), searched).verdict;
             return Ok(if results.groups.is_empty() { verdict.into() } else { Exit::Violated });
         }
-        let groups =
-            if search.keeps_going() { results.groups.clone() } else { results.groups.soonest() };
+        let groups = if search.keeps_going() {
+            results.groups.clone()
+        } else {
+            results.groups.gravest(&GRAVE)
+        };
         let mut shrunk = pool.install(|| self.shrink(&groups))?;
         let certificates = pool.install(|| self.certify_all(&mut shrunk))?;
         let (groups, saved, unsaved) = self.save(&groups, &shrunk);
