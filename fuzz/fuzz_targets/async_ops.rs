@@ -3,8 +3,8 @@
 
 #![no_main]
 
-use highwater_fuzzing::check;
 use highwater_async_primary::{AsyncPrimaryModel, guest};
+use highwater_fuzzing::check;
 use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 

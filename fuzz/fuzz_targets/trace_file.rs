@@ -2,8 +2,8 @@
 
 #![no_main]
 
-use highwater_validate::trace::Trace;
 use highwater_engine::run::NO_PANIC;
+use highwater_validate::trace::Trace;
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(init: highwater_fuzz::plant("fuzz/seeds/trace_file", None), |bytes: &[u8]| {
