@@ -4,7 +4,6 @@ pub mod dice;
 pub mod files;
 pub mod input;
 pub mod memory;
-pub mod order;
 pub mod page;
 pub mod panics;
 pub mod parallel;

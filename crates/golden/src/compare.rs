@@ -1,6 +1,5 @@
 //! Finds the first difference between two JSON values.
 
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::fmt;
 
@@ -37,7 +36,7 @@ pub(super) fn first_difference(
     let inner = match (expected, got) {
         (Value::Object(expected), Value::Object(got)) => {
             let mut names: Vec<_> = expected.keys().chain(got.keys()).collect();
-            names.order();
+            names.sort();
             names.into_iter().find_map(|name| {
                 let field = format!("{field}.{name}");
                 let (expected, got) = (expected.get(name), got.get(name));

@@ -2,6 +2,7 @@
 //!
 //! A model treats the three alike: the node does nothing, and keeps its log. Real systems run other code for each.
 
+use crate::report::Stage;
 use highwater_registry::plan::{Action, ClusterView, Plan};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -31,10 +32,14 @@ impl Downtime {
         downtime
     }
 
-    /// The choice that leads to these actions.
-    pub fn of<'a>(actions: impl Iterator<Item = &'a Action> + Clone) -> Self {
+    /// The choice that leads to these stages.
+    pub fn of(stages: &[Stage]) -> Self {
         let nodes = |op: &str| -> BTreeSet<_> {
-            actions.clone().filter_map(|it| node_of(it, op)).collect()
+            stages
+                .iter()
+                .flat_map(|stage| &stage.actions)
+                .filter_map(|it| node_of(it, op))
+                .collect()
         };
         Self { stopped: &nodes("stop") - &nodes("kill"), paused: nodes("pause") }
     }

@@ -5,7 +5,6 @@ use crate::LogId;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
-use highwater_base::order::Order as _;
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
@@ -260,7 +259,7 @@ impl<'m, M: Checked> Film<'m, M> {
             Some(Expectation::Clean) | None => None,
         };
         let mut failures: Vec<_> = verdict.failures.iter().collect();
-        failures.order_by_key(|failure| Some(failure.property()) != expected);
+        failures.sort_by_key(|failure| Some(failure.property()) != expected);
         let notice = |(notice, step, phase): (Notice, usize, Phase)| NoticePicture {
             heading: notice.heading.into(),
             words: notice.words,
@@ -331,7 +330,7 @@ fn violation_picture<M: Checked>(
             _ => {}
         }
     }
-    actors.order();
+    actors.sort_unstable();
     actors.dedup();
     ViolationPicture {
         invariant: failure.property().name().into(),

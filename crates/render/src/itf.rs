@@ -5,7 +5,6 @@
 //! length, and its size is computed before any of it is written.
 
 use crate::{ActorState, LogId, Picture, State, Step};
-use highwater_base::order::Order as _;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
 use thiserror::Error;
@@ -89,7 +88,7 @@ impl Picture {
         besides.extend(end.checked_sub(1));
         besides.extend(self.first_of_loop());
         besides.retain(|&step| step < end && !step.is_multiple_of(stride.get()));
-        besides.order();
+        besides.sort_unstable();
         besides.dedup();
         let regular = (0..end).step_by(stride.get());
         merged(regular, besides.into_iter())

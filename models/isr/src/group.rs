@@ -4,7 +4,6 @@ use crate::error::Granted;
 use crate::{
     GroupBuilder, IsrError, Operation as Op, Partition, Recorder, Settings, Trace, WriteReason,
 };
-use highwater_base::order::Order as _;
 use highwater_engine::sim::Untraced;
 use highwater_invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId};
 use highwater_sim::{ClusterNames, ReadAnswer};
@@ -117,7 +116,7 @@ impl<R> IsrGroup<R> {
     pub fn isr(&self) -> Vec<&str> {
         let mut names: Vec<_> =
             self.partition.isr().iter().map(|node| self.names.node_name(node)).collect();
-        names.order();
+        names.sort_unstable();
         names
     }
 

@@ -4,7 +4,6 @@
 //! long before the model's next tick.
 
 use crate::{IsrModel, Operation as Op, Outcome, Partition};
-use highwater_base::order::set;
 use highwater_engine::model;
 use highwater_engine::model::Model;
 use highwater_engine::run::Scenario;
@@ -45,7 +44,7 @@ impl Playable for IsrModel {
             if let Some(stage) = stages.last_mut() {
                 stage.operations.push(number);
                 stage.expected = view(&state, &accepted);
-                stage.candidates = set(state.isr().iter().map(name));
+                stage.candidates = state.isr().iter().map(name).collect();
             }
         }
         let (nodes, first) = (state.nodes(), model.settings.leader);

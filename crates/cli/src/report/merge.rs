@@ -1,7 +1,6 @@
 //! Adds up the JSON of several searches as if one machine had run them.
 
 use crate::report::search::{GroupResult, SearchResult};
-use highwater_base::order::Order as _;
 use highwater_engine::run::Phase;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::CANDIDATES_MAX;
@@ -28,7 +27,7 @@ pub fn merge(
             return Err(format!("{file}: at {place}: {reason}"));
         }
     }
-    shards.order_by_key(|(_, shard)| shard.ranges.first().copied());
+    shards.sort_by_key(|(_, shard)| shard.ranges.first().copied());
     let mut shards = shards.into_iter();
     let Some((first, mut whole)) = shards.next() else {
         return Err("there is nothing to merge".into());
@@ -133,7 +132,7 @@ fn merge_groups(
                 there.count = there.count.saturating_add(group.count);
                 there.first_sequence = there.first_sequence.min(group.first_sequence);
                 there.candidates.extend(group.candidates);
-                there.candidates.order_by_key(|one| (one.operation, one.sequence));
+                there.candidates.sort_by_key(|one| (one.operation, one.sequence));
                 there.candidates.truncate(CANDIDATES_MAX);
             }
         }

@@ -1,7 +1,6 @@
 //! Pages about coverage, made from the JSON output of commands.
 
 use crate::report::coverage::fields;
-use highwater_base::order::Order as _;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
 use serde_json::Value;
@@ -37,7 +36,7 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
         let mut reasons: Vec<_> = fields(&counts["refusals"])
             .map(|(why, count)| (count.as_u64().unwrap_or(0), why))
             .collect();
-        reasons.order_by(|one, other| other.cmp(one));
+        reasons.sort_by(|one, other| other.cmp(one));
         let reasons: Vec<_> =
             reasons.iter().map(|(count, why)| format!("{count}× {why}")).collect();
         let words = if refused == 0 {
@@ -147,7 +146,7 @@ pub fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String
             columns.push(property.clone());
         }
     }
-    columns.order();
+    columns.sort();
     let rows = rules.iter().map(|rule| {
         let name = words(&rule["name"]);
         let page = pages.iter().find(|page| page.name == name).map(|page| page.page.clone());

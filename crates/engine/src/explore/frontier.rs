@@ -28,7 +28,6 @@ use crate::explore::tree::Tree;
 use crate::explore::trouble::Result;
 use crate::run::NO_PANIC;
 use crate::team::Team;
-use highwater_base::order::Order as _;
 use highwater_base::parallel;
 use insert::{New, insert};
 use rebuild::{Anchor, Job};
@@ -285,7 +284,7 @@ impl Frontier<'_> {
         while levels.last() == Some(&0) {
             levels.pop();
         }
-        self.counterexamples.order_by_key(Shown::rank);
+        self.counterexamples.sort_by_key(Shown::rank);
         self.agree_on_soundness()?;
         Ok(Ended {
             extent,

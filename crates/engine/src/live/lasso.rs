@@ -5,7 +5,6 @@
 //! fair operation is never taken, the states in which it is enabled are removed, and the rest is searched again.
 
 use crate::live::graph::{Edge, Graph};
-use highwater_base::order::Order as _;
 use std::collections::{HashMap, VecDeque};
 
 /// Requirements on an infinite behaviour.
@@ -216,7 +215,7 @@ pub(super) fn cycle(
     must_be_there: &dyn Fn(u32) -> bool,
 ) -> (u32, Vec<Step>) {
     let mut states = component.to_vec();
-    states.order();
+    states.sort_unstable();
     let inside = |state: u32| states.binary_search(&state).is_ok();
     let somewhere = states.iter().fold(0, |all, &state| all | graph.enabled(state));
     // A strong condition that is never enabled in the component requires nothing.

@@ -4,7 +4,6 @@ use crate::model::{BRANCHES_MAX, Checked, Kind, Model, Operation, Outcome};
 use crate::run::Verdict;
 use crate::search::answered::Answered;
 use crate::search::unseen::Seen;
-use highwater_base::order::Order as _;
 use highwater_types::PROPERTIES_MAX;
 
 /// Counts over many sequences.
@@ -95,7 +94,7 @@ impl Answers {
         let ways = self.ways.iter().copied().zip(&self.counts);
         let mut counts: Vec<_> = ways.map(|(way, counts)| (way, counts[kind.0])).collect();
         counts.retain(|&(_, count)| count > 0);
-        counts.order();
+        counts.sort();
         counts
     }
 

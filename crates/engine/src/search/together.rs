@@ -9,7 +9,6 @@ use crate::search::shrink::Target;
 use crate::search::tally::{Answers, Tally};
 use crate::search::unseen::Seen;
 use crate::team::{Lost, Team, hear_all};
-use highwater_base::order;
 use highwater_base::text::lasting;
 use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};
@@ -136,6 +135,6 @@ impl ToldGroup {
 
 impl FromIterator<(Target, Group)> for Groups {
     fn from_iter<I: IntoIterator<Item = (Target, Group)>>(groups: I) -> Self {
-        Self(order::map(groups))
+        Self(groups.into_iter().collect())
     }
 }

@@ -3,7 +3,6 @@
 use crate::team::members::{Member, Workers};
 use crate::team::watch::Watch;
 use crate::team::{Lost, Team};
-use highwater_base::order::Order as _;
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, mpsc};
@@ -84,6 +83,6 @@ fn run_all(workers: Workers, work: Work) -> Result<Vec<Thing>, Failed> {
         let result = result.unwrap_or_else(|panic| resume_unwind(panic));
         results.push((index, result.map_err(Failed::Work)?));
     }
-    results.order_by_key(|&(index, _)| index);
+    results.sort_by_key(|&(index, _)| index);
     Ok(results.into_iter().map(|(_, result)| result).collect())
 }

@@ -4,7 +4,6 @@ use crate::family::drawn::{Ask, LEVELS, Trouble, draw};
 use crate::family::protocol::Setup;
 use crate::family::watched::{Contender, Seen};
 use highwater_base::dice::Dice;
-use highwater_base::order::Order as _;
 use highwater_sim::read_level;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -44,9 +43,9 @@ impl Odds {
             (index, contender.watch(&setup, &asks))
         });
         let mut seen: Vec<_> = watched.collect();
-        seen.order_by_key(|&(index, _)| index);
+        seen.sort_by_key(|&(index, _)| index);
         let mut back_ticks: Vec<_> = seen.iter().filter_map(|(_, seen)| seen.back_ticks).collect();
-        back_ticks.order();
+        back_ticks.sort_unstable();
         Self { seen, back_ticks }
     }
 

@@ -3,7 +3,6 @@
 use crate::family::drawn::{Ask, KEYS, LEVELS, Trouble};
 use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup, Variant};
-use highwater_base::order::Order as _;
 use highwater_render::Picture;
 use highwater_sim::{Cluster, Fault, ack_level, read_level};
 use serde_json::{Value, json};
@@ -235,7 +234,7 @@ impl Watch {
     fn come_back(&mut self) -> Option<u64> {
         let leader = self.cluster.leader();
         let mut nodes = self.nodes.clone();
-        nodes.order_by_key(|node| Some(*node) != leader.as_deref());
+        nodes.sort_by_key(|node| Some(*node) != leader.as_deref());
         for node in &nodes {
             self.at("restart", node, |cluster| cluster.restart(node));
         }

@@ -8,7 +8,6 @@ use crate::judge::judge;
 use crate::logs::Logs;
 use crate::manner::Manner;
 use crate::report::{Played, Verdict};
-use highwater_base::order::Order as _;
 use highwater_engine::run::Scenario;
 use highwater_registry::plan::{Plan, answers};
 use highwater_validate::history::Account;
@@ -232,7 +231,7 @@ fn is_same_setup(one: &Value, other: &Value) -> bool {
     let without_order = |settings: &Value| {
         let mut settings = settings.clone();
         if let Some(replicas) = settings.get_mut("replicas").and_then(Value::as_array_mut) {
-            replicas.order_by_key(ToString::to_string);
+            replicas.sort_by_key(ToString::to_string);
         }
         settings
     };

@@ -9,6 +9,7 @@ macro_rules! known {
         enum Number { $($($constant,)*)* }
 
         #[allow(non_upper_case_globals, reason = "named like their invariants")]
+        #[allow(clippy::doc_markdown, reason = "the statements are printed as plain text")]
         impl PropertyId {
             $(
                 $(#[$about])*

@@ -3,7 +3,6 @@
 
 use crate::history::asked::Asked;
 use crate::history::object::{Act, Found, Table};
-use highwater_base::order::Order as _;
 use std::collections::BTreeSet;
 
 /// Reads that have not returned yet.
@@ -39,7 +38,7 @@ impl Ahead {
         let returned = |place: &usize| asked[*place].operation.returned;
         let finds = (0..asked.len()).filter(|place| matches!(asked[*place].act, Act::Find(_)));
         let mut finds: Vec<_> = finds.filter(|place| returned(place).is_some()).collect();
-        finds.order_by_key(|place| std::cmp::Reverse(returned(place)));
+        finds.sort_by_key(|place| std::cmp::Reverse(returned(place)));
         Some(Self { finds, around: Table::default() })
     }
 
@@ -86,7 +85,7 @@ impl Ahead {
                 }
             }
             let returned = |place: &usize| asked[*place].operation.returned.unwrap_or(usize::MAX);
-            beginnings.order_by_key(|place| std::cmp::Reverse(returned(place)));
+            beginnings.sort_by_key(|place| std::cmp::Reverse(returned(place)));
             Around { beginnings, others }
         });
         let is_over =

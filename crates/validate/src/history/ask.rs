@@ -12,7 +12,6 @@ use crate::history::read::{Problem, Stop, each_operation};
 use crate::history::report::{KeyReport, Report};
 use crate::history::verdict::{Limits, Verdict};
 use crate::history::{edn, elements, equal};
-use highwater_base::order::Order as _;
 use highwater_base::parallel;
 use serde_json::Value;
 use std::path::Path;
@@ -140,7 +139,7 @@ fn operations(file: &Path) -> Result<(Vec<Operation>, bool), HistoryError> {
         operations.push(ended.operation);
         Ok(())
     })?;
-    operations.order_by_key(|operation| operation.called);
+    operations.sort_by_key(|operation| operation.called);
     Ok((operations, has_memory))
 }
 
@@ -195,7 +194,7 @@ const AROUND_MAX: usize = 60;
 fn around(operations: &[Operation], one: &Operation) -> Vec<Operation> {
     let end = one.returned.unwrap_or(usize::MAX);
     let mut before: Vec<_> = operations.iter().filter(|other| other.called < end).collect();
-    before.order_by_key(|other| other.called);
+    before.sort_by_key(|other| other.called);
     let mut around = before.split_off(before.len().saturating_sub(AROUND_MAX));
     // A slow operation may have been called before all of these.
     if !around.iter().any(|other| other.lines == one.lines) {

@@ -3,7 +3,6 @@
 use crate::history::object::{Act, Found, Model, Objects, Table};
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
-use highwater_base::order::Order as _;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -33,7 +32,7 @@ pub(super) fn asked<'h>(
             asked.push(Asked { operation, act, number, slot: 0 });
         }
     }
-    asked.order_by_key(|one: &Asked<'_>| one.operation.called);
+    asked.sort_by_key(|one: &Asked<'_>| one.operation.called);
     let is_unknown = |one: &Asked<'_>| one.operation.returned.is_none();
     if asked.iter().any(is_unknown) {
         let seen = Seen::of(&asked);

@@ -7,7 +7,6 @@ use crate::history::operation::{Ended, Operation};
 use crate::history::producers::{Outcome, Sender, on_cycle};
 use crate::history::read::Problem;
 use crate::history::sends::{AccountedLogs, Logs};
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -184,7 +183,7 @@ impl Clients {
     pub(super) fn judge(self) -> AccountedLogs {
         let Self { logs, mut senders, .. } = self;
         let mut logs: Vec<_> = logs.into_iter().collect();
-        logs.order_by(|one, other| one.0.cmp(&other.0));
+        logs.sort_by(|one, other| one.0.cmp(&other.0));
         let mut dependencies = Vec::new();
         for ((_, log), number) in logs.iter_mut().zip(0..) {
             log.prove_commits(&mut senders);
@@ -198,7 +197,7 @@ impl Clients {
             report.wrong.extend(log.judge(&name, &senders, cycle.filter(|it| it.log == number)));
         }
         report.acknowledged = account.acknowledged();
-        report.wrong.order_by(|one, other| {
+        report.wrong.sort_by(|one, other| {
             (&one.log, one.offset, one.what).cmp(&(&other.log, other.offset, other.what))
         });
         AccountedLogs { logs: report, account }

@@ -10,7 +10,6 @@ use crate::history::object::{Act, Found, Model, Objects};
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
-use highwater_base::order::Order as _;
 use std::cmp::{Reverse, max, min};
 use std::collections::BinaryHeap;
 
@@ -81,7 +80,7 @@ fn misplaced(spans: &[Span]) -> Option<(usize, Vec<usize>)> {
     // A history stays impossible when more operations return, so bisection finds the first impossible read.
     let reads = spans.iter().enumerate().filter(|(_, span)| span.found.is_some());
     let mut reads: Vec<_> = reads.map(|(place, span)| (span.returned, place)).collect();
-    reads.order();
+    reads.sort_unstable();
     let first = reads.partition_point(|(end, _)| is_linearizable(spans, end + 1, None));
     let (end, place) = reads[first];
     let before = |is_it: &dyn Fn(&Span) -> bool| {
@@ -119,7 +118,7 @@ fn is_linearizable(spans: &[Span], end: usize, instead: Option<(usize, usize)>) 
     for step in (1..windows.len()).rev() {
         windows[step - 1].1 = min(windows[step - 1].1, windows[step].1);
     }
-    adds.order_by_key(|span| span.called);
+    adds.sort_by_key(|span| span.called);
     let mut adds = adds.into_iter().peekable();
     let mut open = BinaryHeap::new();
     for &(start, last) in &windows[1..=steps] {

@@ -3,7 +3,6 @@
 use crate::history::account::Account;
 use crate::history::object::{Model, Table};
 use crate::history::operation::Operation;
-use highwater_base::order::Order as _;
 use serde_json::Value;
 
 const NOT_READ: &str = "no read began after them";
@@ -47,7 +46,7 @@ fn answered<'h>(
 /// The acknowledged writes, in the order of their returns. Of equal values, the earliest counts as seen first.
 fn writes<'h>(operations: &'h [Operation], read: &'h str) -> Vec<&'h Operation> {
     let mut writes: Vec<_> = answered(operations, read, false).collect();
-    writes.order_by_key(|one| one.returned);
+    writes.sort_by_key(|one| one.returned);
     writes
 }
 

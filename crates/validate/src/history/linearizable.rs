@@ -22,7 +22,6 @@ use crate::history::order::{Order, Orders};
 use crate::history::read::Problem;
 use crate::history::verdict::{Limits, Verdict};
 use highwater_base::memory;
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -77,7 +76,7 @@ fn search_with(
         moments.push((one.operation.called, place));
         moments.extend(one.operation.returned.map(|returned| (returned, place)));
     }
-    moments.order();
+    moments.sort_unstable();
     let initial = objects.initial(model, initial);
     let ahead = Ahead::of(&asked);
     let mut decision = Decision {
@@ -117,7 +116,7 @@ fn search_with(
         };
         if configurations.is_empty() {
             let mut states: Vec<_> = before.iter().map(|one| one.state).collect();
-            states.order();
+            states.sort_unstable();
             states.dedup();
             let could_be =
                 states.into_iter().map(|state| decision.objects.in_words(model, state)).collect();

@@ -7,7 +7,6 @@ use crate::history::object::Table;
 use crate::history::operation::Operation;
 use crate::history::producers::{Dependency, Outcome, Sender};
 use crate::history::sends::{Wrong, WrongLog};
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -337,7 +336,7 @@ impl Log {
             while let Some(((_, value), record)) = records.next_if(|((it, _), _)| *it == offset) {
                 here.push((record.line(), value, record));
             }
-            here.order_by_key(|(line, ..)| *line);
+            here.sort_by_key(|(line, ..)| *line);
             if let [(line, value, record), (other_line, other, _), ..] = here[..] {
                 findings.add_gone(*offset, true, record.acknowledged > 0, || {
                     format!("offset {offset} holds {value} in line {line} and {other} in line {other_line}")

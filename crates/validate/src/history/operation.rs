@@ -2,7 +2,6 @@
 
 use crate::history::event::Workload;
 use crate::history::read::Problem;
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -151,7 +150,7 @@ impl Pairs {
     /// Operations that never returned, by process.
     pub(super) fn never_returned(self) -> impl Iterator<Item = Ended> {
         let mut left: Vec<_> = self.open.into_values().collect();
-        left.order_by(|one, other| one.process.cmp(&other.process));
+        left.sort_by(|one, other| one.process.cmp(&other.process));
         left.into_iter().map(Ended::of)
     }
 }

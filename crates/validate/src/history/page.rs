@@ -3,7 +3,6 @@
 use crate::history::operation::Operation;
 use crate::history::report::{KeyReport, Report, shortened};
 use crate::history::verdict::Verdict;
-use highwater_base::order::Order as _;
 use highwater_base::page::{document, escaped};
 use serde_json::Value;
 
@@ -18,7 +17,6 @@ const STYLE: &str = "<style>svg a rect{fill:#cfe0f5;stroke:#5b7fa8}svg a.open re
 
 impl Report {
     /// A page with all objects that are not linearizable.
-    #[inline]
     pub fn to_html(&self) -> String {
         let mut body = format!("{STYLE}<p><strong>{}</strong></p>", escaped(self.verdict()));
         for (number, KeyReport { key, verdict, around, .. }) in self.keys.iter().enumerate() {
@@ -56,7 +54,6 @@ struct Shown<'r> {
 
 impl Shown<'_> {
     /// Formats an operation with its process, such as `3: write(1)`.
-    #[inline]
     fn in_short(&self) -> String {
         let place = self.place.map_or(String::new(), |place| format!("{place}: "));
         escaped(&(place + &self.operation.in_short()))
@@ -64,11 +61,10 @@ impl Shown<'_> {
 }
 
 /// A chart with a row for each process. Each operation spans its call and return, and links to its row in the table.
-#[inline]
 fn lanes(number: usize, around: &[Shown<'_>]) -> String {
     let operations = || around.iter().map(|one| one.operation);
     let mut processes: Vec<_> = operations().map(|one| one.process.as_str()).collect();
-    processes.order();
+    processes.sort_unstable();
     processes.dedup();
     let first = operations().map(|one| one.called).min().unwrap_or(0);
     let ends = operations().map(|one| one.returned.unwrap_or(one.called) + 1);
@@ -102,7 +98,6 @@ fn lanes(number: usize, around: &[Shown<'_>]) -> String {
     svg + "</svg></div>"
 }
 
-#[inline]
 fn table(number: usize, around: &[Shown<'_>]) -> String {
     let rows = around.iter().enumerate().map(|(line, one)| {
         let Operation { process, lines: (called, returned), returned: end, .. } = one.operation;
@@ -126,7 +121,6 @@ fn table(number: usize, around: &[Shown<'_>]) -> String {
 
 impl Operation {
     /// Formats an operation, such as `write(3)` or `read() = 3`.
-    #[inline]
     fn in_short(&self) -> String {
         let short = |value: &Value| shortened(&value.to_string());
         let input = if self.input.is_null() { String::new() } else { short(&self.input) };

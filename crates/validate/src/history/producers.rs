@@ -1,7 +1,5 @@
 //! The operations that send to logs. The sends of one operation are a transaction: all take effect, or none.
 
-use highwater_base::order::Order as _;
-
 /// The outcome of an operation that sends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
@@ -33,7 +31,7 @@ pub(super) struct Dependency {
 
 /// Finds a dependency on a cycle, in which some transaction must have polled an uncommitted value.
 pub(super) fn on_cycle(mut all: Vec<Dependency>, senders: usize) -> Option<Dependency> {
-    all.order_by_key(|one| one.writer);
+    all.sort_by_key(|one| one.writer);
     let mut waiting = vec![0_usize; senders];
     for one in &all {
         waiting[one.reader as usize] += 1;
@@ -50,7 +48,7 @@ pub(super) fn on_cycle(mut all: Vec<Dependency>, senders: usize) -> Option<Depen
     }
     // Each remaining transaction waits for a remaining one, so a walk backwards ends in a cycle.
     all.retain(|one| waiting[one.writer as usize] > 0);
-    all.order_by_key(|one| one.reader);
+    all.sort_by_key(|one| one.reader);
     let mut at = *all.first()?;
     while std::mem::take(&mut waiting[at.reader as usize]) > 0 {
         at = *all.get(all.partition_point(|one| one.reader < at.writer))?;

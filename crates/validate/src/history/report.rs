@@ -40,7 +40,6 @@ impl Report {
     }
 
     /// The report as text.
-    #[inline]
     pub fn to_text(&self) -> String {
         let mut text = String::new();
         for KeyReport { key, verdict, .. } in &self.keys {
@@ -68,7 +67,6 @@ impl Report {
     }
 
     /// The report as JSON.
-    #[inline]
     pub fn to_json(&self) -> Value {
         let keys = self.keys.iter().map(|KeyReport { key, operations, verdict, .. }| {
             let (word, evidence) = match verdict {

@@ -11,7 +11,6 @@ use crate::history::object::Objects;
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
-use highwater_base::order::Order as _;
 use std::collections::HashSet;
 
 /// The known state of an element.
@@ -62,7 +61,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Verdict, Problem> {
         }
         returns.extend(operation.returned.map(|returned| (returned, place)));
     }
-    returns.order();
+    returns.sort_unstable();
     for &(now, place) in &returns {
         let operation = &operations[place];
         if operation.is_refused {
@@ -99,7 +98,7 @@ impl Sets {
                     found.as_array().ok_or("a read of a set must return a set or a list")?;
                 // Ignore duplicates in a list.
                 let mut found: Vec<_> = found.iter().map(element).collect();
-                found.order();
+                found.sort_unstable();
                 found.dedup();
                 Ok(Some(Act::Read(found)))
             }

@@ -10,7 +10,6 @@ use crate::history::object::{Act, Found, Model, Objects};
 use crate::history::operation::Operation;
 use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::cmp::{max, min};
 
@@ -125,7 +124,7 @@ impl Register {
         // A history stays impossible when more operations return, so bisection finds the first impossible read.
         let returns = self.spans.iter().enumerate().filter(|(_, span)| span.returned < usize::MAX);
         let mut returns: Vec<_> = returns.map(|(place, span)| (span.returned, place)).collect();
-        returns.order();
+        returns.sort_unstable();
         let first = returns.partition_point(|(end, _)| self.is_linearizable_before(end + 1));
         let (end, span) = returns[first];
         Some(Misplaced { span, could_be: self.last_values(end), order: self.order(end) })
@@ -134,7 +133,7 @@ impl Register {
     fn is_linearizable_before(&self, end: usize) -> bool {
         let Some(zones) = self.zones(end) else { return false };
         let (mut lasting, others): (Vec<_>, Vec<_>) = zones.iter().partition(|it| it.has_to_last());
-        lasting.order_by_key(|zone: &Zone| zone.first_return);
+        lasting.sort_by_key(|zone: &Zone| zone.first_return);
         let overlap = lasting.windows(2).any(|pair| pair[1].first_return < pair[0].last_call);
         let is_within = |zone: &Zone| {
             let later = lasting.partition_point(|it| it.first_return < zone.last_call);
@@ -176,14 +175,14 @@ impl Register {
     fn last_values(&self, end: usize) -> Vec<u32> {
         let zones = self.zones(end).unwrap_or_default();
         let mut calls: Vec<_> = zones.iter().map(|zone| zone.last_call).collect();
-        calls.order_by(|one, other| other.cmp(one));
+        calls.sort_by(|one, other| other.cmp(one));
         let last = zones.iter().filter(|zone| {
             let is_own = calls.first() == Some(&zone.last_call);
             let others = calls.get(usize::from(is_own));
             others.is_none_or(|call| *call < zone.first_return)
         });
         let mut values: Vec<_> = last.map(|zone| zone.value).collect();
-        values.order();
+        values.sort_unstable();
         values.dedup();
         values
     }
@@ -191,7 +190,7 @@ impl Register {
     /// An order of all operations that returned before a moment, and of the writes whose values they read.
     fn order(&self, end: usize) -> Vec<usize> {
         let mut zones = self.zones(end).unwrap_or_default();
-        zones.order_by_key(Zone::start);
+        zones.sort_by_key(Zone::start);
         let mut starts = vec![usize::MAX; self.is_read.len()];
         for zone in &zones {
             starts[zone.value as usize] = zone.start();
@@ -206,7 +205,7 @@ impl Register {
                 order.push((start, span.is_read, span.called, place));
             }
         }
-        order.order();
+        order.sort_unstable();
         order.into_iter().map(|(.., place)| place).collect()
     }
 }

@@ -10,7 +10,6 @@ use crate::kafka::replica::Replica;
 use crate::kafka::report::PartitionReport;
 use crate::kafka::topics::{one_topic, topics};
 use crate::kafka::{account, aside, holes, kept};
-use highwater_base::order::Order as _;
 
 /// Reads the replicas of a partition in these folders and compares them.
 ///
@@ -84,7 +83,7 @@ fn compare(
     let quorum = is_metadata.then(|| replicas.len() / 2 + 1);
     let committed = Committed { below: committed, quorum };
     let mut starts: Vec<_> = replicas.iter().map(|replica| replica.report.log_start).collect();
-    starts.order();
+    starts.sort_unstable();
     if let [_, second, ..] = starts[..] {
         report.compared.get_or_insert((second, committed.below));
     }

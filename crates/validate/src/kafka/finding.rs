@@ -139,7 +139,6 @@ impl Finding {
         Self { offset: Some(offset), places: places.into_iter().collect(), ..self }
     }
 
-    #[inline]
     pub(super) fn to_json(&self) -> Value {
         let places = self.places.iter();
         let places =

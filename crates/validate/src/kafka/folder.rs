@@ -4,7 +4,6 @@ use crate::kafka::aside::Aside;
 use crate::kafka::checkpoint;
 use crate::kafka::finding::Finding;
 use crate::kafka::metadata::METADATA_LOG;
-use highwater_base::order::Order as _;
 use std::collections::HashMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -89,10 +88,10 @@ impl Folder {
         let folders = entries.iter().filter(|entry| entry.path().is_dir());
         let names = folders.filter_map(|entry| entry.file_name().into_string().ok());
         let mut names: Vec<_> = names.collect();
-        names.order();
+        names.sort();
         let mut partitions: Vec<_> =
             names.iter().filter_map(|name| PartitionName::of_folder(name)).collect();
-        partitions.order();
+        partitions.sort();
         let meta = std::fs::read_to_string(path.join("meta.properties")).ok();
         if meta.is_none() && partitions.is_empty() {
             let reason = "not a broker's data folder: expected a file meta.properties, or a partition's folder such \

@@ -2,7 +2,6 @@
 
 use crate::kafka::batch::{Batch, Next, read_batch};
 use crate::kafka::finding::Place;
-use highwater_base::order::Order as _;
 use std::fs::File;
 use std::io::{self, BufReader};
 use std::path::Path;
@@ -57,7 +56,7 @@ impl Log {
             segments.retain(|(replaced, _)| !(base..=last).contains(replaced));
             segments.push((base, swap));
         }
-        segments.order();
+        segments.sort();
         Ok(Self {
             segments,
             broker: broker.into(),

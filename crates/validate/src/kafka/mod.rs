@@ -33,7 +33,6 @@ pub use folder::{Folder, NotAFolder, PartitionName};
 pub use metadata::{Life, Moment, RECORD_TYPES, RecordType};
 pub use report::{PartitionReport, ReplicaReport, Report};
 
-use highwater_base::order::Order as _;
 use highwater_base::parallel;
 
 /// Selects partitions.
@@ -62,7 +61,7 @@ impl Filter {
 pub fn validate(folders: &[Folder], filter: &Filter, on_bytes: &(dyn Fn(u64) + Sync)) -> Report {
     let names = folders.iter().flat_map(Folder::partitions);
     let mut names: Vec<_> = names.filter(|name| filter.allows(name)).collect();
-    names.order();
+    names.sort();
     names.dedup();
     let (registry, mut findings) = match metadata::read(folders) {
         Ok(registry) => (registry, Vec::new()),

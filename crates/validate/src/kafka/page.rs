@@ -6,7 +6,6 @@ use highwater_base::page::{document, escaped};
 
 impl Report {
     /// A page with every partition that has a finding or a history.
-    #[inline]
     pub fn to_html(&self) -> String {
         let mut body = format!("<p><strong>{}</strong></p>", escaped(self.verdict()));
         for finding in &self.findings {
@@ -26,7 +25,6 @@ impl Report {
 }
 
 impl PartitionReport {
-    #[inline]
     fn to_html(&self) -> String {
         let heads = ["broker", "log start", "HW", "end", "batches", "records"];
         let rows = self.replicas.iter().map(|replica| {
@@ -53,7 +51,6 @@ impl PartitionReport {
 
 impl Life {
     /// The history as a table, with a column for each broker.
-    #[inline]
     fn to_html(&self) -> String {
         let brokers = self.brokers();
         let heads: String = brokers.iter().map(|broker| format!("<th>{broker}</th>")).collect();

@@ -104,7 +104,6 @@ impl ReplicaReport {
         *self.tested.entry(kind).or_default() += 1;
     }
 
-    #[inline]
     fn to_json(&self) -> Value {
         json!({
             "broker": self.broker,
@@ -125,7 +124,6 @@ impl ReplicaReport {
     }
 }
 
-#[inline]
 fn by_name(numbers: &BTreeMap<Kind, u64>) -> Value {
     let numbers = numbers.iter();
     numbers
@@ -140,7 +138,6 @@ impl PartitionReport {
         self.replicas.iter().flat_map(|replica| &replica.findings).chain(&self.findings)
     }
 
-    #[inline]
     fn to_json(&self) -> Value {
         json!({
             "replicas": self.replicas.iter().map(ReplicaReport::to_json).collect::<Vec<_>>(),
@@ -198,7 +195,6 @@ impl Report {
     }
 
     /// Number of checks for each kind.
-    #[inline]
     pub fn tested(&self) -> BTreeMap<Kind, u64> {
         let mut all = self.tested.clone();
         for partition in self.partitions.values() {
@@ -224,7 +220,6 @@ impl Report {
     }
 
     /// The report as JSON.
-    #[inline]
     pub fn to_json(&self) -> Value {
         let partitions = self.partitions.iter();
         let partitions: Map<_, _> =

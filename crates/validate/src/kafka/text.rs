@@ -6,7 +6,6 @@ use highwater_base::text::{counted, printable, table};
 
 impl Report {
     /// Lists replicas with notable facts, and all findings; if `lives`, also the history of each partition.
-    #[inline]
     pub fn to_text(&self, lives: bool) -> String {
         let mut text = String::new();
         for (name, life) in self.lives.iter().filter(|_| lives) {
@@ -67,7 +66,6 @@ impl Report {
 }
 
 impl PartitionReport {
-    #[inline]
     fn to_text(&self) -> String {
         let heading = ["broker", "log start", "HW", "end", "batches", "records", "epochs"];
         let mut rows = vec![heading.map(str::to_owned).to_vec()];
@@ -101,7 +99,6 @@ impl PartitionReport {
 }
 
 impl Finding {
-    #[inline]
     pub(super) fn to_text(&self) -> String {
         let Self { kind, words, places, .. } = self;
         let heading = if kind.is_violation() { "VIOLATED" } else { "note" };

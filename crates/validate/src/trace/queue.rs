@@ -53,7 +53,7 @@ impl<M: Model> Queue<M> {
 }
 
 /// The order of visits: by the number of explained lines, then by cost. It handles only indices of states, so it is
-/// compiled once for all models. Its methods are inline, so that they are optimized with the search.
+/// compiled once for all models.
 ///
 /// Usually a state with the most explained lines comes first. But some of these are dead ends. So other states have
 /// their turn too: every second visit goes to a state with fewer explained lines, every fourth to one with fewer still,
@@ -70,7 +70,6 @@ impl Order {
         Self { by_progress: BTreeMap::new(), furthest: 0, visited: 0 }
     }
 
-    #[inline]
     fn push(&mut self, progress: usize, cost: i64, place: usize) {
         if progress > self.furthest {
             (self.furthest, self.visited) = (progress, 0);
@@ -78,7 +77,6 @@ impl Order {
         self.by_progress.entry(progress).or_default().entry(cost).or_default().push_back(place);
     }
 
-    #[inline]
     fn pop(&mut self) -> Option<usize> {
         self.visited = self.visited.wrapping_add(1);
         let behind = self.visited.trailing_zeros() as usize;

@@ -4,7 +4,6 @@ use crate::kraft::broker::Record;
 use crate::kraft::ids::{BrokerId, Brokers};
 use crate::kraft::messages::{AlterPartition, Fetch};
 use crate::kraft::state::KraftState;
-use highwater_base::order::{map, set};
 use highwater_registry::plan::{Action, ClusterView, Message, NodeView, Unplayable};
 use std::collections::BTreeSet;
 
@@ -52,7 +51,7 @@ impl Moment {
             broker.is_up() && broker.known.leader_epoch < now.leader_epoch
         };
         let unaware = self.unaware.iter().filter(is_unaware);
-        let mut waiting = set(unaware.map(Held::metadata));
+        let mut waiting: BTreeSet<_> = unaware.map(Held::metadata).collect();
         let Some(leader) = now.leader.filter(|&leader| state.broker(leader).is_up()) else {
             return Ok(waiting);
         };
@@ -110,8 +109,8 @@ impl Moment {
         ClusterView {
             isr: Some(names(now.isr)),
             eligible: state.is_kip_966().then(|| names(now.elr)),
-            nodes: map(state.ids().map(node)),
-            held: held.map(|leader| set([Held::proposals(leader).message()])),
+            nodes: state.ids().map(node).collect(),
+            held: held.map(|leader| [Held::proposals(leader).message()].into()),
             ..self.outcome()
         }
     }
@@ -128,8 +127,8 @@ impl Moment {
         let acknowledged = state.clients.acknowledged;
         ClusterView {
             leader: Some(leader.map(|leader| leader.to_string())),
-            nodes: map(leader.map(node)),
-            accepted: set((1..=8).filter(|value| acknowledged >> (value - 1) & 1 != 0)),
+            nodes: leader.map(node).into_iter().collect(),
+            accepted: (1..=8).filter(|value| acknowledged >> (value - 1) & 1 != 0).collect(),
             ..ClusterView::default()
         }
     }
@@ -198,7 +197,7 @@ impl Held {
 }
 
 pub(super) fn names(brokers: Brokers) -> BTreeSet<String> {
-    set(brokers.iter().map(|broker| broker.to_string()))
+    brokers.iter().map(|broker| broker.to_string()).collect()
 }
 
 /// The log end in Kafka's offsets, which start at 0. The model's start at 1.

@@ -5,7 +5,6 @@ use crate::kraft::messages::{Decision, Fetch, Fetched, Message};
 use crate::kraft::model::KraftModel;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
-use highwater_base::order;
 use highwater_engine::model::{Model, Outcome};
 use highwater_engine::panel::Story;
 use std::collections::BTreeMap;
@@ -20,7 +19,7 @@ fn in_flight(state: &KraftState) -> BTreeMap<u64, Message> {
         })
     });
     let all = state.messages.iter().chain(fetches);
-    order::map(all.map(|message| (xxh3_64(&message.word().to_le_bytes()), message)))
+    all.map(|message| (xxh3_64(&message.word().to_le_bytes()), message)).collect()
 }
 
 /// Takes a step, and reports its actor and its messages.

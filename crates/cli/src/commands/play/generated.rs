@@ -160,8 +160,7 @@ impl Play {
         if let Some(found) = &hunted.found {
             let scenario = ScenarioFile::new(found.scenario.clone()).to_json();
             fs::write(folder.join("scenario.json"), scenario).map_err(failed)?;
-            let actions = found.played.stages.iter().flat_map(|stage| &stage.actions);
-            let again = self.again(chosen, folder, Some(&Downtime::of(actions)));
+            let again = self.again(chosen, folder, Some(&Downtime::of(&found.played.stages)));
             fs::write(folder.join("again.sh"), again).map_err(failed)?;
         }
         if let (Some(out), Some(found)) = (&self.html, &hunted.found) {

@@ -2,7 +2,6 @@
 
 use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
-use highwater_base::order::Order as _;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of distinguished behaviours, which take some 60 MB.
@@ -132,9 +131,9 @@ impl Seen {
                 Sighting::Often => {}
             }
         }
-        alone.order();
+        alone.sort_unstable();
         alone.dedup();
-        pairs.order();
+        pairs.sort_unstable();
         pairs.dedup();
         let shared = pairs.iter().flatten().filter(|one| alone.binary_search(one).is_err());
         Rare { alone: alone.len() as u64, shared: shared.count() as u64 }
@@ -143,7 +142,7 @@ impl Seen {
     /// All entries, sorted.
     fn sorted(&self) -> Vec<(u64, Sighting)> {
         let mut all: Vec<_> = self.behaviours.iter().copied().collect();
-        all.order();
+        all.sort();
         all
     }
 }

@@ -11,7 +11,6 @@ use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::Transactions;
 use crate::history::object::Table;
-use highwater_base::order::Order as _;
 
 /// Number of edges to follow in all searches.
 const WORK_MAX: usize = 50_000_000;
@@ -40,7 +39,7 @@ pub(super) fn find(
         let unseen = order.unseen.iter();
         writers.extend(unseen.filter_map(|(it, _)| Some((*component.get(it)?, list, *it))));
     }
-    writers.order();
+    writers.sort_unstable();
     let edge = |from, to, list| Edge { from, to, why: Why::Ww, list, value: 0 };
     let of_one_list =
         |one: &(u32, u32, u32), next: &(u32, u32, u32)| (one.0, one.1) == (next.0, next.1);
@@ -56,7 +55,7 @@ pub(super) fn find(
     let mut search =
         Search { rule, component: &component, chosen: Table::default(), work: WORK_MAX };
     let mut open: Vec<_> = cycles.iter().map(|states| component[&Rule::node(states[0])]).collect();
-    open.order();
+    open.sort_unstable();
     for writers in writers.chunk_by(|one, next| one.0 == next.0) {
         if open.binary_search(&writers[0].0).is_err() {
             continue;

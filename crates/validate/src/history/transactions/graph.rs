@@ -2,7 +2,6 @@
 
 use super::order::{Orders, reads};
 use super::transaction::{Fate, Transactions};
-use highwater_base::order::Order as _;
 
 /// Why one transaction precedes another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,7 +55,7 @@ impl Graph {
     }
 
     fn new(nodes: u32, transactions: u32, mut edges: Vec<Edge>) -> Self {
-        edges.order_by_key(|edge| edge.from);
+        edges.sort_by_key(|edge| edge.from);
         let mut starts = vec![0; nodes as usize + 1];
         for edge in &edges {
             starts[edge.from as usize + 1] += 1;
@@ -155,7 +154,7 @@ impl Builder {
         let numbered = || transactions.all.iter().zip(0..);
         let returned = numbered().filter_map(|(it, number)| Some((it.returned?, number)));
         let mut returned: Vec<(usize, u32)> = returned.collect();
-        returned.order();
+        returned.sort_unstable();
         let first = self.nodes;
         for &(_, transaction) in &returned {
             let helper = self.helper();

@@ -22,7 +22,6 @@ use crate::history::ask::NO_MEMORY;
 use crate::history::error::HistoryError;
 use crate::history::event::Workload;
 use crate::history::read::each_operation;
-use highwater_base::order::Order as _;
 use order::Orders;
 use std::path::Path;
 use transaction::Transactions;
@@ -82,6 +81,6 @@ pub fn account_transactions(
     {
         report.undecided = Some(NOT_READ);
     }
-    report.found.order_by_key(|found| found.anomaly);
+    report.found.sort_by_key(|found| found.anomaly);
     Ok((report, Some(account)))
 }

@@ -69,7 +69,6 @@ impl Isolated {
     }
 
     /// The result as text.
-    #[inline]
     pub fn to_text(&self) -> String {
         let mut text = String::new();
         for Found { anomaly, times, words, transactions } in &self.found {
@@ -98,7 +97,6 @@ impl Isolated {
     }
 
     /// The result as JSON.
-    #[inline]
     pub fn to_json(&self) -> Value {
         let found = self.found.iter().map(|found| {
             let transactions = found.transactions.iter().map(|(words, (called, returned))| {

@@ -4,7 +4,6 @@ use super::METADATA_LOG;
 use super::registry::Registry;
 use crate::kafka::folder::Folder;
 use crate::kafka::log::{Log, last_batch};
-use highwater_base::order::Order as _;
 use serde_json::Value;
 use std::cmp::Reverse;
 use std::io;
@@ -87,7 +86,7 @@ pub(in crate::kafka) fn snapshots(folder: &Path) -> io::Result<Vec<Snapshot>> {
     };
     let files = std::fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
     let mut snapshots: Vec<_> = files.iter().filter_map(|file| snapshot(file.path())).collect();
-    snapshots.order();
+    snapshots.sort();
     Ok(snapshots)
 }
 

@@ -1,6 +1,5 @@
 //! The history of a partition: its leaders and its ISR.
 
-use highwater_base::order::Order as _;
 use serde_json::{Value, json};
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -49,18 +48,16 @@ impl Life {
     }
 
     /// All brokers that ever had a role in the partition.
-    #[inline]
     pub(crate) fn brokers(&self) -> Vec<i32> {
         let all = self.moments.iter();
         let all = all.flat_map(|it| it.isr.iter().chain(&it.leader).chain(&it.eligible));
         let mut brokers: Vec<_> = all.copied().collect();
-        brokers.order();
+        brokers.sort_unstable();
         brokers.dedup();
         brokers
     }
 
     /// The history as lanes, one for each broker.
-    #[inline]
     pub(crate) fn to_text(&self) -> String {
         let brokers = self.brokers();
         let heads: String = brokers.iter().map(|broker| format!("{broker:>4}")).collect();
@@ -80,7 +77,6 @@ impl Life {
         text + Self::LEGEND + "\n"
     }
 
-    #[inline]
     pub(crate) fn to_json(&self) -> Value {
         let moments = self.moments.iter().map(|moment| {
             json!({

@@ -1,7 +1,5 @@
 //! The state of a partition in the controller's log, and the effect of changes.
 
-use highwater_base::order::Order as _;
-
 /// The state of a partition after a record.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(in crate::kafka) struct Partition {
@@ -73,8 +71,8 @@ impl Partition {
         let stay = before.replicas.iter().filter(|replica| !before.removing.contains(replica));
         let mut stay: Vec<_> = stay.copied().collect();
         let mut replicas = self.replicas.clone();
-        stay.order();
-        replicas.order();
+        stay.sort_unstable();
+        replicas.sort_unstable();
         was_on
             && self.adding.is_empty()
             && self.removing.is_empty()

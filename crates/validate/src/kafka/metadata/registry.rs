@@ -10,7 +10,6 @@ use crate::kafka::compacted::{Policy, UNKNOWN_POLICY};
 use crate::kafka::finding::{Finding, Kind};
 use crate::kafka::folder::PartitionName;
 use crate::kafka::log::{Log, Read};
-use highwater_base::order::Order as _;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 
@@ -227,7 +226,7 @@ impl Registry {
         let partitions = self.partitions.iter();
         let cleared = partitions.filter(|((of, _), is)| is_meant(of) && !is.eligible.is_empty());
         let mut cleared: Vec<_> = cleared.map(|(key, is)| (*key, is.clone())).collect();
-        cleared.order_by_key(|(key, _)| *key);
+        cleared.sort_by_key(|(key, _)| *key);
         for (key, before) in cleared {
             let mut is = before.clone();
             is.eligible.clear();
@@ -334,7 +333,7 @@ impl Registry {
     /// All partitions at the end of the log, each with the brokers of its replicas.
     pub(in crate::kafka) fn partitions(&self) -> impl Iterator<Item = (PartitionName, &[i32])> {
         let mut all: Vec<_> = self.partitions.iter().collect();
-        all.order_by_key(|(key, _)| **key);
+        all.sort_by_key(|(key, _)| **key);
         all.into_iter().filter_map(|((topic, number), is)| {
             let (topic, partition) =
                 (self.topics.get(topic)?.clone(), u32::try_from(*number).ok()?);
