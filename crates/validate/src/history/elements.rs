@@ -1,9 +1,10 @@
 //! Accounts for the acknowledged elements of a set, a list or a queue.
 
 use crate::history::account::Account;
-use crate::history::object::{Model, Table};
+use crate::history::object::Model;
 use crate::history::operation::Operation;
 use serde_json::Value;
+use std::collections::HashMap;
 
 const NOT_READ: &str = "no read began after them";
 const NOT_DEQUEUED: &str = "no dequeue reached them";
@@ -51,12 +52,15 @@ fn writes<'h>(operations: &'h [Operation], read: &'h str) -> Vec<&'h Operation> 
 }
 
 /// Values that reads returned, each with its number of copies.
-struct Copies<'h>(Table<&'h Value, usize>);
+struct Copies<'h>(HashMap<&'h Value, usize>);
 
 impl<'h> Copies<'h> {
     fn of(values: impl IntoIterator<Item = &'h Value>) -> Self {
-        let mut copies = Table::default();
-        values.into_iter().for_each(|value| *copies.entry(value).or_default() += 1);
+        let values = values.into_iter();
+        let mut copies = HashMap::with_capacity(values.size_hint().0);
+        for value in values {
+            *copies.entry(value).or_default() += 1;
+        }
         Self(copies)
     }
 
@@ -73,9 +77,10 @@ fn of_collection(operations: &[Operation], is_set: bool) -> Account {
         read.output.as_ref().and_then(Value::as_array).map_or(&[], Vec::as_slice)
     }
     let last = answered(operations, "read", true).max_by_key(|read| read.called);
-    let mut in_last = Copies::of(last.into_iter().flat_map(found));
+    let of_last = last.map(found).unwrap_or_default();
     let longest = answered(operations, "read", true).map(found).max_by_key(|found| found.len());
-    let mut in_longest = Copies::of(longest.unwrap_or_default());
+    let longer = longest.filter(|found| found.len() > of_last.len()).unwrap_or_default();
+    let (mut in_last, mut in_longest) = (Copies::of(of_last), Copies::of(longer));
     let mut account = Account::default();
     for write in writes(operations, "read") {
         let is_due = write.returned < last.map(|read| read.called);
@@ -90,7 +95,7 @@ fn of_collection(operations: &[Operation], is_set: bool) -> Account {
 
 /// An element must have left the queue if a later element has, or if a later dequeue found the queue empty.
 fn of_queue(operations: &[Operation]) -> Account {
-    let mut enqueued: Table<&Value, usize> = Table::default();
+    let mut enqueued: HashMap<&Value, usize> = HashMap::new();
     for one in operations.iter().filter(|one| one.f == "enqueue" && !one.is_refused) {
         let first = enqueued.entry(&one.input).or_insert(one.called);
         *first = one.called.min(*first);

@@ -142,7 +142,9 @@ fn inject(anomaly: Anomaly, history: &mut Vec<Transaction>, dice: &mut Dice) -> 
         .collect();
     let next = *later.first()?;
     let mut hide = |is_gone: &dyn Fn(&Record) -> bool| {
-        history.iter_mut().for_each(|it| it.polled.retain(|record| !is_gone(record)));
+        for it in history.iter_mut() {
+            it.polled.retain(|record| !is_gone(record));
+        }
     };
     let polls = |records: &[Record]| Transaction::of(5, records, &[]);
     match anomaly {
@@ -154,11 +156,11 @@ fn inject(anomaly: Anomaly, history: &mut Vec<Transaction>, dice: &mut Dice) -> 
         }
         Anomaly::Duplicated => history[end].polled.push(Record { offset: 999, ..record }),
         Anomaly::Replaced => {
-            history.push(Transaction::of(5, &[], &[Record { value: 0, ..record }]))
+            history.push(Transaction::of(5, &[], &[Record { value: 0, ..record }]));
         }
         Anomaly::NeverSent => history[end].polled.push(Record { offset: 999, value: 0, ..record }),
         Anomaly::PolledEarly => {
-            history.insert(dice.below(place as u32 + 1) as usize, polls(&[record]))
+            history.insert(dice.below(place as u32 + 1) as usize, polls(&[record]));
         }
         Anomaly::PolledUncommitted => history[place].polled.push(record),
         Anomaly::PollCycle => {

@@ -88,7 +88,7 @@ fn correct(model: Model, is_read_out: bool, dice: &mut Dice) -> Vec<Call> {
         {
             match apply(model, &mut state, &call) {
                 Some(output) if outcome == Outcome::Fail => {
-                    (call.outcome, call.output) = (Outcome::Ok, output)
+                    (call.outcome, call.output) = (Outcome::Ok, output);
                 }
                 Some(output) => call.output = output,
                 None if outcome == Outcome::Ok => call.outcome = Outcome::Fail,
@@ -122,7 +122,7 @@ fn corrupt(model: Model, calls: &mut [Call], dice: &mut Dice) {
         _ if !is_read => call.outcome = dice.pick(&[Outcome::Ok, Outcome::Fail, Outcome::Info]),
         (1, Value::Array(all)) if model == Append => all.reverse(),
         (2, Value::Array(all)) if !all.is_empty() => {
-            drop(all.remove(dice.below(all.len() as u32) as usize))
+            drop(all.remove(dice.below(all.len() as u32) as usize));
         }
         (_, output) if other.f == call.f && other.outcome == Outcome::Ok => *output = other.output,
         (_, output) if model == Queue => *output = json!(dice.below(3)),

@@ -126,5 +126,7 @@ fn transactions_are_never_clean_or_violated_against_brute_force() {
             verdicts.push(verdict);
         }
     }
-    verdicts.iter().for_each(|verdicts| assert_both_occur(verdicts));
+    for verdicts in &verdicts {
+        assert_both_occur(verdicts);
+    }
 }

@@ -205,3 +205,19 @@ fn acknowledged_appends_are_accounted_for() {
     assert_eq!(numbers(&stale, strict), ("violated", [1, 1, 0]));
     assert_eq!(numbers(&stale, Isolation::Serializable), ("clean", [1, 0, 1]));
 }
+
+#[test]
+fn unread_appends_of_all_lists_need_one_common_order() {
+    // Each transaction misses an append of the next. The writers of one list fit into this cycle, but not of two.
+    let verdict = |order: [usize; 4], lists: [&str; 4]| {
+        let steps = order.map(|it| {
+            format!("[[:append {it} 0] [:r {} []] [:append :{} {it}]]", (it + 1) % 4, lists[it])
+        });
+        let history = at_once(&steps.each_ref().map(String::as_str));
+        ask(&history, Isolation::SnapshotIsolation).unwrap().verdict()
+    };
+    for order in [[0, 1, 2, 3], [3, 2, 1, 0], [1, 0, 2, 3]] {
+        assert_eq!(verdict(order, ["x", "x", "y", "z"]), "clean");
+        assert_eq!(verdict(order, ["x", "x", "y", "y"]), "violated");
+    }
+}

@@ -11,7 +11,9 @@ pub(super) fn of(transactions: &Transactions, is_strict: bool) -> Account {
     // For each list: the call and the result of its last read.
     let mut last: Vec<Option<(usize, &[u32])>> = vec![None; lists.len()];
     for (reader, list, values) in reads(transactions) {
-        values.iter().for_each(|value| is_seen[list as usize][*value as usize] = true);
+        for value in values {
+            is_seen[list as usize][*value as usize] = true;
+        }
         let (called, last) = (all[reader as usize].called, &mut last[list as usize]);
         if is_strict && last.is_none_or(|(before, _)| before <= called) {
             *last = Some((called, values));

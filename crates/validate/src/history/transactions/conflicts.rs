@@ -11,6 +11,8 @@ use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::Transactions;
 use crate::history::object::Table;
+use highwater_base::order::Order as _;
+use std::collections::HashSet;
 
 /// Number of edges to follow in all searches.
 const WORK_MAX: usize = 50_000_000;
@@ -122,13 +124,13 @@ impl Search<'_> {
 
     fn closes_cycle(&mut self, new: Edge) -> Result<bool, &'static str> {
         let component = self.component.get(&new.from);
-        let (mut open, mut seen) = (Vec::from_iter(self.rule.follow(0, &new)), Table::default());
+        let (mut open, mut seen) = (Vec::from_iter(self.rule.follow(0, &new)), HashSet::new());
         while let Some(state) = open.pop() {
             let node = Rule::node(state);
             if node == new.from {
                 return Ok(true);
             }
-            if self.component.get(&node) == component && seen.insert(state, ()).is_none() {
+            if self.component.get(&node) == component && seen.insert(state) {
                 let chosen = self.chosen.get(&node).map_or(&[][..], Vec::as_slice);
                 let known = self.rule.graph.from(node);
                 open.extend(

@@ -143,9 +143,10 @@ impl<'t> Reader<'t> {
         if let Some((value, Append { transaction, previous, .. })) =
             marks.early(list, of_list, values)
         {
-            let (anomaly, how) = match values.contains(&previous) {
-                true => (Anomaly::G0, "before"),
-                false => (Anomaly::IncompatibleOrder, "without"),
+            let (anomaly, how) = if values.contains(&previous) {
+                (Anomaly::G0, "before")
+            } else {
+                (Anomaly::IncompatibleOrder, "without")
             };
             examples.add(anomaly, &[me, transaction], || {
                 let (value, previous) = (spelled(value), spelled(previous));
