@@ -1,6 +1,6 @@
 //! The driver: a program that controls the system. Requests and answers are JSON, one object a line.
 
-use crate::group::Group;
+use crate::process_group::Group;
 use highwater_base::text::printable;
 use serde_json::{Map, Value, json};
 use std::fmt;
@@ -42,7 +42,7 @@ impl fmt::Display for Trouble {
 }
 
 /// Output of a driver.
-enum Heard {
+enum Output {
     Line(Vec<u8>),
     /// The driver has closed its standard output.
     End,
@@ -53,7 +53,7 @@ pub(super) struct Driver<'g> {
     /// Kills the driver's processes when dropped.
     _group: Group,
     requests: Option<ChildStdin>,
-    answers: Receiver<Heard>,
+    answers: Receiver<Output>,
     log: PathBuf,
     go_on: &'g dyn Fn() -> bool,
 }
@@ -97,8 +97,8 @@ impl<'g> Driver<'g> {
             }
             let left = end.saturating_duration_since(Instant::now());
             match self.answers.recv_timeout(left.min(GLANCE)) {
-                Ok(Heard::Line(line)) => break line,
-                Ok(Heard::End) | Err(RecvTimeoutError::Disconnected) => {
+                Ok(Output::Line(line)) => break line,
+                Ok(Output::End) | Err(RecvTimeoutError::Disconnected) => {
                     return Err(self.failed(&format!("it ended without an answer to `{what}`")));
                 }
                 Err(RecvTimeoutError::Timeout) if left.is_zero() => {
@@ -142,7 +142,7 @@ impl<'g> Driver<'g> {
         self.requests = None;
         let end = Instant::now() + FAREWELL;
         // Further output is ignored until the driver exits.
-        while let Ok(Heard::Line(_)) =
+        while let Ok(Output::Line(_)) =
             self.answers.recv_timeout(end.saturating_duration_since(Instant::now()))
         {}
         Ok(answer)
@@ -150,16 +150,16 @@ impl<'g> Driver<'g> {
 }
 
 /// Passes on the driver's output line by line, while the receiver accepts it.
-fn listen(output: ChildStdout, mut say: impl FnMut(Heard) -> bool) {
+fn listen(output: ChildStdout, mut say: impl FnMut(Output) -> bool) {
     let mut output = BufReader::new(output);
     loop {
         let mut line = Vec::new();
         let read = output.by_ref().take(ANSWER_BYTES_MAX).read_until(b'\n', &mut line);
         if !matches!(read, Ok(1..)) {
-            say(Heard::End);
+            say(Output::End);
             return;
         }
-        if !say(Heard::Line(line)) {
+        if !say(Output::Line(line)) {
             return;
         }
     }

@@ -7,20 +7,20 @@ use std::time::{Duration, Instant};
 /// Number of equal observations after which a system counts as idle.
 const STILL: u32 = 3;
 /// Time without a change after which a system counts as calm, if its driver can report idleness but has not done so.
-const CALM: Duration = Duration::from_secs(2);
+const QUIET: Duration = Duration::from_secs(2);
 
 /// The last observed state, how often it was observed again, and when it was first observed.
 #[derive(Default)]
-pub(super) struct Calm(RefCell<Option<(ClusterView, u32, Instant)>>);
+pub(super) struct IdleDetector(RefCell<Option<(ClusterView, u32, Instant)>>);
 
-impl Calm {
+impl IdleDetector {
     /// Whether the system has been unchanged for long enough. `knows_rest`: whether its driver can report idleness.
-    pub(super) fn is_so(&self, seen: &ClusterView, knows_rest: bool) -> bool {
+    pub(super) fn is_idle(&self, seen: &ClusterView, knows_rest: bool) -> bool {
         let mut last = self.0.borrow_mut();
         match &mut *last {
             Some((view, looks, since)) if view == seen => {
                 *looks += 1;
-                if knows_rest { since.elapsed() >= CALM } else { *looks >= STILL }
+                if knows_rest { since.elapsed() >= QUIET } else { *looks >= STILL }
             }
             _ => {
                 *last = Some((seen.clone(), 0, Instant::now()));

@@ -21,7 +21,7 @@ pub(super) fn judge(played: &mut Played, logs: &Logs, history: &Path, violated: 
         Ok(None) => return undecided(played, "not enough memory to check the history".into()),
         // The history is empty if no client has sent a request, and reading it then fails.
         Err(_) if logs.first().accepted().is_empty() => {
-            return undecided(played, why_open(played, &account));
+            return undecided(played, why_undecided(played, &account));
         }
         Err(error) => return undecided(played, error.to_string()),
     };
@@ -53,8 +53,8 @@ pub(super) fn judge(played: &mut Played, logs: &Logs, history: &Path, violated: 
     let is_looked_at = (promised > 0 || !writes && played.way.why().is_some()) && played.is_served;
     let was_compared = played.stages.iter().any(|stage| stage.compared > 0);
     match (&played.way, violated) {
-        _ if !is_looked_at => undecided(played, why_open(played, &account)),
-        (Course::NotForced(_), _) => undecided(played, why_open(played, &account)),
+        _ if !is_looked_at => undecided(played, why_undecided(played, &account)),
+        (Course::NotForced(_), _) => undecided(played, why_undecided(played, &account)),
         (Course::Refused(why) | Course::Differs(why), _) => {
             let step = played.stages.len() - 1;
             played.reason =
@@ -80,7 +80,7 @@ fn undecided(played: &mut Played, why: String) {
 }
 
 /// The reason for an undecided verdict.
-fn why_open(played: &Played, account: &Account) -> String {
+fn why_undecided(played: &Played, account: &Account) -> String {
     let before = played.way.why().map_or(String::new(), |why| format!(" (before that: {why})"));
     match &played.way {
         Course::NotForced(why) => format!("the scenario could not be forced: {why}"),

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 /// What the driver answered to the steps of a run.
 #[derive(Default)]
-pub(super) struct Told {
+pub(super) struct StepAnswers {
     /// Number of compared answers.
     pub(super) compared: usize,
     /// A wrong answer.
@@ -35,7 +35,12 @@ impl Manner {
     }
 
     /// Combines the verdict of `judge` with the other observations.
-    pub(super) fn judge(&self, played: &mut Played, told: Told, judge: impl FnOnce(&mut Played)) {
+    pub(super) fn judge(
+        &self,
+        played: &mut Played,
+        told: StepAnswers,
+        judge: impl FnOnce(&mut Played),
+    ) {
         // With `all_steps`, guarantees to clients must hold even if the system differed from the model.
         let way = played.way.clone();
         if self.all_steps && !matches!(way, Course::Wrong(_)) {

@@ -5,10 +5,10 @@ use crate::downtime::node_of;
 use crate::driver::{Driver, Trouble};
 use crate::judge::judge;
 use crate::logs::Logs;
-use crate::manner::{Manner, Told, is_answer};
-use crate::report::{Course as Way, Played, Stage, Verdict};
+use crate::manner::{Manner, StepAnswers, is_answer};
+use crate::report::{Course, Played, Stage, Verdict};
 use crate::roles::Roles;
-use crate::system::{Done, System, lacked_step};
+use crate::system::{StepResult, System, lacked_step};
 use highwater_registry::plan::{Action, ClusterView, Plan};
 use highwater_validate::history::Account;
 use std::collections::BTreeSet;
@@ -57,7 +57,7 @@ pub fn play_with_account(
     request: Request<'_>,
 ) -> Result<(Played, Account), Trouble> {
     let mut played = Played::default();
-    match conduct(manner, request, &mut played) {
+    match play_to_end(manner, request, &mut played) {
         Ok(account) => Ok((played, account)),
         Err(Trouble::Failed(reason)) => {
             Ok((Played { verdict: Verdict::Undecided, reason, ..played }, Account::default()))
@@ -67,7 +67,7 @@ pub fn play_with_account(
 }
 
 /// Plays a scenario until its end, or until the driver fails.
-pub(super) fn conduct(
+pub(super) fn play_to_end(
     manner: &Manner,
     request: Request<'_>,
     played: &mut Played,
@@ -90,7 +90,7 @@ pub(super) struct Run<'r> {
     pub(super) system: System<'r>,
     limit: Duration,
     pub(super) manner: &'r Manner,
-    pub(super) told: Told,
+    pub(super) told: StepAnswers,
     pub(super) tell: &'r dyn Fn(&str),
 }
 
@@ -107,7 +107,7 @@ impl<'r> Run<'r> {
         let logs = Logs::new(&folder.join("history.jsonl"), 1).map_err(unwritable)?;
         let mut system = System::new(driver, logs, limit);
         system.patience = manner.patience.unwrap_or(limit);
-        Ok(Self { system, limit, manner, told: Told::default(), tell })
+        Ok(Self { system, limit, manner, told: StepAnswers::default(), tell })
     }
 
     /// Starts the system, and executes the plan.
@@ -115,7 +115,7 @@ impl<'r> Run<'r> {
         (self.tell)("starting the system");
         played.system = self.system.greet(plan, folder)?;
         if let Some(why) = lacked_step(self.system.steps(), plan) {
-            played.way = Way::NotForced(why);
+            played.way = Course::NotForced(why);
             return Ok(());
         }
         self.system.start(plan, None)?;
@@ -133,15 +133,15 @@ impl<'r> Run<'r> {
             } else {
                 format!("step {number} of {number_of}: {words}")
             });
-            if played.way != Way::AsModel {
-                played.stages.push(self.beyond(stage, number)?);
+            if played.way != Course::AsModel {
+                played.stages.push(self.stage_without_model(stage, number)?);
                 continue;
             }
             let way = self.stage(stage, number)?;
             let (way, answers) = self.with_answer(stage, way);
             let compared = stage.expected.compare(&self.system.seen).compared + answers;
             // With `all_steps`, a step that could not be forced does not count as a difference.
-            let is_left = self.manner.all_steps && matches!(way, Way::NotForced(_));
+            let is_left = self.manner.all_steps && matches!(way, Course::NotForced(_));
             played.stages.push(Stage {
                 operations: stage.operations.clone(),
                 words: words.clone(),
@@ -151,7 +151,7 @@ impl<'r> Run<'r> {
                 compared: if is_left { 0 } else { compared },
                 differs: way.why().filter(|_| !is_left).map(str::to_owned),
             });
-            if way != Way::AsModel {
+            if way != Course::AsModel {
                 played.way = way;
                 if !self.manner.all_steps {
                     break;
@@ -161,21 +161,25 @@ impl<'r> Run<'r> {
         let is_sure = self.system.is_at_rest || has_elected_another(&played.stages);
         let since = Instant::now();
         played.remedies = self.system.remedies();
-        played.is_served = self.come_to_rest()?;
+        played.is_served = self.end_faults_and_read()?;
         // If recovery is slow too, the system may differ from the model only because it is slow.
-        if let Way::Differs(why) = &played.way
+        if let Course::Differs(why) = &played.way
             && !is_sure
             && since.elapsed() > self.limit / 2
         {
             let why = format!("{why}; but the system is slow, so give more time with --limit");
-            played.way = Way::NotForced(why);
+            played.way = Course::NotForced(why);
         }
         Ok(())
     }
 
     /// Compares the system's answer to a step with the model's. Returns the number of compared answers too.
-    fn with_answer(&mut self, stage: &highwater_registry::plan::Stage, way: Way) -> (Way, usize) {
-        let answer = self.system.answer.take().filter(|_| way == Way::AsModel);
+    fn with_answer(
+        &mut self,
+        stage: &highwater_registry::plan::Stage,
+        way: Course,
+    ) -> (Course, usize) {
+        let answer = self.system.answer.take().filter(|_| way == Course::AsModel);
         let Some((answer, expected)) = answer.zip(self.manner.answer_to(stage)) else {
             return (way, 0);
         };
@@ -185,18 +189,18 @@ impl<'r> Run<'r> {
         }
         let why = format!("the answer is {answer}, not {expected}");
         self.told.wrong = Some(format!("{}: {why}", stage.words));
-        (Way::Differs(why), 1)
+        (Course::Differs(why), 1)
     }
 
     /// Performs the external actions without comparing states, and waits until nothing changes.
-    fn beyond(
+    fn stage_without_model(
         &mut self,
         stage: &highwater_registry::plan::Stage,
         number: usize,
     ) -> Result<Stage, Trouble> {
         let mut differs = None;
         for action in &stage.actions {
-            if let Done::Refused(why) | Done::Cannot(why) = self.act(action, number)? {
+            if let StepResult::Refused(why) | StepResult::Cannot(why) = self.act(action, number)? {
                 differs = Some(format!("not done: {why}"));
             }
         }
@@ -213,9 +217,9 @@ impl<'r> Run<'r> {
     }
 
     /// Performs an action of the stage with this number, and remembers the first one that the driver cannot do.
-    fn act(&mut self, action: &Action, number: usize) -> Result<Done, Trouble> {
+    fn act(&mut self, action: &Action, number: usize) -> Result<StepResult, Trouble> {
         let done = self.system.act(action)?;
-        if let Done::Cannot(why) = &done {
+        if let StepResult::Cannot(why) = &done {
             self.told
                 .not_done
                 .get_or_insert_with(|| format!("step {number} could not be done: {why}"));
@@ -228,14 +232,16 @@ impl<'r> Run<'r> {
         &mut self,
         stage: &highwater_registry::plan::Stage,
         number: usize,
-    ) -> Result<Way, Trouble> {
+    ) -> Result<Course, Trouble> {
         for action in &stage.actions {
             let is_auxiliary = stage.actions.len() > 1
                 && matches!(action, Action::Hold { .. } | Action::Release { .. });
             match self.act(action, number)? {
-                Done::Yes => {}
-                Done::Refused(why) if !is_auxiliary => return Ok(Way::Refused(why)),
-                Done::Refused(why) | Done::Cannot(why) => return Ok(Way::NotForced(why)),
+                StepResult::Yes => {}
+                StepResult::Refused(why) if !is_auxiliary => return Ok(Course::Refused(why)),
+                StepResult::Refused(why) | StepResult::Cannot(why) => {
+                    return Ok(Course::NotForced(why));
+                }
             }
         }
         let expected = &stage.expected;
@@ -256,16 +262,16 @@ impl<'r> Run<'r> {
                 self.system.settle_if_known()?;
             }
             let wrong = stage.wrong.clone().filter(|_| expected.is_known(&self.system.seen));
-            return Ok(wrong.map_or(Way::AsModel, Way::Wrong));
+            return Ok(wrong.map_or(Course::AsModel, Course::Wrong));
         }
         let differences = differences.join("; ");
         if number == 0 {
-            return Ok(Way::NotForced(format!(
+            return Ok(Course::NotForced(format!(
                 "the system does not begin in the model's initial state: {differences}"
             )));
         }
         if expected.is_only_behind(&self.system.seen) && self.system.holds_messages() {
-            return Ok(Way::NotForced(format!(
+            return Ok(Course::NotForced(format!(
                 "a message that the scenario holds back was delivered: {differences}"
             )));
         }
@@ -275,16 +281,16 @@ impl<'r> Run<'r> {
                 && stage.candidates.contains(leader)
         });
         Ok(match other {
-            Some(other) => {
-                Way::NotForced(format!("{other} was elected, which is correct too: {differences}"))
-            }
-            None => Way::Differs(differences),
+            Some(other) => Course::NotForced(format!(
+                "{other} was elected, which is correct too: {differences}"
+            )),
+            None => Course::Differs(differences),
         })
     }
 
     /// Ends all faults: releases messages and starts all nodes. Returns whether a write is then acknowledged, and can
     /// be read together with all earlier ones.
-    fn come_to_rest(&mut self) -> Result<bool, Trouble> {
+    fn end_faults_and_read(&mut self) -> Result<bool, Trouble> {
         if !self.system.can("write") || !self.system.can("read") {
             return Ok(false);
         }

@@ -1,9 +1,9 @@
 //! A system controlled by its driver: actions and observations.
 
-use crate::calm::Calm;
 use crate::clients::{Answer, Clients};
 use crate::downtime::{node_of, step};
 use crate::driver::{Driver, Trouble};
+use crate::idle::IdleDetector;
 use crate::logs::Logs;
 use crate::roles::Roles;
 use highwater_registry::plan::{Action, ClusterView, Plan};
@@ -27,7 +27,7 @@ const START: u32 = 5;
 const RETRY: Duration = Duration::from_millis(250);
 
 /// The result of an action.
-pub(super) enum Done {
+pub(super) enum StepResult {
     Yes,
     /// The system refused the action.
     Refused(String),
@@ -136,7 +136,7 @@ impl<'r> System<'r> {
         Ok(())
     }
 
-    pub(super) fn act(&mut self, action: &Action) -> Result<Done, Trouble> {
+    pub(super) fn act(&mut self, action: &Action) -> Result<StepResult, Trouble> {
         if let Action::Kill { node } | Action::Stop { node } | Action::LosePower { node } = action {
             self.wait_for_others(node)?;
         }
@@ -148,10 +148,10 @@ impl<'r> System<'r> {
             self.take_steps(|logs| logs.background(action))?;
         }
         if let Some(why) = self.take(&mut answer, "step", "refused")? {
-            return Ok(Done::Refused(why));
+            return Ok(StepResult::Refused(why));
         }
         if let Some(why) = self.take(&mut answer, "step", "cannot")? {
-            return Ok(Done::Cannot(why));
+            return Ok(StepResult::Cannot(why));
         }
         self.answer = answer.remove("answer");
         action.change_down(&mut self.down);
@@ -168,7 +168,7 @@ impl<'r> System<'r> {
         if self.steps.as_ref().is_some_and(|steps| steps.contains("resume")) {
             self.held.extend(node_of(action, "pause").map(|node| step("resume", &node)));
         }
-        Ok(Done::Yes)
+        Ok(StepResult::Yes)
     }
 
     fn take_step(&mut self, mut step: Value) -> Result<Map<String, Value>, Trouble> {
@@ -207,21 +207,21 @@ impl<'r> System<'r> {
         }
     }
 
-    /// Polls until `is_so` holds, the system is idle, or `patience` has elapsed.
-    pub(super) fn until(&mut self, is_so: impl Fn(&Self) -> bool) -> Result<(), Trouble> {
-        self.until_within(self.patience, is_so)
+    /// Polls until `condition` holds, the system is idle, or `patience` has elapsed.
+    pub(super) fn until(&mut self, condition: impl Fn(&Self) -> bool) -> Result<(), Trouble> {
+        self.until_within(self.patience, condition)
     }
 
     fn until_within(
         &mut self,
         limit: Duration,
-        is_so: impl Fn(&Self) -> bool,
+        condition: impl Fn(&Self) -> bool,
     ) -> Result<(), Trouble> {
         let end = Instant::now() + limit;
         let [mut pause, longest] = LOOK;
         loop {
             self.seen = self.observe()?;
-            if is_so(self) || self.is_at_rest || Instant::now() + pause > end {
+            if condition(self) || self.is_at_rest || Instant::now() + pause > end {
                 return Ok(());
             }
             std::thread::sleep(pause);
@@ -231,18 +231,18 @@ impl<'r> System<'r> {
 
     /// Waits until the system is idle, or until all started nodes are up and the observed state has stopped changing.
     pub(super) fn settle(&mut self) -> Result<(), Trouble> {
-        let calm = Calm::default();
+        let idle = IdleDetector::default();
         self.until(|system| {
-            calm.is_so(&system.seen, system.knows_rest) && system.not_up() <= system.down.len()
+            idle.is_idle(&system.seen, system.knows_rest) && system.not_up() <= system.down.len()
         })
     }
 
     /// Waits until another node may be stopped: real nodes take longer to start than the model's.
     fn wait_for_others(&mut self, node: &str) -> Result<(), Trouble> {
         let Some(most) = self.down_max.filter(|_| !self.down.contains(node)) else { return Ok(()) };
-        let calm = Calm::default();
+        let idle = IdleDetector::default();
         self.until_within(self.limit, |system| {
-            calm.is_so(&system.seen, system.knows_rest) && system.not_up() < most
+            idle.is_idle(&system.seen, system.knows_rest) && system.not_up() < most
         })
     }
 

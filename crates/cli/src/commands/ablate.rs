@@ -1,6 +1,6 @@
 //! `ablate`: disables each rule in turn, and shows which invariants detect it.
 
-use crate::commands::search::{LengthOption, not_again, of_ablation};
+use crate::commands::search::{LengthOption, not_reproduced, of_ablation};
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::Pages;
@@ -78,16 +78,16 @@ struct Row<M: Checked> {
 impl Ablate {
     pub(crate) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let model = given.configure(guest.strict.clone())?;
+        let model = given.configure(registered.strict.clone())?;
         let rules = self.asked_for(&model)?;
         require_writable(&self.out)?;
         self.html.as_deref().map(require_writable).transpose()?;
         interrupt::listen()?;
         let pool = thread_pool(self.threads)?;
-        let rows = pool.install(|| self.rows(guest, &model, &rules))?;
+        let rows = pool.install(|| self.rows(registered, &model, &rules))?;
         let is_missed = |row: &&Row<M>| row.ablation.shortest.is_empty();
         let missed = rows.iter().filter(is_missed).count();
         let gave_up = rows.iter().filter(is_missed).all(|row| row.ablation.undecided > 0);
@@ -159,12 +159,12 @@ impl Ablate {
 
     fn rows<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         model: &M,
         rules: &[Rule<M>],
     ) -> Result<Vec<Row<M>>, Failed> {
         let progress = of_ablation(rules.len() as u64);
-        self.require_clean(guest, model, &progress)?;
+        self.require_clean(registered, model, &progress)?;
         let mut rows = Vec::new();
         for rule in rules {
             let without = ablated(model, rule).map_err(|bad| {
@@ -173,7 +173,7 @@ impl Ablate {
             let tell = |sequences| {
                 progress.set_message(format!("{}, {sequences} sequences", rule.name()));
             };
-            let (ablation, lengths) = self.search(guest, &without, self.sequences, tell)?;
+            let (ablation, lengths) = self.search(registered, &without, self.sequences, tell)?;
             let file = match ablation.caught_by() {
                 None => None,
                 Some((_, shrunk)) => {
@@ -199,12 +199,12 @@ impl Ablate {
     /// Refuses a model that already has violations, because removing a rule from it would show nothing.
     fn require_clean<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         model: &M,
         progress: &ProgressBar,
     ) -> Result<(), Failed> {
         let tell = |sequences| progress.set_message(format!("all enabled, {sequences} sequences"));
-        let (itself, _) = self.search(guest, model, 16_384, tell)?;
+        let (itself, _) = self.search(registered, model, 16_384, tell)?;
         match itself.caught_by() {
             None => Ok(()),
             Some((property, _)) => Err(Failed::from(format!(
@@ -217,16 +217,16 @@ impl Ablate {
 
     fn search<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         model: &M,
         sequences: u64,
         tell: impl Fn(u64),
     ) -> Result<(Ablation<M>, RangeInclusive<u32>), Failed> {
         tell(0);
         let go_on = || !interrupt::is_requested();
-        let (source, lengths) = self.length.source(guest, model, SequenceOptions::default());
+        let (source, lengths) = self.length.source(registered, model, SequenceOptions::default());
         let ablation = ablate_telling(&source, self.seed, sequences, model.usual(), go_on, tell);
-        let ablation = ablation.map_err(|(target, one)| not_again(target, one, self.seed))?;
+        let ablation = ablation.map_err(|(target, one)| not_reproduced(target, one, self.seed))?;
         Ok((ablation, lengths))
     }
 }

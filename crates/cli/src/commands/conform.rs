@@ -54,7 +54,7 @@ fn compare(
     on_run: &(dyn Fn() + Sync),
 ) -> Result<Conformance, ScenarioError> {
     let lines = GoldenFile::read(file)?;
-    let known: Vec<_> = lab.guests.iter().filter_map(|guest| guest.golden).collect();
+    let known: Vec<_> = lab.guests.iter().filter_map(|registered| registered.golden).collect();
     let format = lines.format();
     let meant = known.iter().find(|(known, _)| format.as_deref() == Some(known));
     if let Some(format) = format.as_ref().filter(|_| meant.is_none()) {

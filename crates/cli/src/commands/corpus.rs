@@ -55,20 +55,20 @@ impl Corpus {
     pub(crate) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         match &self.command {
             Command::Convert(command) => command.run(lab),
-            _ => self.run(given.guest(lab)?, given),
+            _ => self.run(given.registered(lab)?, given),
         }
     }
 
     pub(crate) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         match &self.command {
-            Command::ToScenario(command) => command.run(guest, given),
-            Command::FromScenario(command) => command.run(guest),
-            Command::Minimize(command) => command.run(guest, given),
-            Command::Generate(command) => command.run(guest, given),
+            Command::ToScenario(command) => command.run(registered, given),
+            Command::FromScenario(command) => command.run(registered),
+            Command::Minimize(command) => command.run(registered, given),
+            Command::Generate(command) => command.run(registered, given),
             Command::Convert(_) => Err(Failed::from("convert is about files, not about a model")),
         }
     }

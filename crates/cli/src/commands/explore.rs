@@ -1,16 +1,16 @@
 //! `explore`: checks every state that is reachable within bounds.
 
+#[cfg(feature = "cluster")]
+mod distributed;
 mod progress;
 pub(crate) mod resumed;
-#[cfg(feature = "cluster")]
-mod together;
 
+use crate::lab::deadline::print_deadline;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
 use crate::lab::options::{InvariantOptions, ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
-use crate::lab::team::{TEAM, TeamOptions};
-use crate::lab::until::say_until;
+use crate::lab::workers::{TEAM, WorkerOptions};
 use crate::lab::{Exit, Failed, Lab, interrupt, memory};
 use crate::report::{ExploreReport, Finding, survey};
 use bytesize::ByteSize;
@@ -120,7 +120,7 @@ pub(crate) struct Explore {
     workers: Option<u16>,
 
     #[command(flatten)]
-    team: TeamOptions,
+    team: WorkerOptions,
 }
 
 /// Help for --operations with the model's default; an empty default means all operations.
@@ -169,17 +169,17 @@ impl Explore {
     /// Explores the selected model.
     pub(crate) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
         let given = resumed::with_model_of(self.resume.as_deref(), lab, given)?;
-        self.run(given.guest(lab)?, &given)
+        self.run(given.registered(lab)?, &given)
     }
 
     pub(crate) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let origin = resumed::origin_of(self.resume.as_deref())?;
         let origin = origin.as_ref();
-        let model = resumed::configured(guest.model.for_exploration(), origin, given)?;
+        let model = resumed::configured(registered.model.for_exploration(), origin, given)?;
         obstacle(&model).map_or(Ok(()), |why| Err(Failed::from(why)))?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
         let bounds = bounds_of(&model, bounds)?;
@@ -221,11 +221,11 @@ impl Explore {
             exploration.reduction =
                 Some(reduction.map_err(|why| Failed::from(format!("--por: {why}")))?);
         }
-        self.drive(&exploration)
+        self.run_and_print(&exploration)
     }
 
     /// Explores, and prints the result.
-    fn drive<M: Checked>(&self, exploration: &Exploration<'_, M>) -> Result<Exit, Failed> {
+    fn run_and_print<M: Checked>(&self, exploration: &Exploration<'_, M>) -> Result<Exit, Failed> {
         require_writable(&self.out)?;
         self.html.as_deref().map(require_writable).transpose()?;
         interrupt::listen()?;
@@ -234,11 +234,11 @@ impl Explore {
         }
         let workers = self.team.workers(self.workers.map(usize::from))?;
         let started = Instant::now();
-        say_until(self.duration);
+        print_deadline(self.duration);
         let explored = match workers {
             None => self.explore_alone(exploration, started)?,
             #[cfg(feature = "cluster")]
-            Some(workers) => self.explore_together(exploration, workers, started)?,
+            Some(workers) => self.explore_distributed(exploration, workers, started)?,
         };
         let is_in_time = self.duration.is_none_or(|limit| started.elapsed() < limit);
         // An interruption within the time limit comes from a user, perhaps at another worker.

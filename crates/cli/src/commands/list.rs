@@ -18,7 +18,7 @@ Examples:
   highwater list operations --json")]
 pub(crate) struct List {
     /// What to list
-    what: Option<What>,
+    what: Option<Listing>,
 
     /// List only what this model has [default: all models]
     #[arg(long)]
@@ -30,7 +30,7 @@ pub(crate) struct List {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum, Debug)]
-pub(crate) enum What {
+pub(crate) enum Listing {
     Models,
     Variants,
     /// Rules that --without disables
@@ -67,17 +67,17 @@ impl List {
         Ok(Exit::Clean)
     }
 
-    fn rows(&self, what: What, lab: &Lab) -> Result<Vec<Row>, Failed> {
+    fn rows(&self, what: Listing, lab: &Lab) -> Result<Vec<Row>, Failed> {
         if let Some(name) = &self.model {
-            if what == What::Models {
+            if what == Listing::Models {
                 return Err(Failed::from(
                     "--model: `list models` is about all models; leave the option out",
                 ));
             }
             let unknown = || Failed::from(format!("--model: {}", lab.unknown_model(name)));
-            let rows = rows_of(lab.guest_named(name).ok_or_else(unknown)?, what);
+            let rows = rows_of(lab.registered_as(name).ok_or_else(unknown)?, what);
             // Every model has a list of rules, though it may be empty.
-            if rows.is_empty() && matches!(what, What::Variants | What::Profiles) {
+            if rows.is_empty() && matches!(what, Listing::Variants | Listing::Profiles) {
                 let what = format!("{what:?}").to_lowercase();
                 return Err(Failed::from(format!("--model: the model {name} has no {what}")));
             }
@@ -89,17 +89,17 @@ impl List {
 
 /// The error for a missing topic. Clap's own does not list the topics.
 fn nothing_to_list() -> Failed {
-    let topics = What::value_variants().iter().filter_map(What::to_possible_value);
+    let topics = Listing::value_variants().iter().filter_map(Listing::to_possible_value);
     let topics: Vec<_> = topics.map(|topic| topic.get_name().to_owned()).collect();
     Failed::from(format!("WHAT is missing; expected one of {}", topics.join(", ")))
 }
 
 /// The rows of all models, without repetition. A row ends with the names of the models that have it, unless the first
 /// model is among them.
-fn merged(lab: &Lab, what: What) -> Vec<Row> {
+fn merged(lab: &Lab, what: Listing) -> Vec<Row> {
     let mut rows: Vec<(Row, Vec<usize>)> = Vec::new();
-    for (model, guest) in lab.guests.iter().enumerate() {
-        for row in rows_of(guest, what) {
+    for (model, registered) in lab.guests.iter().enumerate() {
+        for row in rows_of(registered, what) {
             match rows.iter_mut().find(|(known, _)| *known == row) {
                 Some((_, of)) => of.push(model),
                 None => rows.push((row, vec![model])),
@@ -107,7 +107,7 @@ fn merged(lab: &Lab, what: What) -> Vec<Row> {
         }
     }
     let told = |(row, of): (Row, Vec<usize>)| {
-        if what == What::Models || of.contains(&0) {
+        if what == Listing::Models || of.contains(&0) {
             return row;
         }
         Row { statement: format!("{} [{}]", row.statement, families(lab, &of)), ..row }
@@ -132,42 +132,44 @@ fn families(lab: &Lab, of: &[usize]) -> String {
     names.join(", ")
 }
 
-/// Names an option with which `is_so` holds for the model. `None` if there is none.
-fn only_with<M: Checked>(model: &M, is_so: impl Fn(&M) -> bool) -> Option<String> {
-    let (parameter, choice) = choice_for(model, is_so)?;
+/// Names an option with which `holds` holds for the model. `None` if there is none.
+fn option_for<M: Checked>(model: &M, holds: impl Fn(&M) -> bool) -> Option<String> {
+    let (parameter, choice) = choice_for(model, holds)?;
     Some(format!("only with --{} {choice}", parameter.option()))
 }
 
 /// The rows that a model contributes to a list.
-fn rows_of<M: Checked>(guest: &Guest<M>, what: What) -> Vec<Row> {
-    let model = &guest.model;
+fn rows_of<M: Checked>(registered: &Guest<M>, what: Listing) -> Vec<Row> {
+    let model = &registered.model;
     let facts = model.facts();
     let row = |name: &'static str, statement: &str| Row { name, statement: statement.to_owned() };
     match what {
-        What::Models => vec![row(model.name(), &guest.statement)],
-        What::Variants => guest.variants.iter().map(|(name, says)| row(name, says)).collect(),
-        What::Profiles => {
-            guest.sequences.profiles.iter().map(|one| row(one.name, one.purpose)).collect()
+        Listing::Models => vec![row(model.name(), &registered.statement)],
+        Listing::Variants => {
+            registered.variants.iter().map(|(name, says)| row(name, says)).collect()
         }
-        What::Rules => {
+        Listing::Profiles => {
+            registered.sequences.profiles.iter().map(|one| row(one.name, one.purpose)).collect()
+        }
+        Listing::Rules => {
             let told = model.own_rules().into_iter().filter_map(|rule| {
                 let has = |model: &M| rule.is_on(model).is_some();
                 let note = match rule.note() {
-                    note if has(&guest.strict) => note.to_owned(),
-                    _ => only_with(&guest.strict, has)?,
+                    note if has(&registered.strict) => note.to_owned(),
+                    _ => option_for(&registered.strict, has)?,
                 };
                 let note = if note.is_empty() { note } else { format!(" [{note}]") };
                 Some(row(rule.name(), &format!("{}{note}", rule.statement())))
             });
             told.collect()
         }
-        What::Invariants => {
+        Listing::Invariants => {
             let usual = model.usual().or(model.must_be_seen());
             let told = model.properties().into_iter().map(|one| {
                 if Selection::only(one).and(usual).is_empty() {
                     let is_usual = |it: &M| !Selection::only(one).and(it.usual()).is_empty();
                     let by_name = || format!("checked only with --invariant {}", one.name());
-                    let only = only_with(model, is_usual).unwrap_or_else(by_name);
+                    let only = option_for(model, is_usual).unwrap_or_else(by_name);
                     return Row {
                         name: one.name(),
                         statement: format!("{} [optional: {only}]", one.statement()),
@@ -177,7 +179,7 @@ fn rows_of<M: Checked>(guest: &Guest<M>, what: What) -> Vec<Row> {
             });
             told.collect()
         }
-        What::Operations => {
+        Listing::Operations => {
             let (kinds, statements) = (facts.kinds, facts.statements);
             let kinds = kinds.iter().enumerate();
             let kinds = kinds.map(|(kind, name)| row(name, statements.get(kind).unwrap_or(&"")));

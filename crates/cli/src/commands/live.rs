@@ -87,27 +87,27 @@ impl Live {
     /// Checks the selected model.
     pub(crate) fn of(&self, lab: &Lab, given: ModelArguments) -> Result<Exit, Failed> {
         let given = with_model_of(self.resume.as_deref(), lab, given)?;
-        self.run(given.guest(lab)?, &given)
+        self.run(given.registered(lab)?, &given)
     }
 
     pub(crate) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let Some(living) = &guest.living else {
-            let name = guest.model.name();
+        let Some(living) = &registered.living else {
+            let name = registered.model.name();
             return Err(Failed::from(format!("the model {name} has no liveness properties")));
         };
         interrupt::listen()?;
         let progress = ProgressBar::new_spinner();
         let (kept, verdict) = if self.sequences.is_some() {
-            self.hunt(guest, living, given, &progress)?
+            self.search_lassos(registered, living, given, &progress)?
         } else {
-            self.visit(guest, living, given, &progress)?
+            self.visit(registered, living, given, &progress)?
         };
         if verdict == "clean" {
-            warn_of_overflow(&guest.model, self.json)?;
+            warn_of_overflow(&registered.model, self.json)?;
         }
         if let Some(out) = &self.out {
             for kept in kept.iter().filter(|kept| !kept.scenario.is_empty()) {
@@ -127,14 +127,14 @@ impl Live {
     /// Visits all states.
     fn visit<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         living: &Living<M>,
         given: &ModelArguments,
         progress: &ProgressBar,
-    ) -> Result<Said, Failed> {
+    ) -> Result<Verdicts, Failed> {
         let origin = origin_of(self.resume.as_deref())?;
         let origin = origin.as_ref();
-        let model = configured(guest.model.for_exploration(), origin, given)?;
+        let model = configured(registered.model.for_exploration(), origin, given)?;
         if let Some(why) = obstacle(&model) {
             return Err(Failed::from(why));
         }
@@ -163,15 +163,14 @@ impl Live {
             Err(Ended::Checkpoint(error)) => return Err(unusable(&error)),
             Err(ended @ Ended::Early(states)) => {
                 let json = json!({"verdict": "undecided", "states_found": states});
-                let text = format!("{UNBOUNDED}\nundecided: {ended}; {}\n", self.how_to_go_on());
+                let text = format!("{UNBOUNDED}\nundecided: {ended}; {}\n", self.resume_hint());
                 self.say(&text, &json)?;
                 return Ok((Vec::new(), "undecided"));
             }
         };
         let mut text = report.to_text();
         if report.is_ended() {
-            text +=
-                &format!("stopped before every property was decided; {}\n", self.how_to_go_on());
+            text += &format!("stopped before every property was decided; {}\n", self.resume_hint());
         }
         self.say(&text, &report.to_json())?;
         let verdict = report.verdict();
@@ -179,7 +178,7 @@ impl Live {
     }
 
     /// Suggests how to continue an interrupted run.
-    fn how_to_go_on(&self) -> String {
+    fn resume_hint(&self) -> String {
         match self.checkpoint.as_ref().or(self.resume.as_ref()) {
             Some(folder) => format!("continue with --resume {}", folder.display()),
             None => "see --max-states, --for, --checkpoint and --sequences".into(),
@@ -187,24 +186,25 @@ impl Live {
     }
 
     /// Looks for lassos in random sequences.
-    fn hunt<M: Checked>(
+    fn search_lassos<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         living: &Living<M>,
         given: &ModelArguments,
         progress: &ProgressBar,
-    ) -> Result<Said, Failed> {
-        let model = given.configure(guest.model.clone())?;
+    ) -> Result<Verdicts, Failed> {
+        let model = given.configure(registered.model.clone())?;
         self.require_known(&(living.fairness)(&model))?;
-        let hunt = Hunt { seed: self.seed, sequences: self.sequences.unwrap_or_default() };
+        let search_lassos = Hunt { seed: self.seed, sequences: self.sequences.unwrap_or_default() };
         let end = self.end();
         let go_on = |sequences: u64| {
             progress.set_message(format!("{sequences} sequences run"));
             may_go_on(end)
         };
         let is_fair = |name: &str| self.is_fair(name);
-        let hunted = thread_pool(self.threads)?
-            .install(|| (living.hunt)(&model, &guest.sequences, hunt, &is_fair, &go_on));
+        let hunted = thread_pool(self.threads)?.install(|| {
+            (living.hunt)(&model, &registered.sequences, search_lassos, &is_fair, &go_on)
+        });
         progress.finish_and_clear();
         self.say(&hunted.to_text(), &hunted.to_json())?;
         let verdict = hunted.verdict();
@@ -235,7 +235,7 @@ impl Live {
 }
 
 /// The result of each liveness property, and the overall verdict.
-type Said = (Vec<Kept>, &'static str);
+type Verdicts = (Vec<Kept>, &'static str);
 
 fn may_go_on(end: Option<Instant>) -> bool {
     !interrupt::is_requested() && end.is_none_or(|end| Instant::now() < end)

@@ -1,4 +1,4 @@
-//! The commands, a file or a folder each. `lab/choose.rs` selects one.
+//! The commands, a file or a folder each. `lab/dispatch.rs` selects one.
 
 pub(crate) mod ablate;
 pub(crate) mod conform;

@@ -74,22 +74,23 @@ pub(crate) struct Nightly {
 impl Nightly {
     pub(crate) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
         lab: &Lab,
     ) -> Result<Exit, Failed> {
-        let model = given.configure(guest.strict.clone())?;
+        let model = given.configure(registered.strict.clone())?;
         require_writable(&self.out)?;
         let pool = thread_pool(self.threads)?;
         interrupt::listen()?;
         let fuzz =
             FuzzPlan { project: self.fuzz_dir.clone(), corpora: self.fuzz_dir.join("corpus") };
         let plan = Plan {
-            must_be_clean: rules_off(&model).is_empty() && model.title() == guest.strict.title(),
+            must_be_clean: rules_off(&model).is_empty()
+                && model.title() == registered.strict.title(),
             model: model.clone(),
-            sequences: &guest.sequences,
-            codec: &*guest.codec,
-            targets: guest.targets,
+            sequences: &registered.sequences,
+            codec: &*registered.codec,
+            targets: registered.targets,
             replay: &|file| {
                 let scenario = lab.read(file)?;
                 let picture = Picture::of(&scenario);

@@ -9,7 +9,7 @@ use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
 use crate::lab::{Exit, Failed, Lab, System, interrupt};
 use clap::{Arg, ArgMatches, Args};
-use generated::{GeneratedOptions, needless};
+use generated::{GeneratedOptions, option_without_effect};
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::run::run;
 use highwater_engine::scenario::{ScenarioError, ScenarioFile};
@@ -106,7 +106,7 @@ pub(crate) struct Play {
 }
 
 /// The driver: a program of the user, or a built-in one.
-struct Chosen {
+struct DriverChoice {
     option: &'static str,
     value: PathBuf,
     system: Option<System>,
@@ -123,16 +123,16 @@ impl Play {
         // `play`'s own options are not parameters of the model.
         given.parameters.retain(|(name, _)| !generated::OWN.contains(&name.as_str()));
         let Some(file) = &self.file else { return self.generate(lab, &chosen, &given) };
-        if let Some(option) = needless(matches, &given) {
+        if let Some(option) = option_without_effect(matches, &given) {
             return Err(Failed::from(format!(
                 "--{option} is for generated runs: leave out this option, or the file {}",
                 file.display()
             )));
         }
         let bytes = std::fs::read(file).map_err(|error| ScenarioError::unreadable(file, &error))?;
-        let guest = lab.author(file, &bytes)?;
-        let scenario = ScenarioFile::parse(&guest.model, file, &bytes)?;
-        let (plan, violated) = plan(guest, file, &scenario)?;
+        let registered = lab.author(file, &bytes)?;
+        let scenario = ScenarioFile::parse(&registered.model, file, &bytes)?;
+        let (plan, violated) = plan(registered, file, &scenario)?;
         let (scenario, downtime) = (scenario.scenario, self.downtime(&plan)?);
         self.html.as_deref().map(require_place).transpose()?;
         interrupt::listen()?;
@@ -143,7 +143,7 @@ impl Play {
         let again = self.again(&chosen, &folder, self.all_steps.then_some(&downtime));
         std::fs::write(folder.join("again.sh"), again).map_err(unwritable)?;
         if self.all_steps {
-            return self.play_all_steps(guest, &scenario, downtime, &chosen, &folder);
+            return self.play_all_steps(registered, &scenario, downtime, &chosen, &folder);
         }
         let progress = Progress::start();
         let manner = Manner { answers: answers(&scenario), ..Manner::default() };
@@ -208,13 +208,13 @@ impl Play {
         })
     }
 
-    fn chosen(&self, lab: &Lab, matches: &ArgMatches) -> Result<Chosen, Failed> {
+    fn chosen(&self, lab: &Lab, matches: &ArgMatches) -> Result<DriverChoice, Failed> {
         if let Some(value) = self.driver.clone() {
-            return Ok(Chosen { option: "driver", value, system: None });
+            return Ok(DriverChoice { option: "driver", value, system: None });
         }
         let known = lab.systems.iter().find_map(|system| {
             let value = matches.get_one::<PathBuf>(system.option)?.clone();
-            Some(Chosen { option: system.option, value, system: Some(*system) })
+            Some(DriverChoice { option: system.option, value, system: Some(*system) })
         });
         known.ok_or_else(|| {
             let others = lab.systems.iter().map(|system| format!(" or --{} DIR", system.option));
@@ -223,7 +223,7 @@ impl Play {
         })
     }
 
-    fn command(&self, chosen: &Chosen, folder: &Path) -> Result<Command, Failed> {
+    fn command(&self, chosen: &DriverChoice, folder: &Path) -> Result<Command, Failed> {
         let mut command = match chosen.system {
             Some(system) => (system.driver)(&chosen.value, folder)?,
             None => Command::new(&chosen.value),
@@ -248,7 +248,7 @@ impl Play {
     }
 
     /// A script that repeats the run; `all_steps` says how nodes go down if all steps are played.
-    fn again(&self, chosen: &Chosen, folder: &Path, all_steps: Option<&Downtime>) -> String {
+    fn again(&self, chosen: &DriverChoice, folder: &Path, all_steps: Option<&Downtime>) -> String {
         let all_steps = all_steps.map_or_else(String::new, |Downtime { stopped, paused }| {
             let nodes =
                 stopped.iter().map(|it| ("stop", it)).chain(paused.iter().map(|it| ("pause", it)));
@@ -288,11 +288,11 @@ fn failed(trouble: Trouble) -> Failed {
 
 /// Translates a scenario into a plan for a real system. Also returns the property that the model violates.
 fn plan(
-    guest: &AnyGuest,
+    registered: &AnyGuest,
     file: &Path,
     scenario: &AnyScenario,
 ) -> Result<(Plan, Option<String>), Failed> {
-    let plan = guest.plan(&scenario.scenario).map_err(|Unplayable { operation, why }| {
+    let plan = registered.plan(&scenario.scenario).map_err(|Unplayable { operation, why }| {
         let file = file.display();
         let words = format!("{file}: operation {operation} cannot be played: {why}");
         Failed(words, Exit::Undecided)

@@ -1,27 +1,27 @@
 //! The command `search`: runs many generated sequences in parallel, and shrinks violations.
 
 mod calibrate;
-mod drawn;
-mod driven;
-mod progress;
 #[cfg(feature = "cluster")]
-mod together;
+mod distributed;
+mod progress;
+mod run;
+mod sequences;
 
 use crate::lab::certify::CertifyOptions;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
 use crate::lab::options::{InvariantOptions, ModelArguments, thread_pool};
 use crate::lab::parse::Covered;
-use crate::lab::team::TeamOptions;
+use crate::lab::workers::WorkerOptions;
 use crate::lab::{Exit, Failed, Lab, parse};
 use clap::Args;
-use drawn::Drawn;
-pub(crate) use drawn::{DrawnOptions, LengthOption};
-use driven::Driven;
-pub(crate) use driven::not_again;
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Stop, next_stop};
 use highwater_registry::Guest;
 pub(crate) use progress::of_ablation;
+use run::SearchRun;
+pub(crate) use run::not_reproduced;
+use sequences::SourceWithLengths;
+pub(crate) use sequences::{LengthOption, SequenceArguments};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -83,7 +83,7 @@ pub(crate) struct Search {
     json: bool,
 
     #[command(flatten)]
-    drawn: DrawnOptions,
+    drawn: SequenceArguments,
 
     /// Run only part I of N, as in 2/8; see `report merge`
     #[arg(long, help_heading = WHAT, value_name = "I/N", value_parser = parse::shard)]
@@ -121,7 +121,7 @@ pub(crate) struct Search {
     require_coverage: bool,
 
     #[command(flatten)]
-    team: TeamOptions,
+    team: WorkerOptions,
 }
 
 impl Search {
@@ -129,28 +129,28 @@ impl Search {
     pub(crate) fn of(&self, lab: &Lab, given: &ModelArguments) -> Result<Exit, Failed> {
         match self.calibrate {
             Some(searches) => self.calibrate_all(searches, lab, given),
-            None => self.run(given.guest(lab)?, given),
+            None => self.run(given.registered(lab)?, given),
         }
     }
 
     /// The generator of sequences for `model`.
     pub(crate) fn source<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         model: &M,
-    ) -> Result<Drawn<M>, Failed> {
-        Ok(self.drawn.length.source(guest, model, self.drawn.of(guest, model)?))
+    ) -> Result<SourceWithLengths<M>, Failed> {
+        Ok(self.drawn.length.source(registered, model, self.drawn.of(registered, model)?))
     }
 
     pub(crate) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let model = given.configure(guest.model.clone())?;
+        let model = given.configure(registered.model.clone())?;
         let (source, lengths) =
-            thread_pool(self.threads)?.install(|| self.source(guest, &model))?;
-        Driven {
+            thread_pool(self.threads)?.install(|| self.source(registered, &model))?;
+        SearchRun {
             search: self,
             source: Arc::new(source),
             lengths,

@@ -62,8 +62,12 @@ impl Shrink {
         self.run(lab.author(&self.file, text.as_bytes())?, text.as_bytes())
     }
 
-    pub(crate) fn run<M: Checked>(&self, guest: &Guest<M>, bytes: &[u8]) -> Result<Exit, Failed> {
-        let scenario = ScenarioFile::parse(&guest.model, &self.file, bytes)?;
+    pub(crate) fn run<M: Checked>(
+        &self,
+        registered: &Guest<M>,
+        bytes: &[u8],
+    ) -> Result<Exit, Failed> {
+        let scenario = ScenarioFile::parse(&registered.model, &self.file, bytes)?;
         require_writable(&self.out)?;
         let selection = match scenario.expectation {
             Some(Expectation::Violated { property, .. }) => Selection::only(property),

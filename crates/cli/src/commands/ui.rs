@@ -42,8 +42,8 @@ impl Ui {
             runs.push(Opened::of(&file.display().to_string(), &lab.read(file)?));
         }
         if runs.is_empty() || !given.is_plain() {
-            let guest = given.guest(lab)?;
-            runs.push(Opened::of("", &walked::beginning(guest, given)?));
+            let registered = given.registered(lab)?;
+            runs.push(Opened::of("", &walked::beginning(registered, given)?));
         }
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, self.port)).map_err(|error| {
             let port = self.port;

@@ -7,7 +7,7 @@ const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 const LAST: Duration = Duration::from_secs(253_402_300_799);
 
 /// Prints the latest end of a run to stderr, if it has a time limit.
-pub(crate) fn say_until(limit: Option<Duration>) {
+pub(crate) fn print_deadline(limit: Option<Duration>) {
     if let Some(limit) = limit {
         eprintln!("ends by {}", end_in_words(limit, SystemTime::now()));
     }

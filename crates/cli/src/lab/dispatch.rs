@@ -118,9 +118,9 @@ fn clap(
         });
     }
     for (name, feature) in features::MISSING.iter().filter(|(name, _)| !is_own(name)) {
-        command = command.subcommand(features::stand_in(name, feature));
+        command = command.subcommand(features::placeholder(name, feature));
     }
-    if lab.guests.iter().any(|guest| guest.golden.is_some()) {
+    if lab.guests.iter().any(|registered| registered.golden.is_some()) {
         command = command.subcommand(new("conform", Conform::augment_args));
     }
     let added = |one: &dyn AnyCommand| {
@@ -142,12 +142,12 @@ fn asks_for_help(error: &clap::Error) -> bool {
 /// Prints help for the named model, by default the first, and exits. Only this function builds the help texts of
 /// options.
 fn help(lab: &Lab, arguments: &[OsString]) -> Result<Exit, Failed> {
-    let named = named_in(arguments).and_then(|name| lab.guest_named(name));
+    let named = named_in(arguments).and_then(|name| lab.registered_as(name));
     let shown = named.or(lab.guests.first());
     let options = options(lab, shown.map(AnyGuest::name));
-    let command = lab.helpful(clap(lab, &options, arguments, Extent::Whole)?);
+    let command = lab.with_help(clap(lab, &options, arguments, Extent::Whole)?);
     let command = match shown {
-        Some(guest) => explore::with_usual_bounds(command, guest.usual_bounds()),
+        Some(registered) => explore::with_usual_bounds(command, registered.usual_bounds()),
         None => command,
     };
     command.try_get_matches_from(arguments).unwrap_or_else(|error| error.exit());
@@ -191,9 +191,9 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
         "search" => parsed::<Search>(matches).of(lab, &given),
         "explore" => parsed::<Explore>(matches).of(lab, given),
         "live" => parsed::<Live>(matches).of(lab, given),
-        "ablate" => parsed::<Ablate>(matches).run(given.guest(lab)?, &given),
+        "ablate" => parsed::<Ablate>(matches).run(given.registered(lab)?, &given),
         "corpus" => parsed::<Corpus>(matches).of(lab, &given),
-        "nightly" => parsed::<Nightly>(matches).run(given.guest(lab)?, &given, lab),
+        "nightly" => parsed::<Nightly>(matches).run(given.registered(lab)?, &given, lab),
         "replay" => parsed::<Replay>(matches).run(lab),
         #[cfg(feature = "play")]
         PLAY => parsed::<Play>(matches).run(lab, matches, given),

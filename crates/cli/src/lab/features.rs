@@ -20,7 +20,7 @@ pub(crate) fn missing(what: &str, feature: &str) -> Failed {
 }
 
 /// A command that accepts any arguments, so that the user learns of the feature and not of an unknown option.
-pub(crate) fn stand_in(name: &'static str, feature: &str) -> Command {
+pub(crate) fn placeholder(name: &'static str, feature: &str) -> Command {
     let any = Arg::new("any").num_args(0..).allow_hyphen_values(true).hide(true);
     Command::new(name).about(format!("Needs the feature `{feature}`")).arg(any)
 }

@@ -28,37 +28,38 @@ impl Lab {
         states_max: usize,
         memory_max: Option<ByteSize>,
     ) -> Result<Fit, Failed> {
-        let Some(guest) = self.guest_named(model) else {
+        let Some(registered) = self.registered_as(model) else {
             return Err(Failed::from(self.unknown_model(model)));
         };
         let memory = memory::budget(memory_max)? as u64;
-        fit(guest, trace, FitLimits { states: states_max, memory })
+        fit(registered, trace, FitLimits { states: states_max, memory })
     }
 }
 
 /// Configures the model as the trace's header says, and searches for a matching run.
-fn fit(guest: &AnyGuest, trace: &Trace, limits: FitLimits) -> Result<Fit, Failed> {
-    let mut file = json!({"format": FORMAT, "model": guest.name(), "operations": []});
+fn fit(registered: &AnyGuest, trace: &Trace, limits: FitLimits) -> Result<Fit, Failed> {
+    let mut file = json!({"format": FORMAT, "model": registered.name(), "operations": []});
     if !trace.header.parameters.is_null() {
         file["parameters"] = trace.header.parameters.clone();
     }
     // By default, the model has as many nodes as the trace's header lists.
     let says_nodes = file["parameters"].get("nodes").is_some();
-    if !says_nodes && guest.model.own_parameters().iter().any(|one| one.name() == "nodes") {
+    if !says_nodes && registered.model.own_parameters().iter().any(|one| one.name() == "nodes") {
         file["parameters"]["nodes"] = trace.header.nodes.len().into();
     }
     // The disabled rules in the header belong to the model that the header names.
-    if trace.header.model.as_ref().is_none_or(|model| model == guest.name()) {
+    if trace.header.model.as_ref().is_none_or(|model| model == registered.name()) {
         file["without"] = json!(trace.header.without);
     }
-    let parsed = ScenarioFile::parse(&guest.model, &trace.files[0], file.to_string().as_bytes());
+    let parsed =
+        ScenarioFile::parse(&registered.model, &trace.files[0], file.to_string().as_bytes());
     // Line and column refer to the generated file, not to the trace.
     let parsed = parsed.map_err(|error| {
-        let (file, name) = (error.file.display(), guest.name());
+        let (file, name) = (error.file.display(), registered.name());
         let reason = error.reason;
         Failed::from(format!("{file}:1: the model {name} cannot have these parameters: {reason}"))
     });
-    (guest.tracing().fit)(&parsed?.scenario.model, trace, limits).map_err(|why| {
+    (registered.tracing().fit)(&parsed?.scenario.model, trace, limits).map_err(|why| {
         let hint = "its first line can have \"parameters\", as scenario files do";
         Failed::from(format!("{}: {why}; {hint}", trace.files[0].display()))
     })

@@ -18,7 +18,7 @@ const PROGRAM: &str = "highwater";
 
 impl Lab {
     /// The command, with the program's name and examples in its help.
-    pub(crate) fn helpful(&self, command: Command) -> Command {
+    pub(crate) fn with_help(&self, command: Command) -> Command {
         let name = command.get_name().to_owned();
         let own = self.examples.iter().filter(|(command, _)| *command == name);
         let own = own.flat_map(|(_, lines)| lines.lines());
@@ -30,7 +30,7 @@ impl Lab {
         let subcommands: Vec<_> =
             command.get_subcommands().map(|one| one.get_name().to_owned()).collect();
         let command = subcommands.into_iter().fold(command, |command, name| {
-            command.mut_subcommand(name, |subcommand| self.helpful(subcommand))
+            command.mut_subcommand(name, |subcommand| self.with_help(subcommand))
         });
         if after.is_empty() { command } else { command.after_help(after) }
     }

@@ -44,7 +44,8 @@
 
 pub(crate) mod any;
 pub(crate) mod certify;
-pub(crate) mod choose;
+pub(crate) mod deadline;
+pub(crate) mod dispatch;
 pub(crate) mod exit;
 pub(crate) mod features;
 pub(crate) mod fit;
@@ -58,8 +59,7 @@ pub(crate) mod parse;
 pub(crate) mod registry;
 pub(crate) mod regressions;
 pub(crate) mod start;
-pub(crate) mod team;
-pub(crate) mod until;
+pub(crate) mod workers;
 
 pub use exit::{Exit, Failed};
 pub use highwater_registry::Guest;

@@ -73,28 +73,30 @@ const WITHOUT: &str = "without";
 
 /// The parameters of all models as options; with help for one model, if `shown` names one.
 pub(crate) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
-    let is_shown = |guest: &AnyGuest| Some(guest.name()) == shown;
+    let is_shown = |registered: &AnyGuest| Some(registered.name()) == shown;
     // The shown model comes first, because models share options, and the first one provides the help.
-    let (first, others): (Vec<_>, Vec<_>) = lab.guests.iter().partition(|guest| is_shown(guest));
+    let (first, others): (Vec<_>, Vec<_>) =
+        lab.guests.iter().partition(|registered| is_shown(registered));
     let guests = first.into_iter().chain(others);
-    guests.flat_map(|guest| options_of(guest, is_shown(guest))).collect()
+    guests.flat_map(|registered| options_of(registered, is_shown(registered))).collect()
 }
 
 /// A model's parameters as options, with their help if `is_shown`.
-fn options_of(guest: &AnyGuest, is_shown: bool) -> Vec<ModelOption> {
-    let explored = is_shown.then(|| guest.model.for_exploration());
+fn options_of(registered: &AnyGuest, is_shown: bool) -> Vec<ModelOption> {
+    let explored = is_shown.then(|| registered.model.for_exploration());
     let option = |one: Parameter<AnyModel>| ModelOption {
         name: one.option(),
-        model: guest.model.name(),
+        model: registered.model.name(),
         choices: one.choices(),
         scope: one.scope(),
         help: explored.as_ref().map(|explored| OptionHelp {
             words: with_choices(one.help(), one.choices()),
-            heading: format!("Options of {}", guest.family()),
-            defaults: [&guest.model, &guest.strict, explored].map(|model| one.in_words(model)),
+            heading: format!("Options of {}", registered.family()),
+            defaults: [&registered.model, &registered.strict, explored]
+                .map(|model| one.in_words(model)),
         }),
     };
-    guest.model.own_parameters().into_iter().map(option).collect()
+    registered.model.own_parameters().into_iter().map(option).collect()
 }
 
 /// An option's help. Its choices are appended, unless the help mentions them all.
@@ -117,7 +119,7 @@ pub(crate) fn with_model_options(
     options: &[ModelOption],
     base: Base,
 ) -> Result<clap::Command, Failed> {
-    let first = lab.guests.first().map_or("none", |guest| guest.name());
+    let first = lab.guests.first().map_or("none", |registered| registered.name());
     let model = Arg::new(MODEL)
         .long(MODEL)
         .value_name("MODEL")
@@ -215,7 +217,7 @@ impl ModelArguments {
 
     /// Warns of options that are ignored, because a search of this model draws their values at random.
     pub(crate) fn warn_of_drawn(&self, lab: &Lab, options: &[ModelOption]) {
-        let selected = self.guest(lab).map(AnyGuest::name).ok();
+        let selected = self.registered(lab).map(AnyGuest::name).ok();
         for ModelOption { name, model, scope, .. } in options {
             let is_given = self.parameters.iter().any(|(given, _)| given == name);
             if is_given && *scope == Scope::Drawn && Some(*model) == selected {
@@ -227,11 +229,11 @@ impl ModelArguments {
     }
 
     /// The selected model.
-    pub(crate) fn guest<'l>(&self, lab: &'l Lab) -> Result<&'l AnyGuest, Failed> {
+    pub(crate) fn registered<'l>(&self, lab: &'l Lab) -> Result<&'l AnyGuest, Failed> {
         let Some(name) = &self.model else {
             return lab.guests.first().ok_or_else(|| Failed::from("there is no model"));
         };
-        lab.guest_named(name)
+        lab.registered_as(name)
             .ok_or_else(|| Failed::from(format!("--model: {}", lab.unknown_model(name))))
     }
 

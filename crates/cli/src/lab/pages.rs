@@ -92,7 +92,7 @@ pub(crate) fn free_name(names: &mut BTreeSet<String>, file: &Path) -> String {
     let numbered = (2..).map(|number| format!("{stem}-{number}.html"));
     let mut candidates = std::iter::once(format!("{stem}.html")).chain(numbered);
     let free = candidates.find(|name| !names.contains(name));
-    let free = free.unwrap_or_else(|| unreachable!("there is always another number"));
+    let free = free.unwrap_or_else(|| unreachable!("the range of numbers is unbounded"));
     names.insert(free.clone());
     free
 }

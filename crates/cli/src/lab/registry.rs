@@ -83,7 +83,7 @@ impl Lab {
     }
 
     /// The model with this name.
-    pub(crate) fn guest_named(&self, name: &str) -> Option<&AnyGuest> {
+    pub(crate) fn registered_as(&self, name: &str) -> Option<&AnyGuest> {
         self.guests.iter().find(|guest| guest.name() == name)
     }
 

@@ -19,11 +19,11 @@ impl Lab {
     #[track_caller]
     pub fn check_search(&self, sequences: u64, folder: impl AsRef<Path>) {
         assert!(!self.guests.is_empty(), "there is no model; register one with `Lab::model`");
-        for guest in &self.guests {
-            let model = &guest.model;
+        for registered in &self.guests {
+            let model = &registered.model;
             check::require_usable(model);
             let (source, lengths) =
-                guest.sequences.source_of_usual_length(model, &SequenceOptions::default());
+                registered.sequences.source_of_usual_length(model, &SequenceOptions::default());
             let tally = match check::search(model, &source, sequences, Some(folder.as_ref())) {
                 Ok(tally) => tally,
                 Err(failure) => panic!("{failure}"),

@@ -1,6 +1,6 @@
 //! Starts a program: checks its models, then runs its command line.
 
-use crate::lab::{Exit, Failed, Lab, choose, output};
+use crate::lab::{Exit, Failed, Lab, dispatch, output};
 use highwater_base::text::{call_program, shell_quoted};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -20,12 +20,12 @@ impl Lab {
     /// The first error in the definitions of the models, if any. Engines rely on correct definitions.
     fn flaw(&self) -> Option<String> {
         let mut names = BTreeSet::new();
-        self.guests.iter().find_map(|guest| {
-            let name = guest.name();
+        self.guests.iter().find_map(|registered| {
+            let name = registered.name();
             if !names.insert(name) {
                 return Some(format!("two models are called {name}"));
             }
-            guest.flaw().map(|flaw| format!("the model {name} cannot be used: {flaw}"))
+            registered.flaw().map(|flaw| format!("the model {name} cannot be used: {flaw}"))
         })
     }
 
@@ -38,6 +38,6 @@ impl Lab {
         if let Some(flaw) = self.flaw() {
             return Err(Failed::from(flaw));
         }
-        choose::run(self, arguments)
+        dispatch::run(self, arguments)
     }
 }

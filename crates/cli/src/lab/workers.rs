@@ -13,7 +13,7 @@ pub(crate) const TEAM: &str = "Several machines";
 
 /// Options for working in a team.
 #[derive(Args, Clone, Debug)]
-pub(crate) struct TeamOptions {
+pub(crate) struct WorkerOptions {
     /// Run as process I of --hosts, from 0; all need the same options
     #[arg(long, help_heading = TEAM, value_name = "I", requires = "hosts")]
     process: Option<usize>,
@@ -33,7 +33,7 @@ pub(crate) struct TeamOptions {
     patience: Duration,
 }
 
-impl TeamOptions {
+impl WorkerOptions {
     /// Whether this process prints the result for the whole team.
     pub(crate) fn is_first(&self) -> bool {
         self.process.is_none_or(|process| process == 0)

@@ -49,8 +49,8 @@ fn search<M: Checked>(
     tally: &mut Tally,
 ) -> Result<(Ending, String), NightlyError> {
     let plan = journal.plan;
-    let wishes = SequenceOptions { profile, ..SequenceOptions::default() };
-    let (source, _) = plan.sequences.source_of_usual_length(&plan.model, &wishes);
+    let options = SequenceOptions { profile, ..SequenceOptions::default() };
+    let (source, _) = plan.sequences.source_of_usual_length(&plan.model, &options);
     let campaign = Campaign {
         source: &source,
         seed: plan.seed,

@@ -97,19 +97,19 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
 
     /// Reachability properties that were not satisfied.
     fn not_seen(&self) -> Vec<&'static str> {
-        self.names(self.must_be_seen(), |property| !self.came_up(property))
+        self.names(self.must_be_seen(), |property| !self.was_tested(property))
     }
 
     /// Reachability properties that were satisfied.
     fn seen(&self) -> Vec<&'static str> {
-        self.names(self.must_be_seen(), |property| self.came_up(property))
+        self.names(self.must_be_seen(), |property| self.was_tested(property))
     }
 
     fn must_be_seen(&self) -> Selection {
         self.exploration.model.must_be_seen().and(self.explored.checked)
     }
 
-    fn came_up(&self, property: PropertyId) -> bool {
+    fn was_tested(&self, property: PropertyId) -> bool {
         self.explored.counts.tested[property.index()] > 0
     }
 
@@ -142,7 +142,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
     /// Checked properties whose premise never occurred, without reachability properties.
     fn not_tested(&self) -> Vec<&'static str> {
         let must_be_seen = self.exploration.model.must_be_seen();
-        let is_open = |one| !self.came_up(one) && !must_be_seen.contains(one);
+        let is_open = |one| !self.was_tested(one) && !must_be_seen.contains(one);
         self.names(self.explored.checked, is_open)
     }
 

@@ -41,14 +41,14 @@ impl<'h> Choice<'h> {
     pub(super) fn next(&mut self) -> Option<Fitted> {
         self.draw();
         let news = |fitted: &Fitted| {
-            let news = worlds(&fitted.plan).difference(&self.been).count();
+            let news = situations(&fitted.plan).difference(&self.been).count();
             // Starting and ending a run takes about as long as three steps.
             1000 * news / (fitted.steps() + 3)
         };
         let news: Vec<_> = self.candidates.iter().map(news).collect();
         let most = news.iter().max()?;
         let taken = self.candidates.remove(news.iter().position(|one| one == most)?);
-        self.been.append(&mut worlds(&taken.plan));
+        self.been.append(&mut situations(&taken.plan));
         Some(taken)
     }
 
@@ -80,9 +80,9 @@ impl<'h> Choice<'h> {
 
 /// The situations of a scenario: stopped nodes, in order, and whether links are cut or messages held. It ignores which
 /// links are affected, since there are too many combinations.
-fn worlds(plan: &Plan) -> BTreeSet<Vec<String>> {
+fn situations(plan: &Plan) -> BTreeSet<Vec<String>> {
     let (mut down, mut links, mut last) = (Vec::new(), BTreeSet::new(), String::new());
-    let mut worlds = BTreeSet::new();
+    let mut situations = BTreeSet::new();
     for action in plan.stages.iter().flat_map(|stage| &stage.actions) {
         let mut now = None;
         match action {
@@ -112,9 +112,9 @@ fn worlds(plan: &Plan) -> BTreeSet<Vec<String>> {
         }
         let down = down.iter().map(|(node, how)| format!("{node} {how}"));
         let kinds: BTreeSet<_> = links.iter().map(|(kind, ..)| (*kind).to_owned()).collect();
-        worlds.insert(down.chain(kinds).chain(now).collect());
+        situations.insert(down.chain(kinds).chain(now).collect());
     }
-    worlds
+    situations
 }
 
 #[cfg(test)]
@@ -126,7 +126,7 @@ mod tests {
     fn with(actions: &[serde_json::Value]) -> BTreeSet<Vec<String>> {
         let actions = actions.iter().map(|one| serde_json::from_value(one.clone()).unwrap());
         let stages = vec![Stage { actions: actions.collect(), ..Stage::default() }];
-        worlds(&Plan { nodes: Vec::new(), settings: json!({}), stages })
+        situations(&Plan { nodes: Vec::new(), settings: json!({}), stages })
     }
 
     #[test]

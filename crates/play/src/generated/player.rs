@@ -1,6 +1,5 @@
 //! Provides a system for each run: a new one, or the same one if its driver can start again with empty logs.
 
-use crate::course::{Request, Run, conduct};
 use crate::driver::{Driver, Trouble};
 use crate::generated::Hunt;
 use crate::generated::fitted::Fitted;
@@ -8,6 +7,7 @@ use crate::judge::judge;
 use crate::logs::Logs;
 use crate::manner::Manner;
 use crate::report::{Played, Verdict};
+use crate::run::{Request, Run, play_to_end};
 use highwater_engine::run::Scenario;
 use highwater_registry::plan::{Plan, answers};
 use highwater_validate::history::Account;
@@ -25,7 +25,7 @@ const RUN: &str = "run";
 const EVIDENCE: &str = "violated";
 
 /// The result of a run.
-pub(super) struct Done {
+pub(super) struct RunResult {
     pub(super) played: Played,
     /// Number of written logs.
     pub(super) logs: usize,
@@ -49,11 +49,11 @@ pub(super) struct Player<'p> {
     /// Whether the driver can start again with empty logs.
     can_keep: bool,
     /// A system that is reused.
-    kept: Option<Kept<'p>>,
+    kept: Option<Reused<'p>>,
     runs: u64,
 }
 
-struct Kept<'p> {
+struct Reused<'p> {
     run: Run<'p>,
     nodes: Vec<String>,
     settings: Value,
@@ -87,7 +87,7 @@ impl<'p> Player<'p> {
         self.can_keep = run.system.logs_max > 0;
         if self.can_keep {
             let Plan { nodes, settings, .. } = plan;
-            self.kept = Some(Kept { run, nodes, settings, is_served: true });
+            self.kept = Some(Reused { run, nodes, settings, is_served: true });
         }
         Ok((name, steps))
     }
@@ -103,7 +103,7 @@ impl<'p> Player<'p> {
     }
 
     /// Plays a scenario to its last step, and keeps the files of a violation.
-    pub(super) fn play(&mut self, fitted: &Fitted, what: &str) -> Result<Done, Trouble> {
+    pub(super) fn play(&mut self, fitted: &Fitted, what: &str) -> Result<RunResult, Trouble> {
         self.play_keeping(fitted, what, Some(&self.hunt.folder.join(EVIDENCE)))
     }
 
@@ -117,7 +117,7 @@ impl<'p> Player<'p> {
         fitted: &Fitted,
         what: &str,
         evidence: Option<&Path>,
-    ) -> Result<Done, Trouble> {
+    ) -> Result<RunResult, Trouble> {
         what.clone_into(&mut self.what.borrow_mut());
         self.runs += 1;
         if self.can_keep {
@@ -128,7 +128,7 @@ impl<'p> Player<'p> {
     }
 
     /// Plays with a new system.
-    fn play_alone(&self, fitted: &Fitted, evidence: Option<&Path>) -> Result<Done, Trouble> {
+    fn play_alone(&self, fitted: &Fitted, evidence: Option<&Path>) -> Result<RunResult, Trouble> {
         let folder = self.empty_folder()?;
         let manner = Manner { answers: answers(&fitted.scenario), ..self.manner.clone() };
         let mut played = Played::default();
@@ -136,7 +136,7 @@ impl<'p> Player<'p> {
         let driver = driver(&folder).map_err(Trouble::NotStarted)?;
         let (plan, folder, tell) = (&fitted.plan, &*folder, self.tell);
         let request = Request { plan, violated: None, driver, folder, limit, go_on, tell };
-        let account = conduct(&manner, request, &mut played)?;
+        let account = play_to_end(&manner, request, &mut played)?;
         if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
             remove(evidence)
                 .and_then(|()| fs::rename(folder, evidence))
@@ -147,12 +147,12 @@ impl<'p> Player<'p> {
             }
         }
         let acknowledged = played.stages.last().map_or(0, |stage| stage.seen.accepted.len());
-        Ok(Done { played, logs: 1, acknowledged, account })
+        Ok(RunResult { played, logs: 1, acknowledged, account })
     }
 
     /// Plays with the existing system if it is still usable, on as many logs as it supports.
-    fn play_on(&mut self, plan: &Plan, evidence: Option<&Path>) -> Result<Done, Trouble> {
-        let is_usable = |kept: &Kept<'_>| {
+    fn play_on(&mut self, plan: &Plan, evidence: Option<&Path>) -> Result<RunResult, Trouble> {
+        let is_usable = |kept: &Reused<'_>| {
             kept.is_served
                 && kept.nodes == plan.nodes
                 && is_same_setup(&kept.settings, &plan.settings)
@@ -161,7 +161,7 @@ impl<'p> Player<'p> {
             kept
         } else {
             let Plan { nodes, settings, .. } = plan.clone();
-            Kept { run: self.start(plan)?.1, nodes, settings, is_served: true }
+            Reused { run: self.start(plan)?.1, nodes, settings, is_served: true }
         };
         let run = &mut kept.run;
         let history = self.hunt.folder.join(RUN).join(format!("history-{}.jsonl", self.runs));
@@ -180,7 +180,8 @@ impl<'p> Player<'p> {
         }
         fs::remove_file(&history).map_err(|error| unwritable(&history, &error))?;
         let acknowledged = logs.iter().map(|clients| clients.accepted().len()).sum();
-        let done = Done { logs: logs.iter().len(), acknowledged, account: logs.account(), played };
+        let done =
+            RunResult { logs: logs.iter().len(), acknowledged, account: logs.account(), played };
         kept.is_served = done.played.is_served;
         self.kept = Some(kept);
         Ok(done)

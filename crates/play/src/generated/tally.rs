@@ -1,6 +1,6 @@
 //! Statistics of generated runs, and situations that never occurred.
 
-use crate::generated::player::Done;
+use crate::generated::player::RunResult;
 use crate::report::{Course, Played, Verdict};
 use highwater_base::text::{counted, printable};
 use highwater_registry::plan::Action;
@@ -78,8 +78,8 @@ pub struct Tally {
 
 impl Tally {
     /// Adds a run. Returns the number, from 1, of a new kind of difference.
-    pub(super) fn count(&mut self, done: &Done) -> Option<usize> {
-        let Done { played, logs, acknowledged, account } = done;
+    pub(super) fn count(&mut self, done: &RunResult) -> Option<usize> {
+        let RunResult { played, logs, acknowledged, account } = done;
         self.records.add(account);
         self.runs += 1;
         self.acknowledged += *acknowledged as u64;

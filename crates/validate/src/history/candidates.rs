@@ -1,15 +1,15 @@
 //! Selects the operations of a history that need a position in the order.
 
-use crate::history::object::{Act, Found, Model, Objects, Table};
+use crate::history::error::Problem;
+use crate::history::object::{Call, Model, Objects, Returned, Table};
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use std::collections::HashSet;
 use std::sync::Arc;
 
 /// An operation that needs a position in the order.
-pub(super) struct Asked<'h> {
+pub(super) struct Candidate<'h> {
     pub(super) operation: &'h Operation,
-    pub(super) act: Act,
+    pub(super) act: Call,
     /// The number of the act. Equal acts have equal numbers.
     pub(super) number: u32,
     /// Its slot among the open operations, or among those that never return.
@@ -21,19 +21,19 @@ pub(super) fn asked<'h>(
     operations: &'h [Operation],
     model: Model,
     objects: &mut Objects,
-) -> Result<Vec<Asked<'h>>, Problem> {
-    let mut numbers: Table<Act, u32> = Table::default();
+) -> Result<Vec<Candidate<'h>>, Problem> {
+    let mut numbers: Table<Call, u32> = Table::default();
     let mut asked = Vec::new();
     for operation in operations {
         let act = objects.act(model, operation).map_err(|why| (operation.lines.0, why))?;
         if let Some(act) = act {
             let next = numbers.len() as u32;
             let number = *numbers.entry(act.clone()).or_insert(next);
-            asked.push(Asked { operation, act, number, slot: 0 });
+            asked.push(Candidate { operation, act, number, slot: 0 });
         }
     }
-    asked.sort_by_key(|one: &Asked<'_>| one.operation.called);
-    let is_unknown = |one: &Asked<'_>| one.operation.returned.is_none();
+    asked.sort_by_key(|one: &Candidate<'_>| one.operation.called);
+    let is_unknown = |one: &Candidate<'_>| one.operation.returned.is_none();
     if asked.iter().any(is_unknown) {
         let seen = Seen::of(&asked);
         asked.retain(|one| !is_unknown(one) || seen.may_matter(&one.act));
@@ -52,41 +52,41 @@ struct Seen {
 }
 
 impl Seen {
-    fn of(asked: &[Asked<'_>]) -> Self {
+    fn of(asked: &[Candidate<'_>]) -> Self {
         let mut seen = Self::default();
         for one in asked {
             match &one.act {
-                Act::Find(Found::One(value)) | Act::Take(Some(value)) => {
+                Call::Find(Returned::One(value)) | Call::Take(Some(value)) => {
                     seen.values.insert(*value);
                 }
-                Act::Find(Found::Many(values, _)) => seen.values.extend(values.iter()),
-                Act::Find(Found::Text(text, _)) => match seen.texts.last_mut() {
+                Call::Find(Returned::Many(values, _)) => seen.values.extend(values.iter()),
+                Call::Find(Returned::Text(text, _)) => match seen.texts.last_mut() {
                     Some(last) if text.starts_with(&**last) => *last = text.clone(),
                     _ => seen.texts.push(text.clone()),
                 },
-                Act::Swap(from, _, did) => {
+                Call::Swap(from, _, did) => {
                     seen.values.insert(*from);
                     seen.has_missed |= *did == Some(false);
                 }
-                Act::Find(Found::Sum(_))
-                | Act::Add(_)
-                | Act::Write(_)
-                | Act::PutText(_)
-                | Act::AppendText(_)
-                | Act::Push(_)
-                | Act::Take(None) => {}
+                Call::Find(Returned::Sum(_))
+                | Call::Add(_)
+                | Call::Write(_)
+                | Call::PutText(_)
+                | Call::AppendText(_)
+                | Call::Push(_)
+                | Call::Take(None) => {}
             }
         }
         seen
     }
 
-    fn may_matter(&self, act: &Act) -> bool {
+    fn may_matter(&self, act: &Call) -> bool {
         match act {
-            Act::Write(value) | Act::Swap(_, value, _) => {
+            Call::Write(value) | Call::Swap(_, value, _) => {
                 self.has_missed || self.values.contains(value)
             }
-            Act::Push(value) => self.values.contains(value),
-            Act::AppendText(text) if !text.is_empty() => {
+            Call::Push(value) => self.values.contains(value),
+            Call::AppendText(text) if !text.is_empty() => {
                 self.texts.iter().any(|seen| seen.contains(&**text))
             }
             _ => true,

@@ -3,15 +3,17 @@
 use crate::history::account::Account;
 use crate::history::decide::decide;
 use crate::history::error::HistoryError;
-use crate::history::event::Workload;
+use crate::history::error::Problem;
 use crate::history::evidence::{check_shape, why_untested};
 use crate::history::keys::{Keys, take_apart};
 use crate::history::object::Model;
 use crate::history::operation::Operation;
-use crate::history::read::{Problem, Stop, each_operation};
+use crate::history::operation::Workload;
+use crate::history::read::{Stop, each_operation};
 use crate::history::report::{KeyReport, Report};
+use crate::history::verdict::NO_MEMORY;
 use crate::history::verdict::{Limits, Verdict};
-use crate::history::{edn, elements, equal};
+use crate::history::{canonical, edn, elements};
 use highwater_base::parallel;
 use serde_json::Value;
 use std::path::Path;
@@ -59,9 +61,6 @@ impl Answer {
         json
     }
 }
-
-/// The reason for an undecided verdict if memory does not suffice.
-pub(super) const NO_MEMORY: &str = "not enough memory";
 
 /// Reads a history, from standard input if `file` is `-`, and checks it on the current rayon pool.
 ///
@@ -123,7 +122,7 @@ pub fn check(
 /// If the text is neither.
 pub fn value(text: &str) -> Result<Value, String> {
     if let Ok(value) = serde_json::from_str(text) {
-        return equal::of_json(value);
+        return canonical::of_json(value);
     }
     match edn::read(text) {
         Ok(Some(edn::Read { value, rest, .. })) if rest.trim().is_empty() => Ok(value),
@@ -167,7 +166,7 @@ fn decide_all(
         let operations = by_key[place];
         let verdict = decide(operations, *model, initial, *limits, go_on)?;
         let account = elements::account(operations, *model);
-        let verdict = match (verdict, untested.or_else(|| elements::why_open(&account))) {
+        let verdict = match (verdict, untested.or_else(|| elements::why_undecided(&account))) {
             (Verdict::Linearizable, Some(why)) => Verdict::Undecided(why),
             (verdict, _) => verdict,
         };

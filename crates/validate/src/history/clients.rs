@@ -1,12 +1,12 @@
 //! Applies the operations of producers and consumers to the logs.
 
 use crate::history::account::Account;
-use crate::history::consumers::{Consumer, Position};
+use crate::history::consumers::{Consumer, Position, name};
+use crate::history::error::Problem;
 use crate::history::log::{Log, Offset};
+use crate::history::log_report::{AccountedLogs, Logs};
 use crate::history::operation::{Ended, Operation};
 use crate::history::producers::{Outcome, Sender, on_cycle};
-use crate::history::read::Problem;
-use crate::history::sends::{AccountedLogs, Logs};
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -171,10 +171,10 @@ impl Clients {
         let Some(consumer) = self.consumers.get_mut(&operation.process) else { return Ok(()) };
         for (log, position) in reached {
             if operation.output.is_some() {
-                consumer.come_to(log, position);
+                consumer.advance(log, position);
             } else if !(operation.is_refused && operation.f == "txn") {
                 // Only an aborted transaction must rewind.
-                consumer.may_come_to(log, position);
+                consumer.advance_tentatively(log, position);
             }
         }
         Ok(())
@@ -202,10 +202,6 @@ impl Clients {
         });
         AccountedLogs { logs: report, account }
     }
-}
-
-pub(super) fn name(log: &Value) -> String {
-    log.as_str().map_or_else(|| log.to_string(), str::to_owned)
 }
 
 fn offset_and_value(at: &Value) -> Result<(i64, &Value), String> {

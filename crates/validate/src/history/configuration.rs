@@ -19,9 +19,9 @@ pub(super) struct Configuration {
 /// A set of configurations. If two differ only in `unknown`, and one of these sets contains the other, only the
 /// configuration with the smaller set is kept.
 #[derive(Default)]
-pub(super) struct Fewest(Table<(u32, Bits), Vec<(Bits, Order)>>);
+pub(super) struct MinimalSets(Table<(u32, Bits), Vec<(Bits, Order)>>);
 
-impl Fewest {
+impl MinimalSets {
     /// Adds a configuration, unless an existing one subsumes it. Returns whether it was added.
     pub(super) fn add(&mut self, one: Configuration) -> bool {
         let known = self.0.entry((one.state, one.done)).or_default();

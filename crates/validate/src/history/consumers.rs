@@ -1,6 +1,5 @@
 //! Tracks the position of each consumer in each log.
 
-use crate::history::clients::name;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 
@@ -34,11 +33,11 @@ impl Consumer {
         tentative.or_else(|| self.positions.get(log).copied()).filter(|_| !self.is_in_group)
     }
 
-    pub(super) fn may_come_to(&mut self, log: &str, position: Position) {
+    pub(super) fn advance_tentatively(&mut self, log: &str, position: Position) {
         self.tentative.entry(log.to_owned()).or_default().insert(position.0, position.1);
     }
 
-    pub(super) fn come_to(&mut self, log: &str, position: Position) {
+    pub(super) fn advance(&mut self, log: &str, position: Position) {
         self.tentative.remove(log);
         if let Some(known) = self.positions.get_mut(log) {
             *known = position;
@@ -46,4 +45,9 @@ impl Consumer {
             self.positions.insert(log.to_owned(), position);
         }
     }
+}
+
+/// The name of a log in reports.
+pub(super) fn name(log: &Value) -> String {
+    log.as_str().map_or_else(|| log.to_string(), str::to_owned)
 }

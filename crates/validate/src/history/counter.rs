@@ -6,9 +6,9 @@
 //! later steps never start or end earlier, so each step takes the open add that returns first (earliest deadline
 //! first).
 
-use crate::history::object::{Act, Found, Model, Objects};
+use crate::history::error::Problem;
+use crate::history::object::{Call, Model, Objects, Returned};
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
 use std::cmp::{Reverse, max, min};
 use std::collections::BinaryHeap;
@@ -27,7 +27,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Option<Verdict>, Proble
     for operation in operations {
         let act = objects.act(Model::Counter, operation);
         let Some(act) = act.map_err(|why| (operation.lines.0, why))? else { continue };
-        if let Act::Add(number) = act
+        if let Call::Add(number) = act
             && *step.get_or_insert(number) != number
         {
             return Ok(None);
@@ -38,7 +38,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Option<Verdict>, Proble
     let spans = acts.iter().map(|(operation, act)| {
         let found = match act {
             // A sum that is not a multiple of the step is impossible.
-            Act::Find(Found::Sum(sum)) => {
+            Call::Find(Returned::Sum(sum)) => {
                 let steps = sum.checked_div(step).filter(|steps| steps * step == *sum);
                 Some(steps.and_then(|steps| steps.try_into().ok()).unwrap_or(usize::MAX))
             }

@@ -1,9 +1,9 @@
 //! Selects the algorithm for an object.
 
+use crate::history::error::Problem;
 use crate::history::linearizable::search;
 use crate::history::object::Model;
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use crate::history::verdict::{Limits, Verdict};
 use crate::history::{counter, set, zones};
 use serde_json::Value;

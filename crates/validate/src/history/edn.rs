@@ -3,7 +3,7 @@
 //! Keywords, symbols and characters become strings, and sets become lists. Tags are dropped; that of Jepsen's
 //! independent keys is reported beside the value. Equal values get equal forms: see [`crate::history::equal`].
 
-use crate::history::equal::{decimal, keys_sorted, ratio};
+use crate::history::canonical::{decimal, keys_sorted, ratio};
 use crate::history::keywords::Name;
 use serde_json::map::Entry;
 use serde_json::{Map, Value};

@@ -25,7 +25,7 @@ pub(super) fn account(operations: &[Operation], model: Model) -> Account {
 }
 
 /// The reason for an undecided verdict, if more reads would check more elements.
-pub(super) fn why_open(account: &Account) -> Option<&'static str> {
+pub(super) fn why_undecided(account: &Account) -> Option<&'static str> {
     account.reasons.iter().find_map(|(reason, _)| match *reason {
         NOT_READ => Some("acknowledged elements were never read; to decide, end with a read"),
         NOT_DEQUEUED => Some(

@@ -3,6 +3,9 @@
 use highwater_base::text::printable;
 use std::path::{Path, PathBuf};
 
+/// A line number, and the error there.
+pub(super) type Problem = (usize, String);
+
 /// The reason why a file is not a valid history.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{}:{line}: {reason}", file.display())]

@@ -1,18 +1,9 @@
 //! Turns the fields of a line into an event.
 
+use crate::history::error::Problem;
 use crate::history::keywords::{Keywords, Name};
-use crate::history::operation::{Event, Phase};
-use crate::history::read::Problem;
+use crate::history::operation::{Event, Phase, Workload};
 use serde_json::{Map, Value};
-
-/// The kind of operations in a history. It decides which fields and events may be left out.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Workload {
-    Objects,
-    Logs,
-    /// As in Elle, events need no `f`, and a history needs no calls.
-    Transactions,
-}
 
 /// The fields of an event, as the file has them.
 pub(super) struct Fields {

@@ -1,9 +1,9 @@
 //! Checks that the answers of a history can support a verdict.
 
 use crate::history::elements::has_elements;
+use crate::history::error::Problem;
 use crate::history::object::{Model, Table};
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use serde_json::Value;
 
 /// Refuses an operation of another workload, even a failed one, and a result that the model would take for another.

@@ -1,6 +1,6 @@
 //! Groups findings about one log by their cause.
 
-use crate::history::sends::{Wrong, WrongLog};
+use crate::history::log_report::{Wrong, WrongLog};
 
 /// Maximum number of separate ranges of lost offsets; more are reported as one finding.
 const RANGES_MAX: usize = 5;

@@ -1,8 +1,8 @@
 //! Independent keys in Jepsen's form: each value is a pair `[key value]`, without a tag that distinguishes it from a
 //! list.
 
+use crate::history::error::Problem;
 use crate::history::operation::{Operation, other_key};
-use crate::history::read::Problem;
 use serde_json::Value;
 
 /// Whether values are pairs of key and value.
@@ -42,11 +42,11 @@ pub(super) fn take_apart(operations: &mut [Operation], keys: Keys) -> Result<boo
         return Ok(false);
     }
     let stray = operations.iter().find_map(|one| {
-        let is_pair = pair(&one.input).is_some() && (!only_looks(one) || is_called_with_key(one));
+        let is_pair = pair(&one.input).is_some() && (!is_read_only(one) || is_called_with_key(one));
         match &one.output {
             _ if !is_pair => Some((one.lines.0, &one.input)),
             // A write may return null.
-            Some(Value::Null) if !only_looks(one) => None,
+            Some(Value::Null) if !is_read_only(one) => None,
             Some(output) if pair(output).is_none() => Some((one.lines.1, output)),
             _ => None,
         }
@@ -84,12 +84,12 @@ fn pair(value: &Value) -> Option<(&Value, &Value)> {
     Some((key, value))
 }
 
-fn only_looks(operation: &Operation) -> bool {
+fn is_read_only(operation: &Operation) -> bool {
     matches!(operation.f.as_str(), "read" | "get" | "dequeue")
 }
 
 /// Whether this is a read called with `[key nil]`. Without keys, reads are called with nil.
 fn is_called_with_key(operation: &Operation) -> bool {
     let value = pair(&operation.input).map(|(_, value)| value);
-    only_looks(operation) && value.is_some_and(Value::is_null)
+    is_read_only(operation) && value.is_some_and(Value::is_null)
 }

@@ -1,7 +1,7 @@
 //! Keywords are read as strings. That is safe as long as a history has no name in both forms.
 
+use crate::history::error::Problem;
 use crate::history::operation::{Event, Phase};
-use crate::history::read::Problem;
 use serde_json::Value;
 use std::collections::HashMap;
 use xxhash_rust::xxh3::xxh3_64;

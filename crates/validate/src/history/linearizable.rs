@@ -11,15 +11,15 @@
 //! only in the set of such operations that they have applied. If one set contains the other, only the configuration
 //! with the smaller set is kept: it can still apply the rest. So not all subsets are enumerated.
 
-use crate::history::ahead::Ahead;
-use crate::history::ask::NO_MEMORY;
-use crate::history::asked::{Asked, asked};
 use crate::history::bits::Bits;
-use crate::history::configuration::{Configuration, Fewest};
+use crate::history::candidates::{Candidate, asked};
+use crate::history::configuration::{Configuration, MinimalSets};
+use crate::history::error::Problem;
+use crate::history::lookahead::Lookahead;
 use crate::history::object::{Model, Objects};
 use crate::history::operation::Operation;
 use crate::history::order::{Order, Orders};
-use crate::history::read::Problem;
+use crate::history::verdict::NO_MEMORY;
 use crate::history::verdict::{Limits, Verdict};
 use highwater_base::memory;
 use serde_json::Value;
@@ -78,7 +78,7 @@ fn search_with(
     }
     moments.sort_unstable();
     let initial = objects.initial(model, initial);
-    let ahead = Ahead::of(&asked);
+    let ahead = Lookahead::of(&asked);
     let mut decision = Decision {
         now: 0,
         objects,
@@ -96,7 +96,7 @@ fn search_with(
     let start = Configuration { state: initial, done, unknown, order: Order::EMPTY };
     let mut configurations = vec![start];
     for (now, place) in moments {
-        if decision.ahead.as_ref().is_some_and(Ahead::is_empty) {
+        if decision.ahead.as_ref().is_some_and(Lookahead::is_empty) {
             // All reads have returned. The remaining operations can be ordered arbitrarily.
             break;
         }
@@ -135,13 +135,13 @@ struct Decision<'h, 'g> {
     /// The current event.
     now: usize,
     objects: Objects,
-    asked: Vec<Asked<'h>>,
+    asked: Vec<Candidate<'h>>,
     /// The operation in each slot; free slots are reused.
     slots: Vec<Option<usize>>,
     open: BTreeSet<usize>,
     /// Operations that were called and never return, in the order of their calls.
     unknown: Vec<usize>,
-    ahead: Option<Ahead>,
+    ahead: Option<Lookahead>,
     /// Number of configurations tried.
     tried: usize,
     limits: Limits,
@@ -192,12 +192,12 @@ impl Decision<'_, '_> {
         before: Vec<Configuration>,
     ) -> Result<Vec<Configuration>, &'static str> {
         let slot = self.asked[place].slot;
-        let mut after = Fewest::default();
-        let mut tried = Fewest::default();
+        let mut after = MinimalSets::default();
+        let mut tried = MinimalSets::default();
         // Configurations with fewer unknown operations come first, because they dominate the others.
         let mut waiting: BTreeMap<u32, Vec<Configuration>> = BTreeMap::new();
         for one in before {
-            let one = self.with_all_that_only_look(one);
+            let one = self.with_open_reads(one);
             waiting.entry(one.unknown.len()).or_default().push(one);
         }
         let mut count: usize = 0;
@@ -217,8 +217,8 @@ impl Decision<'_, '_> {
                 }
                 self.try_one_more()?;
                 for next in self.steps_from(&one) {
-                    let next = self.with_all_that_only_look(next);
-                    let Some(next) = self.that_may_come_true(next) else { continue };
+                    let next = self.with_open_reads(next);
+                    let Some(next) = self.if_viable(next) else { continue };
                     if next.unknown == one.unknown {
                         all.push(next);
                     } else {
@@ -236,11 +236,11 @@ impl Decision<'_, '_> {
     }
 
     /// Applies all open reads that can return the current content.
-    fn with_all_that_only_look(&mut self, mut one: Configuration) -> Configuration {
+    fn with_open_reads(&mut self, mut one: Configuration) -> Configuration {
         let Self { objects, asked, open, orders, .. } = self;
         for place in open.iter() {
-            let Asked { act, number, slot, .. } = &asked[*place];
-            if act.only_looks()
+            let Candidate { act, number, slot, .. } = &asked[*place];
+            if act.is_read_only()
                 && !one.done.contains(*slot)
                 && objects.step(one.state, *number, act).is_some()
             {
@@ -254,13 +254,13 @@ impl Decision<'_, '_> {
     /// Discards a configuration in which the next read can no longer return its result. The result is possible if the
     /// current content can grow into it, or if a write can still replace the content by a prefix of the result. In the
     /// second case, [`Objects::unseen`] replaces content that no other read can see.
-    fn that_may_come_true(&mut self, mut one: Configuration) -> Option<Configuration> {
+    fn if_viable(&mut self, mut one: Configuration) -> Option<Configuration> {
         let Self { objects, asked, open, unknown, ahead: Some(ahead), now, .. } = self else {
             return Some(one);
         };
         let is_done = |place: usize| open.contains(&place) && one.done.contains(asked[place].slot);
         let mut may_see = |place: usize| {
-            let Asked { number, act, .. } = &asked[place];
+            let Candidate { number, act, .. } = &asked[place];
             objects.may_grow_to(one.state, *number, act)
         };
         let Some(next) = ahead.next(is_done) else { return Some(one) };
@@ -282,7 +282,7 @@ impl Decision<'_, '_> {
         let mut steps = Vec::new();
         let Self { objects, asked, open, unknown, orders, .. } = self;
         for place in open.iter() {
-            let Asked { act, number, slot, .. } = &asked[*place];
+            let Candidate { act, number, slot, .. } = &asked[*place];
             if !from.done.contains(*slot)
                 && let Some(state) = objects.step(from.state, *number, act)
             {
@@ -294,7 +294,7 @@ impl Decision<'_, '_> {
         // Equal operations of unknown outcome are interchangeable, so only the first is tried.
         let mut numbers = HashSet::new();
         for place in unknown.iter() {
-            let Asked { act, number, slot, .. } = &asked[*place];
+            let Candidate { act, number, slot, .. } = &asked[*place];
             if from.unknown.contains(*slot) || !numbers.insert(*number) {
                 continue;
             }

@@ -1,8 +1,8 @@
 //! Reads the lines of Jepsen's log, in which operations stand between other text.
 
 use crate::history::edn;
+use crate::history::error::Problem;
 use crate::history::event::{Fields, is_known};
-use crate::history::read::Problem;
 use serde_json::{Map, Value};
 use std::borrow::Cow;
 

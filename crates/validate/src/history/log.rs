@@ -3,10 +3,10 @@
 use crate::history::account::Account;
 use crate::history::consumers::Position;
 use crate::history::findings::Findings;
+use crate::history::log_report::{Wrong, WrongLog};
 use crate::history::object::Table;
 use crate::history::operation::Operation;
 use crate::history::producers::{Dependency, Outcome, Sender};
-use crate::history::sends::{Wrong, WrongLog};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,12 +1,12 @@
 //! Uses later results to discard impossible states early, for texts and lists that only grow or are replaced as a
 //! whole.
 
-use crate::history::asked::Asked;
-use crate::history::object::{Act, Found, Table};
+use crate::history::candidates::Candidate;
+use crate::history::object::{Call, Returned, Table};
 use std::collections::BTreeSet;
 
 /// Reads that have not returned yet.
-pub(super) struct Ahead {
+pub(super) struct Lookahead {
     /// The indices of the reads; the next to return comes last.
     finds: Vec<usize>,
     around: Table<usize, Around>,
@@ -21,22 +21,22 @@ pub(super) struct Around {
 }
 
 /// Whether the operation reads, extends or replaces a text or list, so that looking ahead is possible.
-fn keeps(act: &Act) -> bool {
+fn keeps(act: &Call) -> bool {
     match act {
-        Act::Find(found) => !matches!(found, Found::One(_) | Found::Sum(_)),
-        Act::AppendText(_) | Act::Push(_) | Act::PutText(_) => true,
-        Act::Write(_) | Act::Swap(..) | Act::Take(_) | Act::Add(_) => false,
+        Call::Find(found) => !matches!(found, Returned::One(_) | Returned::Sum(_)),
+        Call::AppendText(_) | Call::Push(_) | Call::PutText(_) => true,
+        Call::Write(_) | Call::Swap(..) | Call::Take(_) | Call::Add(_) => false,
     }
 }
 
-impl Ahead {
+impl Lookahead {
     /// `None` unless the object is a text or list that only grows or is replaced as a whole.
-    pub(super) fn of(asked: &[Asked<'_>]) -> Option<Self> {
+    pub(super) fn of(asked: &[Candidate<'_>]) -> Option<Self> {
         if !asked.iter().all(|one| keeps(&one.act)) {
             return None;
         }
         let returned = |place: &usize| asked[*place].operation.returned;
-        let finds = (0..asked.len()).filter(|place| matches!(asked[*place].act, Act::Find(_)));
+        let finds = (0..asked.len()).filter(|place| matches!(asked[*place].act, Call::Find(_)));
         let mut finds: Vec<_> = finds.filter(|place| returned(place).is_some()).collect();
         finds.sort_by_key(|place| std::cmp::Reverse(returned(place)));
         Some(Self { finds, around: Table::default() })
@@ -62,7 +62,7 @@ impl Ahead {
         &mut self,
         place: usize,
         now: usize,
-        asked: &[Asked<'_>],
+        asked: &[Candidate<'_>],
         open: &BTreeSet<usize>,
         unknown: &[usize],
     ) -> &Around {
@@ -75,10 +75,10 @@ impl Ahead {
             let (mut beginnings, mut others) = (Vec::new(), Vec::new());
             for other in all {
                 match (&asked[place].act, &asked[other].act) {
-                    (Act::Find(Found::Text(text, _)), Act::PutText(put)) => {
+                    (Call::Find(Returned::Text(text, _)), Call::PutText(put)) => {
                         beginnings.extend(text.starts_with(&**put).then_some(other));
                     }
-                    (_, Act::Find(_)) if asked[other].operation.returned > end => {
+                    (_, Call::Find(_)) if asked[other].operation.returned > end => {
                         others.push(other);
                     }
                     _ => {}

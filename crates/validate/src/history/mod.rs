@@ -6,10 +6,10 @@
 //! separately, because a history is linearizable if and only if the history of each object is.
 
 mod account;
-mod ahead;
-mod ask;
-mod asked;
 mod bits;
+mod candidates;
+mod canonical;
+mod check;
 mod clients;
 mod configuration;
 mod consumers;
@@ -17,17 +17,17 @@ mod counter;
 mod decide;
 mod edn;
 mod elements;
-mod equal;
 mod error;
 mod event;
 mod evidence;
 mod findings;
-mod grown;
 mod keys;
 mod keywords;
 mod linearizable;
 mod lines;
 mod log;
+mod log_report;
+mod lookahead;
 mod object;
 mod operation;
 mod order;
@@ -41,16 +41,18 @@ mod set;
 mod tests;
 mod transactions;
 mod verdict;
+mod versions;
 mod zones;
 
 pub use account::Account;
-pub use ask::{Answer, Question, account_objects, ask, check, read, value};
+pub use check::{Answer, Question, account_objects, ask, check, read, value};
 pub use error::HistoryError;
 pub use keys::Keys;
+pub use log_report::{AccountedLogs, Logs, Wrong, WrongLog};
 pub use object::Model;
 pub use operation::Operation;
 pub use report::{KeyReport, Report};
-pub use sends::{AccountedLogs, Logs, Wrong, WrongLog, account_logs, ask_logs, check_logs};
+pub use sends::{account_logs, ask_logs, check_logs};
 pub use transactions::{
     Anomaly, Found, Isolated, Isolation, account_transactions, ask_transactions,
 };

@@ -1,7 +1,7 @@
 //! Single-copy objects, and the effects of operations on them.
 
-use crate::history::grown::{Content, Grown, Piece};
 use crate::history::operation::Operation;
+use crate::history::versions::{Content, Piece, Versions};
 use serde_json::Value;
 use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
@@ -44,8 +44,8 @@ impl Model {
 enum State {
     One(u32),
     Sum(i128),
-    Grown {
-        /// The index of all added content in [`Grown`].
+    Versions {
+        /// The index of all added content in [`Versions`].
         all: u32,
         /// The prefix that was removed.
         taken: Content,
@@ -59,15 +59,15 @@ enum State {
 enum Identity {
     One(u32),
     Sum(i128),
-    Grown(Content),
+    Versions(Content),
     Unseen,
 }
 
 /// The observed effect of an operation.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Act {
+pub(super) enum Call {
     /// A read of this value.
-    Find(Found),
+    Find(Returned),
     Write(u32),
     /// A `cas` from one value to another, and whether it succeeded, if known.
     Swap(u32, u32, Option<bool>),
@@ -79,15 +79,15 @@ pub(super) enum Act {
     Take(Option<u32>),
 }
 
-impl Act {
+impl Call {
     /// Whether the operation never changes a state.
-    pub(super) const fn only_looks(&self) -> bool {
+    pub(super) const fn is_read_only(&self) -> bool {
         matches!(self, Self::Find(_) | Self::Swap(_, _, Some(false)) | Self::Take(Some(NOTHING)))
     }
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Found {
+pub(super) enum Returned {
     One(u32),
     Text(Arc<str>, Content),
     Many(Arc<[u32]>, Content),
@@ -101,9 +101,9 @@ pub(super) struct Objects {
     numbers: Table<String, u32>,
     states: Vec<State>,
     known: Table<Identity, u32>,
-    grown: Grown,
+    grown: Versions,
     steps: Table<(u32, u32), Option<u32>>,
-    /// Whether a text or list in [`Grown`] is a prefix of the result of an act.
+    /// Whether a text or list in [`Versions`] is a prefix of the result of an act.
     beginnings: Table<(u32, u32), bool>,
 }
 
@@ -129,18 +129,20 @@ impl Objects {
         number
     }
 
-    fn many(&mut self, values: &Value) -> Found {
+    fn many(&mut self, values: &Value) -> Returned {
         let values = values.as_array().into_iter().flatten();
         let values: Arc<[u32]> = values.map(|value| self.value(value)).collect();
         let content = Content::of(values.iter().copied());
-        Found::Many(values, content)
+        Returned::Many(values, content)
     }
 
     fn state(&mut self, state: State) -> u32 {
         let identity = match state {
             State::One(value) => Identity::One(value),
             State::Sum(sum) => Identity::Sum(sum),
-            State::Grown { all, taken } => Identity::Grown(self.grown.content(all).after(taken)),
+            State::Versions { all, taken } => {
+                Identity::Versions(self.grown.content(all).after(taken))
+            }
             State::Unseen => Identity::Unseen,
         };
         let next = self.states.len() as u32;
@@ -154,11 +156,11 @@ impl Objects {
     /// The state after one more piece.
     fn with(&mut self, all: u32, taken: Content, piece: Piece) -> u32 {
         let content = self.grown.content(all).then(piece.content()).after(taken);
-        if let Some(&known) = self.known.get(&Identity::Grown(content)) {
+        if let Some(&known) = self.known.get(&Identity::Versions(content)) {
             return known;
         }
         let all = self.grown.with(all, piece);
-        self.state(State::Grown { all, taken })
+        self.state(State::Versions { all, taken })
     }
 
     /// The initial state of an object. Only registers can have an initial value.
@@ -167,7 +169,7 @@ impl Objects {
         self.state(match model {
             Model::Register | Model::CasRegister | Model::StrictCasRegister => State::One(value),
             Model::Kv | Model::Append | Model::Queue | Model::Set => {
-                State::Grown { all: Grown::EMPTY, taken: Content::EMPTY }
+                State::Versions { all: Versions::EMPTY, taken: Content::EMPTY }
             }
             Model::Counter => State::Sum(0),
         })
@@ -181,7 +183,7 @@ impl Objects {
         &mut self,
         model: Model,
         operation: &Operation,
-    ) -> Result<Option<Act>, String> {
+    ) -> Result<Option<Call>, String> {
         let Operation { f, input, output, is_refused, .. } = operation;
         let is_register = model.is_register();
         if *is_refused && !(model == Model::StrictCasRegister && f == "cas") {
@@ -189,50 +191,50 @@ impl Objects {
         }
         let act = match (f.as_str(), model) {
             ("read", _) if is_register => match output {
-                Some(value) => Act::Find(Found::One(self.value(value))),
+                Some(value) => Call::Find(Returned::One(self.value(value))),
                 None => return Ok(None),
             },
-            ("write", _) if is_register => Act::Write(self.value(input)),
+            ("write", _) if is_register => Call::Write(self.value(input)),
             ("cas", Model::CasRegister | Model::StrictCasRegister) => {
                 let Some([from, to]) = input.as_array().map(Vec::as_slice) else {
                     return Err(format!("a cas needs two values, not {input}"));
                 };
                 let did = output.as_ref().map(|_| true).or(is_refused.then_some(false));
-                Act::Swap(self.value(from), self.value(to), did)
+                Call::Swap(self.value(from), self.value(to), did)
             }
             ("get" | "read", Model::Kv) => match output {
                 Some(value) => {
                     let text = text(value);
                     let content = Content::of_text(&text);
-                    Act::Find(Found::Text(text, content))
+                    Call::Find(Returned::Text(text, content))
                 }
                 None => return Ok(None),
             },
-            ("put" | "write", Model::Kv) => Act::PutText(text(input)),
-            ("append", Model::Kv) => Act::AppendText(text(input)),
+            ("put" | "write", Model::Kv) => Call::PutText(text(input)),
+            ("append", Model::Kv) => Call::AppendText(text(input)),
             ("read", Model::Append) => match output {
-                Some(values) => Act::Find(self.many(values)),
+                Some(values) => Call::Find(self.many(values)),
                 None => return Ok(None),
             },
             ("append" | "add", Model::Append) | ("enqueue", Model::Queue) => {
-                Act::Push(self.value(input))
+                Call::Push(self.value(input))
             }
             ("read", Model::Counter) => match output {
-                Some(sum) => Act::Find(Found::Sum(whole(sum)?)),
+                Some(sum) => Call::Find(Returned::Sum(whole(sum)?)),
                 None => return Ok(None),
             },
             ("add", Model::Counter) => match whole(input)? {
                 0 => return Ok(None),
-                number => Act::Add(number),
+                number => Call::Add(number),
             },
-            ("dequeue", Model::Queue) => Act::Take(output.as_ref().map(|value| self.value(value))),
+            ("dequeue", Model::Queue) => Call::Take(output.as_ref().map(|value| self.value(value))),
             _ => return Err(format!("the model has no operation {f:?}")),
         };
         Ok(Some(act))
     }
 
     /// The state after `act`, which has this `number`; `None` if the act is impossible in this state.
-    pub(super) fn step(&mut self, state: u32, number: u32, act: &Act) -> Option<u32> {
+    pub(super) fn step(&mut self, state: u32, number: u32, act: &Call) -> Option<u32> {
         if let Some(&known) = self.steps.get(&(state, number)) {
             return known;
         }
@@ -241,36 +243,36 @@ impl Objects {
         after
     }
 
-    fn after(&mut self, state: u32, act: &Act) -> Option<u32> {
+    fn after(&mut self, state: u32, act: &Call) -> Option<u32> {
         let is_so = |is_so: bool| is_so.then_some(state);
         let now = self.states[state as usize];
         match (now, act) {
-            (State::One(now), Act::Find(Found::One(value))) => is_so(now == *value),
-            (State::Sum(now), Act::Find(Found::Sum(sum))) => is_so(now == i128::from(*sum)),
+            (State::One(now), Call::Find(Returned::One(value))) => is_so(now == *value),
+            (State::Sum(now), Call::Find(Returned::Sum(sum))) => is_so(now == i128::from(*sum)),
             (
-                State::Grown { all, taken },
-                Act::Find(Found::Text(_, found) | Found::Many(_, found)),
+                State::Versions { all, taken },
+                Call::Find(Returned::Text(_, found) | Returned::Many(_, found)),
             ) => is_so(self.grown.content(all).after(taken) == *found),
-            (State::One(_), Act::Write(value)) => Some(self.state(State::One(*value))),
-            (State::One(now), Act::Swap(from, to, did)) => match (now == *from, did) {
+            (State::One(_), Call::Write(value)) => Some(self.state(State::One(*value))),
+            (State::One(now), Call::Swap(from, to, did)) => match (now == *from, did) {
                 (true, Some(false)) | (false, Some(true)) => None,
                 (true, _) => Some(self.state(State::One(*to))),
                 (false, _) => Some(state),
             },
-            (State::Sum(now), Act::Add(number)) => {
+            (State::Sum(now), Call::Add(number)) => {
                 Some(self.state(State::Sum(now + i128::from(*number))))
             }
-            (State::Unseen, Act::AppendText(_) | Act::Push(_)) => Some(state),
-            (State::Grown { .. } | State::Unseen, Act::PutText(text)) => {
-                Some(self.with(Grown::EMPTY, Content::EMPTY, Piece::Text(text.clone())))
+            (State::Unseen, Call::AppendText(_) | Call::Push(_)) => Some(state),
+            (State::Versions { .. } | State::Unseen, Call::PutText(text)) => {
+                Some(self.with(Versions::EMPTY, Content::EMPTY, Piece::Text(text.clone())))
             }
-            (State::Grown { all, taken }, Act::AppendText(text)) => {
+            (State::Versions { all, taken }, Call::AppendText(text)) => {
                 Some(self.with(all, taken, Piece::Text(text.clone())))
             }
-            (State::Grown { all, taken }, Act::Push(value)) => {
+            (State::Versions { all, taken }, Call::Push(value)) => {
                 Some(self.with(all, taken, Piece::Value(*value)))
             }
-            (State::Grown { all, taken }, Act::Take(value)) => {
+            (State::Versions { all, taken }, Call::Take(value)) => {
                 if self.grown.content(all) == taken {
                     return is_so(value.is_none_or(|value| value == NOTHING));
                 }
@@ -278,7 +280,7 @@ impl Objects {
                 let is_first =
                     matches!(first, Piece::Value(it) if value.is_none_or(|value| value == *it));
                 let taken = taken.then(first.content());
-                is_first.then(|| self.state(State::Grown { all, taken }))
+                is_first.then(|| self.state(State::Versions { all, taken }))
             }
             _ => None,
         }
@@ -290,8 +292,8 @@ impl Objects {
     }
 
     /// Whether an object that only grows can still reach the result of the read `act`, which has this `number`.
-    pub(super) fn may_grow_to(&mut self, state: u32, number: u32, act: &Act) -> bool {
-        let (State::Grown { all, .. }, Act::Find(found)) = (self.states[state as usize], act)
+    pub(super) fn may_grow_to(&mut self, state: u32, number: u32, act: &Call) -> bool {
+        let (State::Versions { all, .. }, Call::Find(found)) = (self.states[state as usize], act)
         else {
             return self.states[state as usize] != State::Unseen;
         };
@@ -300,11 +302,11 @@ impl Objects {
         }
         // Usually the answer for a shorter prefix is known.
         let is_beginning = |(piece, _, before): &(&Piece, u32, usize)| match (piece, found) {
-            (Piece::Text(piece), Found::Text(text, _)) => text
+            (Piece::Text(piece), Returned::Text(text, _)) => text
                 .as_bytes()
                 .get(*before..)
                 .is_some_and(|rest| rest.starts_with(piece.as_bytes())),
-            (Piece::Value(value), Found::Many(values, _)) => values.get(*before) == Some(value),
+            (Piece::Value(value), Returned::Many(values, _)) => values.get(*before) == Some(value),
             _ => false,
         };
         let mut may = true;
@@ -332,7 +334,7 @@ impl Objects {
             State::One(number) => value(&number),
             State::Sum(sum) => sum.to_string(),
             State::Unseen => "a value that is never read".into(),
-            State::Grown { all, taken } => {
+            State::Versions { all, taken } => {
                 let pieces =
                     self.grown.back(all).take_while(|(_, _, before)| *before >= taken.length);
                 let mut pieces: Vec<_> = pieces.map(|(piece, ..)| piece).collect();

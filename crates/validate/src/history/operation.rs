@@ -1,9 +1,17 @@
 //! An operation: a call with its outcome.
 
-use crate::history::event::Workload;
-use crate::history::read::Problem;
+use crate::history::error::Problem;
 use serde_json::Value;
 use std::collections::HashMap;
+
+/// The kind of operations in a history. It decides which fields and events may be left out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Workload {
+    Objects,
+    Logs,
+    /// As in Elle, events need no `f`, and a history needs no calls.
+    Transactions,
+}
 
 /// A line of a history.
 #[derive(Clone, PartialEq, Debug)]

@@ -28,7 +28,10 @@ impl Orders {
             return Order::EMPTY;
         }
         self.steps.push((before, place));
-        Order(u32::try_from(self.steps.len() - 1).expect("fewer configurations are looked at"))
+        Order(
+            u32::try_from(self.steps.len() - 1)
+                .expect("the search is limited to fewer than 2^32 configurations"),
+        )
     }
 
     /// The indices of all operations in an order.

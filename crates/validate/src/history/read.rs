@@ -2,17 +2,16 @@
 
 use crate::history::edn::{self, Invalid};
 use crate::history::error::HistoryError;
-use crate::history::event::{Fields, Workload};
+use crate::history::error::Problem;
+use crate::history::event::Fields;
 use crate::history::keywords::Keywords;
+use crate::history::operation::Workload;
 use crate::history::operation::{Ended, Pairs};
-use crate::history::{equal, lines};
+use crate::history::{canonical, lines};
 use highwater_base::{input, memory};
 use serde_json::{Map, Value};
 use std::io::ErrorKind;
 use std::path::Path;
-
-/// A line number, and the error there.
-pub(super) type Problem = (usize, String);
 
 /// Why reading a history ends early.
 pub(super) enum Stop {
@@ -184,7 +183,7 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
             has_tuple: false,
             is_whole: true,
             names: Vec::new(),
-            equal: equal::of_json,
+            equal: canonical::of_json,
         };
         add(Some(fields), place.rest.len())?;
         place.go_to(&place.rest[end..]);

@@ -7,9 +7,9 @@
 //! - each read contains every element that was acknowledged or read before this read could take effect,
 //! - of two reads, one contains the other.
 
+use crate::history::error::Problem;
 use crate::history::object::Objects;
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
 use std::collections::HashSet;
 
@@ -34,7 +34,7 @@ struct Sets {
 }
 
 /// An operation on a set.
-enum Act {
+enum Call {
     Add(u32),
     Read(Vec<u32>),
 }
@@ -54,7 +54,7 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Verdict, Problem> {
     for (place, operation) in operations.iter().enumerate() {
         // Results of reads are checked when they return.
         if operation.f != "read"
-            && let Some(Act::Add(element)) =
+            && let Some(Call::Add(element)) =
                 sets.act(operation).map_err(|why| (operation.lines.0, why))?
         {
             sets.add(element, operation);
@@ -68,8 +68,8 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Verdict, Problem> {
             continue;
         }
         match sets.act(operation).map_err(|why| (operation.lines.0, why))? {
-            Some(Act::Add(element)) => sets.know(element, now),
-            Some(Act::Read(found)) => {
+            Some(Call::Add(element)) => sets.know(element, now),
+            Some(Call::Read(found)) => {
                 if let Some(could_be) = sets.read(operations, place, now, found) {
                     let operation = Box::new(operation.clone());
                     let (could_be, order) = (vec![could_be], Vec::new());
@@ -83,16 +83,16 @@ pub(super) fn decide(operations: &[Operation]) -> Result<Verdict, Problem> {
 }
 
 impl Sets {
-    fn act(&mut self, operation: &Operation) -> Result<Option<Act>, String> {
+    fn act(&mut self, operation: &Operation) -> Result<Option<Call>, String> {
         let mut element = |value| {
             let element = self.objects.value(value);
             self.elements.resize(self.elements.len().max(element as usize + 1), Element::default());
             element
         };
         match (operation.f.as_str(), &operation.output) {
-            ("add", _) => Ok(Some(Act::Add(element(&operation.input)))),
+            ("add", _) => Ok(Some(Call::Add(element(&operation.input)))),
             ("read", None) => Ok(None),
-            ("read", Some(found)) if found.is_null() => Ok(Some(Act::Read(Vec::new()))),
+            ("read", Some(found)) if found.is_null() => Ok(Some(Call::Read(Vec::new()))),
             ("read", Some(found)) => {
                 let found =
                     found.as_array().ok_or("a read of a set must return a set or a list")?;
@@ -100,7 +100,7 @@ impl Sets {
                 let mut found: Vec<_> = found.iter().map(element).collect();
                 found.sort_unstable();
                 found.dedup();
-                Ok(Some(Act::Read(found)))
+                Ok(Some(Call::Read(found)))
             }
             (other, _) => Err(format!("the model has no operation {other:?}")),
         }
@@ -151,7 +151,7 @@ impl Sets {
         let known = &self.known[..self.known.partition_point(|(since, _)| *since < start)];
         let missing: Vec<_> = known.iter().map(|(_, it)| *it).filter(is_missing).collect();
         if !missing.is_empty() {
-            let lost = self.never_again(operations, now, &missing);
+            let lost = self.count_never_read(operations, now, &missing);
             let again = match lost {
                 0 => "a later read has them".to_owned(),
                 lost if lost == missing.len() => "no later read has them".to_owned(),
@@ -184,7 +184,7 @@ impl Sets {
     }
 
     /// Counts the missing elements that no later read contains.
-    fn never_again(&mut self, operations: &[Operation], now: usize, missing: &[u32]) -> usize {
+    fn count_never_read(&mut self, operations: &[Operation], now: usize, missing: &[u32]) -> usize {
         let mut lost: HashSet<u32> = missing.iter().copied().collect();
         for operation in operations.iter().filter(|it| it.f == "read" && it.returned > Some(now)) {
             for found in operation.output.iter().filter_map(|found| found.as_array()).flatten() {

@@ -1,7 +1,7 @@
 //! Compares the verdicts with an exhaustive search.
 
 use crate::history::decide::decide;
-use crate::history::object::{Act, Model, Objects};
+use crate::history::object::{Call, Model, Objects};
 use crate::history::operation::Operation;
 use crate::history::verdict::{Limits, Verdict};
 use serde_json::{Value, json};
@@ -109,7 +109,7 @@ fn is_linearizable(
 
 /// Checks a reported order: it must be possible, and contain every operation that returned before the misplaced one.
 fn check_order(
-    all: &[(&Operation, Act)],
+    all: &[(&Operation, Call)],
     objects: &mut Objects,
     initial: u32,
     misplaced: &Operation,
@@ -149,7 +149,7 @@ fn acts<'h>(
     history: &'h [Operation],
     model: Model,
     objects: &mut Objects,
-) -> Vec<(&'h Operation, Act)> {
+) -> Vec<(&'h Operation, Call)> {
     history.iter().filter_map(|one| Some((one, objects.act(model, one).unwrap()?))).collect()
 }
 

@@ -34,3 +34,6 @@ pub enum Verdict {
     /// The check was incomplete, for this reason.
     Undecided(&'static str),
 }
+
+/// The reason for an undecided verdict if memory does not suffice.
+pub(super) const NO_MEMORY: &str = "not enough memory";

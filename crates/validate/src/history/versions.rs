@@ -95,16 +95,16 @@ struct Node {
 
 /// All texts and lists, identified by the index of their last piece.
 #[derive(Debug)]
-pub(super) struct Grown(Vec<Node>);
+pub(super) struct Versions(Vec<Node>);
 
-impl Default for Grown {
+impl Default for Versions {
     fn default() -> Self {
         let piece = Piece::Text("".into());
         Self(vec![Node { before: 0, jump: 0, piece, content: Content::EMPTY }])
     }
 }
 
-impl Grown {
+impl Versions {
     /// The empty content.
     pub(super) const EMPTY: u32 = 0;
 
@@ -125,7 +125,7 @@ impl Grown {
         let jump = if is_even && before != Self::EMPTY { jump.jump } else { before };
         let content = last.content.then(piece.content());
         self.0.push(Node { before, jump, piece, content });
-        u32::try_from(self.0.len() - 1).expect("memory ends before")
+        u32::try_from(self.0.len() - 1).expect("the memory limit allows fewer than 2^32 versions")
     }
 
     /// The piece at position `length`, counted in bytes or elements from 1.

@@ -6,9 +6,9 @@
 //! no two lasting zones overlap, and no other zone lies within a lasting one (Gibbons and Korach, "Testing shared
 //! memories", 1997).
 
-use crate::history::object::{Act, Found, Model, Objects};
+use crate::history::error::Problem;
+use crate::history::object::{Call, Model, Objects, Returned};
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use crate::history::verdict::Verdict;
 use serde_json::Value;
 use std::cmp::{max, min};
@@ -29,8 +29,8 @@ pub(super) fn decide(
         let act = objects.act(model, operation).map_err(|why| (operation.lines.0, why))?;
         let (value, is_read) = match act {
             None => continue,
-            Some(Act::Write(value)) => (value, false),
-            Some(Act::Find(Found::One(value))) => (value, true),
+            Some(Call::Write(value)) => (value, false),
+            Some(Call::Find(Returned::One(value))) => (value, true),
             Some(_) => return Ok(None),
         };
         // Moment 0 precedes all events.
@@ -68,7 +68,7 @@ struct Zone {
 }
 
 impl Zone {
-    const fn has_to_last(&self) -> bool {
+    const fn is_forward(&self) -> bool {
         self.first_return < self.last_call
     }
 
@@ -132,7 +132,7 @@ impl Register {
 
     fn is_linearizable_before(&self, end: usize) -> bool {
         let Some(zones) = self.zones(end) else { return false };
-        let (mut lasting, others): (Vec<_>, Vec<_>) = zones.iter().partition(|it| it.has_to_last());
+        let (mut lasting, others): (Vec<_>, Vec<_>) = zones.iter().partition(|it| it.is_forward());
         lasting.sort_by_key(|zone: &Zone| zone.first_return);
         let overlap = lasting.windows(2).any(|pair| pair[1].first_return < pair[0].last_call);
         let is_within = |zone: &Zone| {

@@ -9,7 +9,7 @@ use crate::kafka::metadata::{METADATA_LOG, Registry};
 use crate::kafka::replica::Replica;
 use crate::kafka::report::PartitionReport;
 use crate::kafka::topics::{one_topic, topics};
-use crate::kafka::{account, aside, holes, kept};
+use crate::kafka::{account, aside, holes, loss};
 
 /// Reads the replicas of a partition in these folders and compares them.
 ///
@@ -49,11 +49,11 @@ pub(super) fn check(
             replica.latest_epoch = replica.latest_epoch.max(led);
         }
         let mut outcome = compare(topic, partition, committed, registry, &mut report);
-        if let Some((finding, offsets)) = kept::given_up(topic) {
+        if let Some((finding, offsets)) = loss::given_up(topic) {
             outcome.findings.push(finding);
             outcome.replaced = outcome.replaced.max(offsets);
         }
-        outcome.findings.extend(kept::check(topic, partition, committed, current));
+        outcome.findings.extend(loss::check(topic, partition, committed, current));
         if partition.to_string() != METADATA_LOG {
             records.add(&account::count(topic, committed, &outcome));
         }

@@ -1,7 +1,7 @@
 //! Finds committed offsets that a log skips. Comparing logs misses them if all logs skip them.
 
 use crate::kafka::finding::{Finding, Kind};
-use crate::kafka::kept::offsets;
+use crate::kafka::loss::offsets;
 use crate::kafka::replica::Replica;
 
 /// Offsets that a log skips; `to` is exclusive.

@@ -16,9 +16,9 @@ mod compacted;
 mod finding;
 mod folder;
 mod holes;
-mod kept;
 mod keys;
 mod log;
+mod loss;
 mod metadata;
 mod page;
 mod record;
@@ -84,10 +84,10 @@ pub fn validate(folders: &[Folder], filter: &Filter, on_bytes: &(dyn Fn(u64) + S
         report.set_aside.push(aside.path.clone());
     }
     if let Some(mut registry) = registry {
-        findings.extend(kept::absent(folders, &registry, |name| filter.allows(name)));
+        findings.extend(loss::absent(folders, &registry, |name| filter.allows(name)));
         registry.lives.retain(|name, _| filter.allows_name(name));
         findings.append(&mut registry.findings);
-        report.know(registry);
+        report.add_metadata(registry);
     }
     report.findings = findings;
     report

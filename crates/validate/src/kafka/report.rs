@@ -150,7 +150,7 @@ impl PartitionReport {
 
 impl Report {
     /// Adds the controller's log. No batch may have an epoch that the controller never assigned.
-    pub(super) fn know(&mut self, registry: Registry) {
+    pub(super) fn add_metadata(&mut self, registry: Registry) {
         for (name, partition) in &mut self.partitions {
             for replica in &mut partition.replicas {
                 let Some(last) = registry.last_epoch(name, replica.topic_id.as_deref()) else {

@@ -99,7 +99,7 @@ impl<'t> Merge<'t> {
             let heads = self.files.iter().enumerate().filter_map(|(file, reading)| {
                 let (_, line) = reading.lines.get(reading.next)?;
                 let epoch = epoch_of(line).unwrap_or(reading.epoch).max(reading.epoch);
-                Some((!self.may_come(line), epoch, file))
+                Some((!self.is_ready(line), epoch, file))
             });
             let Some((_, epoch, file)) = heads.min() else { return merged };
             let reading = &mut self.files[file];
@@ -124,7 +124,7 @@ impl<'t> Merge<'t> {
     }
 
     /// Whether everything that must precede this line has been placed.
-    fn may_come(&self, line: &Line) -> bool {
+    fn is_ready(&self, line: &Line) -> bool {
         let mirror = &self.mirror;
         let node_of = |name: &str| self.called.node_of(name).ok();
         let has = |node: NodeId, end: u32| mirror.log_end_offset(node) >= Offset(end);

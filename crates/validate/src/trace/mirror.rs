@@ -140,7 +140,7 @@ impl Mirror {
                     replica.log.truncate(*end as usize);
                     replica.rewrites += u64::from(*end < before);
                 });
-                events.extend(self.more_is_lost(node));
+                events.extend(self.repeat_crash(node));
             }
             Line::Sync { node, end } => {
                 let node = node_of(node)?;
@@ -152,7 +152,7 @@ impl Mirror {
             Line::Hw { node, end } => {
                 let node = node_of(node)?;
                 self.change(node, |replica| replica.high_watermark = Offset(*end));
-                events.extend(self.more_is_lost(node));
+                events.extend(self.repeat_crash(node));
                 if !self.tells_commits && self.live_leader() == Some(node) {
                     events.extend(self.commit(Offset(*end)));
                 }
@@ -248,7 +248,7 @@ impl Mirror {
     }
 
     /// Repeats the crash event when a further line reports lost data.
-    fn more_is_lost(&self, node: NodeId) -> Option<Event> {
+    fn repeat_crash(&self, node: NodeId) -> Option<Event> {
         self.losing.contains(node).then_some(Event::Crashed { node, lost_unfsynced: true })
     }
 

@@ -5,14 +5,13 @@
 //! decides whether a model can produce a trace.
 
 mod across;
-mod apart;
+mod by_pictures;
 mod comparable;
-mod drawn;
+mod concurrent;
 mod ending;
 mod file;
 mod furthest;
 mod line;
-mod look;
 mod merge;
 mod mirror;
 mod misfit;
@@ -23,18 +22,19 @@ mod queue;
 mod record;
 mod recorder;
 mod requirements;
+mod search;
 mod text;
 mod traced;
 
 pub use across::{Across, Contradiction, Place, across};
-pub use drawn::ByPictures;
+pub use by_pictures::ByPictures;
 pub use ending::{Ending, Fit, FitLimits, Found};
 pub use file::{Trace, TraceError, written};
 pub use line::{FORMAT, Header, Line};
-pub use look::{fit, fit_within};
 pub use mirror::{Events, Mirror, Misfit};
 pub use model::TraceModel;
 pub use names::Called;
 pub use record::record;
 pub use recorder::Recorder;
+pub use search::{fit, fit_within};
 pub use traced::{ByEvents, Scribe, Traced};

@@ -1,7 +1,7 @@
 //! The requirements of a trace for a run of a model.
 
-use crate::trace::apart::Lanes;
 use crate::trace::comparable::{ComparableLine, Pairs};
+use crate::trace::concurrent::Lanes;
 use crate::trace::file::Trace;
 use crate::trace::line::Line;
 use crate::trace::position::{Miss, Position};

@@ -81,9 +81,9 @@ pub trait Scribe<M: Checked> {
 pub struct ByEvents;
 
 /// Uses the trace's names for nodes, and the model's for all else.
-struct Calling<'a>(&'a [String], &'a dyn Names);
+struct TraceNodeNames<'a>(&'a [String], &'a dyn Names);
 
-impl Names for Calling<'_> {
+impl Names for TraceNodeNames<'_> {
     fn node(&self, node: NodeId) -> String {
         self.0.get(node.index()).cloned().unwrap_or_else(|| self.1.node(node))
     }
@@ -107,7 +107,7 @@ impl<M: Traced> Scribe<M> for ByEvents {
     }
 
     fn begin(model: &M, state: &M::State, nodes: &[String]) -> (Header, Vec<Line>) {
-        let names = Calling(nodes, model.called());
+        let names = TraceNodeNames(nodes, model.called());
         let (header, recorder) = Recorder::new(&names, state);
         (header, recorder.lines)
     }
@@ -118,7 +118,7 @@ impl<M: Traced> Scribe<M> for ByEvents {
         operation: &M::Operation,
         nodes: &[String],
     ) -> (Outcome<M::Answer>, Vec<Line>) {
-        let names = Calling(nodes, model.called());
+        let names = TraceNodeNames(nodes, model.called());
         let mut recorder = Recorder::from_now_on(&names, state);
         let outcome = model.follow(state, operation, &mut recorder);
         (outcome, recorder.lines)
@@ -131,7 +131,7 @@ impl<M: Traced> Scribe<M> for ByEvents {
         nodes: &[String],
         write: &mut dyn FnMut(&M::Operation, Vec<Line>),
     ) -> bool {
-        let names = Calling(nodes, model.called());
+        let names = TraceNodeNames(nodes, model.called());
         let mut recorder = Recorder::from_now_on(&names, state);
         operations.iter().any(|operation| {
             let outcome = model.follow(state, operation, &mut recorder);
@@ -141,7 +141,7 @@ impl<M: Traced> Scribe<M> for ByEvents {
     }
 
     fn follow_to_the_end(model: &M, state: &mut M::State, nodes: &[String]) -> Vec<Line> {
-        let names = Calling(nodes, model.called());
+        let names = TraceNodeNames(nodes, model.called());
         let mut recorder = Recorder::from_now_on(&names, state);
         model.follow_to_the_end(state, &mut recorder);
         recorder.lines

@@ -32,15 +32,15 @@ pub(super) struct FromScenario {
 }
 
 impl FromScenario {
-    pub(super) fn run<M: Checked>(&self, guest: &Guest<M>) -> Result<Exit, Failed> {
+    pub(super) fn run<M: Checked>(&self, registered: &Guest<M>) -> Result<Exit, Failed> {
         let read = |file: &PathBuf| {
-            let scenario = ScenarioFile::read(&guest.model, file)?.scenario;
-            let encoded = guest.codec.encode(&scenario);
+            let scenario = ScenarioFile::read(&registered.model, file)?.scenario;
+            let encoded = registered.codec.encode(&scenario);
             encoded
                 .map_err(|error| Failed::from(format!("{}: {error}", input::name(file).display())))
         };
         let converted = self.files.iter().map(read).collect::<Result<Vec<_>, Failed>>()?;
-        let out = self.out.clone().unwrap_or_else(|| Path::new("corpus").join(guest.inputs()));
+        let out = self.out.clone().unwrap_or_else(|| Path::new("corpus").join(registered.inputs()));
         require_writable(&out)?;
         for (file, input) in self.files.iter().zip(&converted) {
             let written = inputs::save(input, &out)?;

@@ -43,15 +43,15 @@ pub(super) struct Generate {
 impl Generate {
     pub(super) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let model = given.configure(guest.strict.clone())?;
+        let model = given.configure(registered.strict.clone())?;
         require_writable(&self.folder)?;
-        let source = guest.sequences.source(&model, &SequenceOptions::default());
+        let source = registered.sequences.source(&model, &SequenceOptions::default());
         let minimized =
-            thread_pool(None)?.install(|| minimize(&self.interesting(&source), &*guest.codec));
-        inputs::save_all(guest, &minimized, &self.folder)?;
+            thread_pool(None)?.install(|| minimize(&self.interesting(&source), &*registered.codec));
+        inputs::save_all(registered, &minimized, &self.folder)?;
         let operations: usize = minimized.iter().map(|input| input.operations.len()).sum();
         print(&format!(
             "{} inputs with {operations} operations in {}, from {} sequences of seed {}: {} features\n",

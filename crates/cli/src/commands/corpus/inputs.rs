@@ -11,15 +11,15 @@ use xxhash_rust::xxh3::xxh3_64;
 
 /// Reads an input. `asked_for` is the model with the command-line options, if there are any.
 pub(super) fn read<M: Checked>(
-    guest: &Guest<M>,
+    registered: &Guest<M>,
     asked_for: Option<&M>,
     file: &Path,
 ) -> Result<Scenario<M>, Failed> {
     let bytes = std::fs::read(file)
         .map_err(|error| Failed::from(format!("{}: cannot be read: {error}", file.display())))?;
-    let input = guest.codec.decode(asked_for.unwrap_or(&guest.model), &bytes);
+    let input = registered.codec.decode(asked_for.unwrap_or(&registered.model), &bytes);
     let mut input = input.map_err(|error| {
-        let (file, target) = (file.display(), guest.inputs());
+        let (file, target) = (file.display(), registered.inputs());
         Failed::from(format!("{file}: not an input of the fuzz target {target}: {error}"))
     })?;
     // Rules from the command line take precedence over those in the input.
@@ -39,11 +39,11 @@ pub(super) fn files(folder: &Path) -> Result<Vec<PathBuf>, Failed> {
 
 /// Writes inputs into `folder`, each named by its digest, and returns their paths.
 pub(super) fn save_all<M: Checked>(
-    guest: &Guest<M>,
+    registered: &Guest<M>,
     inputs: &[Scenario<M>],
     folder: &Path,
 ) -> Result<BTreeSet<PathBuf>, Failed> {
-    let save = |input| save(&guest.codec.encode(input).map_err(Failed::from)?, folder);
+    let save = |input| save(&registered.codec.encode(input).map_err(Failed::from)?, folder);
     inputs.iter().map(save).collect()
 }
 

@@ -38,17 +38,17 @@ pub(super) struct Minimize {
 impl Minimize {
     pub(super) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let asked_for = given.asked_for(&guest.strict)?;
+        let asked_for = given.asked_for(&registered.strict)?;
         let files = inputs::files(&self.folder)?;
         let out = self.out.as_ref().unwrap_or(&self.folder);
         require_writable(out)?;
         let (mut old, mut taken, mut left_alone) = (Vec::new(), Vec::new(), Vec::new());
         let mut exit = Exit::Clean;
         for file in files {
-            match inputs::read(guest, asked_for.as_ref(), &file) {
+            match inputs::read(registered, asked_for.as_ref(), &file) {
                 Err(error) => left_alone.push(error.0),
                 Ok(input) => match Coverage::of(&input) {
                     Coverage { is_clean: true, .. } => {
@@ -77,8 +77,8 @@ impl Minimize {
                 self.folder.display()
             )));
         }
-        let minimized = thread_pool(None)?.install(|| minimize(&taken, &*guest.codec));
-        let kept = inputs::save_all(guest, &minimized, out)?;
+        let minimized = thread_pool(None)?.install(|| minimize(&taken, &*registered.codec));
+        let kept = inputs::save_all(registered, &minimized, out)?;
         if self.out.is_none() {
             for file in old.iter().filter(|file| !kept.contains(*file)) {
                 std::fs::remove_file(file).map_err(|error| {

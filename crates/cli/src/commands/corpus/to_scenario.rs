@@ -44,11 +44,11 @@ pub(super) struct ToScenario {
 impl ToScenario {
     pub(super) fn run<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let asked_for = given.asked_for(&guest.strict)?;
-        let read = |file: &PathBuf| inputs::read(guest, asked_for.as_ref(), file);
+        let asked_for = given.asked_for(&registered.strict)?;
+        let read = |file: &PathBuf| inputs::read(registered, asked_for.as_ref(), file);
         let inputs = self.files.iter().map(read).collect::<Result<Vec<_>, Failed>>()?;
         require_writable(&self.out)?;
         for (file, input) in self.files.iter().zip(&inputs) {

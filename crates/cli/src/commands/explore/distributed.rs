@@ -2,7 +2,7 @@
 
 use super::Explore;
 use super::progress::Bar;
-use crate::lab::team::connect::share_threads;
+use crate::lab::workers::connect::share_threads;
 use crate::lab::{Failed, interrupt};
 use highwater_engine::explore::{Exploration, Explored};
 use highwater_engine::model::Checked;
@@ -11,7 +11,7 @@ use std::time::Instant;
 
 impl Explore {
     /// Runs the workers of this process. All workers of the team get the same result.
-    pub(super) fn explore_together<M: Checked>(
+    pub(super) fn explore_distributed<M: Checked>(
         &self,
         exploration: &Exploration<'_, M>,
         workers: Workers,
@@ -43,6 +43,6 @@ impl Explore {
             explored
         });
         let first = explored.map_err(|trouble| self.failed(&trouble))?.into_iter().next();
-        Ok(first.unwrap_or_else(|| unreachable!("there is a worker, and it has ended well")))
+        Ok(first.unwrap_or_else(|| unreachable!("at least one worker returned a result")))
     }
 }

@@ -23,7 +23,7 @@ pub(crate) fn with_model_of(
 ) -> Result<ModelArguments, Failed> {
     let (Some(folder), Some(origin)) = (folder, origin_of(folder)?) else { return Ok(given) };
     let (folder, there) = (folder.display(), origin.model());
-    if lab.guest_named(there).is_none() {
+    if lab.registered_as(there).is_none() {
         let known: Vec<_> = lab.guests.iter().map(AnyGuest::name).collect();
         let known = known.join(", ");
         return Err(Failed::from(format!(

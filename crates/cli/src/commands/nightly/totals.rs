@@ -53,7 +53,7 @@ pub(super) fn add_earlier_nights<M: Checked>(
         seeds: vec![[result.seed, result.shards[0][0]]],
         searched: tonight.clone(),
     };
-    if let Some(earlier) = read(&file).filter(|earlier| earlier.is_of_the_same(&totals)) {
+    if let Some(earlier) = read(&file).filter(|earlier| earlier.has_same_setup(&totals)) {
         if earlier.seeds.contains(&totals.seeds[0]) {
             totals = earlier;
         } else {
@@ -69,7 +69,7 @@ pub(super) fn add_earlier_nights<M: Checked>(
 }
 
 impl Totals {
-    fn is_of_the_same(&self, other: &Self) -> bool {
+    fn has_same_setup(&self, other: &Self) -> bool {
         // An empty digest means that the program could not be read, so it may be a different build.
         !self.program.is_empty() && self.program == other.program && self.model == other.model
     }

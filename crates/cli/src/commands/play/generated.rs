@@ -1,7 +1,7 @@
 //! `play` without a file: plays generated scenarios until clients lose something.
 
-use crate::commands::play::{Chosen, Play, Progress, failed};
-use crate::commands::search::DrawnOptions;
+use crate::commands::play::{DriverChoice, Play, Progress, failed};
+use crate::commands::search::SequenceArguments;
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
@@ -66,11 +66,14 @@ pub(super) struct GeneratedOptions {
     shrink_for: Duration,
 
     #[command(flatten)]
-    drawn: DrawnOptions,
+    drawn: SequenceArguments,
 }
 
 /// Returns a command-line option that has no meaning with a scenario file, if the user gave one.
-pub(super) fn needless(matches: &ArgMatches, given: &ModelArguments) -> Option<String> {
+pub(super) fn option_without_effect(
+    matches: &ArgMatches,
+    given: &ModelArguments,
+) -> Option<String> {
     let is_typed = |id: &&str| matches.value_source(id) == Some(ValueSource::CommandLine);
     let own = OWN.into_iter().find(is_typed).map(|id| match id {
         "duration" => "for".into(),
@@ -87,13 +90,13 @@ impl Play {
     pub(super) fn generate(
         &self,
         lab: &Lab,
-        chosen: &Chosen,
+        chosen: &DriverChoice,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
-        let guest = given.guest(lab)?;
-        let model = given.configure(guest.strict().clone())?;
+        let registered = given.registered(lab)?;
+        let model = given.configure(registered.strict().clone())?;
         let options = &self.generated;
-        let source = guest.sequences.source(&model, &options.drawn.of(guest, &model)?);
+        let source = registered.sequences.source(&model, &options.drawn.of(registered, &model)?);
         self.html.as_deref().map(require_place).transpose()?;
         interrupt::listen()?;
         let folder = self.folder("play")?;
@@ -103,7 +106,7 @@ impl Play {
             limit.is_none_or(|limit| started.elapsed() < limit)
                 && options.runs.is_none_or(|most| runs < most)
         };
-        let hunted = self.hunt(guest, model, chosen, &folder, |hunt| {
+        let hunted = self.hunt(registered, model, chosen, &folder, |hunt| {
             let hunt =
                 Hunt { source: Some(source), seed: options.seed, may_begin: &may_begin, ..hunt };
             hunt.run_with_down(options.max_down)
@@ -114,30 +117,30 @@ impl Play {
     /// Plays all steps of one scenario, like a generated run.
     pub(super) fn play_all_steps(
         &self,
-        guest: &Guest<AnyModel>,
+        registered: &Guest<AnyModel>,
         scenario: &Scenario<AnyModel>,
         downtime: Downtime,
-        chosen: &Chosen,
+        chosen: &DriverChoice,
         folder: &Path,
     ) -> Result<Exit, Failed> {
         let model = scenario.model.clone();
-        let played =
-            self.hunt(guest, model, chosen, folder, |hunt| hunt.again_with(scenario, downtime))?;
+        let played = self
+            .hunt(registered, model, chosen, folder, |hunt| hunt.again_with(scenario, downtime))?;
         self.show(&played, folder)
     }
 
     /// Prepares the runs, and passes them to `work`.
     fn hunt<T>(
         &self,
-        guest: &Guest<AnyModel>,
+        registered: &Guest<AnyModel>,
         model: AnyModel,
-        chosen: &Chosen,
+        chosen: &DriverChoice,
         folder: &Path,
         work: impl FnOnce(Hunt<'_>) -> Result<T, Trouble>,
     ) -> Result<T, Failed> {
         let progress = Progress::start();
         let done = work(Hunt {
-            guest,
+            guest: registered,
             model,
             source: None,
             seed: 0,
@@ -155,7 +158,12 @@ impl Play {
         done.map_err(failed)
     }
 
-    fn show_hunted(&self, hunted: &Hunted, chosen: &Chosen, folder: &Path) -> Result<Exit, Failed> {
+    fn show_hunted(
+        &self,
+        hunted: &Hunted,
+        chosen: &DriverChoice,
+        folder: &Path,
+    ) -> Result<Exit, Failed> {
         let failed = |error| Failed::from(format!("{}: {error}", folder.display()));
         if let Some(found) = &hunted.found {
             let scenario = ScenarioFile::new(found.scenario.clone()).to_json();

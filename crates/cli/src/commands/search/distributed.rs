@@ -1,8 +1,8 @@
-//! Searches as one worker of a team.
+//! Searches as one of several workers.
 
-use super::driven::Driven;
 use super::progress;
-use crate::lab::team::connect::share_threads;
+use super::run::SearchRun;
+use crate::lab::workers::connect::share_threads;
 use crate::lab::{Exit, Failed, interrupt};
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Campaign, Results, Source, Stop};
@@ -64,9 +64,9 @@ fn first_results<M: Checked, S: Source<M>>(
     format!("{:016x}", xxh3_64(said.to_string().as_bytes()))
 }
 
-impl<M: Checked> Driven<'_, M> {
-    /// Searches as one worker of a team. All workers get the same results.
-    pub(super) fn search_together<S>(
+impl<M: Checked> SearchRun<'_, M> {
+    /// Searches as one of several workers. All workers get the same results.
+    pub(super) fn search_distributed<S>(
         &self,
         campaign: &Campaign<'_, S>,
         workers: Workers,
@@ -106,6 +106,6 @@ impl<M: Checked> Driven<'_, M> {
             Ok(results?)
         })?;
         let first = results.into_iter().next();
-        Ok(first.unwrap_or_else(|| unreachable!("there is a worker, and it has ended well")))
+        Ok(first.unwrap_or_else(|| unreachable!("at least one worker returned a result")))
     }
 }

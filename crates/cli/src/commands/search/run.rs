@@ -1,10 +1,10 @@
 //! Searches one model, then shrinks, saves and prints findings.
 
 use super::{Search, progress};
+use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_writable, thread_pool};
 use crate::lab::output::{error, print, print_json, warn_of_overflow, width};
 use crate::lab::pages::Pages;
-use crate::lab::until::say_until;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
     CandidateResult, Finding, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
@@ -28,7 +28,7 @@ use std::time::{Duration, Instant};
 const GRAVE: [PropertyId; 2] = [PropertyId::AckedDurability, PropertyId::CommittedPrefixAgreement];
 
 /// A search of the model `M`.
-pub(super) struct Driven<'s, M: Checked> {
+pub(super) struct SearchRun<'s, M: Checked> {
     pub(super) search: &'s Search,
     /// The model; sequences may draw some of its parameters.
     pub(super) model: M,
@@ -43,7 +43,7 @@ pub(super) struct Driven<'s, M: Checked> {
 type Saved<M> = Vec<(PathBuf, Finding<M>)>;
 
 /// The error for a violation that did not recur when its sequence was repeated for shrinking.
-pub(crate) fn not_again(target: Target, candidate: Candidate, seed: u64) -> Failed {
+pub(crate) fn not_reproduced(target: Target, candidate: Candidate, seed: u64) -> Failed {
     let (property, sequence) = (target.property.name(), candidate.sequence);
     let why = format!(
         "seed {seed}, sequence {sequence}: {property} was violated, but not when the sequence ran again: the model is \
@@ -52,7 +52,7 @@ pub(crate) fn not_again(target: Target, candidate: Candidate, seed: u64) -> Fail
     Failed(why, Exit::Nondeterministic)
 }
 
-impl<M: Checked> Driven<'_, M> {
+impl<M: Checked> SearchRun<'_, M> {
     pub(super) fn run(&self) -> Result<Exit, Failed> {
         let Self { search, source, selection, .. } = self;
         let range = search.range()?;
@@ -70,11 +70,11 @@ impl<M: Checked> Driven<'_, M> {
             check_determinism: search.check_determinism,
         };
         let started = Instant::now();
-        say_until(search.duration);
+        print_deadline(search.duration);
         let results = match workers {
             None => pool.install(|| self.search(&campaign, started)),
             #[cfg(feature = "cluster")]
-            Some(workers) => self.search_together(&campaign, workers, started)?,
+            Some(workers) => self.search_distributed(&campaign, workers, started)?,
         };
         let searched = started.elapsed();
         let is_told = !results.groups.is_empty() || matches!(results.ended, Ended::Unsound(_));
@@ -144,7 +144,7 @@ impl<M: Checked> Driven<'_, M> {
         let is_in_time = || self.search.shrink_for.is_none_or(|limit| started.elapsed() < limit);
         let shrunk = shrink_all(&**source, search.seed, groups, is_in_time, || progress.inc(1));
         progress.finish_and_clear();
-        shrunk.map_err(|(target, candidate)| not_again(target, candidate, search.seed))
+        shrunk.map_err(|(target, candidate)| not_reproduced(target, candidate, search.seed))
     }
 
     /// Replaces scenarios by shorter ones, if exploration finds them. Returns a line about each.

@@ -10,7 +10,7 @@ use highwater_registry::Guest;
 use std::ops::RangeInclusive;
 
 /// A source of sequences, and their lengths.
-pub(crate) type Drawn<M> = (Box<dyn Source<M> + Send>, RangeInclusive<u32>);
+pub(crate) type SourceWithLengths<M> = (Box<dyn Source<M> + Send>, RangeInclusive<u32>);
 
 #[derive(Args, Debug)]
 pub(crate) struct LengthOption {
@@ -23,20 +23,20 @@ impl LengthOption {
     /// The sequences of `model` with these options, but with the length that the user or the model gives.
     pub(crate) fn source<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         model: &M,
         options: SequenceOptions,
-    ) -> Drawn<M> {
+    ) -> SourceWithLengths<M> {
         let Some(operations) = self.operations.clone() else {
-            return guest.sequences.source_of_usual_length(model, &options);
+            return registered.sequences.source_of_usual_length(model, &options);
         };
         let options = SequenceOptions { operations, ..options };
-        (guest.sequences.source(model, &options), options.operations)
+        (registered.sequences.source(model, &options), options.operations)
     }
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct DrawnOptions {
+pub(crate) struct SequenceArguments {
     #[command(flatten)]
     pub(super) length: LengthOption,
 
@@ -49,28 +49,28 @@ pub(crate) struct DrawnOptions {
     pub(super) weights: Vec<(String, u32)>,
 }
 
-impl DrawnOptions {
+impl SequenceArguments {
     /// The command-line options, validated for this model.
     pub(crate) fn of<M: Checked>(
         &self,
-        guest: &Guest<M>,
+        registered: &Guest<M>,
         model: &M,
     ) -> Result<SequenceOptions, Failed> {
         let operations = self.length.operations.clone().or_else(|| model.usual_length());
         Ok(SequenceOptions {
             operations: operations.unwrap_or(SequenceOptions::default().operations),
-            profile: self.profile_of(guest)?,
+            profile: self.profile_of(registered)?,
             weights: self.weights_of(model.facts().kinds)?,
         })
     }
 
-    fn profile_of<M: Checked>(&self, guest: &Guest<M>) -> Result<Option<Profile>, Failed> {
+    fn profile_of<M: Checked>(&self, registered: &Guest<M>) -> Result<Option<Profile>, Failed> {
         let Some(name) = &self.profile else { return Ok(None) };
-        let profiles = guest.sequences.profiles;
+        let profiles = registered.sequences.profiles;
         let known = profiles.iter().find(|profile| profile.name == name);
         known.copied().map(Some).ok_or_else(|| {
             let expected = expected(name, profiles.iter().map(|profile| profile.name));
-            let model = guest.model.name();
+            let model = registered.model.name();
             Failed::from(format!("--profile: {model} has no profile {name:?}; {expected}"))
         })
     }

@@ -49,7 +49,7 @@ struct Question {
 
 /// The kinds of requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Asked {
+pub(super) enum Route {
     /// The available models, and the scenarios to open at the start.
     Start,
     /// The picture of the run, in the form of `replay --json`.
@@ -66,7 +66,7 @@ pub(super) enum Asked {
     Page,
 }
 
-impl Asked {
+impl Route {
     /// The kind of request that the last part of a path names.
     pub(super) fn of(name: &str) -> Option<Self> {
         Some(match name {
@@ -86,11 +86,11 @@ impl Asked {
 pub(super) fn answer(
     lab: &Lab,
     runs: &[Opened],
-    asked: Asked,
+    asked: Route,
     question: &[u8],
     go_on: &dyn Fn() -> bool,
 ) -> Result<String, String> {
-    if asked == Asked::Start {
+    if asked == Route::Start {
         return Ok(start(lab, runs));
     }
     let question: Question = serde_json::from_slice(question).map_err(|error| error.to_string())?;
@@ -107,23 +107,23 @@ pub(super) fn answer(
         }
     };
     Ok(match asked {
-        Asked::Start => unreachable!("it has been answered"),
-        Asked::Run => as_json(&picture()),
-        Asked::Here => walked::here(&scenario, selection).to_string(),
-        Asked::Ahead => {
+        Route::Start => unreachable!("`Start` is handled above"),
+        Route::Run => as_json(&picture()),
+        Route::Here => walked::here(&scenario, selection).to_string(),
+        Route::Ahead => {
             as_json(&walked::ahead(&scenario, selection, &question.goal, question.states, go_on)?)
         }
-        Asked::Mermaid => picture().mermaid(),
-        Asked::Itf => picture().itf(NonZeroUsize::MIN).map_err(|error| error.to_string())?,
-        Asked::Page => picture().html(),
+        Route::Mermaid => picture().mermaid(),
+        Route::Itf => picture().itf(NonZeroUsize::MIN).map_err(|error| error.to_string())?,
+        Route::Page => picture().html(),
     })
 }
 
 fn start(lab: &Lab, runs: &[Opened]) -> String {
-    let models = lab.guests.iter().map(|guest| {
-        let scenario = walked::beginning(guest, &ModelArguments::default());
+    let models = lab.guests.iter().map(|registered| {
+        let scenario = walked::beginning(registered, &ModelArguments::default());
         let scenario = scenario.map(|scenario| scenario.to_json()).unwrap_or_default();
-        json!({"name": guest.name(), "scenario": scenario})
+        json!({"name": registered.name(), "scenario": scenario})
     });
     json!({"models": models.collect::<Vec<_>>(), "runs": runs}).to_string()
 }

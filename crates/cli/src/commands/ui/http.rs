@@ -134,7 +134,7 @@ impl Answer {
 impl Client {
     pub(super) fn new(stream: TcpStream) -> io::Result<Self> {
         stream.set_nodelay(true)?;
-        // Reads and writes return often, so that `patiently` can check for Ctrl-C.
+        // Reads and writes return often, so that `retry` can check for Ctrl-C.
         stream.set_read_timeout(Some(A_MOMENT))?;
         stream.set_write_timeout(Some(A_MOMENT))?;
         Ok(Self {
@@ -242,7 +242,7 @@ impl Client {
 
     fn receive(&mut self, deadline: Instant) -> io::Result<()> {
         let mut bytes = [0; 16 << 10];
-        let length = patiently(deadline, || (&self.stream).read(&mut bytes))?;
+        let length = retry(deadline, || (&self.stream).read(&mut bytes))?;
         self.received.extend_from_slice(&bytes[..length]);
         Ok(())
     }
@@ -250,7 +250,7 @@ impl Client {
     fn send(&self, mut bytes: &[u8]) -> io::Result<()> {
         while !bytes.is_empty() {
             let deadline = Instant::now() + self.patience;
-            let length = patiently(deadline, || (&self.stream).write(bytes))?;
+            let length = retry(deadline, || (&self.stream).write(bytes))?;
             bytes = &bytes[length..];
         }
         Ok(())
@@ -258,21 +258,18 @@ impl Client {
 }
 
 /// Repeats a read or write until it succeeds. The deadline, Ctrl-C and the end of the connection are errors.
-fn patiently(
-    deadline: Instant,
-    mut attempt: impl FnMut() -> io::Result<usize>,
-) -> io::Result<usize> {
+fn retry(deadline: Instant, mut attempt: impl FnMut() -> io::Result<usize>) -> io::Result<usize> {
     while Instant::now() < deadline && !interrupt::is_requested() {
         match attempt() {
             Ok(0) => return Err(ErrorKind::UnexpectedEof.into()),
-            Err(error) if is_for_now(error.kind()) => {}
+            Err(error) if is_transient(error.kind()) => {}
             ended => return ended,
         }
     }
     Err(ErrorKind::TimedOut.into())
 }
 
-fn is_for_now(error: ErrorKind) -> bool {
+fn is_transient(error: ErrorKind) -> bool {
     matches!(error, ErrorKind::WouldBlock | ErrorKind::TimedOut | ErrorKind::Interrupted)
 }
 

@@ -1,7 +1,7 @@
 //! The server of `ui`. It listens on this machine only, and requires the key in the printed address. So other pages in
 //! the same browser and other programs cannot use it.
 
-use crate::commands::ui::answer::{Asked, Opened, answer};
+use crate::commands::ui::answer::{Opened, Route, answer};
 use crate::commands::ui::http::{
     A_MOMENT, Answer, BAD_REQUEST, CONTENT_TOO_LARGE, Client, FORBIDDEN, Head, NOT_FOUND, OK,
     UNAVAILABLE,
@@ -60,7 +60,7 @@ pub(super) fn serve(
         for _ in 0..CLIENTS_MAX {
             scope.spawn(|| {
                 while let Some(client) = next(&clients) {
-                    server.talk(client);
+                    server.serve_connection(client);
                 }
             });
         }
@@ -108,7 +108,7 @@ fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl Server<'_> {
     /// Answers all requests of a connection.
-    fn talk(&self, client: TcpStream) {
+    fn serve_connection(&self, client: TcpStream) {
         let Ok(mut client) = Client::new(client) else { return };
         while let Some(head) = client.request() {
             let answer = self.answer(&mut client, &head);
@@ -141,7 +141,7 @@ impl Server<'_> {
         if path.is_empty() && ["GET", "HEAD"].contains(&head.method.as_str()) {
             return (OK, "text/html; charset=utf-8", walking_page());
         }
-        let Some(asked) = Asked::of(path).filter(|_| head.method == "POST") else {
+        let Some(asked) = Route::of(path).filter(|_| head.method == "POST") else {
             return (NOT_FOUND, TEXT, String::new());
         };
         let question = match client.body(head, QUESTION_MAX) {
@@ -163,7 +163,7 @@ impl Server<'_> {
     fn answer_in_turn(
         &self,
         client: &Client,
-        asked: Asked,
+        asked: Route,
         question: &[u8],
     ) -> Option<Result<String, String>> {
         let go_on = || client.is_there() && !interrupt::is_requested();

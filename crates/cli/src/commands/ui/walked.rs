@@ -12,8 +12,11 @@ use highwater_types::Selection;
 use serde_json::{Value, json};
 
 /// A scenario without operations.
-pub(super) fn beginning(guest: &AnyGuest, given: &ModelArguments) -> Result<AnyScenario, Failed> {
-    let model = given.configure(guest.model.clone())?;
+pub(super) fn beginning(
+    registered: &AnyGuest,
+    given: &ModelArguments,
+) -> Result<AnyScenario, Failed> {
+    let model = given.configure(registered.model.clone())?;
     Ok(ScenarioFile::new(Scenario::new(model, Vec::new())))
 }
 

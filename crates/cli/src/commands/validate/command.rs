@@ -10,11 +10,11 @@ use clap::{Args, Subcommand};
 #[derive(Args, Debug)]
 pub struct Validate {
     #[command(subcommand)]
-    what: What,
+    what: Input,
 }
 
 #[derive(Subcommand, Debug)]
-enum What {
+enum Input {
     /// Check that the replicas in Kafka brokers' data folders agree on committed records
     #[command(after_help = "\
 Stop each broker, and copy every folder in its log.dirs. Pass these copies, and copies of the controllers' folders.
@@ -60,9 +60,9 @@ impl Command for Validate {
 
     fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         match &self.what {
-            What::Kafka(kafka) => kafka.run(),
-            What::History(history) => history.run(),
-            What::Trace(trace) => trace.run(lab),
+            Input::Kafka(kafka) => kafka.run(),
+            Input::History(history) => history.run(),
+            Input::Trace(trace) => trace.run(lab),
         }
     }
 }

@@ -1,6 +1,6 @@
-//! Connects the workers of a team.
+//! Connects the workers.
 
-use super::TeamOptions;
+use super::WorkerOptions;
 use crate::lab::{Exit, Failed, interrupt};
 use highwater_base::parallel;
 use highwater_engine::team::{Hosts, Workers};
@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 /// Waiting time before a message about missing processes appears.
 const SOON: Duration = Duration::from_secs(2);
 
-impl TeamOptions {
+impl WorkerOptions {
     /// The workers, once all processes are connected. `None` without a team.
     pub(crate) fn workers(&self, threads: Option<usize>) -> Result<Option<Workers>, Failed> {
         let (Some(process), Some(file)) = (self.process, &self.hosts) else {

@@ -6,12 +6,11 @@
 
 use super::anomaly::{Anomaly, Isolation};
 use super::cycles::Rule;
-use super::graph::{Edge, Graph, Why};
+use super::graph::{Edge, EdgeKind, Graph};
 use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::Transactions;
 use crate::history::object::Table;
-use highwater_base::order::Order as _;
 use std::collections::HashSet;
 
 /// Number of edges to follow in all searches.
@@ -42,7 +41,7 @@ pub(super) fn find(
         writers.extend(unseen.filter_map(|(it, _)| Some((*component.get(it)?, list, *it))));
     }
     writers.sort_unstable();
-    let edge = |from, to, list| Edge { from, to, why: Why::Ww, list, value: 0 };
+    let edge = |from, to, list| Edge { from, to, why: EdgeKind::Ww, list, value: 0 };
     let of_one_list =
         |one: &(u32, u32, u32), next: &(u32, u32, u32)| (one.0, one.1) == (next.0, next.1);
     // Transactions are numbered by their returns, and nearly always commit in that order.

@@ -2,7 +2,7 @@
 
 use super::anomaly::{Anomaly, Isolation};
 use super::conflicts;
-use super::graph::{Edge, Graph, Why};
+use super::graph::{Edge, EdgeKind, Graph};
 use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::{Fate, Step, Transactions};
@@ -110,11 +110,13 @@ impl Rule<'_> {
         let is_snapshot = self.level == Isolation::SnapshotIsolation;
         let after_rw = state % 2;
         let after_rw = match edge.why {
-            Why::Wr if self.level < Isolation::ReadCommitted => return None,
-            Why::Rw if self.level < Isolation::SnapshotIsolation || after_rw == 1 => return None,
-            Why::Rw => u32::from(is_snapshot),
-            Why::On => after_rw,
-            Why::Ww | Why::Wr | Why::Time => 0,
+            EdgeKind::Wr if self.level < Isolation::ReadCommitted => return None,
+            EdgeKind::Rw if self.level < Isolation::SnapshotIsolation || after_rw == 1 => {
+                return None;
+            }
+            EdgeKind::Rw => u32::from(is_snapshot),
+            EdgeKind::On => after_rw,
+            EdgeKind::Ww | EdgeKind::Wr | EdgeKind::Time => 0,
         };
         Some(edge.to * 2 + after_rw)
     }
@@ -237,7 +239,7 @@ fn hops(cycle: &[Edge]) -> Vec<Edge> {
     let mut hops: Vec<Edge> = Vec::new();
     for edge in cycle {
         match hops.last_mut() {
-            Some(hop) if edge.why == Why::On => (hop.to, hop.value) = (edge.to, edge.value),
+            Some(hop) if edge.why == EdgeKind::On => (hop.to, hop.value) = (edge.to, edge.value),
             _ => hops.push(*edge),
         }
     }
@@ -246,13 +248,15 @@ fn hops(cycle: &[Edge]) -> Vec<Edge> {
 
 fn show(transactions: &Transactions, cycle: &[Edge], examples: &mut Examples<'_>) {
     let hops = hops(cycle);
-    let is = |why: Why| hops.iter().filter(move |hop| hop.why == why).count();
+    let is = |why: EdgeKind| hops.iter().filter(move |hop| hop.why == why).count();
     let next = hops.iter().cycle().skip(1);
-    let are_adjacent =
-        hops.iter().zip(next).any(|(one, next)| (one.why, next.why) == (Why::Rw, Why::Rw));
-    let anomaly = match is(Why::Rw) {
-        _ if is(Why::Time) > 0 => Anomaly::Realtime,
-        0 if is(Why::Wr) == 0 => Anomaly::G0,
+    let are_adjacent = hops
+        .iter()
+        .zip(next)
+        .any(|(one, next)| (one.why, next.why) == (EdgeKind::Rw, EdgeKind::Rw));
+    let anomaly = match is(EdgeKind::Rw) {
+        _ if is(EdgeKind::Time) > 0 => Anomaly::Realtime,
+        0 if is(EdgeKind::Wr) == 0 => Anomaly::G0,
         0 => Anomaly::G1c,
         1 => Anomaly::GSingle,
         _ if are_adjacent => Anomaly::G2Item,
@@ -279,12 +283,18 @@ fn show(transactions: &Transactions, cycle: &[Edge], examples: &mut Examples<'_>
                 )
             });
             match hop.why {
-                Why::Ww => format!("T{from} appended to list {list} before T{to} appended {value}"),
-                Why::Wr => format!("T{to} read {value} in list {list}, which T{from} appended"),
-                Why::Rw => {
+                EdgeKind::Ww => {
+                    format!("T{from} appended to list {list} before T{to} appended {value}")
+                }
+                EdgeKind::Wr => {
+                    format!("T{to} read {value} in list {list}, which T{from} appended")
+                }
+                EdgeKind::Rw => {
                     format!("T{from} read list {list} without {value}, which T{to} appended")
                 }
-                Why::Time | Why::On => format!("T{from} had returned before T{to} was called"),
+                EdgeKind::Time | EdgeKind::On => {
+                    format!("T{from} had returned before T{to} was called")
+                }
             }
         });
         hops.collect::<Vec<_>>().join("; ")

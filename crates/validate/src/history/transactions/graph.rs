@@ -5,7 +5,7 @@ use super::transaction::{Fate, Transactions};
 
 /// Why one transaction precedes another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Why {
+pub(super) enum EdgeKind {
     /// It appended to a list before the other transaction did.
     Ww,
     /// The other transaction read its value.
@@ -23,7 +23,7 @@ pub(super) enum Why {
 pub(super) struct Edge {
     pub(super) from: u32,
     pub(super) to: u32,
-    pub(super) why: Why,
+    pub(super) why: EdgeKind,
     pub(super) list: u32,
     pub(super) value: u32,
 }
@@ -78,7 +78,7 @@ struct Builder {
 }
 
 impl Builder {
-    fn add(&mut self, from: u32, to: u32, why: Why, (list, value): (u32, u32)) {
+    fn add(&mut self, from: u32, to: u32, why: EdgeKind, (list, value): (u32, u32)) {
         if from != to {
             self.edges.push(Edge { from, to, why, list, value });
         }
@@ -96,13 +96,13 @@ impl Builder {
             for &value in &order.values {
                 let Some(writer) = transactions.writer(list, value) else { continue };
                 if let Some(before) = before {
-                    self.add(before, writer, Why::Ww, (list, value));
+                    self.add(before, writer, EdgeKind::Ww, (list, value));
                 }
                 before = Some(writer);
             }
             for &(writer, value) in &order.unseen {
                 if let Some(before) = before {
-                    self.add(before, writer, Why::Ww, (list, value));
+                    self.add(before, writer, EdgeKind::Ww, (list, value));
                 }
             }
         }
@@ -135,7 +135,7 @@ impl Builder {
                 None => 0,
                 Some(last) => {
                     if let Some(writer) = transactions.writer(list, *last) {
-                        self.add(writer, reader, Why::Wr, (list, *last));
+                        self.add(writer, reader, EdgeKind::Wr, (list, *last));
                     }
                     // If reads disagree, the values after their common prefix have no known order.
                     let Some(place) = order.places.get(last) else { continue };
@@ -143,7 +143,7 @@ impl Builder {
                 }
             };
             match next[list as usize][place] {
-                Some((writer, value)) => self.add(reader, writer, Why::Rw, (list, value)),
+                Some((writer, value)) => self.add(reader, writer, EdgeKind::Rw, (list, value)),
                 None => unseen[list as usize].after(reader, &order.unseen, list, self),
             }
         }
@@ -158,15 +158,15 @@ impl Builder {
         let first = self.nodes;
         for &(_, transaction) in &returned {
             let helper = self.helper();
-            self.add(transaction, helper, Why::Time, (0, 0));
+            self.add(transaction, helper, EdgeKind::Time, (0, 0));
             if helper > first {
-                self.add(helper - 1, helper, Why::On, (0, 0));
+                self.add(helper - 1, helper, EdgeKind::On, (0, 0));
             }
         }
         for (transaction, number) in numbered().filter(|(it, _)| it.fate != Fate::Aborted) {
             let before = returned.partition_point(|(event, _)| *event < transaction.called);
             if before > 0 {
-                self.add(first + before as u32 - 1, number, Why::On, (0, 0));
+                self.add(first + before as u32 - 1, number, EdgeKind::On, (0, 0));
             }
         }
     }
@@ -185,13 +185,13 @@ impl Unseen {
         builder.nodes += 2 * count;
         for (&(writer, value), place) in unseen.iter().zip(0..) {
             let (before, behind) = (up_to + place, up_to + count + place);
-            builder.add(before, writer, Why::On, (list, value));
-            builder.add(behind, writer, Why::On, (list, value));
+            builder.add(before, writer, EdgeKind::On, (list, value));
+            builder.add(behind, writer, EdgeKind::On, (list, value));
             if place > 0 {
-                builder.add(before, before - 1, Why::On, (list, value));
+                builder.add(before, before - 1, EdgeKind::On, (list, value));
             }
             if place + 1 < count {
-                builder.add(behind, behind + 1, Why::On, (list, value));
+                builder.add(behind, behind + 1, EdgeKind::On, (list, value));
             }
         }
         Self { up_to }
@@ -206,10 +206,10 @@ impl Unseen {
             Err(_) => (count, count),
         };
         if before > 0 {
-            builder.add(reader, self.up_to + before - 1, Why::Rw, (list, 0));
+            builder.add(reader, self.up_to + before - 1, EdgeKind::Rw, (list, 0));
         }
         if behind < count {
-            builder.add(reader, self.up_to + count + behind, Why::Rw, (list, 0));
+            builder.add(reader, self.up_to + count + behind, EdgeKind::Rw, (list, 0));
         }
     }
 }

@@ -18,10 +18,10 @@ pub use anomaly::{Anomaly, Isolation};
 pub use report::{Found, Isolated};
 
 use crate::history::account::Account;
-use crate::history::ask::NO_MEMORY;
 use crate::history::error::HistoryError;
-use crate::history::event::Workload;
+use crate::history::operation::Workload;
 use crate::history::read::each_operation;
+use crate::history::verdict::NO_MEMORY;
 use order::Orders;
 use std::path::Path;
 use transaction::Transactions;

@@ -1,9 +1,9 @@
 //! The transactions of a history, with numbers for names and values.
 
+use crate::history::error::Problem;
 use crate::history::evidence::unsupported;
 use crate::history::object::Table;
 use crate::history::operation::Operation;
-use crate::history::read::Problem;
 use serde_json::Value;
 
 /// The outcome of a transaction.

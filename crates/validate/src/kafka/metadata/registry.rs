@@ -175,12 +175,12 @@ impl Registry {
                 if let Some(before) = &before {
                     self.check_epochs(at, (topic, partition), before, &is);
                 }
-                self.become_so(at, (topic, partition), before, is);
+                self.set_partition(at, (topic, partition), before, is);
             }
             Record::PartitionChanged { topic, partition, change } => {
                 if let Some(before) = self.partitions.get(&(topic, partition)).cloned() {
                     let is = before.after(change);
-                    self.become_so(at, (topic, partition), Some(before), is);
+                    self.set_partition(at, (topic, partition), Some(before), is);
                 }
             }
             Record::EligibleCleared { topic } => self.clear_eligible(at, topic.as_deref()),
@@ -230,7 +230,7 @@ impl Registry {
         for (key, before) in cleared {
             let mut is = before.clone();
             is.eligible.clear();
-            self.become_so(at, key, Some(before), is);
+            self.set_partition(at, key, Some(before), is);
         }
     }
 
@@ -255,7 +255,13 @@ impl Registry {
     }
 
     /// Sets the new state of a partition, and checks it.
-    fn become_so(&mut self, at: At, key: (Uuid, i32), before: Option<Partition>, is: Partition) {
+    fn set_partition(
+        &mut self,
+        at: At,
+        key: (Uuid, i32),
+        before: Option<Partition>,
+        is: Partition,
+    ) {
         let name = self.name(key);
         if let Some(leader) = is.leader {
             self.test(Kind::LeaderInIsr);

@@ -64,14 +64,14 @@ impl Search {
             )));
         }
         interrupt::listen()?;
-        let meant = if given.is_plain() { None } else { Some(given.guest(lab)?) };
+        let meant = if given.is_plain() { None } else { Some(given.registered(lab)?) };
         let all = || lab.guests.iter().collect();
         let pool = thread_pool(self.threads)?;
         let mut rows = Vec::new();
-        for guest in meant.map_or_else(all, |guest| vec![guest]) {
-            eprintln!("{}", guest.name());
-            let model = given.configure(guest.strict.clone())?;
-            let (source, _) = self.source(guest, &model)?;
+        for registered in meant.map_or_else(all, |registered| vec![registered]) {
+            eprintln!("{}", registered.name());
+            let model = given.configure(registered.strict.clone())?;
+            let (source, _) = self.source(registered, &model)?;
             match pool.install(|| self.calibrate(&model, &source, searches)) {
                 Some(row) => rows.push(row),
                 None => return Ok(Exit::Interrupted),
