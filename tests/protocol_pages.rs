@@ -51,6 +51,10 @@ const COMMANDS_OF_KAFKA: &[(Ends, &str)] = &[
         Elsewhere,
         "highwater play corpus/regressions/kraft-kip-966-recovery-last-leader.json --kafka jars",
     ),
+    (
+        Elsewhere,
+        "highwater play corpus/played/kraft-replaced-disk.json --kafka jars -- log.flush.interval.messages=1",
+    ),
     // It runs for minutes.
     (
         Elsewhere,
