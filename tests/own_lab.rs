@@ -2,6 +2,7 @@
 //!
 //! This file is both the program and its test: the test runs itself as a program.
 
+#[path = "own_lab/rebuilt.rs"]
 mod rebuilt;
 
 use assert_cmd::Command;

@@ -1,35 +1,10 @@
 //! `play` without a file: generated scenarios on a replicated log of real processes (`examples/replicated-log`), and on
 //! failing drivers.
 
-use crate::command::command;
-use assert_cmd::Command;
-use serde_json::Value;
+use crate::support::command::command;
+use crate::support::play::{json, ops, play_log};
 use std::path::Path;
 use tempfile::TempDir;
-
-/// Runs a program in `folder`. Returns its JSON output, and its exit code.
-pub fn json(mut program: Command, folder: &TempDir, arguments: &[&str]) -> (Value, i32) {
-    let output = program.current_dir(folder).args(arguments).output().unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    let json = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{said}"));
-    (json, output.status.code().unwrap())
-}
-
-/// Generated runs on the replicated log.
-pub fn play_log(folder: &TempDir, options: &str, arguments: &[&str]) -> (Value, i32) {
-    let driver = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/replicated-log/driver.py");
-    let options = options.split_whitespace();
-    let options: Vec<_> = ["play", "--json"].into_iter().chain(options).collect();
-    let driver = ["--driver", "python3", "--", driver.to_str().unwrap()];
-    json(command(), folder, &[&options, &driver[..], arguments].concat())
-}
-
-/// The operations of a run.
-pub fn ops(played: &Value) -> Vec<&str> {
-    let stages = played["steps"].as_array().unwrap().iter();
-    let actions = stages.flat_map(|stage| stage["actions"].as_array().unwrap());
-    actions.map(|action| action["op"].as_str().unwrap()).collect()
-}
 
 #[test]
 fn a_careful_log_loses_nothing() {
@@ -119,7 +94,7 @@ fn no_more_nodes_are_down_than_allowed() {
 }
 
 #[test]
-fn options_that_mean_nothing_are_refused() {
+fn meaningless_options_are_refused() {
     let file = "corpus/regressions/kraft-kip-966-recovery-last-leader.json";
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
     let refused = |arguments: &[&str], why: &str| {

@@ -1,12 +1,12 @@
 //! `play` finds a record that a replicated log of real processes loses. Tests start in the order of their names: this
-//! one is first, because it takes longest and mostly waits.
+//! one is early, because it takes longest and mostly waits.
 
-use crate::command::limited;
-use crate::play_generated::{json, ops, play_log};
+use crate::support::command::limited;
+use crate::support::play::{json, ops, play_log};
 use tempfile::TempDir;
 
 #[test]
-fn is_found_shrunk_and_lost_again() {
+fn a_lost_record_is_found_shrunk_and_reproduced() {
     let folder = TempDir::new().unwrap();
     let (found, exit) = play_log(&folder, "--nodes 2 --runs 60", &[]);
     let played = &found["violation"];

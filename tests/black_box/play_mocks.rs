@@ -1,7 +1,7 @@
 //! `play` on mock systems, which know whether they have harmed an acknowledged record.
 
-use crate::command::{command, limited};
-use crate::play_generated::{json, ops};
+use crate::support::command::{command, limited};
+use crate::support::play::{json, ops};
 use highwater_base::dice::{Dice, seeds};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! `play`: scenarios on a replicated log of real processes (`examples/replicated-log`), and on drivers that fail.
 
-use crate::command::{LIMIT, command, limited, until};
+use crate::support::command::{LIMIT, command, limited, until};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -108,7 +108,7 @@ for line in sys.stdin:
 ";
 
 #[test]
-fn what_only_shows_in_the_isr_is_seen_there() {
+fn isr_violations_are_observed_in_the_isr() {
     let out = TempDir::new().unwrap();
     let scenario = "corpus/regressions/kraft-kip-966-without-join-at-end.json";
     let joins = |version| play(&out, scenario, &[], &["python3", "-c", JOINS, version]);
@@ -136,7 +136,7 @@ for line in sys.stdin:
 ";
 
 #[test]
-fn clients_come_to_see_what_the_model_violates() {
+fn clients_observe_the_violations_of_the_model() {
     let out = TempDir::new().unwrap();
     let steps = |scenario: &str| {
         let file = format!("corpus/regressions/{scenario}.json");

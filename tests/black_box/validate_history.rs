@@ -1,6 +1,6 @@
 //! Histories of clients are read in every supported form, and judged.
 
-use crate::command::command;
+use crate::support::command::command;
 use std::fs;
 use tempfile::TempDir;
 
@@ -227,7 +227,7 @@ fn workloads_without_a_model_are_refused_by_name() {
 }
 
 #[test]
-fn transactions_are_held_against_the_level_that_is_promised() {
+fn transactions_are_checked_at_the_given_isolation_level() {
     let folder = TempDir::new().unwrap();
     let file = folder.path().join("history.edn");
     let skew = "\

@@ -10,7 +10,7 @@ fn corpus(broker: u32) -> PathBuf {
 }
 
 fn command(folders: &[PathBuf]) -> Command {
-    let mut command = crate::command::command();
+    let mut command = crate::support::command::command();
     command.args(["validate", "kafka"]).args(folders);
     command
 }

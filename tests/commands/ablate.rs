@@ -1,6 +1,6 @@
 //! `highwater ablate` and `--without`, as a user types them.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use predicates::str::contains;
 use std::path::Path;
 

@@ -1,7 +1,7 @@
 //! Bad input gets exit code 2 and one clear error, which names the file, the place and the reason. No file is
 //! overwritten.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use predicates::prelude::*;
 use predicates::str::contains;
 use std::io::Write;
@@ -182,7 +182,7 @@ fn errors_name_the_range_of_a_number() {
         &["at parameters.seed: -1 is out of range 0 to 18446744073709551615\n"],
     );
     refused_change("[{\"op\": \"tick\"}]", "{}", &["at operations: expected a list\n"]);
-    let kip = include_str!("../corpus/regressions/kip-101-weak-isr.json");
+    let kip = include_str!("../../corpus/regressions/kip-101-weak-isr.json");
     let too_many = kip.replacen("\"max_records\":2", "\"max_records\":300", 1);
     refused(too_many.as_bytes(), &["at parameters.max_records: 300 is out of range 1 to 7\n"]);
 }
@@ -199,7 +199,7 @@ fn a_byte_order_mark_is_ignored() {
     let marked = format!("\u{feff}{GOOD}");
     let path = file(folder.path(), "marked.json", marked.as_bytes());
     highwater().arg("replay").arg(path).assert().code(0).stdout(contains("clean"));
-    let kip = include_str!("../corpus/regressions/kip-101-weak-isr.json");
+    let kip = include_str!("../../corpus/regressions/kip-101-weak-isr.json");
     let path = file(folder.path(), "kip.json", format!("\u{feff}{kip}").as_bytes());
     highwater().arg("replay").arg(path).assert().code(0);
     refused("\u{feff}".as_bytes(), &["empty"]);

@@ -1,6 +1,6 @@
 //! The commands, as a user types them.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use predicates::str::contains;
 use std::path::{Path, PathBuf};
 
@@ -24,6 +24,15 @@ fn a_default_search_finds_a_short_confirmed_violation() {
     let (_folder, file) = search(&[]);
     assert!(operations(&file) <= 6);
     highwater().arg("replay").arg(&file).assert().code(0).stdout(contains("as expected"));
+}
+
+#[test]
+fn a_default_search_shows_a_lost_or_differing_record() {
+    let folder = tempfile::tempdir().unwrap();
+    let search = highwater().current_dir(&folder).arg("search").assert().code(1);
+    let text = String::from_utf8_lossy(&search.get_output().stdout);
+    let is_shown = |invariant| text.starts_with(&format!("VIOLATED {invariant} "));
+    assert!(is_shown("acked-durability") || is_shown("committed-prefix-agreement"), "{text}");
 }
 
 #[test]
@@ -120,7 +129,7 @@ fn the_json_of_a_search_does_not_depend_on_threads_or_time() {
 }
 
 #[test]
-fn a_search_that_finds_nothing_says_so_and_exits_with_0() {
+fn a_clean_search_exits_with_0() {
     let folder = tempfile::tempdir().unwrap();
     highwater()
         .current_dir(&folder)

@@ -1,6 +1,6 @@
 //! `highwater corpus`, as a user types it.
 
-use crate::command::command;
+use crate::support::command::command;
 use assert_cmd::Command;
 use highwater::fuzz::{Coverage, features_of};
 use highwater::isr::fuzz_input::{decode, encode};
@@ -124,19 +124,19 @@ fn inputs_without_a_configuration_use_the_given_one() {
 #[test]
 fn old_files_are_converted() {
     let folder = tempfile::tempdir().unwrap();
-    let former = files(&project("tests/former"));
+    let old = files(&project("tests/support/old_scenarios"));
     let copies: Vec<_> =
-        former.iter().map(|file| folder.path().join(file.file_name().unwrap())).collect();
-    for (file, copy) in former.iter().zip(&copies) {
+        old.iter().map(|file| folder.path().join(file.file_name().unwrap())).collect();
+    for (file, copy) in old.iter().zip(&copies) {
         std::fs::copy(file, copy).unwrap();
     }
     let bad = folder.path().join("bad.json");
     std::fs::write(&bad, "{}").unwrap();
     corpus(&["convert"]).args(&copies).arg(&bad).assert().code(2).stderr(contains("bad.json"));
     let is_as_it_was = |(file, copy)| std::fs::read(file).unwrap() == std::fs::read(copy).unwrap();
-    assert!(former.iter().zip(&copies).all(is_as_it_was), "none is converted if one cannot be");
-    for changed in [former.len(), 0] {
-        let said = format!("{changed} of {} files converted", former.len());
+    assert!(old.iter().zip(&copies).all(is_as_it_was), "none is converted if one cannot be");
+    for changed in [old.len(), 0] {
+        let said = format!("{changed} of {} files converted", old.len());
         corpus(&["convert"]).args(&copies).assert().code(0).stdout(contains(said));
     }
     for copy in copies {

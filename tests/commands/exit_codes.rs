@@ -1,7 +1,7 @@
 //! Exit codes: undecided is neither clean nor a violation, and the help of each command says its
 //! codes.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use assert_cmd::assert::Assert;
 use predicates::str::contains;
 use serde_json::Value;
@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 
 /// A run with a storm of messages, which a limit of the model ends: `quiescence` is violated, and whether the other
 /// properties hold to the end is undecided.
-const STORM: &str = include_str!("../corpus/regressions/published-quiescence-message-storm.json");
+const STORM: &str =
+    include_str!("../../corpus/regressions/published-quiescence-message-storm.json");
 /// A run that is clean.
 const CLEAN: &str = r#"{"format": "highwater-scenario/2", "model": "isr", "operations": []}"#;
 
@@ -72,11 +73,11 @@ fn unchecked_properties_are_inconclusive() {
 }
 
 #[test]
-fn of_several_files_the_gravest_counts() {
+fn the_worst_verdict_sets_the_exit_code() {
     let folder = tempfile::tempdir().unwrap();
     let (clean, storm) = (file(folder.path(), CLEAN), storm(folder.path(), ""));
     let violated = include_str!(
-        "../corpus/regressions/published-epoch-order-epoch-and-offset-name-two-entries.json"
+        "../../corpus/regressions/published-epoch-order-epoch-and-offset-name-two-entries.json"
     );
     let line = violated.lines().find(|line| line.contains("\"expect\"")).unwrap();
     let violated = file(folder.path(), &violated.replace(line, ""));
@@ -132,7 +133,7 @@ fn shards_with_an_impossible_verdict_are_refused() {
 }
 
 #[test]
-fn nothing_to_shrink_is_bad_input_and_undecided_is_undecided() {
+fn shrink_distinguishes_bad_input_from_inconclusive_runs() {
     let folder = tempfile::tempdir().unwrap();
     let shrink = |file: &PathBuf, arguments: &[&str], code| {
         let mut command = highwater();

@@ -1,6 +1,6 @@
 //! `highwater explore` and `--certify`, as a user types them.
 
-use crate::command::{command, until};
+use crate::support::command::{command, until};
 use assert_cmd::Command;
 use highwater::isr::IsrModel;
 use highwater::scenario::ScenarioFile;
@@ -23,7 +23,7 @@ fn json(command: &mut Command) -> Value {
 
 /// With four million states and 48 bits, the probability of a collision is one in ten.
 #[test]
-fn fingerprints_that_are_too_short_give_no_verdict() {
+fn short_fingerprints_are_inconclusive() {
     let folder = tempfile::tempdir().unwrap();
     let model = "explore --model kip:320 --log-size 3 --max-records 3 --max-leader-epoch 2";
     let arguments: Vec<_> = model.split(' ').chain(["--fingerprint-bits", "48"]).collect();
@@ -85,7 +85,7 @@ fn operations_that_never_applied_are_named() {
 }
 
 #[test]
-fn a_budget_is_no_verdict() {
+fn an_exhausted_budget_exits_with_3() {
     let folder = tempfile::tempdir().unwrap();
     let explore = |more: &[&str]| {
         let arguments = ["explore", "--variant", "hardened", "--no-second-phase"];
@@ -186,7 +186,8 @@ fn a_killed_exploration_can_be_resumed() {
 #[test]
 fn shrinking_and_searching_certify() {
     let folder = tempfile::tempdir().unwrap();
-    highwater(folder.path(), &["search", "--certify"]).assert().code(1).stdout(
+    let search = ["search", "--invariant", "committed-on-min-insync", "--certify"];
+    highwater(folder.path(), &search).assert().code(1).stdout(
         contains("certified: no sequence of fewer than 1 operations")
             .and(contains("(1 state visited)")),
     );

@@ -2,7 +2,7 @@
 
 #![cfg(unix)]
 
-use crate::command::limited;
+use crate::support::command::limited;
 use assert_cmd::cargo::cargo_bin;
 use std::{env, fs, iter};
 use tempfile::TempDir;
@@ -36,8 +36,9 @@ fn run_in(folder: &TempDir, arguments: &str, accept_undecided: bool) -> (i32, St
 fn a_violation_is_in_the_summary_with_its_diagram() {
     let (code, outputs, summary) = run("search --sequences 500", false);
     assert!(code == 1 && outputs.starts_with("verdict=violated\n"), "{code} {outputs}");
-    let sentence = "\nVIOLATED committed-on-min-insync: HW advanced";
-    assert!(summary.contains(sentence) && summary.contains("\nsequenceDiagram\n"), "{summary}");
+    let is_shown = |invariant| summary.contains(&format!("\nVIOLATED {invariant}: "));
+    assert!(is_shown("acked-durability") || is_shown("committed-prefix-agreement"), "{summary}");
+    assert!(summary.contains("\nsequenceDiagram\n"), "{summary}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Help fits on a screen or two, and is about the model that is named.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 
 fn help(arguments: &str) -> String {
     let help = highwater().args(arguments.split(' ')).arg("--help").assert().code(0);

@@ -2,7 +2,7 @@
 
 #![cfg(target_os = "linux")]
 
-use crate::command::until;
+use crate::support::command::until;
 use assert_cmd::cargo::cargo_bin;
 use serde_json::Value;
 use std::fs::{File, read_to_string};
@@ -38,7 +38,7 @@ fn interrupted(arguments: &[&str]) -> Value {
 }
 
 #[test]
-fn whatever_runs_ends_at_ctrl_c_with_what_there_is_so_far() {
+fn ctrl_c_ends_every_command_with_partial_results() {
     let search = interrupted(&["search", "--variant", "hardened", "--for", "9h"]);
     assert_eq!(search["verdict"], "interrupted");
     let kip = ["--model", "kip:320", "--log-size", "6", "--max-records", "6"];

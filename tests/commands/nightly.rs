@@ -3,8 +3,9 @@
 
 #![cfg(unix)]
 
-use crate::command::command;
+use crate::support::command::{BUDGETS, command};
 use assert_cmd::Command;
+use assert_cmd::assert::Assert;
 use highwater::isr::IsrModel;
 use highwater::isr::fuzz_input::encode;
 use highwater::report::{NightlyResult, NightlyVerdict};
@@ -60,8 +61,36 @@ impl Place {
         command
     }
 
+    /// Runs `nightly` with the first time budget in which each search runs 500 sequences and the result is complete.
+    fn complete_nightly(&self, out: &str, seed: &str, arguments: &[&str]) -> Assert {
+        let totals = self.path("fuzz/corpus/searched-isr-hardened.json");
+        let earlier = std::fs::read(&totals).ok();
+        for budget in BUDGETS {
+            let mut nightly = self.highwater(&["nightly", "--out", out, "--for", budget]);
+            let run = nightly.args(["--seed", seed]).args(arguments).assert();
+            let result = self.result_in(out);
+            let searches = result.stages.iter().filter(|stage| stage.name.starts_with("search "));
+            let sequences = searches.map(|stage| stage.did.split(' ').next()?.parse::<u64>().ok());
+            if sequences.min().flatten() >= Some(500)
+                && result.verdict != NightlyVerdict::Incomplete
+            {
+                return run;
+            }
+            // The short run must not count as a night.
+            match &earlier {
+                Some(earlier) => std::fs::write(&totals, earlier).unwrap(),
+                None => drop(std::fs::remove_file(&totals)),
+            }
+        }
+        panic!("no budget is enough for {arguments:?}");
+    }
+
     fn result(&self) -> NightlyResult {
-        let json = std::fs::read(self.path("out/summary.json")).unwrap();
+        self.result_in("out")
+    }
+
+    fn result_in(&self, out: &str) -> NightlyResult {
+        let json = std::fs::read(self.path(out).join("summary.json")).unwrap();
         serde_json::from_slice(&json).unwrap()
     }
 }
@@ -84,7 +113,7 @@ const NOTHING_FOUND: &str = "echo '#2 DONE cov: 77 ft: 99 corp: 3/9b' >&2\n\
 fn a_clean_night_reports_its_stages() {
     let place = Place::new();
     place.script("cargo", NOTHING_FOUND);
-    let out = place.nightly(&[]).assert().code(0).stderr("");
+    let out = place.complete_nightly("out", "1", &[]).code(0).stderr("");
     let markdown = String::from_utf8(out.get_output().stdout.clone()).unwrap();
     assert_eq!(markdown, std::fs::read_to_string(place.path("out/summary.md")).unwrap());
     let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions");
@@ -110,12 +139,11 @@ fn a_clean_night_reports_its_stages() {
 }
 
 #[test]
-fn clean_nights_of_the_same_program_add_up_beside_the_corpora() {
+fn totals_of_clean_nights_add_up() {
     let place = Place::new();
-    // Ignores the exit code: a night this short may not test everything.
     let night = |seed: &str| {
-        let arguments = ["nightly", "--out", "out", "--for", "1s", "--no-fuzz", "--seed", seed];
-        let output = place.highwater(&arguments).output().unwrap();
+        let output =
+            place.complete_nightly("out", seed, &["--no-fuzz"]).code(0).get_output().clone();
         let markdown = String::from_utf8(output.stdout).unwrap();
         assert!(markdown.contains("of such sequences violate an invariant (95 %"), "{markdown}");
         let result = place.result();
@@ -144,8 +172,7 @@ fn clean_nights_of_the_same_program_add_up_beside_the_corpora() {
 fn violations_are_shrunk_and_saved_once() {
     let place = Place::new();
     place
-        .nightly(&["--variant", "published", "--no-fuzz"])
-        .assert()
+        .complete_nightly("out", "1", &["--variant", "published", "--no-fuzz"])
         .code(1)
         .stdout(contains("# Highwater nightly: violated").and(contains("| fuzz | left out |")));
     let result = place.result();
@@ -288,21 +315,14 @@ fn bad_input_is_refused_before_anything_runs() {
 }
 
 #[test]
-fn shards_do_different_sequences_and_are_put_together() {
+fn shards_search_disjoint_sequences_and_merge() {
     let place = Place::new();
     for shard in ["1/2", "2/2"] {
         let out = format!("out-{}", &shard[..1]);
-        let arguments = ["nightly", "--out", &out, "--for", "300ms", "--seed", "5", "--no-fuzz"];
-        place
-            .highwater(&arguments)
-            .args(["--variant", "published", "--shard", shard])
-            .assert()
-            .code(1);
+        let arguments = ["--no-fuzz", "--variant", "published", "--shard", shard];
+        place.complete_nightly(&out, "5", &arguments).code(1);
     }
-    let result = |shard: u32| -> NightlyResult {
-        let file = place.path(&format!("out-{shard}/summary.json"));
-        serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap()
-    };
+    let result = |shard: u32| place.result_in(&format!("out-{shard}"));
     let found = |finding: &highwater::report::NightlyFinding| {
         finding.scenario.as_ref().unwrap()["found"]["sequence"].as_u64()
     };
@@ -338,7 +358,7 @@ fn shards_do_different_sequences_and_are_put_together() {
 #[test]
 fn missing_shards_and_corpora_are_not_clean() {
     let place = Place::new();
-    place.nightly(&["--no-fuzz", "--shard", "2/4"]).assert().code(0);
+    place.complete_nightly("out", "1", &["--no-fuzz", "--shard", "2/4"]).code(0);
     place.highwater(&["report", "nightly", "out/summary.json"]).assert().code(3).stdout(
         contains("# Highwater nightly: incomplete")
             .and(contains("| shard 1/4 | **NOT RUN** | its summary is missing |")),
@@ -369,13 +389,13 @@ fn findings_of_earlier_nights_are_not_repeated() {
     place.script("cargo", NOTHING_FOUND);
     std::fs::create_dir_all(place.path("out/artifacts/isr_ops")).unwrap();
     std::fs::write(place.path("out/artifacts/isr_ops/crash-old"), violating()).unwrap();
-    place.nightly(&[]).assert().code(0).stdout(contains("No findings."));
+    place.complete_nightly("out", "1", &[]).code(0).stdout(contains("No findings."));
 }
 
 #[test]
 fn each_new_signature_opens_one_issue() {
     let place = Place::new();
-    place.nightly(&["--variant", "published", "--no-fuzz"]).assert().code(1);
+    place.complete_nightly("out", "1", &["--variant", "published", "--no-fuzz"]).code(1);
     let signatures: Vec<_> =
         place.result().findings.into_iter().map(|finding| finding.signature).collect();
     // Keeps the titles of its issues in a file, and their texts in others.

@@ -1,6 +1,6 @@
 //! Scenario files are read as people and programs save them: plain or packed, marked or not, from a file or a pipe.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use predicates::prelude::*;
 use predicates::str::{contains, starts_with};
 use std::path::Path;
@@ -26,7 +26,7 @@ fn wrappings() -> [Vec<u8>; 4] {
 }
 
 #[test]
-fn replay_shows_the_same_run_in_every_wrapping() {
+fn replay_reads_every_encoding_of_a_scenario() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("saved");
     for bytes in wrappings() {

@@ -1,6 +1,6 @@
 //! `ui` as seen by a browser, by another program of this machine, and by a foreign page.
 
-use crate::command::{LIMIT, command, until};
+use crate::support::command::{LIMIT, command, until};
 use assert_cmd::cargo::cargo_bin;
 use predicates::str::contains;
 use serde_json::{Value, json};
@@ -115,7 +115,7 @@ fn only_requests_with_the_key_are_answered() {
 }
 
 #[test]
-fn a_question_that_is_none_is_answered_in_words() {
+fn a_malformed_request_gets_an_error_message() {
     let server = Server::start(&[]);
     for (question, words) in [
         (json!({}), "scenario"),

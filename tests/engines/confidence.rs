@@ -1,6 +1,6 @@
 //! The statistical value of a clean search.
 
-use crate::command::{command, highwater};
+use crate::support::command::{command, highwater};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde_json::Value;
@@ -19,7 +19,7 @@ fn search(folder: &Path, arguments: &[&str]) -> Value {
 }
 
 #[test]
-fn a_clean_search_says_what_it_is_worth() {
+fn a_clean_search_reports_its_confidence() {
     let clean = highwater(&CLEAN, 0);
     clean.stdout(
         contains("\nfewer than 0.10 % of such sequences violate an invariant (95 % confidence)\n")
@@ -38,7 +38,7 @@ fn a_clean_search_says_what_it_is_worth() {
 }
 
 #[test]
-fn the_estimate_is_the_same_on_any_number_of_threads_and_for_parts_merged() {
+fn estimates_do_not_depend_on_threads_or_shards() {
     let folder = tempfile::tempdir().unwrap();
     let whole = search(folder.path(), &["--threads", "1"]);
     assert_eq!(whole, search(folder.path(), &["--threads", "3"]));
@@ -73,7 +73,7 @@ fn the_estimate_is_the_same_on_any_number_of_threads_and_for_parts_merged() {
 }
 
 #[test]
-fn a_search_goes_on_until_so_much_was_seen() {
+fn a_search_runs_until_the_requested_coverage() {
     let folder = tempfile::tempdir().unwrap();
     let until = |covered: &str, arguments: &[&str]| {
         let mut search = command();
@@ -99,7 +99,7 @@ fn a_search_goes_on_until_so_much_was_seen() {
 }
 
 #[test]
-fn anyone_can_compare_the_estimates_with_what_is_true() {
+fn calibration_compares_estimates_with_a_long_search() {
     let calibrate =
         ["search", "--model", "kip:async-isr", "--calibrate", "40", "--sequences", "50"];
     highwater(&calibrate, 0).stdout(contains("\nkip:async-isr  ").and(contains("NOT").not()));

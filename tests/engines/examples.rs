@@ -1,8 +1,8 @@
 //! The examples have as many states as TLC finds for their published specifications, on any number of threads and after
 //! an interruption. They find their known violations.
 
-use crate::command::limited;
-use crate::example;
+use crate::support::command::limited;
+use crate::support::example;
 use serde_json::Value;
 
 fn run(name: &str, arguments: &str) -> (Value, i32) {

@@ -156,7 +156,7 @@ fn blocking_writes_reach_no_additional_states() {
 }
 
 #[test]
-fn the_second_phase_of_every_state_is_looked_at() {
+fn the_recovery_phase_is_checked_from_every_state() {
     let bounds = "write=1,controller_elect=1,crash_losing=1,restart,tick";
     let model = small(HARDENED);
     let clean = explore(&Exploration { second_phase: true, ..exploration(&model, bounds) });
@@ -313,7 +313,7 @@ fn fingerprints_of_any_length_visit_the_same_states() {
 }
 
 #[test]
-fn a_budget_that_is_reached_is_no_verdict() {
+fn an_exhausted_budget_is_inconclusive() {
     let model = small(HARDENED);
     let whole = exploration(&model, "submit=1,write=1,controller_elect=1,crash_losing=1,tick");
     let limited = |limits| {
@@ -328,7 +328,7 @@ fn a_budget_that_is_reached_is_no_verdict() {
 }
 
 #[test]
-fn states_that_differ_in_a_catch_up_under_way_are_not_merged() {
+fn states_with_different_catch_ups_are_not_merged() {
     let model = small(HARDENED.without(Guard::RetryCatchUp));
     let model = model.with(Settings { nodes: 2, min_insync_replicas: 1, ..model.settings });
     let [a, b] = [0, 1].map(NodeId::new);

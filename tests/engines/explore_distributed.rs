@@ -1,8 +1,8 @@
 //! Explorations by several workers have the same results as a single one, byte for byte, on one machine and on many,
 //! and after any of them is killed.
 
-use crate::command::until;
-use crate::printed::{all_protocols, printed, said};
+use crate::support::command::until;
+use crate::support::explore_output::{all_protocols, printed, said};
 use assert_cmd::cargo::cargo_bin;
 use serde_json::Value;
 use std::collections::BTreeMap;

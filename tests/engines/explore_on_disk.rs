@@ -1,8 +1,9 @@
 //! Explorations whose visited states do not fit into memory have the same results as others, and can be resumed after
 //! any interruption.
 
-use crate::command::limited;
-use crate::printed::{self, printed};
+use crate::support::command::limited;
+use crate::support::explore_output::{self, printed};
+use crate::support::files::copy_of;
 use assert_cmd::cargo::cargo_bin;
 use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits};
 use highwater::isr::{IsrModel, Offers, Rules, Settings, Variant};
@@ -16,8 +17,6 @@ use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
-use tempfile::TempDir;
 
 /// The result of an exploration without its memory use.
 fn said<M: Checked>(explored: &Explored<M>) -> String {
@@ -117,14 +116,14 @@ fn no_more_memory_is_used_than_is_allowed() {
 #[test]
 fn a_tenth_of_the_memory_gives_the_same_output() {
     let mut written = 0;
-    for (program, arguments) in printed::all_protocols() {
+    for (program, arguments) in explore_output::all_protocols() {
         let (mut whole, files) = printed(&program, arguments);
         let tenth = whole["bytes"].as_u64().unwrap() / 10;
         let folder = tempfile::tempdir().unwrap();
         let on_disk = format!("{arguments} --memory {tenth} --disk {}", folder.path().display());
         let (part, files_of_part) = printed(&program, &on_disk);
-        for room in ["bytes", "bytes_on_disk"] {
-            whole[room] = part[room].clone();
+        for field in ["bytes", "bytes_on_disk"] {
+            whole[field] = part[field].clone();
         }
         assert_eq!(part, whole, "{arguments}");
         assert_eq!(files_of_part, files, "{arguments}");
@@ -132,14 +131,6 @@ fn a_tenth_of_the_memory_gives_the_same_output() {
         written += files.len();
     }
     assert!(written > 5, "{written}");
-}
-
-pub fn copy_of(folder: &Path) -> TempDir {
-    let copy = tempfile::tempdir().unwrap();
-    for file in std::fs::read_dir(folder).unwrap().map(|file| file.unwrap()) {
-        std::fs::copy(file.path(), copy.path().join(file.file_name())).unwrap();
-    }
-    copy
 }
 
 /// Copies the folder after each chunk of states, as a kill would leave it, and resumes every copy.
@@ -178,40 +169,28 @@ fn a_kill_at_any_moment_does_not_change_the_result() {
     kill_anywhere(&Exploration::of(&of_kafka(Preset::TruncateToHw)));
 }
 
-/// Kills the process again and again, a little later each time.
+/// A limit on the size of files kills the process in the middle of a write, later each time.
+#[cfg(unix)]
 #[test]
 fn repeated_kills_do_not_prevent_the_end() {
     let arguments = "--model kip:320 --log-size 2 --max-records 2 --max-leader-epoch 1";
     let highwater = cargo_bin("highwater");
     let (mut whole, _) = printed(&highwater, arguments);
     let folder = tempfile::tempdir().unwrap();
-    let states = folder.path().join("states");
-    let (mut killed, mut delay) = (0, Duration::from_millis(20));
-    let mut ended = loop {
-        let is_begun = states.join("exploration.json").exists();
+    let mut runs = (2..20).map(|power| {
+        let is_begun = folder.path().join("states/exploration.json").exists();
         let option = if is_begun { "--resume" } else { "--disk" };
-        let (output, written) = (folder.path().join("output"), folder.path().join("said"));
-        let mut child = std::process::Command::new(&highwater)
-            .current_dir(folder.path())
-            .args(["explore", "--json", "--memory", "50000", option])
-            .arg(&states)
-            .args(arguments.split(' '))
-            .stdout(std::fs::File::create(&output).unwrap())
-            .stderr(std::fs::File::create(&written).unwrap())
-            .spawn()
-            .unwrap();
-        std::thread::sleep(delay);
-        delay = delay * 4 / 3;
-        if let Some(status) = child.try_wait().unwrap() {
-            let said = std::fs::read_to_string(written).unwrap();
-            assert_eq!(status.code(), Some(0), "killed {killed} times: {said}");
-            break serde_json::from_slice::<Value>(&std::fs::read(output).unwrap()).unwrap();
-        }
-        child.kill().unwrap();
-        child.wait().unwrap();
-        killed += 1;
-    };
-    assert!(killed > 1, "{killed}");
+        let script = format!(
+            "ulimit -c 0; ulimit -f {}; exec \"$0\" explore {arguments} --json --memory 50000 {option} states",
+            1 << power
+        );
+        limited("sh").args(["-c", &script]).arg(&highwater).current_dir(&folder).output().unwrap()
+    }).enumerate();
+    // If the test inherits an ignored SIGXFSZ, the write fails instead, with exit code 3.
+    let (killed, output) =
+        runs.find(|(_, run)| !matches!(run.status.code(), None | Some(3))).unwrap();
+    assert!(killed > 1 && output.status.success(), "killed {killed} times: {output:?}");
+    let mut ended: Value = serde_json::from_slice(&output.stdout).unwrap();
     for field in ["timing", "bytes", "bytes_on_disk"] {
         ended[field].take();
         whole[field].take();
@@ -280,7 +259,7 @@ fn nondeterminism_is_found_with_states_on_disk() {
 }
 
 #[test]
-fn a_run_that_is_damaged_is_named_whenever_that_happens() {
+fn a_damaged_run_file_is_always_reported() {
     let model = small(Variant::Hardened);
     let whole = of_isr(&model, "submit=1,controller_elect=1,crash_losing=1,restart,tick");
     let small = within(&whole, whole.run(|| true, |_| ()).bytes / 10);

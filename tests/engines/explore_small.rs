@@ -171,7 +171,7 @@ fn the_collision_probability_is_tlcs() {
 
 /// The smallest table has 16 segments of 64 homes.
 #[test]
-fn the_load_is_the_share_of_homes_that_are_taken() {
+fn the_load_factor_is_the_share_of_occupied_slots() {
     let explored = exploration(&HARDENED, "submit=1,tick=2").run(|| true, |_| ());
     assert!(explored.distinct() > 10);
     assert_eq!(explored.load.to_bits(), (explored.distinct() as f64 / 1024.0).to_bits());

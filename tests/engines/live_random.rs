@@ -1,8 +1,8 @@
 //! Random search for lassos: each must be valid, and some must be found where there are many.
 
-use crate::command::{command, limited};
-use crate::example;
-use crate::live::Random;
+use crate::support::command::{command, limited};
+use crate::support::example;
+use crate::support::random_graph::Random;
 use highwater::live::{Hunt, Lasso, hunt};
 use highwater::prelude::*;
 use highwater::scenario::ScenarioFile;
@@ -52,7 +52,7 @@ fn run(name: &str, arguments: &[&str], code: i32) -> assert_cmd::assert::Assert 
 }
 
 #[test]
-fn random_sequences_find_the_same_broken_promises() {
+fn random_sequences_find_the_same_liveness_violations() {
     run("dining_philosophers", &["live", "--sequences", "50"], 0)
         .stdout(contains("not broken: ").and(contains("50 sequences")));
     run("dining_philosophers", &["live", "--sequences", "50", "--fair", "none"], 1);

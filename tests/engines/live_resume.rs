@@ -1,7 +1,7 @@
 //! A liveness check that is interrupted and resumed has the same report as one that is not.
 
-use crate::command::{LIMIT, until};
-use crate::explore_on_disk::copy_of;
+use crate::support::command::{LIMIT, until};
+use crate::support::files::copy_of;
 use assert_cmd::Command;
 use assert_cmd::cargo::cargo_bin;
 use highwater::explore::{Bounds, Checkpoint};

@@ -1,7 +1,7 @@
 //! `--resume` continues folders of other builds, with their original options.
 
-use crate::command::limited;
-use crate::explore_on_disk::copy_of;
+use crate::support::command::limited;
+use crate::support::files::copy_of;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use assert_cmd::cargo::cargo_bin;

@@ -1,6 +1,6 @@
 //! Merged shards have the same result as one search, on any number of threads.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use predicates::str::contains;
 use serde_json::Value;
 use std::path::Path;

@@ -122,7 +122,7 @@ fn an_invalid_goal_is_refused_with_a_reason() {
 /// `docs/explorer.md` is correct.
 #[test]
 fn the_tour_of_the_explorer_is_correct() {
-    const TOUR: &str = include_str!("../docs/explorer.md");
+    const TOUR: &str = include_str!("../../docs/explorer.md");
     let file =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions/kip-101-strong-isr.json");
     let file = ScenarioFile::read(&KipModel::of(Preset::Kip101), &file).unwrap();
@@ -175,7 +175,7 @@ fn violations_after_quiescence_are_shown_ahead() {
 }
 
 #[test]
-fn a_goal_in_unknown_words_is_no_proof() {
+fn a_goal_with_unknown_names_is_no_proof() {
     let scenario = Scenario::new(IsrModel::default(), Vec::new());
     let ahead = |goal| {
         let goal = Goal::parse(goal).unwrap();

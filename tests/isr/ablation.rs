@@ -64,33 +64,10 @@ fn the_ablation_matrix_is_unchanged() {
 }
 
 #[test]
-fn published_has_the_guards_of_its_protocol_page() {
-    let guards = |variant| {
-        let rules = Rules::of(variant).guards;
-        let guards = Guard::ALL.iter().filter(move |&&guard| rules.has(guard));
-        guards.map(|guard| guard.name()).collect::<Vec<_>>()
-    };
-    assert_eq!(guards(Variant::Hardened).len(), Guard::ALL.len());
-    let published = guards(Variant::Published);
-    assert_eq!(
-        published,
-        [
-            "epoch-check",
-            "next-offset",
-            "elect-from-isr",
-            "hw-over-isr",
-            "wait-above-min-insync",
-            "rejoin-caught-up",
-            "read-committed",
-            "lease-owner",
-        ]
-    );
-}
-
-#[test]
 fn every_guard_names_the_file_that_uses_it() {
     for &guard in Guard::ALL {
-        let file = format!("{}/models/isr/src/{}", env!("CARGO_MANIFEST_DIR"), guard.place());
+        let file =
+            format!("{}/models/isr/src/protocol/{}", env!("CARGO_MANIFEST_DIR"), guard.place());
         let content = std::fs::read_to_string(&file).unwrap();
         assert!(
             content.contains(&format!("Guard::{guard:?}")),

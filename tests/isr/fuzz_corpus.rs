@@ -155,7 +155,7 @@ fn the_seeds_cover_everything_in_hardened() {
     assert_eq!(missed, CANNOT_BE_REACHED);
 }
 
-/// An epoch has only one leader, and nobody else sends packets in it: see `tests/reach.rs`.
+/// An epoch has only one leader, and nobody else sends packets in it: see `tests/isr/generator_coverage.rs`.
 const CANNOT_BE_REACHED: &[&str] = &["packet rejected: not from the current leader"];
 
 #[test]
@@ -308,7 +308,7 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_agree_with_themselves(mut bytes in prop::collection::vec(any::<u8>(), 13..200)) {
+    fn any_bytes_pass_the_differential_target(mut bytes in prop::collection::vec(any::<u8>(), 13..200)) {
         bytes[0] = FUZZ_INPUT_VERSION;
         prop_assert_eq!(differential(&bytes), Ok(Fuzzed::Ran));
         let input = decode(&bytes).unwrap();

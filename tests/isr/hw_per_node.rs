@@ -1,7 +1,7 @@
 //! A partition in which nodes learn the high watermark from packets (`--hw known-per-node`): may a new leader answer a
 //! linearizable read before an entry of its own epoch is committed?
 
-use crate::command::highwater;
+use crate::support::command::highwater;
 use highwater::explore::{Bounds, Exploration, Extent};
 use highwater::isr::{Guard, Hw, IsrModel, Reads, Rules, Settings, Variant};
 use highwater::model::{Model, Rule, rules_on};

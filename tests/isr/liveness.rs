@@ -1,6 +1,6 @@
 //! Liveness of a partition: without a rule that only provides progress, there is a lasso.
 
-use crate::live::draws;
+use crate::support::random_graph::draws;
 use highwater::explore::Bounds;
 use highwater::isr::{IsrModel, Operation, Rules, Settings, Variant};
 use highwater::live::{future, report, what_differs};
@@ -22,7 +22,7 @@ fn with(mut model: IsrModel, parameters: &[(&str, i64)]) -> IsrModel {
 /// Five rules of the partition only guarantee progress. Without one of them, a lasso never makes progress; with all of
 /// them, none exists.
 #[test]
-fn without_a_rule_of_progress_the_partition_waits_for_ever() {
+fn disabling_a_progress_rule_violates_liveness() {
     // Parameters for the last two cases, in which the number of writes is unlimited.
     let duplicates = [("values", 1), ("max_backlog", 2), ("log_retention", 1)];
     let slow_network =

@@ -1,6 +1,6 @@
 //! Acknowledged writes that no replica has any more are reported and counted, but are no violation.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use highwater::invariants::ledger::Promises;
 use highwater::invariants::{
     AckLevel, Entry, Event, GENERAL, InvariantId, Ledger, NodeId, Observer, Offset, Selection, View,

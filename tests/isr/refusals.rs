@@ -1,6 +1,6 @@
 //! An operation counts either as refused or as applied. The model's answer decides.
 
-use crate::command::command;
+use crate::support::command::command;
 use highwater::isr::{Generator, IsrError, Outcome};
 use highwater::model::{self, Model};
 use highwater::run::Scenario;

@@ -176,7 +176,7 @@ fn visible(state: &Partition, checker: &Checker) -> String {
 
 /// Compares the visible parts of states with their fingerprints.
 #[test]
-fn states_that_look_different_have_different_fingerprints() {
+fn distinguishable_states_have_different_fingerprints() {
     let (mut looks, mut fingerprints) = (BTreeSet::new(), BTreeSet::new());
     let states = states(Variant::Published);
     for state in &states {

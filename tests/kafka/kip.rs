@@ -1,7 +1,7 @@
 //! The models of Kafka's history have the same numbers of states as TLC finds for their specifications, in every row of
 //! `corpus/reference/tlc-counts.json`.
 
-use crate::explored;
+use crate::support;
 use highwater::explore::{Checkpoint, Exploration, Explored, Extent, Limits};
 use highwater::invariants::{InvariantId, Selection, View};
 use highwater::kip::{
@@ -30,7 +30,7 @@ fn explore<M: Checked>(exploration: &Exploration<'_, M>) -> Explored<M> {
 }
 
 fn rows() -> Vec<Value> {
-    let counts = include_str!("../corpus/reference/tlc-counts.json");
+    let counts = include_str!("../../corpus/reference/tlc-counts.json");
     let counts: Value = serde_json::from_str(counts).unwrap();
     counts["rows"].as_array().unwrap().clone()
 }
@@ -183,7 +183,7 @@ fn shortest(explored: &Explored<KipModel>) -> Option<usize> {
 }
 
 #[test]
-fn replicas_are_alike() {
+fn replicas_are_symmetric() {
     let mut quotients = Vec::new();
     for (preset, replicas, epochs, invariant) in [
         (Preset::TruncateToHw, 2, 1, InvariantId::StrongIsr),
@@ -247,7 +247,7 @@ fn only_kip_320_protects_consumers() {
         ("repeatable-reads", larger, [Some(14), Some(17), Some(17), None, None]),
     ] {
         let steps = |(preset, (replicas, records))| {
-            explored::shortest(&model(preset, replicas, [records, records, 2]), invariant)
+            support::shortest::shortest(&model(preset, replicas, [records, records, 2]), invariant)
         };
         let steps: Vec<_> = Preset::ALL.into_iter().zip(sizes).map(steps).collect();
         assert_eq!(steps, expected, "{invariant}");

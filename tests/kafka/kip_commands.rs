@@ -1,6 +1,6 @@
 //! The commands with the models of Kafka's history: lists, refusals and messages.
 
-use crate::command::highwater;
+use crate::support::command::highwater;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde_json::Value;
@@ -96,7 +96,7 @@ fn unknown_rules_cannot_be_disabled() {
     }
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("scenario.json");
-    let scenario = include_str!("../corpus/regressions/kip-101-weak-isr.json");
+    let scenario = include_str!("../../corpus/regressions/kip-101-weak-isr.json");
     let without = "\"without\": [\"fence-isr\"], \"parameters\"";
     let scenario = scenario.replace("\"parameters\"", without);
     std::fs::write(&file, scenario).unwrap();

@@ -1,6 +1,6 @@
 //! The models of Kafka's history under every engine but exploration, which has tests of its own.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use highwater::fuzz::{Choices, Codec, fuzz};
 use highwater::kip::{AsyncIsrModel, AsyncIsrSettings, HwOver, KipModel, KipSettings, Preset};
 use highwater::model::{Checked, Model, Outcome, without};
@@ -186,7 +186,7 @@ pub fn shrinks<M: Checked>(model: &M) {
 }
 
 #[test]
-fn shrinking_leaves_nothing_that_can_go() {
+fn shrunk_scenarios_are_minimal() {
     let settings = KipSettings { replicas: 4, ..model(Preset::TruncateToHw).settings };
     shrinks(&KipModel { settings });
     shrinks(&model(Preset::Kip101));
@@ -214,7 +214,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn walks_are_taken_and_survive_their_files(
+    fn random_walks_round_trip_through_files(
         preset in prop::sample::select(Preset::ALL.to_vec()),
         off in prop::sample::subsequence(highwater::kip::Rules::NAMES.to_vec(), 0..=2),
         walk in strategy::scenarios(model(Preset::Kip101), 0..=40),
@@ -226,7 +226,7 @@ proptest! {
     }
 
     #[test]
-    fn walks_of_async_isr_survive_their_files(
+    fn async_isr_walks_round_trip_through_files(
         hw_over in prop::sample::select(HwOver::ALL.to_vec()),
         walk in strategy::scenarios(AsyncIsrModel::default(), 0..=40),
     ) {

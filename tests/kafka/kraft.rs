@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 fn rows() -> Vec<Value> {
-    let counts = include_str!("../corpus/reference/kraft-counts.json");
+    let counts = include_str!("../../corpus/reference/kraft-counts.json");
     let counts: Value = serde_json::from_str(counts).unwrap();
     counts["rows"].as_array().unwrap().clone()
 }

@@ -1,7 +1,7 @@
 //! Consumers and producers in `KRaft` (`--clients on`): their guarantees hold, and fail without each rule that protects
 //! them.
 
-use crate::command::highwater;
+use crate::support::command::highwater;
 use highwater::explore::{Bounds, Exploration, Explored, Extent};
 use highwater::invariants::Selection;
 use highwater::kraft::{KraftModel, KraftSettings, Preset};

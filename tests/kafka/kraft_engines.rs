@@ -1,7 +1,7 @@
 //! The models of `KRaft` under every engine except exploration, and refused options.
 
-use crate::command::{command, highwater};
-use crate::kip_engines::{shrinks, survives_its_file};
+use super::kip_engines::{shrinks, survives_its_file};
+use crate::support::command::{command, highwater};
 use highwater::kip::AsyncIsrModel;
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Outcome, without};
@@ -43,7 +43,7 @@ fn every_rule_is_needed() {
 }
 
 #[test]
-fn shrinking_leaves_nothing_that_can_go() {
+fn shrunk_scenarios_are_minimal() {
     for rule in ["min-isr-for-hw", "diverging-fetch", "unclean-registration"] {
         shrinks(&without(&KraftModel::of(Preset::Kip966), rule).unwrap());
     }
@@ -53,7 +53,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn walks_are_taken_and_survive_their_files(
+    fn random_walks_round_trip_through_files(
         preset in prop::sample::select(Preset::ALL.to_vec()),
         walk in strategy::scenarios(KraftModel::of(Preset::Kip966), 0..=60),
     ) {

@@ -1,7 +1,7 @@
 //! Lagging followers leave the ISR (`--lags`), and new members do not leave at once.
 
-use crate::command::highwater;
-use crate::explored::shortest;
+use crate::support::command::highwater;
+use crate::support::shortest::shortest;
 use highwater::explore::{Exploration, Extent};
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, without};

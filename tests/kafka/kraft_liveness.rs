@@ -1,7 +1,7 @@
 //! Liveness of the models of `KRaft`, compared with TLC: the numbers of states are the same, and TLC confirms the five
 //! properties of `LivenessSpec` that apply here (all but the one about reassignments).
 
-use crate::command::command;
+use crate::support::command::command;
 use predicates::str::contains;
 
 fn live(model: &str, options: &[&str], code: i32) -> assert_cmd::assert::Assert {
@@ -29,7 +29,7 @@ fn liveness_agrees_with_tlc() {
 }
 
 #[test]
-fn writes_with_acks_0_break_no_promise() {
+fn writes_with_acks_0_violate_no_liveness_property() {
     // With acks=0, and with acks=1, which the leader answers alone.
     let options =
         "--clients on --brokers 2 --replication-factor 2 --init-isr-size 2 --min-isr 2 --values 1";

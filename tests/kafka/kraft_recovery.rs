@@ -1,7 +1,7 @@
 //! Losses under each strategy for electing a leader when none can lead without data loss (`--recovery`).
 
-use crate::command::highwater;
-use crate::explored::shortest;
+use crate::support::command::highwater;
+use crate::support::shortest::shortest;
 use highwater::explore::{Exploration, Extent};
 use highwater::kraft::{KraftModel, Preset, Recovery};
 use highwater::model::{Model, without};
@@ -45,7 +45,7 @@ fn eligible_replicas_are_kept_after_a_recovery() {
 }
 
 #[test]
-fn a_strategy_that_a_kafka_does_not_have_is_refused() {
+fn an_unsupported_recovery_strategy_is_refused() {
     let explore = |model, strategy| ["explore", "--model", model, "--recovery", strategy];
     for strategy in ["balanced", "last-leader"] {
         highwater(&explore("kraft:3.5", strategy), 2)

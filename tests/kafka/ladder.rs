@@ -1,6 +1,6 @@
 //! `highwater ladder`, and the models of Kafka's history on the command line.
 
-use crate::command::command;
+use crate::support::command::command;
 use assert_cmd::Command;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;

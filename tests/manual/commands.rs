@@ -2,9 +2,9 @@
 //!
 //! Each page has a table of all its commands, in order. A new command needs a new line here.
 
-use crate::command::{command, limited};
-use crate::page::Ends::{self, AsShown, Elsewhere, Excerpt, With};
-use crate::{example, page};
+use crate::support::command::{BUDGETS, command, limited};
+use crate::support::page::Ends::{self, AsShown, Elsewhere, Excerpt, With};
+use crate::support::{example, page};
 use assert_cmd::cargo::cargo_bin;
 use highwater::isr::IsrModel;
 use highwater::isr::fuzz_input::encode;
@@ -14,7 +14,7 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
-const SCENARIO_FILES: &str = include_str!("../docs/scenario-files.md");
+const SCENARIO_FILES: &str = include_str!("../../docs/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
     (With(1), "cargo run --release -- search"),
@@ -46,7 +46,7 @@ const COMMANDS: &[(Ends, &str)] = &[
         "highwater replay corpus/regressions/published-committed-prefix-agreement-isr-members-disagree.json --html page.html",
     ),
     (With(0), "highwater report corpus/regressions/*.json --out report"),
-    // It runs until Ctrl-C, so `tests/ui_command.rs` and `tests/browser/ui.mjs` test it.
+    // It runs until Ctrl-C, so `tests/commands/ui.rs` and `tests/browser/ui.mjs` test it.
     (Elsewhere, "highwater ui corpus/regressions/kip-101-strong-isr.json"),
     (With(0), "highwater shrink long.json --out findings"),
     (
@@ -77,7 +77,7 @@ const TESTING: &[(Ends, &str)] = &[
     (With(1), "highwater nightly --out out --for 10m --no-fuzz --variant published"),
     (With(0), "highwater search --variant hardened --for 10m --require-coverage"),
     (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
-    // It runs for minutes, so `tests/confidence.rs` tests a shorter one.
+    // It runs for minutes, so `tests/engines/confidence.rs` tests a shorter one.
     (Elsewhere, "highwater search --calibrate 1000"),
     (Elsewhere, ".ci/mutants invariants"),
     (Elsewhere, ".ci/mutants isr --shard 0/8 --sharding round-robin"),
@@ -86,7 +86,7 @@ const TESTING: &[(Ends, &str)] = &[
 const TRACES: &[(Ends, &str)] = &[
     (With(0), "highwater replay corpus/regressions/kip-279-strong-isr.json --trace-out run.jsonl"),
     (Excerpt(1), "highwater validate trace run.jsonl --against kip:320"),
-    // `tests/trace.rs` tests files of several nodes.
+    // `tests/black_box/trace_recording.rs` tests files of several nodes.
     (Elsewhere, "highwater validate trace node-1.jsonl node-2.jsonl node-3.jsonl --html page.html"),
 ];
 
@@ -101,7 +101,7 @@ const HISTORIES: &[(Ends, &str)] = &[
 
 const SEVERAL_MACHINES: &[(Ends, &str)] = &[
     (With(0), r"printf '127.0.0.1:2101\n127.0.0.1:2102\n' > hosts"),
-    // These processes wait for each other, so `tests/explore_together.rs` tests them.
+    // These processes wait for each other, so `tests/engines/explore_distributed.rs` tests them.
     (Elsewhere, "highwater explore --model kip:320 --hosts hosts --process 0"),
     (Elsewhere, "highwater explore --model kip:320 --hosts hosts --process 1"),
     (Elsewhere, "for i in $(seq 0 9); do ssh root@node-$i systemctl start highwater@$i; done"),
@@ -139,8 +139,17 @@ fn run(command: &str, folder: &Path) -> (String, i32) {
         Some((name, arguments)) => format!("{} {arguments}", example::program(name).display()),
         None => command.replace("cargo run --release -- ", "highwater "),
     };
-    let command = command.replace("--for 10m", "--for 1s");
-    let command = command.replace("--for 40m", "--for 1s --no-fuzz");
+    if !command.starts_with("highwater nightly ") {
+        return run_in_shell(&command.replace("--for 10m", "--sequences 20000"), folder);
+    }
+    let mut runs = BUDGETS.iter().map(|budget| {
+        let command = command.replace("--for 10m", &format!("--for {budget}"));
+        run_in_shell(&command.replace("--for 40m", &format!("--for {budget} --no-fuzz")), folder)
+    });
+    runs.find(|&(_, code)| code != 3).unwrap_or_else(|| panic!("{command}: always incomplete"))
+}
+
+fn run_in_shell(command: &str, folder: &Path) -> (String, i32) {
     // A shell, because commands have wildcards and write files.
     let mut shell = limited("sh");
     let programs = cargo_bin("highwater").parent().unwrap().display().to_string();

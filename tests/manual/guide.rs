@@ -1,12 +1,12 @@
 //! The guide to models of one's own is correct: its program is an example, and its commands print what the page shows.
 
-use crate::command::limited;
-use crate::page::Ends::{self, Elsewhere, Excerpt, With};
-use crate::{example, page};
+use crate::support::command::limited;
+use crate::support::page::Ends::{self, Elsewhere, Excerpt, With};
+use crate::support::{example, page};
 use std::path::Path;
 
 const GUIDE: &str = "docs/your-own-model.md";
-const PROGRAM: &str = include_str!("../examples/primary_backup.rs");
+const PROGRAM: &str = include_str!("../../examples/primary_backup.rs");
 
 const COMMANDS: &[(Ends, &str)] = &[
     (Elsewhere, "cargo new primary-backup"),

@@ -1,8 +1,8 @@
 //! `docs/protocols.md` and `docs/kafka.md` are correct: their commands have the stated exit codes, and each rule
 //! prevents the described failure.
 
-use crate::page;
-use crate::page::Ends::{self, Elsewhere, With};
+use crate::support::page;
+use crate::support::page::Ends::{self, Elsewhere, With};
 use highwater::isr::Guard;
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Rule};
@@ -27,7 +27,7 @@ const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
         With(1),
         "highwater explore --variant hardened --hw known-per-node --reads below-hw --operations write=2,controller_elect=2,read,lease_read,tick",
     ),
-    // `tests/examples.rs` tests this command.
+    // `tests/engines/examples.rs` tests this command.
     (
         Elsewhere,
         "cargo run --release --example viewstamped_replication -- replay examples/viewstamped_replication.json",
@@ -76,7 +76,7 @@ fn check(page: &str, commands: &[(Ends, &str)]) {
     let folder = tempfile::tempdir().unwrap();
     page::check(page, commands, |command| {
         let arguments = command.strip_prefix("highwater ").unwrap().split(' ');
-        let mut highwater = crate::command::command();
+        let mut highwater = crate::support::command::command();
         let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus");
         let arguments = arguments.map(|one| match one.strip_prefix("corpus") {
             Some(rest) => format!("{}{rest}", corpus.display()),
@@ -136,7 +136,8 @@ fn each_correction_of_a_published_protocol_is_described() {
 fn optional_invariants_are_those_that_the_page_names() {
     let page = read(PROTOCOLS);
     for model in ["isr", "async", "wal", "raft"] {
-        let listed = crate::command::highwater(&["list", "invariants", "--model", model], 0);
+        let listed =
+            crate::support::command::highwater(&["list", "invariants", "--model", model], 0);
         let listed = String::from_utf8(listed.get_output().stdout.clone()).unwrap();
         let optional = listed.lines().filter(|line| line.contains("[optional: checked only"));
         let names = optional.map(|line| format!("`{}`", line.split(' ').next().unwrap()));

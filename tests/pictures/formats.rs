@@ -1,7 +1,7 @@
 //! Every counterexample has every form of picture, and hostile names do no harm.
 
-use crate::command::command as highwater;
-use crate::{itf, schema};
+use crate::support::command::command as highwater;
+use crate::support::{itf, schema};
 use highwater::async_primary::AsyncPrimaryModel;
 use highwater::isr::IsrModel;
 use highwater::kip::{AsyncIsrModel, KipModel, Preset};
@@ -98,7 +98,7 @@ fn data_of(page: &str) -> Value {
 }
 
 #[test]
-fn a_page_holds_the_whole_run_and_asks_for_nothing() {
+fn a_page_is_self_contained() {
     let scripts = picture(&regressions()[0]).html().matches("<script").count();
     for picture in all() {
         let page = picture.html();

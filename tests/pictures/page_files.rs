@@ -1,6 +1,6 @@
 //! A command writes all its pages or none, and overwrites only pages and empty files.
 
-use crate::command::command as highwater;
+use crate::support::command::command as highwater;
 use predicates::str::contains;
 use std::path::{Path, PathBuf};
 

@@ -1,6 +1,6 @@
 //! A primary that answers at once, and replicas that follow it.
 
-use crate::command::highwater;
+use crate::support::command::highwater;
 use highwater::async_primary::{
     AsyncPrimaryAnswer as Answer, AsyncPrimaryCluster, AsyncPrimaryConfiguration,
     AsyncPrimaryModel, AsyncPrimaryOperation, AsyncPrimarySettings, GoldenAsyncPrimary, Guard,

@@ -64,7 +64,7 @@ fn experiments_agree_with_the_reference() {
 
 /// Every protocol answers every question, also those that the reference does not ask of it.
 #[test]
-fn every_experiment_can_be_asked_of_every_protocol() {
+fn every_experiment_runs_on_every_protocol() {
     for protocol in &PROTOCOLS {
         for experiment in &EXPERIMENTS {
             for trial in (experiment.run)(protocol) {
@@ -83,7 +83,7 @@ fn all_protocols_agree_without_faults() {
 }
 
 #[test]
-fn a_protocol_that_takes_no_write_is_found_out() {
+fn a_protocol_that_refuses_all_writes_is_detected() {
     // The protocol does not have this acknowledgement level, so it refuses all writes.
     static MUTE: Protocol = Protocol { ack: AckLevel::Quorum, ..PROTOCOLS[2] };
     let contenders = Contender::all_of(&[&PROTOCOLS[2], &MUTE]);

@@ -1,6 +1,6 @@
 //! The Raft group under every engine: its five guarantees, a bug that breaks each of them, and the identity of states.
 
-use crate::command::highwater;
+use crate::support::command::highwater;
 use highwater::explore::{Bounds, Exploration, Extent};
 use highwater::invariants::{PropertyId, Selection};
 use highwater::model::{Checked, Identity, Model, Outcome, Words, without};
@@ -84,7 +84,7 @@ fn hardened_is_clean_in_every_state_within_bounds() {
 }
 
 #[test]
-fn search_finds_the_bug_behind_each_promise() {
+fn search_finds_a_violation_of_each_invariant() {
     let strict = ["--variant", "hardened", "--append-entries-max", "1"];
     for (promise, rule, ..) in &PLANTED[..5] {
         let search = ["search", "--model", "raft", "--without", rule, "--invariant", promise];

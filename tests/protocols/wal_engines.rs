@@ -1,6 +1,6 @@
 //! Log shipping under every engine: identity of states, clean explorations, and the purpose of each rule.
 
-use crate::command::highwater;
+use crate::support::command::highwater;
 use highwater::model::{Model, Outcome, Words};
 use highwater::wal::{Offers, WalGroup, WalModel, WalVariant};
 use predicates::prelude::PredicateBooleanExt;

@@ -1,6 +1,6 @@
 //! The programs of `examples/`.
 
-use crate::command::LIMIT;
+use crate::support::command::LIMIT;
 use assert_cmd::Command;
 use std::path::PathBuf;
 use std::sync::Once;

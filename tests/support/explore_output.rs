@@ -1,7 +1,7 @@
 //! The output and files of an exploration, for comparison with those of another.
 
-use crate::command::limited;
-use crate::example;
+use crate::support::command::limited;
+use crate::support::example;
 use assert_cmd::cargo::cargo_bin;
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -1,0 +1,11 @@
+//! Checks of real systems: `play` drives them, and `validate` reads their traces, histories and data folders.
+
+mod play_generated;
+mod play_lost_record;
+mod play_mocks;
+mod play_scenarios;
+mod trace_format;
+mod trace_recording;
+mod trace_refinement;
+mod validate_history;
+mod validate_kafka;

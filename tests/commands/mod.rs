@@ -1,0 +1,14 @@
+//! The command line: options, output, exit codes and bad input.
+
+mod ablate;
+mod bad_input;
+mod basics;
+mod corpus;
+mod exit_codes;
+mod explore;
+mod github_action;
+mod help;
+mod interrupt;
+mod nightly;
+mod scenario_input;
+mod ui;

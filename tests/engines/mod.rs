@@ -1,0 +1,18 @@
+//! Search, shrinking, exploration and liveness checking.
+
+mod bounds;
+mod certify;
+mod confidence;
+mod determinism;
+mod examples;
+mod explore;
+mod explore_distributed;
+mod explore_on_disk;
+mod explore_small;
+mod live;
+mod live_random;
+mod live_resume;
+mod resume;
+mod shards;
+mod shrinking;
+mod stepping;

@@ -1,0 +1,5 @@
+//! The commands of the README and the manual print what the pages show.
+
+mod commands;
+mod guide;
+mod protocol_pages;

@@ -1,0 +1,5 @@
+//! Pages, diagrams and other renderings of a run.
+
+mod formats;
+mod long_runs;
+mod page_files;

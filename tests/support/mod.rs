@@ -1,0 +1,12 @@
+//! Helpers and test models.
+
+pub mod command;
+pub mod example;
+pub mod explore_output;
+pub mod files;
+pub mod itf;
+pub mod page;
+pub mod play;
+pub mod random_graph;
+pub mod schema;
+pub mod shortest;
