@@ -1,4 +1,4 @@
-//! Drives a real cluster. `HIGHWATER_KAFKA` names the folder with Kafka's jars; without it, the tests are skipped.
+//! Drives a real cluster. `HIGHWATER_KAFKA` names the folder with Kafka's jars; `.ci/kafka` runs these tests.
 
 use highwater_validate::kafka::{Filter, Folder, Kind, validate};
 use serde_json::{Value, json};
@@ -141,15 +141,11 @@ fn with_first_copy_of(node: &str, copies: &Value) -> Vec<Folder> {
     others.chain([first]).map(|copy| Folder::read(copy).unwrap()).collect()
 }
 
-/// The folder with Kafka's jars, if there is one.
-fn kafka() -> Option<PathBuf> {
-    let kafka = std::env::var_os("HIGHWATER_KAFKA").map(PathBuf::from);
-    if kafka.is_none() {
-        // `eprintln!` would be captured, and invisible if the test passes.
-        let why = b"left out: HIGHWATER_KAFKA names no folder with the jars of Apache Kafka\n";
-        std::io::stderr().write_all(why).unwrap();
-    }
-    kafka
+/// The folder with Kafka's jars.
+fn kafka() -> PathBuf {
+    std::env::var_os("HIGHWATER_KAFKA")
+        .expect("HIGHWATER_KAFKA names the folder with Kafka's jars")
+        .into()
 }
 
 fn hello(folder: &Path) -> Value {
@@ -160,8 +156,9 @@ fn hello(folder: &Path) -> Value {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn settings_that_kafka_would_ignore_are_refused() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let answer = |setting| {
         let mut driver = Driver::start(&kafka, folder.path(), &[setting]);
@@ -191,8 +188,9 @@ fn settings_that_kafka_would_ignore_are_refused() {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn kafka_loses_a_record_that_two_brokers_acknowledged() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let mut driver = Driver::start(&kafka, folder.path(), &[]);
     driver.ask(&hello(folder.path()));
@@ -226,8 +224,9 @@ fn kafka_loses_a_record_that_two_brokers_acknowledged() {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn a_read_fails_unless_it_reaches_the_end() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let mut driver = Driver::start(&kafka, folder.path(), &[PATIENT]);
     // Broker 1 leads the logs 1 and 2, and broker 3 leads log 3.
@@ -277,8 +276,9 @@ fn a_read_fails_unless_it_reaches_the_end() {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn settings_of_the_user_replace_those_of_the_driver() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     // Kafka rejects each of the first two together with the driver's own values.
     let settings = [
@@ -300,8 +300,9 @@ fn settings_of_the_user_replace_those_of_the_driver() {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn a_power_loss_removes_only_unsynced_records() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let settings = ["log.flush.interval.messages=2", PATIENT];
     let mut driver = Driver::start(&kafka, folder.path(), &settings);
@@ -330,8 +331,9 @@ fn a_power_loss_removes_only_unsynced_records() {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn a_power_loss_keeps_records_that_a_timer_synced() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let settings = [
         "log.flush.interval.ms=100",
@@ -346,8 +348,9 @@ fn a_power_loss_keeps_records_that_a_timer_synced() {
 }
 
 #[test]
+#[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn records_of_every_codec_are_read_and_lose_power() {
-    let Some(kafka) = kafka() else { return };
+    let kafka = kafka();
     for (codec, number) in ["gzip", "snappy", "lz4", "zstd"].into_iter().zip(1..) {
         let folder = tempfile::tempdir().unwrap();
         let setting = format!("producer.compression.type={codec}");
