@@ -20,7 +20,9 @@ const STAND_INS = {
   cargo: `case "$*" in
     "run --release -- "*) shift 3; exec "$HIGHWATER" "$@";;
     "install cargo-fuzz --locked") ;;
-    "test --release --test own_models differential" | "test --release -p highwater-validate --test "*" never_clean") [ "\${HIGHWATER_CASES%..*}" -lt "\${HIGHWATER_CASES#*..}" ];;
+    "test --release --test own_models differential" | "test --release --test all play_mocks::a_harmed" | \\
+    "test --release -p highwater-validate --test "*" never_clean")
+      [ "\${HIGHWATER_CASES%..*}" -lt "\${HIGHWATER_CASES#*..}" ];;
     "pkgid --package highwater") echo 'path+file:///highwater#0.1.0';;
     "build --profile dist --locked --bin highwater --target "*)
       case "$8" in *-windows-*) exe=.exe;; *) exe=;; esac

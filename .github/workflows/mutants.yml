@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        room: [invariants, explore, search, scenario, model, isr]
+        part: [invariants, explore, search, scenario, model, isr]
         shard: [0, 1, 2, 3]
     steps:
       - uses: actions/checkout@v7
@@ -40,19 +40,19 @@ jobs:
 
       - name: Mutate, and ask the tests
         env:
-          ROOM: ${{ matrix.room }}
+          PART: ${{ matrix.part }}
           SHARD: ${{ matrix.shard }}/4
-        run: bash .ci/mutants "$ROOM" --shard "$SHARD" --sharding round-robin
+        run: bash .ci/mutants "$PART" --shard "$SHARD" --sharding round-robin
 
       - name: Show what no test noticed
         if: always()
         env:
-          ROOM: ${{ matrix.room }}
+          PART: ${{ matrix.part }}
         run: |
           for list in missed timeout; do
-            file=target/mutants/$ROOM/mutants.out/$list.txt
+            file=target/mutants/$PART/mutants.out/$list.txt
             if [ -s "$file" ]; then
-              printf '%s, %s:\n\n```text\n%s\n```\n' "$ROOM" "$list" "$(cat "$file")" >> "$GITHUB_STEP_SUMMARY"
+              printf '%s, %s:\n\n```text\n%s\n```\n' "$PART" "$list" "$(cat "$file")" >> "$GITHUB_STEP_SUMMARY"
             fi
           done
 
@@ -60,6 +60,6 @@ jobs:
         if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: mutants-${{ matrix.room }}-${{ matrix.shard }}
-          path: target/mutants/${{ matrix.room }}/mutants.out
+          name: mutants-${{ matrix.part }}-${{ matrix.shard }}
+          path: target/mutants/${{ matrix.part }}/mutants.out
           if-no-files-found: warn
