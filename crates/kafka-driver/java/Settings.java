@@ -92,7 +92,7 @@ final class Settings {
         }
         int number = Integer.parseInt(given);
         if (number != ofScenario.asInt(number)) {
-            throw Answer.error(MIN_ISR + "=" + given + " contradicts the scenario, which has " + ofScenario
+            throw Answer.refused(MIN_ISR + "=" + given + " contradicts the scenario, which has " + ofScenario
                     + "; set it with the model's --min-insync-replicas or --min-isr, or in the \"parameters\" of the "
                     + "scenario file");
         }
@@ -103,7 +103,7 @@ final class Settings {
     private void take(String name, String value) {
         FIXED.forEach((names, why) -> {
             if (List.of(names.split(" ")).contains(name)) {
-                throw Answer.error(name + " cannot be set: " + why);
+                throw Answer.refused(name + " cannot be set: " + why);
             }
         });
         if (name.equals(LOST_BATCHES)) {

@@ -162,7 +162,8 @@ fn settings_that_kafka_would_ignore_are_refused() {
     let folder = tempfile::tempdir().unwrap();
     let answer = |setting| {
         let mut driver = Driver::start(&kafka, folder.path(), &[setting]);
-        driver.hear(&hello(folder.path()))["error"].as_str().map(str::to_owned)
+        let answer = driver.hear(&hello(folder.path()));
+        answer["refused"].as_str().or(answer["error"].as_str()).map(str::to_owned)
     };
     for (setting, why) in [
         ("unclean.leader.elections=true", "brokers have no setting \"unclean.leader.elections\""),

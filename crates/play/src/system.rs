@@ -7,6 +7,7 @@ use crate::idle::IdleDetector;
 use crate::logs::Logs;
 use crate::roles::Roles;
 use highwater_registry::plan::{Action, ClusterView, Plan};
+use highwater_base::text::printable;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -99,6 +100,9 @@ impl<'r> System<'r> {
             "settings": plan.settings,
         });
         let mut hello = self.driver.ask(&hello, self.limit)?;
+        if let Some(why) = self.take::<String>(&mut hello, "hello", "refused")? {
+            return Err(Trouble::NotStarted(format!("the driver refuses to run: {}", printable(&why))));
+        }
         self.steps = self.take(&mut hello, "hello", "steps")?;
         self.logs_max = self.take(&mut hello, "hello", "logs")?.unwrap_or_default();
         Ok(self.take(&mut hello, "hello", "system")?.unwrap_or_default())

@@ -51,6 +51,8 @@ pub(super) struct Player<'p> {
     /// A system that is reused.
     kept: Option<Reused<'p>>,
     runs: u64,
+    /// The driver's name for the system.
+    system: String,
 }
 
 struct Reused<'p> {
@@ -71,7 +73,7 @@ impl Stage {
     pub(super) fn with<T>(&self, hunt: &Hunt<'_>, work: impl FnOnce(&mut Player<'_>) -> T) -> T {
         let tell = |words: &str| (hunt.tell)(&format!("{}{words}", self.what.borrow()));
         let (manner, what) = (&self.manner, &self.what);
-        work(&mut Player { hunt, manner, what, tell: &tell, can_keep: false, kept: None, runs: 0 })
+        work(&mut Player { hunt, manner, what, tell: &tell, can_keep: false, kept: None, runs: 0, system: String::new() })
     }
 }
 
@@ -84,6 +86,7 @@ impl<'p> Player<'p> {
         })?;
         let (name, run) = self.start(&plan)?;
         let steps = run.system.steps().cloned();
+        self.system.clone_from(&name);
         self.can_keep = run.system.logs_max > 0;
         if self.can_keep {
             let Plan { nodes, settings, .. } = plan;
@@ -169,7 +172,7 @@ impl<'p> Player<'p> {
         let logs = logs.map_err(|error| unwritable(&history, &error))?;
         (self.tell)("waiting for the system, with empty logs");
         run.system.start(plan, Some(logs))?;
-        let mut played = Played::default();
+        let mut played = Played { system: self.system.clone(), ..Played::default() };
         run.follow(plan, &mut played)?;
         (self.tell)("judging what clients were told");
         let (logs, told) = (&run.system.logs, std::mem::take(&mut run.told));

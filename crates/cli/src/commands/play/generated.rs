@@ -12,7 +12,7 @@ use highwater_base::text::{counted, printable};
 use highwater_dynamic::AnyModel;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioFile;
-use highwater_play::{Downtime, Found, Hunt, Hunted, Trouble};
+use highwater_play::{Downtime, Found, Hunt, Hunted, Played, Trouble};
 use highwater_registry::Guest;
 use serde_json::{Value, json};
 use std::fs;
@@ -238,6 +238,6 @@ fn found_text(found: &Found) -> String {
         counted(u64::from(repeated), "repetition"),
         counted(found.steps_before as u64, "step"),
         if found.may_get_shorter { " before --shrink-for ended it" } else { "" },
-        found.played.to_text(),
+        Played { system: String::new(), ..found.played.clone() }.to_text(),
     )
 }
