@@ -20,7 +20,7 @@ const README: &[(Ends, &str)] = &[
     (With(1), "cargo run --release -- search"),
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install --path ."),
-    (Excerpt(1), "highwater search --invariant committed-prefix-agreement --html pages"),
+    (Excerpt(1), "highwater search --html pages"),
     (With(1), "cargo run --release --example counter -- search"),
 ];
 

@@ -6,8 +6,8 @@ use crate::driver::{Driver, Trouble};
 use crate::idle::IdleDetector;
 use crate::logs::Logs;
 use crate::roles::Roles;
-use highwater_registry::plan::{Action, ClusterView, Plan};
 use highwater_base::text::printable;
+use highwater_registry::plan::{Action, ClusterView, Plan};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -101,7 +101,10 @@ impl<'r> System<'r> {
         });
         let mut hello = self.driver.ask(&hello, self.limit)?;
         if let Some(why) = self.take::<String>(&mut hello, "hello", "refused")? {
-            return Err(Trouble::NotStarted(format!("the driver refuses to run: {}", printable(&why))));
+            return Err(Trouble::NotStarted(format!(
+                "the driver refuses to run: {}",
+                printable(&why)
+            )));
         }
         self.steps = self.take(&mut hello, "hello", "steps")?;
         self.logs_max = self.take(&mut hello, "hello", "logs")?.unwrap_or_default();

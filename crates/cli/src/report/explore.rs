@@ -290,9 +290,10 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                 };
                 format!("exhausted: clean{of}, {title}. {all}")
             }
-            Extent::Exhausted if let Some(what) = self.overlooks() => format!(
-                "undecided: states that differ only in {what} count as one, so some may have been missed, and \
-                 their number depends on the order of the search, {title}"
+            Extent::Exhausted if self.overlooks().is_some() => format!(
+                "undecided: states that differ only in {} count as one, so some may have been missed, and their \
+                 number depends on the order of the search, {title}",
+                self.overlooks().unwrap_or_default()
             ),
             Extent::Exhausted if explored.distinct() == 0 => {
                 format!("undecided: there is no initial state, {title}")

@@ -73,7 +73,16 @@ impl Stage {
     pub(super) fn with<T>(&self, hunt: &Hunt<'_>, work: impl FnOnce(&mut Player<'_>) -> T) -> T {
         let tell = |words: &str| (hunt.tell)(&format!("{}{words}", self.what.borrow()));
         let (manner, what) = (&self.manner, &self.what);
-        work(&mut Player { hunt, manner, what, tell: &tell, can_keep: false, kept: None, runs: 0, system: String::new() })
+        work(&mut Player {
+            hunt,
+            manner,
+            what,
+            tell: &tell,
+            can_keep: false,
+            kept: None,
+            runs: 0,
+            system: String::new(),
+        })
     }
 }
 
