@@ -166,7 +166,7 @@ pub(super) fn rules() -> Vec<Rule<IsrModel>> {
         let switch_off =
             move |model: &mut IsrModel| model.settings.rules = model.settings.rules.without(guard);
         let (place, catcher) = (guard.place(), guard.catcher().name());
-        let note = format!("models/isr/src/{place}; without it: {catcher}");
+        let note = format!("models/isr/src/protocol/{place}; without it: {catcher}");
         Rule::of(guard.name(), guard.statement(), is_on, switch_off).noting(note)
     };
     Guard::ALL.iter().map(rule).collect()
