@@ -2,15 +2,15 @@
 
 mod deadlock;
 mod differential;
+mod edge_cases;
 mod flaws;
 mod initial_states;
-mod left_out;
 mod new_operation;
 mod nondeterminism;
-mod odd_models;
 mod panics;
 mod pictures;
 mod properties;
 mod reduction;
+mod reduction_limits;
 mod state_machine;
 mod user_mistakes;

@@ -6,6 +6,7 @@ mod audit;
 pub mod bytes;
 pub mod collections;
 pub mod explore;
+mod interactive;
 pub mod live;
 pub mod machine;
 pub mod model;
@@ -15,8 +16,17 @@ pub mod run;
 pub mod scenario;
 pub mod search;
 pub mod sim;
-pub mod team;
-pub mod walk;
+mod workers;
+
+#[doc(hidden)]
+pub mod team {
+    pub use crate::workers::*;
+}
+
+#[doc(hidden)]
+pub mod walk {
+    pub use crate::interactive::*;
+}
 
 // Code in this crate can call it `highwater_engine`, as other crates do.
 extern crate self as highwater_engine;

@@ -2,7 +2,6 @@
 //!
 //! All formats are made from a [`Picture`], which uses only the types in [`highwater_engine::panel`].
 
-mod film;
 mod html;
 mod itf;
 mod lanes;
@@ -10,10 +9,11 @@ mod logs;
 mod mermaid;
 mod moments;
 mod parts;
+mod record;
 mod remedies;
 mod rust_test;
 mod state;
-mod survey;
+mod statistics;
 mod text;
 mod trace;
 mod wrap;
@@ -27,7 +27,7 @@ pub use parts::{
     Event, NoticePicture, PICTURE_FORMAT, Picture, RemedyPicture, Step, ViolationPicture,
 };
 pub use state::{ActorChange, ActorState, Change, Splice, State, Waiting};
-pub use survey::{Bar, Cell, Survey};
+pub use statistics::{Bar, Cell, Survey};
 pub use trace::{trace_json, trace_text};
 
 /// Width in columns of text that is not written to a terminal.

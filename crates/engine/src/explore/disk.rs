@@ -18,16 +18,16 @@ mod progress;
 mod run;
 mod runs;
 mod saved;
+mod tree;
 mod waiting;
 mod wanted;
-mod ways;
 
 pub(crate) use journal::Journal;
 pub(super) use merge::merge;
 pub(super) use progress::{Progress, Share};
 pub(super) use runs::Runs;
+pub(super) use tree::Ways;
 pub(super) use waiting::Waiting;
-pub(super) use ways::Ways;
 
 use crate::explore::checkpoint::{CheckpointError, Result};
 use crate::explore::origin::Origin;

@@ -1,13 +1,13 @@
 //! Running an exploration.
 
 use crate::explore::checkpoint::Checkpoint;
+use crate::explore::erased::{Plan, Typed};
+use crate::explore::error::Trouble;
 use crate::explore::exploration::Exploration;
 use crate::explore::explored::{Explored, Progress};
 use crate::explore::frontier::{Ended, Frontier};
-use crate::explore::subject::{Plan, Typed};
-use crate::explore::trouble::Trouble;
 use crate::model::Checked;
-use crate::team::Team;
+use crate::workers::Team;
 
 impl<M: Checked> Exploration<'_, M> {
     /// Explores on the current rayon pool. After every chunk of states, `go_on` returns whether to continue, and

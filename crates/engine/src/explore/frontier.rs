@@ -6,6 +6,7 @@
 
 mod audit;
 mod changed;
+mod distributed;
 mod initial;
 mod insert;
 mod parcels;
@@ -13,26 +14,25 @@ mod rebuild;
 mod restore;
 mod sample;
 mod spill;
-mod together;
 
 use crate::explore::collisions::Collisions;
 use crate::explore::counts::Counts;
 use crate::explore::disk::Disk;
+use crate::explore::erased::{Plan, Shown};
+use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit, first, note};
 use crate::explore::expander::Task;
 use crate::explore::explored::{Extent, Progress};
 use crate::explore::levels::{Choice, Place, Walk};
-use crate::explore::subject::{Plan, Shown};
 use crate::explore::table::Table;
 use crate::explore::tree::Tree;
-use crate::explore::trouble::Result;
 use crate::run::NO_PANIC;
-use crate::team::Team;
+use crate::workers::Team;
+pub(super) use distributed::share_of;
 use highwater_base::parallel;
 use insert::{New, insert};
 use rebuild::{Anchor, Job};
 use std::ops::Range;
-pub(super) use together::share_of;
 
 /// Number of pieces in the smallest chunk.
 const PIECES: usize = 16;

@@ -2,9 +2,9 @@
 
 use crate::audit::{Arrival, Audited, Effect, Sample, audit};
 use crate::explore::Used;
-use crate::live::found::{Found, identity_of};
 use crate::live::promise::{Lively, questions};
 use crate::live::steps::{Steps, Taken};
+use crate::live::store::{Found, identity_of};
 use crate::model::{Model, Words};
 use highwater_base::parallel;
 use std::convert::Infallible;

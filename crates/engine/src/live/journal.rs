@@ -1,7 +1,7 @@
 //! Saves visited states and the results of promises in a folder, so that a killed run can be resumed.
 
 use crate::explore::{Bounds, Checkpoint, CheckpointError, INITIAL, Identity};
-use crate::live::kept::{Kept, names_of};
+use crate::live::outcome::{Kept, names_of};
 use crate::live::{Fairness, Lively};
 use crate::model::Words;
 

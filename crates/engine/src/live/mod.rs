@@ -30,33 +30,33 @@
 //! }
 //! ```
 
-mod alike;
 mod audited;
-mod endless;
+mod equivalence;
 mod fair;
-mod found;
 mod graph;
-mod hunt;
+mod infinite_run;
 mod journal;
 mod judge;
-mod kept;
 mod lasso;
+mod observation;
+mod outcome;
 mod promise;
+mod random;
 mod report;
-mod seen;
 mod states;
 mod steps;
+mod store;
 
-pub use alike::{future, what_differs};
+pub use equivalence::{future, what_differs};
 pub use fair::{Fairness, Strength, strongly, weakly};
 pub use graph::{Edge, Graph};
-pub use hunt::{Hunt, Hunted, hunt};
 pub use judge::{Judged, Lasso, judge};
-pub use kept::{Kept, names_of};
 pub use lasso::{Asked, fair_component};
+pub use outcome::{Kept, names_of};
 pub use promise::{
     Lively, Promise, always_eventually, eventually, eventually_always, eventually_every_step,
     leads_to, leads_to_each,
 };
+pub use random::{Hunt, Hunted, hunt};
 pub use report::{LiveReport, report, report_with};
 pub use states::{Ended, StateGraph};

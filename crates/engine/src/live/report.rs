@@ -2,7 +2,7 @@
 
 use crate::explore::{Bounds, Checkpoint};
 use crate::live::judge::judge_while;
-use crate::live::kept::{fairness_in_words, in_json, in_words, names_of};
+use crate::live::outcome::{fairness_in_words, in_json, in_words, names_of};
 use crate::live::{Ended, Judged, Kept, Lively, Promise, StateGraph, journal};
 use crate::model::Checked;
 use serde_json::{Value, json};

@@ -2,13 +2,13 @@
 
 use crate::explore::{Bounds, CheckpointError};
 use crate::live::fair::{Fairness, Strength};
-use crate::live::found::{Found, Way};
 use crate::live::graph::{Edge, Graph};
 use crate::live::journal::{self, Journal};
 use crate::live::lasso::Asked;
+use crate::live::observation::{Next, Piece, Seen};
 use crate::live::promise::{Lively, question, speaks_of_steps};
-use crate::live::seen::{Next, Piece, Seen};
 use crate::live::steps::{Steps, panicked};
+use crate::live::store::{Found, Way};
 use highwater_base::panics::caught;
 use highwater_base::{parallel, stop};
 use std::collections::{BTreeMap, BTreeSet};

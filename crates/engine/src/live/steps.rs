@@ -3,9 +3,9 @@
 use crate::audit::{NOT_REPEATABLE, changed_by_refusal};
 use crate::explore::{Bounds, Used};
 use crate::live::fair::Fairness;
-use crate::live::found::{Found, Way, identity_of};
+use crate::live::observation::{Next, Piece, Seen};
 use crate::live::promise::{Lively, exceptions, questions, speaks_of_steps};
-use crate::live::seen::{Next, Piece, Seen};
+use crate::live::store::{Found, Way, identity_of};
 use crate::model::{Identity, Outcome, Words};
 use crate::property::Transition;
 use highwater_base::panics::caught;

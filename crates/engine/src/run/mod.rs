@@ -4,18 +4,18 @@
 //! middle of it, if the model supports that). Then the model runs without new operations: does it become idle? At last,
 //! faults stop: does service recover?
 
+mod buffers;
 mod contract;
 mod panics;
 mod remedy;
-mod room;
 mod verdict;
 
+pub use buffers::Room;
 pub use contract::{Breach, Promise, first_breach};
 pub use highwater_base::panics::caught;
 pub use panics::{NO_PANIC, careful_if_it_panics};
 pub(crate) use panics::{needed_for, panic_when_asked, panicked, state_in_short};
 pub use remedy::{Remedy, remedies};
-pub use room::Room;
 pub use verdict::{Failure, Phase, Verdict};
 
 use crate::model::{Checked, Model, Outcome, Words};

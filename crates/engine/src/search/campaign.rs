@@ -2,10 +2,10 @@
 
 use crate::model::Checked;
 use crate::search::batch::{Batch, Job, Round, Unsound};
+use crate::search::distributed::all_rounds;
 use crate::search::groups::Groups;
-use crate::search::together::all_rounds;
 use crate::search::{Source, Tally};
-use crate::team::{Lost, Team, share_of};
+use crate::workers::{Lost, Team, share_of};
 use highwater_base::parallel;
 use highwater_types::{PropertyId, Selection};
 use std::ops::Range;

@@ -7,20 +7,20 @@ mod ablate;
 mod answered;
 mod batch;
 mod campaign;
+mod distributed;
 mod findings;
 mod groups;
-mod known;
 mod lengths;
-mod lots;
+mod operation_index;
 mod priorities;
 mod queue;
+mod random_walk;
 mod sequences;
 pub mod shrink;
 mod tally;
-mod together;
 mod trial;
 mod unseen;
-mod walk;
+mod weighted_draw;
 
 pub use ablate::{Ablation, ablate, ablate_telling};
 pub use answered::Answered;
@@ -29,10 +29,10 @@ pub use campaign::{Campaign, Ended, Results, Stop, next_stop};
 pub use findings::{Shrunk, shrink_all};
 pub use groups::{CANDIDATES_MAX, Candidate, Group, Groups};
 pub use highwater_base::dice::Dice;
+pub use random_walk::{Choice, Walk};
 pub use sequences::{Profile, SequenceOptions, Sequences};
 pub use tally::{Answers, Tally};
 pub use unseen::{CONFIDENCE, Seen, Unseen, three_steps, violating_below};
-pub use walk::{Choice, Walk};
 
 /// The former name of [`SequenceOptions`].
 #[deprecated(note = "use SequenceOptions")]

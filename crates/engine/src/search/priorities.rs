@@ -8,9 +8,9 @@
 //! randomized scheduler with probabilistic guarantees of finding bugs", ASPLOS 2010).
 
 use crate::model::Operation;
-use crate::search::known::Known;
-use crate::search::lots::Lots;
+use crate::search::operation_index::Known;
 use crate::search::queue::{Queue, ones};
+use crate::search::weighted_draw::Lots;
 use highwater_base::dice::Dice;
 use std::mem;
 

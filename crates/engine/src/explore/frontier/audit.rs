@@ -2,9 +2,9 @@
 
 use crate::audit::Sample;
 use crate::explore::checkpoint;
+use crate::explore::error::Result;
 use crate::explore::explored::Extent;
 use crate::explore::frontier::{Frontier, share_of};
-use crate::explore::trouble::Result;
 use highwater_base::{parallel, stop};
 
 /// A long exploration is audited once when it passes this number of encoded states, so that it fails early.

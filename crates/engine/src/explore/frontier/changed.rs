@@ -6,14 +6,14 @@
 
 use crate::explore::checkpoint::CheckpointError;
 use crate::explore::disk::{Progress, Ways};
+use crate::explore::erased::Plan;
+use crate::explore::error::Result;
 use crate::explore::exploration::Limits;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::restore::Notes;
 use crate::explore::levels::{Choice, Level, Place};
 use crate::explore::origin::Origin;
-use crate::explore::subject::Plan;
 use crate::explore::tree::Tree;
-use crate::explore::trouble::Result;
 use highwater_base::panics::caught;
 use std::path::Path;
 use xxhash_rust::xxh3::Xxh3;

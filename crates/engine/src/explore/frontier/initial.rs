@@ -2,17 +2,17 @@
 
 use crate::explore::checkpoint::{Checkpoint, CheckpointError};
 use crate::explore::disk::{Disk, Share};
+use crate::explore::erased::{Beginning, Plan};
+use crate::explore::error::Result;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::changed::{digest_of_first_levels, first_difference};
+use crate::explore::frontier::distributed::is_owned;
 use crate::explore::frontier::rebuild::Anchor;
-use crate::explore::frontier::together::is_owned;
-use crate::explore::handover::{agree_on_work, open_all};
 use crate::explore::origin::Origin;
-use crate::explore::subject::{Beginning, Plan};
+use crate::explore::synchronize::{agree_on_work, open_all};
 use crate::explore::table::Table;
 use crate::explore::tree::Tree;
-use crate::explore::trouble::Result;
-use crate::team::{Team, hear_all, who_has_changed};
+use crate::workers::{Team, hear_all, who_has_changed};
 use highwater_base::parallel;
 use std::path::Path;
 

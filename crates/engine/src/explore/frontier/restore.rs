@@ -2,13 +2,13 @@
 
 use crate::explore::checkpoint::{self, CheckpointError};
 use crate::explore::counts::Counts;
+use crate::explore::error::Result;
 use crate::explore::expander::Task;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::frontier::rebuild::Job;
 use crate::explore::frontier::{Frontier, share_of};
 use crate::explore::levels::Place;
 use crate::explore::table::{SEGMENT_BITS, SEGMENTS};
-use crate::explore::trouble::Result;
 use highwater_base::stop;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;

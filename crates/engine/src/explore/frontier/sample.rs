@@ -1,10 +1,10 @@
 //! Expands states of all levels again, to detect changes of the model.
 
+use crate::explore::error::Result;
 use crate::explore::expander::Task;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::frontier::rebuild::Job;
 use crate::explore::frontier::{Frontier, share_of};
-use crate::explore::trouble::Result;
 use std::ops::Range;
 
 /// Maximum number of samples, spread evenly over all states.

@@ -7,13 +7,13 @@ use crate::audit::NOT_REPEATABLE;
 use crate::explore::checkpoint;
 use crate::explore::collisions::{Collisions, Nearest};
 use crate::explore::disk::merge;
+use crate::explore::error::Result;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::insert::New;
 use crate::explore::levels::Choice;
 use crate::explore::table::{Marks, SEGMENTS, Table};
 use crate::explore::tree::Tree;
-use crate::explore::trouble::Result;
 use highwater_base::parallel;
 
 impl Frontier<'_> {

@@ -1,9 +1,9 @@
 use super::*;
 use crate::explore::counter::Counter;
+use crate::explore::erased::Typed;
 use crate::explore::expand::Successor;
 use crate::explore::exploration::{Exploration, Limits};
 use crate::explore::fingerprint::Fingerprint;
-use crate::explore::subject::Typed;
 use crate::model::Checked;
 use insert::by_parent;
 

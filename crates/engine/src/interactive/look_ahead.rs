@@ -1,11 +1,11 @@
 //! Look-ahead: all states that a few more operations can reach.
 
 use crate::explore::obstacle;
+use crate::interactive::goal::hear;
+use crate::interactive::{Goal, arrived, offering_all, statements};
 use crate::model::Checked;
 use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
-use crate::walk::goal::hear;
-use crate::walk::{Goal, arrived, offering_all, statements};
 use highwater_types::{PropertyId, Selection};
 use serde::Serialize;
 use std::collections::HashSet;

@@ -1,7 +1,7 @@
 //! The result of expanding a state: the liveness conditions that hold in the state, and its outgoing steps. The state's
 //! successors have no index in the graph yet. Each result is saved as bytes, so that a run can be resumed.
 
-use crate::live::found::Identity;
+use crate::live::store::Identity;
 
 /// Observations of some consecutive states.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -1,8 +1,8 @@
 //! Operations that can follow.
 
+use crate::interactive::{arrived, offering_all};
 use crate::model::{Checked, Operation, Outcome};
 use crate::run::{Scenario, caught};
-use crate::walk::{arrived, offering_all};
 use highwater_types::Selection;
 use serde::Serialize;
 

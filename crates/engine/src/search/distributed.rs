@@ -8,7 +8,7 @@ use crate::search::groups::{Candidate, Group, Groups};
 use crate::search::shrink::Target;
 use crate::search::tally::{Answers, Tally};
 use crate::search::unseen::Seen;
-use crate::team::{Lost, Team, hear_all};
+use crate::workers::{Lost, Team, hear_all};
 use highwater_base::text::lasting;
 use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};

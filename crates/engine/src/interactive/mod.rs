@@ -2,14 +2,14 @@
 //!
 //! Each query takes a [`Scenario`] with all steps so far, so no state is kept between queries.
 
-mod ahead;
 mod check;
 mod goal;
+mod look_ahead;
 mod offer;
 
-pub use ahead::{Ahead, Way, look_ahead};
 pub use check::{Check, checks};
 pub use goal::{Goal, statements};
+pub use look_ahead::{Ahead, Way, look_ahead};
 pub use offer::{Offer, offers};
 
 use crate::model::Checked;

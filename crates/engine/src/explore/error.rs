@@ -1,7 +1,7 @@
 //! Why an exploration has no result.
 
 use crate::explore::checkpoint::CheckpointError;
-use crate::team::{Different, Lost};
+use crate::workers::{Different, Lost};
 
 /// Why an exploration has no result.
 #[derive(Debug, thiserror::Error)]

@@ -1,8 +1,8 @@
 //! Runs work on all workers of this process.
 
-use crate::team::members::{Member, Workers};
-use crate::team::watch::Watch;
-use crate::team::{Lost, Team};
+use crate::workers::health::Watch;
+use crate::workers::transport::{Member, Workers};
+use crate::workers::{Lost, Team};
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, mpsc};

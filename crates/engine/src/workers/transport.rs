@@ -1,9 +1,9 @@
 //! Workers on the channels of timely dataflow. In each round, every worker sends one parcel to every worker.
 
-use crate::team::link::Link;
-use crate::team::meeting::meet;
-use crate::team::watch::Watch;
-use crate::team::{Hosts, Lost, Team};
+use crate::workers::connect::meet;
+use crate::workers::health::Watch;
+use crate::workers::link::Link;
+use crate::workers::{Hosts, Lost, Team};
 use std::any::Any;
 use std::collections::VecDeque;
 use std::io::Write;
@@ -208,8 +208,8 @@ impl Team for Member {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::team::hosts::tests::hosts;
-    use crate::team::{hear_all, run_on, share_of};
+    use crate::workers::hosts::tests::hosts;
+    use crate::workers::{hear_all, run_on, share_of};
     use std::panic::catch_unwind;
     use std::sync::atomic::{AtomicUsize, Ordering};
     use std::sync::mpsc;

@@ -1,6 +1,6 @@
 //! Connects the processes of a team: each calls those before it in the list, and is called by those after it.
 
-use crate::team::{Hosts, Lost};
+use crate::workers::{Hosts, Lost};
 use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream, ToSocketAddrs};
 use std::time::Duration;
@@ -205,7 +205,7 @@ fn admit(mut way: TcpStream, hosts: &Hosts) -> Result<Option<(usize, Way)>, Lost
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::team::hosts::tests::hosts;
+    use crate::workers::hosts::tests::hosts;
     use std::time::Instant;
 
     /// Time limit of a test. A busy machine needs some seconds.

@@ -1,8 +1,8 @@
 //! Status of each property so far.
 
+use crate::interactive::arrived;
 use crate::model::Checked;
 use crate::run::{NO_PANIC, Scenario};
-use crate::walk::arrived;
 use highwater_types::{PropertyId, Selection};
 use serde::Serialize;
 

@@ -1,8 +1,8 @@
 //! Searches random runs for violations of liveness, in models with too many states to visit. A lasso that it finds is a
 //! real one; finding nothing is not a proof.
 
-use crate::live::endless::Endless;
-use crate::live::kept::{fairness_in_words, in_json, in_words, names_of};
+use crate::live::infinite_run::Endless;
+use crate::live::outcome::{fairness_in_words, in_json, in_words, names_of};
 use crate::live::{Fairness, Kept, Lively};
 use crate::model::Checked;
 use crate::run::{Failure, Phase, Scenario, caught};

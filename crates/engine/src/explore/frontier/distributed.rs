@@ -7,21 +7,21 @@
 
 use crate::explore::collisions::Nearest;
 use crate::explore::counts::Counts;
+use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit};
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::parcels::{Found, Reached, expanded, fingerprints, write};
 use crate::explore::levels::Choice;
-use crate::explore::trouble::Result;
 use crate::run::{NO_PANIC, Phase};
-use crate::team::{self, Team, hear_all};
+use crate::workers::{self, Team, hear_all};
 use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
 /// The pieces that this worker expands.
 pub(in crate::explore) fn share_of(team: &Option<&mut dyn Team>, pieces: usize) -> Range<usize> {
-    team.as_ref().map_or(0..pieces, |team| team::share_of(&**team, pieces))
+    team.as_ref().map_or(0..pieces, |team| workers::share_of(&**team, pieces))
 }
 
 /// The result of a worker's share, without the successors.

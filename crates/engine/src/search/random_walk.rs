@@ -2,7 +2,7 @@
 
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
 use crate::run::{Scenario, caught};
-use crate::search::known::Known;
+use crate::search::operation_index::Known;
 use crate::search::priorities::Priorities;
 use crate::search::{Batch, Job, Source};
 use highwater_base::dice::Dice;

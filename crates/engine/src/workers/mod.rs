@@ -4,27 +4,27 @@
 //! continues once it has received a parcel from each of them. Decisions based on parcels are therefore the same
 //! everywhere, on any number of machines. The communication layer of timely dataflow transports the parcels.
 
+mod agreement;
+#[cfg(feature = "cluster")]
+mod connect;
+#[cfg(feature = "cluster")]
+mod health;
 #[cfg(feature = "cluster")]
 mod hosts;
 #[cfg(feature = "cluster")]
 mod link;
 #[cfg(feature = "cluster")]
-mod meeting;
+mod spawn;
 #[cfg(feature = "cluster")]
-mod members;
-mod same;
-#[cfg(feature = "cluster")]
-mod watch;
-#[cfg(feature = "cluster")]
-mod work;
+mod transport;
 
+pub use agreement::{Different, who_differs, who_has_changed};
 #[cfg(feature = "cluster")]
 pub use hosts::{BadHosts, Hosts};
 #[cfg(feature = "cluster")]
-pub use members::Workers;
-pub use same::{Different, who_differs, who_has_changed};
+pub use spawn::run_on;
 #[cfg(feature = "cluster")]
-pub use work::run_on;
+pub use transport::Workers;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

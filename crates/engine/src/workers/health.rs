@@ -1,6 +1,6 @@
 //! Shared state of the workers of a process, and the health of other processes.
 
-use crate::team::Lost;
+use crate::workers::Lost;
 use std::net::{Shutdown, TcpStream};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};

@@ -2,11 +2,11 @@
 
 use crate::explore::checkpoint::{Checkpoint, CheckpointError};
 use crate::explore::disk::Progress;
+use crate::explore::error::Result;
 use crate::explore::exploration::Limits;
 use crate::explore::identity::Identity;
 use crate::explore::origin::Origin;
-use crate::explore::trouble::Result;
-use crate::team::{Team, hear_all, who_differs};
+use crate::workers::{Team, hear_all, who_differs};
 use highwater_base::files::sync_name;
 use std::fs::File;
 use std::io::{Read, Write};
