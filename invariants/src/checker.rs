@@ -18,7 +18,7 @@ pub struct Checker {
     /// Whether a selected invariant needs the ledger.
     keeps_ledger: bool,
     /// Whether the accepted `LEADER` writes are part of a state's identity.
-    remembers_leaders_word: bool,
+    encodes_leader_acks: bool,
     /// Whether an optional invariant is checked, which may have its own memory.
     has_optional: bool,
 }
@@ -31,7 +31,7 @@ impl Clone for Checker {
             ghosts: self.ghosts.clone(),
             active: self.active,
             keeps_ledger: self.keeps_ledger,
-            remembers_leaders_word: self.remembers_leaders_word,
+            encodes_leader_acks: self.encodes_leader_acks,
             has_optional: self.has_optional,
         }
     }
@@ -45,7 +45,7 @@ impl Clone for Checker {
         }
         self.active = other.active;
         self.keeps_ledger = other.keeps_ledger;
-        self.remembers_leaders_word = other.remembers_leaders_word;
+        self.encodes_leader_acks = other.encodes_leader_acks;
         self.has_optional = other.has_optional;
     }
 }
@@ -58,7 +58,7 @@ impl Checker {
             ghosts: Ghosts::default(),
             active: selection,
             keeps_ledger: !selection.and(GENERAL.or(OPTIONAL)).is_empty(),
-            remembers_leaders_word: selection.contains(InvariantId::AckedByLeader),
+            encodes_leader_acks: selection.contains(InvariantId::AckedByLeader),
             has_optional: !selection.and(OPTIONAL).is_empty(),
         }
     }
@@ -117,7 +117,7 @@ impl Checker {
             return;
         }
         if !event.is_state_check() {
-            self.ledger.take_note(event, view);
+            self.ledger.record(event, view);
             if self.has_optional || !self.ghosts.ignore(event) {
                 self.check_event(&event, view, findings);
             }
@@ -138,12 +138,12 @@ impl Checker {
     #[inline(never)]
     fn check_state<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
         let Self { ledger, ghosts, active, .. } = self;
-        ledger.take_note(*event, view);
+        ledger.record(*event, view);
         ghosts.check_general::<V, true>(ledger, *event, view, active, findings);
         if self.has_optional || !event.is_routine() {
             self.check_event(event, view, findings);
         }
-        self.ledger.turn_page();
+        self.ledger.end_check();
     }
 }
 
@@ -175,7 +175,7 @@ impl Checker {
 
     /// Encodes the memory of the invariants, and the parts of the ledger that only some of them use.
     fn encode_memory(&self, sink: &mut impl Sink) {
-        if self.remembers_leaders_word {
+        if self.encodes_leader_acks {
             self.ledger.encode_accepted_by_leader(sink);
         }
         self.ghosts.encode(sink);

@@ -108,7 +108,7 @@ fn initial_states_beyond_the_bounds_certify_nothing() {
 }
 
 #[test]
-fn a_simpler_configuration_without_the_start_is_none() {
+fn shrinking_skips_configurations_without_the_initial_state() {
     let road = Road { starts: 8, hole: 8, ..ROAD };
     let scenario = Scenario { model: road, start: 7, operations: vec![()] };
     let failure = run(&scenario, scenario.model.usual()).failures.pop().unwrap();

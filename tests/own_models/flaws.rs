@@ -48,7 +48,7 @@ impl<const WHAT: char> Properties for Flawed<WHAT> {
 }
 
 #[test]
-fn each_is_named() {
+fn each_flaw_is_named() {
     assert_eq!(flaw(&Flawed::<' '>), None);
     let said = [
         flaw(&Flawed::<'i'>),
@@ -57,7 +57,7 @@ fn each_is_named() {
         flaw(&Flawed::<'p'>),
         flaw(&Flawed::<'m'>),
     ];
-    let said = said.map(|flaw| flaw.expect("something is wrong"));
+    let said = said.map(|flaw| flaw.expect("the model has a flaw"));
     assert_eq!(
         said,
         [
@@ -111,6 +111,6 @@ impl Properties for Driver {
 #[test]
 fn a_model_without_identities_is_not_explored() {
     assert_eq!(obstacle(&Flawed::<' '>), None);
-    let why = obstacle(&Driver).expect("half of the state is hidden");
+    let why = obstacle(&Driver).expect("an incomplete identity prevents exploration");
     assert!(why.starts_with("driver cannot be explored: the identity of its states"), "{why}");
 }

@@ -98,7 +98,7 @@ fn a_new_operation_is_searched_and_explored() {
 }
 
 #[test]
-fn it_is_fuzzed() {
+fn a_new_operation_is_fuzzed() {
     let steps = vec![Step::Resign { member: 1 }, Step::Vote { member: 0 }];
     let scenario = Scenario::new(Council, steps);
     let bytes = Choices.encode(&scenario).unwrap();

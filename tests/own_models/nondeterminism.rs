@@ -120,7 +120,7 @@ fn nondeterminism_is_found() {
 }
 
 #[test]
-fn the_first_operation_that_breaks_a_promise_is_named() {
+fn the_first_breach_of_the_contract_is_named() {
     for (fault, promise, operation) in [
         (Fault::ChangesWhenRefusing, Promise::RefusalChangesNothing, 11),
         (Fault::IsComparedByMore, Promise::IdentityIsEquality, 6),

@@ -175,7 +175,7 @@ fn premises_about_the_past_hold_from_then_on() {
 }
 
 #[test]
-fn a_state_after_which_something_is_owed_is_another_state() {
+fn premises_about_the_past_are_part_of_the_identity() {
     let exploration = Exploration { keep_going: true, ..Exploration::of(&Door) };
     let explored = exploration.run(|| true, |_| ());
     // From each of the two initial states: open, closed, and open again. The seventh is the locked initial state.

@@ -140,7 +140,7 @@ fn steps(explored: &Explored<Small>) -> Option<usize> {
 }
 
 #[test]
-fn an_operation_that_writes_nothing_may_violate_a_property_of_steps() {
+fn read_only_operations_may_violate_step_properties() {
     let special: Special =
         |state, step| (step == Step::Read && state.count == 20).then_some(Outcome::Applied(0));
     let model = Small { steps: &[Step::Count, Step::Forget, Step::Read], special, ..PLAIN };
@@ -157,7 +157,7 @@ fn properties_of_the_order_prevent_reduction() {
 
 /// Nothing can follow `SetX` here, so the shortest violation sets `y` first. The reduction may skip that order.
 #[test]
-fn where_something_is_cut_off_nothing_is_shortest() {
+fn a_truncated_reduction_claims_no_shortest_path() {
     let halts: Special = |state, step| {
         let halts = step == Step::SetX && !state.x;
         state.x |= halts;

@@ -29,7 +29,7 @@ fn expect(arguments: &str, code: i32, texts: &[&str]) -> String {
 }
 
 #[test]
-fn a_sound_model_is_clean_and_says_what_was_audited() {
+fn a_sound_model_is_clean_and_reports_its_audit() {
     let printed =
         expect("explore --at 1100", 0, &["state identity: every state\n", "exhausted: clean"]);
     assert!(!printed.contains("overflow") && !printed.contains("in_bounds"), "{printed}");

@@ -101,7 +101,7 @@ mod tests {
     /// The expected numbers come from a Python program that implements the papers on `SplitMix64` and xoshiro256++
     /// (Blackman and Vigna, 2021).
     #[test]
-    fn a_stream_is_that_of_the_published_generators() {
+    fn a_stream_matches_the_published_generators() {
         let draw = |seed, index| {
             let mut dice = Dice::new(seed, index);
             [(); 8].map(|()| dice.below(1000))

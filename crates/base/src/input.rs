@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_end_where_old_programs_end_them() {
+    fn carriage_returns_end_lines() {
         assert_eq!(decode(b"a\rb\r".to_vec(), BYTES_MAX).unwrap(), "a\nb\n");
         assert_eq!(decode(b"a\r\nb\r\n".to_vec(), BYTES_MAX).unwrap(), "a\r\nb\r\n");
     }

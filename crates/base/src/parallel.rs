@@ -42,10 +42,10 @@ pub fn map_with<T: Send, R: Send>(
 ) -> Vec<R> {
     let idle = Mutex::new(Vec::new());
     map(count, |number| {
-        let in_hand = open(&idle).pop();
-        let mut in_hand = in_hand.unwrap_or_else(&new);
-        let result = work(&mut in_hand, number);
-        open(&idle).push(in_hand);
+        let scratch = open(&idle).pop();
+        let mut scratch = scratch.unwrap_or_else(&new);
+        let result = work(&mut scratch, number);
+        open(&idle).push(scratch);
         result
     })
 }
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_hand_is_used_by_one_at_a_time() {
+    fn scratch_values_are_reused() {
         let counts =
             map_with(1000, || 0, |count: &mut usize, _| std::mem::replace(count, *count + 1));
         assert!(counts.iter().filter(|&&count| count == 0).count() <= rayon::current_num_threads());

@@ -19,7 +19,7 @@ pub use source::sequences;
 pub use values::{AnyAnswer, AnyGhost, AnyOperation, AnyState};
 
 use crate::object::ModelObject;
-use crate::values::{known, typed, untyped};
+use crate::values::{downcast, typed, untyped};
 use highwater_engine::explore::{Exploration, Explored};
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
@@ -47,12 +47,12 @@ impl AnyModel {
     /// # Panics
     /// If it has another type.
     pub fn of<M: Checked>(&self) -> &M {
-        known(&*self.0)
+        downcast(&*self.0)
     }
 
     pub(crate) fn of_mut<M: Checked>(&mut self) -> &mut M {
         let model: &mut dyn Any = self.object();
-        model.downcast_mut().expect("a parameter or rule is one of its own model")
+        model.downcast_mut().expect("the parameter or rule belongs to this model")
     }
 
     /// Mutable access to the model. Clones that share it keep the old value.
@@ -60,12 +60,12 @@ impl AnyModel {
         if Arc::get_mut(&mut self.0).is_none() {
             self.0 = Arc::from(self.0.copied());
         }
-        Arc::get_mut(&mut self.0).unwrap_or_else(|| unreachable!("nobody else has the copy"))
+        Arc::get_mut(&mut self.0).expect("a fresh copy is not shared")
     }
 
-    /// Explores all states within the default bounds, on the current rayon pool, as long as `go_on` returns true.
-    pub fn explore(&self, selection: Selection, go_on: &dyn Fn() -> bool) -> Explored<Self> {
-        Exploration { selection, ..Exploration::of(self) }.run(go_on, |_| ())
+    /// Explores all states within the default bounds, on the current rayon pool, as long as `proceed` returns true.
+    pub fn explore(&self, selection: Selection, proceed: &dyn Fn() -> bool) -> Explored<Self> {
+        Exploration { selection, ..Exploration::of(self) }.run(proceed, |_| ())
     }
 
     /// Wraps a scenario.

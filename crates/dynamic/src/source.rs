@@ -31,7 +31,7 @@ impl<M: Checked> Source<AnyModel> for AnySource<M> {
 
 /// Draws sequences of `AnyModel` with the `own` sequences of the concrete model.
 pub fn sequences<M: Checked>(own: Arc<Sequences<M>>) -> Sequences<AnyModel> {
-    Sequences::through(own.profiles, move |model: &AnyModel, wishes| {
-        Box::new(AnySource(own.source(model.of::<M>(), wishes)))
+    Sequences::through(own.profiles, move |model: &AnyModel, options| {
+        Box::new(AnySource(own.source(model.of::<M>(), options)))
     })
 }

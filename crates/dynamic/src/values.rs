@@ -12,11 +12,11 @@ use std::sync::Arc;
 const FOREIGN: &str = "a value belongs to another model";
 
 /// Returns the value with its concrete type.
-pub(super) fn known<T: 'static>(value: &dyn Any) -> &T {
+pub(super) fn downcast<T: 'static>(value: &dyn Any) -> &T {
     value.downcast_ref().expect(FOREIGN)
 }
 
-fn known_mut<T: 'static>(value: &mut dyn Any) -> &mut T {
+fn downcast_mut<T: 'static>(value: &mut dyn Any) -> &mut T {
     value.downcast_mut().expect(FOREIGN)
 }
 
@@ -40,7 +40,7 @@ impl<M: Model> StateObject for StateOf<M> {
     }
 
     fn copy_from(&mut self, other: &dyn StateObject) {
-        self.0.clone_from(&known::<Self>(other).0);
+        self.0.clone_from(&downcast::<Self>(other).0);
     }
 
     fn debug(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -52,7 +52,7 @@ impl<M: Model> StateObject for StateOf<M> {
     }
 
     fn equals(&self, other: &dyn StateObject) -> Option<bool> {
-        self.0.equals(&known::<Self>(other).0)
+        self.0.equals(&downcast::<Self>(other).0)
     }
 
     fn reached(&self) -> u64 {
@@ -66,11 +66,11 @@ impl AnyState {
     }
 
     pub(super) fn of<M: Model>(&self) -> &M::State {
-        &known::<StateOf<M>>(&*self.0).0
+        &downcast::<StateOf<M>>(&*self.0).0
     }
 
     pub(super) fn of_mut<M: Model>(&mut self) -> &mut M::State {
-        &mut known_mut::<StateOf<M>>(&mut *self.0).0
+        &mut downcast_mut::<StateOf<M>>(&mut *self.0).0
     }
 
     pub(super) fn reached(&self) -> u64 {
@@ -128,7 +128,7 @@ impl<M: Model> OperationObject for OperationOf<M> {
     }
 
     fn is(&self, other: &dyn OperationObject) -> bool {
-        self.0 == known::<Self>(other).0
+        self.0 == downcast::<Self>(other).0
     }
 
     fn kind(&self) -> Kind {
@@ -158,7 +158,7 @@ impl<M: Model> OperationObject for OperationOf<M> {
     }
 
     fn merged(&self, second: &dyn OperationObject) -> Option<AnyOperation> {
-        M::merged(&self.0, &known::<Self>(second).0).map(AnyOperation::new::<M>)
+        M::merged(&self.0, &downcast::<Self>(second).0).map(AnyOperation::new::<M>)
     }
 }
 
@@ -168,7 +168,7 @@ impl AnyOperation {
     }
 
     pub(super) fn of<M: Model>(&self) -> &M::Operation {
-        &known::<OperationOf<M>>(&*self.0).0
+        &downcast::<OperationOf<M>>(&*self.0).0
     }
 
     pub(super) fn class(&self) -> Class {
@@ -245,7 +245,7 @@ impl<M: Model> AnswerObject for AnswerOf<M> {
     }
 
     fn is(&self, other: &dyn AnswerObject) -> bool {
-        self.0 == known::<Self>(other).0
+        self.0 == downcast::<Self>(other).0
     }
 
     fn in_short(&self) -> &'static str {
@@ -259,7 +259,7 @@ impl AnyAnswer {
     }
 
     pub(super) fn of<M: Model>(&self) -> &M::Answer {
-        &known::<AnswerOf<M>>(&*self.0).0
+        &downcast::<AnswerOf<M>>(&*self.0).0
     }
 
     pub(super) fn in_short(&self) -> &'static str {
@@ -302,7 +302,7 @@ impl<M: Checked> GhostObject for GhostOf<M> {
     }
 
     fn copy_from(&mut self, other: &dyn GhostObject) {
-        self.0.clone_from(&known::<Self>(other).0);
+        self.0.clone_from(&downcast::<Self>(other).0);
     }
 
     fn debug(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -316,11 +316,11 @@ impl AnyGhost {
     }
 
     pub(super) fn of<M: Checked>(&self) -> &M::Ghost {
-        &known::<GhostOf<M>>(&*self.0).0
+        &downcast::<GhostOf<M>>(&*self.0).0
     }
 
     pub(super) fn of_mut<M: Checked>(&mut self) -> &mut M::Ghost {
-        &mut known_mut::<GhostOf<M>>(&mut *self.0).0
+        &mut downcast_mut::<GhostOf<M>>(&mut *self.0).0
     }
 }
 

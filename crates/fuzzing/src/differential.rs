@@ -12,14 +12,14 @@ use highwater_engine::run::{Run, Scenario};
 pub fn differential<M: Checked>(input: &Scenario<M>) -> Result<Fuzzed, Bug> {
     let Scenario { model, operations, start } = input;
     let (mut run, mut story) = (Run::of(input, model.usual()), Story::default());
-    let mut told = model.tell_start(*start, &mut story).ok_or("there is no such beginning")?;
+    let mut traced = model.tell_start(*start, &mut story).ok_or("there is no such beginning")?;
     let identity = |state: &M::State| {
         let mut words = Words::default();
         model.identify(state, &mut words);
         words.hash()
     };
     for place in 0_usize.. {
-        if identity(run.state()) != identity(&told) {
+        if identity(run.state()) != identity(&traced) {
             return Err(format!("tracing changes operation {place} (0: the start) of\n{input:#?}"));
         }
         if run.is_halted() {
@@ -29,15 +29,15 @@ pub fn differential<M: Checked>(input: &Scenario<M>) -> Result<Fuzzed, Bug> {
         match place.checked_sub(operations.len()) {
             None => {
                 run.apply(&operations[place]);
-                model.tell(&mut told, &operations[place], &mut story);
+                model.tell(&mut traced, &operations[place], &mut story);
             }
             Some(0) => {
                 run.settle();
-                model.tell_settling(&mut told, &mut story);
+                model.tell_settling(&mut traced, &mut story);
             }
             Some(1) => {
                 run.recover();
-                model.tell_recovery(&mut told, &mut story);
+                model.tell_recovery(&mut traced, &mut story);
             }
             Some(_) => break,
         }

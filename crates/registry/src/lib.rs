@@ -1,6 +1,8 @@
-//! A model for commands, with optional capabilities.
+//! The registration of a model: its metadata and optional capabilities, as commands need them.
 
 pub mod plan;
+
+pub use Registration as Guest;
 
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
 use highwater_dynamic::{self as any, AnyCodec, AnyModel};
@@ -93,7 +95,7 @@ fn by_pictures() -> Tracing<AnyModel> {
 }
 
 /// A model with metadata for commands.
-pub struct Guest<M: Checked> {
+pub struct Registration<M: Checked> {
     /// The model that `search` checks.
     pub model: M,
     /// The model in its strictest variant, which should have no violation.
@@ -120,7 +122,7 @@ pub struct Guest<M: Checked> {
     pub golden: Option<(&'static str, Conform)>,
 }
 
-impl<M: Checked> Guest<M> {
+impl<M: Checked> Registration<M> {
     /// A model with default metadata.
     pub fn new(model: M) -> Self {
         Self {
@@ -190,10 +192,10 @@ impl<M: Checked> Guest<M> {
         let living = Living {
             fairness: Box::new(|model: &M| live::names_of(&model.fairness())),
             report: Box::new(live::report_with::<M>),
-            hunt: Box::new(|model: &M, sequences: &Sequences<M>, hunt, is_fair, go_on| {
+            hunt: Box::new(|model: &M, sequences: &Sequences<M>, hunt, is_fair, proceed| {
                 let (source, _) =
                     sequences.source_of_usual_length(model, &SequenceOptions::default());
-                live::hunt(model, &*source, hunt, is_fair, go_on)
+                live::hunt(model, &*source, hunt, is_fair, proceed)
             }),
         };
         Self { living: Some(living), ..self }
@@ -230,7 +232,7 @@ impl<M: Checked> Guest<M> {
     }
 
     /// Erases the type of the model, as commands need it.
-    pub fn into_any(self) -> Guest<AnyModel> {
+    pub fn into_any(self) -> Registration<AnyModel> {
         let Self { model, strict, sequences, codec, living, tracing, plan, .. } = self;
         let sequences = Arc::new(sequences);
         let of_living = Arc::clone(&sequences);
@@ -246,8 +248,8 @@ impl<M: Checked> Guest<M> {
                           model: &AnyModel,
                           bounds: &Bounds,
                           is_fair: &dyn Fn(&str) -> bool,
-                          go_on: &dyn Fn(usize) -> bool| {
-                        of(checkpoint, model.of::<M>(), bounds, is_fair, go_on)
+                          proceed: &dyn Fn(usize) -> bool| {
+                        of(checkpoint, model.of::<M>(), bounds, is_fair, proceed)
                     },
                 )
             },
@@ -258,8 +260,8 @@ impl<M: Checked> Guest<M> {
                           _: &Sequences<AnyModel>,
                           hunt,
                           is_fair: &(dyn Fn(&str) -> bool + Sync),
-                          go_on: &(dyn Fn(u64) -> bool + Sync)| {
-                        of(model.of::<M>(), &of_living, hunt, is_fair, go_on)
+                          proceed: &(dyn Fn(u64) -> bool + Sync)| {
+                        of(model.of::<M>(), &of_living, hunt, is_fair, proceed)
                     },
                 )
             },
@@ -274,7 +276,7 @@ impl<M: Checked> Guest<M> {
                 fit: Box::new(move |model, trace, limits| fit(model.of::<M>(), trace, limits)),
             }
         });
-        Guest {
+        Registration {
             model: AnyModel::new(model),
             strict: AnyModel::new(strict),
             statement: self.statement,
@@ -295,10 +297,10 @@ impl<M: Checked> Guest<M> {
     }
 }
 
-impl Guest<AnyModel> {
+impl Registration<AnyModel> {
     /// Writes and checks the model's traces.
     pub fn tracing(&self) -> &Tracing<AnyModel> {
-        self.tracing.as_ref().unwrap_or_else(|| unreachable!("one whose type is not said has it"))
+        self.tracing.as_ref().unwrap_or_else(|| unreachable!("into_any always sets tracing"))
     }
 
     /// Translates a scenario into actions on a real system.

@@ -313,7 +313,7 @@ impl Comparison {
 fn in_words(value: &impl Serialize) -> String {
     match json!(value) {
         Value::Null => "nobody".into(),
-        Value::Bool(is_so) => if is_so { "yes" } else { "no" }.into(),
+        Value::Bool(flag) => if flag { "yes" } else { "no" }.into(),
         Value::Array(names) if names.is_empty() => "nobody".into(),
         Value::Array(names) => {
             let names: Vec<_> = names.iter().filter_map(Value::as_str).collect();
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn a_high_watermark_may_be_further_on_and_other_messages_may_be_held() {
+    fn higher_watermarks_and_extra_held_messages_are_accepted() {
         let view = |hw, kinds: &[&str]| {
             let held = |kind: &&str| Message {
                 kind: (*kind).into(),
@@ -405,7 +405,7 @@ mod tests {
     }
 
     #[test]
-    fn only_growing_logs_count_as_the_same_course() {
+    fn only_longer_logs_count_as_being_behind() {
         let expected = with_ends("1", [1, 0]);
         assert!(expected.is_only_behind(&with_ends("1", [1, 1])));
         for seen in [with_ends("1", [1, 0]), with_ends("2", [1, 1]), with_ends("1", [0, 1])] {

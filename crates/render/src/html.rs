@@ -158,8 +158,8 @@ impl Page<'_> {
         // Escaped, because `</script>` in the data would end the enclosing element.
         let data = self.data.replace('<', "\\u003c");
         let script: String = self.scripts.iter().map(|script| without_comments(script)).collect();
-        let room = self.template.len() + STYLE.len() + data.len() + script.len();
-        let mut page = String::with_capacity(room);
+        let capacity = self.template.len() + STYLE.len() + data.len() + script.len();
+        let mut page = String::with_capacity(capacity);
         let mut rest = self.template;
         while let Some((before, after)) = rest.split_once("{{") {
             page.push_str(before);
@@ -170,7 +170,7 @@ impl Page<'_> {
                 "data" => Cow::Borrowed(data.as_str()),
                 "policy" => Cow::Borrowed(self.policy),
                 "script" => Cow::Borrowed(script.as_str()),
-                other => unreachable!("the template has no place for {other}"),
+                other => unreachable!("unknown placeholder in the template: {other}"),
             });
             rest = after;
         }

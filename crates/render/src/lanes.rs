@@ -190,10 +190,10 @@ impl<'p> Lanes<'p> {
 
     /// Adds a row: the label at the left, and a cell for each lane.
     fn row<'m>(&mut self, left: &str, cells: &[(&str, String)], mark: impl Fn(usize) -> &'m str) {
-        let room = self.lane - 3;
+        let inner = self.lane - 3;
         // Most cells are empty, so they skip `wrap`.
         let lines =
-            cells.iter().map(|(_, it)| if it.is_empty() { Vec::new() } else { wrap(it, room) });
+            cells.iter().map(|(_, it)| if it.is_empty() { Vec::new() } else { wrap(it, inner) });
         let wrapped: Vec<_> = lines.collect();
         let height = wrapped.iter().map(Vec::len).max().unwrap_or(1).max(1);
         for line in 0..height {
@@ -206,7 +206,7 @@ impl<'p> Lanes<'p> {
                 self.text.push_str(mark(node));
                 self.text.push(' ');
                 self.paint(cells[node].0, words);
-                gap = room.saturating_sub(columns(words)) + 1;
+                gap = inner.saturating_sub(columns(words)) + 1;
             }
             self.end(start);
         }

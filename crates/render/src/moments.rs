@@ -38,8 +38,8 @@ impl Picture {
     }
 
     /// Whether a condition holds for any change of an actor.
-    pub(super) fn is_ever(&self, is_so: impl Fn(&ActorChange) -> bool) -> bool {
-        self.steps.iter().flat_map(|step| &step.change.actors).any(is_so)
+    pub(super) fn is_ever(&self, condition: impl Fn(&ActorChange) -> bool) -> bool {
+        self.steps.iter().flat_map(|step| &step.change.actors).any(condition)
     }
 
     /// The entries of a log, from its end to its beginning.

@@ -31,67 +31,71 @@ impl Picture {
     }
 
     fn shown<M: Checked>(file: &ScenarioFile<M>, selection: Selection, has_ended: bool) -> Self {
-        let shown = Shown { has_ended, turn: None };
+        let shown = Extent { has_ended, switch: None };
         let (picture, verdict) =
-            careful_if_it_panics(|is_careful| develop(file, selection, &shown, is_careful));
+            careful_if_it_panics(|is_careful| record(file, selection, &shown, is_careful));
         picture.with_remedies(file, &verdict)
     }
 
     /// The picture of an unfinished run that follows the rules of another `model` from operation number `from` on.
-    pub(super) fn turning<M: Checked>(file: &ScenarioFile<M>, from: usize, model: &M) -> Self {
-        let turn = Some((from, model));
-        develop(file, Selection::NONE, &Shown { has_ended: false, turn }, true).0
+    pub(super) fn switching_rules<M: Checked>(
+        file: &ScenarioFile<M>,
+        from: usize,
+        model: &M,
+    ) -> Self {
+        let switch = Some((from, model));
+        record(file, Selection::NONE, &Extent { has_ended: false, switch }, true).0
     }
 }
 
 /// Which part of a run is recorded, and under which rules.
-struct Shown<'m, M> {
+struct Extent<'m, M> {
     /// Whether the run is complete, so that quiescence and recovery follow.
     has_ended: bool,
     /// The first operation under another model's rules, and that model; `None` if the rules never change.
-    turn: Option<(usize, &'m M)>,
+    switch: Option<(usize, &'m M)>,
 }
 
-fn develop<M: Checked>(
+fn record<M: Checked>(
     file: &ScenarioFile<M>,
     selection: Selection,
-    shown: &Shown<'_, M>,
+    shown: &Extent<'_, M>,
     is_careful: bool,
 ) -> (Picture, Verdict) {
     let scenario = &file.scenario;
     let mut model = &scenario.model;
-    let mut film = Film::new(model);
+    let mut recorder = Recorder::new(model);
     let mut run = Run::of(scenario, selection);
     run.watch_for_panics(is_careful);
-    let mut told = model.tell_start(scenario.start, &mut film.story);
+    let mut traced = model.tell_start(scenario.start, &mut recorder.story);
     let beginning = Step { number: Some(0), words: "the beginning".into(), ..Step::default() };
-    film.add(beginning, &run, Phase::Operations);
+    recorder.add(beginning, &run, Phase::Operations);
     for (operation, number) in scenario.operations.iter().zip(1..) {
         if run.is_halted() {
             break;
         }
-        if let Some((_, other)) = shown.turn.filter(|&(from, _)| from == number) {
+        if let Some((_, other)) = shown.switch.filter(|&(from, _)| from == number) {
             model = other;
             run = run.under(model);
-            if let Some(state) = &mut told {
+            if let Some(state) = &mut traced {
                 model.take_over(state);
             }
         }
         let outcome = run.apply(operation);
         // A model that panicked reports no events.
         let panics = run.failures().iter().any(|failure| failure.property() == NO_PANIC);
-        if let Some(state) = told.as_mut().filter(|_| !panics) {
-            model.tell(state, operation, &mut film.story);
+        if let Some(state) = traced.as_mut().filter(|_| !panics) {
+            model.tell(state, operation, &mut recorder.story);
         }
         let step = Step {
             number: Some(number),
             operation: raw(&model.write_operation(operation)),
             words: model.operation_in_words(operation),
-            answer: film.answer(model, &outcome),
+            answer: recorder.answer(model, &outcome),
             refused: outcome.is_refused(),
             ..Step::default()
         };
-        film.add(step, &run, Phase::Operations);
+        recorder.add(step, &run, Phase::Operations);
     }
     let phases = model.run_facts();
     if phases.has_second_phase && shown.has_ended {
@@ -105,19 +109,19 @@ fn develop<M: Checked>(
             } else {
                 run.settle();
             }
-            if let Some(state) = &mut told {
+            if let Some(state) = &mut traced {
                 if phase == Phase::Recovery {
-                    model.tell_recovery(state, &mut film.story);
+                    model.tell_recovery(state, &mut recorder.story);
                 } else {
-                    model.tell_settling(state, &mut film.story);
+                    model.tell_settling(state, &mut recorder.story);
                 }
             }
             let step = Step { phase: Some(phase.name()), words: words.into(), ..Step::default() };
-            film.add(step, &run, phase);
+            recorder.add(step, &run, phase);
         }
     }
     let verdict = run.verdict();
-    (film.develop(file, &verdict), verdict)
+    (recorder.record(file, &verdict), verdict)
 }
 
 /// Serializes an operation for a step.
@@ -126,7 +130,7 @@ fn raw(operation: &serde_json::Value) -> Option<Box<RawValue>> {
 }
 
 /// The recording of a run so far.
-struct Film<'m, M> {
+struct Recorder<'m, M> {
     model: &'m M,
     panel: Panel,
     story: Story,
@@ -143,7 +147,7 @@ struct Film<'m, M> {
     noticed_at: Option<u64>,
 }
 
-impl<'m, M: Checked> Film<'m, M> {
+impl<'m, M: Checked> Recorder<'m, M> {
     fn new(model: &'m M) -> Self {
         Self {
             model,
@@ -173,7 +177,7 @@ impl<'m, M: Checked> Film<'m, M> {
     fn add(&mut self, step: Step, run: &Run<'_, M>, phase: Phase) {
         let clock = self.last.tick;
         self.model.draw(run.state(), &mut self.panel);
-        let state = self.see();
+        let state = self.snapshot();
         let change = Change::between(&self.last, &state);
         let differences = self.panel.differences();
         self.last = state;
@@ -200,7 +204,7 @@ impl<'m, M: Checked> Film<'m, M> {
     }
 
     /// The current picture of the state.
-    fn see(&mut self) -> State {
+    fn snapshot(&mut self) -> State {
         let Self { panel, logs, ends, .. } = self;
         ends.resize_with(panel.actors.len(), Vec::new);
         let actors = panel.actors.iter_mut().zip(ends).map(|(actor, ends)| {
@@ -252,7 +256,7 @@ impl<'m, M: Checked> Film<'m, M> {
         events
     }
 
-    fn develop(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
+    fn record(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
         let Self { model, panel, story, logs, steps, kinds, noticed, .. } = self;
         let expected = match file.expectation {
             Some(Expectation::Violated { property, .. }) => Some(property),
@@ -266,8 +270,8 @@ impl<'m, M: Checked> Film<'m, M> {
             since: phase.place_in_words(step.min(verdict.operations)),
             step,
         };
-        let names = |is_so: &dyn Fn(PropertyId) -> bool, all: Vec<PropertyId>| {
-            let named = all.into_iter().filter(|&property| is_so(property));
+        let names = |condition: &dyn Fn(PropertyId) -> bool, all: Vec<PropertyId>| {
+            let named = all.into_iter().filter(|&property| condition(property));
             named.map(|property| property.name().to_owned()).collect()
         };
         let usual = model.usual().among(&model.properties()).collect();
@@ -310,8 +314,8 @@ impl<'m, M: Checked> Film<'m, M> {
 /// The parameters worth mentioning: names and values.
 pub(crate) fn configuration_in_words<M: Model>(model: &M) -> Vec<(String, String)> {
     let parameters = model.own_parameters().into_iter();
-    let told = parameters.filter(|one| one.is_told(model) && one.scope() != Scope::Offers);
-    told.map(|one| (one.heading(), one.in_words(model))).collect()
+    let shown = parameters.filter(|one| one.is_told(model) && one.scope() != Scope::Offers);
+    shown.map(|one| (one.heading(), one.in_words(model))).collect()
 }
 
 /// The picture of a failure. `operations` is the length of the run.

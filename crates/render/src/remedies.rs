@@ -11,7 +11,7 @@ const CHANGES_MAX: usize = 3;
 
 /// The effects of a step: its events, and the changes of facts and of the table.
 #[derive(Default)]
-struct Told {
+struct Effects {
     events: Vec<String>,
     facts: Vec<String>,
     changes: Vec<String>,
@@ -57,7 +57,7 @@ impl Picture {
         let instead = remedy.harm.map_or(Vec::new(), |harm| {
             let first = file.scenario.operations[..harm].to_vec();
             let first = ScenarioFile::new(file.scenario.with(first));
-            let other = caught(|| Self::turning(&first, harm, &remedy.model));
+            let other = caught(|| Self::switching_rules(&first, harm, &remedy.model));
             other.map_or(Vec::new(), |other| other.instead_of(harm, self))
         });
         RemedyPicture { rules, step: remedy.harm, instead }
@@ -66,7 +66,7 @@ impl Picture {
     /// Describes how a step differs from the same step of `other`. Lists the events that only this run has. If there
     /// are none, lists the events that only `other` has. If the events are the same, compares the states in this way.
     fn instead_of(&self, step: usize, other: &Self) -> Vec<String> {
-        let (here, there) = (self.told_at(step), other.told_at(step));
+        let (here, there) = (self.effects_at(step), other.effects_at(step));
         let happens = |words: Vec<String>| {
             words.iter().map(|words| format!("then: {words}")).collect::<Vec<_>>()
         };
@@ -90,33 +90,33 @@ impl Picture {
     }
 
     /// The effects of a step.
-    fn told_at(&self, step: usize) -> Told {
+    fn effects_at(&self, step: usize) -> Effects {
         let mut moments = self.moments();
-        let Some((_, step, before, after)) = moments.at(step) else { return Told::default() };
+        let Some((_, step, before, after)) = moments.at(step) else { return Effects::default() };
         let events = step.events.iter().filter(|event| *self.kind_of(event) != EventKind::STEP);
         let events = events.map(|event| {
             let actor = event.actor.map_or("", |actor| &self.actors[actor]);
             format!("{actor} {}", self.words_of(event)).trim().to_owned()
         });
         let answer = notable_answer(&step.answer).map(str::to_owned);
-        Told {
+        Effects {
             events: answer.into_iter().chain(events).collect(),
-            facts: self.news(before, after),
+            facts: self.changed_facts(before, after),
             changes: step.differences.iter().map(Difference::as_done).collect(),
         }
     }
 
     /// The changed facts between two states, as text.
-    fn news(&self, before: &State, after: &State) -> Vec<String> {
+    fn changed_facts(&self, before: &State, after: &State) -> Vec<String> {
         let actors = self.actors.iter().zip(&after.actors).enumerate();
         let changed = actors.filter(|(place, (_, actor))| before.actors.get(*place) != Some(actor));
-        let mut news: Vec<_> = changed
+        let mut changed_facts: Vec<_> = changed
             .map(|(_, (name, actor))| format!("{name} has {}", self.actor_in_words(actor)))
             .collect();
         let whole = after.in_words(self.legend.committed);
         if !whole.is_empty() && before.in_words(self.legend.committed) != whole {
-            news.push(whole);
+            changed_facts.push(whole);
         }
-        news
+        changed_facts
     }
 }

@@ -8,7 +8,7 @@ impl Picture {
     pub(super) fn with_rust_test(mut self, model: &impl Model) -> Self {
         // The Rust compiler rejects characters that change the direction of text. In JSON they occur only inside
         // strings, where they can be escaped.
-        self.scenario = without_turns(&self.scenario);
+        self.scenario = escape_bidi(&self.scenario);
         self.rust_test = self.around_the_scenario(&model.in_rust());
         self
     }
@@ -60,7 +60,7 @@ const SCENARIO: &str = r{fence}\""
 }
 
 /// Escapes characters that change the direction of text.
-fn without_turns(json: &str) -> String {
+fn escape_bidi(json: &str) -> String {
     let mut text = String::with_capacity(json.len());
     for letter in json.chars() {
         match letter {

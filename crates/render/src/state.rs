@@ -143,9 +143,9 @@ pub struct Splice {
 impl Change {
     /// The changes from one moment to a later one.
     pub(super) fn between(before: &State, after: &State) -> Self {
-        let nobody = ActorState::default();
+        let absent = ActorState::default();
         let actors = after.actors.iter().enumerate().filter_map(|(actor, after)| {
-            let before = before.actors.get(actor).unwrap_or(&nobody);
+            let before = before.actors.get(actor).unwrap_or(&absent);
             (before != after)
                 .then(|| ActorChange { actor, ..ActorChange::of_values(before, after) })
         });

@@ -8,32 +8,32 @@ use serde_json::json;
 use serde_json::value::RawValue;
 
 /// A moment of a run.
-enum Done {
+enum Moment {
     Beginning,
     /// The operation with this number, from 0.
     Operation(usize),
     Phase(Phase),
 }
 
-/// Runs a scenario, and passes the events of each moment to `see`.
-fn replay<M: Checked>(file: &ScenarioFile<M>, mut see: impl FnMut(Done, Vec<Record>)) {
+/// Runs a scenario, and passes the events of each moment to `visit`.
+fn replay<M: Checked>(file: &ScenarioFile<M>, mut visit: impl FnMut(Moment, Vec<Record>)) {
     let (scenario, model) = (&file.scenario, &file.scenario.model);
     let mut story = Story::recording();
     let Some(mut state) = model.tell_start(scenario.start, &mut story) else { return };
-    see(Done::Beginning, story.take_records());
+    visit(Moment::Beginning, story.take_records());
     for (index, operation) in scenario.operations.iter().enumerate() {
         let outcome = model.tell(&mut state, operation, &mut story);
-        see(Done::Operation(index), story.take_records());
+        visit(Moment::Operation(index), story.take_records());
         if outcome.is_halted() {
             return;
         }
     }
     if file.scenario.model.run_facts().has_second_phase {
         let halted = model.tell_settling(&mut state, &mut story);
-        see(Done::Phase(Phase::Quiescence), story.take_records());
+        visit(Moment::Phase(Phase::Quiescence), story.take_records());
         if halted.is_none() {
             model.tell_recovery(&mut state, &mut story);
-            see(Done::Phase(Phase::Recovery), story.take_records());
+            visit(Moment::Phase(Phase::Recovery), story.take_records());
         }
     }
 }
@@ -42,16 +42,16 @@ fn replay<M: Checked>(file: &ScenarioFile<M>, mut see: impl FnMut(Done, Vec<Reco
 pub fn trace_text<M: Checked>(file: &ScenarioFile<M>) -> String {
     let mut text = String::new();
     let mut sequence = 0;
-    replay(file, |done, records| {
-        match done {
-            Done::Beginning => text.push_str("-- creation\n"),
-            Done::Operation(index) => {
+    replay(file, |moment, records| {
+        match moment {
+            Moment::Beginning => text.push_str("-- creation\n"),
+            Moment::Operation(index) => {
                 let scenario = &file.scenario;
                 let words = scenario.model.operation_in_words(&scenario.operations[index]);
                 text.push_str(&format!("-- operation {}: {words}\n", index + 1));
             }
-            Done::Phase(Phase::Recovery) => {}
-            Done::Phase(_) => text.push_str("-- after the last operation\n"),
+            Moment::Phase(Phase::Recovery) => {}
+            Moment::Phase(_) => text.push_str("-- after the last operation\n"),
         }
         for Record { tick, kind, details } in records {
             text.push_str(&format!("{sequence:>5} @{tick:<4} {kind} {details}\n"));

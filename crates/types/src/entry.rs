@@ -61,7 +61,7 @@ impl Entry {
     pub const fn value(self) -> ValueId {
         match NonZeroU16::new(self.content as u16) {
             Some(id) => ValueId(id),
-            None => unreachable!(),
+            None => panic!("a value id is never 0"),
         }
     }
 

@@ -139,7 +139,7 @@ impl Evidence {
         }
         let mut words = String::new();
         let mut rest = self.sentence;
-        let tells_writes = self.has_entries_that_look_alike();
+        let shows_writes = self.has_entries_that_look_alike();
         while let Some((before, after)) = rest.split_once('{') {
             words.push_str(before);
             let (label, after) = after.split_once('}').unwrap_or((after, ""));
@@ -149,7 +149,7 @@ impl Evidence {
                 Some((_, Fact::Offset(offset))) if place.is_some() => {
                     words.push_str(&names.place(*offset));
                 }
-                Some((_, fact)) => fact.write(&mut words, names, tells_writes),
+                Some((_, fact)) => fact.write(&mut words, names, shows_writes),
                 None => words.push_str(label),
             }
             rest = after;
@@ -167,7 +167,7 @@ impl Fact {
         words
     }
 
-    fn write(&self, out: &mut String, names: &impl Names, tells_writes: bool) {
+    fn write(&self, out: &mut String, names: &impl Names, shows_writes: bool) {
         // Writing to a String cannot fail.
         let _ = match *self {
             Self::Node(node) => write!(out, "{}", names.node(node)),
@@ -179,7 +179,7 @@ impl Fact {
             Self::Offset(offset) => write!(out, "{offset}"),
             Self::LeaderEpoch(epoch) => write!(out, "{epoch}"),
             Self::Entry(Some(entry)) => {
-                let write = entry.write().filter(|_| tells_writes);
+                let write = entry.write().filter(|_| shows_writes);
                 let write = write.map(|write| format!(" (write {})", names.write(write)));
                 let write = write.unwrap_or_default();
                 write!(out, "{}{write}", names.entry(entry))

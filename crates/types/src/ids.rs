@@ -233,7 +233,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_nodes_of_a_configuration_are_those_and_no_others() {
+    fn first_contains_exactly_the_first_nodes() {
         for count in 0..=MAX_NODE_IDS {
             let set = NodeSet::first(count);
             assert_eq!(set.len(), count);

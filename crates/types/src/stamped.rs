@@ -45,10 +45,10 @@ impl<T> Stamped<T> {
         Self { value, digest: Digest::unknown(), stamp: AtomicU64::new(0) }
     }
 
-    /// The digest of the value. `work_out` computes it, then it is cached.
+    /// The digest of the value. `compute` computes it, then it is cached.
     #[inline]
-    pub fn digest(&self, work_out: impl FnOnce(&T) -> u128) -> u128 {
-        self.digest.get().unwrap_or_else(|| self.digest.set(work_out(&self.value)))
+    pub fn digest(&self, compute: impl FnOnce(&T) -> u128) -> u128 {
+        self.digest.get().unwrap_or_else(|| self.digest.set(compute(&self.value)))
     }
 
     #[inline]
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn no_two_threads_stamp_alike() {
+    fn stamps_are_unique_across_threads() {
         let fresh = || (0..1_000).map(|_| fresh()).collect::<Vec<_>>();
         let threads: Vec<_> = (0..8).map(|_| std::thread::spawn(fresh)).collect();
         let mut all: Vec<_> =

@@ -68,7 +68,7 @@ fn commitments_are_part_of_the_identity() {
 }
 
 #[test]
-fn where_nothing_is_remembered_nothing_is_part_of_the_identity() {
+fn a_checker_without_ledger_has_an_empty_identity() {
     for selection in [Selection::NONE, SPECIFIED] {
         let mut run = Run::of(selection, Partition::with_log(&LOG, 2));
         run.check();

@@ -19,7 +19,7 @@ use highwater_types::canonical::{Canonical, Sink};
 #[derive(Debug)]
 pub struct Ledger {
     /// Few operations change it, so it is copied only when changed.
-    given: Stamped<Given>,
+    commitments: Stamped<Commitments>,
     served_at_last: Option<bool>,
     high_watermark: Offset,
     alive: NodeSet,
@@ -30,18 +30,18 @@ pub struct Ledger {
 }
 
 highwater_types::clone_in_place!(Ledger:
-    copied {} each { replicas } cloned { given, served_at_last, high_watermark, alive, changed, revision });
+    copied {} each { replicas } cloned { commitments, served_at_last, high_watermark, alive, changed, revision });
 
 /// Committed entries and acknowledged writes.
 #[derive(Debug, Default)]
-struct Given {
+struct Commitments {
     history: Log,
     committed: Table,
     acknowledged: Promises,
     accepted_by_leader: Promises,
 }
 
-highwater_types::clone_in_place!(Given:
+highwater_types::clone_in_place!(Commitments:
     copied { history }
     cloned { committed, acknowledged, accepted_by_leader });
 
@@ -49,7 +49,7 @@ impl Ledger {
     /// A ledger that starts with the partition in `view`.
     pub fn new<V: View>(view: &V) -> Self {
         let mut ledger = Self {
-            given: Stamped::default(),
+            commitments: Stamped::default(),
             served_at_last: None,
             high_watermark: Offset::ZERO,
             alive: view.alive(),
@@ -67,25 +67,25 @@ impl Ledger {
 
     /// The committed history: the entry at each offset when the high watermark first reached it.
     pub fn history(&self) -> &[Entry] {
-        &self.given.history
+        &self.commitments.history
     }
 
     /// The key-value data after the committed history.
     pub fn committed(&self) -> &Table {
-        &self.given.committed
+        &self.commitments.committed
     }
 
     /// Every accepted `ALL_ISR` write, in the order of acceptance.
     #[inline]
     pub fn acknowledged(&self) -> &[(Offset, Entry)] {
-        self.given.acknowledged.made()
+        self.commitments.acknowledged.made()
     }
 
     /// The accepted writes of an ack level, including lost ones. `None` for levels without a guarantee.
     pub fn promises(&self, level: AckLevel) -> Option<&Promises> {
         match level {
-            AckLevel::AllIsr => Some(&self.given.acknowledged),
-            AckLevel::Leader => Some(&self.given.accepted_by_leader),
+            AckLevel::AllIsr => Some(&self.commitments.acknowledged),
+            AckLevel::Leader => Some(&self.commitments.accepted_by_leader),
             AckLevel::None | AckLevel::Quorum => None,
         }
     }
@@ -93,13 +93,16 @@ impl Ledger {
     /// Every accepted `LEADER` write, in the order of acceptance.
     #[inline]
     pub fn accepted_by_leader(&self) -> &[(Offset, Entry)] {
-        self.given.accepted_by_leader.made()
+        self.commitments.accepted_by_leader.made()
     }
 
     /// A number that changes whenever an accepted write is lost or found again.
     #[inline]
     pub fn losses(&self) -> u32 {
-        self.given.acknowledged.changes().wrapping_add(self.given.accepted_by_leader.changes())
+        self.commitments
+            .acknowledged
+            .changes()
+            .wrapping_add(self.commitments.accepted_by_leader.changes())
     }
 
     /// Whether an `ALL_ISR` write was accepted after faults had stopped; `None` before recovery has ended.
@@ -128,10 +131,10 @@ impl Ledger {
     pub fn has_lost_an_entry<V: View>(&self, view: &V) -> bool {
         let has_all = |node| self.is_history_in(view.log(node));
         !view.nodes().iter().any(has_all)
-            && (0..self.given.history.len()).any(|index| {
+            && (0..self.commitments.history.len()).any(|index| {
                 view.nodes()
                     .iter()
-                    .all(|node| view.log(node).get(index) != Some(&self.given.history[index]))
+                    .all(|node| view.log(node).get(index) != Some(&self.commitments.history[index]))
             })
     }
 
@@ -144,13 +147,13 @@ impl Ledger {
     /// Records `event`, before the invariants are checked.
     #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
     #[inline(always)]
-    pub(crate) fn take_note<V: View>(&mut self, event: Event, view: &V) {
+    pub(crate) fn record<V: View>(&mut self, event: Event, view: &V) {
         self.commit(view);
         match event {
             Event::WriteAnswered { accepted: true, ack, offset, entry, .. } => {
                 let promises = match ack {
-                    AckLevel::AllIsr => &mut self.given.acknowledged,
-                    AckLevel::Leader => &mut self.given.accepted_by_leader,
+                    AckLevel::AllIsr => &mut self.commitments.acknowledged,
+                    AckLevel::Leader => &mut self.commitments.accepted_by_leader,
                     AckLevel::None | AckLevel::Quorum => return,
                 };
                 promises.make(offset, entry, view);
@@ -162,9 +165,9 @@ impl Ledger {
             }
             Event::RecoveryEnded { write_accepted, .. } => {
                 self.served_at_last = Some(write_accepted);
-                self.look_at(view);
+                self.observe(view);
             }
-            _ if event.is_state_check() => self.look_at(view),
+            _ if event.is_state_check() => self.observe(view),
             _ => {}
         }
     }
@@ -173,7 +176,7 @@ impl Ledger {
     fn commit<V: View>(&mut self, view: &V) {
         let high_watermark = view.high_watermark();
         self.high_watermark = self.high_watermark.max(high_watermark);
-        if high_watermark.entries() > self.given.history.len() {
+        if high_watermark.entries() > self.commitments.history.len() {
             self.extend_history(view);
         }
     }
@@ -188,28 +191,28 @@ impl Ledger {
         let Some(witness) = witness else { return };
         let log = view.log(witness);
         let end = high_watermark.entries().min(log.len());
-        if let Some(fresh) = log.get(self.given.history.len()..end) {
-            self.given.committed.apply_all(fresh);
-            self.given.history.extend_from_slice(fresh);
+        if let Some(fresh) = log.get(self.commitments.history.len()..end) {
+            self.commitments.committed.apply_all(fresh);
+            self.commitments.history.extend_from_slice(fresh);
         }
     }
 
-    fn look_at<V: View>(&mut self, view: &V) {
+    fn observe<V: View>(&mut self, view: &V) {
         for node in view.nodes().iter() {
             let replica = &mut self.replicas[node.index()];
             if replica.may_have_changed(view, node) {
-                replica.look_at(view, node);
+                replica.observe(view, node);
                 self.changed.insert(node);
             }
         }
-        self.look_for_copies(view);
+        self.update_lost(view);
         self.revision = view.revision();
     }
 
     /// Updates the set of lost entries. A copy counts if it is in a log, or on the disk of a stopped node. So copies
     /// can disappear when a log is rewritten or a node restarts, and reappear when a log changes or a node stops.
     #[inline]
-    fn look_for_copies<V: View>(&mut self, view: &V) {
+    fn update_lost<V: View>(&mut self, view: &V) {
         let (mut kept, mut unchanged) = (usize::MAX, usize::MAX);
         for node in self.changed.iter() {
             let replica = self.replica(node);
@@ -224,29 +227,29 @@ impl Ledger {
             (kept, unchanged) = (0, 0);
             self.alive = view.alive();
         }
-        let Given { acknowledged, accepted_by_leader, .. } = &*self.given;
+        let Commitments { acknowledged, accepted_by_leader, .. } = &*self.commitments;
         let are_none = acknowledged.made().is_empty() && accepted_by_leader.made().is_empty();
-        let are_broken = acknowledged.are_broken() || accepted_by_leader.are_broken();
-        if !are_none && (kept < usize::MAX || are_broken) {
-            let Given { acknowledged, accepted_by_leader, .. } = &mut *self.given;
-            acknowledged.look_for_copies(view, kept, unchanged);
-            accepted_by_leader.look_for_copies(view, kept, unchanged);
+        let has_lost = acknowledged.has_lost() || accepted_by_leader.has_lost();
+        if !are_none && (kept < usize::MAX || has_lost) {
+            let Commitments { acknowledged, accepted_by_leader, .. } = &mut *self.commitments;
+            acknowledged.update_lost(view, kept, unchanged);
+            accepted_by_leader.update_lost(view, kept, unchanged);
         }
     }
 
     /// Makes the checked state the previous one.
     #[inline]
-    pub(crate) fn turn_page(&mut self) {
+    pub(crate) fn end_check(&mut self) {
         self.changed = NodeSet::EMPTY;
-        for replica in self.replicas.iter_mut().filter(|replica| replica.has_page_to_turn()) {
-            replica.turn_page();
+        for replica in self.replicas.iter_mut().filter(|replica| replica.has_changes()) {
+            replica.end_check();
         }
     }
 
     /// Whether `log` starts with the whole committed history.
     #[inline]
     pub fn is_history_in(&self, log: &[Entry]) -> bool {
-        is_prefix(&self.given.history, log)
+        is_prefix(&self.commitments.history, log)
     }
 }
 
@@ -256,7 +259,7 @@ impl Canonical for Ledger {
     }
 }
 
-impl Canonical for Given {
+impl Canonical for Commitments {
     /// Omits the accepted `LEADER` writes, which only some invariants use.
     fn encode(&self, sink: &mut impl Sink) {
         self.history.encode(sink);
@@ -277,7 +280,7 @@ impl Ledger {
         replicas: impl Iterator<Item = &'l Stamped<Shadow>>,
         sink: &mut impl Sink,
     ) {
-        self.given.encode(sink);
+        self.commitments.encode(sink);
         sink.word(u64::from(self.high_watermark.0));
         for replica in replicas {
             Shadow::encode(replica, sink);
@@ -318,22 +321,22 @@ mod tests {
         assert_eq!(ledger.history(), []);
         partition.set_log(1, &OTHER);
         partition.commit(2);
-        ledger.take_note(Event::HighWatermarkAdvanced { from: Offset::ZERO }, &look(&partition));
+        ledger.record(Event::HighWatermarkAdvanced { from: Offset::ZERO }, &look(&partition));
         assert_eq!(ledger.history(), &LOG[..2]);
         assert_eq!(ledger.committed().get(KeyId(0)), Some(value(1)));
         assert_eq!(ledger.committed().get(KeyId(1)), None);
         partition.elect(1);
         partition.commit(3);
-        ledger.take_note(Event::Ticked, &look(&partition));
+        ledger.record(Event::Ticked, &look(&partition));
         assert_eq!(ledger.history(), [LOG[0], LOG[1], OTHER[2]]);
         partition.commit(1);
-        ledger.take_note(Event::Ticked, &look(&partition));
+        ledger.record(Event::Ticked, &look(&partition));
         assert_eq!(ledger.history().len(), 3);
         assert_eq!(ledger.high_watermark(), Offset(3));
     }
 
     #[test]
-    fn while_no_leader_is_alive_an_isr_member_bears_witness() {
+    fn without_a_leader_an_isr_member_supplies_the_history() {
         let mut partition = Partition::with_log(&LOG, 0);
         partition.crash(0, true);
         partition.set_log(1, &LOG[..1]);
@@ -365,13 +368,13 @@ mod tests {
         let partition = Partition::with_log(&LOG, 3);
         let mut ledger = Ledger::new(&look(&partition));
         assert!(ledger.may_have_changed(&look(&partition)));
-        ledger.take_note(Event::OperationEnded, &look(&partition));
-        ledger.turn_page();
+        ledger.record(Event::OperationEnded, &look(&partition));
+        ledger.end_check();
         let mut answer = |ack, accepted| {
             let (write, offset, entry) = (WriteId(0), Offset(2), LOG[1]);
             let event = Event::WriteAnswered { write, ack, accepted, offset, entry };
-            ledger.take_note(Event::OperationEnded, &look(&partition));
-            ledger.take_note(event, &look(&partition));
+            ledger.record(Event::OperationEnded, &look(&partition));
+            ledger.record(event, &look(&partition));
             let made = |level| ledger.promises(level).map(|promises| promises.made().len());
             let made = [AckLevel::AllIsr, AckLevel::Leader, AckLevel::Quorum].map(made);
             (made, ledger.may_have_changed(&look(&partition)))

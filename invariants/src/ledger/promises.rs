@@ -47,7 +47,7 @@ impl Promises {
 
     /// Updates the lost entries. Only entries after offset `kept` can be newly lost, and only entries after `unchanged`
     /// can reappear.
-    pub(super) fn look_for_copies<V: View>(&mut self, view: &V, kept: usize, unchanged: usize) {
+    pub(super) fn update_lost<V: View>(&mut self, view: &V, kept: usize, unchanged: usize) {
         let Self { made, gone, changes } = self;
         let before = gone.len();
         gone.retain(|&index| {
@@ -71,7 +71,7 @@ impl Promises {
 
     /// Whether an entry is lost.
     #[inline]
-    pub(super) fn are_broken(&self) -> bool {
+    pub(super) fn has_lost(&self) -> bool {
         !self.gone.is_empty()
     }
 }
@@ -108,11 +108,11 @@ mod tests {
         let (write, ack, accepted) = (WriteId(0), AckLevel::AllIsr, true);
         let (offset, entry) = (Offset(2), LOG[1]);
         let answered = Event::WriteAnswered { write, ack, accepted, offset, entry };
-        ledger.take_note(answered, &look(&partition));
+        ledger.record(answered, &look(&partition));
         for change in changes {
             change(&mut partition);
-            ledger.take_note(Event::OperationEnded, &look(&partition));
-            ledger.turn_page();
+            ledger.record(Event::OperationEnded, &look(&partition));
+            ledger.end_check();
         }
         let promises = ledger.promises(AckLevel::AllIsr).unwrap();
         (promises.gone().collect(), ledger.losses())
@@ -157,7 +157,7 @@ mod tests {
         for entry in [LOG[1], OTHER[1], entry(3, 0, 0)] {
             let (write, ack, accepted, offset) = (WriteId(0), AckLevel::Leader, true, Offset(2));
             let event = Event::WriteAnswered { write, ack, accepted, offset, entry };
-            ledger.take_note(event, &look(&partition));
+            ledger.record(event, &look(&partition));
         }
         let gone: Vec<_> = ledger.promises(AckLevel::Leader).unwrap().gone().collect();
         assert_eq!(gone, [(Offset(2), entry(3, 0, 0))]);

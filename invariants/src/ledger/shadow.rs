@@ -84,14 +84,14 @@ impl Shadow {
         self.applied_before = self.applied_before.min(view.applied_high_watermark(node));
     }
 
-    /// Whether [`Shadow::turn_page`] would change anything.
+    /// Whether [`Shadow::end_check`] would change anything.
     #[inline]
-    pub(super) fn has_page_to_turn(&self) -> bool {
+    pub(super) fn has_changes(&self) -> bool {
         self.changed || self.applied_before != self.applied_high_watermark
     }
 
     #[inline]
-    pub(super) fn turn_page(&mut self) {
+    pub(super) fn end_check(&mut self) {
         self.change = LogChange::Unchanged;
         self.changed = false;
         self.applied_before = self.applied_high_watermark;
@@ -104,7 +104,7 @@ impl Shadow {
         revision.is_none() || revision != self.revision
     }
 
-    pub(super) fn look_at<V: View>(&mut self, view: &V, node: NodeId) {
+    pub(super) fn observe<V: View>(&mut self, view: &V, node: NodeId) {
         self.revision = view.node_revision(node);
         self.changed = true;
         self.look_closely(view, node);
@@ -177,7 +177,7 @@ mod tests {
                 partition.set_log(1, &now);
                 partition.apply(1, dice.below(now.len() + 1) as u32);
                 let has_revisions = dice.one_in(2);
-                shadow.look_at(&Look { partition: &partition, has_revisions }, node(1));
+                shadow.observe(&Look { partition: &partition, has_revisions }, node(1));
 
                 let kept = before.iter().zip(&now).take_while(|(a, b)| a == b).count();
                 let expected = match (kept < before.len(), kept < now.len()) {
@@ -189,7 +189,7 @@ mod tests {
                 assert!(shadow.changed());
                 assert_eq!(*shadow.expected_data(), partition.replicas[1].data);
                 assert_eq!(*shadow.expected_committed_data(), partition.replicas[1].committed_data);
-                shadow.turn_page();
+                shadow.end_check();
                 assert_eq!(shadow.applied_before(), partition.replicas[1].applied);
                 assert_eq!((shadow.changed(), shadow.log_change()), (false, LogChange::Unchanged));
             }
@@ -201,8 +201,8 @@ mod tests {
         let mut partition = Partition::of(2);
         partition.append(1, entry(1, 0, 0));
         let mut shadow = Shadow::default();
-        shadow.look_at(&Look { partition: &partition, has_revisions: true }, node(1));
-        shadow.turn_page();
+        shadow.observe(&Look { partition: &partition, has_revisions: true }, node(1));
+        shadow.end_check();
         let may_have_changed = |shadow: &Shadow, has_revisions| {
             shadow.may_have_changed(&Look { partition: &partition, has_revisions }, node(1))
         };

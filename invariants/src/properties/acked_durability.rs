@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn followers_and_the_dead_may_lag_behind() {
+    fn followers_and_crashed_nodes_may_lag() {
         let mut run = acknowledged();
         run.partition.set_isr(nodes([0]));
         run.partition.set_log(1, &[]);

@@ -39,7 +39,7 @@ pub struct ClientLinearizability;
 
 /// The observations of clients so far, as far as later checks depend on them.
 #[derive(Debug, Default)]
-pub struct Explanations {
+pub struct Linearizations {
     waiting: WaitingWrites,
     /// By key; keys beyond the end were never used.
     registers: Vec<Register>,
@@ -48,7 +48,7 @@ pub struct Explanations {
     submitted: u32,
 }
 
-highwater_types::clone_in_place!(Explanations: copied {} each { registers } cloned { waiting, submitted });
+highwater_types::clone_in_place!(Linearizations: copied {} each { registers } cloned { waiting, submitted });
 
 /// The state of one key, without waiting writes.
 #[derive(Debug)]
@@ -89,13 +89,13 @@ struct Spare {
 const ABSENT: Candidate = Candidate { value: None, since: 0 };
 
 impl Invariant for ClientLinearizability {
-    type Ghost = Stamped<Explanations>;
+    type Ghost = Stamped<Linearizations>;
     const NAME: &'static str = InvariantId::ClientLinearizability.name();
     const STATEMENT: &'static str = InvariantId::ClientLinearizability.statement();
 
     #[inline]
     fn check<V: View>(
-        ghost: &mut Stamped<Explanations>,
+        ghost: &mut Stamped<Linearizations>,
         _ledger: &Ledger,
         event: Event,
         _view: &V,
@@ -118,7 +118,7 @@ impl Invariant for ClientLinearizability {
     }
 }
 
-impl Explanations {
+impl Linearizations {
     fn submit(&mut self, write: WriteId, key: KeyId, value: ValueId) {
         self.waiting.submit(write, key, value, self.submitted);
         self.submitted += 1;
@@ -240,7 +240,7 @@ fn refused_but_seen(refused: WaitingWrite) -> Evidence {
     .with("value", Fact::Value(Some(refused.value)))
 }
 
-impl Canonical for Explanations {
+impl Canonical for Linearizations {
     /// Encodes times only as far as later results depend on them: which waiting writes of a key can precede a
     /// candidate.
     fn encode(&self, sink: &mut impl Sink) {

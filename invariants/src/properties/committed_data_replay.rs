@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn data_that_outlives_its_entries_is_found_out() {
+    fn data_of_removed_entries_is_a_violation() {
         let mut run = applied(0);
         run.check();
         run.partition.meddle(|partition| partition.replicas[2].log.clear());

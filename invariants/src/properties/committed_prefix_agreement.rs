@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_live_leader_must_lack_nothing_that_was_committed() {
+    fn the_live_leader_must_have_every_committed_entry() {
         let mut run = committed(2);
         run.partition.set_log(1, &LOG[..1]);
         run.partition.elect(1);
@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn the_live_leader_must_have_replaced_nothing_that_was_committed() {
+    fn the_live_leader_must_not_replace_committed_entries() {
         let mut run = committed(2);
         run.partition.set_isr(nodes([1]));
         run.partition.set_log(1, &[OTHER, LOG[1], LOG[2]]);
@@ -360,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn the_dead_are_asked_nothing() {
+    fn crashed_nodes_are_not_checked() {
         let mut run = committed(2);
         run.partition.set_log(1, &[OTHER, OTHER]);
         run.partition.crash(1, false);
@@ -386,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_entry_of_the_leaders_log_is_replaced_and_not_missing() {
+    fn a_replaced_last_entry_is_not_reported_as_missing() {
         let mut run = committed(2);
         run.partition.set_isr(nodes([1]));
         run.partition.set_log(1, &[LOG[0], OTHER]);

@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn the_dead_and_those_outside_the_isr_may_lag_behind() {
+    fn crashed_nodes_and_non_members_may_lag() {
         let mut run = committed(2);
         run.partition.set_log(1, &[]);
         run.partition.set_isr(nodes([0, 2]));

@@ -42,7 +42,7 @@ mod tests {
     use crate::testing::{Partition, Run, nodes};
 
     #[test]
-    fn a_leader_outside_the_isr_is_found_out() {
+    fn a_leader_outside_the_isr_is_a_violation() {
         let mut run = Run::new(InvariantId::LeaderInIsr, Partition::of(3));
         run.check();
         run.assert_holds();
@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_may_lead() {
+    fn a_partition_may_have_no_leader() {
         let mut run = Run::new(InvariantId::LeaderInIsr, Partition::of(3));
         run.partition.meddle(|partition| partition.leader = None);
         run.check();

@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_of_other_levels_are_asked_nothing() {
+    fn reads_of_other_levels_are_not_checked() {
         after(read(ReadLevel::Local, Some(value(2)), 3)).assert_untested();
         after(read(ReadLevel::Leader, Some(value(2)), 3)).assert_untested();
     }

@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acceptance_at_no_offset_is_wrong_and_no_panic() {
+    fn an_acceptance_at_offset_zero_is_a_violation() {
         after(answered(true, AckLevel::AllIsr, 0), |_| ()).assert_violated(
             "accepted-without-isr-member",
             "the ALL_ISR write k1=v1 of epoch 1 at offset 0 was accepted, but node-1, a member of the ISR {node-1, node-2, node-3}, has nothing there",
@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rightful_acceptance_holds() {
+    fn a_valid_acceptance_passes() {
         after(ACCEPTED, |_| ()).assert_holds();
         let shrink = |partition: &mut Partition| {
             partition.set_isr(nodes([0, 1]));
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn other_answers_are_asked_nothing() {
+    fn other_answers_are_not_checked() {
         let shrink = |partition: &mut Partition| partition.set_isr(nodes([0]));
         after(answered(false, AckLevel::AllIsr, 2), shrink).assert_untested();
         after(answered(true, AckLevel::Leader, 2), shrink).assert_untested();
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_refused_write_is_asked_about_its_refusal() {
+    fn a_refusal_is_checked_against_its_own_write() {
         let mut run = submitted(AckLevel::AllIsr);
         run.partition.append(0, entry(1, 0, 2));
         run.tell(Event::WriteRefused { write: WriteId(4) });
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_was_appended_cannot_be_refused_any_more() {
+    fn an_appended_write_must_not_be_refused() {
         let (offset, entry) = (Offset(3), entry(1, 0, 2));
         let refused_after_append_of = |write| {
             let mut run = submitted(AckLevel::AllIsr);

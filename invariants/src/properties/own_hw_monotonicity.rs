@@ -57,7 +57,7 @@ mod tests {
     const LOG: [Entry; 2] = [entry(1, 0, 0), entry(1, 0, 1)];
 
     #[test]
-    fn a_replica_that_knows_less_than_before_is_found_out() {
+    fn a_decreasing_own_hw_is_a_violation() {
         let mut run = Run::new(InvariantId::OwnHwMonotonicity, Partition::with_log(&LOG, 2));
         run.check();
         run.assert_holds();

@@ -74,7 +74,7 @@ mod tests {
     }
 
     #[test]
-    fn and_stay_there() {
+    fn an_idle_partition_must_stay_idle() {
         after(Settled::WakesAgain { ticks: 90, in_flight: 1 }).assert_violated(
             "never-rests",
             "with pauses in which nothing is in flight, messages are still sent after 90 ticks without any new operation",
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_is_never_left_alone_tests_nothing() {
+    fn a_run_without_quiescence_tests_nothing() {
         let mut run = Run::new(InvariantId::Quiescence, Partition::of(2));
         run.check();
         run.assert_untested();

@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn a_partition_that_is_whole_again_holds() {
+    fn a_recovered_partition_passes() {
         recovered(|partition| partition.crash(2, true), |partition| {
             partition.set_log(2, &LOG);
             partition.restart(2);

@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_that_differs_is_lacking_too() {
+    fn a_differing_entry_counts_as_missing() {
         let mut partition = believing([0, 2], 1, true);
         partition.set_log(2, &[entry(2, 0, 0)]);
         let mut run = Run::new(InvariantId::WeakIsr, partition);
@@ -136,7 +136,7 @@ mod tests {
 
     /// A step of a specification is atomic, so invariants need not hold within it.
     #[test]
-    fn only_whole_states_are_looked_at() {
+    fn only_state_checks_are_evaluated() {
         let mut run = Run::new(InvariantId::WeakIsr, believing([0, 2], 2, true));
         let value = LOG[0].value();
         let read = Event::ReadServed {

@@ -8,7 +8,7 @@ use std::fmt;
 type State<A> = <<A as Audited>::Model as Model>::State;
 type Operation<A> = <<A as Audited>::Model as Model>::Operation;
 
-/// Room for the steps of most states.
+/// Initial capacity for the steps of a state.
 const USUAL_STEPS: usize = 16;
 
 /// The state space of an engine.
@@ -128,7 +128,9 @@ impl<A: Audited> Expansion<A> {
                 Ok(Effect::Limited) => is_limited = true,
                 Ok(Effect::Refused) => {
                     let after = A::state(&node);
-                    if !after.equals(before).unwrap_or_else(|| are_one(model, before, after, words))
+                    if !after
+                        .equals(before)
+                        .unwrap_or_else(|| same_identity(model, before, after, words))
                     {
                         return Err(changed_by_refusal(model, before, operation));
                     }
@@ -140,7 +142,7 @@ impl<A: Audited> Expansion<A> {
                     // An exploration drops a successor that is equal to its parent.
                     if next.identity != from.identity
                         && after.equals(before) == Some(true)
-                        && !are_one(model, before, after, words)
+                        && !same_identity(model, before, after, words)
                     {
                         return Err(missed_by_eq(model, before, operation));
                     }
@@ -155,7 +157,7 @@ impl<A: Audited> Expansion<A> {
 
     /// Compares two expansions of one state. Returns the first operation with different results, or `Some(None)` if
     /// the offered operations differ.
-    #[expect(clippy::option_option, reason = "three cases, told above")]
+    #[expect(clippy::option_option, reason = "the three cases are documented above")]
     pub fn first_difference<'e>(&'e self, other: &'e Self) -> Option<Option<&'e Operation<A>>> {
         if self.offered != other.offered {
             return Some(None);
@@ -172,7 +174,7 @@ impl<A: Audited> Expansion<A> {
 }
 
 /// Whether two states of the model have one identity.
-fn are_one<M: Model>(model: &M, one: &M::State, other: &M::State, words: &mut Words) -> bool {
+fn same_identity<M: Model>(model: &M, one: &M::State, other: &M::State, words: &mut Words) -> bool {
     let mut identity = |state| {
         words.clear();
         model.identify(state, words);

@@ -20,7 +20,7 @@ const SAME_TEXT_MAX: usize = 4;
 const BYTES_PER_STEP: usize = 32;
 
 /// The first state that was met with an identity.
-struct First<A: Audited> {
+struct Representative<A: Audited> {
     visited: Visited<A>,
     /// The digest of its text.
     text: OnceCell<u64>,
@@ -29,13 +29,13 @@ struct First<A: Audited> {
 }
 
 /// A duplicate, after the first state with its identity.
-type Duplicate<A> = (Rc<First<A>>, Visited<A>);
+type Duplicate<A> = (Rc<Representative<A>>, Visited<A>);
 
 /// The states of an audit, by identity. The maps are never iterated: their order is random.
 pub(super) struct Merges<'a, A: Audited> {
     space: &'a A,
     budget: Budget,
-    firsts: HashMap<u128, Rc<First<A>>>,
+    representatives: HashMap<u128, Rc<Representative<A>>>,
     /// Duplicates that are still to be compared, by generation, and then in a pseudo-random order.
     pending: BTreeMap<(u32, u64), Duplicate<A>>,
     /// Number of duplicates so far.
@@ -58,7 +58,7 @@ impl<'a, A: Audited> Merges<'a, A> {
         Self {
             space,
             budget,
-            firsts: HashMap::new(),
+            representatives: HashMap::new(),
             pending: BTreeMap::new(),
             duplicates: 0,
             generation: 0,
@@ -75,10 +75,10 @@ impl<'a, A: Audited> Merges<'a, A> {
     pub fn add(&mut self, state: &Visited<A>, expansion: Expansion<A>) -> Result<(), String> {
         self.bytes_left += self.budget.bytes_per_state;
         self.steps_left += expansion.steps.len() as isize + 4;
-        if !self.firsts.contains_key(&state.identity) {
-            self.meet(state.clone())?;
+        if !self.representatives.contains_key(&state.identity) {
+            self.visit(state.clone())?;
         }
-        expansion.successors.into_iter().try_for_each(|next| self.meet(next))?;
+        expansion.successors.into_iter().try_for_each(|next| self.visit(next))?;
         self.compare_pending()
     }
 
@@ -90,16 +90,16 @@ impl<'a, A: Audited> Merges<'a, A> {
     }
 
     /// Keeps a state if it is the first with its identity, or a duplicate.
-    pub fn meet(&mut self, state: Visited<A>) -> Result<(), String> {
-        if self.firsts.len() + self.compared.len() > self.budget.states_max {
-            self.firsts.clear();
+    pub fn visit(&mut self, state: Visited<A>) -> Result<(), String> {
+        if self.representatives.len() + self.compared.len() > self.budget.states_max {
+            self.representatives.clear();
             self.compared.clear();
         }
-        let first = match self.firsts.entry(state.identity) {
+        let first = match self.representatives.entry(state.identity) {
             Entry::Occupied(first) => Rc::clone(first.get()),
             Entry::Vacant(free) => {
                 let (text, results) = Default::default();
-                free.insert(Rc::new(First { visited: state, text, results }));
+                free.insert(Rc::new(Representative { visited: state, text, results }));
                 return Ok(());
             }
         };
@@ -118,7 +118,7 @@ impl<'a, A: Audited> Merges<'a, A> {
         Ok(())
     }
 
-    fn differs(&mut self, first: &First<A>, node: &A::Node) -> bool {
+    fn differs(&mut self, first: &Representative<A>, node: &A::Node) -> bool {
         if are_unequal::<A>(&first.visited.node, node) {
             return true;
         }
@@ -158,7 +158,7 @@ impl<'a, A: Audited> Merges<'a, A> {
         Ok(())
     }
 
-    fn compare(&mut self, first: &First<A>, duplicate: &Visited<A>) -> Result<(), String> {
+    fn compare(&mut self, first: &Representative<A>, duplicate: &Visited<A>) -> Result<(), String> {
         if first.results.get().is_none() {
             let _ = first.results.set(self.results_of(&first.visited)?);
         }
@@ -188,7 +188,7 @@ impl<'a, A: Audited> Merges<'a, A> {
     fn results_of(&mut self, state: &Visited<A>) -> Result<Option<Vec<Observation>>, String> {
         let expansion = Expansion::of(self.space, state, &mut self.words)?;
         self.steps_left -= expansion.steps.len() as isize;
-        expansion.successors.into_iter().try_for_each(|next| self.meet(next))?;
+        expansion.successors.into_iter().try_for_each(|next| self.visit(next))?;
         let mut results: Vec<_> = expansion.steps.into_iter().map(|step| step.1).collect();
         // A step that stays within one identity is as good as a refusal.
         results.retain(|one| one.is_none_or(|(_, identity)| identity != Some(state.identity)));

@@ -49,7 +49,7 @@ fn run<A: Audited>(space: &A, strand: &Strand) -> Result<(), String> {
         return Err("the initial states differ from one call to the next".into());
     }
     for initial in copies[0].iter().flatten() {
-        merges.meet(initial.clone())?;
+        merges.visit(initial.clone())?;
     }
     for (depth, members) in strand.levels.iter().enumerate() {
         if stop::is_requested() {

@@ -100,8 +100,8 @@ impl<'s> Sample<'s> {
         }
         let part = |all: u64, number: u64| all * number / windows;
         let length = |all: u64| part(all, strand + 1) - part(all, strand);
-        let (states, room) = (length(self.states_of(width)).min(length(width)), length(width));
-        let offset = Dice::new(level as u64, strand).below((room - states + 1) as u32);
+        let (states, span) = (length(self.states_of(width)).min(length(width)), length(width));
+        let offset = Dice::new(level as u64, strand).below((span - states + 1) as u32);
         let start = (part(width, strand) + u64::from(offset)) as usize;
         start..start + states as usize
     }

@@ -306,7 +306,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     #[test]
-    fn a_map_does_what_a_standard_one_does() {
+    fn a_map_behaves_like_a_btree_map() {
         let mut dice = Dice::new(1, 1);
         let (mut map, mut standard) = (Map::<u8, u32, 7>::new(), BTreeMap::new());
         let (mut before, mut standard_before) = (map, standard.clone());
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_is_too_large_is_refused_and_has_no_value() {
+    fn large_keys_are_refused_and_absent() {
         let mut map = Map::<u8, bool, 2>::from([(1, true)]);
         assert_eq!((map.remove(&2), map.get(&2), map[&1]), (None, None, true));
         let error = serde_json::from_str::<Map<u8, bool, 2>>(r#"{"2": true}"#).unwrap_err();

@@ -68,7 +68,7 @@ macro_rules! are_small {
     ($($number:ty)*) => {
         $(impl Small for $number {
             #[inline]
-            #[allow(clippy::cast_lossless, reason = "it is for numbers of all sizes")]
+            #[allow(clippy::cast_lossless, reason = "the macro covers all integer widths")]
             fn number(self) -> usize {
                 // Capping is safe: such numbers never fit anyway.
                 (self as u64).min(usize::MAX as u64) as usize

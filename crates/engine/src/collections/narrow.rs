@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn small_numbers_take_a_byte_and_others_are_not_taken_for_them() {
+    fn small_numbers_take_a_byte_without_ambiguity() {
         assert_eq!(words(&[1_usize, 2, 3]), [0x03_0201]);
         assert_eq!(words(&[Some(true), None, Some(false)]), [0x0100_0101]);
         assert_eq!(words(&[254_u32, 255, 1]), [0xfffe, 255, 1]);

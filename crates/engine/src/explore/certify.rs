@@ -22,12 +22,12 @@ pub enum Certificate<M: Checked> {
 /// Explores all sequences of operations that are shorter than `scenario`, which fails with `failure`. Its model must
 /// offer the operations of the scenario.
 ///
-/// `limits` and `go_on` can end it early.
+/// `limits` and `proceed` can end it early.
 pub fn certify<M: Checked>(
     scenario: &Scenario<M>,
     failure: &Failure,
     limits: Limits,
-    go_on: impl Fn() -> bool,
+    proceed: impl Fn() -> bool,
     on_progress: impl FnMut(Progress),
 ) -> Certificate<M> {
     let (operations, property) = (&scenario.operations, failure.property());
@@ -50,10 +50,10 @@ pub fn certify<M: Checked>(
             second_phase: false,
             ..exploration
         }
-        .run(go_on, on_progress);
+        .run(proceed, on_progress);
         return Certificate::Shortest(explored);
     }
-    let mut explored = exploration.run(go_on, on_progress);
+    let mut explored = exploration.run(proceed, on_progress);
     let counts = &explored.counts;
     let all_was_decided = counts.undecided.is_empty()
         && counts.halted == 0

@@ -40,11 +40,11 @@ impl CheckpointError {
         Self::new(folder, reason)
     }
 
-    pub(super) fn unread(file: &Path, error: &Error) -> Self {
+    pub(super) fn read_failed(file: &Path, error: &Error) -> Self {
         Self::new(file, format!("cannot be read: {error}"))
     }
 
-    pub(super) fn unwritten(file: &Path, error: &Error) -> Self {
+    pub(super) fn write_failed(file: &Path, error: &Error) -> Self {
         let full = [ErrorKind::StorageFull, ErrorKind::QuotaExceeded, ErrorKind::FileTooLarge];
         let is_full = full.contains(&error.kind());
         let folder = file.parent().unwrap_or(file).display();
@@ -83,9 +83,9 @@ impl Checkpoint {
         self.folder.join(IDENTITY_FILE).exists()
     }
 
-    /// Starts afresh instead of resuming if this folder has no content. In a team, the content may be in another
+    /// Starts afresh instead of resuming if this folder has no content. With several workers, the content may be in another
     /// worker's folder only.
-    pub(super) fn or_written(&self) -> Self {
+    pub(super) fn or_fresh(&self) -> Self {
         Self { resume: self.resume && self.is_there(), ..self.clone() }
     }
 
@@ -110,7 +110,7 @@ impl Checkpoint {
     pub(super) fn open(&self, identity: &Identity) -> Result<Origin> {
         let file = self.folder.join(IDENTITY_FILE);
         if !self.resume {
-            if let Some(there) = self.is_taken_by()? {
+            if let Some(there) = self.existing_file()? {
                 let reason = "there is a checkpoint already; continue it with --resume, or give another folder";
                 return Err(CheckpointError::new(there, reason));
             }
@@ -139,12 +139,12 @@ impl Checkpoint {
     }
 
     /// A file that an exploration would overwrite.
-    fn is_taken_by(&self) -> Result<Option<PathBuf>> {
+    fn existing_file(&self) -> Result<Option<PathBuf>> {
         if !self.folder.exists() {
             return Ok(None);
         }
         let files = highwater_base::files::files_in(&self.folder)
-            .map_err(|error| CheckpointError::unread(&self.folder, &error))?;
+            .map_err(|error| CheckpointError::read_failed(&self.folder, &error))?;
         let is_taken = |file: &PathBuf| {
             let name = highwater_base::files::name_of(file);
             [IDENTITY_FILE, "progress", "ways", "graph"].contains(&&*name)

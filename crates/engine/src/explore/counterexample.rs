@@ -56,10 +56,10 @@ impl<M: Checked> Counterexample<M> {
         known: &[PropertyId],
     ) -> Option<Self> {
         let verdict = run(&scenario, exploration.selection, true);
-        let is_it = |failure: &&Failure| {
+        let is_match = |failure: &&Failure| {
             failure.operation == scenario.operations.len() && !known.contains(&failure.property())
         };
-        let failure = verdict.failures.iter().find(is_it)?.clone();
+        let failure = verdict.failures.iter().find(is_match)?.clone();
         Some(Self { scenario, failure })
     }
 }

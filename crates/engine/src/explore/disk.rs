@@ -26,7 +26,7 @@ pub(crate) use journal::Journal;
 pub(super) use merge::merge;
 pub(super) use progress::{Progress, Share};
 pub(super) use runs::Runs;
-pub(super) use tree::Ways;
+pub(super) use tree::DiskTree;
 pub(super) use waiting::Waiting;
 
 use crate::explore::checkpoint::{CheckpointError, Result};
@@ -59,13 +59,13 @@ impl Disk {
         bits: u32,
         share: Share,
         initial: &str,
-    ) -> Result<(Self, Ways)> {
+    ) -> Result<(Self, DiskTree)> {
         let digest = origin.digest();
-        let ways = Ways::create(folder.join("ways"), digest)?;
+        let disk_tree = DiskTree::create(folder.join("ways"), digest)?;
         let runs = Runs::open(folder, Kind { bits, digest }, &[])?;
         let (folder, waiting) = (folder.to_owned(), Waiting::default());
         let initial = initial.to_owned();
-        Ok((Self { folder, digest, runs, waiting, share, spilled: 0, initial }, ways))
+        Ok((Self { folder, digest, runs, waiting, share, spilled: 0, initial }, disk_tree))
     }
 
     /// Resumes in a folder, and returns the last saved notes. `None` if nothing was saved.
@@ -75,7 +75,7 @@ impl Disk {
         bits: u32,
         share: Share,
         initial: &str,
-    ) -> Result<Option<(Self, Ways, String)>> {
+    ) -> Result<Option<(Self, DiskTree, String)>> {
         let Some(mut progress) = Progress::read(folder, origin)? else { return Ok(None) };
         let digest = origin.digest();
         if progress.share != share || progress.initial != initial {
@@ -83,15 +83,19 @@ impl Disk {
             progress = progress.without_runs(share, initial);
             progress.write(folder, digest)?;
         }
-        let Progress { ways, runs, notes, spilled, initial, .. } = progress;
-        let ways = Ways::open(folder.join("ways"), digest, ways)?;
+        let Progress { disk_tree, runs, notes, spilled, initial, .. } = progress;
+        let disk_tree = DiskTree::open(folder.join("ways"), digest, disk_tree)?;
         let runs = Runs::open(folder, Kind { bits, digest }, &runs)?;
         let is_alone = share == (0, 1);
         if is_alone && runs.len() != spilled {
             return Err(CheckpointError::damaged(folder));
         }
         let (folder, waiting) = (folder.to_owned(), Waiting::default());
-        Ok(Some((Self { folder, digest, runs, waiting, share, spilled, initial }, ways, notes)))
+        Ok(Some((
+            Self { folder, digest, runs, waiting, share, spilled, initial },
+            disk_tree,
+            notes,
+        )))
     }
 
     /// Writes the unmarked fingerprints of `table`. `states` is the number of states on disk afterwards.
@@ -102,13 +106,13 @@ impl Disk {
     }
 
     /// Saves the last level as complete, with `notes`.
-    pub(super) fn save(&mut self, ways: &mut Ways, notes: String) -> Result<()> {
+    pub(super) fn save(&mut self, disk_tree: &mut DiskTree, notes: String) -> Result<()> {
         let Self { ref runs, share, spilled, .. } = *self;
-        let (levels, ways, runs) = (ways.levels(), ways.save()?, runs.named());
+        let (levels, disk_tree, runs) = (disk_tree.levels(), disk_tree.save()?, runs.named());
         let initial = self.initial.clone();
-        let progress = Progress { levels, ways, runs, share, spilled, notes, initial };
+        let progress = Progress { levels, disk_tree, runs, share, spilled, notes, initial };
         progress.write(&self.folder, self.digest)?;
-        self.runs.were_saved()
+        self.runs.mark_saved()
     }
 
     /// Bytes in memory if `more` states are added to the waiting ones, with fingerprints of `bits` bits.

@@ -20,7 +20,7 @@ use std::collections::HashSet;
 
 /// The model of an exploration, independent of its type. A path consists of an initial state and operations, each as an
 /// index among the offered ones.
-pub(super) trait Subject {
+pub(super) trait ErasedModel {
     /// The reason why the exploration is impossible, if there is one.
     fn obstacle(&self) -> Option<String>;
 
@@ -34,26 +34,26 @@ pub(super) trait Subject {
     fn identity(&self, initial: Fingerprint) -> Identity;
 
     /// The initial states.
-    fn begin(&self) -> Beginning;
+    fn begin(&self) -> InitialLevel;
 
     /// Confirms a violation by running its path again.
     ///
     /// # Errors
     /// If the violation does not recur.
-    fn confirm(&self, way: &[Choice], hit: &Hit) -> Result<Shown, String>;
+    fn confirm(&self, path: &[Choice], hit: &Hit) -> Result<CounterexampleId, String>;
 
     /// Runs a path again. Returns a violation at its end that is not in `known`.
-    fn show_again(&self, way: &[Choice], known: &[PropertyId]) -> Option<Shown>;
+    fn reproduce(&self, path: &[Choice], known: &[PropertyId]) -> Option<CounterexampleId>;
 
     /// The operations of a path, in words.
     ///
     /// # Panics
     /// If one of them is not offered.
-    fn in_words(&self, way: &[Choice]) -> Vec<String>;
+    fn in_words(&self, path: &[Choice]) -> Vec<String>;
 }
 
 /// The start of an exploration.
-pub(super) struct Beginning {
+pub(super) struct InitialLevel {
     /// The distinct initial states, each with its index and fingerprint.
     pub(super) level: Vec<(Choice, Fingerprint)>,
     /// Their violations.
@@ -61,9 +61,9 @@ pub(super) struct Beginning {
     pub(super) counts: Counts,
 }
 
-/// Refers to a confirmed counterexample, which the `Subject` stores.
+/// Refers to a confirmed counterexample, which the `ErasedModel` stores.
 #[derive(Clone, Debug)]
-pub(super) struct Shown {
+pub(super) struct CounterexampleId {
     /// Its index among the stored ones.
     number: usize,
     pub(super) property: PropertyId,
@@ -71,7 +71,7 @@ pub(super) struct Shown {
     operations: usize,
 }
 
-impl Shown {
+impl CounterexampleId {
     /// The sort key: shortest first.
     pub(super) const fn rank(&self) -> (usize, Phase) {
         (self.operations, self.phase)
@@ -81,7 +81,7 @@ impl Shown {
 /// The configuration of an exploration, independent of the model's type.
 #[derive(Clone, Copy)]
 pub(super) struct Plan<'e> {
-    pub(super) subject: &'e dyn Subject,
+    pub(super) erased: &'e dyn ErasedModel,
     /// Rebuilds and expands states.
     pub(super) expander: &'e dyn Expand,
     pub(super) selection: Selection,
@@ -97,14 +97,14 @@ impl<'e> Plan<'e> {
     /// The plan of an exploration with this model and its expander.
     pub(super) fn of<M: Checked>(
         exploration: &Exploration<'_, M>,
-        subject: &'e dyn Subject,
+        erased: &'e dyn ErasedModel,
         expander: &'e dyn Expand,
     ) -> Self {
         let Exploration { selection, second_phase, keep_going, fingerprint_bits, limits, .. } =
             *exploration;
         let renamings = exploration.symmetries.len().max(1);
         Self {
-            subject,
+            erased,
             expander,
             selection,
             second_phase,
@@ -117,43 +117,43 @@ impl<'e> Plan<'e> {
 }
 
 /// A model with its concrete type.
-pub(super) struct Typed<'e, M: Checked> {
+pub(super) struct TypedModel<'e, M: Checked> {
     exploration: &'e Exploration<'e, M>,
     space: Space<'e, M>,
     roots: Vec<Node<M>>,
     /// Findings of checking the initial states.
     findings: Findings,
-    shown: RefCell<Vec<Counterexample<M>>>,
+    confirmed: RefCell<Vec<Counterexample<M>>>,
 }
 
-impl<'e, M: Checked> Typed<'e, M> {
+impl<'e, M: Checked> TypedModel<'e, M> {
     pub(super) fn of(exploration: &'e Exploration<'e, M>) -> Self {
         let Exploration { model, ref bounds, fingerprint_bits, ref symmetries, .. } = *exploration;
         let mut findings = Findings::default();
         let roots = Node::initial(model, exploration.selection, &mut findings);
         let space = Space { model, bounds, fingerprint_bits, symmetries };
-        Self { exploration, space, roots, findings, shown: RefCell::default() }
+        Self { exploration, space, roots, findings, confirmed: RefCell::default() }
     }
 
     /// The stored counterexample.
-    pub(super) fn counterexample(&self, shown: &Shown) -> Counterexample<M> {
-        self.shown.borrow()[shown.number].clone()
+    pub(super) fn counterexample(&self, confirmed: &CounterexampleId) -> Counterexample<M> {
+        self.confirmed.borrow()[confirmed.number].clone()
     }
 
-    fn keep(&self, counterexample: Counterexample<M>) -> Shown {
-        let mut all = self.shown.borrow_mut();
-        let shown = Shown {
+    fn keep(&self, counterexample: Counterexample<M>) -> CounterexampleId {
+        let mut all = self.confirmed.borrow_mut();
+        let confirmed = CounterexampleId {
             number: all.len(),
             property: counterexample.failure.property(),
             phase: counterexample.failure.phase,
             operations: counterexample.scenario.operations.len(),
         };
         all.push(counterexample);
-        shown
+        confirmed
     }
 
-    fn scenario(&self, way: &[Choice]) -> Scenario<M> {
-        let mut choices = way.iter().copied().map(usize::from);
+    fn scenario(&self, path: &[Choice]) -> Scenario<M> {
+        let mut choices = path.iter().copied().map(usize::from);
         let start = choices.next().unwrap_or_default();
         let mut node = self.roots[start].clone();
         let (mut offered, mut operations) = (Vec::new(), Vec::new());
@@ -170,7 +170,7 @@ impl<'e, M: Checked> Typed<'e, M> {
     }
 }
 
-impl<M: Checked> Subject for Typed<'_, M> {
+impl<M: Checked> ErasedModel for TypedModel<'_, M> {
     fn obstacle(&self) -> Option<String> {
         let reduction = self.exploration.reduction.as_ref();
         obstacle(self.space.model).or_else(|| audit(&self.space, reduction?))
@@ -188,7 +188,7 @@ impl<M: Checked> Subject for Typed<'_, M> {
         self.exploration.identity(initial)
     }
 
-    fn begin(&self) -> Beginning {
+    fn begin(&self) -> InitialLevel {
         let (mut level, mut hits, mut counts) = (Vec::new(), Vec::new(), self.no_counts());
         counts.generated = self.roots.len() as u64;
         counts.count_checks(&self.findings);
@@ -209,22 +209,22 @@ impl<M: Checked> Subject for Typed<'_, M> {
             note(&mut hits, findings.violations.into_iter().map(hit));
             level.push((choice, fingerprint));
         }
-        Beginning { level, hits, counts }
+        InitialLevel { level, hits, counts }
     }
 
-    fn confirm(&self, way: &[Choice], hit: &Hit) -> Result<Shown, String> {
-        let scenario = caught(|| self.scenario(way)).map_err(|_| NOT_REPEATABLE)?;
+    fn confirm(&self, path: &[Choice], hit: &Hit) -> Result<CounterexampleId, String> {
+        let scenario = caught(|| self.scenario(path)).map_err(|_| NOT_REPEATABLE)?;
         let confirmed = Counterexample::confirmed(self.exploration, scenario, hit);
         confirmed.map(|counterexample| self.keep(counterexample))
     }
 
-    fn show_again(&self, way: &[Choice], known: &[PropertyId]) -> Option<Shown> {
-        let again = Counterexample::again(self.exploration, self.scenario(way), known);
+    fn reproduce(&self, path: &[Choice], known: &[PropertyId]) -> Option<CounterexampleId> {
+        let again = Counterexample::again(self.exploration, self.scenario(path), known);
         again.map(|counterexample| self.keep(counterexample))
     }
 
-    fn in_words(&self, way: &[Choice]) -> Vec<String> {
-        let operations = self.scenario(way).operations.into_iter();
+    fn in_words(&self, path: &[Choice]) -> Vec<String> {
+        let operations = self.scenario(path).operations.into_iter();
         operations.map(|one| self.space.model.operation_in_words(&one)).collect()
     }
 }

@@ -1,4 +1,4 @@
-//! Why an exploration has no result.
+//! Errors of an exploration.
 
 use crate::explore::checkpoint::CheckpointError;
 use crate::workers::{Different, Lost};

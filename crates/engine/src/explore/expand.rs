@@ -2,12 +2,12 @@
 
 use crate::explore::counts::Counts;
 use crate::explore::fingerprint::Fingerprint;
-use crate::explore::levels::{Choice, Level, Walk};
+use crate::explore::levels::{Choice, Level, PathCursor};
 use crate::explore::node::{Node, Space};
 use crate::explore::recent::Recent;
 pub use crate::explore::recent::Successor;
 use crate::explore::reduction::{Chosen, Reduction};
-use crate::explore::refusals::{Refusals, culprit};
+use crate::explore::refusals::{Refusals, faulty_refusal};
 use crate::explore::table::SEGMENTS;
 use crate::model::{Checked, Words};
 use crate::run::Phase;
@@ -49,7 +49,7 @@ impl Hit {
 }
 
 /// A [`Node`] of any model.
-pub(super) type Kept = Arc<dyn Any + Send + Sync>;
+pub(super) type AnyNode = Arc<dyn Any + Send + Sync>;
 
 /// The result of expanding states.
 #[derive(Clone, Debug)]
@@ -64,11 +64,11 @@ pub struct Expanded {
     /// Fingerprints of some of the states that were expanded. They must already be in the visited set.
     pub(super) again: Vec<Fingerprint>,
     /// The states themselves, if they are to be kept.
-    pub(super) kept: Vec<Kept>,
+    pub(super) kept: Vec<AnyNode>,
     /// The reason why no result can be trusted, if there is one.
     pub(super) unsound: Option<String>,
     /// Whether all states were expanded; false after a request to stop.
-    pub(super) is_whole: bool,
+    pub(super) is_complete: bool,
 }
 
 impl Expanded {
@@ -82,20 +82,20 @@ impl Expanded {
             again: Vec::new(),
             kept: Vec::new(),
             unsound: None,
-            is_whole: true,
+            is_complete: true,
         }
     }
 }
 
 /// Whether to skip an operation.
-type LeftOut<'c> = &'c dyn Fn(Choice) -> bool;
+type IsSkipped<'c> = &'c dyn Fn(Choice) -> bool;
 
 /// Buffers that are reused for many states.
-pub(super) struct Room<M: Checked> {
+pub(super) struct Buffers<M: Checked> {
     words: Words,
     recent: Recent,
     /// The states on the path, the initial one first, and the one under construction.
-    way: Vec<Node<M>>,
+    path: Vec<Node<M>>,
     /// The operations offered in each state on the path.
     offered: Vec<Vec<M::Operation>>,
     chosen: Chosen,
@@ -110,19 +110,19 @@ pub(super) struct LevelExpander<'e, 'm, M: Checked> {
     /// A part of the tree that contains the paths to the expanded states.
     pub(super) levels: &'e [Level],
     /// The states of the first level in `levels`, unless these are the initial ones.
-    pub(super) anchor: Option<&'e [Kept]>,
+    pub(super) anchor: Option<&'e [AnyNode]>,
     /// Number of states missing at the start of the last level in `levels`.
     pub(super) before: usize,
     /// Whether to look up all states again, instead of a sample.
-    pub(super) looks_all_up: bool,
+    pub(super) looks_up_all: bool,
     /// Whether to keep the states.
     pub(super) keeps: bool,
     /// Whether each state is also run to the end: quiescence, then recovery.
     pub(super) second_phase: bool,
     /// Whether to compute successors.
-    pub(super) go_deeper: bool,
+    pub(super) expands: bool,
     /// Whether to visit a state even if the operation that leads to it violates a property.
-    pub(super) go_on: bool,
+    pub(super) keep_going: bool,
     /// The partial-order reduction, if it is on.
     pub(super) reduction: Option<&'e Reduction<M>>,
     /// Whether a request to stop can end the expansion early.
@@ -130,12 +130,12 @@ pub(super) struct LevelExpander<'e, 'm, M: Checked> {
 }
 
 impl<M: Checked> LevelExpander<'_, '_, M> {
-    pub(super) fn room(&self) -> Room<M> {
-        Room {
+    pub(super) fn buffers(&self) -> Buffers<M> {
+        Buffers {
             words: Words::default(),
             recent: Recent::default(),
             // Placeholders, each replaced before it is used. Without an initial state there are none.
-            way: self.roots.iter().cycle().take(self.levels.len() + 1).cloned().collect(),
+            path: self.roots.iter().cycle().take(self.levels.len() + 1).cloned().collect(),
             offered: vec![Vec::new(); self.levels.len()],
             chosen: Chosen::default(),
             refusals: Refusals::of(self.roots),
@@ -146,50 +146,50 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
     pub(super) fn run(
         &self,
         range: Range<usize>,
-        room: &mut Room<M>,
+        buffers: &mut Buffers<M>,
         is_careful: bool,
     ) -> Expanded {
         let mut expanded = Expanded::new(range.len(), Counts::new::<M>());
-        let Room { words, recent, way, offered, chosen, refusals } = room;
+        let Buffers { words, recent, path, offered, chosen, refusals } = buffers;
         // `recent` may hold successors from a later range. They must not be skipped here, because a state belongs to
         // its first parent.
         recent.clear();
-        let mut walk = Walk::from(self.levels, range.start - self.before);
+        let mut cursor = PathCursor::from(self.levels, range.start - self.before);
         // Findings on the path were counted when its states were first reached.
         let (mut known, mut findings) = (Findings::default(), Findings::default());
         let mut changed = 0;
         for index in range.clone() {
             if self.may_stop && stop::is_requested() {
-                expanded.is_whole = false;
+                expanded.is_complete = false;
                 break;
             }
             if index > range.start {
-                changed = walk.advance();
+                changed = cursor.advance();
             }
             for level in changed..self.levels.len() {
-                let (before, after) = way.split_at_mut(level);
-                let (next, choice) = (&mut after[0], usize::from(walk.choice(level)));
+                let (before, after) = path.split_at_mut(level);
+                let (next, choice) = (&mut after[0], usize::from(cursor.choice(level)));
                 if let Some(parent) = before.last() {
                     next.clone_from(parent);
                     let operation = &offered[level - 1][choice];
                     // Checks can be skipped: a violation would have ended the path, so this step has none.
-                    if !self.go_on && M::forgets(&next.ghost) {
+                    if !self.keep_going && M::forgets(&next.ghost) {
                         self.space.apply_unchecked(next, operation);
                     } else {
                         self.space.apply(next, operation, &mut known);
                         known.violations.clear();
                     }
                 } else {
-                    next.clone_from(self.start_of(&walk));
+                    next.clone_from(self.start_of(&cursor));
                 }
                 // The operations of the last state are listed below, if needed.
                 if level + 1 < self.levels.len() {
                     self.space.offered(next, &mut offered[level]);
                 }
             }
-            let (way, scratch) = way.split_at_mut(self.levels.len());
-            let (node, next) = (&way[way.len() - 1], &mut scratch[0]);
-            if index % LOOKED_UP_AGAIN == 0 || self.looks_all_up {
+            let (path, scratch) = path.split_at_mut(self.levels.len());
+            let (node, next) = (&path[path.len() - 1], &mut scratch[0]);
+            if index % LOOKED_UP_AGAIN == 0 || self.looks_up_all {
                 expanded.again.push(self.space.fingerprint(node, words));
             }
             if self.keeps {
@@ -205,7 +205,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             if self.second_phase {
                 self.finish(node, next, index, &mut findings, &mut expanded);
             }
-            if self.go_deeper && self.space.model.is_within_bounds(&node.state) {
+            if self.expands && self.space.model.is_within_bounds(&node.state) {
                 let offered = &mut offered[self.levels.len() - 1];
                 self.space.offered(node, offered);
                 if let Some(reduction) = self.reduction
@@ -214,43 +214,45 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                     expanded.unsound = Some(why);
                     break;
                 }
-                let is_left_out = |choice: Choice| {
+                let is_skipped = |choice: Choice| {
                     panicking.contains(&choice)
                         || (self.reduction.is_some() && !chosen.contains(choice.into()))
                 };
                 // Usually no operation is skipped. The flag then saves a check for each operation.
-                let are_some_left_out = self.reduction.is_some() || !panicking.is_empty();
-                let is_left_out = are_some_left_out.then_some(&is_left_out as LeftOut<'_>);
-                let choices = (offered.as_slice(), is_left_out);
+                let skips_some = self.reduction.is_some() || !panicking.is_empty();
+                let is_skipped = skips_some.then_some(&is_skipped as IsSkipped<'_>);
+                let choices = (offered.as_slice(), is_skipped);
                 let parts = (&mut *words, &mut *recent, &mut *refusals);
                 self.expand(node, next, index, choices, parts, &mut findings, &mut expanded);
                 if refusals.have_changed() {
-                    expanded.unsound = Some(culprit(self.space, node, offered));
+                    expanded.unsound = Some(faulty_refusal(self.space, node, offered));
                     break;
                 }
             }
         }
-        recent.pass_on(&mut expanded.successors);
+        recent.flush(&mut expanded.successors);
         expanded.counts.count_checks(&findings);
         expanded
     }
 
     /// The first state of a path.
-    fn start_of(&self, walk: &Walk<'_>) -> &Node<M> {
+    fn start_of(&self, cursor: &PathCursor<'_>) -> &Node<M> {
         match self.anchor {
-            None => &self.roots[usize::from(walk.choice(0))],
-            Some(anchor) => anchor[walk.first()].downcast_ref().expect("this expander has kept it"),
+            None => &self.roots[usize::from(cursor.choice(0))],
+            Some(anchor) => anchor[cursor.first()]
+                .downcast_ref()
+                .expect("anchor states have the type of this model"),
         }
     }
 
-    #[expect(clippy::too_many_arguments, reason = "room to work in, made once for many states")]
+    #[expect(clippy::too_many_arguments, reason = "the buffers are shared by many states")]
     #[inline(never)]
     fn expand(
         &self,
         node: &Node<M>,
         next: &mut Node<M>,
         index: usize,
-        (offered, is_left_out): (&[M::Operation], Option<LeftOut<'_>>),
+        (offered, is_skipped): (&[M::Operation], Option<IsSkipped<'_>>),
         (words, recent, refusals): (&mut Words, &mut Recent, &mut Refusals),
         findings: &mut Findings,
         expanded: &mut Expanded,
@@ -264,7 +266,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         let mut is_copied = false;
         let numbered = &offered[..offered.len().min(CHOICES_MAX)];
         for (operation, choice) in numbered.iter().zip(0..) {
-            if !space.allows(node, operation) || is_left_out.is_some_and(|it| it(choice)) {
+            if !space.allows(node, operation) || is_skipped.is_some_and(|it| it(choice)) {
                 continue;
             }
             if M::REFUSAL_CHANGES_STATE && space.model.refuses_at_once(&node.state, operation) {
@@ -298,7 +300,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 );
             }
             // If the operation has hit a limit of the model, its successor is not visited.
-            if outcome.is_halted() || (violates && !self.go_on) {
+            if outcome.is_halted() || (violates && !self.keep_going) {
                 counts.halted += u64::from(outcome.is_halted());
                 continue;
             }
@@ -307,7 +309,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 continue;
             }
             // If the operation has changed nothing, its state is already visited.
-            is_copied = M::forgets(&next.ghost) && next.becomes_again(node);
+            is_copied = M::forgets(&next.ghost) && next.reset_if_unchanged(node);
             if is_copied {
                 continue;
             }
@@ -315,7 +317,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             recent.waiting.push(Successor { parent: index as u32, choice, fingerprint });
         }
         if recent.has_batch() {
-            recent.pass_on(&mut expanded.successors);
+            recent.flush(&mut expanded.successors);
         }
         refusals.end(space.model, node, next, is_copied, offered);
     }

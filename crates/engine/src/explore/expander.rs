@@ -4,7 +4,7 @@
 use crate::audit::{NOT_REPEATABLE, Strand, audit};
 use crate::explore::audited::Explorable;
 use crate::explore::counts::Counts;
-use crate::explore::expand::{Expanded, Kept, LevelExpander};
+use crate::explore::expand::{AnyNode, Expanded, LevelExpander};
 use crate::explore::exploration::Exploration;
 use crate::explore::levels::Level;
 use crate::explore::node::{Node, Space};
@@ -21,7 +21,7 @@ pub struct Work<'w> {
     /// A part of the tree that contains the paths to these states.
     pub(super) levels: &'w [Level],
     /// The states of the first level in `levels`, unless these are the initial ones.
-    pub(super) anchor: Option<&'w [Kept]>,
+    pub(super) anchor: Option<&'w [AnyNode]>,
     /// Number of states missing at the start of the last level in `levels`.
     pub(super) before: usize,
     /// The states to expand.
@@ -64,7 +64,7 @@ pub struct Expander<'e, M: Checked> {
     space: Space<'e, M>,
     roots: Vec<Node<M>>,
     second_phase: bool,
-    go_on: bool,
+    keep_going: bool,
     selection: Selection,
     reduction: Option<Reduction<M>>,
 }
@@ -87,7 +87,7 @@ impl<'e, M: Checked> Expander<'e, M> {
             space: Space { model, bounds, fingerprint_bits, symmetries },
             roots: Node::initial(model, selection, &mut Findings::default()),
             second_phase: exploration.second_phase,
-            go_on: exploration.keep_going,
+            keep_going: exploration.keep_going,
             selection,
             reduction,
         }
@@ -104,20 +104,21 @@ impl<M: Checked> Expand for Expander<'_, M> {
             levels,
             anchor,
             before,
-            looks_all_up: task == Task::LookUp,
+            looks_up_all: task == Task::LookUp,
             keeps: task == Task::Keep,
             second_phase: self.second_phase && is_new,
-            go_deeper: task == Task::Expand,
-            go_on: self.go_on,
+            expands: task == Task::Expand,
+            keep_going: self.keep_going,
             reduction: self.reduction.as_ref(),
             may_stop,
         };
         // Looks for panics from the start: listing operations may panic even in a state that is not expanded.
         let looks_for_panics = self.selection.contains(NO_PANIC) && is_new;
-        let expand = |room: &mut _, number: usize| {
+        let expand = |buffers: &mut _, number: usize| {
             let start = states.start + (pieces.start + number) * piece;
             let end = states.end.min(start + piece);
-            let run = |is_careful| expander.run(start..end, room, is_careful || looks_for_panics);
+            let run =
+                |is_careful| expander.run(start..end, buffers, is_careful || looks_for_panics);
             // Careful mode catches the panics of new steps. Any other is on a path that was followed without one.
             caught(|| careful_if_it_panics(run)).unwrap_or_else(|why| Expanded {
                 unsound: Some(format!(
@@ -126,7 +127,7 @@ impl<M: Checked> Expand for Expander<'_, M> {
                 ..Expanded::new(0, Counts::new::<M>())
             })
         };
-        parallel::map_with(pieces.len(), || expander.room(), expand)
+        parallel::map_with(pieces.len(), || expander.buffers(), expand)
     }
 
     fn audit(&self, strand: &Strand) -> Option<String> {

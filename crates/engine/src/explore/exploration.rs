@@ -104,6 +104,6 @@ impl<'m, M: Checked> Exploration<'m, M> {
             (INITIAL, format!("{high:016x}{low:016x}").into()),
         ];
         let identity = Identity::new("highwater-checkpoint/7", self.model, &self.bounds, others);
-        identity.making_states_again()
+        identity.rebuilding_states()
     }
 }

@@ -18,19 +18,19 @@ mod spill;
 use crate::explore::collisions::Collisions;
 use crate::explore::counts::Counts;
 use crate::explore::disk::Disk;
-use crate::explore::erased::{Plan, Shown};
+use crate::explore::erased::{CounterexampleId, Plan};
 use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit, first, note};
 use crate::explore::expander::Task;
 use crate::explore::explored::{Extent, Progress};
-use crate::explore::levels::{Choice, Place, Walk};
+use crate::explore::levels::{Choice, PathCursor, Place};
 use crate::explore::table::Table;
 use crate::explore::tree::Tree;
 use crate::run::NO_PANIC;
 use crate::workers::Team;
 pub(super) use distributed::share_of;
 use highwater_base::parallel;
-use insert::{New, insert};
+use insert::{Inserted, insert};
 use rebuild::{Anchor, Job};
 use std::ops::Range;
 
@@ -62,12 +62,12 @@ pub(super) struct Frontier<'e> {
     /// States in the tree.
     pub(super) distinct: u64,
     pub(super) counts: Counts,
-    pub(super) counterexamples: Vec<Shown>,
+    pub(super) counterexamples: Vec<CounterexampleId>,
     /// The positions of the counterexamples.
     pub(super) places: Vec<Place>,
     pub(super) expanded: usize,
-    /// The team of this worker, if it has one.
-    pub(super) team: Option<&'e mut dyn Team>,
+    /// The connection to the other workers, if there are any.
+    pub(super) workers: Option<&'e mut dyn Team>,
     /// Threads of all workers.
     pub(super) threads: usize,
     /// The reason why no result can be trusted, if there is one.
@@ -78,15 +78,15 @@ impl Frontier<'_> {
     /// Expands the last level. Returns the extent of the exploration if it ends with this level.
     pub(super) fn expand_level(
         &mut self,
-        go_on: &dyn Fn() -> bool,
+        proceed: &dyn Fn() -> bool,
         on_progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<Extent>> {
         self.level = self.tree.levels() - 1;
         let limits = self.plan.limits;
         let number = self.tree.len_of(self.level);
-        let go_deeper = self.level < limits.depth_max;
+        let expands = self.level < limits.depth_max;
         let are_checked = !self.plan.second_phase && !self.looks_for_panics();
-        if !go_deeper && are_checked && self.of_roots.is_empty() {
+        if !expands && are_checked && self.of_roots.is_empty() {
             // States were checked when they were reached.
             return Ok(Some(Extent::Depth));
         }
@@ -102,11 +102,11 @@ impl Frontier<'_> {
         }
         let least = piece_of(number) * PIECES;
         let chunk = least * self.chunks_at_once();
-        let mut ahead = self.insert_and_expand(&[], &(0..0), 0..number.min(chunk), go_deeper)?.1;
+        let mut ahead = self.insert_and_expand(&[], &(0..0), 0..number.min(chunk), expands)?.1;
         for start in (0..number).step_by(chunk) {
             // If a piece was ended early, successors are missing.
-            let is_whole = ahead.iter().all(|piece| piece.is_whole);
-            if !self.agree(is_whole && go_on())? {
+            let is_complete = ahead.iter().all(|piece| piece.is_complete);
+            if !self.agree(is_complete && proceed())? {
                 return self.stop(Extent::Interrupted, &of_states, &of_operations);
             }
             let range = start..number.min(start + chunk);
@@ -136,7 +136,7 @@ impl Frontier<'_> {
             let after = range.end..number.min(range.end + chunk);
             let new;
             let pieces = self.deliver(pieces)?;
-            (new, ahead) = self.insert_and_expand(&pieces, &range, after, go_deeper)?;
+            (new, ahead) = self.insert_and_expand(&pieces, &range, after, expands)?;
             self.take(new)?;
             self.expanded = range.end;
             on_progress(self.progress());
@@ -152,7 +152,7 @@ impl Frontier<'_> {
         if is_over || self.unsound.is_some() {
             return Ok(Some(Extent::AtViolation));
         }
-        if !go_deeper {
+        if !expands {
             return Ok(Some(Extent::Depth));
         }
         if self.tree.len_of(self.level + 1) == 0 {
@@ -201,12 +201,12 @@ impl Frontier<'_> {
         pieces: &[Expanded],
         range: &Range<usize>,
         after: Range<usize>,
-        go_deeper: bool,
-    ) -> Result<(New, Vec<Expanded>)> {
-        let Self { plan: Plan { expander, .. }, tree, anchor, level, table, team, .. } = self;
+        expands: bool,
+    ) -> Result<(Inserted, Vec<Expanded>)> {
+        let Self { plan: Plan { expander, .. }, tree, anchor, level, table, workers, .. } = self;
         let piece = piece_of(tree.len_of(*level));
-        let share = share_of(team, after.len().div_ceil(piece));
-        let task = if go_deeper { Task::Expand } else { Task::Check };
+        let share = share_of(workers, after.len().div_ceil(piece));
+        let task = if expands { Task::Expand } else { Task::Check };
         let job = Job { level: *level, states: after, piece, pieces: share, task, may_stop: true };
         let expand = || job.run(*expander, tree, anchor);
         let (new, expanded) = parallel::both(|| insert(table, pieces, range), expand);
@@ -231,12 +231,12 @@ impl Frontier<'_> {
             };
             for hit in hits {
                 let property = hit.property;
-                let is_known = |one: &Shown| one.property == property;
+                let is_known = |one: &CounterexampleId| one.property == property;
                 let is_enough = !self.plan.keep_going && !self.counterexamples.is_empty();
                 if !is_enough && !self.counterexamples.iter().any(is_known) {
                     let Hit { state, choice, .. } = hit;
                     let place = Place { level: self.level, state, choice };
-                    match self.plan.subject.confirm(&self.way_to(place)?, &hit) {
+                    match self.plan.erased.confirm(&self.path_to(place)?, &hit) {
                         Ok(counterexample) => {
                             self.counterexamples.push(counterexample);
                             self.places.push(place);
@@ -252,10 +252,10 @@ impl Frontier<'_> {
     }
 
     /// The path to a violation.
-    pub(super) fn way_to(&self, place: Place) -> Result<Vec<Choice>> {
+    pub(super) fn path_to(&self, place: Place) -> Result<Vec<Choice>> {
         let part = self.tree.part(0..=place.level, place.state..place.state + 1)?;
-        let walk = Walk::from(&part.levels, place.state - part.before);
-        Ok(walk.choices_from(0).chain(place.choice).collect())
+        let cursor = PathCursor::from(&part.levels, place.state - part.before);
+        Ok(cursor.choices_from(0).chain(place.choice).collect())
     }
 
     fn progress(&self) -> Progress {
@@ -272,21 +272,21 @@ impl Frontier<'_> {
     }
 
     /// Ends before anything is visited.
-    pub(super) fn give_up(mut self, why: String) -> Result<Ended> {
+    pub(super) fn give_up(mut self, why: String) -> Result<Conclusion> {
         self.unsound = Some(why);
         self.conclude(Extent::Interrupted)
     }
 
     /// The result.
-    pub(super) fn conclude(mut self, extent: Extent) -> Result<Ended> {
+    pub(super) fn conclude(mut self, extent: Extent) -> Result<Conclusion> {
         let levels = (0..self.tree.levels()).map(|level| self.tree.len_of(level) as u64);
         let mut levels: Vec<_> = levels.collect();
         while levels.last() == Some(&0) {
             levels.pop();
         }
-        self.counterexamples.sort_by_key(Shown::rank);
+        self.counterexamples.sort_by_key(CounterexampleId::rank);
         self.agree_on_soundness()?;
-        Ok(Ended {
+        Ok(Conclusion {
             extent,
             collisions: self.collisions()?,
             bytes: self.bytes(),
@@ -315,9 +315,9 @@ impl Frontier<'_> {
 }
 
 /// The result of an exploration without its model; see [`Explored`](crate::explore::Explored).
-pub(super) struct Ended {
+pub(super) struct Conclusion {
     pub(super) extent: Extent,
-    pub(super) counterexamples: Vec<Shown>,
+    pub(super) counterexamples: Vec<CounterexampleId>,
     pub(super) levels: Vec<u64>,
     pub(super) unexpanded: u64,
     pub(super) counts: Counts,

@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
 /// The fields that identify the build.
-const AUTHOR: [&str; 2] = ["highwater", "program"];
+const BUILD_FIELDS: [&str; 2] = ["highwater", "program"];
 
 /// Everything that the result depends on, by name.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ pub(crate) struct Identity {
     /// Parameters with default values.
     usual: Vec<&'static str>,
     /// Whether states are rebuilt from their paths, which makes their encoding irrelevant.
-    makes_states_again: bool,
+    rebuilds_states: bool,
 }
 
 impl Identity {
@@ -42,23 +42,23 @@ impl Identity {
             }
         }
         let fields = in_json(&mut common.into_iter().chain(others));
-        Self { fields, rules, usual, makes_states_again: false }
+        Self { fields, rules, usual, rebuilds_states: false }
     }
 
     /// The identity for folders that store paths to states. A build that encodes states differently can resume them.
-    pub(super) fn making_states_again(self) -> Self {
-        Self { makes_states_again: true, ..self }
+    pub(super) fn rebuilding_states(self) -> Self {
+        Self { rebuilds_states: true, ..self }
     }
 
     /// The fields that identify the build.
-    pub(super) fn author(&self) -> Map<String, Value> {
-        let fields = self.fields.iter().filter(|(name, _)| AUTHOR.contains(&name.as_str()));
+    pub(super) fn build(&self) -> Map<String, Value> {
+        let fields = self.fields.iter().filter(|(name, _)| BUILD_FIELDS.contains(&name.as_str()));
         fields.map(|(name, value)| (name.clone(), value.clone())).collect()
     }
 
     /// The identity, as another build writes it.
-    pub(super) fn by(mut self, author: &Map<String, Value>) -> Self {
-        for (name, value) in author {
+    pub(super) fn by(mut self, build: &Map<String, Value>) -> Self {
+        for (name, value) in build {
             self.fields.insert(name.clone(), value.clone());
         }
         self
@@ -88,7 +88,7 @@ impl Identity {
             // Other versions may describe a model differently, and lack some parameters.
             for fields in [&mut own, &mut there] {
                 remove(&mut fields["parameters"], "title");
-                if self.makes_states_again {
+                if self.rebuilds_states {
                     remove(fields, INITIAL);
                 }
             }
@@ -99,7 +99,7 @@ impl Identity {
             }
         }
         for fields in [&mut own, &mut there] {
-            for name in AUTHOR {
+            for name in BUILD_FIELDS {
                 remove(fields, name);
             }
         }

@@ -106,64 +106,64 @@ impl Level {
 
 /// Iterates over the states of one level in order, each with its path.
 #[derive(Clone, Debug)]
-pub struct Walk<'l> {
+pub struct PathCursor<'l> {
     levels: &'l [Level],
     /// The number of the state on each level.
-    way: Vec<usize>,
-    /// For each state of `way` but the last: the index in the next level after its last child.
+    path: Vec<usize>,
+    /// For each state of `path` but the last: the index in the next level after its last child.
     ends: Vec<u64>,
 }
 
-impl<'l> Walk<'l> {
-    /// A walk through the last of `levels` that begins at state number `index`.
+impl<'l> PathCursor<'l> {
+    /// A cursor over the last of `levels` that begins at state number `index`.
     pub fn from(levels: &'l [Level], index: usize) -> Self {
-        let mut way = vec![index];
+        let mut path = vec![index];
         let mut ends = Vec::with_capacity(levels.len());
         for level in levels[..levels.len() - 1].iter().rev() {
-            let (parent, end) = level.parent_of(way[way.len() - 1] as u64);
-            way.push(parent);
+            let (parent, end) = level.parent_of(path[path.len() - 1] as u64);
+            path.push(parent);
             ends.push(end);
         }
-        way.reverse();
+        path.reverse();
         ends.reverse();
-        Self { levels, way, ends }
+        Self { levels, path, ends }
     }
 
     /// The operations that lead to the state, from `level` on.
     pub fn choices_from(&self, level: usize) -> impl Iterator<Item = Choice> {
-        let levels = self.levels[level..].iter().zip(&self.way[level..]);
+        let levels = self.levels[level..].iter().zip(&self.path[level..]);
         levels.map(|(level, &index)| level.choice(index))
     }
 
     /// The operation that leads to the path's state at `level`.
     #[inline]
     pub fn choice(&self, level: usize) -> Choice {
-        self.levels[level].choice(self.way[level])
+        self.levels[level].choice(self.path[level])
     }
 
     /// The number of the path's state in the first level.
     pub(super) fn first(&self) -> usize {
-        self.way[0]
+        self.path[0]
     }
 
     /// Moves to the next state, which must exist. Returns the first level at which the path has changed.
     #[inline]
     pub fn advance(&mut self) -> usize {
-        let mut level = self.way.len() - 1;
-        self.way[level] += 1;
+        let mut level = self.path.len() - 1;
+        self.path[level] += 1;
         while level > 0 {
-            let child = self.way[level] as u64;
+            let child = self.path[level] as u64;
             if child < self.ends[level - 1] {
                 break;
             }
             level -= 1;
-            let (mut parent, mut end) = (self.way[level], self.ends[level]);
+            let (mut parent, mut end) = (self.path[level], self.ends[level]);
             let children = &self.levels[level].children;
             while end <= child {
                 parent += 1;
                 end += u64::from(children.get(parent));
             }
-            (self.way[level], self.ends[level]) = (parent, end);
+            (self.path[level], self.ends[level]) = (parent, end);
         }
         level
     }
@@ -179,43 +179,43 @@ mod tests {
         let mut dice = Dice::new(seed, 0);
         let mut levels = vec![Level::default()];
         levels[0].push(0);
-        let mut ways = vec![vec![0]];
+        let mut disk_tree = vec![vec![0]];
         for _ in 0..12 {
             let (mut next, mut next_ways) = (Level::default(), Vec::new());
             let last = levels.last_mut().unwrap();
-            for way in &ways {
+            for path in &disk_tree {
                 let children = dice.pick(&[0, 0, 1, 2, 6]);
                 last.note_children(children);
                 for choice in 0..children {
                     next.push(choice * 3);
-                    next_ways.push([way.clone(), vec![choice * 3]].concat());
+                    next_ways.push([path.clone(), vec![choice * 3]].concat());
                 }
             }
             if next.len() == 0 {
                 break;
             }
             levels.push(next);
-            ways = next_ways;
+            disk_tree = next_ways;
         }
-        (levels, ways)
+        (levels, disk_tree)
     }
 
     #[test]
-    fn a_walk_from_anywhere_knows_the_way_to_each_state() {
+    fn a_cursor_yields_the_path_to_each_state() {
         let mut longest = 0;
         for seed in 0..200 {
-            let (levels, ways) = tree(seed);
-            longest = longest.max(ways.len());
-            for start in (0..ways.len()).step_by(97) {
-                let mut walk = Walk::from(&levels, start);
-                let mut way: Vec<_> = walk.choices_from(0).collect();
-                assert_eq!(way, ways[start]);
-                for expected in &ways[start + 1..] {
-                    let changed = walk.advance();
-                    assert_eq!(way[..changed], expected[..changed], "the rest is the same");
-                    way.truncate(changed);
-                    way.extend(walk.choices_from(changed));
-                    assert_eq!(&way, expected);
+            let (levels, disk_tree) = tree(seed);
+            longest = longest.max(disk_tree.len());
+            for start in (0..disk_tree.len()).step_by(97) {
+                let mut cursor = PathCursor::from(&levels, start);
+                let mut path: Vec<_> = cursor.choices_from(0).collect();
+                assert_eq!(path, disk_tree[start]);
+                for expected in &disk_tree[start + 1..] {
+                    let changed = cursor.advance();
+                    assert_eq!(path[..changed], expected[..changed], "the rest is the same");
+                    path.truncate(changed);
+                    path.extend(cursor.choices_from(changed));
+                    assert_eq!(&path, expected);
                 }
             }
         }

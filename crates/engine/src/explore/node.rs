@@ -62,12 +62,12 @@ impl<M: Checked> Node<M> {
 
     /// Whether this copy of `other` is unchanged, apart from ghost state. If so, restores the ghost state from `other`.
     #[inline]
-    pub(super) fn becomes_again(&mut self, other: &Self) -> bool {
-        let is_it = self.used == other.used && self.state.equals(&other.state) == Some(true);
-        if is_it {
+    pub(super) fn reset_if_unchanged(&mut self, other: &Self) -> bool {
+        let is_match = self.used == other.used && self.state.equals(&other.state) == Some(true);
+        if is_match {
             self.ghost.clone_from(&other.ghost);
         }
-        is_it
+        is_match
     }
 }
 
@@ -144,7 +144,7 @@ impl<M: Checked> Space<'_, M> {
     #[inline]
     pub fn fingerprint(&self, node: &Node<M>, words: &mut Words) -> Fingerprint {
         if !self.symmetries.is_empty() {
-            return self.fingerprint_of_any_name(node, words);
+            return self.symmetric_fingerprint(node, words);
         }
         words.clear();
         self.model.identify(&node.state, words);
@@ -157,7 +157,7 @@ impl<M: Checked> Space<'_, M> {
 
     /// A fingerprint that is the same for all states that differ only in names.
     #[inline(never)]
-    fn fingerprint_of_any_name(&self, node: &Node<M>, words: &mut Words) -> Fingerprint {
+    fn symmetric_fingerprint(&self, node: &Node<M>, words: &mut Words) -> Fingerprint {
         let renamed = self.symmetries.iter().map(|renaming| {
             words.clear();
             self.model.identify_renamed(&node.state, renaming, words);
@@ -166,7 +166,7 @@ impl<M: Checked> Space<'_, M> {
             Fingerprint::of(words, self.fingerprint_bits)
         });
         // The least fingerprint is the same for all renamed forms of a state.
-        renamed.min().unwrap_or_else(|| unreachable!("there is one renaming at least"))
+        renamed.min().expect("the list of symmetries is not empty")
     }
 
     fn encode_used(&self, node: &Node<M>, words: &mut Words) {

@@ -134,7 +134,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn early_folders_have_rules_that_are_off_in_the_title() {
+    fn early_checkpoints_name_disabled_rules_in_the_title() {
         let rules = ["fence", "fence-late", "wait"];
         let off = |title: &str| {
             Origin::new(json!({"parameters": {"title": title}})).without(&rules).join(" ")

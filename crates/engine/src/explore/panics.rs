@@ -4,7 +4,7 @@ use crate::explore::expand::{Expanded, Hit, LevelExpander, note};
 use crate::explore::levels::Choice;
 use crate::explore::node::Node;
 use crate::model::Checked;
-use crate::run::{Phase, caught, panic_when_asked, panicked};
+use crate::run::{Phase, caught, panic_in_offer, panicked};
 use highwater_types::{Findings, Violation};
 
 impl<M: Checked> LevelExpander<'_, '_, M> {
@@ -19,14 +19,14 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         let model = self.space.model;
         let hit = |choice, phase, violation| Hit::new(index, choice, phase, violation);
         let of_state =
-            panic_when_asked(model, &node.state).map(|violation| (Phase::Operations, violation));
+            panic_in_offer(model, &node.state).map(|violation| (Phase::Operations, violation));
         let of_state =
-            of_state.or_else(|| self.second_phase.then(|| panic_at_the_end(model, node))?);
+            of_state.or_else(|| self.second_phase.then(|| panic_in_later_phase(model, node))?);
         if let Some((phase, violation)) = of_state {
             note(&mut expanded.of_states, [hit(None, phase, violation)]);
             return None;
         }
-        if !self.go_deeper {
+        if !self.expands {
             return Some(Vec::new());
         }
         let mut offered = Vec::new();
@@ -52,7 +52,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
 }
 
 /// The later phase (quiescence or recovery) in which the model panics, if there is one.
-fn panic_at_the_end<M: Checked>(model: &M, node: &Node<M>) -> Option<(Phase, Violation)> {
+fn panic_in_later_phase<M: Checked>(model: &M, node: &Node<M>) -> Option<(Phase, Violation)> {
     let Node { mut state, mut ghost, .. } = node.clone();
     let mut findings = Findings::default();
     for (phase, pass) in [(Phase::Quiescence, M::settle as Pass<M>), (Phase::Recovery, M::recover)]

@@ -50,7 +50,7 @@ impl Recent {
     }
 
     /// Moves the waiting successors to the lists of their segments, in order. Drops those that were met recently.
-    pub(super) fn pass_on(&mut self, segments: &mut [Vec<Successor>]) {
+    pub(super) fn flush(&mut self, segments: &mut [Vec<Successor>]) {
         let (slots, waiting) = (&mut self.slots[..1 << SLOT_BITS], &mut self.waiting[..]);
         // Unlike `retain`, this loop has no branch that depends on a fingerprint.
         let mut kept = 0;
@@ -82,7 +82,7 @@ mod tests {
                 let fingerprint = Fingerprint::from_words(high, low, 128);
                 let twice = [7, 8].map(|parent| Successor { parent, choice: 0, fingerprint });
                 recent.waiting.extend(twice);
-                recent.pass_on(&mut segments);
+                recent.flush(&mut segments);
                 let passed = segments[fingerprint.part(SEGMENT_BITS)].drain(..);
                 assert!(passed.map(|one| one.parent).eq([7]), "{fingerprint:?}");
             }

@@ -139,9 +139,9 @@ impl<M: Checked> Reduction<M> {
         footprints.extend(self.universe.iter().map(|one| space.footprint(node, one)));
         is_in.clear();
         is_in.resize(self.universe.len(), false);
-        let mut add = |open: &mut Vec<usize>, is_meant: &dyn Fn(&Footprint) -> bool| {
+        let mut add = |open: &mut Vec<usize>, is_selected: &dyn Fn(&Footprint) -> bool| {
             for (one, footprint) in footprints.iter().enumerate() {
-                if !is_in[one] && is_meant(footprint) {
+                if !is_in[one] && is_selected(footprint) {
                     is_in[one] = true;
                     open.push(one);
                 }

@@ -56,7 +56,7 @@ impl Refusals {
             self.choices.push(choice);
             return true;
         }
-        let is_same = next.becomes_again(node);
+        let is_same = next.reset_if_unchanged(node);
         self.have_changed |= !is_same;
         is_same
     }
@@ -91,7 +91,7 @@ impl Refusals {
 
 /// Describes the refusal that changes `node`.
 #[cold]
-pub(super) fn culprit<M: Checked>(
+pub(super) fn faulty_refusal<M: Checked>(
     space: &Space<'_, M>,
     node: &Node<M>,
     offered: &[M::Operation],
@@ -102,6 +102,7 @@ pub(super) fn culprit<M: Checked>(
             && state.equals(&node.state) == Some(false)
     };
     // If there is none, an operation was refused only once.
-    let culprit = offered.iter().find(changes);
-    culprit.map_or(NOT_REPEATABLE.into(), |one| changed_by_refusal(space.model, &node.state, one))
+    let faulty_refusal = offered.iter().find(changes);
+    faulty_refusal
+        .map_or(NOT_REPEATABLE.into(), |one| changed_by_refusal(space.model, &node.state, one))
 }

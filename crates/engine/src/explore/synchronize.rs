@@ -17,7 +17,7 @@ const PART: usize = 4 << 20;
 /// Checks that all workers have the same task. Returns the identity for all their folders, which names the build of the
 /// first worker.
 pub(super) fn agree_on_work(
-    team: &mut dyn Team,
+    workers: &mut dyn Team,
     identity: Identity,
     limits: Limits,
     has_folder: bool,
@@ -26,42 +26,43 @@ pub(super) fn agree_on_work(
     work["most_states"] = limits.states_max.into();
     work["most_operations"] = limits.depth_max.into();
     work["folder_on_disk"] = has_folder.into();
-    let author = hear_all(team, &identity.author())?.swap_remove(0);
-    let identity = identity.by(&author);
-    for (name, value) in author {
+    let build = hear_all(workers, &identity.build())?.swap_remove(0);
+    let identity = identity.by(&build);
+    for (name, value) in build {
         work[name] = value;
     }
-    who_differs(team, &work)?.map_or(Ok(identity), |different| Err(different.into()))
+    who_differs(workers, &work)?.map_or(Ok(identity), |different| Err(different.into()))
 }
 
 /// Opens the folders of all workers, so that all resume from the most advanced one. Workers with older, missing or
 /// foreign data receive its tree.
 pub(super) fn open_all(
-    team: &mut dyn Team,
+    workers: &mut dyn Team,
     checkpoint: &Checkpoint,
     identity: &Identity,
 ) -> Result<Origin> {
-    let is_anywhere = hear_all(team, &checkpoint.is_there())?.contains(&true);
-    let checkpoint = if is_anywhere { checkpoint.or_written() } else { checkpoint.clone() };
+    let is_anywhere = hear_all(workers, &checkpoint.is_there())?.contains(&true);
+    let checkpoint = if is_anywhere { checkpoint.or_fresh() } else { checkpoint.clone() };
     let origin = checkpoint.open(identity)?;
     let folder = checkpoint.folder();
     let own = Progress::read(folder, &origin)?;
-    let all = hear_all(team, &(own.clone(), origin.clone()))?;
+    let all = hear_all(workers, &(own.clone(), origin.clone()))?;
     let levels = |one: &Option<Progress>| one.as_ref().map(|one| one.levels);
     let farthest = all.iter().map(|(one, _)| levels(one)).max().flatten();
-    let giver = all.iter().position(|(one, _)| levels(one) == farthest);
-    let Some((giver, given)) = giver.and_then(|giver| Some((giver, all[giver].0.clone()?))) else {
+    let sender = all.iter().position(|(one, _)| levels(one) == farthest);
+    let Some((sender, given)) = sender.and_then(|sender| Some((sender, all[sender].0.clone()?)))
+    else {
         return Ok(origin);
     };
-    let origin = &all[giver].1;
+    let origin = &all[sender].1;
     let lacks = |worker: usize| levels(&all[worker].0) != farthest || all[worker].1 != *origin;
     if (0..all.len()).any(lacks) {
-        let needy: Vec<_> = (0..all.len()).map(lacks).collect();
-        give_tree(team, giver, &needy, given.ways.end(), (&checkpoint, origin))?;
+        let receivers: Vec<_> = (0..all.len()).map(lacks).collect();
+        send_tree(workers, sender, &receivers, given.disk_tree.end(), (&checkpoint, origin))?;
     }
     // The fingerprints on disk can be kept if every worker has the same share as before, and all have written the same
     // states to disk.
-    let share = (team.index(), team.size());
+    let share = (workers.index(), workers.size());
     let fits = |(worker, (one, of)): (usize, &(Option<Progress>, Origin))| {
         one.as_ref().is_some_and(|one| {
             one.share == (worker, all.len())
@@ -79,45 +80,45 @@ pub(super) fn open_all(
     Ok(origin.clone())
 }
 
-/// Copies the first `bytes` bytes of the tree from worker `giver` to the workers that need them.
-fn give_tree(
-    team: &mut dyn Team,
-    giver: usize,
-    needy: &[bool],
+/// Copies the first `bytes` bytes of the tree from worker `sender` to the workers that need them.
+fn send_tree(
+    workers: &mut dyn Team,
+    sender: usize,
+    receivers: &[bool],
     bytes: u64,
     (checkpoint, origin): (&Checkpoint, &Origin),
 ) -> Result<()> {
     let folder = checkpoint.folder();
     let path = folder.join("ways");
-    let (is_giver, is_needy) = (team.index() == giver, needy[team.index()]);
-    let unread = |error| CheckpointError::unread(&path, &error);
-    let unwritten = |error| CheckpointError::unwritten(&path, &error);
-    let mut tree = if is_giver { Some(File::open(&path).map_err(unread)?) } else { None };
+    let (is_sender, is_receiver) = (workers.index() == sender, receivers[workers.index()]);
+    let read_failed = |error| CheckpointError::read_failed(&path, &error);
+    let write_failed = |error| CheckpointError::write_failed(&path, &error);
+    let mut tree = if is_sender { Some(File::open(&path).map_err(read_failed)?) } else { None };
     let mut copy = None;
-    if is_needy {
+    if is_receiver {
         // An incomplete tree must not be resumed.
         let progress = folder.join("progress");
         if progress.exists() {
             std::fs::remove_file(&progress)
                 .and_then(|()| sync_name(&progress))
-                .map_err(|error| CheckpointError::unwritten(&progress, &error))?;
+                .map_err(|error| CheckpointError::write_failed(&progress, &error))?;
         }
         checkpoint.write_origin(origin)?;
-        copy = Some(File::create(&path).map_err(unwritten)?);
+        copy = Some(File::create(&path).map_err(write_failed)?);
     }
     for start in (0..bytes).step_by(PART) {
         let mut part = vec![0; (bytes - start).min(PART as u64) as usize];
-        let mut parcels = vec![Vec::new(); needy.len()];
+        let mut parcels = vec![Vec::new(); receivers.len()];
         if let Some(tree) = &mut tree {
-            tree.read_exact(&mut part).map_err(unread)?;
-            let to = parcels.iter_mut().zip(needy).filter(|(_, is_needy)| **is_needy);
+            tree.read_exact(&mut part).map_err(read_failed)?;
+            let to = parcels.iter_mut().zip(receivers).filter(|(_, is_receiver)| **is_receiver);
             to.for_each(|(parcel, _)| parcel.clone_from(&part));
         }
-        let received = team.exchange(parcels)?;
+        let received = workers.exchange(parcels)?;
         if let Some(copy) = &mut copy {
-            copy.write_all(&received[giver]).map_err(unwritten)?;
+            copy.write_all(&received[sender]).map_err(write_failed)?;
         }
     }
     let sync = |copy: File| copy.sync_all().and_then(|()| sync_name(&path));
-    Ok(copy.map_or(Ok(()), sync).map_err(unwritten)?)
+    Ok(copy.map_or(Ok(()), sync).map_err(write_failed)?)
 }

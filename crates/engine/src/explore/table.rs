@@ -116,12 +116,12 @@ impl Table {
         lacking
     }
 
-    /// Passes each fingerprint to `tell`, with its segment, and its slot if the table contains it.
+    /// Passes each fingerprint to `visit`, with its segment, and its slot if the table contains it.
     #[inline]
     fn look_up(
         &self,
         fingerprints: &[Fingerprint],
-        mut tell: impl FnMut(Fingerprint, usize, Option<usize>),
+        mut visit: impl FnMut(Fingerprint, usize, Option<usize>),
     ) {
         with_segments!(&self.segments, all => {
             let segment = |one: &Fingerprint| one.part(SEGMENT_BITS);
@@ -132,7 +132,7 @@ impl Table {
                 }
                 fetch(places[..batch.len()].iter().map(|&(segment, place)| all[segment].look(place)));
                 for (&one, &(segment, place)) in batch.iter().zip(&places) {
-                    tell(one, segment, all[segment].find(place).ok());
+                    visit(one, segment, all[segment].find(place).ok());
                 }
             }
         });
@@ -204,13 +204,13 @@ impl Table {
     fn sorted_where<'t>(
         &'t self,
         segment: usize,
-        meant: impl Fn(usize) -> bool + Send + 't,
+        is_selected: impl Fn(usize) -> bool + Send + 't,
     ) -> Sorted<'t> {
         let bits = self.bits;
         let first = (segment as u64) << (64 - SEGMENT_BITS);
         let whole =
             move |(word, rest)| Fingerprint::from_words(first | word >> SEGMENT_BITS, rest, bits);
-        with_segments!(&self.segments, all => Box::new(all[segment].iter_of(meant).map(whole)))
+        with_segments!(&self.segments, all => Box::new(all[segment].iter_of(is_selected).map(whole)))
     }
 }
 

@@ -1,7 +1,7 @@
 //! The tree of shortest paths: entirely in memory, or on disk, where one part is read at a time.
 
 use crate::explore::checkpoint::Result;
-use crate::explore::disk::Ways;
+use crate::explore::disk::DiskTree;
 use crate::explore::levels::{Choice, Level};
 use std::borrow::Cow;
 use std::ops::{Range, RangeInclusive};
@@ -11,7 +11,7 @@ use std::ops::{Range, RangeInclusive};
 pub(super) enum Tree {
     /// The levels, and the bytes of all but the last two, which no longer change.
     Memory(Vec<Level>, usize),
-    Disk(Ways),
+    Disk(DiskTree),
 }
 
 /// The part of the tree that leads to some states of a level.
@@ -26,7 +26,7 @@ impl Tree {
     pub(super) fn levels(&self) -> usize {
         match self {
             Self::Memory(levels, _) => levels.len(),
-            Self::Disk(ways) => ways.levels(),
+            Self::Disk(disk_tree) => disk_tree.levels(),
         }
     }
 
@@ -34,7 +34,7 @@ impl Tree {
     pub(super) fn len_of(&self, level: usize) -> usize {
         match self {
             Self::Memory(levels, _) => levels.get(level).map_or(0, Level::len),
-            Self::Disk(ways) => ways.len_of(level),
+            Self::Disk(disk_tree) => disk_tree.len_of(level),
         }
     }
 
@@ -45,7 +45,7 @@ impl Tree {
                 *bytes += levels.iter().nth_back(1).map_or(0, Level::bytes);
                 levels.push(Level::default());
             }
-            Self::Disk(ways) => ways.begin(),
+            Self::Disk(disk_tree) => disk_tree.begin(),
         }
     }
 
@@ -68,7 +68,7 @@ impl Tree {
                 }
                 Ok(())
             }
-            Self::Disk(ways) => ways.grow(children, choices),
+            Self::Disk(disk_tree) => disk_tree.grow(children, choices),
         }
     }
 
@@ -79,7 +79,7 @@ impl Tree {
                 levels.iter_mut().rev().take(2).for_each(Level::finish);
                 Ok(())
             }
-            Self::Disk(ways) => ways.finish(),
+            Self::Disk(disk_tree) => disk_tree.finish(),
         }
     }
 
@@ -92,9 +92,9 @@ impl Tree {
     ) -> Result<Part<'_>> {
         Ok(match self {
             Self::Memory(levels, _) => Part { levels: Cow::Borrowed(&levels[depths]), before: 0 },
-            Self::Disk(ways) => {
+            Self::Disk(disk_tree) => {
                 let before = range.start;
-                Part { levels: Cow::Owned(ways.part(depths, range)?), before }
+                Part { levels: Cow::Owned(disk_tree.part(depths, range)?), before }
             }
         })
     }
@@ -111,7 +111,7 @@ impl Tree {
                 };
                 Ok(states.iter().map(origin).collect())
             }
-            Self::Disk(ways) => ways.origins(level, states),
+            Self::Disk(disk_tree) => disk_tree.origins(level, states),
         }
     }
 
@@ -121,7 +121,7 @@ impl Tree {
             Self::Memory(levels, bytes) => {
                 bytes + levels.iter().rev().take(2).map(Level::bytes).sum::<usize>()
             }
-            Self::Disk(ways) => ways.bytes().0,
+            Self::Disk(disk_tree) => disk_tree.bytes().0,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Status of each property so far.
 
-use crate::interactive::arrived;
+use crate::interactive::run_operations;
 use crate::model::Checked;
 use crate::run::{NO_PANIC, Scenario};
 use highwater_types::{PropertyId, Selection};
@@ -26,7 +26,7 @@ pub struct Check {
 /// The status of all properties of the model, in order.
 pub fn checks<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Vec<Check> {
     let model = &scenario.model;
-    let verdict = arrived(scenario, selection).verdict();
+    let verdict = run_operations(scenario, selection).verdict();
     let check = |property: PropertyId| {
         let failure = verdict.failure_of(property);
         let tested = verdict.tested[property.index()];

@@ -12,7 +12,7 @@ pub struct Goal(Vec<Condition>);
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Condition {
     /// The text occurs in the description of the state, or does not.
-    Said { words: String, is_so: bool },
+    Contains { words: String, is_expected: bool },
     /// Comparing the value displayed after this name with the number gives one of these orderings.
     Compared { name: String, orderings: &'static [Ordering], number: i64 },
 }
@@ -38,14 +38,14 @@ impl Goal {
                 COMPARISONS.iter().find_map(|(sign, all)| Some((part.split_once(sign)?, *all)));
             let Some(((name, number), orderings)) = comparison else {
                 let words = part.strip_prefix("not ");
-                let (words, is_so) = (words.unwrap_or(part), words.is_none());
-                return Ok(Condition::Said { words: spaced(words), is_so });
+                let (words, is_expected) = (words.unwrap_or(part), words.is_none());
+                return Ok(Condition::Contains { words: spaced(words), is_expected });
             };
             match number.trim().parse() {
                 Ok(number) => Ok(Condition::Compared { name: spaced(name), orderings, number }),
                 // It may be a part of a statement, as in `k0=v1`.
                 Err(_) if part.contains('=') && !part.contains(['<', '>']) => {
-                    Ok(Condition::Said { words: spaced(part), is_so: true })
+                    Ok(Condition::Contains { words: spaced(part), is_expected: true })
                 }
                 Err(_) => Err(format!(
                     "{part:?} compares with {:?}, which is not a number",
@@ -62,12 +62,12 @@ impl Goal {
 
     /// Whether all conditions hold in a state with these statements.
     pub fn is_met(&self, statements: &[String]) -> bool {
-        let said: Vec<_> = statements.iter().map(|statement| spaced(statement)).collect();
+        let texts: Vec<_> = statements.iter().map(|statement| spaced(statement)).collect();
         self.0.iter().all(|condition| match condition {
-            Condition::Said { words, is_so } => {
-                said.iter().any(|statement| statement.contains(words)) == *is_so
+            Condition::Contains { words, is_expected } => {
+                texts.iter().any(|statement| statement.contains(words)) == *is_expected
             }
-            Condition::Compared { name, orderings, number } => said.iter().any(|statement| {
+            Condition::Compared { name, orderings, number } => texts.iter().any(|statement| {
                 let value = statement.split_once(name.as_str()).map(|(_, value)| value);
                 let value = value.and_then(|value| value.split(' ').next()?.parse::<i64>().ok());
                 value.is_some_and(|value| orderings.contains(&value.cmp(number)))
@@ -75,23 +75,23 @@ impl Goal {
         })
     }
 
-    /// The words of the goal that are not in `heard`, the words of all statements so far. They may be misspelt.
-    pub fn unheard(&self, heard: &HashSet<String>) -> Vec<String> {
+    /// The words of the goal that are not in `vocabulary`, the words of all statements so far. They may be misspelt.
+    pub fn unheard(&self, vocabulary: &HashSet<String>) -> Vec<String> {
         let words = self.0.iter().map(|condition| match condition {
-            Condition::Said { words, .. } => words,
+            Condition::Contains { words, .. } => words,
             Condition::Compared { name, .. } => name,
         });
         let words = words.flat_map(|words| words.split_whitespace());
-        words.filter(|&word| !heard.contains(word)).map(str::to_owned).collect()
+        words.filter(|&word| !vocabulary.contains(word)).map(str::to_owned).collect()
     }
 }
 
-/// Adds the words of these statements to `heard`.
-pub(super) fn hear(statements: &[String], heard: &mut HashSet<String>) {
+/// Adds the words of these statements to `vocabulary`.
+pub(super) fn collect_words(statements: &[String], vocabulary: &mut HashSet<String>) {
     for word in statements.iter().flat_map(|statement| statement.split_whitespace()) {
         let word = word.to_lowercase();
-        if !heard.contains(&word) {
-            heard.insert(word);
+        if !vocabulary.contains(&word) {
+            vocabulary.insert(word);
         }
     }
 }

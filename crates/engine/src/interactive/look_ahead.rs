@@ -1,8 +1,8 @@
 //! Look-ahead: all states that a few more operations can reach.
 
 use crate::explore::obstacle;
-use crate::interactive::goal::hear;
-use crate::interactive::{Goal, arrived, offering_all, statements};
+use crate::interactive::goal::collect_words;
+use crate::interactive::{Goal, offering_all, run_operations, statements};
 use crate::model::Checked;
 use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
@@ -55,20 +55,20 @@ pub fn look_ahead<M: Checked>(
     selection: Selection,
     goal: Option<&Goal>,
     states_max: usize,
-    go_on: &dyn Fn() -> bool,
+    proceed: &dyn Fn() -> bool,
 ) -> Ahead {
     let model = &scenario.model;
-    let start = arrived(scenario, selection);
-    let mut lookout = Lookout::new(model, goal, &start);
+    let start = run_operations(scenario, selection);
+    let mut detector = GoalDetector::new(model, goal, &start);
     let mut ahead = Ahead {
         states: 1,
         depth: 0,
         is_exhausted: false,
-        if_left: lookout.if_left.clone(),
+        if_left: detector.if_left.clone(),
         unheard: Vec::new(),
         found: None,
     };
-    if goal.is_some() && lookout.see(&start).is_some() {
+    if goal.is_some() && detector.see(&start).is_some() {
         let what = THE_GOAL.into();
         let (take, words) = Default::default();
         return Ahead { found: Some(Way { take, words, what, is_at_the_end: false }), ..ahead };
@@ -99,11 +99,11 @@ pub fn look_ahead<M: Checked>(
                     continue;
                 }
                 let from = (place, number);
-                if let Some((what, is_at_the_end)) = lookout.see(&run) {
+                if let Some((what, is_at_the_end)) = detector.see(&run) {
                     states.extend(next.iter().map(|reached: &Reached<'_, M>| reached.from));
                     states.push(from);
                     ahead.states = states.len();
-                    let (take, words) = way(scenario, &states);
+                    let (take, words) = path_to(scenario, &states);
                     ahead.found = Some(Way { take, words, what, is_at_the_end });
                     return ahead;
                 }
@@ -112,8 +112,8 @@ pub fn look_ahead<M: Checked>(
                 }
             }
             ahead.states = states.len() + next.len();
-            if ahead.states >= states_max || !go_on() {
-                ahead.unheard = lookout.unheard();
+            if ahead.states >= states_max || !proceed() {
+                ahead.unheard = detector.unheard();
                 return ahead;
             }
         }
@@ -121,44 +121,44 @@ pub fn look_ahead<M: Checked>(
         level = next;
         ahead.depth += usize::from(!level.is_empty());
     }
-    Ahead { is_exhausted: true, unheard: lookout.unheard(), ..ahead }
+    Ahead { is_exhausted: true, unheard: detector.unheard(), ..ahead }
 }
 
 const THE_GOAL: &str = "the goal";
 
 /// Recognises the states that the user looks for.
-struct Lookout<'g, M: Checked> {
+struct GoalDetector<'g, M: Checked> {
     model: &'g M,
     goal: Option<&'g Goal>,
     /// Properties that are violated already, or will be if no further operation follows.
     known: Vec<PropertyId>,
     if_left: String,
     panel: Panel,
-    heard: HashSet<String>,
+    vocabulary: HashSet<String>,
 }
 
-impl<'g, M: Checked> Lookout<'g, M> {
+impl<'g, M: Checked> GoalDetector<'g, M> {
     fn new(model: &'g M, goal: Option<&'g Goal>, start: &Run<'_, M>) -> Self {
         let known = start.failures().iter().map(Failure::property).collect();
-        let (panel, heard, if_left) = Default::default();
-        let mut lookout = Self { model, goal, known, if_left, panel, heard };
+        let (panel, vocabulary, if_left) = Default::default();
+        let mut detector = Self { model, goal, known, if_left, panel, vocabulary };
         if model.run_facts().has_second_phase {
             let end = ended(start);
-            let new = end.failures().iter().filter(|one| !lookout.known.contains(&one.property()));
+            let new = end.failures().iter().filter(|one| !detector.known.contains(&one.property()));
             let new: Vec<_> = new.collect();
-            lookout.if_left = new.first().map_or(String::new(), |one| lookout.in_words(one));
+            detector.if_left = new.first().map_or(String::new(), |one| detector.in_words(one));
             let new: Vec<_> = new.into_iter().map(Failure::property).collect();
-            lookout.known.extend(new);
+            detector.known.extend(new);
         }
-        lookout
+        detector
     }
 
     /// Returns the finding in a state, and whether it shows only during quiescence or recovery.
     fn see(&mut self, run: &Run<'_, M>) -> Option<(String, bool)> {
         if let Some(goal) = self.goal {
-            let said = caught(|| statements(self.model, run.state(), &mut self.panel)).ok()?;
-            hear(&said, &mut self.heard);
-            return goal.is_met(&said).then(|| (THE_GOAL.to_owned(), false));
+            let texts = caught(|| statements(self.model, run.state(), &mut self.panel)).ok()?;
+            collect_words(&texts, &mut self.vocabulary);
+            return goal.is_met(&texts).then(|| (THE_GOAL.to_owned(), false));
         }
         let new = |run: &Run<'_, M>| {
             let new = run.failures().iter().find(|one| !self.known.contains(&one.property()))?;
@@ -175,7 +175,7 @@ impl<'g, M: Checked> Lookout<'g, M> {
     }
 
     fn unheard(&self) -> Vec<String> {
-        self.goal.map_or(Vec::new(), |goal| goal.unheard(&self.heard))
+        self.goal.map_or(Vec::new(), |goal| goal.unheard(&self.vocabulary))
     }
 }
 
@@ -187,7 +187,10 @@ fn ended<'m, M: Checked>(run: &Run<'m, M>) -> Run<'m, M> {
 }
 
 /// The path to the last of some states, as indexes and as text.
-fn way<M: Checked>(scenario: &Scenario<M>, states: &[(usize, usize)]) -> (Vec<usize>, Vec<String>) {
+fn path_to<M: Checked>(
+    scenario: &Scenario<M>,
+    states: &[(usize, usize)],
+) -> (Vec<usize>, Vec<String>) {
     let mut numbers = Vec::new();
     let mut at = states.len() - 1;
     while at > 0 {
@@ -197,10 +200,10 @@ fn way<M: Checked>(scenario: &Scenario<M>, states: &[(usize, usize)]) -> (Vec<us
     }
     let model = &scenario.model;
     let all = offering_all(model);
-    let mut run = arrived(scenario, Selection::NONE);
+    let mut run = run_operations(scenario, Selection::NONE);
     let steps = numbers.into_iter().rev().map(|number| {
         let operation = model.operations(run.state()).into_iter().nth(number);
-        let operation = operation.unwrap_or_else(|| unreachable!("it was offered a moment ago"));
+        let operation = operation.expect("the operation is offered again");
         let place = all.operations(run.state()).into_iter().position(|one| one == operation);
         run.apply(&operation);
         (place.unwrap_or(number), model.operation_in_words(&operation))

@@ -50,9 +50,9 @@ pub fn going_on<M: Checked>(
 
 /// Texts that describe the state after a scenario.
 pub fn statements_after<M: Checked>(scenario: &Scenario<M>) -> Vec<String> {
-    let said = after(scenario)
+    let texts = after(scenario)
         .and_then(|state| caught(|| statements(&scenario.model, &state, &mut Panel::default())));
-    said.unwrap_or_default()
+    texts.unwrap_or_default()
 }
 
 /// The model with all of its operations, including those that engines leave out by default.
@@ -62,16 +62,16 @@ fn offering_all<M: Checked>(model: &M) -> M {
 
 /// The first violation in a scenario, if there is one.
 pub fn violated<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Option<Failure> {
-    arrived(scenario, selection).failures().first().cloned()
+    run_operations(scenario, selection).failures().first().cloned()
 }
 
 /// The state after a scenario.
 fn after<M: Checked>(scenario: &Scenario<M>) -> Result<M::State, String> {
-    caught(|| arrived(scenario, Selection::NONE).state().clone())
+    caught(|| run_operations(scenario, Selection::NONE).state().clone())
 }
 
 /// Runs the operations of a scenario, and stops early if a limit ends the run.
-fn arrived<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Run<'_, M> {
+fn run_operations<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Run<'_, M> {
     let mut run = Run::of(scenario, selection);
     run.watch_for_panics(true);
     for operation in &scenario.operations {

@@ -1,6 +1,6 @@
 //! Operations that can follow.
 
-use crate::interactive::{arrived, offering_all};
+use crate::interactive::{offering_all, run_operations};
 use crate::model::{Checked, Operation, Outcome};
 use crate::run::{Scenario, caught};
 use highwater_types::Selection;
@@ -31,7 +31,7 @@ pub fn offers<M: Checked>(
     scenario: &Scenario<M>,
     selection: Selection,
 ) -> Result<Vec<Offer>, String> {
-    let run = arrived(scenario, selection);
+    let run = run_operations(scenario, selection);
     if let Some(why) = run.clone().verdict().halted {
         return Err(why.into());
     }

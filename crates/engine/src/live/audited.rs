@@ -2,9 +2,9 @@
 
 use crate::audit::{Arrival, Audited, Effect, Sample, audit};
 use crate::explore::Used;
-use crate::live::promise::{Lively, questions};
+use crate::live::promise::{Lively, condition_bits};
 use crate::live::steps::{Steps, Taken};
-use crate::live::store::{Found, identity_of};
+use crate::live::store::{StateStore, identity_of};
 use crate::model::{Model, Words};
 use highwater_base::parallel;
 use std::convert::Infallible;
@@ -12,15 +12,15 @@ use std::fmt;
 
 impl<M: Lively> Steps<'_, M> {
     /// Audits the states that were found with this number of steps. Returns the first broken requirement.
-    pub fn audit(&self, found: &Found<'_, M>, steps: usize) -> Option<String> {
+    pub fn audit(&self, store: &StateStore<'_, M>, steps: usize) -> Option<String> {
         if self.model.overlooks().is_some() {
             return None;
         }
-        let starts = found.levels();
+        let starts = store.levels();
         let widths: Vec<_> = starts.windows(2).map(|pair| (pair[1] - pair[0]) as u64).collect();
         let sample = Sample::of(&widths, steps as u64);
         let origins = |level: usize, states: &[usize]| {
-            let origins = states.iter().map(|state| found.origin(starts[level] + state));
+            let origins = states.iter().map(|state| store.origin(starts[level] + state));
             let within_level = |(parent, choice): (Option<usize>, u32)| {
                 (parent.map_or(0, |parent| parent - starts[level - 1]), choice)
             };
@@ -34,8 +34,11 @@ impl<M: Lively> Steps<'_, M> {
     }
 
     fn arrival(&self, state: &M::State, fair: u64) -> Option<Arrival> {
-        let arrival =
-            || Arrival { of_state: questions(self.model, state), of_step: fair, continues: true };
+        let arrival = || Arrival {
+            of_state: condition_bits(self.model, state),
+            of_step: fair,
+            continues: true,
+        };
         self.model.is_within_bounds(state).then(arrival)
     }
 }

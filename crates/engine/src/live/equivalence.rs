@@ -1,12 +1,12 @@
 //! Checks that states with the same [`Model::identify_future`] are equivalent.
 
-use crate::live::promise::{Lively, questions};
+use crate::live::promise::{Lively, condition_bits};
 use crate::model::{Model, Words};
 
 /// Describes how two states with the same encoding differ: in a promise, an offered operation, or a successor. `None`
 /// if they do not differ within one step. If no such pair of states differs within one step, none ever differs.
 pub fn what_differs<M: Lively>(model: &M, first: &M::State, second: &M::State) -> Option<String> {
-    let (here, there) = (questions(model, first), questions(model, second));
+    let (here, there) = (condition_bits(model, first), condition_bits(model, second));
     if here != there {
         return Some(format!(
             "the conditions of liveness properties are {here:b} in one state and {there:b} in the other"
@@ -30,8 +30,8 @@ pub fn what_differs<M: Lively>(model: &M, first: &M::State, second: &M::State) -
             (!outcome.is_halted()).then(|| (is_taken, future(model, &state)))
         };
         // One state may reach a limit earlier than the other. This does not count as a difference.
-        let (to, also_to) = (after(first, here)?, after(second, there)?);
-        (to != also_to)
+        let (to, other_to) = (after(first, here)?, after(second, there)?);
+        (to != other_to)
             .then(|| format!("{here:?} and {there:?} lead to states that are not the same"))
     })
 }

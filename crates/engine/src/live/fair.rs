@@ -13,7 +13,7 @@ pub enum Strength {
 }
 
 /// Selects operations.
-type IsMeant<M> = Box<dyn Fn(&<M as Model>::Operation) -> bool + Send + Sync>;
+type Selector<M> = Box<dyn Fn(&<M as Model>::Operation) -> bool + Send + Sync>;
 
 /// A fairness condition: one of the selected operations eventually happens. As in TLA+, operations that change nothing
 /// do not count, neither as possible nor as happening.
@@ -23,7 +23,7 @@ pub struct Fairness<M: Model> {
     /// Its strength.
     pub strength: Strength,
     /// Selects its operations.
-    pub is_meant: IsMeant<M>,
+    pub is_meant: Selector<M>,
 }
 
 impl<M: Model> fmt::Debug for Fairness<M> {

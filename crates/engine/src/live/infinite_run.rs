@@ -3,7 +3,9 @@
 //! which none is possible.
 
 use crate::live::fair::{Fairness, Strength};
-use crate::live::promise::{Kind, Lively, exceptions, question, questions, speaks_of_steps};
+use crate::live::promise::{
+    Kind, Lively, condition_bits, first_object, has_step_property, step_violations,
+};
 use crate::live::{Lasso, Promise};
 use crate::model::{Model, Outcome, Words};
 use crate::property::Transition;
@@ -11,42 +13,42 @@ use crate::run::Scenario;
 use std::collections::HashMap;
 
 /// A run, with the observations on its path.
-pub(super) struct Endless<M: Model> {
+pub(super) struct InfiniteRun<M: Model> {
     start: usize,
     operations: Vec<M::Operation>,
     /// Number of operations before the repeated ones.
     stem: usize,
     /// Initially and after each operation: which conditions on states hold, and which conditions on steps fail.
-    so: Vec<u64>,
+    conditions: Vec<u64>,
 }
 
 /// The search for a cycle ends after this many fair steps without a repeated state.
 const STEPS_MAX: usize = 10_000;
 
-impl<M: Lively> Endless<M> {
+impl<M: Lively> InfiniteRun<M> {
     /// Returns `None` if a limit of the model ends the run, no state repeats, or the cycle is not fair (an operation
     /// that fairness requires is enabled again and again, but never taken).
     pub fn of(scenario: &Scenario<M>, fairness: &[Fairness<M>]) -> Option<Self> {
         Self::of_while(scenario, fairness, &|| true)
     }
 
-    /// Like [`Self::of`], but gives up when `go_on` returns false.
+    /// Like [`Self::of`], but gives up when `proceed` returns false.
     pub fn of_while(
         scenario: &Scenario<M>,
         fairness: &[Fairness<M>],
-        go_on: &dyn Fn() -> bool,
+        proceed: &dyn Fn() -> bool,
     ) -> Option<Self> {
         let model = &scenario.model;
         let mut state = model.start(scenario.start)?;
-        let so = vec![questions(model, &state)];
-        let mut run = Self { start: scenario.start, operations: Vec::new(), stem: 0, so };
+        let conditions = vec![condition_bits(model, &state)];
+        let mut run = Self { start: scenario.start, operations: Vec::new(), stem: 0, conditions };
         for operation in &scenario.operations {
             run.take(model, &mut state, operation)?;
         }
         // Never iterated: its order is random.
         let mut known: HashMap<_, usize> = HashMap::new();
         let mut turn = 0;
-        for _ in (0..STEPS_MAX).take_while(|_| go_on()) {
+        for _ in (0..STEPS_MAX).take_while(|_| proceed()) {
             let now = run.operations.len();
             if let Some(&before) = known.get(&(identity(model, &state), turn)) {
                 run.stem = before;
@@ -69,19 +71,20 @@ impl<M: Lively> Endless<M> {
 
     /// Applies an operation if it is enabled. Returns `None` if the run cannot continue after it.
     fn take(&mut self, model: &M, state: &mut M::State, operation: &M::Operation) -> Option<()> {
-        let before = speaks_of_steps::<M>().then(|| state.clone());
+        let before = has_step_property::<M>().then(|| state.clone());
         let outcome = model.apply(state, operation);
         if outcome.is_refused() && !M::REFUSAL_CHANGES_STATE {
             return Some(());
         }
-        let mut so = questions(model, state);
+        let mut conditions = condition_bits(model, state);
         if let (Some(before), Outcome::Applied(answer)) = (&before, &outcome)
             && identity(model, before) != identity(model, state)
         {
-            so |= exceptions(model, &Transition { before, operation, answer, after: state });
+            conditions |=
+                step_violations(model, &Transition { before, operation, answer, after: state });
         }
         self.operations.push(operation.clone());
-        self.so.push(so);
+        self.conditions.push(conditions);
         (!outcome.is_halted() && model.is_within_bounds(state)).then_some(())
     }
 
@@ -92,7 +95,7 @@ impl<M: Lively> Endless<M> {
             one.strength == Strength::Strong && !cycle.iter().any(|step| (one.is_meant)(step))
         };
         let missed: Vec<_> = fairness.iter().filter(is_missed).collect();
-        let mut state = model.start(self.start).expect("it was there");
+        let mut state = model.start(self.start).expect("the initial state exists");
         for operation in stem {
             let _ = model.apply(&mut state, operation);
         }
@@ -107,37 +110,39 @@ impl<M: Lively> Endless<M> {
     /// Whether the promise was tested, and the first object for which it is broken.
     pub fn judge(&self, promise: usize) -> (bool, Option<usize>) {
         let Promise { kind, .. } = &M::PROMISES[promise];
-        let place = question::<M>(promise);
-        let things = 0..M::PROMISES[promise].things();
-        let so = |thing: usize, bit: usize| {
-            self.so.iter().map(move |so| so >> (2 * (place + thing) + bit) & 1 != 0)
+        let place = first_object::<M>(promise);
+        let objects = 0..M::PROMISES[promise].objects();
+        let values = |object: usize, bit: usize| {
+            self.conditions.iter().map(move |bits| bits >> (2 * (place + object) + bit) & 1 != 0)
         };
         let has_premise = matches!(kind, Kind::LeadsTo(..) | Kind::LeadsToEach(..));
-        let is_tested = !has_premise || things.clone().any(|thing| so(thing, 0).any(|so| so));
-        let is_broken = |&thing: &usize| {
-            let mut is_so = so(thing, 1);
+        let is_tested =
+            !has_premise || objects.clone().any(|object| values(object, 0).any(|holds| holds));
+        let is_broken = |&object: &usize| {
+            let mut condition = values(object, 1);
             match kind {
-                Kind::Eventually(_) => !is_so.any(|so| so),
-                Kind::AlwaysEventually(_) => !is_so.skip(self.stem).any(|so| so),
-                Kind::EventuallyAlways(_) => !is_so.skip(self.stem).all(|so| so),
+                Kind::Eventually(_) => !condition.any(|holds| holds),
+                Kind::AlwaysEventually(_) => !condition.skip(self.stem).any(|holds| holds),
+                Kind::EventuallyAlways(_) => !condition.skip(self.stem).all(|holds| holds),
                 // Index `stem` belongs to the last step of the stem, not to the cycle.
-                Kind::EventuallyEveryStep(_) => is_so.skip(self.stem + 1).any(|so| so),
+                Kind::EventuallyEveryStep(_) => condition.skip(self.stem + 1).any(|holds| holds),
                 Kind::LeadsTo(..) | Kind::LeadsToEach(..) => {
                     // Broken if the first condition holds at some point, and the second holds neither then nor later,
                     // nor anywhere in the cycle.
-                    let last = so(thing, 1).collect::<Vec<_>>().iter().rposition(|&so| so);
-                    let paid = last.map_or(0, |last| last + 1);
-                    paid <= self.stem && so(thing, 0).skip(paid).any(|so| so)
+                    let last =
+                        values(object, 1).collect::<Vec<_>>().iter().rposition(|&holds| holds);
+                    let fulfilled = last.map_or(0, |last| last + 1);
+                    fulfilled <= self.stem && values(object, 0).skip(fulfilled).any(|holds| holds)
                 }
             }
         };
-        (is_tested, things.into_iter().find(is_broken))
+        (is_tested, objects.into_iter().find(is_broken))
     }
 
     /// Converts the run to a lasso, for one object of a promise.
-    pub fn into_lasso(mut self, thing: usize) -> Lasso<M> {
+    pub fn into_lasso(mut self, object: usize) -> Lasso<M> {
         let cycle = self.operations.split_off(self.stem);
-        Lasso { thing, start: self.start, stem: self.operations, cycle }
+        Lasso { thing: object, start: self.start, stem: self.operations, cycle }
     }
 }
 

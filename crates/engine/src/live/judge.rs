@@ -1,8 +1,8 @@
 //! Decides whether a promise is kept, or broken by a lasso.
 
 use crate::live::graph::Graph;
-use crate::live::lasso::{Asked, EndedEarly, Step, cycle, fair_component_while, way};
-use crate::live::promise::{Kind, Lively, exception, question};
+use crate::live::lasso::{Asked, Interrupted, Step, cycle, fair_component_while, shortest_path};
+use crate::live::promise::{Kind, Lively, first_object, step_bit};
 use crate::live::states::StateGraph;
 use crate::model::Model;
 
@@ -36,22 +36,22 @@ pub struct Lasso<M: Model> {
 /// If there is no such promise, or these are not the states of this model.
 pub fn judge<M: Lively>(model: &M, states: &StateGraph<M>, promise: usize) -> Judged<M> {
     let judged = judge_while(model, states, promise, &|| true);
-    judged.unwrap_or_else(|EndedEarly| unreachable!("nobody ends it"))
+    judged.unwrap_or_else(|Interrupted| unreachable!("this search cannot be interrupted"))
 }
 
-/// Like [`judge`], until `go_on` returns false.
+/// Like [`judge`], until `proceed` returns false.
 pub(super) fn judge_while<M: Lively>(
     model: &M,
     states: &StateGraph<M>,
     promise: usize,
-    go_on: &dyn Fn() -> bool,
-) -> Result<Judged<M>, EndedEarly> {
+    proceed: &dyn Fn() -> bool,
+) -> Result<Judged<M>, Interrupted> {
     let mut all = Judged::NotTested;
     if states.flaw().is_some() {
         return Ok(all);
     }
-    for thing in 0..M::PROMISES[promise].things() {
-        match judge_of(model, states, (promise, thing), go_on)? {
+    for object in 0..M::PROMISES[promise].objects() {
+        match judge_of(model, states, (promise, object), proceed)? {
             Judged::NotTested => {}
             Judged::Kept => all = Judged::Kept,
             broken @ Judged::Broken(_) => return Ok(broken),
@@ -64,71 +64,74 @@ pub(super) fn judge_while<M: Lively>(
 fn judge_of<M: Lively>(
     model: &M,
     states: &StateGraph<M>,
-    (promise, thing): (usize, usize),
-    go_on: &dyn Fn() -> bool,
-) -> Result<Judged<M>, EndedEarly> {
+    (promise, object): (usize, usize),
+    proceed: &dyn Fn() -> bool,
+) -> Result<Judged<M>, Interrupted> {
     let kind = &M::PROMISES[promise].kind;
-    let place = 2 * (question::<M>(promise) + thing);
-    let so = |state: u32, bit: usize| states.so[state as usize] >> (place + bit) & 1 != 0;
+    let place = 2 * (first_object::<M>(promise) + object);
+    let holds =
+        |state: u32, bit: usize| states.conditions[state as usize] >> (place + bit) & 1 != 0;
     // A cycle breaks a promise about steps if one of its steps fails the condition. So the cycle must contain such a
     // step. The search treats this requirement as a strong fairness condition.
-    let exception = match kind {
-        Kind::EventuallyEveryStep(_) => exception::<M>(promise).reverse_bits(),
+    let step_bit = match kind {
+        Kind::EventuallyEveryStep(_) => step_bit::<M>(promise).reverse_bits(),
         _ => 0,
     };
-    let asked = states.asked();
-    let asked = Asked { strong: asked.strong | exception, ..asked };
-    let is_missing = |state: u32| match exception {
-        0 => !so(state, 1),
-        exception => states.graph.enabled(state) & exception != 0,
+    let required = states.required();
+    let required = Asked { strong: required.strong | step_bit, ..required };
+    let is_missing = |state: u32| match step_bit {
+        0 => !holds(state, 1),
+        step_bit => states.graph.enabled(state) & step_bit != 0,
     };
     let all = || 0..states.graph.len() as u32;
     let has_premise = matches!(kind, Kind::LeadsTo(..) | Kind::LeadsToEach(..));
-    if has_premise && !all().any(|state| so(state, 0)) {
+    if has_premise && !all().any(|state| holds(state, 0)) {
         return Ok(Judged::NotTested);
     }
     // The states from which the condition must eventually hold. If `for_ever`, a run breaks the promise when the
     // condition never holds from there on. Otherwise, a run breaks it when the condition fails infinitely often.
-    let (owed, for_ever): (Vec<u32>, bool) = match kind {
+    let (obligations, for_ever): (Vec<u32>, bool) = match kind {
         Kind::Eventually(_) => (states.initial.clone(), true),
         Kind::AlwaysEventually(_) => (all().collect(), true),
         Kind::EventuallyAlways(_) | Kind::EventuallyEveryStep(_) => (all().collect(), false),
         Kind::LeadsTo(..) | Kind::LeadsToEach(..) => {
-            (all().filter(|&state| so(state, 0)).collect(), true)
+            (all().filter(|&state| holds(state, 0)).collect(), true)
         }
     };
-    let owed: Vec<u32> = owed.into_iter().filter(|&state| !for_ever || is_missing(state)).collect();
+    let obligations: Vec<u32> =
+        obligations.into_iter().filter(|&state| !for_ever || is_missing(state)).collect();
     let allowed = |state: u32| !for_ever || is_missing(state);
-    let reached = reached(&states.graph, &owed, &allowed);
+    let reached = reached(&states.graph, &obligations, &allowed);
     let component = fair_component_while(
         &states.graph,
-        asked,
+        required,
         &|state| reached[state as usize] && !states.cut.contains(&state),
         &is_missing,
-        go_on,
+        proceed,
     )?;
     let Some(component) = component else { return Ok(Judged::Kept) };
-    let (entry, cycle) = cycle(&states.graph, &component, asked, &is_missing);
+    let (entry, cycle) = cycle(&states.graph, &component, required, &is_missing);
     let is_entry = |state: u32| state == entry;
     // For `Eventually`, the condition must fail on the whole stem. For other promises, the stem first leads to a state
     // from which the condition must eventually hold.
     let (start, mut stem) = if let Kind::Eventually(_) = kind {
-        way(&states.graph, &owed, &allowed, &is_entry).expect(REACHED)
+        shortest_path(&states.graph, &obligations, &allowed, &is_entry).expect(REACHED)
     } else {
         let leads = states.graph.leading_to(&[entry], &allowed);
-        let begins = |state: u32| leads[state as usize] && owed.binary_search(&state).is_ok();
+        let begins =
+            |state: u32| leads[state as usize] && obligations.binary_search(&state).is_ok();
         let (start, mut stem) =
-            way(&states.graph, &states.initial, &|_| true, &begins).expect(REACHED);
+            shortest_path(&states.graph, &states.initial, &|_| true, &begins).expect(REACHED);
         let begin = stem.last().map_or(start, |&(_, state)| state);
-        stem.extend(way(&states.graph, &[begin], &allowed, &is_entry).expect(REACHED).1);
+        stem.extend(shortest_path(&states.graph, &[begin], &allowed, &is_entry).expect(REACHED).1);
         (start, stem)
     };
     let stem_steps = stem.len();
     stem.extend(cycle);
     let start = states.places[&start];
-    let mut stem = spelled(model, start, &stem);
+    let mut stem = operations_of(model, start, &stem);
     let cycle = stem.split_off(stem_steps);
-    Ok(Judged::Broken(Lasso { thing, start, stem, cycle }))
+    Ok(Judged::Broken(Lasso { thing: object, start, stem, cycle }))
 }
 
 const REACHED: &str = "the component can be reached";
@@ -146,13 +149,13 @@ fn reached(graph: &Graph, from: &[u32], allowed: &dyn Fn(u32) -> bool) -> Vec<bo
 }
 
 /// The operations of these steps.
-fn spelled<M: Model>(model: &M, start: usize, steps: &[Step]) -> Vec<M::Operation> {
-    let mut state = model.start(start).expect("it was there");
-    let spelled = steps.iter().map(|&(place, _)| {
+fn operations_of<M: Model>(model: &M, start: usize, steps: &[Step]) -> Vec<M::Operation> {
+    let mut state = model.start(start).expect("the initial state exists");
+    let operations_of = steps.iter().map(|&(place, _)| {
         let operation = model.operations(&state).into_iter().nth(place as usize);
-        let operation = operation.expect("it was offered");
+        let operation = operation.expect("the operation is offered again");
         let _ = model.apply(&mut state, &operation);
         operation
     });
-    spelled.collect()
+    operations_of.collect()
 }

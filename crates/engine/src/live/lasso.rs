@@ -18,28 +18,28 @@ pub struct Asked {
 
 /// The computation was interrupted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct EndedEarly;
+pub(super) struct Interrupted;
 
 /// A component in which a fair behaviour can remain for ever. All its states satisfy `is_allowed`, and at least one
-/// satisfies `must_be_there`. If there are several such components, the one with the lowest state number is chosen.
+/// satisfies `is_accepting`. If there are several such components, the one with the lowest state number is chosen.
 pub fn fair_component(
     graph: &Graph,
-    asked: Asked,
+    required: Asked,
     is_allowed: &dyn Fn(u32) -> bool,
-    must_be_there: &dyn Fn(u32) -> bool,
+    is_accepting: &dyn Fn(u32) -> bool,
 ) -> Option<Vec<u32>> {
-    let found = fair_component_while(graph, asked, is_allowed, must_be_there, &|| true);
-    found.unwrap_or_else(|EndedEarly| unreachable!("nobody ends it"))
+    let found = fair_component_while(graph, required, is_allowed, is_accepting, &|| true);
+    found.unwrap_or_else(|Interrupted| unreachable!("this search cannot be interrupted"))
 }
 
-/// Like [`fair_component`], until `go_on` returns false.
+/// Like [`fair_component`], until `proceed` returns false.
 pub(super) fn fair_component_while(
     graph: &Graph,
-    asked: Asked,
+    required: Asked,
     is_allowed: &dyn Fn(u32) -> bool,
-    must_be_there: &dyn Fn(u32) -> bool,
-    go_on: &dyn Fn() -> bool,
-) -> Result<Option<Vec<u32>>, EndedEarly> {
+    is_accepting: &dyn Fn(u32) -> bool,
+    proceed: &dyn Fn() -> bool,
+) -> Result<Option<Vec<u32>>, Interrupted> {
     let all: Vec<u32> = (0..graph.len() as u32).filter(|&state| is_allowed(state)).collect();
     let mut part = vec![0; graph.len()];
     let mut parts = 0;
@@ -50,9 +50,9 @@ pub(super) fn fair_component_while(
         for &state in &states {
             part[state as usize] = parts;
         }
-        let components = components(graph, &states, &part, parts, go_on)?;
+        let components = components(graph, &states, &part, parts, proceed)?;
         for component in components.iter() {
-            if !component.iter().any(|&state| must_be_there(state)) {
+            if !component.iter().any(|&state| is_accepting(state)) {
                 continue;
             }
             parts += 1;
@@ -68,10 +68,10 @@ pub(super) fn fair_component_while(
                 component.iter().fold((u64::MAX, 0), |(all, any), &state| {
                     (all & graph.enabled(state), any | graph.enabled(state))
                 });
-            if everywhere & asked.weak & !done != 0 {
+            if everywhere & required.weak & !done != 0 {
                 continue;
             }
-            let never_done = somewhere & asked.strong & !done;
+            let never_done = somewhere & required.strong & !done;
             if never_done == 0 {
                 let first = |states: &[u32]| states.iter().min().copied();
                 if found.as_ref().is_none_or(|other| first(component) < first(other)) {
@@ -102,7 +102,7 @@ impl Components {
 }
 
 /// Number of states between two checks for an interruption.
-const ASK_EVERY: u32 = 1 << 18;
+const CHECK_EVERY: u32 = 1 << 18;
 
 /// The strongly connected components of the states whose `part` is `own`.
 fn components(
@@ -110,8 +110,8 @@ fn components(
     states: &[u32],
     part: &[u32],
     own: u32,
-    go_on: &dyn Fn() -> bool,
-) -> Result<Components, EndedEarly> {
+    proceed: &dyn Fn() -> bool,
+) -> Result<Components, Interrupted> {
     const NEW: u32 = 0;
     let mut number = vec![NEW; if states.is_empty() { 0 } else { graph.len() }];
     let (mut low, mut is_open) = (number.clone(), vec![false; number.len()]);
@@ -135,8 +135,8 @@ fn components(
                 if number[to] == NEW {
                     (number[to], low[to], is_open[to]) = (next, next, true);
                     next += 1;
-                    if next.is_multiple_of(ASK_EVERY) && !go_on() {
-                        return Err(EndedEarly);
+                    if next.is_multiple_of(CHECK_EVERY) && !proceed() {
+                        return Err(Interrupted);
                     }
                     open.push(edge.to);
                     path.push((edge.to, graph.edges(edge.to)));
@@ -151,8 +151,10 @@ fn components(
                 low[before] = low[before].min(low[state]);
             }
             if low[state] == number[state] {
-                let begin =
-                    open.iter().rposition(|&one| one as usize == state).expect("it is open");
+                let begin = open
+                    .iter()
+                    .rposition(|&one| one as usize == state)
+                    .expect("the root of a component is on the stack");
                 for one in open.drain(begin..) {
                     is_open[one as usize] = false;
                     found.states.push(one);
@@ -169,22 +171,22 @@ pub(super) type Step = (u32, u32);
 
 /// Finds a shortest path through `allowed` states, from one of `from` to a state that satisfies `is_end`. Returns its
 /// first state and its steps, or `None` if there is no such path.
-pub(super) fn way(
+pub(super) fn shortest_path(
     graph: &Graph,
     from: &[u32],
     allowed: &dyn Fn(u32) -> bool,
     is_end: &dyn Fn(u32) -> bool,
 ) -> Option<(u32, Vec<Step>)> {
-    let mut came: Vec<Option<(u32, u32)>> = vec![None; graph.len()];
+    let mut parents: Vec<Option<(u32, u32)>> = vec![None; graph.len()];
     let mut queue: VecDeque<u32> = from.iter().copied().collect();
     for &state in from {
-        came[state as usize] = Some((state, 0));
+        parents[state as usize] = Some((state, 0));
     }
     while let Some(state) = queue.pop_front() {
         if is_end(state) {
             let (mut steps, mut at) = (Vec::new(), state);
             while let Some((before, operation)) =
-                came[at as usize].filter(|&(before, _)| before != at)
+                parents[at as usize].filter(|&(before, _)| before != at)
             {
                 steps.push((operation, at));
                 at = before;
@@ -193,8 +195,8 @@ pub(super) fn way(
             return Some((at, steps));
         }
         for edge in graph.edges(state).filter(|edge| allowed(edge.to)) {
-            if came[edge.to as usize].is_none() {
-                came[edge.to as usize] = Some((state, edge.operation));
+            if parents[edge.to as usize].is_none() {
+                parents[edge.to as usize] = Some((state, edge.operation));
                 queue.push_back(edge.to);
             }
         }
@@ -207,47 +209,47 @@ const ENTRIES_MAX: usize = 64;
 const STATES_LOOKED_AT: usize = 1_000_000;
 
 /// Finds a short fair cycle in a fair component, not always the shortest. Returns its first state, which satisfies
-/// `must_be_there`, and its steps. There are no steps if no fair operation is enabled.
+/// `is_accepting`, and its steps. There are no steps if no fair operation is enabled.
 pub(super) fn cycle(
     graph: &Graph,
     component: &[u32],
-    asked: Asked,
-    must_be_there: &dyn Fn(u32) -> bool,
+    required: Asked,
+    is_accepting: &dyn Fn(u32) -> bool,
 ) -> (u32, Vec<Step>) {
     let mut states = component.to_vec();
     states.sort_unstable();
     let inside = |state: u32| states.binary_search(&state).is_ok();
     let somewhere = states.iter().fold(0, |all, &state| all | graph.enabled(state));
     // A strong condition that is never enabled in the component requires nothing.
-    let asked = Asked { strong: asked.strong & somewhere, ..asked };
-    let entries = states.iter().copied().filter(|&state| must_be_there(state));
+    let required = Asked { strong: required.strong & somewhere, ..required };
+    let entries = states.iter().copied().filter(|&state| is_accepting(state));
     let entries = entries.take((STATES_LOOKED_AT / states.len()).clamp(1, ENTRIES_MAX));
     let cycles = entries.map(|entry| {
-        let tour = Tour { graph, inside: &inside, at: entry, steps: Vec::new() };
-        (entry, tour.round(asked))
+        let builder = CycleBuilder { graph, inside: &inside, at: entry, steps: Vec::new() };
+        (entry, builder.round(required))
     });
-    cycles.min_by_key(|(_, steps)| steps.len()).expect("a component has such a state")
+    cycles.min_by_key(|(_, steps)| steps.len()).expect("a fair component has an accepting state")
 }
 
 /// Builds a fair cycle in a component: always goes to the nearest required state or step next.
-struct Tour<'g> {
+struct CycleBuilder<'g> {
     graph: &'g Graph,
     inside: &'g dyn Fn(u32) -> bool,
     at: u32,
     steps: Vec<Step>,
 }
 
-impl Tour<'_> {
+impl CycleBuilder<'_> {
     /// Satisfies each condition, and returns to the first state. A weak condition is also satisfied by visiting a state
     /// in which it is disabled.
     fn round(mut self, Asked { weak, strong }: Asked) -> Vec<Step> {
         let (graph, entry) = (self.graph, self.at);
-        let at_rest = |state: u32| weak & !graph.enabled(state);
-        let mut left = (weak | strong) & !at_rest(entry);
+        let disabled = |state: u32| weak & !graph.enabled(state);
+        let mut left = (weak | strong) & !disabled(entry);
         while left != 0 {
-            let is_end = |state: u32| at_rest(state) & left != 0;
+            let is_end = |state: u32| disabled(state) & left != 0;
             for edge in self.nearest(&is_end, left) {
-                left &= !(edge.fair | at_rest(edge.to));
+                left &= !(edge.fair | disabled(edge.to));
                 self.take(edge);
             }
         }
@@ -266,34 +268,34 @@ impl Tour<'_> {
     /// selects.
     fn nearest(&self, is_end: &dyn Fn(u32) -> bool, wanted: u64) -> Vec<Edge> {
         // Never iterated: its order is random.
-        let mut came: HashMap<u32, (u32, Edge)> = HashMap::new();
-        let back = |came: &HashMap<u32, (u32, Edge)>, mut at: u32| {
-            let mut way = Vec::new();
+        let mut parents: HashMap<u32, (u32, Edge)> = HashMap::new();
+        let back = |parents: &HashMap<u32, (u32, Edge)>, mut at: u32| {
+            let mut path = Vec::new();
             while at != self.at {
-                let (before, edge) = came[&at];
-                way.push(edge);
+                let (before, edge) = parents[&at];
+                path.push(edge);
                 at = before;
             }
-            way.reverse();
-            way
+            path.reverse();
+            path
         };
         let mut queue = VecDeque::from([self.at]);
         while let Some(state) = queue.pop_front() {
             if is_end(state) {
-                return back(&came, state);
+                return back(&parents, state);
             }
             for edge in self.graph.edges(state).filter(|edge| (self.inside)(edge.to)) {
                 if edge.fair & wanted != 0 {
-                    let mut way = back(&came, state);
-                    way.push(edge);
-                    return way;
+                    let mut path = back(&parents, state);
+                    path.push(edge);
+                    return path;
                 }
-                if edge.to != self.at && !came.contains_key(&edge.to) {
-                    came.insert(edge.to, (state, edge));
+                if edge.to != self.at && !parents.contains_key(&edge.to) {
+                    parents.insert(edge.to, (state, edge));
                     queue.push_back(edge.to);
                 }
             }
         }
-        unreachable!("the states of a component lead to each other")
+        unreachable!("a component is strongly connected")
     }
 }

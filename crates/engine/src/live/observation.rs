@@ -6,16 +6,16 @@ use crate::live::store::Identity;
 /// Observations of some consecutive states.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Piece {
-    pub states: Vec<Seen>,
+    pub states: Vec<StateRecord>,
     /// The steps of all states, in order.
-    pub steps: Vec<Next>,
+    pub steps: Vec<StepRecord>,
 }
 
 /// Observations of one state.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Seen {
-    /// Bits of the conditions: see [`questions`](super::promise::questions).
-    pub so: u64,
+pub(super) struct StateRecord {
+    /// Bits of the conditions: see [`condition_bits`](super::promise::condition_bits).
+    pub conditions: u64,
     /// Whether it lies beyond the model's bounds.
     pub is_cut: bool,
     /// The end of its steps in [`Piece::steps`]: the index after the last one.
@@ -24,7 +24,7 @@ pub(super) struct Seen {
 
 /// A step.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Next {
+pub(super) struct StepRecord {
     pub to: Identity,
     pub operation: u32,
     /// Like [`Edge::fair`](super::graph::Edge::fair).
@@ -35,19 +35,19 @@ pub(super) struct Next {
 
 impl Piece {
     /// The observations of a state, if present: its conditions, whether it lies beyond the bounds, and its steps.
-    pub fn of(&self, state: usize) -> Option<(u64, bool, &[Next])> {
-        let &Seen { so, is_cut, steps: end } = self.states.get(state)?;
+    pub fn of(&self, state: usize) -> Option<(u64, bool, &[StepRecord])> {
+        let &StateRecord { conditions, is_cut, steps: end } = self.states.get(state)?;
         let begin = state.checked_sub(1).map_or(0, |before| self.states[before].steps);
-        Some((so, is_cut, &self.steps[begin..end]))
+        Some((conditions, is_cut, &self.steps[begin..end]))
     }
 
     /// Appends the encoding: identities in full, all other numbers in a variable length, because most are small.
     pub fn write(&self, bytes: &mut Vec<u8>) {
         let mut begin = 0;
-        for &Seen { so, is_cut, steps: end } in &self.states {
-            put(bytes, so);
+        for &StateRecord { conditions, is_cut, steps: end } in &self.states {
+            put(bytes, conditions);
             put(bytes, (end - begin) as u64 * 2 + u64::from(is_cut));
-            for &Next { to, operation, fair, is_halted } in &self.steps[begin..end] {
+            for &StepRecord { to, operation, fair, is_halted } in &self.steps[begin..end] {
                 bytes.extend(to.to_le_bytes());
                 put(bytes, u64::from(operation) * 2 + u64::from(is_halted));
                 put(bytes, fair);
@@ -60,20 +60,24 @@ impl Piece {
     pub fn read(mut bytes: &[u8]) -> Option<Self> {
         let mut piece = Self::default();
         while !bytes.is_empty() {
-            let so = take(&mut bytes)?;
+            let conditions = take(&mut bytes)?;
             let steps = take(&mut bytes)?;
             for _ in 0..steps / 2 {
                 let (to, rest) = bytes.split_first_chunk()?;
                 bytes = rest;
                 let operation = take(&mut bytes)?;
-                piece.steps.push(Next {
+                piece.steps.push(StepRecord {
                     to: Identity::from_le_bytes(*to),
                     operation: (operation / 2).try_into().ok()?,
                     fair: take(&mut bytes)?,
                     is_halted: operation % 2 != 0,
                 });
             }
-            piece.states.push(Seen { so, is_cut: steps % 2 != 0, steps: piece.steps.len() });
+            piece.states.push(StateRecord {
+                conditions,
+                is_cut: steps % 2 != 0,
+                steps: piece.steps.len(),
+            });
         }
         Some(piece)
     }
@@ -108,12 +112,12 @@ mod tests {
 
     #[test]
     fn damaged_observations_are_detected() {
-        let step = |to, fair| Next { to, operation: 300, fair, is_halted: fair == 1 };
+        let step = |to, fair| StepRecord { to, operation: 300, fair, is_halted: fair == 1 };
         let piece = Piece {
             states: vec![
-                Seen { so: u64::MAX, is_cut: false, steps: 2 },
-                Seen { so: 0, is_cut: true, steps: 2 },
-                Seen { so: 127, is_cut: false, steps: 3 },
+                StateRecord { conditions: u64::MAX, is_cut: false, steps: 2 },
+                StateRecord { conditions: 0, is_cut: true, steps: 2 },
+                StateRecord { conditions: 127, is_cut: false, steps: 3 },
             ],
             steps: vec![step(u128::MAX, 1), step(0, u64::MAX), step(1 << 77, 128)],
         };

@@ -26,7 +26,7 @@ pub struct Kept {
 
 impl Kept {
     /// The result of a promise without a lasso to show.
-    pub(super) fn or_not(promise: &'static str, verdict: &'static str) -> Self {
+    pub(super) fn without_lasso(promise: &'static str, verdict: &'static str) -> Self {
         let (stem, cycle, scenario) = (Vec::new(), Vec::new(), String::new());
         Self { promise: promise.into(), verdict: verdict.into(), stem, cycle, scenario }
     }
@@ -51,7 +51,7 @@ impl Kept {
             stem: stem_in_words,
             cycle: cycle_in_words,
             scenario: ScenarioFile { name, cycle_from, ..file }.to_json(),
-            ..Self::or_not(promise.name, "broken")
+            ..Self::without_lasso(promise.name, "broken")
         }
     }
 

@@ -14,8 +14,8 @@ pub trait Lively: Model {
     fn fairness(&self) -> Vec<Fairness<Self>>;
 }
 
-type Is<M> = fn(&M, &<M as Model>::State) -> bool;
-type IsOf<M> = fn(&M, &<M as Model>::State, usize) -> bool;
+type Condition<M> = fn(&M, &<M as Model>::State) -> bool;
+type ObjectCondition<M> = fn(&M, &<M as Model>::State, usize) -> bool;
 
 /// A liveness property: it holds in every fair infinite run.
 #[derive(Debug)]
@@ -28,32 +28,38 @@ pub struct Promise<M: Model> {
 #[derive(Debug)]
 pub(super) enum Kind<M: Model> {
     /// Holds at some time.
-    Eventually(Is<M>),
+    Eventually(Condition<M>),
     /// Holds infinitely often.
-    AlwaysEventually(Is<M>),
+    AlwaysEventually(Condition<M>),
     /// Holds from some time on.
-    EventuallyAlways(Is<M>),
+    EventuallyAlways(Condition<M>),
     /// The condition holds for every step from some moment on.
     EventuallyEveryStep(fn(&M, &Transition<'_, M>) -> bool),
     /// Whenever the first holds, the second holds then or later.
-    LeadsTo(Is<M>, Is<M>),
+    LeadsTo(Condition<M>, Condition<M>),
     /// Like [`Kind::LeadsTo`], for each of several objects.
-    LeadsToEach(usize, IsOf<M>, IsOf<M>),
+    LeadsToEach(usize, ObjectCondition<M>, ObjectCondition<M>),
 }
 
 /// The condition holds at some time.
-pub const fn eventually<M: Model>(name: &'static str, is_so: Is<M>) -> Promise<M> {
-    Promise { name, kind: Kind::Eventually(is_so) }
+pub const fn eventually<M: Model>(name: &'static str, condition: Condition<M>) -> Promise<M> {
+    Promise { name, kind: Kind::Eventually(condition) }
 }
 
 /// The condition holds infinitely often.
-pub const fn always_eventually<M: Model>(name: &'static str, is_so: Is<M>) -> Promise<M> {
-    Promise { name, kind: Kind::AlwaysEventually(is_so) }
+pub const fn always_eventually<M: Model>(
+    name: &'static str,
+    condition: Condition<M>,
+) -> Promise<M> {
+    Promise { name, kind: Kind::AlwaysEventually(condition) }
 }
 
 /// The condition holds from some time on.
-pub const fn eventually_always<M: Model>(name: &'static str, is_so: Is<M>) -> Promise<M> {
-    Promise { name, kind: Kind::EventuallyAlways(is_so) }
+pub const fn eventually_always<M: Model>(
+    name: &'static str,
+    condition: Condition<M>,
+) -> Promise<M> {
+    Promise { name, kind: Kind::EventuallyAlways(condition) }
 }
 
 /// The condition holds for every operation that changes something, from some time on. In TLA+, this is `<>[][A]_v`.
@@ -65,59 +71,63 @@ pub const fn eventually_every_step<M: Model>(
 }
 
 /// Whenever `first` holds, `then` holds at that time or later.
-pub const fn leads_to<M: Model>(name: &'static str, first: Is<M>, then: Is<M>) -> Promise<M> {
+pub const fn leads_to<M: Model>(
+    name: &'static str,
+    first: Condition<M>,
+    then: Condition<M>,
+) -> Promise<M> {
     Promise { name, kind: Kind::LeadsTo(first, then) }
 }
 
 /// Like [`leads_to`], for each of several objects, such as nodes. Both conditions receive the object's number, from 0.
 pub const fn leads_to_each<M: Model>(
     name: &'static str,
-    things: usize,
-    first: IsOf<M>,
-    then: IsOf<M>,
+    objects: usize,
+    first: ObjectCondition<M>,
+    then: ObjectCondition<M>,
 ) -> Promise<M> {
-    Promise { name, kind: Kind::LeadsToEach(things, first, then) }
+    Promise { name, kind: Kind::LeadsToEach(objects, first, then) }
 }
 
 impl<M: Model> Promise<M> {
     /// The number of objects.
-    pub(super) const fn things(&self) -> usize {
+    pub(super) const fn objects(&self) -> usize {
         match self.kind {
-            Kind::LeadsToEach(things, ..) => things,
+            Kind::LeadsToEach(objects, ..) => objects,
             _ => 1,
         }
     }
 
     /// Evaluates both conditions of a promise for one object. If it has only one, both results are equal.
-    fn asked_of(&self, model: &M, state: &M::State, thing: usize) -> (bool, bool) {
+    fn evaluate(&self, model: &M, state: &M::State, object: usize) -> (bool, bool) {
         match self.kind {
-            Kind::Eventually(is_so)
-            | Kind::AlwaysEventually(is_so)
-            | Kind::EventuallyAlways(is_so) => {
-                let is_so = is_so(model, state);
-                (is_so, is_so)
+            Kind::Eventually(condition)
+            | Kind::AlwaysEventually(condition)
+            | Kind::EventuallyAlways(condition) => {
+                let condition = condition(model, state);
+                (condition, condition)
             }
             Kind::EventuallyEveryStep(_) => (false, false),
             Kind::LeadsTo(first, then) => (first(model, state), then(model, state)),
             Kind::LeadsToEach(_, first, then) => {
-                (first(model, state, thing), then(model, state, thing))
+                (first(model, state, object), then(model, state, object))
             }
         }
     }
 }
 
 /// Evaluates the conditions of all promises: two bits for each object of each promise, in order.
-pub(super) fn questions<M: Lively>(model: &M, state: &M::State) -> u64 {
+pub(super) fn condition_bits<M: Lively>(model: &M, state: &M::State) -> u64 {
     const {
         assert!(
-            question::<M>(M::PROMISES.len()) <= 32,
+            first_object::<M>(M::PROMISES.len()) <= 32,
             "liveness properties can cover at most 32 objects in total"
         );
     };
     let (mut bits, mut place) = (0, 0);
     for promise in M::PROMISES {
-        for thing in 0..promise.things() {
-            let (first, then) = promise.asked_of(model, state, thing);
+        for object in 0..promise.objects() {
+            let (first, then) = promise.evaluate(model, state, object);
             bits |= (u64::from(first) | u64::from(then) << 1) << (2 * place);
             place += 1;
         }
@@ -126,35 +136,35 @@ pub(super) fn questions<M: Lively>(model: &M, state: &M::State) -> u64 {
 }
 
 /// One bit for each promise about steps whose condition is false for this step. These bits are always 0 in
-/// [`questions`], so the two masks can be combined.
-pub(super) fn exceptions<M: Lively>(model: &M, step: &Transition<'_, M>) -> u64 {
+/// [`condition_bits`], so the two masks can be combined.
+pub(super) fn step_violations<M: Lively>(model: &M, step: &Transition<'_, M>) -> u64 {
     let all = M::PROMISES.iter().enumerate().filter(|(_, promise)| match promise.kind {
         Kind::EventuallyEveryStep(holds) => !holds(model, step),
         _ => false,
     });
-    all.fold(0, |bits, (promise, _)| bits | exception::<M>(promise))
+    all.fold(0, |bits, (promise, _)| bits | step_bit::<M>(promise))
 }
 
-/// The bit of a promise in [`exceptions`].
-pub(super) const fn exception<M: Lively>(promise: usize) -> u64 {
-    2 << (2 * question::<M>(promise))
+/// The bit of a promise in [`step_violations`].
+pub(super) const fn step_bit<M: Lively>(promise: usize) -> u64 {
+    2 << (2 * first_object::<M>(promise))
 }
 
 /// Whether any promise is about steps.
-pub(super) const fn speaks_of_steps<M: Lively>() -> bool {
-    let (mut number, mut speaks) = (0, false);
+pub(super) const fn has_step_property<M: Lively>() -> bool {
+    let (mut number, mut has_one) = (0, false);
     while number < M::PROMISES.len() {
-        speaks |= matches!(M::PROMISES[number].kind, Kind::EventuallyEveryStep(_));
+        has_one |= matches!(M::PROMISES[number].kind, Kind::EventuallyEveryStep(_));
         number += 1;
     }
-    speaks
+    has_one
 }
 
 /// The index of a promise's first object among the objects of all promises.
-pub(super) const fn question<M: Lively>(promise: usize) -> usize {
+pub(super) const fn first_object<M: Lively>(promise: usize) -> usize {
     let (mut place, mut number) = (0, 0);
     while number < promise {
-        place += M::PROMISES[number].things();
+        place += M::PROMISES[number].objects();
         number += 1;
     }
     place

@@ -1,7 +1,7 @@
 //! Searches random runs for violations of liveness, in models with too many states to visit. A lasso that it finds is a
 //! real one; finding nothing is not a proof.
 
-use crate::live::infinite_run::Endless;
+use crate::live::infinite_run::InfiniteRun;
 use crate::live::outcome::{fairness_in_words, in_json, in_words, names_of};
 use crate::live::{Fairness, Kept, Lively};
 use crate::model::Checked;
@@ -43,7 +43,7 @@ const ROUND: u64 = 1024;
 const PIECE: u64 = 16;
 
 /// The result of one sequence.
-enum Shown {
+enum Continuation {
     /// It has no fair endless continuation.
     Nothing,
     /// Of each promise, whether it was tested, and whether it is broken.
@@ -52,7 +52,7 @@ enum Shown {
 
 type IsFair<'f> = &'f (dyn Fn(&str) -> bool + Sync);
 
-/// Runs sequences on the current rayon pool, each with a fair endless continuation. `go_on` receives the number of
+/// Runs sequences on the current rayon pool, each with a fair endless continuation. `proceed` receives the number of
 /// sequences run so far, and returns whether to continue. Violations are shrunk.
 ///
 /// # Panics
@@ -62,27 +62,28 @@ pub fn hunt<M: Lively + Checked>(
     source: &(impl Source<M> + ?Sized),
     Hunt { seed, sequences }: Hunt,
     is_fair: IsFair<'_>,
-    go_on: &dyn Fn(u64) -> bool,
+    proceed: &dyn Fn(u64) -> bool,
 ) -> Hunted {
     let mut of_promises = vec![(false, None); M::PROMISES.len()];
     let (mut next, mut endless) = (0, 0);
-    while next < sequences && go_on(next) {
+    while next < sequences && proceed(next) {
         let end = sequences.min(next + ROUND);
-        let shown = parallel::map((end - next).div_ceil(PIECE) as usize, |piece| {
+        let continuation = parallel::map((end - next).div_ceil(PIECE) as usize, |piece| {
             let start = next + piece as u64 * PIECE;
-            let go_on = || !stop::is_requested();
+            let proceed = || !stop::is_requested();
             let run = |index| {
-                let shown = shown(&source.draw(seed, index, Vec::new()), is_fair, &go_on);
-                go_on().then_some(shown)
+                let continuation =
+                    continuation(&source.draw(seed, index, Vec::new()), is_fair, &proceed);
+                proceed().then_some(continuation)
             };
             (start..end.min(start + PIECE)).map_while(run).collect::<Vec<_>>()
         });
         // Results after the first sequence that did not run are ignored.
-        let lengths = shown.iter().map(|piece| piece.len() as u64);
+        let lengths = continuation.iter().map(|piece| piece.len() as u64);
         let full = lengths.clone().take_while(|&length| length == PIECE).count();
         let end = next + lengths.take(full + 1).sum::<u64>();
-        for (shown, index) in shown.into_iter().flatten().zip(next..end) {
-            let Shown::Endless(promises) = shown else { continue };
+        for (continuation, index) in continuation.into_iter().flatten().zip(next..end) {
+            let Continuation::Endless(promises) = continuation else { continue };
             endless += 1;
             for ((is_tested, first), (now, is_broken)) in of_promises.iter_mut().zip(promises) {
                 *is_tested |= now;
@@ -99,13 +100,13 @@ pub fn hunt<M: Lively + Checked>(
         match of_promises[number] {
             (_, Some(index)) => {
                 let scenario = shrunk(number, &source.draw(seed, index, Vec::new()), is_fair);
-                let endless = Endless::of(&scenario, &fair(&scenario.model, is_fair));
-                let endless = endless.expect("it was so a moment ago");
-                let thing = endless.judge(number).1.expect("it is still broken");
-                Kept::broken(&scenario.model, promise, endless.into_lasso(thing))
+                let endless = InfiniteRun::of(&scenario, &fair(&scenario.model, is_fair));
+                let endless = endless.expect("a shrunk scenario has a fair cycle");
+                let object = endless.judge(number).1.expect("shrinking keeps the violation");
+                Kept::broken(&scenario.model, promise, endless.into_lasso(object))
             }
-            (true, None) => Kept::or_not(promise.name, "not broken"),
-            (false, None) => Kept::or_not(promise.name, "not tested"),
+            (true, None) => Kept::without_lasso(promise.name, "not broken"),
+            (false, None) => Kept::without_lasso(promise.name, "not tested"),
         }
     });
     Hunted {
@@ -123,20 +124,20 @@ fn fair<M: Lively>(model: &M, is_fair: IsFair<'_>) -> Vec<Fairness<M>> {
     fairness
 }
 
-fn shown<M: Lively>(
+fn continuation<M: Lively>(
     scenario: &Scenario<M>,
     is_fair: IsFair<'_>,
-    go_on: &dyn Fn() -> bool,
-) -> Shown {
+    proceed: &dyn Fn() -> bool,
+) -> Continuation {
     // A panic counts as a run without endless continuation: `search` reports panics in more detail.
     let fairness = fair(&scenario.model, is_fair);
-    let endless = caught(|| Endless::of_while(scenario, &fairness, go_on));
-    let Ok(Some(endless)) = endless else { return Shown::Nothing };
+    let endless = caught(|| InfiniteRun::of_while(scenario, &fairness, proceed));
+    let Ok(Some(endless)) = endless else { return Continuation::Nothing };
     let promises = (0..M::PROMISES.len()).map(|number| {
         let (is_tested, broken) = endless.judge(number);
         (is_tested, broken.is_some())
     });
-    Shown::Endless(promises.collect())
+    Continuation::Endless(promises.collect())
 }
 
 /// Decides whether the endless continuation of a scenario breaks a promise.
@@ -154,7 +155,9 @@ fn failure_of<M: Lively>(promise: usize, operation: usize) -> Failure {
 
 impl<M: Lively + Checked> Judge<M> for ByLasso<'_> {
     fn failure(&self, scenario: &Scenario<M>, _: &Target) -> Option<Failure> {
-        let Shown::Endless(promises) = shown(scenario, self.is_fair, &|| true) else { return None };
+        let Continuation::Endless(promises) = continuation(scenario, self.is_fair, &|| true) else {
+            return None;
+        };
         let (_, is_broken) = promises[self.promise];
         is_broken.then(|| failure_of::<M>(self.promise, scenario.operations.len()))
     }
@@ -168,7 +171,7 @@ fn shrunk<M: Lively + Checked>(
 ) -> Scenario<M> {
     let target = Target::of(&failure_of::<M>(promise, 0));
     let mut shrinker = Shrinker::judged_by(ByLasso { promise, is_fair }, target, || true);
-    shrinker.shrink(scenario).expect("it was broken a moment ago").scenario
+    shrinker.shrink(scenario).expect("the violation reproduces").scenario
 }
 
 impl Hunted {

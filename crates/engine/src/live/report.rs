@@ -36,9 +36,9 @@ pub fn report<M: Lively + Checked>(
     model: &M,
     bounds: &Bounds,
     is_fair: &dyn Fn(&str) -> bool,
-    go_on: &dyn Fn(usize) -> bool,
+    proceed: &dyn Fn(usize) -> bool,
 ) -> Result<LiveReport, Ended> {
-    report_with(None, model, bounds, is_fair, go_on)
+    report_with(None, model, bounds, is_fair, proceed)
 }
 
 /// Decides all promises, and saves progress in a checkpoint, from which it can also resume. The result is the same.
@@ -50,32 +50,32 @@ pub fn report_with<M: Lively + Checked>(
     model: &M,
     bounds: &Bounds,
     is_fair: &dyn Fn(&str) -> bool,
-    go_on: &dyn Fn(usize) -> bool,
+    proceed: &dyn Fn(usize) -> bool,
 ) -> Result<LiveReport, Ended> {
     let mut fairness = model.fairness();
     fairness.retain(|one| is_fair(&one.name));
     let journal = checkpoint.map(|one| journal::open(one, model, bounds, &fairness));
     let mut journal = journal.transpose()?;
-    let states = StateGraph::visit(model, bounds, fairness, journal.as_mut(), go_on)?;
+    let states = StateGraph::visit(model, bounds, fairness, journal.as_mut(), proceed)?;
     let mut promises = journal.as_ref().map_or_else(Vec::new, |journal| journal.notes().clone());
     if let Some(flaw) = states.flaw() {
         let invalid = |promise: &Promise<M>| Kept {
             verdict: format!("{FLAWED}{flaw}").into(),
-            ..Kept::or_not(promise.name, "")
+            ..Kept::without_lasso(promise.name, "")
         };
         promises = M::PROMISES.iter().map(invalid).collect();
     }
     for (number, promise) in M::PROMISES.iter().enumerate().skip(promises.len()) {
-        let go_on = || go_on(states.graph.len());
-        let judged = go_on().then(|| judge_while(model, &states, number, &go_on).ok());
+        let proceed = || proceed(states.graph.len());
+        let judged = proceed().then(|| judge_while(model, &states, number, &proceed).ok());
         let Some(judged) = judged.flatten() else {
             let left = M::PROMISES[number..].iter();
-            promises.extend(left.map(|promise| Kept::or_not(promise.name, "not decided")));
+            promises.extend(left.map(|promise| Kept::without_lasso(promise.name, "not decided")));
             break;
         };
         let kept = match judged {
-            Judged::Kept => Kept::or_not(promise.name, "kept"),
-            Judged::NotTested => Kept::or_not(promise.name, "not tested"),
+            Judged::Kept => Kept::without_lasso(promise.name, "kept"),
+            Judged::NotTested => Kept::without_lasso(promise.name, "not tested"),
             Judged::Broken(lasso) => Kept::broken(model, promise, lasso),
         };
         if let Some(journal) = &mut journal {

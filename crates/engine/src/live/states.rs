@@ -5,10 +5,10 @@ use crate::live::fair::{Fairness, Strength};
 use crate::live::graph::{Edge, Graph};
 use crate::live::journal::{self, Journal};
 use crate::live::lasso::Asked;
-use crate::live::observation::{Next, Piece, Seen};
-use crate::live::promise::{Lively, question, speaks_of_steps};
+use crate::live::observation::{Piece, StateRecord, StepRecord};
+use crate::live::promise::{Lively, first_object, has_step_property};
 use crate::live::steps::{Steps, panicked};
-use crate::live::store::{Found, Way};
+use crate::live::store::{PathCache, StateStore};
 use highwater_base::panics::caught;
 use highwater_base::{parallel, stop};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,8 +23,8 @@ pub struct StateGraph<M: Lively> {
     /// Index of each initial state in [`Model::initial`](crate::model::Model::initial).
     pub(super) places: BTreeMap<u32, usize>,
     /// Conditions of each state, two bits for each object of each promise: see
-    /// [`questions`](super::promise::questions).
-    pub(super) so: Vec<u64>,
+    /// [`condition_bits`](super::promise::condition_bits).
+    pub(super) conditions: Vec<u64>,
     /// States beyond the model's bounds or limits, whose future is unknown.
     pub(super) cut: BTreeSet<u32>,
     /// The fairness conditions.
@@ -55,7 +55,7 @@ const NARROW_LEVELS_MIN: usize = 64;
 const ANCHOR_EVERY: usize = 8;
 
 impl<M: Lively> StateGraph<M> {
-    /// Visits all states that are reachable within `bounds`, on the current rayon pool. `go_on` receives the number of
+    /// Visits all states that are reachable within `bounds`, on the current rayon pool. `proceed` receives the number of
     /// states found, and returns whether to continue. The numbering of states does not depend on threads.
     ///
     /// # Errors
@@ -64,9 +64,9 @@ impl<M: Lively> StateGraph<M> {
         model: &M,
         bounds: &Bounds,
         fairness: Vec<Fairness<M>>,
-        go_on: &dyn Fn(usize) -> bool,
+        proceed: &dyn Fn(usize) -> bool,
     ) -> Result<Self, Ended> {
-        Self::visit(model, bounds, fairness, None, go_on)
+        Self::visit(model, bounds, fairness, None, proceed)
     }
 
     /// Visits all states, saves them in a journal, and starts with those already saved.
@@ -75,20 +75,20 @@ impl<M: Lively> StateGraph<M> {
         bounds: &Bounds,
         fairness: Vec<Fairness<M>>,
         journal: Option<&mut Journal>,
-        go_on: &dyn Fn(usize) -> bool,
+        proceed: &dyn Fn(usize) -> bool,
     ) -> Result<Self, Ended> {
         let mut states = Self {
             graph: Graph::default(),
             initial: Vec::new(),
             places: BTreeMap::new(),
-            so: Vec::new(),
+            conditions: Vec::new(),
             cut: BTreeSet::new(),
             fairness: Vec::new(),
             flaw: too_many::<M>(fairness.len()),
         };
         if states.flaw.is_none() {
             let steps = Steps { model, bounds, fairness: &fairness };
-            states.flaw = states.add_all(&steps, journal, go_on)?;
+            states.flaw = states.add_all(&steps, journal, proceed)?;
         }
         Ok(Self { fairness, ..states })
     }
@@ -98,47 +98,47 @@ impl<M: Lively> StateGraph<M> {
         &mut self,
         steps: &Steps<'_, M>,
         mut journal: Option<&mut Journal>,
-        go_on: &dyn Fn(usize) -> bool,
+        proceed: &dyn Fn(usize) -> bool,
     ) -> Result<Option<String>, Ended> {
-        let mut found = Found::new(steps.model, steps.bounds);
+        let mut store = StateStore::new(steps.model, steps.bounds);
         for (place, state) in steps.model.initial().into_iter().enumerate() {
-            self.places.entry(found.begin(&state, place)).or_insert(place);
+            self.places.entry(store.begin(&state, place)).or_insert(place);
         }
         self.initial = self.places.keys().copied().collect();
         if let Some(journal) = &journal {
-            self.restore(steps, journal, &mut found)?;
+            self.restore(steps, journal, &mut store)?;
         }
         let mut narrow_levels = 0;
-        while self.graph.len() < found.len() {
-            if !go_on(found.len()) {
-                return Err(Ended::Early(found.len()));
+        while self.graph.len() < store.len() {
+            if !proceed(store.len()) {
+                return Err(Ended::Early(store.len()));
             }
             let first = self.graph.len();
-            let end = found.len().min(first + PIECE * PIECES);
-            if end == found.len() {
+            let end = store.len().min(first + PIECE * PIECES);
+            if end == store.len() {
                 narrow_levels += 1;
                 if narrow_levels >= NARROW_LEVELS_MIN
                     && narrow_levels.is_multiple_of(ANCHOR_EVERY)
-                    && let Err(why) = caught(|| found.anchor_at(first..end))
+                    && let Err(why) = caught(|| store.anchor_at(first..end))
                 {
                     return Ok(Some(panicked(&why)));
                 }
             }
             let pieces = (end - first).div_ceil(PIECE);
-            let pieces = parallel::map_with(pieces, Way::default, |way, piece| {
+            let pieces = parallel::map_with(pieces, PathCache::default, |path, piece| {
                 let start = first + piece * PIECE;
                 let all = (start..end.min(start + PIECE)).take_while(|_| !stop::is_requested());
-                steps.observe(&found, all, way)
+                steps.observe(&store, all, path)
             });
             let pieces: Vec<_> = match pieces.into_iter().collect() {
                 Ok(pieces) => pieces,
                 Err(flaw) => return Ok(Some(flaw)),
             };
             if pieces.iter().map(|piece| piece.states.len()).sum::<usize>() < end - first {
-                return Err(Ended::Early(found.len()));
+                return Err(Ended::Early(store.len()));
             }
             for piece in &pieces {
-                self.add(piece, &mut found);
+                self.add(piece, &mut store);
             }
             if let Some(journal) = &mut journal {
                 let mut content = Vec::new();
@@ -148,9 +148,9 @@ impl<M: Lively> StateGraph<M> {
                 journal::add(journal, &content)?;
             }
         }
-        let flaw = steps.audit(&found, self.graph.steps());
+        let flaw = steps.audit(&store, self.graph.steps());
         if flaw.is_none() && stop::is_requested() {
-            return Err(Ended::Early(found.len()));
+            return Err(Ended::Early(store.len()));
         }
         Ok(flaw)
     }
@@ -160,20 +160,20 @@ impl<M: Lively> StateGraph<M> {
         &mut self,
         steps: &Steps<'_, M>,
         journal: &Journal,
-        found: &mut Found<'_, M>,
+        store: &mut StateStore<'_, M>,
     ) -> Result<(), CheckpointError> {
-        let (mut way, mut changed) = (Way::default(), None);
+        let (mut path, mut changed) = (PathCache::default(), None);
         journal.read(|content| {
             let Some(piece) = Piece::read(content) else { return false };
             if journal.is_of_another_program() && changed.is_none() {
                 let first = self.graph.len();
                 let states = piece.states.len().min(if first == 0 { FIRST_STATES } else { PIECE });
-                let again = steps.observe(found, first..first + states, &mut way);
+                let again = steps.observe(store, first..first + states, &mut path);
                 let again = again.unwrap_or_default();
                 let differs = |&state: &usize| again.of(state) != piece.of(state);
                 changed = (0..states).find(differs).map(|state| first + state);
             }
-            self.add(&piece, found);
+            self.add(&piece, store);
             true
         })?;
         changed.map_or(Ok(()), |number| {
@@ -182,17 +182,17 @@ impl<M: Lively> StateGraph<M> {
     }
 
     /// Adds the next states, and numbers their successors.
-    fn add(&mut self, piece: &Piece, found: &mut Found<'_, M>) {
+    fn add(&mut self, piece: &Piece, store: &mut StateStore<'_, M>) {
         let mut begin = 0;
-        for &Seen { so, is_cut, steps: end } in &piece.states {
+        for &StateRecord { conditions, is_cut, steps: end } in &piece.states {
             let number = self.graph.len() as u32;
-            self.so.push(so);
+            self.conditions.push(conditions);
             if is_cut {
                 self.cut.insert(number);
             }
             let steps = piece.steps[begin..end].iter().map(|next| {
-                let &Next { to, operation, fair, is_halted } = next;
-                let to = found.step(to, number, operation);
+                let &StepRecord { to, operation, fair, is_halted } = next;
+                let to = store.step(to, number, operation);
                 if is_halted {
                     self.cut.insert(to);
                 }
@@ -214,7 +214,7 @@ impl<M: Lively> StateGraph<M> {
         self.cut.len()
     }
 
-    pub(super) fn asked(&self) -> Asked {
+    pub(super) fn required(&self) -> Asked {
         let of = |strength| {
             let all = self.fairness.iter().enumerate().filter(|(_, one)| one.strength == strength);
             all.fold(0, |bits, (number, _)| bits | 1 << number)
@@ -225,7 +225,7 @@ impl<M: Lively> StateGraph<M> {
 
 /// The error for too many fairness conditions. They share the bits of [`Edge::fair`] with promises about steps.
 fn too_many<M: Lively>(conditions: usize) -> Option<String> {
-    let taken = if speaks_of_steps::<M>() { 2 * question::<M>(M::PROMISES.len()) } else { 0 };
+    let taken = if has_step_property::<M>() { 2 * first_object::<M>(M::PROMISES.len()) } else { 0 };
     let most = 64_usize.saturating_sub(taken);
     (conditions > most).then(|| {
         format!(

@@ -3,9 +3,9 @@
 use crate::audit::{NOT_REPEATABLE, changed_by_refusal};
 use crate::explore::{Bounds, Used};
 use crate::live::fair::Fairness;
-use crate::live::observation::{Next, Piece, Seen};
-use crate::live::promise::{Lively, exceptions, questions, speaks_of_steps};
-use crate::live::store::{Found, Way, identity_of};
+use crate::live::observation::{Piece, StateRecord, StepRecord};
+use crate::live::promise::{Lively, condition_bits, has_step_property, step_violations};
+use crate::live::store::{PathCache, StateStore, identity_of};
 use crate::model::{Identity, Outcome, Words};
 use crate::property::Transition;
 use highwater_base::panics::caught;
@@ -31,23 +31,23 @@ impl<M: Lively> Steps<'_, M> {
     /// The model panics, or breaks its contract.
     pub fn observe(
         &self,
-        found: &Found<'_, M>,
+        store: &StateStore<'_, M>,
         states: impl Iterator<Item = usize>,
-        way: &mut Way<M>,
+        path: &mut PathCache<M>,
     ) -> Result<Piece, String> {
         let observed = caught(|| {
             let mut piece = Piece::default();
             for number in states {
-                let (state, used) = found.make_again(number as u32, way);
-                if !found.is(number, &state, &used) {
+                let (state, used) = store.rebuild(number as u32, path);
+                if !store.is(number, &state, &used) {
                     return Err(NOT_REPEATABLE.into());
                 }
                 let is_cut = !self.model.is_within_bounds(&state);
                 if !is_cut {
                     self.take_all(&state, &used, &mut piece.steps)?;
                 }
-                let so = questions(self.model, &state);
-                piece.states.push(Seen { so, is_cut, steps: piece.steps.len() });
+                let conditions = condition_bits(self.model, &state);
+                piece.states.push(StateRecord { conditions, is_cut, steps: piece.steps.len() });
             }
             Ok(piece)
         });
@@ -55,7 +55,12 @@ impl<M: Lively> Steps<'_, M> {
     }
 
     /// Takes every enabled step of a state.
-    fn take_all(&self, state: &M::State, used: &Used, steps: &mut Vec<Next>) -> Result<(), String> {
+    fn take_all(
+        &self,
+        state: &M::State,
+        used: &Used,
+        steps: &mut Vec<StepRecord>,
+    ) -> Result<(), String> {
         let (mut words, mut unchanged) = (Words::default(), None);
         for (operation, place) in self.model.operations(state).into_iter().zip(0..) {
             if !self.bounds.allow(M::class(&operation), used) {
@@ -64,7 +69,7 @@ impl<M: Lively> Steps<'_, M> {
             let mut next = unchanged.take().unwrap_or_else(|| (state.clone(), *used));
             if let Some(Taken { fair, is_halted }) = self.take(state, &mut next, &operation) {
                 let to = identity_of(self.model, &next.0, &next.1, &mut words);
-                steps.push(Next { to, operation: place, fair, is_halted });
+                steps.push(StepRecord { to, operation: place, fair, is_halted });
                 continue;
             }
             match next.0.equals(state) {
@@ -92,9 +97,9 @@ impl<M: Lively> Steps<'_, M> {
         }
         let meant = self.fairness.iter().enumerate().filter(|(_, one)| (one.is_meant)(operation));
         let mut fair = meant.fold(0, |bits, (number, _)| bits | 1 << number);
-        if let (true, Outcome::Applied(answer)) = (speaks_of_steps::<M>(), &outcome) {
+        if let (true, Outcome::Applied(answer)) = (has_step_property::<M>(), &outcome) {
             let step = Transition { before, operation, answer, after: state };
-            fair |= exceptions(self.model, &step).reverse_bits();
+            fair |= step_violations(self.model, &step).reverse_bits();
         }
         Some(Taken { fair, is_halted: outcome.is_halted() })
     }

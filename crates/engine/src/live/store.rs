@@ -11,7 +11,7 @@ use std::ops::Range;
 /// Identity of a state: a 128-bit hash of everything that its future depends on.
 pub(super) type Identity = u128;
 
-pub(super) struct Found<'m, M: Model> {
+pub(super) struct StateStore<'m, M: Model> {
     model: &'m M,
     bounds: &'m Bounds,
     identities: Vec<Identity>,
@@ -25,9 +25,9 @@ pub(super) struct Found<'m, M: Model> {
 }
 
 /// The path to the last rebuilt state, to be reused.
-pub(super) struct Way<M: Model>(Vec<Stop<M>>);
+pub(super) struct PathCache<M: Model>(Vec<PathNode<M>>);
 
-struct Stop<M: Model> {
+struct PathNode<M: Model> {
     number: u32,
     state: M::State,
     used: Used,
@@ -35,13 +35,13 @@ struct Stop<M: Model> {
 
 const NONE: u32 = u32::MAX;
 
-impl<M: Model> Default for Way<M> {
+impl<M: Model> Default for PathCache<M> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<'m, M: Model> Found<'m, M> {
+impl<'m, M: Model> StateStore<'m, M> {
     pub fn new(model: &'m M, bounds: &'m Bounds) -> Self {
         let (identities, steps, anchor) = Default::default();
         Self { model, bounds, identities, numbers: HashTable::new(), steps, anchor }
@@ -77,8 +77,8 @@ impl<'m, M: Model> Found<'m, M> {
     /// Keeps these states, so that paths need not be followed from the start, which takes time that is quadratic in
     /// the depth. All later states must be reached through them.
     pub fn anchor_at(&mut self, states: Range<usize>) {
-        let (first, mut way) = (states.start as u32, Way::default());
-        self.anchor = (first, states.map(|one| self.make_again(one as u32, &mut way)).collect());
+        let (first, mut path) = (states.start as u32, PathCache::default());
+        self.anchor = (first, states.map(|one| self.rebuild(one as u32, &mut path)).collect());
     }
 
     fn anchored(&self, number: u32) -> Option<&(M::State, Used)> {
@@ -100,8 +100,8 @@ impl<'m, M: Model> Found<'m, M> {
         let Self { identities, numbers, steps, .. } = self;
         // The identity is a hash already.
         let hash = |number: &u32| identities[*number as usize] as u64;
-        let is_it = |number: &u32| identities[*number as usize] == identity;
-        if let Some(&number) = numbers.find(identity as u64, is_it) {
+        let is_match = |number: &u32| identities[*number as usize] == identity;
+        if let Some(&number) = numbers.find(identity as u64, is_match) {
             return number;
         }
         let next = steps.len() as u32;
@@ -112,25 +112,25 @@ impl<'m, M: Model> Found<'m, M> {
     }
 
     /// Rebuilds the state with that number, and the used part of the bounds.
-    pub fn make_again(&self, number: u32, Way(way): &mut Way<M>) -> (M::State, Used) {
+    pub fn rebuild(&self, number: u32, PathCache(path): &mut PathCache<M>) -> (M::State, Used) {
         let before = |&number: &u32| {
             let before = self.steps[number as usize].0;
             (before != NONE && self.anchored(number).is_none()).then_some(before)
         };
         let mut numbers: Vec<u32> = std::iter::successors(Some(number), before).collect();
         numbers.reverse();
-        let common = way.iter().zip(&numbers).take_while(|(stop, next)| stop.number == **next);
+        let common = path.iter().zip(&numbers).take_while(|(node, next)| node.number == **next);
         let common = common.count();
-        way.truncate(common);
+        path.truncate(common);
         for &number in &numbers[common..] {
             let place = self.steps[number as usize].1 as usize;
-            let (state, used) = match way.last() {
+            let (state, used) = match path.last() {
                 None => self.anchored(number).cloned().unwrap_or_else(|| {
                     (self.model.start(place).expect(NOT_REPEATABLE), Used::default())
                 }),
-                Some(stop) => {
-                    let (mut state, mut used) = (stop.state.clone(), stop.used);
-                    let offered = self.model.operations(&stop.state).into_iter().nth(place);
+                Some(node) => {
+                    let (mut state, mut used) = (node.state.clone(), node.used);
+                    let offered = self.model.operations(&node.state).into_iter().nth(place);
                     let operation = offered.expect(NOT_REPEATABLE);
                     if !self.model.apply(&mut state, &operation).is_refused() {
                         self.bounds.count(M::class(&operation), &mut used);
@@ -138,9 +138,9 @@ impl<'m, M: Model> Found<'m, M> {
                     (state, used)
                 }
             };
-            way.push(Stop { number, state, used });
+            path.push(PathNode { number, state, used });
         }
-        let Stop { state, used, .. } = way.last().expect("a way has an end");
+        let PathNode { state, used, .. } = path.last().expect("a path is never empty");
         (state.clone(), *used)
     }
 }

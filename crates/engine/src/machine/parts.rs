@@ -75,7 +75,7 @@ type Future<M> = fn(&M, &State<M>, &mut Words);
 
 /// The optional traits that a type implements, as values.
 #[derive(Debug)]
-#[allow(missing_docs, reason = "each is called after its trait")]
+#[allow(missing_docs, reason = "each field is named after its trait")]
 pub struct Parts<M: StateMachine> {
     pub drawing: Option<Drawing<M>>,
     pub shrinking: Option<Shrinking<M>>,

@@ -36,17 +36,17 @@ pub fn rules_on<M: Model>(model: &M) -> Vec<Rule<M>> {
     model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(true)).collect()
 }
 
-/// Finds a parameter and a value with which the model satisfies `is_so`. Tries each named value. For a parameter that
+/// Finds a parameter and a value with which the model satisfies `condition`. Tries each named value. For a parameter that
 /// has its default value, also tries the value 1.
 pub fn choice_for<M: Model>(
     model: &M,
-    is_so: impl Fn(&M) -> bool,
+    condition: impl Fn(&M) -> bool,
 ) -> Option<(Parameter<M>, &'static str)> {
     model.own_parameters().into_iter().find_map(|parameter| {
         let switched_on = parameter.is_usual(model).then_some("1");
         let choice = parameter.choices().iter().copied().chain(switched_on).find(|choice| {
             let mut chosen = model.clone();
-            parameter.set_text(&mut chosen, choice).is_ok() && is_so(&chosen)
+            parameter.set_text(&mut chosen, choice).is_ok() && condition(&chosen)
         });
         choice.map(|choice| (parameter, choice))
     })

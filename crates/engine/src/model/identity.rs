@@ -45,7 +45,7 @@ pub struct Words {
     packed: Packed,
     numbering: Numbering,
     /// Whether entries with equal content are the same write.
-    content_says_which_write: bool,
+    content_identifies_write: bool,
     /// A spare buffer, to encode parts.
     spare: Packed,
 }
@@ -116,15 +116,15 @@ impl Words {
     pub fn clear(&mut self) {
         self.packed.clear();
         self.numbering.clear();
-        self.content_says_which_write = false;
+        self.content_identifies_write = false;
     }
 
     /// Declares that entries with equal content are the same write in all compared states, until [`Words::clear`].
     /// Equal [parts](Sink::part) of these states then have the same encoding, so digests can replace them.
     #[inline]
     pub fn tell_writes_by_content(&mut self) {
-        debug_assert!(self.packed.words.is_empty(), "it is said before anything is written");
-        self.content_says_which_write = true;
+        debug_assert!(self.packed.words.is_empty(), "call this before writing any word");
+        self.content_identifies_write = true;
     }
 
     /// The hash of a part that is encoded separately.
@@ -170,7 +170,7 @@ impl Sink for Words {
 
     #[inline]
     fn entry(&mut self, entry: Entry) {
-        if self.content_says_which_write {
+        if self.content_identifies_write {
             return self.word(entry.content());
         }
         let Self { packed, numbering, .. } = self;
@@ -179,15 +179,11 @@ impl Sink for Words {
 
     #[inline]
     fn part<T: Canonical>(&mut self, part: &Stamped<T>) {
-        if !self.content_says_which_write {
+        if !self.content_identifies_write {
             return T::encode(part, self);
         }
         let digest = part.digest(|part| self.digest(part));
-        debug_assert_eq!(
-            digest,
-            self.digest(&**part) | 1,
-            "a part that has changed is worked out again"
-        );
+        debug_assert_eq!(digest, self.digest(&**part) | 1, "the cached digest is stale");
         self.word((digest >> 64) as u64);
         self.word(digest as u64);
     }
@@ -283,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn no_identity_is_the_beginning_of_another() {
+    fn identities_are_prefix_free() {
         let states =
             [vec![vec![1_u8]], vec![vec![1], vec![]], vec![vec![], vec![1]], vec![vec![1, 0]]];
         let hashes: BTreeSet<_> = states.iter().map(hash).collect();

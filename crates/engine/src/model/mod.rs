@@ -144,7 +144,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         let mut mended = self.clone();
         for rule in Self::rules() {
             if rule.is_on(self) == Some(false) {
-                mended = rule.given_to(mended);
+                mended = rule.enabled_in(mended);
             }
         }
         vec![mended]
@@ -166,7 +166,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         let mut model = self.clone();
         for rule in Self::rules() {
             model = match rule.is_on(other) {
-                Some(true) => rule.given_to(model),
+                Some(true) => rule.enabled_in(model),
                 Some(false) => rule.taken_from(&model),
                 None => model,
             };

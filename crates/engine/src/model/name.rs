@@ -32,7 +32,7 @@ mod tests {
     struct TwoPhaseCommit<T>(T);
 
     #[test]
-    fn a_model_is_called_as_its_type_is() {
+    fn a_model_is_named_after_its_type() {
         assert_eq!(name_of::<TwoPhaseCommit<Vec<u8>>>(), "two-phase-commit");
         assert!(std::ptr::eq(name_of::<TwoPhaseCommit<u8>>(), name_of::<TwoPhaseCommit<u8>>()));
     }

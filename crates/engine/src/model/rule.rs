@@ -102,7 +102,7 @@ impl<M> Rule<M> {
     }
 
     /// The model with the rule enabled, if the rule is stored in a field.
-    pub(super) fn given_to(&self, mut model: M) -> M {
+    pub(super) fn enabled_in(&self, mut model: M) -> M {
         if let Some(field) = self.field {
             *field(&mut model) = true;
         }

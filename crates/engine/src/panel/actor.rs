@@ -49,7 +49,7 @@ pub struct Looks(u8);
 impl Looks {
     /// The looks whose flag is true.
     pub fn of<const N: usize>(looks: [(Look, bool); N]) -> Self {
-        let seen = looks.into_iter().filter(|&(_, is_so)| is_so);
+        let seen = looks.into_iter().filter(|&(_, flag)| flag);
         Self(seen.fold(0, |bits, (look, _)| bits | 1 << look as u8))
     }
 

@@ -196,7 +196,7 @@ mod tests {
     use std::fmt::Debug;
 
     #[derive(Clone, Debug)]
-    #[expect(dead_code, reason = "it is printed")]
+    #[expect(dead_code, reason = "the fields are read by Debug")]
     struct Lease {
         token: u32,
         left: u8,
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_changed_part_of_a_long_value_is_told() {
+    fn long_values_show_only_the_changed_part() {
         let none: [Option<Lease>; 2] = [None, None];
         let one = [Some(LEASE), None];
         let both = [Some(LEASE), Some(Lease { token: 2, read: Some(0), ..LEASE })];
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn short_values_are_told_as_a_whole() {
+    fn short_values_are_shown_whole() {
         assert_eq!(told(&(1, [1, 2]), &(1, [2, 2])), ["[1] [2, 2]"]);
         assert_eq!(told(&("a", ()), &("b", ())), ["[0] \"b\""]);
         let (none, some) = (("a", [1; 0].to_vec()), ("a", vec![1]));
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn elements_come_and_go() {
+    fn added_and_removed_elements_are_listed() {
         let text = |number: u32| format!("{number} is a number that has a rather long text");
         let list = |numbers: &[u32]| numbers.iter().map(|&it| text(it)).collect::<Vec<_>>();
         assert_eq!(told(&list(&[1, 2, 3]), &list(&[2, 3])), [format!("− [0] {:?}", text(1))]);

@@ -47,7 +47,7 @@ pub enum Tone {
 }
 
 impl Tone {
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks like this")]
+    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
     const fn is_plain(&self) -> bool {
         matches!(self, Self::Plain)
     }
@@ -132,7 +132,7 @@ pub enum Value {
 macro_rules! values_from {
     ($($number:ty),*) => {
         $(impl From<$number> for Value {
-            #[allow(clippy::cast_lossless, reason = "of some types it is")]
+            #[allow(clippy::cast_lossless, reason = "the macro covers all integer widths")]
             fn from(number: $number) -> Self {
                 Self::Number(number as i64)
             }
@@ -211,14 +211,14 @@ pub enum Fate {
     Dropped,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks like this")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_delivered(fate: &Fate) -> bool {
     *fate == Fate::Delivered
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks like this")]
-fn is_false(is_so: &bool) -> bool {
-    !is_so
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_false(flag: &bool) -> bool {
+    !flag
 }
 
 /// An event with all details, for JSON output.

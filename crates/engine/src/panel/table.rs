@@ -84,8 +84,8 @@ impl Part {
         if shown.len() < inside.len() {
             shown.push("..".to_owned());
         }
-        let room = if *end == '}' && !inside.is_empty() { " " } else { "" };
-        format!("{}{room}{}{room}{end}", self.head, shown.join(", "))
+        let padding = if *end == '}' && !inside.is_empty() { " " } else { "" };
+        format!("{}{padding}{}{padding}{end}", self.head, shown.join(", "))
     }
 
     fn with_name(&self, has_all: bool) -> String {
@@ -184,14 +184,14 @@ mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
     #[derive(Debug)]
-    #[expect(dead_code, reason = "it is printed")]
+    #[expect(dead_code, reason = "the fields are read by Debug")]
     enum Message {
         Prepared(u8),
         Commit,
     }
 
     #[derive(Debug)]
-    #[expect(dead_code, reason = "it is printed")]
+    #[expect(dead_code, reason = "the fields are read by Debug")]
     struct State {
         clock: u8,
         managers: Vec<&'static str>,

@@ -1,7 +1,7 @@
 //! Checks a list of properties.
 
 use crate::model::{Checked, Model, Outcome, Places, Words, notable_answer};
-use crate::property::monitor::Watching;
+use crate::property::monitor::DynMonitor;
 use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
 use std::fmt;
@@ -13,7 +13,7 @@ pub struct PropertyGhost<M: Model> {
     /// Properties whose premise about the past has held.
     due: Selection,
     /// Each monitor, with the index of its property.
-    monitors: Vec<(usize, Box<dyn Watching<M>>)>,
+    monitors: Vec<(usize, Box<dyn DynMonitor<M>>)>,
 }
 
 impl<M: Model> fmt::Debug for PropertyGhost<M> {
@@ -121,8 +121,8 @@ impl<M: Properties> PropertyGhost<M> {
                         self.violate_in(number, model, state, findings);
                     }
                 }
-                Check::Reachable(is_so) => {
-                    findings.tested[number] += u64::from(is_so(model, state));
+                Check::Reachable(condition) => {
+                    findings.tested[number] += u64::from(condition(model, state));
                 }
                 Check::Transition(_) | Check::Monitor(_) => {}
             }

@@ -29,7 +29,7 @@ pub use ghost::PropertyGhost;
 pub use monitor::{Judgement, Monitor};
 
 use crate::model::{Model, Places};
-use crate::property::monitor::Watching;
+use crate::property::monitor::DynMonitor;
 use highwater_types::PropertyId;
 
 /// A model with properties to check.
@@ -80,7 +80,7 @@ pub struct Property<M: Model> {
 enum Check<M: Model> {
     Always(fn(&M, &M::State) -> bool),
     Transition(fn(&M, &Transition<'_, M>) -> bool),
-    Monitor(fn(&M, &M::State) -> Box<dyn Watching<M>>),
+    Monitor(fn(&M, &M::State) -> Box<dyn DynMonitor<M>>),
     Reachable(fn(&M, &M::State) -> bool),
 }
 
@@ -114,19 +114,20 @@ pub const fn monitor<M: Model, W: Monitor<M>>(name: &'static str) -> Property<M>
 /// The condition holds in at least one state; it is reported if no such state is found.
 pub const fn reachable<M: Model>(
     name: &'static str,
-    is_so: fn(&M, &M::State) -> bool,
+    condition: fn(&M, &M::State) -> bool,
 ) -> Property<M> {
-    Property::new(name, Check::Reachable(is_so))
+    Property::new(name, Check::Reachable(condition))
 }
 
 /// Every state allows at least one operation. If the model may end, exclude its final states with
 /// [`when`](Property::when): `no_deadlock("no-deadlock").when(|_, state| !state.is_done())`.
 pub const fn no_deadlock<M: Model>(name: &'static str) -> Property<M> {
-    always(name, can_go_on).showing(|_, state| format!("nothing can be done in {state:?}"))
+    always(name, has_enabled_operation)
+        .showing(|_, state| format!("nothing can be done in {state:?}"))
 }
 
 /// Whether some operation is possible in this state.
-fn can_go_on<M: Model>(model: &M, state: &M::State) -> bool {
+fn has_enabled_operation<M: Model>(model: &M, state: &M::State) -> bool {
     let operations: Vec<_> = model.operations(state).into_iter().collect();
     // In such a model, even a refused operation can change the state.
     if M::REFUSAL_CHANGES_STATE {

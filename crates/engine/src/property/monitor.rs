@@ -38,20 +38,20 @@ pub enum Judgement {
 }
 
 /// A monitor of any type.
-pub(super) trait Watching<M: Model>: Debug + Send + Sync {
+pub(super) trait DynMonitor<M: Model>: Debug + Send + Sync {
     fn watch(&mut self, model: &M, step: &Transition<'_, M>) -> Judgement;
-    fn boxed(&self) -> Box<dyn Watching<M>>;
+    fn boxed(&self) -> Box<dyn DynMonitor<M>>;
     fn identify(&self, words: &mut Words);
     /// Writes nothing and returns false if the monitor cannot be renamed.
     fn identify_renamed(&self, renaming: &Renaming, words: &mut Words) -> bool;
 }
 
-impl<M: Model, W: Monitor<M>> Watching<M> for W {
+impl<M: Model, W: Monitor<M>> DynMonitor<M> for W {
     fn watch(&mut self, model: &M, step: &Transition<'_, M>) -> Judgement {
         Monitor::watch(self, model, step)
     }
 
-    fn boxed(&self) -> Box<dyn Watching<M>> {
+    fn boxed(&self) -> Box<dyn DynMonitor<M>> {
         Box::new(self.clone())
     }
 

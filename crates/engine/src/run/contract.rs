@@ -63,7 +63,7 @@ pub fn first_breach<M: Checked>(scenario: &Scenario<M>, selection: Selection) ->
         if outcomes.0 != outcomes.1 || one.fingerprint() != two.fingerprint() {
             return breach(Promise::IsDeterministic, number);
         }
-        let is_known = is_known_again(&scenario.model, &before, one.state());
+        let is_known = same_identity(&scenario.model, &before, one.state());
         let is_equal = before.equals(one.state());
         if is_equal.is_some_and(|is_equal| is_equal != is_known) {
             return breach(Promise::IdentityIsEquality, number);
@@ -84,7 +84,7 @@ pub fn first_breach<M: Checked>(scenario: &Scenario<M>, selection: Selection) ->
 }
 
 /// Whether two states have the same identity.
-fn is_known_again<M: Model>(model: &M, one: &M::State, other: &M::State) -> bool {
+fn same_identity<M: Model>(model: &M, one: &M::State, other: &M::State) -> bool {
     let identity = |state| {
         let mut words = Words::default();
         model.identify(state, &mut words);

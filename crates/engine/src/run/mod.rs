@@ -14,7 +14,7 @@ pub use buffers::Room;
 pub use contract::{Breach, Promise, first_breach};
 pub use highwater_base::panics::caught;
 pub use panics::{NO_PANIC, careful_if_it_panics};
-pub(crate) use panics::{needed_for, panic_when_asked, panicked, state_in_short};
+pub(crate) use panics::{needed_for, panic_in_offer, panicked, state_in_short};
 pub use remedy::{Remedy, remedies};
 pub use verdict::{Failure, Phase, Verdict};
 
@@ -115,7 +115,7 @@ impl<'m, M: Checked> Run<'m, M> {
             halted: None,
             is_careful: false,
         };
-        run.take_note(Phase::Operations);
+        run.record_failures(Phase::Operations);
         run
     }
 
@@ -132,16 +132,16 @@ impl<'m, M: Checked> Run<'m, M> {
     pub fn watch_for_panics(&mut self, is_careful: bool) {
         self.is_careful = is_careful || self.checked.contains(NO_PANIC);
         if self.is_careful {
-            self.ask_what_can_be_done();
+            self.check_offers();
         }
     }
 
     /// If listing the operations panics, that counts as an operation that panics.
-    fn ask_what_can_be_done(&mut self) {
-        if let Some(violation) = panic_when_asked(self.model, &self.state) {
+    fn check_offers(&mut self) {
+        if let Some(violation) = panic_in_offer(self.model, &self.state) {
             self.findings.violations.push(violation);
             self.halted = Some(PANICKED);
-            self.take_note(Phase::Operations);
+            self.record_failures(Phase::Operations);
         }
     }
 
@@ -190,7 +190,7 @@ impl<'m, M: Checked> Run<'m, M> {
         if let Outcome::Halted(limit) = outcome {
             self.halted = Some(limit);
         }
-        self.take_note(Phase::Operations);
+        self.record_failures(Phase::Operations);
         outcome
     }
 
@@ -207,9 +207,9 @@ impl<'m, M: Checked> Run<'m, M> {
         if let Outcome::Halted(limit) = outcome {
             self.halted = Some(limit);
         } else {
-            self.ask_what_can_be_done();
+            self.check_offers();
         }
-        self.take_note(Phase::Operations);
+        self.record_failures(Phase::Operations);
         outcome
     }
 
@@ -229,7 +229,7 @@ impl<'m, M: Checked> Run<'m, M> {
         } else {
             pass(model, state, ghost, findings)
         };
-        self.take_note(phase);
+        self.record_failures(phase);
     }
 
     /// Continues the run under the rules of another model.
@@ -290,7 +290,7 @@ impl<'m, M: Checked> Run<'m, M> {
     }
 
     #[inline]
-    fn take_note(&mut self, phase: Phase) {
+    fn record_failures(&mut self, phase: Phase) {
         if self.findings.violations.len() > self.failures.len() {
             add_failures(&mut self.failures, &self.findings, self.operations, phase);
         }

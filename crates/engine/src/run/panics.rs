@@ -27,17 +27,17 @@ const STATE_MAX: usize = 600;
 /// Calls `work`. If it panics, calls it again in careful mode, to locate the panic. So work that does not panic has no
 /// overhead.
 pub fn careful_if_it_panics<T>(mut work: impl FnMut(bool) -> T) -> T {
-    twice(&mut work)
+    retry_on_panic(&mut work)
 }
 
 /// With dynamic dispatch, `work` is compiled once, instead of once for each attempt.
 #[inline(never)]
-fn twice<T>(work: &mut dyn FnMut(bool) -> T) -> T {
+fn retry_on_panic<T>(work: &mut dyn FnMut(bool) -> T) -> T {
     caught(|| work(false)).unwrap_or_else(|_| work(true))
 }
 
 /// Lists the operations of a state, and returns the panic if there is one.
-pub(crate) fn panic_when_asked<M: Model>(model: &M, state: &M::State) -> Option<Violation> {
+pub(crate) fn panic_in_offer<M: Model>(model: &M, state: &M::State) -> Option<Violation> {
     let asked = caught(|| {
         if model.is_within_bounds(state) {
             model.offer(state, &mut Vec::new());

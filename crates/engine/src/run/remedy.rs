@@ -25,34 +25,34 @@ pub struct Remedy<M> {
 /// Finds rules that would have prevented a violation. Returns each rule that suffices alone or, if none does, a minimal
 /// set of rules. Empty if no corrected variant of the model prevents it.
 pub fn remedies<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Vec<Remedy<M>> {
-    let mut cases = scenario.model.mended().into_iter().map(|whole| Case {
+    let mut cases = scenario.model.mended().into_iter().map(|corrected| Case {
         scenario,
         property: failure.property(),
-        whole,
+        corrected,
     });
-    let Some(case) = cases.find(|case| case.is_prevented(&case.whole, 0)) else {
+    let Some(case) = cases.find(|case| case.is_prevented(&case.corrected, 0)) else {
         return Vec::new();
     };
-    let whole = case.whole.clone();
+    let corrected = case.corrected.clone();
     let is_lacking = |rule: &Rule<M>| {
-        rule.is_on(&whole) == Some(true) && rule.is_on(&scenario.model) != Some(true)
+        rule.is_on(&corrected) == Some(true) && rule.is_on(&scenario.model) != Some(true)
     };
     let lacking: Vec<_> = scenario.model.own_rules().into_iter().filter(is_lacking).collect();
     let named = |rule: &Rule<M>| (rule.name(), rule.statement());
     let less = |model: M, rule: &Rule<M>| ablated(&model, rule).unwrap_or(model);
     let mut found = Vec::new();
-    if case.is_prevented(&lacking.iter().fold(whole.clone(), less), 0) {
+    if case.is_prevented(&lacking.iter().fold(corrected.clone(), less), 0) {
         // The corrected model prevents the violation even without these rules.
-        found.push((whole.clone(), Vec::new()));
+        found.push((corrected.clone(), Vec::new()));
     } else {
         found.extend(lacking.iter().filter_map(|rule| {
             let others = lacking.iter().filter(|other| other.name() != rule.name());
-            let model = others.fold(whole.clone(), less);
+            let model = others.fold(corrected.clone(), less);
             case.is_prevented(&model, 0).then(|| (model, vec![named(rule)]))
         }));
     }
     if found.is_empty() {
-        let (mut model, mut rules) = (whole, Vec::new());
+        let (mut model, mut rules) = (corrected, Vec::new());
         for rule in &lacking {
             let without = less(model.clone(), rule);
             if case.is_prevented(&without, 0) {
@@ -71,7 +71,7 @@ struct Case<'s, M: Checked> {
     scenario: &'s Scenario<M>,
     property: PropertyId,
     /// The corrected model, with all its rules.
-    whole: M,
+    corrected: M,
 }
 
 impl<M: Checked> Case<'_, M> {
@@ -110,9 +110,9 @@ impl<M: Checked> Case<'_, M> {
     /// Whether it also holds if that run is continued.
     fn is_prevented(&self, model: &M, after: usize) -> bool {
         let comes_later = || {
-            let whole = self.whole.offering_like(&self.scenario.operations);
-            let run = self.run_under(model, after).under(&whole);
-            whole.can_violate(
+            let corrected = self.corrected.offering_like(&self.scenario.operations);
+            let run = self.run_under(model, after).under(&corrected);
+            corrected.can_violate(
                 run.state(),
                 run.ghost(),
                 Some(self.property).filter(|&it| it != NO_PANIC),

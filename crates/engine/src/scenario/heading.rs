@@ -45,7 +45,7 @@ impl<'de> Visitor<'de> for Top<'_> {
                 _ => drop(object.next_value::<IgnoredAny>()?),
             }
             if heading.format.is_some() && heading.model.is_some() {
-                return Err(de::Error::custom("the rest is not wanted"));
+                return Err(de::Error::custom("the heading is complete"));
             }
         }
         Ok(())

@@ -86,8 +86,8 @@ impl<'de> Visitor<'de> for Any {
         Ok(Value::Null)
     }
 
-    fn visit_bool<E: de::Error>(self, is_so: bool) -> Result<Value, E> {
-        Ok(is_so.into())
+    fn visit_bool<E: de::Error>(self, flag: bool) -> Result<Value, E> {
+        Ok(flag.into())
     }
 
     fn visit_i64<E: de::Error>(self, number: i64) -> Result<Value, E> {

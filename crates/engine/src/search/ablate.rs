@@ -46,13 +46,13 @@ pub fn ablate<M, S>(
     seed: u64,
     sequences_max: u64,
     selection: Selection,
-    go_on: impl Fn() -> bool + Sync,
+    proceed: impl Fn() -> bool + Sync,
 ) -> Result<Ablation<M>, (Target, Candidate)>
 where
     M: Checked,
     S: Source<M>,
 {
-    ablate_telling(source, seed, sequences_max, selection, go_on, |_| ())
+    ablate_telling(source, seed, sequences_max, selection, proceed, |_| ())
 }
 
 /// Like [`ablate`], and reports the number of finished sequences to `on_progress`.
@@ -64,14 +64,14 @@ pub fn ablate_telling<M, S>(
     seed: u64,
     sequences_max: u64,
     selection: Selection,
-    go_on: impl Fn() -> bool + Sync,
+    proceed: impl Fn() -> bool + Sync,
     on_progress: impl Fn(u64),
 ) -> Result<Ablation<M>, (Target, Candidate)>
 where
     M: Checked,
     S: Source<M>,
 {
-    let tell = |results: &Results| on_progress(results.range.end);
+    let report = |results: &Results| on_progress(results.range.end);
     let campaign = |start: u64, end: u64| Campaign {
         source,
         seed,
@@ -81,9 +81,9 @@ where
         check_determinism: false,
     };
     let first = SEQUENCES_MIN.min(sequences_max);
-    let mut results = campaign(0, first).run::<M>(&go_on, tell);
+    let mut results = campaign(0, first).run::<M>(&proceed, report);
     if results.groups.is_empty() && results.ended == Ended::Complete && first < sequences_max {
-        let more = campaign(first, sequences_max).run::<M>(&go_on, tell);
+        let more = campaign(first, sequences_max).run::<M>(&proceed, report);
         results.tally.add(&more.tally);
         results.groups.add(&more.groups);
         results.ended = more.ended;

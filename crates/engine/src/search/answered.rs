@@ -54,7 +54,7 @@ impl Answered {
     }
 
     #[inline]
-    pub(super) fn is_very(self, other: Self) -> bool {
+    pub(super) fn is_same_allocation(self, other: Self) -> bool {
         let ((one, one_words), (two, two_words)) = (self.parts(), other.parts());
         std::ptr::eq(one_words, two_words) && one == two
     }

@@ -5,7 +5,7 @@ use crate::run::{
     Breach, Room, Run, Scenario, Verdict, careful_if_it_panics, caught, first_breach,
 };
 use crate::search::groups::Groups;
-use crate::search::unseen::Course;
+use crate::search::unseen::Recorder;
 use crate::search::{Answered, Tally, trial};
 use highwater_base::stop;
 use highwater_types::Selection;
@@ -15,9 +15,9 @@ use std::ops::Range;
 
 /// Draws scenarios of a model.
 pub trait Source<M: Model>: Sync {
-    /// Sequence `index` of `seed`, the same on every machine and thread. `room` is a buffer to reuse; its content is
+    /// Sequence `index` of `seed`, the same on every machine and thread. `buffer` is a buffer to reuse; its content is
     /// ignored.
-    fn draw(&self, seed: u64, index: u64, room: Vec<M::Operation>) -> Scenario<M>;
+    fn draw(&self, seed: u64, index: u64, buffer: Vec<M::Operation>) -> Scenario<M>;
 
     /// Like [`Source::draw`], but ends the sequence where the model panics.
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {
@@ -53,9 +53,9 @@ pub(super) fn drawn<M: Model>(
     source: &(impl Source<M> + ?Sized),
     seed: u64,
     index: u64,
-    room: Vec<M::Operation>,
+    buffer: Vec<M::Operation>,
 ) -> Result<(Scenario<M>, bool), String> {
-    match caught(|| source.draw(seed, index, room)) {
+    match caught(|| source.draw(seed, index, buffer)) {
         Ok(scenario) => Ok((scenario, false)),
         Err(why) => match caught(|| source.draw_carefully(seed, index)) {
             Ok(scenario) => Ok((scenario, true)),
@@ -110,7 +110,7 @@ pub struct Batch {
 pub(super) struct Round {
     pub(super) batch: Batch,
     /// Whether every sequence was run, up to the end of the round or until the model broke its contract.
-    pub(super) is_whole: bool,
+    pub(super) is_complete: bool,
 }
 
 impl Batch {
@@ -142,14 +142,14 @@ impl Job {
         source: &(impl Source<M> + ?Sized),
         range: Range<u64>,
     ) -> Batch {
-        self.run_drawn(&|sequence, room| drawn(source, self.seed, sequence, room), range)
+        self.run_drawn(&|sequence, buffer| drawn(source, self.seed, sequence, buffer), range)
     }
 
     /// Compiled once for all sources of a model.
     #[inline(never)]
     fn run_drawn<M: Checked>(&self, draw: &Draw<'_, M>, range: Range<u64>) -> Batch {
         let mut batch = Batch::new::<M>();
-        let (mut room, mut course) = (Room::default(), Course::default());
+        let (mut buffer, mut recorder) = (Room::default(), Recorder::default());
         let mut operations = Vec::new();
         for sequence in range {
             if stop::is_requested() {
@@ -172,21 +172,21 @@ impl Job {
             let tally = &mut batch.tally;
             // Careful mode lists the operations in each state, as drawing did, so that the same panic occurs.
             let verdict = careful_if_it_panics(|is_repeated| {
-                course.begin(sequence, self.selection);
+                recorder.begin(sequence, self.selection);
                 self.run_one(
                     &scenario,
-                    &mut room,
+                    &mut buffer,
                     tally,
-                    &mut course,
+                    &mut recorder,
                     panics || is_repeated,
                     is_repeated,
                 )
             });
-            course.end(&mut tally.seen);
+            recorder.end(&mut tally.seen);
             batch.groups.count(sequence, &verdict.failures);
             operations = scenario.operations;
         }
-        course.end_all(&mut batch.tally.seen);
+        recorder.end_all(&mut batch.tally.seen);
         batch
     }
 
@@ -194,13 +194,13 @@ impl Job {
     fn run_one<M: Checked>(
         &self,
         scenario: &Scenario<M>,
-        room: &mut Room<M>,
+        buffer: &mut Room<M>,
         tally: &mut Tally,
-        course: &mut Course,
+        recorder: &mut Recorder,
         is_careful: bool,
         is_repeated: bool,
     ) -> Verdict {
-        let mut run = Run::of(scenario, self.selection).within(room);
+        let mut run = Run::of(scenario, self.selection).within(buffer);
         run.watch_for_panics(is_careful);
         let kinds = M::Operation::kinds().len();
         for operation in &scenario.operations {
@@ -211,9 +211,9 @@ impl Job {
             }
             if M::branches().is_empty() {
                 let answer = tally.answers.mark(Answered::of::<M>(&outcome), kinds);
-                course.step(operation.kind(), answer);
+                recorder.step(operation.kind(), answer);
             } else {
-                course.reach(M::reached(run.state()), run.tested());
+                recorder.reach(M::reached(run.state()), run.tested());
             }
             if run.is_halted() {
                 break;
@@ -222,7 +222,7 @@ impl Job {
         let branches = M::reached(run.state());
         run.finish();
         run.count(&mut tally.counted);
-        let verdict = run.leave(room);
+        let verdict = run.leave(buffer);
         tally.count_sequence(&verdict, branches);
         verdict
     }

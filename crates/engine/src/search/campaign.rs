@@ -19,7 +19,7 @@ const FIRST_ROUND_SEQUENCES: u64 = 512;
 /// Maximum number of sequences in a round.
 const ROUND_SEQUENCES_MAX: u64 = 8192;
 
-/// Maximum number of rounds that each worker of a team runs before they exchange results.
+/// Maximum number of rounds that each worker runs before they exchange results.
 const ROUNDS_MAX: usize = 64;
 
 /// When a search stops before the end of its range. This is checked after every round.
@@ -102,19 +102,19 @@ pub struct Results {
 }
 
 impl<S> Campaign<'_, S> {
-    /// Runs the search on the current rayon pool. `go_on` is called before every batch; `on_progress` receives the
+    /// Runs the search on the current rayon pool. `proceed` is called before every batch; `on_progress` receives the
     /// merged results so far.
     pub fn run<M: Checked>(
         &self,
-        go_on: impl Fn() -> bool + Sync,
+        proceed: impl Fn() -> bool + Sync,
         mut on_progress: impl FnMut(&Results),
     ) -> Results
     where
         S: Source<M>,
     {
-        let mut results = self.nothing_yet::<M>();
+        let mut results = self.empty_results::<M>();
         while results.ended == Ended::Complete && results.range.end < self.range.end {
-            let round = self.round::<M>(self.next_round(results.range.end), &go_on);
+            let round = self.round::<M>(self.next_round(results.range.end), &proceed);
             self.take(round, &mut results);
             on_progress(&results);
         }
@@ -128,26 +128,26 @@ impl<S> Campaign<'_, S> {
     /// If another worker has failed.
     pub fn run_together<M: Checked>(
         &self,
-        team: &mut dyn Team,
+        workers: &mut dyn Team,
         properties: &[PropertyId],
-        go_on: impl Fn() -> bool + Sync,
+        proceed: impl Fn() -> bool + Sync,
         mut on_progress: impl FnMut(&Results),
     ) -> Result<Results, Lost>
     where
         S: Source<M>,
     {
-        let mut results = self.nothing_yet::<M>();
+        let mut results = self.empty_results::<M>();
         let mut rounds_of_each = 1;
         while results.ended == Ended::Complete && results.range.end < self.range.end {
             let mut rounds = Vec::new();
             let mut end = results.range.end;
-            while end < self.range.end && rounds.len() < rounds_of_each * team.size() {
+            while end < self.range.end && rounds.len() < rounds_of_each * workers.size() {
                 rounds.push(self.next_round(end));
                 end = self.next_round(end).end;
             }
-            let own = rounds[share_of(team, rounds.len())].iter();
-            let own: Vec<_> = own.map(|round| self.round::<M>(round.clone(), &go_on)).collect();
-            for round in all_rounds::<M>(team, &own, properties)? {
+            let own = rounds[share_of(workers, rounds.len())].iter();
+            let own: Vec<_> = own.map(|round| self.round::<M>(round.clone(), &proceed)).collect();
+            for round in all_rounds::<M>(workers, &own, properties)? {
                 // Rounds after the end of the search are ignored.
                 if results.ended == Ended::Complete {
                     self.take(round, &mut results);
@@ -159,7 +159,7 @@ impl<S> Campaign<'_, S> {
         Ok(results)
     }
 
-    fn nothing_yet<M: Checked>(&self) -> Results {
+    fn empty_results<M: Checked>(&self) -> Results {
         Results {
             range: self.range.start..self.range.start,
             tally: Tally::new::<M>(),
@@ -173,7 +173,7 @@ impl<S> Campaign<'_, S> {
     }
 
     /// Runs the sequences of a round, and merges them in order, up to the first that was not run.
-    fn round<M: Checked>(&self, range: Range<u64>, go_on: &(impl Fn() -> bool + Sync)) -> Round
+    fn round<M: Checked>(&self, range: Range<u64>, proceed: &(impl Fn() -> bool + Sync)) -> Round
     where
         S: Source<M>,
     {
@@ -183,17 +183,17 @@ impl<S> Campaign<'_, S> {
         let starts: Vec<u64> = range.step_by(BATCH_SEQUENCES as usize).collect();
         let batch_of = |start: u64| start..end.min(start + BATCH_SEQUENCES);
         let batches: Vec<Option<Batch>> = parallel::map(starts.len(), |number| {
-            go_on().then(|| source.run(&job, batch_of(starts[number])))
+            proceed().then(|| source.run(&job, batch_of(starts[number])))
         });
-        let mut round = Round { batch: Batch::new::<M>(), is_whole: true };
+        let mut round = Round { batch: Batch::new::<M>(), is_complete: true };
         for (batch, start) in batches.into_iter().zip(starts) {
             let Some(batch) = batch else {
-                round.is_whole = false;
+                round.is_complete = false;
                 break;
             };
-            round.is_whole = batch.tally.sequences == batch_of(start).count() as u64;
+            round.is_complete = batch.tally.sequences == batch_of(start).count() as u64;
             round.batch.add(batch);
-            if round.batch.unsound.is_some() || !round.is_whole {
+            if round.batch.unsound.is_some() || !round.is_complete {
                 break;
             }
         }
@@ -202,7 +202,7 @@ impl<S> Campaign<'_, S> {
 
     /// Adds the next round, and notes whether it was the last one.
     fn take(&self, round: Round, results: &mut Results) {
-        let Round { batch: Batch { tally, groups, unsound }, is_whole } = round;
+        let Round { batch: Batch { tally, groups, unsound }, is_complete } = round;
         results.tally.add(&tally);
         results.groups.add(&groups);
         results.range.end += tally.sequences;
@@ -215,7 +215,7 @@ impl<S> Campaign<'_, S> {
         };
         results.ended = match unsound {
             Some(unsound) => Ended::Unsound(unsound),
-            None if !is_whole => Ended::Interrupted,
+            None if !is_complete => Ended::Interrupted,
             None if results.groups.len() >= enough || is_covered() => Ended::Stopped,
             None => Ended::Complete,
         };

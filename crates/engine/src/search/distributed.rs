@@ -15,10 +15,11 @@ use serde::{Deserialize, Serialize};
 
 /// A round in serialized form, with names instead of process-local data.
 #[derive(Serialize, Deserialize)]
-struct Told {
-    is_whole: bool,
+struct WireRound {
+    #[serde(rename = "is_whole")]
+    is_complete: bool,
     unsound: Option<Unsound>,
-    groups: Vec<ToldGroup>,
+    groups: Vec<WireGroup>,
     sequences: u64,
     operations: u64,
     halted: u64,
@@ -30,7 +31,7 @@ struct Told {
 }
 
 #[derive(Serialize, Deserialize)]
-struct ToldGroup {
+struct WireGroup {
     property: usize,
     kind: String,
     phase: String,
@@ -41,19 +42,19 @@ struct ToldGroup {
 
 /// The rounds of all workers, in order.
 pub(super) fn all_rounds<M: Checked>(
-    team: &mut dyn Team,
+    workers: &mut dyn Team,
     own: &[Round],
     properties: &[PropertyId],
 ) -> Result<Vec<Round>, Lost> {
-    let told: Vec<_> = own.iter().map(Told::of).collect();
-    let all = hear_all(team, &told)?;
-    Ok(all.into_iter().flatten().map(|told| told.round::<M>(properties)).collect())
+    let wire: Vec<_> = own.iter().map(WireRound::of).collect();
+    let all = hear_all(workers, &wire)?;
+    Ok(all.into_iter().flatten().map(|wire| wire.round::<M>(properties)).collect())
 }
 
-impl Told {
+impl WireRound {
     fn of(round: &Round) -> Self {
-        let Round { batch: Batch { tally, groups, unsound }, is_whole } = round;
-        let group = |(target, group): (Target, &Group)| ToldGroup {
+        let Round { batch: Batch { tally, groups, unsound }, is_complete } = round;
+        let group = |(target, group): (Target, &Group)| WireGroup {
             property: target.property.index(),
             kind: target.kind.into(),
             phase: target.phase.name().into(),
@@ -66,7 +67,7 @@ impl Told {
             (is_applied, words.to_owned(), counts.to_vec())
         };
         Self {
-            is_whole: *is_whole,
+            is_complete: *is_complete,
             unsound: unsound.clone(),
             groups: groups.iter().map(group).collect(),
             sequences: tally.sequences,
@@ -101,14 +102,17 @@ impl Told {
         }
         tally.answers = answers(self.answers);
         tally.seen = self.seen;
-        let groups = self.groups.into_iter().map(|told| told.group(properties)).collect();
-        Round { batch: Batch { tally, groups, unsound: self.unsound }, is_whole: self.is_whole }
+        let groups = self.groups.into_iter().map(|wire| wire.group(properties)).collect();
+        Round {
+            batch: Batch { tally, groups, unsound: self.unsound },
+            is_complete: self.is_complete,
+        }
     }
 }
 
-fn answers(told: Vec<(bool, String, Vec<u64>)>) -> Answers {
+fn answers(wire: Vec<(bool, String, Vec<u64>)>) -> Answers {
     let mut answers = Answers::default();
-    for (is_applied, words, counts) in told {
+    for (is_applied, words, counts) in wire {
         let words = lasting(words);
         let answered = if is_applied { Answered::Applied(words) } else { Answered::Refused(words) };
         for (kind, &count) in counts.iter().enumerate() {
@@ -118,7 +122,7 @@ fn answers(told: Vec<(bool, String, Vec<u64>)>) -> Answers {
     answers
 }
 
-impl ToldGroup {
+impl WireGroup {
     fn group(self, properties: &[PropertyId]) -> (Target, Group) {
         let property = properties.iter().find(|one| one.index() == self.property);
         let target = Target {

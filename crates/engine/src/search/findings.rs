@@ -23,13 +23,13 @@ pub struct Shrunk<M: Checked> {
 
 /// Shrinks every candidate of every group, in parallel, in the order of the groups.
 ///
-/// `go_on` can end shrinking with the best result so far. A candidate whose violation does not recur is returned as an
+/// `proceed` can end shrinking with the best result so far. A candidate whose violation does not recur is returned as an
 /// error, because the model is nondeterministic.
 pub fn shrink_all<M, S>(
     source: &S,
     seed: u64,
     groups: &Groups,
-    go_on: impl Fn() -> bool + Sync,
+    proceed: impl Fn() -> bool + Sync,
     on_shrunk: impl Fn() + Sync,
 ) -> Result<Vec<Shrunk<M>>, (Target, Candidate)>
 where
@@ -44,7 +44,7 @@ where
         let (target, candidate) = candidates[number];
         let (scenario, _) =
             drawn(source, seed, candidate.sequence, Vec::new()).map_err(|_| (target, candidate))?;
-        let mut shrinker = Shrinker::new(target, &go_on);
+        let mut shrinker = Shrinker::new(target, &proceed);
         let case = shrinker.shrink(&scenario).ok_or((target, candidate))?;
         on_shrunk();
         Ok(Shrunk { target, candidate, case, runs: shrinker.runs() })

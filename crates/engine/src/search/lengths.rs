@@ -89,8 +89,8 @@ impl<M: Model> Tiers<M> {
 }
 
 impl<M: Model> Source<M> for Tiers<M> {
-    fn draw(&self, seed: u64, index: u64, room: Vec<M::Operation>) -> Scenario<M> {
-        self.of(index).draw(seed, index, room)
+    fn draw(&self, seed: u64, index: u64, buffer: Vec<M::Operation>) -> Scenario<M> {
+        self.of(index).draw(seed, index, buffer)
     }
 
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {
@@ -105,9 +105,9 @@ impl<M: Model> Source<M> for Tiers<M> {
         while start < range.end {
             let end = range.end.min(start.saturating_add(GROUP - start % GROUP));
             let batch = self.of(start).run(job, start..end);
-            let is_whole = batch.tally.sequences == end - start && batch.unsound.is_none();
+            let is_complete = batch.tally.sequences == end - start && batch.unsound.is_none();
             all.add(batch);
-            if !is_whole {
+            if !is_complete {
                 break;
             }
             start = end;

@@ -6,19 +6,19 @@ use hashbrown::HashTable;
 
 /// Operations, numbered in the order of their first occurrence.
 #[derive(Debug)]
-pub(super) struct Known<O> {
+pub(super) struct OperationIndex<O> {
     operations: Vec<O>,
     /// The [mark](Operation::mark) and number of each.
     numbers: HashTable<(u64, usize)>,
 }
 
-impl<O> Default for Known<O> {
+impl<O> Default for OperationIndex<O> {
     fn default() -> Self {
         Self { operations: Vec::new(), numbers: HashTable::new() }
     }
 }
 
-impl<O: Operation> Known<O> {
+impl<O: Operation> OperationIndex<O> {
     /// The number of an operation, which is probably `likely`. Adds a new operation.
     #[inline]
     pub(super) fn number(&mut self, operation: &O, likely: usize) -> usize {

@@ -8,9 +8,9 @@
 //! randomized scheduler with probabilistic guarantees of finding bugs", ASPLOS 2010).
 
 use crate::model::Operation;
-use crate::search::operation_index::Known;
+use crate::search::operation_index::OperationIndex;
 use crate::search::queue::{Queue, ones};
-use crate::search::weighted_draw::Lots;
+use crate::search::weighted_draw::WeightedDraw;
 use highwater_base::dice::Dice;
 use std::mem;
 
@@ -34,7 +34,7 @@ pub(super) struct Priorities {
     is_change: bool,
     /// Whether the walk has not begun.
     is_new: bool,
-    /// The priority of each operation, indexed by its number in [`Known`].
+    /// The priority of each operation, indexed by its number in [`OperationIndex`].
     known: Vec<Priority>,
     /// For each operation of the last offered list, its index in `known`; [`WITHOUT_WEIGHT`] if it is never taken.
     offered: Vec<u32>,
@@ -49,9 +49,9 @@ pub(super) struct Priorities {
     /// Whether the next operation is simply the first one in the queue.
     is_plain: bool,
     /// Whether an operation is offered twice at this step.
-    has_twins: bool,
+    has_duplicates: bool,
     /// Replaces the queue if there are no priorities.
-    lots: Lots,
+    weighted: WeightedDraw,
 }
 
 #[derive(Clone, Debug)]
@@ -71,7 +71,7 @@ const WITHOUT_WEIGHT: u32 = u32::MAX;
 
 impl Priorities {
     /// Whether so many operations are known that the next walk should start without any.
-    pub(super) fn knows_too_many(&self) -> bool {
+    pub(super) fn is_overfull(&self) -> bool {
         self.known.len() > KNOWN_MAX
     }
 
@@ -90,32 +90,32 @@ impl Priorities {
         self.forgotten.clear();
     }
 
-    /// Starts the next step. `the_same` tells whether the last step offered the same operations. Operations with
+    /// Starts the next step. `is_same_offer` tells whether the last step offered the same operations. Operations with
     /// greater weights come sooner; those without weight are omitted.
     pub(super) fn begin<O: Operation>(
         &mut self,
         step: u32,
         offered: &[O],
-        known: &mut Known<O>,
-        the_same: bool,
+        known: &mut OperationIndex<O>,
+        is_same_offer: bool,
         weight: impl Fn(&O) -> u32,
         dice: &mut Dice,
     ) {
         let weight = |operation: &O| weight(operation).min(WEIGHT_MAX);
         let is_new = mem::take(&mut self.is_new);
-        self.are_offered_known &= the_same;
+        self.are_offered_known &= is_same_offer;
         self.is_plain = false;
         let Some(changes) = &self.changes else {
-            if the_same && !is_new {
-                return self.lots.begin_again();
+            if is_same_offer && !is_new {
+                return self.weighted.begin_again();
             }
-            return self.lots.begin(offered.iter().map(weight));
+            return self.weighted.begin(offered.iter().map(weight));
         };
         self.is_change = changes.contains(&step);
         if !self.are_offered_known {
             self.forget();
-            self.know_all(offered, known, weight);
-        } else if !is_new && !self.has_twins {
+            self.index_all(offered, known, weight);
+        } else if !is_new && !self.has_duplicates {
             return self.draw_again(dice);
         }
         self.fill_queue(dice);
@@ -136,7 +136,7 @@ impl Priorities {
             }
         }
         self.queue.begin();
-        self.is_plain = !self.is_change && !self.has_twins;
+        self.is_plain = !self.is_change && !self.has_duplicates;
     }
 
     /// Discards the priorities of `forgotten` operations in the list of known ones.
@@ -147,14 +147,14 @@ impl Priorities {
     }
 
     /// Finds the index in `known` of each offered operation with a weight, and adds new operations.
-    fn know_all<O: Operation>(
+    fn index_all<O: Operation>(
         &mut self,
         offered: &[O],
-        numbers: &mut Known<O>,
+        numbers: &mut OperationIndex<O>,
         weight: impl Fn(&O) -> u32,
     ) {
         self.offered.clear();
-        (self.has_twins, self.are_offered_known) = (false, true);
+        (self.has_duplicates, self.are_offered_known) = (false, true);
         self.lists += 1;
         // Operations are mostly offered in the order of `known`, so the entry after the previous match is tried first.
         let mut next = 0;
@@ -168,7 +168,7 @@ impl Priorities {
                 self.known.push(Priority { weight: weight(operation), met: 0, wait: FORGOTTEN });
             }
             let one = &mut self.known[known];
-            self.has_twins |= one.met == self.lists;
+            self.has_duplicates |= one.met == self.lists;
             one.met = self.lists;
             self.offered.push(known as u32);
             next = known + 1;
@@ -215,7 +215,7 @@ impl Priorities {
     /// Returns the index of the next offered operation, at a step where the queue alone does not decide.
     fn next(&mut self, dice: &mut Dice) -> Option<usize> {
         if self.changes.is_none() {
-            return self.lots.draw(dice);
+            return self.weighted.draw(dice);
         }
         if mem::take(&mut self.is_change) {
             let first = self.queue.next()?;
@@ -224,9 +224,9 @@ impl Priorities {
                 // This wraps to 0 for `FORGOTTEN`.
                 behind_all = one.wait.wrapping_add(1).max(behind_all);
             }
-            self.let_wait(first, behind_all);
+            self.set_wait(first, behind_all);
         }
-        if !self.has_twins {
+        if !self.has_duplicates {
             self.is_plain = true;
             return self
                 .queue
@@ -235,10 +235,10 @@ impl Priorities {
         }
         // An operation offered twice needs a new priority at once if its last one was discarded.
         let known = |place: usize| &self.known[self.offered[place] as usize];
-        let twin = self.queue.places().find(|&place| known(place).wait == FORGOTTEN);
-        if let Some(twin) = twin {
-            let weight = known(twin).weight;
-            self.let_wait(twin, wait(weight, dice));
+        let duplicate = self.queue.places().find(|&place| known(place).wait == FORGOTTEN);
+        if let Some(duplicate) = duplicate {
+            let weight = known(duplicate).weight;
+            self.set_wait(duplicate, wait(weight, dice));
         }
         let first = self.queue.next()?;
         self.queue.remove(first);
@@ -254,10 +254,10 @@ impl Priorities {
     }
 
     /// Sets the waiting time of an offered operation, at every index at which it is offered.
-    fn let_wait(&mut self, place: usize, wait: u64) {
+    fn set_wait(&mut self, place: usize, wait: u64) {
         self.known_at(place).wait = wait;
         let Self { offered, queue, .. } = self;
-        let places = if self.has_twins {
+        let places = if self.has_duplicates {
             queue.places().filter(|&other| offered[other] == offered[place]).collect()
         } else {
             vec![place]

@@ -4,8 +4,8 @@
 /// Binary logarithm of the number of buckets between a power of two and the next. Times in a bucket differ by less than
 /// half a percent.
 const FINE_BITS: u32 = 8;
-/// Long queues have more buckets: between two powers of two, one for every 2^`CROWD_BITS` indices.
-const CROWD_BITS: u32 = 4;
+/// Long queues have more buckets: between two powers of two, one for every 2^`DENSITY_BITS` indices.
+const DENSITY_BITS: u32 = 4;
 /// Times have at most this number of bits.
 const WAIT_BITS: u32 = 34;
 
@@ -58,7 +58,7 @@ const fn bucket(wait: u64, fine_bits: u32) -> usize {
 impl Queue {
     /// Removes everything, and makes room for indices below `count`.
     pub(super) fn clear(&mut self, count: usize) {
-        let fine_bits = count.checked_ilog2().unwrap_or_default().saturating_sub(CROWD_BITS);
+        let fine_bits = count.checked_ilog2().unwrap_or_default().saturating_sub(DENSITY_BITS);
         let fine_bits = fine_bits.clamp(FINE_BITS, f32::MANTISSA_DIGITS - 1);
         if self.fine_bits != fine_bits {
             let buckets = (WAIT_BITS as usize + 1) << fine_bits;
@@ -181,7 +181,7 @@ mod tests {
     use highwater_base::dice::Dice;
 
     #[test]
-    fn similar_times_share_a_bucket_and_longer_ones_have_a_higher_one() {
+    fn buckets_are_ordered_by_waiting_time() {
         let waits = (0..1_000).chain((1 << 33) - 100..1 << 33);
         assert!(waits.map(|wait| bucket(wait, FINE_BITS)).is_sorted());
         let buckets = [0, 254, 255, 256, 510, 511, 512, 513, 514].map(|wait| bucket(wait, 8));
@@ -193,7 +193,7 @@ mod tests {
 
     /// Some indices are removed after their turn, and added again with another time.
     #[test]
-    fn places_come_in_the_order_of_how_long_they_wait() {
+    fn indices_are_ordered_by_waiting_time() {
         let (mut queue, mut dice) = (Queue::default(), Dice::new(4, 0));
         for count in [0, 1, 10, 500, 20_000, 30] {
             queue.clear(count);

@@ -2,7 +2,7 @@
 
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
 use crate::run::{Scenario, caught};
-use crate::search::operation_index::Known;
+use crate::search::operation_index::OperationIndex;
 use crate::search::priorities::Priorities;
 use crate::search::{Batch, Job, Source};
 use highwater_base::dice::Dice;
@@ -49,13 +49,13 @@ impl<M: Model> Walk<M> {
         &self,
         step: u32,
         state: &mut M::State,
-        room: &mut Room<M>,
+        buffers: &mut Buffers<M>,
         refused: &mut Option<M::Operation>,
         dice: &mut Dice,
     ) -> Option<(M::Operation, bool)> {
         let weight = |operation: &M::Operation| self.weights[operation.kind().0];
-        let Room { offered, known, priorities, .. } = room;
-        let are_the_same = are_equal(offered, &room.offered_before);
+        let Buffers { offered, known, priorities, .. } = buffers;
+        let are_the_same = are_equal(offered, &buffers.offered_before);
         priorities.begin(step, offered, known, are_the_same, weight, dice);
         let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
         let (mut place, offered) = (0, offered.as_slice());
@@ -80,14 +80,14 @@ impl<M: Model> Walk<M> {
             })
         });
         // A panic is reported when the sequence is run.
-        let goes_on = applied.unwrap_or(Some(false))?;
-        Some((offered[place].clone(), goes_on))
+        let continues = applied.unwrap_or(Some(false))?;
+        Some((offered[place].clone(), continues))
     }
 
     /// Lists the operations in `state`. `None` if the model panics in careful mode.
-    fn offer(&self, state: &M::State, room: &mut Room<M>, is_careful: bool) -> Option<()> {
-        mem::swap(&mut room.offered, &mut room.offered_before);
-        let offered = &mut room.offered;
+    fn offer(&self, state: &M::State, buffers: &mut Buffers<M>, is_careful: bool) -> Option<()> {
+        mem::swap(&mut buffers.offered, &mut buffers.offered_before);
+        let offered = &mut buffers.offered;
         offered.clear();
         if is_careful {
             return caught(|| self.model.offer(state, offered)).ok();
@@ -111,22 +111,22 @@ fn are_equal<O: PartialEq>(one: &[O], other: &[O]) -> bool {
 }
 
 /// Buffers that successive walks reuse. They do not affect the drawn operations.
-struct Room<M: Model> {
+struct Buffers<M: Model> {
     initial: Vec<M::State>,
     offered: Vec<M::Operation>,
     /// The operations that were offered at the last step.
     offered_before: Vec<M::Operation>,
-    known: Known<M::Operation>,
+    known: OperationIndex<M::Operation>,
     priorities: Priorities,
 }
 
-impl<M: Model> Room<M> {
+impl<M: Model> Buffers<M> {
     fn new(model: &M) -> Self {
         Self {
             initial: model.initial().into_iter().collect(),
             offered: Vec::new(),
             offered_before: Vec::new(),
-            known: Known::default(),
+            known: OperationIndex::default(),
             priorities: Priorities::default(),
         }
     }
@@ -135,17 +135,17 @@ impl<M: Model> Room<M> {
 /// Draws many walks, one after the other.
 struct Walks<'w, M: Model> {
     walk: &'w Walk<M>,
-    room: Mutex<Option<Room<M>>>,
+    buffers: Mutex<Option<Buffers<M>>>,
 }
 
 impl<M: Model> Source<M> for Walks<'_, M> {
     fn draw(&self, seed: u64, index: u64, operations: Vec<M::Operation>) -> Scenario<M> {
-        let last = || self.room.lock().unwrap_or_else(PoisonError::into_inner);
+        let last = || self.buffers.lock().unwrap_or_else(PoisonError::into_inner);
         // After a panic of the model, the next walk has new buffers.
-        let room = last().take();
-        let mut room = room.unwrap_or_else(|| Room::new(&self.walk.model));
-        let scenario = self.walk.walk(seed, index, operations, &mut room, false);
-        *last() = Some(room);
+        let buffers = last().take();
+        let mut buffers = buffers.unwrap_or_else(|| Buffers::new(&self.walk.model));
+        let scenario = self.walk.walk(seed, index, operations, &mut buffers, false);
+        *last() = Some(buffers);
         scenario
     }
 
@@ -156,18 +156,18 @@ impl<M: Model> Source<M> for Walks<'_, M> {
 
 impl<M: Model> Source<M> for Walk<M> {
     fn draw(&self, seed: u64, index: u64, operations: Vec<M::Operation>) -> Scenario<M> {
-        self.walk(seed, index, operations, &mut Room::new(&self.model), false)
+        self.walk(seed, index, operations, &mut Buffers::new(&self.model), false)
     }
 
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {
-        self.walk(seed, index, Vec::new(), &mut Room::new(&self.model), true)
+        self.walk(seed, index, Vec::new(), &mut Buffers::new(&self.model), true)
     }
 
     fn run(&self, job: &Job, range: Range<u64>) -> Batch
     where
         M: Checked,
     {
-        job.run(&Walks { walk: self, room: Mutex::default() }, range)
+        job.run(&Walks { walk: self, buffers: Mutex::default() }, range)
     }
 }
 
@@ -178,35 +178,35 @@ impl<M: Model> Walk<M> {
         seed: u64,
         index: u64,
         mut operations: Vec<M::Operation>,
-        room: &mut Room<M>,
+        buffers: &mut Buffers<M>,
         is_careful: bool,
     ) -> Scenario<M> {
         let mut dice = Dice::new(seed, index);
-        let initial = room.initial.len();
+        let initial = buffers.initial.len();
         // No random number is needed to choose a single initial state.
         let start = if initial > 1 { dice.below(initial as u32) as usize } else { 0 };
-        let mut state = room.initial[start].clone();
+        let mut state = buffers.initial[start].clone();
         let mut refused = None;
         operations.clear();
         let length = dice.within(&self.operations);
-        if room.priorities.knows_too_many() {
-            (room.known, room.priorities) = Default::default();
+        if buffers.priorities.is_overfull() {
+            (buffers.known, buffers.priorities) = Default::default();
         }
         match self.choice {
-            Choice::Anew => room.priorities.renew(None),
-            Choice::ByPriority => room.priorities.draw(length, &mut dice),
+            Choice::Anew => buffers.priorities.renew(None),
+            Choice::ByPriority => buffers.priorities.draw(length, &mut dice),
         }
         for step in 0..length {
             let had_refused = refused.is_some();
             let taken = self
-                .offer(&state, room, is_careful)
-                .and_then(|()| self.take(step, &mut state, room, &mut refused, &mut dice));
+                .offer(&state, buffers, is_careful)
+                .and_then(|()| self.take(step, &mut state, buffers, &mut refused, &mut dice));
             if !had_refused {
                 operations.extend(refused.clone());
             }
-            let Some((operation, goes_on)) = taken else { break };
+            let Some((operation, continues)) = taken else { break };
             operations.push(operation);
-            if !goes_on {
+            if !continues {
                 break;
             }
         }

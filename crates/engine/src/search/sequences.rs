@@ -68,16 +68,16 @@ impl<M: Model> Default for Sequences<M> {
 impl<M: Model> Sequences<M> {
     /// Random walks with the weights of a profile.
     pub const fn walks(profiles: &'static [Profile]) -> Self {
-        Self::drawn_by(profiles, |model, wishes| {
-            let mut walk = Walk::new(model.clone(), wishes.operations.clone());
+        Self::drawn_by(profiles, |model, options| {
+            let mut walk = Walk::new(model.clone(), options.operations.clone());
             let kinds = M::Operation::kinds();
-            let weights = wishes.profile.map_or(&[][..], |profile| profile.weights);
+            let weights = options.profile.map_or(&[][..], |profile| profile.weights);
             for (name, weight) in weights {
                 if let Some(kind) = kinds.iter().position(|kind| kind == name) {
                     walk.weights[kind] = *weight;
                 }
             }
-            for &(kind, weight) in &wishes.weights {
+            for &(kind, weight) in &options.weights {
                 walk.weights[kind.0] = weight;
             }
             Box::new(walk)
@@ -109,17 +109,17 @@ impl<M: Model> Sequences<M> {
     }
 
     /// A source of sequences of `model`.
-    pub fn source(&self, model: &M, wishes: &SequenceOptions) -> Box<dyn Source<M> + Send> {
+    pub fn source(&self, model: &M, options: &SequenceOptions) -> Box<dyn Source<M> + Send> {
         match &self.draw {
-            Drawn::By(draw) => draw(model, wishes),
-            Drawn::Through(draw) => draw(model, wishes),
+            Drawn::By(draw) => draw(model, options),
+            Drawn::Through(draw) => draw(model, options),
         }
     }
 }
 
 impl<M: Model, S: Source<M> + Send + ?Sized> Source<M> for Box<S> {
-    fn draw(&self, seed: u64, index: u64, room: Vec<M::Operation>) -> Scenario<M> {
-        (**self).draw(seed, index, room)
+    fn draw(&self, seed: u64, index: u64, buffer: Vec<M::Operation>) -> Scenario<M> {
+        (**self).draw(seed, index, buffer)
     }
 
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {

@@ -35,12 +35,12 @@ pub struct Tally {
 #[derive(Clone, Debug)]
 pub struct Answers {
     /// The distinct answers, in the order of their first occurrence.
-    ways: Vec<Answered>,
+    distinct: Vec<Answered>,
     /// Counts by answer, then by kind.
     counts: Vec<Vec<u64>>,
     /// By answer: [`Answered::mark`].
     marks: Vec<u64>,
-    /// Likely positions in `ways`, by text address, to avoid most searches.
+    /// Likely positions in `distinct`, by text address, to avoid most searches.
     hints: [u8; HINTS],
 }
 
@@ -48,51 +48,52 @@ const HINTS: usize = 256;
 
 impl Default for Answers {
     fn default() -> Self {
-        Self { ways: Vec::new(), counts: Vec::new(), marks: Vec::new(), hints: [0; HINTS] }
+        Self { distinct: Vec::new(), counts: Vec::new(), marks: Vec::new(), hints: [0; HINTS] }
     }
 }
 
 impl Answers {
     #[inline]
     pub(super) fn count(&mut self, kind: Kind, answered: Answered, number: u64, kinds: usize) {
-        let way = self.way(answered, kinds);
-        self.counts[way][kind.0] += number;
+        let index = self.index(answered, kinds);
+        self.counts[index][kind.0] += number;
     }
 
     /// [`Answered::mark`].
     #[inline]
     pub(super) fn mark(&mut self, answered: Answered, kinds: usize) -> u64 {
-        let way = self.way(answered, kinds);
-        self.marks[way]
+        let index = self.index(answered, kinds);
+        self.marks[index]
     }
 
     #[inline]
-    fn way(&mut self, answered: Answered, kinds: usize) -> usize {
+    fn index(&mut self, answered: Answered, kinds: usize) -> usize {
         let hint = answered.parts().1.as_ptr() as usize / 4 % HINTS;
-        let way = usize::from(self.hints[hint]);
-        if self.ways.get(way).is_some_and(|way| way.is_very(answered)) {
-            return way;
+        let index = usize::from(self.hints[hint]);
+        if self.distinct.get(index).is_some_and(|known| known.is_same_allocation(answered)) {
+            return index;
         }
-        let way = self.place_of(answered, kinds);
-        self.hints[hint] = way as u8;
-        way
+        let index = self.place_of(answered, kinds);
+        self.hints[hint] = index as u8;
+        index
     }
 
     #[cold]
     fn place_of(&mut self, answered: Answered, kinds: usize) -> usize {
-        let known = self.ways.iter().position(|&way| way == answered);
+        let known = self.distinct.iter().position(|&known| known == answered);
         known.unwrap_or_else(|| {
-            self.ways.push(answered);
+            self.distinct.push(answered);
             self.counts.push(vec![0; kinds]);
             self.marks.push(answered.mark());
-            self.ways.len() - 1
+            self.distinct.len() - 1
         })
     }
 
     /// The answers to operations of this kind with their counts, sorted.
     pub fn of(&self, kind: Kind) -> Vec<(Answered, u64)> {
-        let ways = self.ways.iter().copied().zip(&self.counts);
-        let mut counts: Vec<_> = ways.map(|(way, counts)| (way, counts[kind.0])).collect();
+        let distinct = self.distinct.iter().copied().zip(&self.counts);
+        let mut counts: Vec<_> =
+            distinct.map(|(answer, counts)| (answer, counts[kind.0])).collect();
         counts.retain(|&(_, count)| count > 0);
         counts.sort();
         counts
@@ -100,13 +101,13 @@ impl Answers {
 
     /// The answers, each with its counts by kind.
     pub(super) fn iter(&self) -> impl Iterator<Item = (Answered, &[u64])> {
-        self.ways.iter().copied().zip(self.counts.iter().map(Vec::as_slice))
+        self.distinct.iter().copied().zip(self.counts.iter().map(Vec::as_slice))
     }
 
     fn add(&mut self, other: &Self) {
-        for (&way, counts) in other.ways.iter().zip(&other.counts) {
+        for (&answer, counts) in other.distinct.iter().zip(&other.counts) {
             for (kind, &count) in counts.iter().enumerate() {
-                self.count(Kind(kind), way, count, counts.len());
+                self.count(Kind(kind), answer, count, counts.len());
             }
         }
     }
@@ -117,7 +118,7 @@ impl PartialEq for Answers {
     fn eq(&self, other: &Self) -> bool {
         let kinds = |one: &Self| one.counts.first().map_or(0, Vec::len);
         let all = 0..kinds(self).max(kinds(other));
-        (self.ways.is_empty() == other.ways.is_empty())
+        (self.distinct.is_empty() == other.distinct.is_empty())
             && all.map(Kind).all(|kind| self.of(kind) == other.of(kind))
     }
 }

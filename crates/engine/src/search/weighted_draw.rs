@@ -4,25 +4,25 @@ use highwater_base::dice::Dice;
 
 /// Weighted items, each drawn at most once. The cost of a draw does not depend on the number of earlier draws.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lots {
-    left: Left,
+pub(super) struct WeightedDraw {
+    left: Remaining,
     /// All items, for a restart.
-    all: Left,
+    all: Remaining,
 }
 
 /// The remaining items.
 #[derive(Debug, Default)]
-struct Left {
+struct Remaining {
     /// The weights, the sums of groups of weights, and the sums of groups of these sums.
     sums: [Vec<u32>; 3],
     total: u32,
 }
 
 /// Number of weights or sums in a group.
-const NEIGHBOURS: usize = 8;
+const GROUP_SIZE: usize = 8;
 
 /// Reuses memory.
-impl Clone for Left {
+impl Clone for Remaining {
     fn clone(&self) -> Self {
         let mut clone = Self::default();
         clone.clone_from(self);
@@ -35,15 +35,15 @@ impl Clone for Left {
     }
 }
 
-impl Lots {
+impl WeightedDraw {
     /// Starts with items of these weights.
     pub(super) fn begin(&mut self, weights: impl Iterator<Item = u32>) {
-        let Left { sums: [all, groups, largest], total } = &mut self.all;
+        let Remaining { sums: [all, groups, largest], total } = &mut self.all;
         all.clear();
         all.extend(weights);
         let add_up = |items: &[u32], groups: &mut Vec<_>| {
             groups.clear();
-            groups.extend(items.chunks(NEIGHBOURS).map(|items| items.iter().sum::<u32>()));
+            groups.extend(items.chunks(GROUP_SIZE).map(|items| items.iter().sum::<u32>()));
         };
         add_up(all, groups);
         add_up(groups, largest);
@@ -58,14 +58,14 @@ impl Lots {
 
     /// Draws one of the remaining items in proportion to its weight; `None` if no weight is left.
     pub(super) fn draw(&mut self, dice: &mut Dice) -> Option<usize> {
-        let Left { sums, total } = &mut self.left;
+        let Remaining { sums, total } = &mut self.left;
         let mut rest = dice.below(*total);
         if *total == 0 {
             return None;
         }
         let mut drawn = 0;
         for sums in sums.iter().rev() {
-            drawn *= NEIGHBOURS;
+            drawn *= GROUP_SIZE;
             while sums[drawn] <= rest {
                 rest -= sums[drawn];
                 drawn += 1;
@@ -74,7 +74,7 @@ impl Lots {
         let (weight, mut group) = (sums[0][drawn], drawn);
         for sums in sums {
             sums[group] -= weight;
-            group /= NEIGHBOURS;
+            group /= GROUP_SIZE;
         }
         *total -= weight;
         Some(drawn)
@@ -101,20 +101,20 @@ mod tests {
     }
 
     #[test]
-    fn draws_are_those_from_a_list() {
-        let mut lots = Lots::default();
+    fn draws_agree_with_a_plain_list() {
+        let mut weighted = WeightedDraw::default();
         for seed in 0..300 {
             let mut dice = Dice::new(seed, 0);
             let count = dice.below(40);
             let weights: Vec<_> = (0..count).map(|_| dice.pick(&[0, 1, 1, 3, 65_535])).collect();
             let list = weights.iter().copied().enumerate().collect();
             let expected = drawn_from_a_list(list, &mut dice.clone());
-            lots.begin(weights.iter().copied());
+            weighted.begin(weights.iter().copied());
             let mut again = dice.clone();
-            let drawn: Vec<_> = std::iter::from_fn(|| lots.draw(&mut dice)).collect();
+            let drawn: Vec<_> = std::iter::from_fn(|| weighted.draw(&mut dice)).collect();
             assert_eq!(drawn, expected, "{weights:?}");
-            lots.begin_again();
-            assert!(std::iter::from_fn(|| lots.draw(&mut again)).eq(expected));
+            weighted.begin_again();
+            assert!(std::iter::from_fn(|| weighted.draw(&mut again)).eq(expected));
             assert_eq!(drawn.len(), weights.iter().filter(|&&weight| weight > 0).count());
         }
     }

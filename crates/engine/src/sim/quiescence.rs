@@ -48,7 +48,7 @@ mod tests {
 
     /// Systems that must be idle after 100 ticks.
     #[test]
-    fn only_a_system_that_stays_idle_has_come_to_rest() {
+    fn quiescence_requires_staying_idle() {
         let wakes = |ticks| Settled::WakesAgain { ticks, in_flight: 1 };
         let idle = |ticks| Settled::Idle { ticks };
         let systems: [(Sends, Settled); 10] = [

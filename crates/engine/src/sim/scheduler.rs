@@ -38,7 +38,7 @@ impl<E: Copy> Scheduler<E> {
     pub fn schedule(&mut self, due: Tick, event: E) -> u64 {
         let order = self.scheduled;
         self.scheduled += 1;
-        self.make_room();
+        self.compact();
         if self.queue.last().is_none_or(|last| last.due <= due) {
             self.queue.push(Due { due, order, event });
             return order;
@@ -106,7 +106,7 @@ impl<E: Copy> Scheduler<E> {
 
     /// Discards taken events before the queue would grow. So taking an event moves nothing, and memory is reused.
     #[inline]
-    fn make_room(&mut self) {
+    fn compact(&mut self) {
         if self.queue.len() == self.queue.capacity() && self.head > 0 {
             self.queue.drain(..self.head);
             self.head = 0;

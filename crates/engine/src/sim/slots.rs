@@ -39,8 +39,8 @@ impl<T: Clone + Default> Slots<T> {
     /// Copies the content into a new slot.
     pub fn copy(&mut self, slot: Slot) -> Slot {
         let copied = self.get(slot).clone();
-        let (slot, room) = self.take();
-        *room = copied;
+        let (slot, content) = self.take();
+        *content = copied;
         slot
     }
 

@@ -19,8 +19,8 @@ pub struct Different {
 ///
 /// # Errors
 /// If another worker has failed.
-pub fn who_differs(team: &mut dyn Team, own: &Value) -> Result<Option<Different>, Lost> {
-    let all = hear_all(team, own)?;
+pub fn who_differs(workers: &mut dyn Team, own: &Value) -> Result<Option<Different>, Lost> {
+    let all = hear_all(workers, own)?;
     let different = |(worker, other): (usize, &Value)| {
         difference("its job", own, other).map(|difference| Different { worker, difference })
     };
@@ -33,15 +33,15 @@ pub fn who_differs(team: &mut dyn Team, own: &Value) -> Result<Option<Different>
 /// # Errors
 /// If another worker has failed.
 pub fn who_has_changed(
-    team: &mut dyn Team,
+    workers: &mut dyn Team,
     in_short: impl FnOnce() -> String,
 ) -> Result<Option<Different>, Lost> {
-    let programs = hear_all(team, &program_digest())?;
+    let programs = hear_all(workers, &program_digest())?;
     if programs.iter().all(|one| !one.is_empty() && *one == programs[0]) {
         return Ok(None);
     }
     let own = in_short();
-    let all = hear_all(team, &own)?;
+    let all = hear_all(workers, &own)?;
     Ok(all.iter().position(|other| *other != own).map(|worker| Different {
         worker,
         difference: "it runs a different build, in which the model behaves differently".into(),

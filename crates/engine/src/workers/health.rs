@@ -11,7 +11,7 @@ const GRACE: Duration = Duration::from_millis(500);
 
 /// Records the first failure, of this process or of another.
 #[derive(Debug)]
-pub(super) struct Watch {
+pub(super) struct Health {
     /// The address of each process, in order.
     addresses: Vec<String>,
     /// The reason why the work has failed, and the time.
@@ -20,28 +20,28 @@ pub(super) struct Watch {
     sockets: Mutex<Vec<TcpStream>>,
 }
 
-impl Watch {
+impl Health {
     pub(super) const fn new(addresses: Vec<String>, sockets: Vec<TcpStream>) -> Self {
         Self { addresses, lost: Mutex::new(None), sockets: Mutex::new(sockets) }
     }
 
     /// Records the first failure. Closed connections inform the others.
-    pub(super) fn lose(&self, why: Lost) {
-        open(&self.lost).get_or_insert((why, Instant::now()));
-        for socket in open(&self.sockets).drain(..) {
+    pub(super) fn fail(&self, why: Lost) {
+        lock(&self.lost).get_or_insert((why, Instant::now()));
+        for socket in lock(&self.sockets).drain(..) {
             // It may be closed already.
             let _ = socket.shutdown(Shutdown::Both);
         }
     }
 
     /// Records the end of the connection to a process.
-    pub(super) fn lose_process(&self, process: usize) {
+    pub(super) fn fail_process(&self, process: usize) {
         let address = self.address(process);
         let why = format!(
             "process {process} at {address} has ended before the work was done; its output gives the reason, unless \
              it was killed"
         );
-        open(&self.lost).get_or_insert((Lost(why), Instant::now()));
+        lock(&self.lost).get_or_insert((Lost(why), Instant::now()));
     }
 
     pub(super) fn address(&self, process: usize) -> &str {
@@ -50,12 +50,12 @@ impl Watch {
 
     /// The recorded failure, once the other processes have had `GRACE` to notice it.
     pub(super) fn lost(&self) -> Option<Lost> {
-        let lost = open(&self.lost);
+        let lost = lock(&self.lost);
         lost.as_ref().filter(|(_, since)| since.elapsed() > GRACE).map(|(why, _)| why.clone())
     }
 }
 
 /// Locks a mutex; the data stay valid after a panic of another thread.
-fn open<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

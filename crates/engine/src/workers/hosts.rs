@@ -1,9 +1,9 @@
-//! The processes of a team, and their addresses.
+//! The worker processes, and their addresses.
 
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::Path;
 
-/// The processes of a team, and the number of this one.
+/// The worker processes, and the number of this one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Hosts {
     /// Number of this process, from 0.

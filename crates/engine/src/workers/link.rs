@@ -1,6 +1,6 @@
 //! A connection to another process. If it ends early, the workers are informed.
 
-use crate::workers::health::Watch;
+use crate::workers::health::Health;
 use std::io::{ErrorKind, Read, Result, Write};
 use std::net::{Shutdown, TcpStream};
 use std::sync::Arc;
@@ -14,12 +14,12 @@ pub(super) struct Link {
     pub(super) stream: TcpStream,
     /// The process at the other end.
     pub(super) process: usize,
-    pub(super) watch: Arc<Watch>,
+    pub(super) health: Arc<Health>,
 }
 
 impl Link {
     fn end(&self) -> ! {
-        self.watch.lose_process(self.process);
+        self.health.fail_process(self.process);
         loop {
             std::thread::park();
         }
@@ -54,8 +54,8 @@ impl Write for Link {
 
 impl Stream for Link {
     fn try_clone(&self) -> Result<Self> {
-        let (process, watch) = (self.process, Arc::clone(&self.watch));
-        Ok(Self { stream: self.stream.try_clone()?, process, watch })
+        let (process, health) = (self.process, Arc::clone(&self.health));
+        Ok(Self { stream: self.stream.try_clone()?, process, health })
     }
 
     fn set_nonblocking(&self, nonblocking: bool) -> Result<()> {

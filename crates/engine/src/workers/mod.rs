@@ -54,21 +54,21 @@ pub struct Lost(pub(crate) String);
 /// # Errors
 /// If a worker has failed.
 pub fn hear_all<T: Serialize + DeserializeOwned>(
-    team: &mut dyn Team,
+    workers: &mut dyn Team,
     own: &T,
 ) -> Result<Vec<T>, Lost> {
     let parcel = serde_json::to_vec(own)
-        .unwrap_or_else(|error| unreachable!("what workers say is numbers and names: {error}"));
-    let heard = team.exchange(vec![parcel; team.size()])?;
+        .unwrap_or_else(|error| unreachable!("messages serialize to JSON: {error}"));
+    let reply = workers.exchange(vec![parcel; workers.size()])?;
     let read = |parcel: &Vec<u8>| {
         serde_json::from_slice(parcel)
             .map_err(|error| Lost(format!("another worker sent an invalid message: {error}")))
     };
-    heard.iter().map(read).collect()
+    reply.iter().map(read).collect()
 }
 
-/// The contiguous part of `things` that belongs to this worker; all parts are about equal.
-pub fn share_of(team: &dyn Team, things: usize) -> std::ops::Range<usize> {
-    let (index, size) = (team.index(), team.size());
-    index * things / size..(index + 1) * things / size
+/// The contiguous part of `items` that belongs to this worker; all parts are about equal.
+pub fn share_of(workers: &dyn Team, items: usize) -> std::ops::Range<usize> {
+    let (index, size) = (workers.index(), workers.size());
+    index * items / size..(index + 1) * items / size
 }

@@ -1,7 +1,7 @@
 //! Runs work on all workers of this process.
 
-use crate::workers::health::Watch;
-use crate::workers::transport::{Member, Workers};
+use crate::workers::health::Health;
+use crate::workers::transport::{Worker, Workers};
 use crate::workers::{Lost, Team};
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -20,7 +20,7 @@ where
     T: Send + 'static,
     E: From<Lost> + Send + 'static,
 {
-    let work = move |team: &mut dyn Team| match work(team) {
+    let work = move |worker: &mut dyn Team| match work(worker) {
         Ok(result) => Ok(Box::new(result) as Thing),
         Err(error) => Err(Box::new(error) as Thing),
     };
@@ -50,24 +50,25 @@ enum Failed {
 /// Inline, so that the caller compiles the generic code of `timely`: commands do that without slow optimizations.
 #[inline]
 fn run_all(workers: Workers, work: Work) -> Result<Vec<Thing>, Failed> {
-    let Workers { threads, patience, ref addresses, ref ways, .. } = workers;
-    let sockets = ways.iter().flatten().filter_map(|way| way.try_clone().ok()).collect();
-    let watch = Arc::new(Watch::new(addresses.clone(), sockets));
-    let (builders, guard) = workers.communication(&watch).map_err(Failed::Lost)?;
+    let Workers { threads, timeout, ref addresses, ref connections, .. } = workers;
+    let sockets =
+        connections.iter().flatten().filter_map(|connection| connection.try_clone().ok()).collect();
+    let health = Arc::new(Health::new(addresses.clone(), sockets));
+    let (builders, guard) = workers.communication(&health).map_err(Failed::Lost)?;
     let (sender, ended) = mpsc::channel();
-    let watched = Arc::clone(&watch);
+    let shared = Arc::clone(&health);
     let run = move |allocator: Allocator| {
-        let mut member = Member::new(allocator, Arc::clone(&watched), threads, patience);
-        let index = member.index();
-        let result = catch_unwind(AssertUnwindSafe(|| work(&mut member)));
+        let mut local = Worker::new(allocator, Arc::clone(&shared), threads, timeout);
+        let index = local.index();
+        let result = catch_unwind(AssertUnwindSafe(|| work(&mut local)));
         let is_done = matches!(result, Ok(Ok(_)));
         if is_done {
-            member.leave();
+            local.leave();
         }
         // After a failure, the caller no longer receives results.
         let _ = sender.send((index, result));
         if !is_done {
-            watched.lose(Lost("another worker of this process has failed".into()));
+            shared.fail(Lost("another worker of this process has failed".into()));
             // If this thread ended, its closed channels would look to other processes like the end of the work.
             loop {
                 std::thread::park();

@@ -1,7 +1,7 @@
 //! Workers on the channels of timely dataflow. In each round, every worker sends one parcel to every worker.
 
-use crate::workers::connect::meet;
-use crate::workers::health::Watch;
+use crate::workers::connect::connect_all;
+use crate::workers::health::Health;
 use crate::workers::link::Link;
 use crate::workers::{Hosts, Lost, Team};
 use std::any::Any;
@@ -15,28 +15,28 @@ use timely_communication::allocator::zero_copy::initialize::initialize_networkin
 use timely_communication::{Allocator, AllocatorBuilder, Bytesable, Hooks, Pull, Push};
 
 /// Interval at which a waiting worker checks for failed processes.
-const LOOK: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The workers of a team.
+/// The workers of all processes.
 #[derive(Debug)]
 pub struct Workers {
     pub(super) threads: usize,
     process: usize,
     /// Connections to all other processes.
-    pub(super) ways: Vec<Option<std::net::TcpStream>>,
+    pub(super) connections: Vec<Option<std::net::TcpStream>>,
     pub(super) addresses: Vec<String>,
     /// How long to wait for another worker in a round.
-    pub(super) patience: Duration,
+    pub(super) timeout: Duration,
 }
 
 impl Workers {
     /// Workers in this process only, one per thread.
     pub fn threads(threads: usize) -> Self {
-        let (ways, addresses) = (vec![None], vec!["this process".into()]);
-        Self { threads, process: 0, ways, addresses, patience: Duration::MAX }
+        let (connections, addresses) = (vec![None], vec!["this process".into()]);
+        Self { threads, process: 0, connections, addresses, timeout: Duration::MAX }
     }
 
-    /// Workers in several processes, which connect to each other here. A process that is silent for `patience` counts
+    /// Workers in several processes, which connect to each other here. A process that is silent for `timeout` counts
     /// as failed. `keep_waiting` receives the missing processes, and decides whether to continue.
     ///
     /// # Errors
@@ -44,12 +44,12 @@ impl Workers {
     pub fn of(
         hosts: &Hosts,
         threads: usize,
-        patience: Duration,
+        timeout: Duration,
         keep_waiting: impl FnMut(&[&str]) -> bool,
     ) -> Result<Self, Lost> {
-        let ways = meet(hosts, keep_waiting)?;
+        let connections = connect_all(hosts, keep_waiting)?;
         let Hosts { process, addresses, .. } = hosts.clone();
-        Ok(Self { threads, process, ways, addresses, patience })
+        Ok(Self { threads, process, connections, addresses, timeout })
     }
 
     /// Number of workers in this process.
@@ -61,18 +61,18 @@ impl Workers {
     #[inline]
     pub(super) fn communication(
         self,
-        watch: &Arc<Watch>,
+        health: &Arc<Health>,
     ) -> Result<(Vec<AllocatorBuilder>, Box<dyn Any + Send>), Lost> {
         let hooks = Hooks::default();
         let refill = hooks.refill.clone();
         let here = ProcessBuilder::new_typed_vector(self.threads, refill, None);
-        if self.ways.len() == 1 {
+        if self.connections.len() == 1 {
             return Ok((here.into_iter().map(AllocatorBuilder::Process).collect(), Box::new(())));
         }
         let link = |(stream, process): (Option<_>, usize)| {
-            stream.map(|stream| Link { stream, process, watch: Arc::clone(watch) })
+            stream.map(|stream| Link { stream, process, health: Arc::clone(health) })
         };
-        let links = self.ways.into_iter().zip(0..).map(link).collect();
+        let links = self.connections.into_iter().zip(0..).map(link).collect();
         let (all, guard) =
             initialize_networking_from_sockets(here, links, self.process, self.threads, hooks)
                 .map_err(|error| Lost(format!("cannot use a connection: {error}")))?;
@@ -91,7 +91,7 @@ struct Parcel {
 impl Bytesable for Parcel {
     fn from_bytes(bytes: Bytes) -> Self {
         let ([from @ .., has_content], content) =
-            bytes.split_first_chunk::<5>().expect("the same program has written it");
+            bytes.split_first_chunk::<5>().expect("a parcel has a 5-byte header");
         let content = (*has_content == 1).then(|| content.to_vec());
         Self { from: u32::from_le_bytes(*from), content }
     }
@@ -107,35 +107,35 @@ impl Bytesable for Parcel {
         writer
             .write_all(&begin)
             .and_then(|()| writer.write_all(content))
-            .expect("there is room for as many bytes as were asked for");
+            .expect("the buffer has length_in_bytes() bytes");
     }
 }
 
 /// A worker of this process.
-pub(super) struct Member {
+pub(super) struct Worker {
     allocator: Allocator,
     /// A channel to each worker.
     senders: Vec<Box<dyn Push<Parcel>>>,
     receiver: Box<dyn Pull<Parcel>>,
     /// Data received from each worker. A faster worker can be one round ahead.
     received: Vec<VecDeque<Option<Vec<u8>>>>,
-    watch: Arc<Watch>,
+    health: Arc<Health>,
     /// Workers of each process.
     threads: usize,
-    patience: Duration,
+    timeout: Duration,
 }
 
-impl Member {
+impl Worker {
     #[inline]
     pub(super) fn new(
         mut allocator: Allocator,
-        watch: Arc<Watch>,
+        health: Arc<Health>,
         threads: usize,
-        patience: Duration,
+        timeout: Duration,
     ) -> Self {
         let (senders, receiver) = allocator.allocate(0);
         let received = senders.iter().map(|_| VecDeque::new()).collect();
-        Self { allocator, senders, receiver, received, watch, threads, patience }
+        Self { allocator, senders, receiver, received, health, threads, timeout }
     }
 
     fn send(&mut self, to: usize, content: Option<Vec<u8>>) {
@@ -166,25 +166,25 @@ impl Member {
             let Some(silent) = self.received.iter().position(VecDeque::is_empty) else {
                 return Ok(());
             };
-            if let Some(lost) = self.watch.lost() {
+            if let Some(lost) = self.health.lost() {
                 return Err(lost);
             }
-            if since.elapsed() > self.patience {
-                return Err(self.silence(silent / self.threads));
+            if since.elapsed() > self.timeout {
+                return Err(self.timed_out(silent / self.threads));
             }
             self.allocator.events().borrow_mut().clear();
-            self.allocator.await_events(Some(LOOK));
+            self.allocator.await_events(Some(POLL_INTERVAL));
         }
     }
 
     /// The error if a process has sent nothing in this round.
-    fn silence(&self, process: usize) -> Lost {
-        let (address, patience) = (self.watch.address(process), self.patience.as_secs());
-        Lost(format!("process {process} at {address} has been silent for {patience} s"))
+    fn timed_out(&self, process: usize) -> Lost {
+        let (address, timeout) = (self.health.address(process), self.timeout.as_secs());
+        Lost(format!("process {process} at {address} has been silent for {timeout} s"))
     }
 }
 
-impl Team for Member {
+impl Team for Worker {
     fn index(&self) -> usize {
         self.allocator.index()
     }
@@ -219,28 +219,28 @@ mod tests {
 
     /// Workers in threads of this process, with a time limit.
     fn threads(threads: usize) -> Workers {
-        Workers { patience: LIMIT, ..Workers::threads(threads) }
+        Workers { timeout: LIMIT, ..Workers::threads(threads) }
     }
 
     #[test]
     fn parcels_arrive_round_by_round() {
         for number in [1, 2, 5] {
-            let heard = run_on(threads(number), move |team| {
-                let mut heard = Vec::new();
+            let reply = run_on(threads(number), move |worker| {
+                let mut reply = Vec::new();
                 for round in 0..50 {
-                    let parcel = |to| vec![round, team.index() as u8, to];
-                    let parcels = (0..team.size() as u8).map(parcel).collect();
-                    heard.push(team.exchange(parcels)?);
+                    let parcel = |to| vec![round, worker.index() as u8, to];
+                    let parcels = (0..worker.size() as u8).map(parcel).collect();
+                    reply.push(worker.exchange(parcels)?);
                 }
-                let own = share_of(team, 17);
-                let all = hear_all(team, &own)?;
+                let own = share_of(worker, 17);
+                let all = hear_all(worker, &own)?;
                 assert!(all.into_iter().flatten().eq(0..17), "each thing is somebody's");
-                Ok::<_, Lost>(heard)
+                Ok::<_, Lost>(reply)
             });
-            for (own, heard) in (0..).zip(heard.unwrap()) {
-                for (round, heard) in (0..).zip(heard) {
+            for (own, reply) in (0..).zip(reply.unwrap()) {
+                for (round, reply) in (0..).zip(reply) {
                     let from = 0..number as u8;
-                    assert!(from.map(|from| vec![round, from, own]).eq(heard));
+                    assert!(from.map(|from| vec![round, from, own]).eq(reply));
                 }
             }
         }
@@ -249,12 +249,12 @@ mod tests {
     #[test]
     fn a_failure_ends_the_work_of_all_with_its_reason() {
         for failing in 0..3 {
-            let ended = run_on(threads(3), move |team| {
-                hear_all(team, &1)?;
-                if team.index() == failing {
+            let ended = run_on(threads(3), move |worker| {
+                hear_all(worker, &1)?;
+                if worker.index() == failing {
                     return Err(Lost("no more".into()));
                 }
-                hear_all(team, &2)
+                hear_all(worker, &2)
             });
             assert_eq!(ended, Err(Lost("no more".into())));
         }
@@ -263,9 +263,9 @@ mod tests {
     #[test]
     fn a_panic_reaches_the_caller() {
         let asked = catch_unwind(|| {
-            run_on(threads(2), |team| {
-                assert!(team.index() == 0, "the second one");
-                hear_all(team, &1)
+            run_on(threads(2), |worker| {
+                assert!(worker.index() == 0, "the second one");
+                hear_all(worker, &1)
             })
         });
         assert!(asked.is_err());
@@ -291,13 +291,13 @@ mod tests {
 
     #[test]
     fn processes_exchange_large_parcels() {
-        let ended = processes(3, |team| {
+        let ended = processes(3, |worker| {
             for length in [0, 1, 3 << 20, 7] {
-                let parcels = (0..team.size()).map(|to| vec![to as u8; length]).collect();
-                let heard = team.exchange(parcels)?;
-                assert_eq!(heard, vec![vec![team.index() as u8; length]; team.size()]);
+                let parcels = (0..worker.size()).map(|to| vec![to as u8; length]).collect();
+                let reply = worker.exchange(parcels)?;
+                assert_eq!(reply, vec![vec![worker.index() as u8; length]; worker.size()]);
             }
-            Ok(team.index())
+            Ok(worker.index())
         });
         assert_eq!(ended, [Ok(vec![0, 1]), Ok(vec![2, 3]), Ok(vec![4, 5])]);
     }
@@ -306,9 +306,9 @@ mod tests {
     #[test]
     fn a_finished_worker_needs_no_others() {
         let done = Arc::new(AtomicUsize::new(0));
-        let ended = processes(2, move |team| {
-            hear_all(team, &1)?;
-            if team.index() < 2 {
+        let ended = processes(2, move |worker| {
+            hear_all(worker, &1)?;
+            if worker.index() < 2 {
                 done.fetch_add(1, Ordering::SeqCst);
                 return Ok(());
             }

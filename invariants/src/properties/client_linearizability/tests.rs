@@ -202,7 +202,7 @@ fn encoding(steps: &[Step]) -> Vec<u64> {
 }
 
 #[test]
-fn pasts_that_allow_the_same_futures_are_the_same_state() {
+fn equivalent_histories_have_equal_encodings() {
     let fresh = encoding(&[]);
     assert_eq!(encoding(&[Read(3, None)]), fresh);
     assert_eq!(encoding(&[Submit(0, 0, 1), Refuse(0)]), fresh);
@@ -234,7 +234,7 @@ fn pasts_that_allow_the_same_futures_are_the_same_state() {
 }
 
 #[test]
-fn pasts_that_allow_different_futures_are_different_states() {
+fn distinguishable_histories_have_different_encodings() {
     let waits = [Submit(0, 0, 1)];
     let pasts: [&[Step]; 14] = [
         &[],

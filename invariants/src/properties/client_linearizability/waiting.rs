@@ -103,7 +103,7 @@ impl WaitingWrites {
             let frees_unresolved = self.hand_on_dispensable(index, accepted);
             return Some((accepted, Accepted::WasRead { frees_unresolved }));
         }
-        debug_assert!(accepted.dispensable, "what no read can have taken can be refused");
+        debug_assert!(accepted.dispensable, "a write that no read used can be refused");
         Some((accepted, Accepted::WasNotRead))
     }
 

@@ -3,7 +3,7 @@ use crate::model::Words;
 use highwater_base::dice::Dice;
 
 #[test]
-fn a_list_does_what_a_standard_one_does() {
+fn a_list_behaves_like_a_vec() {
     let mut dice = Dice::new(1, 1);
     let (mut list, mut standard) = (List::<u8, 9>::new(), Vec::new());
     let (mut before, mut standard_before) = (list, standard.clone());
@@ -88,7 +88,7 @@ fn lists_of_all_sizes_are_hashed_and_compared_item_by_item() {
 }
 
 #[test]
-fn what_is_too_long_is_refused() {
+fn too_many_items_are_refused() {
     let error = serde_json::from_str::<List<u8, 2>>("[1, 2, 3]").unwrap_err().to_string();
     assert!(error.contains("at most 2"), "{error}");
     let panic = std::panic::catch_unwind(|| List::<_, 2>::from([1, 2, 3])).unwrap_err();

@@ -3,7 +3,7 @@ use highwater_base::dice::Dice;
 use std::collections::BTreeSet;
 
 #[test]
-fn a_set_does_what_a_standard_one_does() {
+fn a_set_behaves_like_a_btree_set() {
     let mut dice = Dice::new(1, 1);
     let (mut set, mut standard) = (Set::<u8>::new(), BTreeSet::new());
     let (mut before, mut standard_before) = (set, standard.clone());
@@ -40,7 +40,7 @@ fn a_set_does_what_a_standard_one_does() {
 }
 
 #[test]
-fn what_is_too_large_is_refused_and_never_there() {
+fn large_items_are_refused_and_absent() {
     assert!(!Set::from([0_usize, 63]).contains(&64));
     assert!(!Set::from([0_usize, 63]).remove(&64));
     let error = serde_json::from_str::<Set>("[64]").unwrap_err().to_string();

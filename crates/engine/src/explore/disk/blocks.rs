@@ -41,7 +41,7 @@ impl BlockFile {
         let mut options = OpenOptions::new();
         let file = options.read(true).write(true).create(true).truncate(false).open(&path);
         let file = file.and_then(|file| sync_name(&path).map(|()| file));
-        let file = file.map_err(|error| CheckpointError::unwritten(&path, &error))?;
+        let file = file.map_err(|error| CheckpointError::write_failed(&path, &error))?;
         let file = Self { seed: seed(&path, digest), path, file, end: 0 };
         file.claim()?;
         file.cut()?;
@@ -51,11 +51,11 @@ impl BlockFile {
     /// Opens a file whose last valid block is `last`; incomplete data after it are cut off.
     pub(super) fn open(path: PathBuf, digest: u64, last: Block) -> Result<Self> {
         let file = OpenOptions::new().read(true).write(true).open(&path);
-        let file = file.map_err(|error| CheckpointError::unread(&path, &error))?;
+        let file = file.map_err(|error| CheckpointError::read_failed(&path, &error))?;
         let end = last.end();
         let file = Self { seed: seed(&path, digest), path, file, end };
         file.claim()?;
-        let length = file.file.metadata().map_err(|error| file.unread(&error))?.len();
+        let length = file.file.metadata().map_err(|error| file.read_failed(&error))?.len();
         if length < end {
             return Err(file.damaged());
         }
@@ -77,7 +77,7 @@ impl BlockFile {
 
     fn cut(&self) -> Result<()> {
         let cut = self.file.set_len(self.end);
-        cut.map_err(|error| CheckpointError::unwritten(&self.path, &error))
+        cut.map_err(|error| CheckpointError::write_failed(&self.path, &error))
     }
 
     pub(super) fn path(&self) -> &Path {
@@ -93,7 +93,7 @@ impl BlockFile {
         let written = (&self.file)
             .seek(SeekFrom::Start(self.end))
             .and_then(|_| (&self.file).write_all(content));
-        written.map_err(|error| CheckpointError::unwritten(&self.path, &error))?;
+        written.map_err(|error| CheckpointError::write_failed(&self.path, &error))?;
         let (start, length) = (self.end, content.len() as u64);
         self.end += length;
         Ok(Block { start, length, checksum: xxh3_64_with_seed(content, self.seed) })
@@ -105,7 +105,8 @@ impl BlockFile {
             return Err(self.damaged());
         }
         content.resize(block.length as usize, 0);
-        read_exact_at(&self.file, content, block.start).map_err(|error| self.unread(&error))?;
+        read_exact_at(&self.file, content, block.start)
+            .map_err(|error| self.read_failed(&error))?;
         if xxh3_64_with_seed(content, self.seed) == block.checksum {
             Ok(())
         } else {
@@ -115,15 +116,15 @@ impl BlockFile {
 
     /// Waits until the data survive a power failure.
     pub(super) fn sync(&self) -> Result<()> {
-        self.file.sync_data().map_err(|error| CheckpointError::unwritten(&self.path, &error))
+        self.file.sync_data().map_err(|error| CheckpointError::write_failed(&self.path, &error))
     }
 
     pub(super) fn damaged(&self) -> CheckpointError {
         CheckpointError::damaged(&self.path)
     }
 
-    fn unread(&self, error: &std::io::Error) -> CheckpointError {
-        CheckpointError::unread(&self.path, error)
+    fn read_failed(&self, error: &std::io::Error) -> CheckpointError {
+        CheckpointError::read_failed(&self.path, error)
     }
 }
 

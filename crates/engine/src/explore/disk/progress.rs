@@ -2,7 +2,7 @@
 
 use crate::explore::checkpoint::Result;
 use crate::explore::disk::blocks::Block;
-use crate::explore::disk::runs::Named;
+use crate::explore::disk::runs::RunEntry;
 use crate::explore::disk::saved;
 use crate::explore::origin::Origin;
 use serde::{Deserialize, Serialize};
@@ -16,8 +16,9 @@ pub(in crate::explore) type Share = (usize, usize);
 pub(in crate::explore) struct Progress {
     /// Number of complete levels.
     pub(in crate::explore) levels: usize,
-    pub(in crate::explore) ways: Block,
-    pub(super) runs: Vec<Named>,
+    #[serde(rename = "ways")]
+    pub(in crate::explore) disk_tree: Block,
+    pub(super) runs: Vec<RunEntry>,
     /// The worker whose fingerprints are in `runs`.
     pub(in crate::explore) share: Share,
     /// Number of states on disk, of all workers together. These are the states that were found first.

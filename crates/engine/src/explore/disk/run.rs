@@ -138,7 +138,7 @@ impl RunWriter {
         let Self { mut file, bits, pieces, len, .. } = self;
         let index = Index { pieces, len };
         let content = serde_json::to_vec(&index)
-            .unwrap_or_else(|error| unreachable!("an index is numbers: {error}"));
+            .unwrap_or_else(|error| unreachable!("an index serializes to JSON: {error}"));
         let block = file.append(&content)?;
         file.sync()?;
         Ok(SortedRun { file, bits, pieces: index.pieces, len, index: block })

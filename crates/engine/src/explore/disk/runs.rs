@@ -17,7 +17,7 @@ const MERGED_AT_ONCE: usize = 8;
 
 /// The saved description of a run.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Named {
+pub(super) struct RunEntry {
     number: u32,
     /// How often its fingerprints were merged.
     merges: u32,
@@ -50,18 +50,19 @@ fn name(number: u32) -> String {
 
 impl Runs {
     /// Opens the named runs, and deletes files written later.
-    pub(super) fn open(folder: &Path, kind: Kind, named: &[Named]) -> Result<Self> {
+    pub(super) fn open(folder: &Path, kind: Kind, named: &[RunEntry]) -> Result<Self> {
         let files = highwater_base::files::files_in(folder);
-        for file in files.map_err(|error| CheckpointError::unread(folder, &error))? {
-            let is_named = |one: &Named| highwater_base::files::name_of(&file) == name(one.number);
+        for file in files.map_err(|error| CheckpointError::read_failed(folder, &error))? {
+            let is_named =
+                |one: &RunEntry| highwater_base::files::name_of(&file) == name(one.number);
             if highwater_base::files::name_of(&file).starts_with("run-")
                 && !named.iter().any(is_named)
             {
                 std::fs::remove_file(&file)
-                    .map_err(|error| CheckpointError::unwritten(&file, &error))?;
+                    .map_err(|error| CheckpointError::write_failed(&file, &error))?;
             }
         }
-        let open = |one: &Named| {
+        let open = |one: &RunEntry| {
             let sorted = SortedRun::open(folder.join(name(one.number)), kind, one.index)?;
             Ok(Run { sorted, number: one.number, merges: one.merges, is_saved: true })
         };
@@ -166,21 +167,24 @@ impl Runs {
     }
 
     /// The descriptions of all runs, to be saved.
-    pub(super) fn named(&self) -> Vec<Named> {
-        let named =
-            |run: &Run| Named { number: run.number, merges: run.merges, index: run.sorted.index };
+    pub(super) fn named(&self) -> Vec<RunEntry> {
+        let named = |run: &Run| RunEntry {
+            number: run.number,
+            merges: run.merges,
+            index: run.sorted.index,
+        };
         self.runs.iter().map(named).collect()
     }
 
     /// Deletes the files of merged runs, once no saved description names them.
-    pub(super) fn were_saved(&mut self) -> Result<()> {
+    pub(super) fn mark_saved(&mut self) -> Result<()> {
         self.runs.iter_mut().for_each(|run| run.is_saved = true);
         self.merged.drain(..).try_for_each(|file| remove(&file))
     }
 }
 
 fn remove(file: &Path) -> Result<()> {
-    std::fs::remove_file(file).map_err(|error| CheckpointError::unwritten(file, &error))
+    std::fs::remove_file(file).map_err(|error| CheckpointError::write_failed(file, &error))
 }
 
 #[cfg(test)]
@@ -233,7 +237,7 @@ mod tests {
                 assert_eq!(runs.len(), known.len() as u64, "each once");
                 if round % 10 == 9 {
                     let named = runs.named();
-                    runs.were_saved().unwrap();
+                    runs.mark_saved().unwrap();
                     runs.add(&Table::new(bits), &[]).unwrap();
                     drop(runs);
                     runs = Runs::open(folder.path(), kind, &named).unwrap();

@@ -12,10 +12,10 @@ const FILE: &str = "progress";
 /// Replaces the saved `progress`. `digest` identifies the exploration.
 pub(super) fn save(folder: &Path, digest: u64, progress: &impl Serialize) -> Result<()> {
     let mut content = serde_json::to_vec(progress)
-        .unwrap_or_else(|error| unreachable!("progress is numbers and names: {error}"));
+        .unwrap_or_else(|error| unreachable!("progress serializes to JSON: {error}"));
     content.extend(xxh3_64_with_seed(&content, digest).to_le_bytes());
     let file = folder.join(FILE);
-    replace_durably(&file, &content).map_err(|error| CheckpointError::unwritten(&file, &error))
+    replace_durably(&file, &content).map_err(|error| CheckpointError::write_failed(&file, &error))
 }
 
 /// Loads the last saved content. `None` if there is none.
@@ -26,14 +26,15 @@ pub(super) fn load<P: DeserializeOwned>(folder: &Path, digest: u64) -> Result<Op
     }
     // Its writer may have been killed before the folder was synced. Resuming deletes files that the previous progress
     // needs, so that one must not come back.
-    sync_name(&file).map_err(|error| CheckpointError::unwritten(&file, &error))?;
-    let content = std::fs::read(&file).map_err(|error| CheckpointError::unread(&file, &error))?;
+    sync_name(&file).map_err(|error| CheckpointError::write_failed(&file, &error))?;
+    let content =
+        std::fs::read(&file).map_err(|error| CheckpointError::read_failed(&file, &error))?;
     checked(&content, digest).ok_or_else(|| CheckpointError::damaged(&file)).map(Some)
 }
 
 /// Returns the content if its checksum and digest are right.
 fn checked<P: DeserializeOwned>(content: &[u8], digest: u64) -> Option<P> {
     let (content, checksum) = content.split_last_chunk()?;
-    let is_it = xxh3_64_with_seed(content, digest) == u64::from_le_bytes(*checksum);
-    is_it.then(|| serde_json::from_slice(content).ok())?
+    let is_match = xxh3_64_with_seed(content, digest) == u64::from_le_bytes(*checksum);
+    is_match.then(|| serde_json::from_slice(content).ok())?
 }

@@ -50,7 +50,7 @@ struct Index {
 
 /// The tree. Its last level grows.
 #[derive(Debug)]
-pub(in crate::explore) struct Ways {
+pub(in crate::explore) struct DiskTree {
     file: BlockFile,
     levels: Vec<Stored>,
     /// Bytes of all levels but the last two, which no longer change.
@@ -63,7 +63,7 @@ pub(in crate::explore) struct Ways {
     all_children: u64,
 }
 
-impl Ways {
+impl DiskTree {
     pub(super) fn create(path: PathBuf, digest: u64) -> Result<Self> {
         Ok(Self::of(BlockFile::create(path, digest)?, Vec::new(), None))
     }
@@ -162,7 +162,7 @@ impl Ways {
         Ok(())
     }
 
-    /// Saves the last level, which must be complete, so that [`Ways::open`] finds it.
+    /// Saves the last level, which must be complete, so that [`DiskTree::open`] finds it.
     pub(super) fn save(&mut self) -> Result<Block> {
         let mut levels = self.levels.iter().rev();
         let last = levels.next();
@@ -173,7 +173,7 @@ impl Ways {
             children: levels.next().map_or_else(Vec::new, |before| before.children.clone()),
         };
         let content = serde_json::to_vec(&index)
-            .unwrap_or_else(|error| unreachable!("an index is numbers: {error}"));
+            .unwrap_or_else(|error| unreachable!("an index serializes to JSON: {error}"));
         let block = self.file.append(&content)?;
         self.file.sync()?;
         self.saved = Some(block);
@@ -193,12 +193,15 @@ impl Ways {
         let mut parts = Vec::new();
         for level in depths.rev() {
             if level == first && level > 0 {
-                let mut of_all = vec![0; self.len_of(level)];
-                states.iter().zip(&children).for_each(|(&state, &number)| of_all[state] = number);
-                (states, children) = ((0..of_all.len()).collect(), of_all);
+                let mut all_children = vec![0; self.len_of(level)];
+                states
+                    .iter()
+                    .zip(&children)
+                    .for_each(|(&state, &number)| all_children[state] = number);
+                (states, children) = ((0..all_children.len()).collect(), all_children);
             }
             let mut part = Level::default();
-            self.tell_choices(level, &states, |choice| part.push(choice))?;
+            self.read_choices(level, &states, |choice| part.push(choice))?;
             for &number in &children {
                 part.note_children(number);
             }
@@ -223,7 +226,7 @@ impl Ways {
         let mut parents = families.flat_map(|(parent, number)| repeat_n(parent, number.into()));
         let mut origins = Vec::with_capacity(states.len());
         let add = |choice: Choice| origins.push((parents.next().unwrap_or(0), choice.into()));
-        self.tell_choices(level, states, add)?;
+        self.read_choices(level, states, add)?;
         Ok(origins)
     }
 
@@ -231,7 +234,7 @@ impl Ways {
     pub(in crate::explore) fn choices_of(&self, level: usize) -> Result<Vec<Choice>> {
         let states: Vec<_> = (0..self.len_of(level)).collect();
         let mut choices = Vec::with_capacity(states.len());
-        self.tell_choices(level, &states, |choice| choices.push(choice))?;
+        self.read_choices(level, &states, |choice| choices.push(choice))?;
         Ok(choices)
     }
 
@@ -252,17 +255,17 @@ impl Ways {
         numbers.truncate(states);
         let children: Vec<_> = (0..numbers.iter().sum()).collect();
         let mut choices = Vec::with_capacity(children.len());
-        self.tell_choices(level + 1, &children, |choice| choices.push(choice))?;
+        self.read_choices(level + 1, &children, |choice| choices.push(choice))?;
         let mut rest = choices.into_iter();
         Ok(numbers.into_iter().map(|number| rest.by_ref().take(number).collect()).collect())
     }
 
-    /// Passes the operations that led to these states to `tell`. The states are in ascending order.
-    fn tell_choices(
+    /// Passes the operations that led to these states to `visit`. The states are in ascending order.
+    fn read_choices(
         &self,
         level: usize,
         states: &[usize],
-        mut tell: impl FnMut(Choice),
+        mut visit: impl FnMut(Choice),
     ) -> Result<()> {
         let level = &self.levels[level];
         let mut content = Vec::new();
@@ -271,7 +274,7 @@ impl Ways {
             self.file.read(level.choices[number], &mut content)?;
             let numbers = Unpacked::of(&content, (level.states - number * BLOCK).min(BLOCK));
             for state in together {
-                tell(numbers.get(state % BLOCK));
+                visit(numbers.get(state % BLOCK));
             }
         }
         Ok(())
@@ -339,18 +342,18 @@ impl<'c> Unpacked<'c> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::explore::levels::Walk;
+    use crate::explore::levels::PathCursor;
     use highwater_base::dice::Dice;
 
     /// A tree with random numbers of children, reopened after some level, and the path to each state of its last level.
-    fn tree(seed: u64, folder: &std::path::Path) -> (Ways, Vec<Vec<Choice>>) {
+    fn tree(seed: u64, folder: &std::path::Path) -> (DiskTree, Vec<Vec<Choice>>) {
         let mut dice = Dice::new(seed, 0);
         let path = folder.join(format!("ways-{seed}"));
-        let mut tree = Ways::create(path.clone(), 1).unwrap();
+        let mut tree = DiskTree::create(path.clone(), 1).unwrap();
         tree.begin();
         tree.grow(&[], std::iter::once(0)).unwrap();
         tree.finish().unwrap();
-        let mut ways = vec![vec![0]];
+        let mut disk_tree = vec![vec![0]];
         // Some operations, and numbers of children, do not fit into a byte.
         let factor = if seed.is_multiple_of(2) { 1 } else { 100 };
         for level in 0..16 {
@@ -361,26 +364,26 @@ mod tests {
                 tree.grow(&[1, 2, 3], [1; 6].into_iter()).unwrap();
                 tree.finish().unwrap();
                 drop(tree);
-                tree = Ways::open(path.clone(), 1, saved).unwrap();
+                tree = DiskTree::open(path.clone(), 1, saved).unwrap();
                 assert_eq!(tree.levels(), level + 1);
             }
             let numbers: &[u16] = if level == 0 { &[500] } else { &[0, 0, 1, 2, 3] };
-            let children: Vec<_> = ways.iter().map(|_| dice.pick(numbers)).collect();
-            let next = ways.iter().zip(&children).flat_map(|(way, &number)| {
-                (0..number).map(move |choice| [way.clone(), vec![choice * factor]].concat())
+            let children: Vec<_> = disk_tree.iter().map(|_| dice.pick(numbers)).collect();
+            let next = disk_tree.iter().zip(&children).flat_map(|(path, &number)| {
+                (0..number).map(move |choice| [path.clone(), vec![choice * factor]].concat())
             });
             let next: Vec<_> = next.collect();
             tree.begin();
             // In parts, as an exploration adds them.
-            let mut choices = next.iter().map(|way| way[way.len() - 1]);
+            let mut choices = next.iter().map(|path| path[path.len() - 1]);
             for some in children.chunks(1_000) {
                 let number = some.iter().map(|&one| usize::from(one)).sum();
                 tree.grow(some, choices.by_ref().take(number)).unwrap();
             }
             tree.finish().unwrap();
-            ways = next;
+            disk_tree = next;
         }
-        (tree, ways)
+        (tree, disk_tree)
     }
 
     #[test]
@@ -388,26 +391,29 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let mut longest = 0;
         for seed in 0..6 {
-            let (tree, ways) = tree(seed, folder.path());
-            longest = longest.max(ways.len());
+            let (tree, disk_tree) = tree(seed, folder.path());
+            longest = longest.max(disk_tree.len());
             let level = tree.levels() - 1;
-            assert_eq!(tree.len_of(level), ways.len());
+            assert_eq!(tree.len_of(level), disk_tree.len());
             // Each state of the level before, with the operations that lead to its children.
             let mut children = tree.families(level - 1, tree.len_of(level - 1)).unwrap();
             assert_eq!(children.concat(), tree.choices_of(level).unwrap());
             children.truncate(500);
             assert_eq!(tree.families(level - 1, 500).unwrap(), children);
-            for start in (0..ways.len()).step_by(611) {
-                let range = start..ways.len().min(start + 700);
+            for start in (0..disk_tree.len()).step_by(611) {
+                let range = start..disk_tree.len().min(start + 700);
                 let part = tree.part(0..=level, range.clone()).unwrap();
                 assert_eq!(part[level].len(), range.len());
                 assert!(part.iter().all(|level| level.len() <= range.len()), "no childless states");
-                let mut walk = Walk::from(&part, 0);
+                let mut cursor = PathCursor::from(&part, 0);
                 for state in range.clone() {
                     if state > start {
-                        walk.advance();
+                        cursor.advance();
                     }
-                    assert!(walk.choices_from(0).eq(ways[state].iter().copied()), "{seed} {state}");
+                    assert!(
+                        cursor.choices_from(0).eq(disk_tree[state].iter().copied()),
+                        "{seed} {state}"
+                    );
                 }
             }
         }

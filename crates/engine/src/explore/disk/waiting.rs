@@ -56,7 +56,7 @@ impl Waiting {
         bits: u32,
     ) {
         self.len += states.len();
-        let mut fingerprints = Fingerprints::with_room_for(states.len(), bits);
+        let mut fingerprints = Fingerprints::with_capacity(states.len(), bits);
         let mut choices = Vec::with_capacity(states.len());
         for (choice, fingerprint) in states {
             choices.push(choice);
@@ -115,7 +115,7 @@ enum Fingerprints {
 }
 
 impl Fingerprints {
-    fn with_room_for(number: usize, bits: u32) -> Self {
+    fn with_capacity(number: usize, bits: u32) -> Self {
         if bits <= 64 {
             Self::Narrow(Vec::with_capacity(number))
         } else {

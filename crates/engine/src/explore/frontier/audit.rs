@@ -1,4 +1,4 @@
-//! When an exploration is [audited](crate::audit), and by whom.
+//! Schedules the [audit](crate::audit) of an exploration, and divides it among workers.
 
 use crate::audit::Sample;
 use crate::explore::checkpoint;
@@ -39,7 +39,7 @@ impl Frontier<'_> {
         let (tree, expander, renamings) = (&self.tree, self.plan.expander, self.plan.renamings);
         let widths: Vec<_> = (0..levels).map(|level| tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
-        let share = share_of(&self.team, sample.strands());
+        let share = share_of(&self.workers, sample.strands());
         let flaws = parallel::map(share.len(), |number| {
             let origins = |level, states: &[usize]| tree.origins(level, states);
             let strand = sample.strand(share.start + number, renamings, origins)?;

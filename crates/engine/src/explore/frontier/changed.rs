@@ -5,7 +5,7 @@
 //! [`Frontier::sample`].
 
 use crate::explore::checkpoint::CheckpointError;
-use crate::explore::disk::{Progress, Ways};
+use crate::explore::disk::{DiskTree, Progress};
 use crate::explore::erased::Plan;
 use crate::explore::error::Result;
 use crate::explore::exploration::Limits;
@@ -29,15 +29,15 @@ pub(super) fn first_difference(
 ) -> Result<Option<String>> {
     let Some(progress) = Progress::read(folder, origin)? else { return Ok(None) };
     let notes = Notes::read(folder, &progress.notes)?;
-    let ways = Ways::open(folder.join("ways"), origin.digest(), progress.ways)?;
-    with_first_levels(plan, ways.levels(), |frontier, levels| {
-        let is_known = |place: &Place| place.level + 1 >= ways.levels() || notes.has(place);
+    let disk_tree = DiskTree::open(folder.join("ways"), origin.digest(), progress.disk_tree)?;
+    with_first_levels(plan, disk_tree.levels(), |frontier, levels| {
+        let is_known = |place: &Place| place.level + 1 >= disk_tree.levels() || notes.has(place);
         if let Some(place) = frontier.places.iter().find(|place| !is_known(place)) {
-            let (way, operation) = words(frontier, *place);
-            let what = operation.map_or(way.clone(), |operation| format!("{way}, `{operation}`"));
+            let (path, operation) = words(frontier, *place);
+            let what = operation.map_or(path.clone(), |operation| format!("{path}, `{operation}`"));
             return Ok(Some(format!("{what} causes a new violation")));
         }
-        difference(frontier, levels, &ways)
+        difference(frontier, levels, &disk_tree)
     })
 }
 
@@ -59,7 +59,7 @@ pub(super) fn digest_of_first_levels(plan: Plan<'_>) -> String {
         digest.update(format!("{:?}", frontier.places).as_bytes());
         Ok(format!("{:016x}", digest.digest()))
     });
-    digest.unwrap_or_else(|error| unreachable!("without a folder nothing is read: {error}"))
+    digest.unwrap_or_else(|error| unreachable!("only a checkpoint can fail: {error}"))
 }
 
 /// Explores some thousand states in memory, in at most `levels_max` levels, and passes them to `look`.
@@ -75,19 +75,23 @@ fn with_first_levels<T>(
     {}
     match &frontier.tree {
         Tree::Memory(levels, _) => look(&frontier, levels),
-        Tree::Disk(_) => unreachable!("without a folder all is in memory"),
+        Tree::Disk(_) => unreachable!("only a checkpoint puts the tree on disk"),
     }
 }
 
 /// The first state whose new successors differ from those in the folder.
-fn difference(frontier: &Frontier<'_>, levels: &[Level], ways: &Ways) -> Result<Option<String>> {
+fn difference(
+    frontier: &Frontier<'_>,
+    levels: &[Level],
+    disk_tree: &DiskTree,
+) -> Result<Option<String>> {
     let initial: Vec<_> = (0..levels[0].len()).map(|state| levels[0].choice(state)).collect();
-    if ways.choices_of(0)? != initial {
+    if disk_tree.choices_of(0)? != initial {
         return Ok(Some("its initial states differ".into()));
     }
-    for (number, pair) in levels.windows(2).enumerate().take(ways.levels() - 1) {
+    for (number, pair) in levels.windows(2).enumerate().take(disk_tree.levels() - 1) {
         let (level, next) = (&pair[0], &pair[1]);
-        let there = ways.families(number, level.parents())?;
+        let there = disk_tree.families(number, level.parents())?;
         let mut before = 0;
         for (state, there) in there.iter().enumerate() {
             let (here, end) = children_of(level, next, state, before);
@@ -115,29 +119,29 @@ fn in_words(
 ) -> String {
     let is_in_both = |choice: &&Choice| here.contains(choice) && there.contains(choice);
     let choice = here.iter().chain(there).filter(|choice| !is_in_both(choice)).min().copied();
-    let (way, operation) = words(frontier, Place { level, state, choice });
+    let (path, operation) = words(frontier, Place { level, state, choice });
     let operation = operation.map_or("an operation".into(), |operation| format!("`{operation}`"));
     if choice.is_some_and(|choice| here.contains(&choice)) {
-        format!("{way}, {operation} leads to a new state, but did not before")
+        format!("{path}, {operation} leads to a new state, but did not before")
     } else {
-        format!("{way}, {operation} led to a new state, but no longer does")
+        format!("{path}, {operation} led to a new state, but no longer does")
     }
 }
 
 /// Describes the path to a state and the operation there, if there is one.
 fn words(frontier: &Frontier<'_>, place: Place) -> (String, Option<String>) {
     let operations = |place| {
-        let way = frontier.way_to(place).ok()?;
+        let path = frontier.path_to(place).ok()?;
         // This panics if the model no longer offers an operation.
-        caught(|| frontier.plan.subject.in_words(&way)).ok()
+        caught(|| frontier.plan.erased.in_words(&path)).ok()
     };
-    let way = operations(Place { choice: None, ..place }).unwrap_or_default();
-    let way = match way.as_slice() {
+    let path = operations(Place { choice: None, ..place }).unwrap_or_default();
+    let path = match path.as_slice() {
         [] => "at the beginning".into(),
-        way => format!("after `{}`", way.join("`, `")),
+        path => format!("after `{}`", path.join("`, `")),
     };
     let last = place.choice.and_then(|_| operations(place)?.pop());
-    (way, last)
+    (path, last)
 }
 
 impl Frontier<'_> {

@@ -11,7 +11,9 @@ use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit};
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::frontier::Frontier;
-use crate::explore::frontier::parcels::{Found, Reached, expanded, fingerprints, write};
+use crate::explore::frontier::parcels::{
+    NewStates, SuccessorParcel, expanded, fingerprints, write,
+};
 use crate::explore::levels::Choice;
 use crate::run::{NO_PANIC, Phase};
 use crate::workers::{self, Team, hear_all};
@@ -20,8 +22,8 @@ use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
 /// The pieces that this worker expands.
-pub(in crate::explore) fn share_of(team: &Option<&mut dyn Team>, pieces: usize) -> Range<usize> {
-    team.as_ref().map_or(0..pieces, |team| workers::share_of(&**team, pieces))
+pub(in crate::explore) fn share_of(workers: &Option<&mut dyn Team>, pieces: usize) -> Range<usize> {
+    workers.as_ref().map_or(0..pieces, |workers| workers::share_of(&**workers, pieces))
 }
 
 /// The result of a worker's share, without the successors.
@@ -34,30 +36,30 @@ pub(super) struct Summary {
 
 /// The serialized form for other workers.
 #[derive(Serialize, Deserialize)]
-struct Told {
-    of_states: Vec<Seen>,
-    of_operations: Vec<Seen>,
+struct WireSummary {
+    of_states: Vec<WireHit>,
+    of_operations: Vec<WireHit>,
     counts: Counts,
     unsound: Option<String>,
 }
 
 /// A violation: its state, operation and phase, and the number of its property.
-type Seen = (usize, Option<Choice>, String, usize);
+type WireHit = (usize, Option<Choice>, String, usize);
 
 impl Frontier<'_> {
-    /// Whether `is_so` is true for all workers.
-    pub(in crate::explore) fn agree(&mut self, is_so: bool) -> Result<bool> {
-        Ok(match &mut self.team {
-            None => is_so,
-            Some(team) => hear_all(&mut **team, &is_so)?.into_iter().all(|is_so| is_so),
+    /// Whether all workers vote true.
+    pub(in crate::explore) fn agree(&mut self, vote: bool) -> Result<bool> {
+        Ok(match &mut self.workers {
+            None => vote,
+            Some(workers) => hear_all(&mut **workers, &vote)?.into_iter().all(|vote| vote),
         })
     }
 
     /// The sum over all workers.
     pub(super) fn sum(&mut self, own: u64) -> Result<u64> {
-        Ok(match &mut self.team {
+        Ok(match &mut self.workers {
             None => own,
-            Some(team) => hear_all(&mut **team, &own)?.into_iter().sum(),
+            Some(workers) => hear_all(&mut **workers, &own)?.into_iter().sum(),
         })
     }
 
@@ -66,21 +68,21 @@ impl Frontier<'_> {
         &mut self,
         own: Option<String>,
     ) -> Result<Option<String>> {
-        Ok(match &mut self.team {
+        Ok(match &mut self.workers {
             None => own,
-            Some(team) => hear_all(&mut **team, &own)?.into_iter().flatten().next(),
+            Some(workers) => hear_all(&mut **workers, &own)?.into_iter().flatten().next(),
         })
     }
 
     /// The results of all shares, in the order of the workers.
     pub(super) fn summaries(&mut self, pieces: &mut [Expanded]) -> Result<Vec<Summary>> {
-        let subject = self.plan.subject;
+        let erased = self.plan.erased;
         let mut own: Vec<_> = pieces
             .iter_mut()
             .map(|piece| Summary {
                 of_states: std::mem::take(&mut piece.of_states),
                 of_operations: std::mem::take(&mut piece.of_operations),
-                counts: std::mem::replace(&mut piece.counts, subject.no_counts()),
+                counts: std::mem::replace(&mut piece.counts, erased.no_counts()),
                 unsound: piece.unsound.take(),
             })
             .collect();
@@ -88,27 +90,27 @@ impl Frontier<'_> {
         own.extend(self.unsound.take().map(|why| Summary {
             of_states: Vec::new(),
             of_operations: Vec::new(),
-            counts: subject.no_counts(),
+            counts: erased.no_counts(),
             unsound: Some(why),
         }));
-        let Some(team) = &mut self.team else { return Ok(own) };
-        let known = subject.properties();
-        let told: Vec<_> = own.iter().map(Summary::told).collect();
-        let index = team.index();
-        let mut heard = hear_all(&mut **team, &told)?;
-        let after = heard.split_off(index + 1);
-        heard.pop();
-        let others = |told: Vec<Vec<Told>>| {
-            told.into_iter().flatten().map(|told| told.summary(&known)).collect::<Vec<_>>()
+        let Some(workers) = &mut self.workers else { return Ok(own) };
+        let known = erased.properties();
+        let wire: Vec<_> = own.iter().map(Summary::wire).collect();
+        let index = workers.index();
+        let mut replies = hear_all(&mut **workers, &wire)?;
+        let after = replies.split_off(index + 1);
+        replies.pop();
+        let others = |wire: Vec<Vec<WireSummary>>| {
+            wire.into_iter().flatten().map(|wire| wire.summary(&known)).collect::<Vec<_>>()
         };
-        Ok([others(heard), own, others(after)].into_iter().flatten().collect())
+        Ok([others(replies), own, others(after)].into_iter().flatten().collect())
     }
 
     /// Sends reached states to their owners. Returns those that this worker owns, in the order of the workers.
     pub(super) fn deliver(&mut self, pieces: Vec<Expanded>) -> Result<Vec<Expanded>> {
-        let Some(team) = &mut self.team else { return Ok(pieces) };
-        let (size, bits) = (team.size(), self.table.bits());
-        let mut reached = vec![Reached::default(); size];
+        let Some(workers) = &mut self.workers else { return Ok(pieces) };
+        let (size, bits) = (workers.size(), self.table.bits());
+        let mut reached = vec![SuccessorParcel::default(); size];
         for piece in &pieces {
             for one in piece.successors.iter().flatten() {
                 reached[owner(one.fingerprint, size)].add(one, bits);
@@ -117,8 +119,9 @@ impl Frontier<'_> {
                 reached[owner(again, size)].add_again(again, bits);
             }
         }
-        let received = team.exchange(reached.into_iter().map(Reached::parcel).collect())?;
-        let counts = self.plan.subject.no_counts();
+        let received =
+            workers.exchange(reached.into_iter().map(SuccessorParcel::parcel).collect())?;
+        let counts = self.plan.erased.no_counts();
         Ok(received.iter().map(|parcel| expanded(parcel, bits, &counts)).collect())
     }
 
@@ -127,13 +130,13 @@ impl Frontier<'_> {
         &mut self,
         own: Vec<Fingerprint>,
     ) -> Result<Vec<Fingerprint>> {
-        let Some(team) = &mut self.team else { return Ok(own) };
-        let (size, bits) = (team.size(), self.table.bits());
+        let Some(workers) = &mut self.workers else { return Ok(own) };
+        let (size, bits) = (workers.size(), self.table.bits());
         let mut parcels = vec![Vec::new(); size];
         for one in own {
             write(one, bits, &mut parcels[owner(one, size)]);
         }
-        let received = team.exchange(parcels)?;
+        let received = workers.exchange(parcels)?;
         Ok(received.iter().flat_map(|parcel| fingerprints(parcel, bits)).collect())
     }
 
@@ -143,21 +146,21 @@ impl Frontier<'_> {
         children: Vec<u16>,
         choices: Vec<Choice>,
     ) -> Result<(Vec<u16>, Vec<Choice>)> {
-        let Some(team) = &mut self.team else { return Ok((children, choices)) };
-        let parcel = Found::of(&children, choices.into_iter()).parcel();
-        let found = Found::read_all(&team.exchange(vec![parcel; team.size()])?);
+        let Some(workers) = &mut self.workers else { return Ok((children, choices)) };
+        let parcel = NewStates::of(&children, choices.into_iter()).parcel();
+        let new_states = NewStates::read_all(&workers.exchange(vec![parcel; workers.size()])?);
         let mut children = vec![0; children.len()];
-        for &(parent, _) in &found {
+        for &(parent, _) in &new_states {
             children[parent as usize] += 1;
         }
-        Ok((children, found.into_iter().map(|(_, choice)| choice).collect()))
+        Ok((children, new_states.into_iter().map(|(_, choice)| choice).collect()))
     }
 
     /// Collects the smallest fingerprint distances from all workers, in ascending order of their ranges.
-    pub(super) fn of_all(&mut self, own: Vec<Nearest>) -> Result<Vec<Nearest>> {
-        Ok(match &mut self.team {
+    pub(super) fn gather_nearest(&mut self, own: Vec<Nearest>) -> Result<Vec<Nearest>> {
+        Ok(match &mut self.workers {
             None => own,
-            Some(team) => hear_all(&mut **team, &own)?.concat(),
+            Some(workers) => hear_all(&mut **workers, &own)?.concat(),
         })
     }
 
@@ -170,10 +173,10 @@ impl Frontier<'_> {
 }
 
 impl Summary {
-    fn told(&self) -> Told {
+    fn wire(&self) -> WireSummary {
         let seen =
             |hit: &Hit| (hit.state, hit.choice, hit.phase.name().to_owned(), hit.property.index());
-        Told {
+        WireSummary {
             of_states: self.of_states.iter().map(seen).collect(),
             of_operations: self.of_operations.iter().map(seen).collect(),
             counts: self.counts.clone(),
@@ -182,9 +185,9 @@ impl Summary {
     }
 }
 
-impl Told {
+impl WireSummary {
     fn summary(self, known: &[PropertyId]) -> Summary {
-        let hit = |(state, choice, phase, number): Seen| {
+        let hit = |(state, choice, phase, number): WireHit| {
             let phase = Phase::from_name(&phase).unwrap_or(Phase::Operations);
             let property = known.iter().find(|one| one.index() == number).copied();
             Hit { state, choice, phase, property: property.unwrap_or(NO_PANIC), violation: None }
@@ -199,8 +202,8 @@ impl Told {
 }
 
 /// Whether this worker stores a fingerprint.
-pub(super) fn is_owned(team: &Option<&mut dyn Team>, fingerprint: Fingerprint) -> bool {
-    team.as_ref().is_none_or(|team| owner(fingerprint, team.size()) == team.index())
+pub(super) fn is_owned(workers: &Option<&mut dyn Team>, fingerprint: Fingerprint) -> bool {
+    workers.as_ref().is_none_or(|workers| owner(fingerprint, workers.size()) == workers.index())
 }
 
 /// The worker that stores a fingerprint. Each stores an equal part of the range.

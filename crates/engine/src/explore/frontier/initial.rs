@@ -2,7 +2,7 @@
 
 use crate::explore::checkpoint::{Checkpoint, CheckpointError};
 use crate::explore::disk::{Disk, Share};
-use crate::explore::erased::{Beginning, Plan};
+use crate::explore::erased::{InitialLevel, Plan};
 use crate::explore::error::Result;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::changed::{digest_of_first_levels, first_difference};
@@ -20,9 +20,9 @@ impl<'e> Frontier<'e> {
     pub(in crate::explore) fn new(
         plan: Plan<'e>,
         checkpoint: Option<&'e Checkpoint>,
-        team: Option<&'e mut dyn Team>,
+        workers: Option<&'e mut dyn Team>,
     ) -> Result<Self> {
-        let Beginning { level: initial, hits, counts } = plan.subject.begin();
+        let InitialLevel { level: initial, hits, counts } = plan.erased.begin();
         let mut frontier = Self {
             plan,
             of_roots: hits,
@@ -36,36 +36,37 @@ impl<'e> Frontier<'e> {
             counterexamples: Vec::new(),
             places: Vec::new(),
             expanded: 0,
-            team,
+            workers,
             threads: parallel::threads(),
             unsound: None,
         };
         let mut share = (0, 1);
-        if checkpoint.is_some() || frontier.team.is_some() {
+        if checkpoint.is_some() || frontier.workers.is_some() {
             let first = initial.first().map(|&(_, fingerprint)| fingerprint);
             let first = first.ok_or_else(|| {
                 let folder = checkpoint.map_or(Path::new(""), Checkpoint::folder);
                 CheckpointError::new(folder, "there is no initial state")
             })?;
-            let mut identity = plan.subject.identity(first);
-            if let Some(team) = &mut frontier.team {
-                identity = agree_on_work(&mut **team, identity, plan.limits, checkpoint.is_some())?;
-                frontier.threads = hear_all(&mut **team, &frontier.threads)?.into_iter().sum();
-                share = (team.index(), team.size());
+            let mut identity = plan.erased.identity(first);
+            if let Some(workers) = &mut frontier.workers {
+                identity =
+                    agree_on_work(&mut **workers, identity, plan.limits, checkpoint.is_some())?;
+                frontier.threads = hear_all(&mut **workers, &frontier.threads)?.into_iter().sum();
+                share = (workers.index(), workers.size());
             }
             frontier.require_same_model()?;
             if let Some(checkpoint) = checkpoint {
-                let origin = match &mut frontier.team {
-                    Some(team) => open_all(&mut **team, checkpoint, &identity)?,
+                let origin = match &mut frontier.workers {
+                    Some(workers) => open_all(&mut **workers, checkpoint, &identity)?,
                     None => checkpoint.open(&identity)?,
                 };
-                if frontier.go_on_in(checkpoint.folder(), &origin, identity.initial(), share)? {
+                if frontier.resume_in(checkpoint.folder(), &origin, identity.initial(), share)? {
                     return Ok(frontier);
                 }
             }
         }
         for &(_, fingerprint) in &initial {
-            if is_owned(&frontier.team, fingerprint) {
+            if is_owned(&frontier.workers, fingerprint) {
                 frontier.table.insert(fingerprint);
             }
         }
@@ -79,7 +80,7 @@ impl<'e> Frontier<'e> {
 
     /// Resumes the exploration in a folder, or begins a new one there. Returns whether it was resumed. `initial` is the
     /// fingerprint of the first initial state.
-    fn go_on_in(
+    fn resume_in(
         &mut self,
         folder: &Path,
         origin: &Origin,
@@ -93,12 +94,13 @@ impl<'e> Frontier<'e> {
             let difference = first_difference(self.plan, folder, origin)?;
             self.require_unchanged(folder, difference)?;
         }
-        let Some((disk, ways, notes)) = Disk::open(folder, origin, bits, share, initial)? else {
-            let (disk, ways) = Disk::create(folder, origin, bits, share, initial)?;
-            (self.disk, self.tree) = (Some(disk), Tree::Disk(ways));
+        let Some((disk, disk_tree, notes)) = Disk::open(folder, origin, bits, share, initial)?
+        else {
+            let (disk, disk_tree) = Disk::create(folder, origin, bits, share, initial)?;
+            (self.disk, self.tree) = (Some(disk), Tree::Disk(disk_tree));
             return Ok(false);
         };
-        (self.disk, self.tree) = (Some(disk), Tree::Disk(ways));
+        (self.disk, self.tree) = (Some(disk), Tree::Disk(disk_tree));
         self.restore(folder, &notes, is_same_program)?;
         if !is_same_program {
             let difference = self.sample()?;
@@ -109,9 +111,9 @@ impl<'e> Frontier<'e> {
 
     /// Checks that workers of different builds have the same model.
     fn require_same_model(&mut self) -> Result<()> {
-        let Some(team) = &mut self.team else { return Ok(()) };
+        let Some(workers) = &mut self.workers else { return Ok(()) };
         let plan = self.plan;
-        let different = who_has_changed(&mut **team, || digest_of_first_levels(plan))?;
+        let different = who_has_changed(&mut **workers, || digest_of_first_levels(plan))?;
         different.map_or(Ok(()), |different| Err(different.into()))
     }
 }

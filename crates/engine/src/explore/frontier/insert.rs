@@ -8,7 +8,7 @@ use highwater_base::parallel;
 use std::ops::Range;
 
 /// The new states among some successors.
-pub(super) struct New {
+pub(super) struct Inserted {
     /// Number of new children of each parent.
     pub(super) children: Vec<u16>,
     /// The new states, in the order of parents and operations.
@@ -18,7 +18,7 @@ pub(super) struct New {
 }
 
 /// Inserts the successors of the states in `range`.
-pub(super) fn insert(table: &mut Table, pieces: &[Expanded], range: &Range<usize>) -> New {
+pub(super) fn insert(table: &mut Table, pieces: &[Expanded], range: &Range<usize>) -> Inserted {
     let missed = parallel::map(pieces.len(), |piece| table.lacking(&pieces[piece].again)).concat();
     for &one in &missed {
         table.insert(one);
@@ -26,7 +26,7 @@ pub(super) fn insert(table: &mut Table, pieces: &[Expanded], range: &Range<usize
     let of_segment = |segment: usize| pieces.iter().map(move |piece| &*piece.successors[segment]);
     let new = table.insert_all(of_segment, |one: &Successor| one.fingerprint);
     let (children, states) = by_parent(range, &new);
-    New { children, states, missed }
+    Inserted { children, states, missed }
 }
 
 /// Sorts the children `new` by parent and operation. Returns the number of children of each state in `range`, and the

@@ -10,12 +10,12 @@ use rayon::prelude::*;
 
 /// Successors for one worker: 14 bytes each, or 22 if fingerprints have more than 64 bits.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reached {
+pub(super) struct SuccessorParcel {
     successors: Vec<u8>,
     again: Vec<u8>,
 }
 
-impl Reached {
+impl SuccessorParcel {
     pub(super) fn add(&mut self, one: &Successor, bits: u32) {
         self.successors.extend(one.parent.to_le_bytes());
         self.successors.extend(one.choice.to_le_bytes());
@@ -76,30 +76,30 @@ const fn width(bits: u32) -> usize {
 /// Encodes new states by their paths, in three bytes each: the parent's index, as a delta from the previous state's
 /// parent, and the operation.
 #[derive(Debug, Default)]
-pub(super) struct Found(Vec<u8>);
+pub(super) struct NewStates(Vec<u8>);
 
 /// Marks a distance between parents that does not fit into a byte.
 const FAR: u8 = u8::MAX;
 
-impl Found {
+impl NewStates {
     /// Encodes new states. `children` has the number of new states of each parent, and `choices` their operations.
     pub(super) fn of(children: &[u16], choices: impl Iterator<Item = Choice>) -> Self {
-        let (mut told, mut choices, mut between) = (Vec::new(), choices, 0_u32);
+        let (mut bytes, mut choices, mut between) = (Vec::new(), choices, 0_u32);
         for &number in children {
             for choice in choices.by_ref().take(number.into()) {
                 match u8::try_from(between) {
-                    Ok(near) if near < FAR => told.push(near),
+                    Ok(near) if near < FAR => bytes.push(near),
                     _ => {
-                        told.push(FAR);
-                        told.extend(between.to_le_bytes());
+                        bytes.push(FAR);
+                        bytes.extend(between.to_le_bytes());
                     }
                 }
-                told.extend(choice.to_le_bytes());
+                bytes.extend(choice.to_le_bytes());
                 between = 0;
             }
             between += 1;
         }
-        Self(told)
+        Self(bytes)
     }
 
     pub(super) fn parcel(self) -> Vec<u8> {
@@ -109,15 +109,15 @@ impl Found {
     /// Merges all workers' new states in order, each as parent number and operation. Every worker does this
     /// for all states, on all its threads.
     pub(super) fn read_all(parcels: &[Vec<u8>]) -> Vec<(u32, Choice)> {
-        let mut found =
+        let mut states =
             highwater_base::parallel::map(parcels.len(), |worker| Self::read(&parcels[worker]))
                 .concat();
-        found.par_sort();
-        found
+        states.par_sort();
+        states
     }
 
     fn read(mut parcel: &[u8]) -> Vec<(u32, Choice)> {
-        let (mut found, mut parent) = (Vec::with_capacity(parcel.len() / 3), 0);
+        let (mut states, mut parent) = (Vec::with_capacity(parcel.len() / 3), 0);
         while let Some((&near, rest)) = parcel.split_first() {
             parcel = rest;
             parent += u32::from(near);
@@ -128,10 +128,10 @@ impl Found {
                 parcel = rest;
             }
             let Some((choice, rest)) = parcel.split_first_chunk() else { break };
-            found.push((parent, Choice::from_le_bytes(*choice)));
+            states.push((parent, Choice::from_le_bytes(*choice)));
             parcel = rest;
         }
-        found
+        states
     }
 }
 
@@ -145,10 +145,13 @@ mod tests {
             let mut children = vec![2];
             children.resize(gap + 1, 0);
             children.extend([0, 1, 3]);
-            let told = Found::of(&children, 0..6).parcel();
-            let found = Found::read_all(&[told]);
+            let bytes = NewStates::of(&children, 0..6).parcel();
+            let states = NewStates::read_all(&[bytes]);
             let far = gap as u32 + 2;
-            assert_eq!(found, [(0, 0), (0, 1), (far, 2), (far + 1, 3), (far + 1, 4), (far + 1, 5)]);
+            assert_eq!(
+                states,
+                [(0, 0), (0, 1), (far, 2), (far + 1, 3), (far + 1, 4), (far + 1, 5)]
+            );
         }
     }
 }

@@ -4,7 +4,7 @@
 //! the states of a recent level, its *anchor*, and follows paths from there.
 
 use crate::explore::checkpoint::Result;
-use crate::explore::expand::{Expanded, Kept};
+use crate::explore::expand::{AnyNode, Expanded};
 use crate::explore::expander::{Expand, Task, Work};
 use crate::explore::frontier::Frontier;
 use crate::explore::tree::Tree;
@@ -23,7 +23,7 @@ const PIECE: usize = 256;
 #[derive(Default)]
 pub(super) struct Anchor {
     level: usize,
-    states: Vec<Kept>,
+    states: Vec<AnyNode>,
 }
 
 /// Some states of a level, and a task for them; see [`Work`].

@@ -79,7 +79,7 @@ impl Frontier<'_> {
         }
         for place in self.places.clone() {
             let known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
-            let counterexample = self.plan.subject.show_again(&self.way_to(place)?, &known);
+            let counterexample = self.plan.erased.reproduce(&self.path_to(place)?, &known);
             self.counterexamples.push(
                 counterexample.ok_or_else(|| unsound("a saved violation does not reproduce"))?,
             );
@@ -89,7 +89,7 @@ impl Frontier<'_> {
 
     /// Rebuilds states and inserts them into the table. Returns whether all of them were new.
     fn visit_again(&mut self, level: usize, range: Range<usize>) -> Result<bool> {
-        let pieces = share_of(&self.team, range.len().div_ceil(PIECE));
+        let pieces = share_of(&self.workers, range.len().div_ceil(PIECE));
         let (piece, task, may_stop) = (PIECE, Task::LookUp, false);
         let job = Job { level, states: range, piece, pieces, task, may_stop };
         let made = job.run(self.plan.expander, &self.tree, &self.anchor)?;
@@ -110,6 +110,6 @@ impl Frontier<'_> {
     pub(super) fn notes(&self) -> String {
         let notes = Notes { counts: self.counts.clone(), violations: self.places.clone() };
         let written = serde_json::to_string(&notes);
-        written.unwrap_or_else(|error| unreachable!("notes are numbers and names: {error}"))
+        written.unwrap_or_else(|error| unreachable!("notes serialize to JSON: {error}"))
     }
 }

@@ -23,7 +23,7 @@ impl Frontier<'_> {
         let (mut reached, mut difference) = (Vec::new(), None);
         for start in (0..states).step_by(states.div_ceil(SAMPLES).max(SAMPLE)) {
             let (level, states) = self.range_from(start);
-            let pieces = share_of(&self.team, states.len().div_ceil(PIECE));
+            let pieces = share_of(&self.workers, states.len().div_ceil(PIECE));
             let (piece, task, may_stop) = (PIECE, Task::Expand, false);
             let job = Job { level, states, piece, pieces, task, may_stop };
             for piece in job.run(self.plan.expander, &self.tree, &self.anchor)? {

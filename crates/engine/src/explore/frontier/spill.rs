@@ -10,7 +10,7 @@ use crate::explore::disk::merge;
 use crate::explore::error::Result;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::frontier::Frontier;
-use crate::explore::frontier::insert::New;
+use crate::explore::frontier::insert::Inserted;
 use crate::explore::levels::Choice;
 use crate::explore::table::{Marks, SEGMENTS, Table};
 use crate::explore::tree::Tree;
@@ -39,8 +39,8 @@ impl Frontier<'_> {
     }
 
     /// Adds new states to the tree, or lets them wait if they may be on disk.
-    pub(super) fn take(&mut self, new: New) -> Result<()> {
-        let New { children, states, missed } = new;
+    pub(super) fn take(&mut self, new: Inserted) -> Result<()> {
+        let Inserted { children, states, missed } = new;
         if let Some(disk) = &mut self.disk
             && !disk.runs.is_empty()
         {
@@ -50,9 +50,9 @@ impl Frontier<'_> {
             return Ok(());
         }
         if !missed.is_empty() {
-            self.note_another_state();
+            self.report_nondeterminism();
         }
-        if self.team.is_some() {
+        if self.workers.is_some() {
             return self.grow(children, states.iter().map(|one| one.choice).collect());
         }
         self.distinct += states.len() as u64;
@@ -66,7 +66,7 @@ impl Frontier<'_> {
         Ok(self.tree.grow(&children, choices.into_iter())?)
     }
 
-    fn note_another_state(&mut self) {
+    fn report_nondeterminism(&mut self) {
         self.unsound.get_or_insert_with(|| NOT_REPEATABLE.into());
     }
 
@@ -102,7 +102,7 @@ impl Frontier<'_> {
             self.grow(new.children, new.choices)?;
         }
         if !is_all_known {
-            self.note_another_state();
+            self.report_nondeterminism();
         }
         Ok(())
     }
@@ -126,7 +126,7 @@ impl Frontier<'_> {
         }
         let notes = self.notes();
         match (&mut self.disk, &mut self.tree) {
-            (Some(disk), Tree::Disk(ways)) => Ok(disk.save(ways, notes)?),
+            (Some(disk), Tree::Disk(disk_tree)) => Ok(disk.save(disk_tree, notes)?),
             _ => Ok(()),
         }
     }
@@ -138,7 +138,7 @@ impl Frontier<'_> {
 
     pub(super) fn bytes_on_disk(&self) -> u64 {
         match (&self.disk, &self.tree) {
-            (Some(disk), Tree::Disk(ways)) => disk.runs.bytes().1 + ways.bytes().1,
+            (Some(disk), Tree::Disk(disk_tree)) => disk.runs.bytes().1 + disk_tree.bytes().1,
             _ => 0,
         }
     }
@@ -163,7 +163,7 @@ impl Frontier<'_> {
         };
         let nearest: Vec<_> =
             parallel::map(SEGMENTS, of_segment).into_iter().collect::<checkpoint::Result<_>>()?;
-        let nearest = self.of_all(nearest)?;
+        let nearest = self.gather_nearest(nearest)?;
         let (distinct, generated) = (self.distinct, self.counts.generated);
         Ok(Collisions::of(&nearest, self.table.bits(), distinct, generated))
     }

@@ -1,6 +1,6 @@
 use super::*;
 use crate::explore::counter::Counter;
-use crate::explore::erased::Typed;
+use crate::explore::erased::TypedModel;
 use crate::explore::expand::Successor;
 use crate::explore::exploration::{Exploration, Limits};
 use crate::explore::fingerprint::Fingerprint;
@@ -15,7 +15,7 @@ fn the_table_respects_the_memory_limit() {
         Exploration { limits, ..Exploration::of(&Counter) }
     };
     let unlimited = exploration(usize::MAX);
-    let (typed, expander) = (Typed::of(&unlimited), Counter.expander(&unlimited));
+    let (typed, expander) = (TypedModel::of(&unlimited), Counter.expander(&unlimited));
     let frontier = |memory_max| {
         let plan = Plan::of(&exploration(memory_max), &typed, &*expander);
         Frontier::new(plan, None, None).unwrap()

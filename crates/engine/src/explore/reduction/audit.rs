@@ -29,14 +29,14 @@ pub(in crate::explore) fn audit<M: Checked>(
         let root = &roots[dice.below(roots.len() as u32) as usize];
         let mut findings = Findings::default();
         model.watch(&root.state, selection, &mut findings);
-        let walk = Walk::new(&space, reduction, root.clone(), &findings);
+        let walk = RandomWalk::new(&space, reduction, root.clone(), &findings);
         // Panics are left to the exploration.
         caught(|| walk.run(&mut dice)).ok().flatten()
     })
 }
 
 /// A walk, and all declarations on it that must remain true.
-struct Walk<'w, M: Checked> {
+struct RandomWalk<'w, M: Checked> {
     space: &'w Space<'w, M>,
     reduction: &'w Reduction<M>,
     node: Node<M>,
@@ -57,12 +57,12 @@ struct Walk<'w, M: Checked> {
 struct After<M: Checked> {
     node: Node<M>,
     /// Whether an exploration continues from there.
-    goes_on: bool,
+    continues: bool,
     violates: bool,
     seen: Selection,
 }
 
-impl<'w, M: Checked> Walk<'w, M> {
+impl<'w, M: Checked> RandomWalk<'w, M> {
     fn new(
         space: &'w Space<'w, M>,
         reduction: &'w Reduction<M>,
@@ -97,12 +97,12 @@ impl<'w, M: Checked> Walk<'w, M> {
                 .iter()
                 .map(|one| offered.contains(one).then(|| after(one)).flatten())
                 .collect();
-            let flaw = self.hold_to_what_was_said(&after).or_else(|| self.commute(&after, dice));
+            let flaw = self.check_declarations(&after).or_else(|| self.commute(&after, dice));
             if flaw.is_some() {
                 return flaw;
             }
-            let going_on = going_on(&after);
-            let taken = *going_on.get(dice.below(going_on.len() as u32) as usize)?;
+            let continuing = continuing(&after);
+            let taken = *continuing.get(dice.below(continuing.len() as u32) as usize)?;
             let After { node, violates, seen, .. } = after.into_iter().nth(taken).flatten()?;
             let writes = self.footprints[taken].writes;
             self.holds.retain(|holds| !holds.meet(writes));
@@ -130,13 +130,13 @@ impl<'w, M: Checked> Walk<'w, M> {
         let outcome = self.space.apply(&mut node, operation, &mut findings);
         let seen = satisfied(self.reachability, &findings);
         let violates = !findings.violations.is_empty();
-        let goes_on = !outcome.is_halted() && self.space.model.is_within_bounds(&node.state);
-        (!outcome.is_refused()).then_some(After { node, goes_on, violates, seen })
+        let continues = !outcome.is_halted() && self.space.model.is_within_bounds(&node.state);
+        (!outcome.is_refused()).then_some(After { node, continues, violates, seen })
     }
 
     /// Compares the declarations made in an earlier state with the effects seen here, then records the declarations of
     /// this state.
-    fn hold_to_what_was_said(&mut self, after: &[Option<After<M>>]) -> Option<String> {
+    fn check_declarations(&mut self, after: &[Option<After<M>>]) -> Option<String> {
         for (one, operation) in self.reduction.universe.iter().enumerate() {
             let (before, now) = (self.footprints[one], self.space.footprint(&self.node, operation));
             if !before.reads.contain(now.reads) || !before.writes.contain(now.writes) {
@@ -168,16 +168,16 @@ impl<'w, M: Checked> Walk<'w, M> {
     /// others.
     fn commute(&self, after: &[Option<After<M>>], dice: &mut Dice) -> Option<String> {
         let universe = &self.reduction.universe;
-        let going_on = going_on(after);
-        let one = *going_on.get(dice.below(going_on.len() as u32) as usize)?;
-        for &other in going_on.iter().filter(|&&other| other != one) {
+        let continuing = continuing(after);
+        let one = *continuing.get(dice.below(continuing.len() as u32) as usize)?;
+        for &other in continuing.iter().filter(|&&other| other != one) {
             if self.footprints[one].conflicts(&self.footprints[other]) {
                 continue;
             }
             let both = [(one, other), (other, one)].map(|(first, second)| {
                 let node = &after[first].as_ref()?.node;
-                let After { node, goes_on, .. } = self.after(node, &universe[second])?;
-                Some((goes_on, self.words_of(&node)))
+                let After { node, continues, .. } = self.after(node, &universe[second])?;
+                Some((continues, self.words_of(&node)))
             });
             // Runs ended by a limit or a bound are not compared.
             let is_cut_off =
@@ -217,7 +217,7 @@ fn remember(declared: &mut Vec<Places>, places: Places) {
 }
 
 /// The indices of the operations after which an exploration continues.
-fn going_on<M: Checked>(after: &[Option<After<M>>]) -> Vec<usize> {
-    let goes_on = |one: &usize| after[*one].as_ref().is_some_and(|after| after.goes_on);
-    (0..after.len()).filter(goes_on).collect()
+fn continuing<M: Checked>(after: &[Option<After<M>>]) -> Vec<usize> {
+    let continues = |one: &usize| after[*one].as_ref().is_some_and(|after| after.continues);
+    (0..after.len()).filter(continues).collect()
 }

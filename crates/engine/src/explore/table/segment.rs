@@ -57,7 +57,7 @@ macro_rules! number {
                 #[inline]
                 fn read(bytes: &[u8], at: usize) -> Self {
                     let bytes = bytes[at..].first_chunk();
-                    Self::from_le_bytes(*bytes.unwrap_or_else(|| unreachable!("there is room behind")))
+                    Self::from_le_bytes(*bytes.unwrap_or_else(|| unreachable!("the segment is padded")))
                 }
 
                 #[inline]
@@ -310,13 +310,13 @@ impl<N: Number> Segment<N> {
         self.iter_of(|_| true)
     }
 
-    /// The fingerprints in the slots that `meant` selects, in ascending order.
+    /// The fingerprints in the slots that `is_selected` selects, in ascending order.
     pub(super) fn iter_of(
         &self,
-        meant: impl Fn(usize) -> bool,
+        is_selected: impl Fn(usize) -> bool,
     ) -> impl Iterator<Item = (u64, u64)> {
         let largest = self.step - N::from(1);
-        (0..self.slots()).filter(move |&slot| meant(slot)).filter_map(move |slot| {
+        (0..self.slots()).filter(move |&slot| is_selected(slot)).filter_map(move |slot| {
             let number = self.get(slot);
             let distance = (number >> self.shift).low_word().checked_sub(1)?;
             let remainder = largest - (number & largest);

@@ -1,7 +1,7 @@
 //! Finds the variants of an enum through its derived implementations of serde's traits.
 //!
 //! A derived `Deserialize` first passes the names of all variants to the deserializer, and a derived `Serialize` passes
-//! the name of the current one. [`Listener`] records them and stops, so that nothing is read or written.
+//! the name of the current one. [`Probe`] records them and stops, so that nothing is read or written.
 
 use serde::de::{self, DeserializeOwned, Deserializer, Visitor};
 use serde::ser::{self, Impossible, Serialize, Serializer};
@@ -17,7 +17,7 @@ pub(super) fn variants<T: DeserializeOwned>() -> &'static [&'static str] {
 
 /// The names of the variants, if there are any.
 fn named<T: DeserializeOwned>() -> Option<&'static [&'static str]> {
-    T::deserialize(Listener).err().and_then(|Told(variants)| variants.filter(|all| !all.is_empty()))
+    T::deserialize(Probe).err().and_then(|Probed(variants)| variants.filter(|all| !all.is_empty()))
 }
 
 /// The index of the value's variant in [`variants`].
@@ -27,7 +27,7 @@ fn named<T: DeserializeOwned>() -> Option<&'static [&'static str]> {
 #[inline]
 pub(super) fn variant<T: Serialize + DeserializeOwned>(value: &T) -> usize {
     let Some(variants) = named::<T>() else { return 0 };
-    let Err(Told(Some((index, name)))) = value.serialize(Listener) else {
+    let Err(Probed(Some((index, name)))) = value.serialize(Probe) else {
         panic!("an operation cannot be written by serde, so it has no kind; known are {variants:?}")
     };
     // Aliases and skipped variants make serde's two numberings differ.
@@ -44,37 +44,37 @@ pub(super) fn variant<T: Serialize + DeserializeOwned>(value: &T) -> usize {
 type Variant = (usize, &'static str);
 
 /// Records what serde reports, and then stops.
-struct Listener;
+struct Probe;
 
 /// What serde has reported about variants; `None` if the type has none.
 #[derive(Debug)]
-struct Told<T>(Option<T>);
+struct Probed<T>(Option<T>);
 
-impl<T> fmt::Display for Told<T> {
+impl<T> fmt::Display for Probed<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("this only listens")
+        f.write_str("the probe stops here")
     }
 }
 
-impl<T: fmt::Debug> std::error::Error for Told<T> {}
+impl<T: fmt::Debug> std::error::Error for Probed<T> {}
 
-impl de::Error for Told<&'static [&'static str]> {
+impl de::Error for Probed<&'static [&'static str]> {
     fn custom<M: fmt::Display>(_message: M) -> Self {
         Self(None)
     }
 }
 
-impl ser::Error for Told<Variant> {
+impl ser::Error for Probed<Variant> {
     fn custom<M: fmt::Display>(_message: M) -> Self {
         Self(None)
     }
 }
 
-impl<'de> Deserializer<'de> for Listener {
-    type Error = Told<&'static [&'static str]>;
+impl<'de> Deserializer<'de> for Probe {
+    type Error = Probed<&'static [&'static str]>;
 
     fn deserialize_any<V: Visitor<'de>>(self, _visitor: V) -> Result<V::Value, Self::Error> {
-        Err(Told(None))
+        Err(Probed(None))
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
@@ -83,7 +83,7 @@ impl<'de> Deserializer<'de> for Listener {
         variants: &'static [&'static str],
         _visitor: V,
     ) -> Result<V::Value, Self::Error> {
-        Err(Told(Some(variants)))
+        Err(Probed(Some(variants)))
     }
 
     serde::forward_to_deserialize_any! {
@@ -94,24 +94,24 @@ impl<'de> Deserializer<'de> for Listener {
 
 /// Defines methods that stop at once, with a variant or without.
 macro_rules! end {
-    ($($method:ident($($argument:ident: $type:ty),*) $(<$generic:ident>)? -> $returned:ty = $told:expr;)*) => {
+    ($($method:ident($($argument:ident: $type:ty),*) $(<$generic:ident>)? -> $returned:ty = $probed:expr;)*) => {
         $(
             #[inline]
             fn $method $(<$generic: ?Sized + Serialize>)? (
                 self, $($argument: $type),*
-            ) -> Result<$returned, Told<Variant>> {
+            ) -> Result<$returned, Probed<Variant>> {
                 $(let _ = $argument;)*
-                Err(Told($told))
+                Err(Probed($probed))
             }
         )*
     };
 }
 
-type Never = Impossible<(), Told<Variant>>;
+type Never = Impossible<(), Probed<Variant>>;
 
-impl Serializer for Listener {
+impl Serializer for Probe {
     type Ok = ();
-    type Error = Told<Variant>;
+    type Error = Probed<Variant>;
     type SerializeSeq = Never;
     type SerializeTuple = Never;
     type SerializeTupleStruct = Never;

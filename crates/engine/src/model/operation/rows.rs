@@ -103,7 +103,7 @@ macro_rules! operations {
                 $(#[doc = $statement])*
                 $kind $({
                     $(
-                        #[allow(missing_docs, reason = "what it is, the operation says")]
+                        #[allow(missing_docs, reason = "the variant documents its fields")]
                         $field: $type,
                     )*
                 })?,

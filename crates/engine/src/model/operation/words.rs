@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_no_field_stay_visible() {
+    fn unknown_placeholders_stay_visible() {
         assert_eq!(said("{node} ticks, but not {slwo}"), "7 ticks, but not {slwo}");
         assert_eq!(said("{} ticks, but not {slwo:?}: {node}"), "{} ticks, but not {slwo:?}: 7");
         assert_eq!(said("{ {node} }, {"), "{ 7 }, {");

@@ -14,7 +14,14 @@ fn taken(priorities: &mut Priorities, steps: u32, weights: [u32; 4]) -> Vec<usiz
     let mut dice = Dice::new(1, 1);
     let weight = |&one: &u8| weights[usize::from(one)];
     let mut take = |step| {
-        priorities.begin(step, &[0, 1, 2, 3], &mut Known::default(), step > 0, weight, &mut dice);
+        priorities.begin(
+            step,
+            &[0, 1, 2, 3],
+            &mut OperationIndex::default(),
+            step > 0,
+            weight,
+            &mut dice,
+        );
         priorities.find(&mut dice, Some).unwrap()
     };
     (0..steps).map(&mut take).collect()
@@ -46,7 +53,7 @@ fn weights_decide_the_order() {
             let mut priorities = changing(Some(vec![]));
             let weight = |&one: &u8| [0, 1, 8, 1][usize::from(one)];
             let dice = &mut Dice::new(3, index);
-            priorities.begin(0, &[0, 1, 2, 3], &mut Known::default(), false, weight, dice);
+            priorities.begin(0, &[0, 1, 2, 3], &mut OperationIndex::default(), false, weight, dice);
             priorities.find(dice, Some).unwrap()
         })
         .collect();
@@ -56,7 +63,7 @@ fn weights_decide_the_order() {
     let dice = &mut Dice::new(0, 0);
     for changes in [None, Some(vec![0])] {
         let mut nothing = changing(changes);
-        nothing.begin(0, &[0, 1], &mut Known::default(), false, |_: &i32| 0, dice);
+        nothing.begin(0, &[0, 1], &mut OperationIndex::default(), false, |_: &i32| 0, dice);
         assert_eq!(nothing.find(dice, Some), None);
     }
 }
@@ -100,17 +107,17 @@ impl Literally {
     }
 }
 
-#[allow(clippy::trivially_copy_pass_by_ref, reason = "as priorities ask for it")]
+#[allow(clippy::trivially_copy_pass_by_ref, reason = "the signature is given by Priorities")]
 fn weight(&one: &u8) -> u32 {
     [1, 1, 0, 7][usize::from(one) % 4]
 }
 
 /// Includes operations that are refused, offered twice, absent for a while, or known from an earlier walk.
 #[test]
-fn each_turn_is_that_of_who_goes_through_the_list_for_each_choice() {
+fn choices_agree_with_a_linear_scan() {
     let (mut turns, mut repetitions) = (0, 0);
     let mut priorities = Priorities::default();
-    let (mut before, mut known) = (Vec::new(), Known::default());
+    let (mut before, mut known) = (Vec::new(), OperationIndex::default());
     for seed in 0..1_000 {
         let mut dice = Dice::new(seed, 1);
         let changes: Vec<_> = (0..dice.below(4)).map(|_| dice.below(12)).collect();
@@ -145,7 +152,10 @@ fn each_turn_is_that_of_who_goes_through_the_list_for_each_choice() {
 
 /// A number that counts how often it is compared.
 #[derive(Clone, Hash, Debug, serde::Serialize, serde::Deserialize)]
-#[allow(clippy::derived_hash_with_manual_eq, reason = "equality is as derived, and counts")]
+#[allow(
+    clippy::derived_hash_with_manual_eq,
+    reason = "it compares like the derived one, and counts the calls"
+)]
 struct Compared(u16);
 
 thread_local! {
@@ -168,10 +178,10 @@ operations! {
 }
 
 #[test]
-fn offers_are_compared_once_a_step_however_many_are_refused() {
+fn offers_are_compared_once_a_step() {
     let offered: Vec<_> = (0..500).map(|number| Step::Send { message: Compared(number) }).collect();
     let mut priorities = changing(Some(Vec::new()));
-    let (dice, mut known) = (&mut Dice::new(0, 0), Known::default());
+    let (dice, mut known) = (&mut Dice::new(0, 0), OperationIndex::default());
     for step in 0..40 {
         priorities.begin(step, &offered, &mut known, false, |_| 1, dice);
         let turns = std::iter::from_fn(|| priorities.find(dice, Some));

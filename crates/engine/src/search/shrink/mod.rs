@@ -68,7 +68,7 @@ pub struct ByRunning;
 pub struct Shrinker<'g, J = ByRunning> {
     judge: J,
     target: Target,
-    go_on: Box<dyn FnMut() -> bool + 'g>,
+    proceed: Box<dyn FnMut() -> bool + 'g>,
     keep_names: bool,
     runs: u64,
 }
@@ -80,16 +80,16 @@ impl<J> fmt::Debug for Shrinker<'_, J> {
 }
 
 impl<'g> Shrinker<'g> {
-    /// A shrinker that keeps `target` violated, and continues while `go_on` returns true.
-    pub fn new(target: Target, go_on: impl FnMut() -> bool + 'g) -> Self {
-        Self::judged_by(ByRunning, target, go_on)
+    /// A shrinker that keeps `target` violated, and continues while `proceed` returns true.
+    pub fn new(target: Target, proceed: impl FnMut() -> bool + 'g) -> Self {
+        Self::judged_by(ByRunning, target, proceed)
     }
 }
 
 impl<'g, J> Shrinker<'g, J> {
     /// A shrinker for anything that fails according to `judge`.
-    pub fn judged_by(judge: J, target: Target, go_on: impl FnMut() -> bool + 'g) -> Self {
-        Self { judge, target, go_on: Box::new(go_on), keep_names: false, runs: 0 }
+    pub fn judged_by(judge: J, target: Target, proceed: impl FnMut() -> bool + 'g) -> Self {
+        Self { judge, target, proceed: Box::new(proceed), keep_names: false, runs: 0 }
     }
 
     /// Skips the final renaming.
@@ -103,7 +103,7 @@ impl<'g, J> Shrinker<'g, J> {
         self.runs
     }
 
-    /// Returns the shortest and simplest scenario that the passes find, or the best so far if `go_on` returns false.
+    /// Returns the shortest and simplest scenario that the passes find, or the best so far if `proceed` returns false.
     /// `None` if this scenario does not violate the target.
     pub fn shrink<M: Checked>(&mut self, scenario: &Scenario<M>) -> Option<Case<M>>
     where
@@ -115,7 +115,7 @@ impl<'g, J> Shrinker<'g, J> {
             case = written_out;
         }
         let mut has_changed = true;
-        while has_changed && (self.go_on)() && !stop::is_overdue() {
+        while has_changed && (self.proceed)() && !stop::is_overdue() {
             has_changed = delete::run(self, &mut case);
             has_changed |= merge::run(self, &mut case);
             has_changed |= parts::run(self, &mut case);
@@ -173,7 +173,7 @@ impl<'g, J> Shrinker<'g, J> {
     where
         J: Judge<M>,
     {
-        if !(self.go_on)() || stop::is_overdue() {
+        if !(self.proceed)() || stop::is_overdue() {
             return false;
         }
         match self.try_case(scenario) {

@@ -98,7 +98,7 @@ mod tests {
     use highwater_base::dice::Dice;
 
     #[test]
-    fn nothing_in_n_sequences_means_less_than_3_of_n() {
+    fn the_bound_follows_the_rule_of_three() {
         assert!((violating_below(1) - 0.95).abs() < 1e-12);
         assert!((violating_below(58) - 0.050_34).abs() < 1e-5);
         let million = violating_below(1_000_000);
@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn an_interval_is_where_the_deviation_is_as_large_as_it_may_be() {
+    fn intervals_end_at_the_largest_allowed_deviation() {
         for (alone, shared) in [(0.0, 0.0), (1.0, 3.0), (9.0, 2.0), (400.0, 300.0)] {
             let (from, to) = ends(alone, shared, DEVIATIONS);
             let off = |end: f64| {
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn intervals_hold_in_19_of_20_searches_however_rare_behaviours_are() {
+    fn intervals_reach_their_confidence_level() {
         const SEQUENCES: u64 = 200;
         const SEARCHES: usize = 2_000;
         let alike = |number: usize, of_all: f64| vec![of_all / SEQUENCES as f64; number];
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn who_looks_often_is_told_less() {
+    fn repeated_checks_widen_the_interval() {
         let seen = Seen::default();
         let [once, soon, late] = [
             seen.unseen(512).unwrap().at_most * 512.0,

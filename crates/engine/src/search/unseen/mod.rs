@@ -13,5 +13,5 @@ mod seen;
 pub use estimate::{CONFIDENCE, Unseen, violating_below};
 pub use seen::Seen;
 
-pub(super) use recorder::Course;
+pub(super) use recorder::Recorder;
 pub use recorder::three_steps;

@@ -55,7 +55,7 @@ impl Pairs {
     }
 
     /// Moves all pairs to `seen`.
-    pub fn tell(&mut self, seen: &mut Seen) {
+    pub fn flush(&mut self, seen: &mut Seen) {
         seen.expect(self.shown.len());
         for pair in self.shown.drain(..) {
             let sighting = std::mem::take(&mut self.sightings[usize::from(pair)]);
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pairs_are_seen_as_if_each_had_been_told_at_once() {
+    fn batched_pairs_equal_pairs_recorded_singly() {
         let (mut pairs, mut seen, mut all) = (Pairs::default(), Seen::default(), Seen::default());
         for sequence in 5_000..5_600_u64 {
             // Some pairs occur in all sequences, others in a few or in one; some occur twice in a sequence.
@@ -86,10 +86,10 @@ mod tests {
                 all.note(u64::from(before) << 7 | last, sequence);
             }
             if pairs.is_full(sequence) {
-                pairs.tell(&mut seen);
+                pairs.flush(&mut seen);
             }
         }
-        pairs.tell(&mut seen);
+        pairs.flush(&mut seen);
         assert_eq!(seen, all);
         assert!(seen.rare().alone > 10);
     }

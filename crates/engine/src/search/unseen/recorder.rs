@@ -15,7 +15,7 @@ const START: u16 = 128;
 
 /// Records the behaviours of successive runs.
 #[derive(Clone, Debug, Default)]
-pub(in crate::search) struct Course {
+pub(in crate::search) struct Recorder {
     sequence: u64,
     /// The reached branches.
     reached: u64,
@@ -45,7 +45,7 @@ pub fn three_steps(steps: [Option<(Kind, Answered)>; 3]) -> u64 {
     in_a_row(steps.map(|step| step.map_or(0, |(kind, answer)| step_number(kind, answer.mark()))))
 }
 
-impl Course {
+impl Recorder {
     /// Starts a sequence with these checked properties.
     #[inline]
     pub fn begin(&mut self, sequence: u64, checked: Selection) {
@@ -104,13 +104,13 @@ impl Course {
             seen.note(steps, self.sequence);
         }
         if self.pairs.is_full(self.sequence) {
-            self.pairs.tell(seen);
+            self.pairs.flush(seen);
         }
     }
 
     /// Stores the remaining pairs after the last run.
     pub fn end_all(mut self, seen: &mut Seen) {
-        self.pairs.tell(seen);
+        self.pairs.flush(seen);
     }
 }
 
@@ -120,20 +120,20 @@ mod tests {
 
     /// The behaviours of a run that reaches these branches, and tests property 3 from the second step on.
     fn shown(steps: &[u64]) -> Seen {
-        let (mut course, mut seen) = (Course::default(), Seen::default());
-        course.begin(7, Selection::from_bits(0b1000));
+        let (mut recorder, mut seen) = (Recorder::default(), Seen::default());
+        recorder.begin(7, Selection::from_bits(0b1000));
         let mut tested = [0; PROPERTIES_MAX];
         for &branches in steps {
-            course.reach(branches, &tested);
+            recorder.reach(branches, &tested);
             tested[3] += 1;
         }
-        course.end(&mut seen);
-        course.end_all(&mut seen);
+        recorder.end(&mut seen);
+        recorder.end_all(&mut seen);
         seen
     }
 
     #[test]
-    fn branches_and_premises_count_in_the_order_in_which_they_are_reached() {
+    fn the_order_of_branches_and_premises_matters() {
         let pair = |before: u64, last: u64| before << 7 | last;
         let start = u64::from(START);
         let one = shown(&[0b1, 0b1, 0b101]);
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn three_steps_are_another_behaviour_in_another_order() {
+    fn the_order_of_three_steps_matters() {
         let step = |kind, words| Some((Kind(kind), Answered::Applied(words)));
         let [a, b] = [step(0, "done"), step(1, "done")];
         let orders = [[a, a, b], [a, b, a], [b, a, a], [None, a, b], [None, None, b]];

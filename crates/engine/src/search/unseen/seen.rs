@@ -67,8 +67,8 @@ impl Seen {
 
     #[inline]
     pub(super) fn add_one(&mut self, behaviour: u64, sighting: Sighting) {
-        let is_it = |one: &(u64, Sighting)| one.0 == behaviour;
-        match self.behaviours.entry(hash(behaviour), is_it, |one| hash(one.0)) {
+        let is_match = |one: &(u64, Sighting)| one.0 == behaviour;
+        match self.behaviours.entry(hash(behaviour), is_match, |one| hash(one.0)) {
             Entry::Occupied(mut known) => known.get_mut().1.add(sighting),
             Entry::Vacant(place) => drop(place.insert((behaviour, sighting))),
         }
@@ -220,7 +220,7 @@ mod tests {
         [(0, &[7, 7, 8]), (1, &[7, 9]), (2, &[7, 9, 9]), (3, &[1, 2]), (4, &[1, 3])];
 
     #[test]
-    fn sequences_that_show_something_alone_are_counted_once_and_those_that_share_it_as_well() {
+    fn sequences_with_rare_behaviours_are_counted_once() {
         // 0, 3 and 4 count as alone. So would 1 if 2 were missing, and 2 if 1 were missing.
         assert_eq!(seen(&SHOWN).rare(), Rare { alone: 3, shared: 2 });
         assert_eq!(seen(&SHOWN).behaviours(), Some(6));
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn sequences_of_another_search_are_others_though_their_numbers_are_the_same() {
+    fn sequences_of_different_searches_stay_distinct() {
         let mut both = seen(&[(0, &[1])]);
         both.add(&seen(&[(0, &[2])]).of_search(1 << 40));
         assert_eq!(both.rare().alone, 2);
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn text_keeps_all_of_it_and_damaged_text_is_refused() {
+    fn text_round_trips_and_damage_is_refused() {
         let text = String::from(seen(&SHOWN));
         assert_eq!(text, "1:3,4 2:3 3:4 7 8:0 9:1,2");
         assert_eq!(Seen::try_from(text), Ok(seen(&SHOWN)));
@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn of_too_many_behaviours_nothing_is_known() {
+    fn too_many_behaviours_give_no_estimate() {
         let mut seen = Seen::default();
         (0..=BEHAVIOURS_MAX as u64).for_each(|behaviour| seen.note(behaviour, behaviour));
         let mut all = seen.clone();

@@ -211,7 +211,7 @@ fn has_open_duplicates(steps: &[Step]) -> bool {
 }
 
 #[test]
-fn the_checker_agrees_with_exhaustive_search_on_the_very_step() {
+fn the_checker_fails_at_the_step_of_exhaustive_search() {
     let (mut reads, mut refusals, mut linearizable, mut duplicates) = (0, 0, 0, 0);
     for seed in 0..50_000 {
         let steps = Author::new(seed).history();

@@ -126,7 +126,7 @@ fn unread_open_writes_hide_no_violation() {
 
 /// For each of two values, 1,000 writes wait and 1,000 have an unknown outcome. Then reads return the two values in
 /// turn, 600 times each.
-fn crowd_of_twins() -> Run {
+fn many_equal_writes() -> Run {
     let mut run = nothing_yet();
     for write in 0..4_000 {
         tell_all(&mut run, [Submit(write, 0, write % 2)]);
@@ -150,8 +150,8 @@ fn breaks_at(
 }
 
 #[test]
-fn each_of_many_twins_takes_effect_once() {
-    let mut run = crowd_of_twins();
+fn each_of_many_equal_writes_takes_effect_once() {
+    let mut run = many_equal_writes();
     // Each value was written 2,000 times and read 600 times, so it can be read 1,400 more times.
     let reads = (0..4_000).map(|read| Read(0, Some(read % 2)));
     assert_eq!(breaks_at(&mut run, reads), Some((2_800, NOT_LINEARIZABLE)));
@@ -159,7 +159,7 @@ fn each_of_many_twins_takes_effect_once() {
 
 #[test]
 fn equal_writes_can_be_refused_unless_reads_need_them() {
-    let mut run = crowd_of_twins();
+    let mut run = many_equal_writes();
     // The first value is read 1,400 times. Writes with unknown outcome explain 1,000 of these reads, and waiting writes
     // the other 400, so the other 600 waiting writes can be refused.
     tell_all(&mut run, (1_200..2_800).map(|read| Read(0, Some(read % 2))));
@@ -170,7 +170,7 @@ fn equal_writes_can_be_refused_unless_reads_need_them() {
 
 #[test]
 fn accepted_equal_writes_count_as_read() {
-    let mut run = crowd_of_twins();
+    let mut run = many_equal_writes();
     // The first 600 accepted writes are those that were read; the other 400 take effect now.
     tell_all(&mut run, (0..4_000).step_by(4).map(Accept));
     // The current value is the first, from the last accepted write. Of the first value, 1,000 writes with unknown
