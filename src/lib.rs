@@ -11,6 +11,7 @@
 //! * [`collections`]: a set, a list and a map that are fast to copy.
 //! * [`model`]: the trait [`Model`](model::Model), the full interface behind `StateMachine`.
 //! * [`property`]: what must hold in every run.
+//! * [`panel`]: pictures of your states and messages.
 //! * [`lab`]: a program with all commands of `highwater` for your models.
 //! * [`strategy`] and [`fuzz`](mod@fuzz): property tests and fuzz targets.
 //!
@@ -19,11 +20,8 @@
 //! * [`search`]: parallel random search and shrinking.
 //! * [`explore`]: every state within bounds, breadth first.
 //! * [`live`]: liveness in all fair runs.
-//! * [`walk`]: single steps by hand.
 //! * [`run`](mod@run): one scenario with all properties checked.
 //! * [`scenario`]: the file format of counterexamples.
-//! * [`team`]: work shared by several threads or machines.
-//! * [`nightly`]: all checks within a time budget.
 //!
 //! # Built-in protocols
 //!
@@ -32,14 +30,13 @@
 //! * [`isr`]: a Kafka-style replicated partition. Start with [`isr::IsrGroup`].
 //! * [`async_primary`], [`wal`], [`raft`]: asynchronous replication, log shipping, Raft.
 //! * [`kip`], [`kraft`]: the published specifications of Kafka's replication.
-//! * [`family`]: experiments that compare the simulated protocols.
 //! * [`invariants`]: the invariants of a replicated log, one file each.
 //!
 //! # Results and real systems
 //!
 //! * [`picture`]: a run as a page, diagram, Mermaid, ITF or Rust test.
 //! * [`trace`]: runs of a real implementation, with a JSON line for each event.
-//! * [`plan`] and [`play`]: scenarios on a real system.
+//! * [`plan`]: scenarios as actions on a real system, for the command `play`.
 //! * [`validate`]: data folders of brokers, histories of clients.
 
 #[doc(inline)]
@@ -48,7 +45,7 @@ pub use highwater_async_primary as async_primary;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_cli::validate;
-#[doc(inline)]
+#[doc(hidden)]
 #[cfg(feature = "protocols")]
 pub use highwater_experiments::family;
 #[doc(inline)]
@@ -61,11 +58,12 @@ pub use highwater_light::invariants;
 #[doc = include_str!("../docs/traces.md")]
 #[doc(inline)]
 pub use highwater_light::trace;
+#[doc(hidden)]
+pub use highwater_light::{any, cluster, conform, nightly, play, report, sim, team, walk};
 #[doc(inline)]
 pub use highwater_light::{
-    any, cluster, collections, conform, declare_model, explore, fuzz, lab, live, machine, model,
-    nightly, operations, panel, picture, plan, play, prelude, property, report, run, scenario,
-    search, sim, strategy, team, walk,
+    collections, declare_model, explore, fuzz, lab, live, machine, model, operations, panel,
+    picture, plan, prelude, property, run, scenario, search, strategy,
 };
 #[doc(inline)]
 #[cfg(feature = "protocols")]

@@ -75,6 +75,7 @@ pub enum Finding {
     /// The invariant is violated.
     Violated(Evidence),
     /// A limit of the checker was reached, so the result is unknown. No invariant returns this.
+    #[doc(hidden)]
     Undecided,
 }
 

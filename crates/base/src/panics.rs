@@ -15,13 +15,15 @@ thread_local! {
 /// # Errors
 /// The message and place of a panic.
 pub fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
-    let (mut work, mut result) = (Some(work), None);
-    watched(&mut || result = work.take().map(|work| work()))?;
-    Ok(result.unwrap_or_else(|| unreachable!("work without a panic has a result")))
+    install_hook();
+    let was_watched = IS_WATCHED.replace(true);
+    let result = catch_unwind(AssertUnwindSafe(work));
+    IS_WATCHED.set(was_watched);
+    result.map_err(|payload| PLACE.with_borrow(|place| message_of(&*payload) + place))
 }
 
-/// Not generic, so that it is compiled only once.
-fn watched(work: &mut dyn FnMut()) -> Result<(), String> {
+/// Makes panics inside of [`caught`] record their place instead of printing it.
+fn install_hook() {
     static LISTEN: Once = Once::new();
     LISTEN.call_once(|| {
         let usual = std::panic::take_hook();
@@ -33,13 +35,6 @@ fn watched(work: &mut dyn FnMut()) -> Result<(), String> {
             }
         }));
     });
-    let was_watched = IS_WATCHED.replace(true);
-    let result = catch_unwind(AssertUnwindSafe(work));
-    IS_WATCHED.set(was_watched);
-    result.map_err(|payload| {
-        let place = PLACE.with_borrow(Clone::clone);
-        format!("{}{place}", message_of(&*payload))
-    })
 }
 
 fn note_place(panic: &PanicHookInfo<'_>) {

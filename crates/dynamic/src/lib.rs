@@ -5,7 +5,6 @@
 
 mod checked;
 mod codec;
-mod expander;
 mod forward;
 mod model;
 mod object;

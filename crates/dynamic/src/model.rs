@@ -1,7 +1,7 @@
 //! [`Model`] for [`AnyModel`].
 
 use crate::AnyModel;
-use crate::values::{AnyAnswer, AnyOperation, AnyState, answered, each, typed, untyped};
+use crate::values::{AnyAnswer, AnyOperation, AnyState, answered, typed, untyped};
 use highwater_engine::model::{
     BadOperation, BadParameter, Checked, Class, Facts, Footprint, Model, Outcome, Parameter, Rule,
     Words,
@@ -82,7 +82,7 @@ forward! {
         }
 
         fn mended(&self) -> Vec<AnyModel> {
-            each(Model::mended(self), AnyModel::new)
+            Model::mended(self).into_iter().map(AnyModel::new).collect()
         }
 
         fn take_over(&self, state: &mut AnyState) {

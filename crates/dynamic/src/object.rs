@@ -1,9 +1,8 @@
 //! The object-safe form of a model.
 
 use crate::AnyModel;
-use crate::expander::expander;
-use crate::values::{AnyOperation, AnyState, each};
-use highwater_engine::explore::{Expand, Exploration};
+use crate::values::{AnyOperation, AnyState, typed};
+use highwater_engine::explore::{Expand, Expander, Exploration};
 use highwater_engine::model::{BadOperation, BadParameter, Checked, Model, Parameter, Rule};
 use serde_json::Value;
 use std::any::Any;
@@ -30,17 +29,17 @@ impl<M: Checked> ModelObject for M {
     }
 
     fn parameters(&self) -> Vec<Parameter<AnyModel>> {
-        each(self.own_parameters(), |one| {
-            one.seen_through(AnyModel::of::<M>, AnyModel::of_mut::<M>)
-        })
+        let own = self.own_parameters().into_iter();
+        own.map(|one| one.seen_through(AnyModel::of::<M>, AnyModel::of_mut::<M>)).collect()
     }
 
     fn rules(&self) -> Vec<Rule<AnyModel>> {
-        each(self.own_rules(), |one| one.seen_through(AnyModel::of::<M>, AnyModel::of_mut::<M>))
+        let own = self.own_rules().into_iter();
+        own.map(|one| one.seen_through(AnyModel::of::<M>, AnyModel::of_mut::<M>)).collect()
     }
 
     fn initial(&self) -> Vec<AnyState> {
-        each(Model::initial(self), AnyState::new::<M>)
+        Model::initial(self).into_iter().map(AnyState::new::<M>).collect()
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
@@ -50,7 +49,7 @@ impl<M: Checked> ModelObject for M {
     fn simpler(&self) -> Vec<AnyModel> {
         let mut simpler = Vec::new();
         Model::simpler(self, &mut simpler);
-        each(simpler, AnyModel::new)
+        simpler.into_iter().map(AnyModel::new).collect()
     }
 
     fn read_operation(&mut self, json: &Value) -> Result<AnyOperation, BadOperation> {
@@ -58,6 +57,8 @@ impl<M: Checked> ModelObject for M {
     }
 
     fn expander<'e>(&'e self, exploration: &'e Exploration<'e, AnyModel>) -> Box<dyn Expand + 'e> {
-        expander(self, exploration)
+        let reduction = exploration.reduction.as_ref();
+        let reduction = reduction.map(|one| one.with_operations(typed::<M>));
+        Box::new(Expander::new(self, exploration, reduction))
     }
 }

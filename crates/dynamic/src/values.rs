@@ -342,22 +342,12 @@ impl fmt::Debug for AnyGhost {
 
 /// Operations with their concrete type.
 pub(super) fn typed<M: Model>(operations: &[AnyOperation]) -> Vec<M::Operation> {
-    each(operations, |one| one.of::<M>().clone())
+    operations.iter().map(|one| one.of::<M>().clone()).collect()
 }
 
 /// Operations as [`AnyOperation`].
 pub(super) fn untyped<M: Model>(operations: Vec<M::Operation>) -> Vec<AnyOperation> {
-    each(operations, AnyOperation::new::<M>)
-}
-
-/// Converts each item of `all`. This is compiled for each model, and generates a fifth of the code that `map` and
-/// `collect` would.
-pub(super) fn each<A, B>(all: impl IntoIterator<Item = A>, convert: impl Fn(A) -> B) -> Vec<B> {
-    let mut converted = Vec::new();
-    for one in all {
-        converted.push(convert(one));
-    }
-    converted
+    operations.into_iter().map(AnyOperation::new::<M>).collect()
 }
 
 /// An outcome with an answer of any type.

@@ -24,7 +24,9 @@ pub use differential::differential;
 pub use highwater_engine::bytes::{Choices, Codec};
 pub use minimize::minimize;
 pub use records::Records;
-pub use target::{MODEL_VARIABLE, check, fuzz, fuzz_within};
+#[doc(hidden)]
+pub use target::MODEL_VARIABLE;
+pub use target::{check, fuzz, fuzz_within};
 pub use target_list::FuzzTarget;
 
 /// The result of a fuzz target.

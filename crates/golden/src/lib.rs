@@ -14,7 +14,7 @@ pub use golden::{Golden, GoldenFile, Step};
 pub use replay::Running;
 pub use replay::{NotStarted, Reference, number};
 
-use crate::replay::{Replay, replay};
+use crate::replay::replay;
 use highwater_base::parallel;
 use highwater_engine::scenario::ScenarioError;
 use std::path::{Path, PathBuf};
@@ -61,23 +61,12 @@ pub fn conform<R: Reference>(
     lines: &GoldenFile,
     on_run: &(dyn Fn() + Sync),
 ) -> Result<Conformance, ScenarioError> {
-    conform_with(file, lines, R::FORMAT, replay::<R>, on_run)
-}
-
-/// Not generic, so that it is compiled only once.
-fn conform_with(
-    file: &Path,
-    lines: &GoldenFile,
-    format: &str,
-    replay: Replay,
-    on_run: &(dyn Fn() + Sync),
-) -> Result<Conformance, ScenarioError> {
     let mut conformance = Conformance::default();
     let lines: Vec<_> = lines.lines().collect();
     let runs = parallel::map(lines.len(), |place| {
         let (number, line) = lines[place];
-        let golden = Golden::parse(file, number, line, format)?;
-        let difference = replay(&golden)
+        let golden = Golden::parse(file, number, line, R::FORMAT)?;
+        let difference = replay::<R>(&golden)
             .map_err(|(place, reason)| golden.error(file, number, &place, &reason))?;
         on_run();
         Ok((number, golden.name, difference))

@@ -72,9 +72,6 @@ pub fn number(number: i64) -> u64 {
 /// An error in a golden run: the field, and a description.
 type Problem = (String, String);
 
-/// Compares a model with a golden run.
-pub(super) type Replay = fn(&Golden) -> Result<Option<Difference>, Problem>;
-
 /// The first difference, if there is one. An error if the golden run is invalid.
 pub(super) fn replay<R: Reference>(golden: &Golden) -> Result<Option<Difference>, Problem> {
     match R::start(golden) {
@@ -84,7 +81,7 @@ pub(super) fn replay<R: Reference>(golden: &Golden) -> Result<Option<Difference>
     }
 }
 
-/// The object-safe part of [`Reference`], so that code for all references is compiled once.
+/// The object-safe part of [`Reference`].
 #[doc(hidden)]
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "as in `Reference`")]
 pub trait Running {

@@ -11,30 +11,34 @@
 pub mod prelude;
 
 #[doc(inline)]
+pub use highwater_cli::lab;
+#[doc(inline)]
 #[cfg(feature = "proptest")]
 pub use highwater_cli::strategy;
-#[doc(inline)]
-pub use highwater_cli::{lab, nightly, report};
-#[doc(inline)]
+#[doc(hidden)]
+pub use highwater_cli::{nightly, report};
+#[doc(hidden)]
 pub use highwater_dynamic as any;
 #[doc(inline)]
 pub use highwater_engine::{
     collections, declare_model, explore, live, machine, model, operations, panel, property, run,
-    scenario, search, sim, team, walk,
+    scenario, search,
 };
+#[doc(hidden)]
+pub use highwater_engine::{sim, team, walk};
 #[doc(inline)]
 pub use highwater_fuzzing as fuzz;
-#[doc(inline)]
+#[doc(hidden)]
 pub use highwater_golden as conform;
 pub use highwater_invariants as invariants;
-#[doc(inline)]
+#[doc(hidden)]
 #[cfg(feature = "play")]
 pub use highwater_play as play;
 #[doc(inline)]
 pub use highwater_registry::plan;
 #[doc(inline)]
 pub use highwater_render as picture;
-#[doc(inline)]
+#[doc(hidden)]
 pub use highwater_sim as cluster;
 #[doc(inline)]
 pub use highwater_validate::trace;

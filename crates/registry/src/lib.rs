@@ -2,6 +2,7 @@
 
 pub mod plan;
 
+/// The released name of [`Registration`].
 pub use Registration as Guest;
 
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
@@ -88,7 +89,7 @@ impl<M: Checked> Tracing<M> {
     }
 }
 
-/// Not generic, so that it is compiled only once.
+/// The tracing of a model that reports no events. It is not generic, so all models share one trace checker.
 #[inline(never)]
 fn by_pictures() -> Tracing<AnyModel> {
     Tracing::by(ByPictures)

@@ -18,7 +18,9 @@ mod text;
 mod trace;
 mod wrap;
 
+#[doc(hidden)]
 pub use highwater_base::page::{document, escaped};
+#[doc(hidden)]
 pub use html::{Index, IndexEntry, walking_page};
 pub use itf::{ITF_BYTES_MAX, ItfTooLarge};
 pub use logs::{LogEntry, LogId};
@@ -27,6 +29,7 @@ pub use parts::{
     Event, NoticePicture, PICTURE_FORMAT, Picture, RemedyPicture, Step, ViolationPicture,
 };
 pub use state::{ActorChange, ActorState, Change, Splice, State, Waiting};
+#[doc(hidden)]
 pub use statistics::{Bar, Cell, Survey};
 pub use trace::{trace_json, trace_text};
 

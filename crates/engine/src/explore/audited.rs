@@ -73,8 +73,7 @@ impl<M: Checked> Audited for Explorable<'_, M> {
     }
 
     fn identity(&self, node: &Node<M>, words: &mut Words) -> u128 {
-        let (high, low) = self.space.fingerprint(node, words).words();
-        u128::from(high) << 64 | u128::from(low)
+        self.space.fingerprint(node, words).as_number()
     }
 
     fn describe(node: &Node<M>, text: &mut dyn fmt::Write) -> fmt::Result {

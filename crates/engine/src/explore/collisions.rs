@@ -52,7 +52,7 @@ impl Nearest {
     /// Adds the next fingerprint, in ascending order. Equal ones belong to the same state.
     #[inline]
     pub(super) fn add(&mut self, fingerprint: Fingerprint) {
-        let place = place(fingerprint);
+        let place = fingerprint.as_number();
         let (first, last) = self.ends.unwrap_or((place, place));
         if place != last {
             let distance = place - last;
@@ -60,12 +60,6 @@ impl Nearest {
         }
         self.ends = Some((first, place));
     }
-}
-
-/// The place of a fingerprint in the range of all 128-bit values.
-fn place(fingerprint: Fingerprint) -> u128 {
-    let (high, low) = fingerprint.words();
-    u128::from(high) << 64 | u128::from(low)
 }
 
 #[cfg(test)]

@@ -93,7 +93,6 @@ impl<'m, M: Checked> Exploration<'m, M> {
     pub(super) fn identity(&self, initial: Fingerprint) -> Identity {
         let known = self.model.properties();
         let properties = self.selection.among(&known).map(|id| id.name());
-        let (high, low) = initial.words();
         let others = [
             ("properties", properties.collect()),
             ("second_phase", self.second_phase.into()),
@@ -101,7 +100,7 @@ impl<'m, M: Checked> Exploration<'m, M> {
             ("symmetry", (!self.symmetries.is_empty()).into()),
             ("reduced", self.reduction.is_some().into()),
             ("fingerprint_bits", self.fingerprint_bits.into()),
-            (INITIAL, format!("{high:016x}{low:016x}").into()),
+            (INITIAL, format!("{:032x}", initial.as_number()).into()),
         ];
         let identity = Identity::new("highwater-checkpoint/7", self.model, &self.bounds, others);
         identity.rebuilding_states()

@@ -44,6 +44,12 @@ impl Fingerprint {
         (self.high, self.low)
     }
 
+    /// Both words as one number.
+    #[inline]
+    pub(super) const fn as_number(self) -> u128 {
+        (self.high as u128) << 64 | self.low as u128
+    }
+
     /// The part that contains this fingerprint, if the range is divided into 2^`bits` equal parts.
     #[inline]
     pub const fn part(self, bits: u32) -> usize {

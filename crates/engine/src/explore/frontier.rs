@@ -29,7 +29,6 @@ use crate::explore::tree::Tree;
 use crate::run::NO_PANIC;
 use crate::workers::Team;
 pub(super) use distributed::share_of;
-use highwater_base::parallel;
 use insert::{Inserted, insert};
 use rebuild::{Anchor, Job};
 use std::ops::Range;
@@ -209,7 +208,7 @@ impl Frontier<'_> {
         let task = if expands { Task::Expand } else { Task::Check };
         let job = Job { level: *level, states: after, piece, pieces: share, task, may_stop: true };
         let expand = || job.run(*expander, tree, anchor);
-        let (new, expanded) = parallel::both(|| insert(table, pieces, range), expand);
+        let (new, expanded) = rayon::join(|| insert(table, pieces, range), expand);
         Ok((new, expanded?))
     }
 

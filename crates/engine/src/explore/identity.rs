@@ -31,17 +31,21 @@ impl Identity {
         bounds: &Bounds,
         others: impl IntoIterator<Item = (&'static str, Value)>,
     ) -> Self {
-        let common = common(format, model.name(), &parameters(model), &rules_off(model), bounds);
-        let (mut rules, mut usual) = (Vec::new(), Vec::new());
-        for rule in model.own_rules() {
-            rules.push(rule.name());
-        }
-        for parameter in model.own_parameters() {
-            if parameter.is_usual(model) {
-                usual.push(parameter.name());
-            }
-        }
-        let fields = in_json(&mut common.into_iter().chain(others));
+        let common = [
+            ("format", format.into()),
+            ("highwater", env!("CARGO_PKG_VERSION").into()),
+            // Another build may have changed the model, so the behaviour is compared as well.
+            ("program", program_digest().into()),
+            ("model", model.name().into()),
+            ("parameters", json!(parameters(model))),
+            ("without", json!(rules_off(model))),
+            ("bounds", bounds.to_string().into()),
+        ];
+        let fields = common.into_iter().chain(others);
+        let fields = fields.map(|(name, value)| (name.to_owned(), value)).collect();
+        let rules = model.own_rules().into_iter().map(|rule| rule.name()).collect();
+        let usual = model.own_parameters().into_iter().filter(|one| one.is_usual(model));
+        let usual = usual.map(|one| one.name()).collect();
         Self { fields, rules, usual, rebuilds_states: false }
     }
 
@@ -107,10 +111,6 @@ impl Identity {
     }
 }
 
-fn in_json(fields: &mut dyn Iterator<Item = (&'static str, Value)>) -> Map<String, Value> {
-    fields.map(|(name, value)| (name.to_owned(), value)).collect()
-}
-
 fn remove(fields: &mut Value, name: &str) {
     if let Value::Object(fields) = fields {
         fields.shift_remove(name);
@@ -125,24 +125,4 @@ fn parameters<M: Model>(model: &M) -> BTreeMap<String, String> {
     }
     all.insert("title".to_owned(), model.title());
     all
-}
-
-/// The fields that all identities have.
-fn common(
-    format: &str,
-    model: &str,
-    parameters: &BTreeMap<String, String>,
-    without: &[&str],
-    bounds: &Bounds,
-) -> [(&'static str, Value); 7] {
-    [
-        ("format", format.into()),
-        ("highwater", env!("CARGO_PKG_VERSION").into()),
-        // Another build may have changed the model, so the behaviour is compared as well.
-        ("program", program_digest().into()),
-        ("model", model.into()),
-        ("parameters", json!(parameters)),
-        ("without", json!(without)),
-        ("bounds", bounds.to_string().into()),
-    ]
 }

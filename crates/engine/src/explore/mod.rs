@@ -36,7 +36,9 @@ mod synchronize;
 mod table;
 mod tree;
 
-pub use bounds::{BadBounds, Bounds, Used};
+#[doc(hidden)]
+pub use bounds::Used;
+pub use bounds::{BadBounds, Bounds};
 pub use certify::{Certificate, certify};
 pub use checkpoint::{Checkpoint, CheckpointError};
 pub use collisions::Collisions;
@@ -44,13 +46,19 @@ pub use counterexample::Counterexample;
 pub use counts::Counts;
 pub(crate) use disk::Journal;
 pub use error::Trouble;
+#[doc(hidden)]
 pub use expander::{Expand, Expander};
-pub use exploration::{Exploration, Limits, obstacle};
+#[doc(hidden)]
+pub use exploration::obstacle;
+pub use exploration::{Exploration, Limits};
 pub use explored::{Explored, Extent, Progress};
 pub use fingerprint::Fingerprint;
 pub(crate) use identity::Identity;
+#[doc(hidden)]
 pub use node::{Node, Space};
 pub(crate) use origin::INITIAL;
+#[doc(hidden)]
 pub use origin::Origin;
 pub use reduction::Reduction;
+#[doc(hidden)]
 pub use table::Table;

@@ -4,7 +4,7 @@ use crate::explore::expand::{Expanded, Hit, LevelExpander, note};
 use crate::explore::levels::Choice;
 use crate::explore::node::Node;
 use crate::model::Checked;
-use crate::run::{Phase, caught, panic_in_offer, panicked};
+use crate::run::{Pass, Phase, caught, panic_in_offer, panicked};
 use highwater_types::{Findings, Violation};
 
 impl<M: Checked> LevelExpander<'_, '_, M> {
@@ -66,10 +66,3 @@ fn panic_in_later_phase<M: Checked>(model: &M, node: &Node<M>) -> Option<(Phase,
     }
     None
 }
-
-type Pass<M> = fn(
-    &M,
-    &mut <M as crate::model::Model>::State,
-    &mut <M as Checked>::Ghost,
-    &mut Findings,
-) -> Option<&'static str>;

@@ -24,20 +24,5 @@ pub(super) fn open<M: Lively>(
         // Saved identities are valid only for the same encoding of states.
         (INITIAL, format!("{:032x}", initial.wide_hash()).into()),
     ];
-    open_as(checkpoint, &Identity::new("highwater-live/1", model, bounds, others))
-}
-
-/// Not generic, so compiled once for all models, like the functions below.
-fn open_as(checkpoint: &Checkpoint, identity: &Identity) -> Result<Journal, CheckpointError> {
-    Journal::open(checkpoint, identity)
-}
-
-/// Appends a block.
-pub(super) fn add(journal: &mut Journal, content: &[u8]) -> Result<(), CheckpointError> {
-    journal.add(content)
-}
-
-/// Saves the result of a promise.
-pub(super) fn note(journal: &mut Journal, decided: Kept) -> Result<(), CheckpointError> {
-    journal.note(|all| all.push(decided))
+    Journal::open(checkpoint, &Identity::new("highwater-live/1", model, bounds, others))
 }

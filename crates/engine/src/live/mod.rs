@@ -47,12 +47,17 @@ mod states;
 mod steps;
 mod store;
 
+#[doc(hidden)]
 pub use equivalence::{future, what_differs};
 pub use fair::{Fairness, Strength, strongly, weakly};
+#[doc(hidden)]
 pub use graph::{Edge, Graph};
 pub use judge::{Judged, Lasso, judge};
+#[doc(hidden)]
 pub use lasso::{Asked, fair_component};
-pub use outcome::{Kept, names_of};
+pub use outcome::Kept;
+#[doc(hidden)]
+pub use outcome::names_of;
 pub use promise::{
     Lively, Promise, always_eventually, eventually, eventually_always, eventually_every_step,
     leads_to, leads_to_each,

@@ -3,7 +3,7 @@
 use crate::explore::{Bounds, CheckpointError};
 use crate::live::fair::{Fairness, Strength};
 use crate::live::graph::{Edge, Graph};
-use crate::live::journal::{self, Journal};
+use crate::live::journal::Journal;
 use crate::live::lasso::Asked;
 use crate::live::observation::{Piece, StateRecord, StepRecord};
 use crate::live::promise::{Lively, first_object, has_step_property};
@@ -145,7 +145,7 @@ impl<M: Lively> StateGraph<M> {
                 for piece in &pieces {
                     piece.write(&mut content);
                 }
-                journal::add(journal, &content)?;
+                journal.add(&content)?;
             }
         }
         let flaw = steps.audit(&store, self.graph.steps());

@@ -16,19 +16,8 @@ pub fn check_parameters<M: Model>(model: &mut M) -> Result<(), BadParameter> {
 
 /// The names of the disabled rules.
 pub fn rules_off<M: Model>(model: &M) -> Vec<&'static str> {
-    let mut off = Vec::new();
-    for rule in model.own_rules() {
-        if rule.is_on(model) == Some(false) {
-            off.push(rule.name());
-        }
-    }
-    off
-}
-
-/// The name of a model and its disabled rules.
-pub(super) fn title(name: &str, off: &[&str]) -> String {
-    let off: String = off.iter().map(|rule| format!(" without {rule}")).collect();
-    format!("{name}{off}")
+    let off = model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(false));
+    off.map(|rule| rule.name()).collect()
 }
 
 /// The enabled rules.

@@ -51,14 +51,21 @@ mod rule;
 
 #[doc(hidden)]
 pub use checked::Checked;
-pub use configure::{ablated, check_parameters, choice_for, rules_off, rules_on, without};
+pub use configure::without;
+#[doc(hidden)]
+pub use configure::{ablated, check_parameters, choice_for, rules_off, rules_on};
+#[doc(hidden)]
 pub use facts::{Facts, RunFacts};
-pub use flaw::{BRANCHES_MAX, flaw};
+pub use flaw::BRANCHES_MAX;
+#[doc(hidden)]
+pub use flaw::flaw;
 pub use footprint::{Footprint, Places};
 pub use identity::{Identity, Words};
 pub(crate) use name::name_of;
 pub use operation::{BadOperation, Class, Kind, Operation, rows};
-pub use outcome::{Outcome, notable_answer};
+pub use outcome::Outcome;
+#[doc(hidden)]
+pub use outcome::notable_answer;
 pub use parameter::{BadParameter, Parameter, Scope};
 pub use rule::Rule;
 
@@ -157,7 +164,8 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
 
     /// The model's name and its disabled rules.
     fn title(&self) -> String {
-        configure::title(self.name(), &rules_off(self))
+        let off: String = rules_off(self).iter().map(|rule| format!(" without {rule}")).collect();
+        format!("{}{off}", self.name())
     }
 
     /// This configuration with the rules of `other`. Other parameters are kept.

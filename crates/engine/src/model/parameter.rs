@@ -84,7 +84,6 @@ impl<M> Parameter<M> {
     /// assert_eq!(limit.set(&mut counter, &7.into()), Ok(()));
     /// assert_eq!(counter.limit, 7);
     /// ```
-    #[inline(never)]
     pub fn number<T>(
         name: &'static str,
         help: &'static str,

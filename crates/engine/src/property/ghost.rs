@@ -206,45 +206,30 @@ fn step_in_words<M: Model>(model: &M, step: &Transition<'_, M>) -> String {
     }
 }
 
+fn select<M: Properties>(is_selected: impl Fn(&Property<M>) -> bool) -> Selection {
+    let selected = M::PROPERTIES.iter().enumerate().filter(|(_, property)| is_selected(property));
+    selected.fold(Selection::NONE, |all, (number, property)| all.with(property.id(number)))
+}
+
 impl<M: Properties> Checked for M {
     type Ghost = PropertyGhost<M>;
 
     fn properties(&self) -> Vec<PropertyId> {
-        let mut all = Vec::new();
-        for (number, property) in M::PROPERTIES.iter().enumerate() {
-            all.push(property.id(number));
-        }
-        all
+        M::PROPERTIES.iter().enumerate().map(|(number, property)| property.id(number)).collect()
     }
 
     fn usual(&self) -> Selection {
-        let mut usual = Selection::NONE;
-        for (number, property) in M::PROPERTIES.iter().enumerate() {
-            if self.is_usual(property.name) {
-                usual = usual.with(property.id(number));
-            }
-        }
-        usual
+        select::<M>(|property| self.is_usual(property.name))
     }
 
     fn must_be_seen(&self) -> Selection {
-        let mut reachable = Selection::NONE;
-        for (number, property) in M::PROPERTIES.iter().enumerate() {
-            if property.is_reachable() {
-                reachable = reachable.with(property.id(number));
-            }
-        }
-        reachable
+        select::<M>(Property::is_reachable)
     }
 
     fn holds_until(&self, state: &M::State, selection: Selection) -> Places {
-        let mut places = Places::NONE;
-        for (number, property) in M::PROPERTIES.iter().enumerate() {
-            if selection.contains_index(number) {
-                places |= property.places(self, state);
-            }
-        }
-        places
+        let all = M::PROPERTIES.iter().enumerate();
+        let selected = all.filter(|&(number, _)| selection.contains_index(number));
+        selected.fold(Places::NONE, |places, (_, property)| places | property.places(self, state))
     }
 
     fn watch(

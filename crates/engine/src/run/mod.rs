@@ -12,8 +12,11 @@ mod verdict;
 
 pub use buffers::Room;
 pub use contract::{Breach, Promise, first_breach};
+#[doc(hidden)]
 pub use highwater_base::panics::caught;
-pub use panics::{NO_PANIC, careful_if_it_panics};
+pub use panics::NO_PANIC;
+#[doc(hidden)]
+pub use panics::careful_if_it_panics;
 pub(crate) use panics::{needed_for, panic_in_offer, panicked, state_in_short};
 pub use remedy::{Remedy, remedies};
 pub use verdict::{Failure, Phase, Verdict};
@@ -81,7 +84,7 @@ pub struct Run<'m, M: Checked> {
 }
 
 /// [`Checked::settle`] or [`Checked::recover`].
-type Pass<M> = fn(
+pub(crate) type Pass<M> = fn(
     &M,
     &mut <M as Model>::State,
     &mut <M as Checked>::Ghost,

@@ -54,10 +54,7 @@ pub(crate) fn panicked<M: Model>(
     operation: Option<&M::Operation>,
     why: &str,
 ) -> Violation {
-    violation(operation.map(|operation| model.operation_in_words(operation)), state, why)
-}
-
-fn violation(operation: Option<String>, state: &dyn std::fmt::Debug, why: &str) -> Violation {
+    let operation = operation.map(|operation| model.operation_in_words(operation));
     let what = operation.map_or("the model".into(), |words| format!("the operation `{words}`"));
     let words = format!("{what} panics: {why}. The state was {}", state_in_short(state));
     Violation { property: NO_PANIC, evidence: Evidence::told(PANIC, words) }

@@ -61,10 +61,15 @@ mod write;
 
 pub use error::ScenarioError;
 pub use expectation::{Expectation, Found};
+#[doc(hidden)]
 pub use heading::Heading;
-pub use json::{OPERATIONS_MAX, parse_json, text_in, text_of};
+pub use json::OPERATIONS_MAX;
+#[doc(hidden)]
+pub use json::{parse_json, text_in, text_of};
 pub use place::Place;
+#[doc(hidden)]
 pub use read::{error_at, property_named};
+#[doc(hidden)]
 pub use write::parameters_json;
 
 use crate::model::{Checked, Operation, Words};

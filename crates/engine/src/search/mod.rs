@@ -24,16 +24,23 @@ mod weighted_draw;
 
 pub use ablate::{Ablation, ablate, ablate_telling};
 pub use answered::Answered;
-pub use batch::{Batch, Flaw, Job, Source, Unsound};
-pub use campaign::{Campaign, Ended, Results, Stop, next_stop};
+#[doc(hidden)]
+pub use batch::{Batch, Job};
+pub use batch::{Flaw, Source, Unsound};
+#[doc(hidden)]
+pub use campaign::next_stop;
+pub use campaign::{Campaign, Ended, Results, Stop};
 pub use findings::{Shrunk, shrink_all};
 pub use groups::{CANDIDATES_MAX, Candidate, Group, Groups};
 pub use highwater_base::dice::Dice;
 pub use random_walk::{Choice, Walk};
 pub use sequences::{Profile, SequenceOptions, Sequences};
 pub use tally::{Answers, Tally};
-pub use unseen::{CONFIDENCE, Seen, Unseen, three_steps, violating_below};
+#[doc(hidden)]
+pub use unseen::three_steps;
+pub use unseen::{CONFIDENCE, Seen, Unseen, violating_below};
 
 /// The former name of [`SequenceOptions`].
+#[doc(hidden)]
 #[deprecated(note = "use SequenceOptions")]
 pub type Wishes = SequenceOptions;

@@ -57,8 +57,7 @@ impl Workers {
         self.threads
     }
 
-    /// Creates timely's communication layer. Inline for the same reason as `run_all`.
-    #[inline]
+    /// Creates timely's communication layer.
     pub(super) fn communication(
         self,
         health: &Arc<Health>,
@@ -126,7 +125,6 @@ pub(super) struct Worker {
 }
 
 impl Worker {
-    #[inline]
     pub(super) fn new(
         mut allocator: Allocator,
         health: Arc<Health>,

@@ -1,5 +1,4 @@
-//! Inserts successors into the table and returns the new ones in order. This code does not depend on the model, so it
-//! is compiled once.
+//! Inserts successors into the table and returns the new ones in order.
 
 use crate::explore::expand::{Expanded, Successor};
 use crate::explore::fingerprint::Fingerprint;

@@ -1,6 +1,4 @@
 //! Operations defined by rows, as JSON: `{"op": "dim", "percent": 40}`.
-//!
-//! Every field of every operation calls this code, so it is not inlined, and most of it is not generic.
 
 use crate::model::operation::rows::{Plain, Supplies, Supply, Visits};
 use crate::model::operation::{BadOperation, Kind, Operation};
@@ -23,14 +21,12 @@ pub struct ToJson<N> {
 impl<N> ToJson<N> {
     /// An operation of this kind, without fields yet.
     pub fn new(kind: &str, names: N) -> Self {
-        let mut json = Map::new();
-        insert(&mut json, KIND, kind.into());
-        Self { json, names }
+        Self { json: Map::from_iter([(KIND.to_owned(), kind.into())]), names }
     }
 
     /// Adds a field.
     pub fn put(&mut self, field: &str, value: impl Into<Value>) {
-        insert(&mut self.json, field, value.into());
+        self.json.insert(field.to_owned(), value.into());
     }
 
     /// The complete JSON.
@@ -39,13 +35,7 @@ impl<N> ToJson<N> {
     }
 }
 
-#[inline(never)]
-fn insert(json: &mut Map<String, Value>, field: &str, value: Value) {
-    json.insert(field.to_owned(), value);
-}
-
 impl<T: Serialize, N> Visits<T, Plain> for ToJson<N> {
-    #[inline(never)]
     fn visit(&mut self, field: &'static str, value: &T) {
         // A value that cannot be written cannot be read either, and reading reports the error.
         self.put(field, serde_json::to_value(value).unwrap_or(Value::Null));
@@ -147,7 +137,6 @@ impl<N> Supply for FromJson<N> {
 }
 
 impl<T: DeserializeOwned, N> Supplies<T, Plain> for FromJson<N> {
-    #[inline(never)]
     fn supply(&mut self, field: &'static str) -> Result<T, BadOperation> {
         // A missing field is read as null, the value of an absent `Option`.
         let value = self.take(field);

@@ -20,7 +20,6 @@ impl<N> ToWords<N> {
     }
 
     /// Adds a field.
-    #[inline(never)]
     pub fn put(&mut self, field: &'static str, value: impl Display) {
         self.fields.push((field, value.to_string()));
     }
@@ -31,7 +30,7 @@ impl<N> ToWords<N> {
     }
 }
 
-/// Not generic, so that it is compiled only once.
+/// Fills the placeholders of a template.
 fn filled(kind: &str, template: &str, fields: &[(&str, String)]) -> String {
     if template.is_empty() {
         let fields = fields.iter().map(|(field, value)| format!(", {field} {value}"));
@@ -63,7 +62,6 @@ fn filled(kind: &str, template: &str, fields: &[(&str, String)]) -> String {
 }
 
 impl<T: Debug, N> Visits<T, Plain> for ToWords<N> {
-    #[inline(never)]
     fn visit(&mut self, field: &'static str, value: &T) {
         self.put(field, format!("{value:?}"));
     }
