@@ -1,4 +1,4 @@
-//! Tests with their own models. The engines are compiled for each, so these tests are optimized less.
+//! Tests with their own models. The engines are compiled for each.
 
 mod deadlock;
 mod differential;

@@ -273,11 +273,11 @@ fn reduction_and_symmetry_combine() {
 /// Two counters, in a model that can make one wrong declaration.
 #[derive(Clone, Debug)]
 struct Counters {
-    lie: Lie,
+    lie: WrongDeclaration,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Lie {
+enum WrongDeclaration {
     None,
     /// The second operation omits a place that it reads.
     Reads,
@@ -329,7 +329,7 @@ impl Model for Counters {
     }
 
     fn operations_ever(&self) -> Vec<Count> {
-        if self.lie == Lie::Missing {
+        if self.lie == WrongDeclaration::Missing {
             vec![Count::First]
         } else {
             vec![Count::First, Count::Second]
@@ -338,16 +338,19 @@ impl Model for Counters {
 
     fn footprint(&self, &(first, _): &(u8, u8), operation: &Count) -> Footprint {
         match operation {
-            Count::First if self.lie == Lie::Writes => Footprint::new(FIRST, Places::NONE),
+            Count::First if self.lie == WrongDeclaration::Writes => {
+                Footprint::new(FIRST, Places::NONE)
+            }
             Count::First => Footprint::new(FIRST, FIRST),
-            Count::Second if self.lie == Lie::Reads => {
+            Count::Second if self.lie == WrongDeclaration::Reads => {
                 Footprint::new(SECOND, SECOND).waiting_for(FIRST)
             }
-            Count::Second if self.lie == Lie::Grows && first == 0 => {
+            Count::Second if self.lie == WrongDeclaration::Grows && first == 0 => {
                 Footprint::new(FIRST, Places::NONE)
             }
             Count::Second => {
-                let waits_for = if self.lie == Lie::Waits { Places::NONE } else { FIRST };
+                let waits_for =
+                    if self.lie == WrongDeclaration::Waits { Places::NONE } else { FIRST };
                 Footprint::new(FIRST | SECOND, SECOND).waiting_for(waits_for)
             }
         }
@@ -356,20 +359,21 @@ impl Model for Counters {
 
 impl Properties for Counters {
     const PROPERTIES: &'static [Property<Self>] =
-        &[always("below", |_, &(_, second): &(u8, u8)| second < 3)
-            .until(|model, _| if model.lie == Lie::Holds { Places::NONE } else { SECOND })];
+        &[always("below", |_, &(_, second): &(u8, u8)| second < 3).until(|model, _| {
+            if model.lie == WrongDeclaration::Holds { Places::NONE } else { SECOND }
+        })];
 }
 
 /// Declarations of operations are checked before they are used.
 #[test]
 fn wrong_declarations_are_found() {
     for (lie, expected) in [
-        (Lie::Reads, "their order makes a difference"),
-        (Lie::Writes, "none was"),
-        (Lie::Waits, "it was declared to wait until one of {} is written"),
-        (Lie::Holds, "violates a property"),
-        (Lie::Missing, "is offered but is not in Model::operations_ever"),
-        (Lie::Grows, "in an earlier state, less was declared"),
+        (WrongDeclaration::Reads, "their order makes a difference"),
+        (WrongDeclaration::Writes, "none was"),
+        (WrongDeclaration::Waits, "it was declared to wait until one of {} is written"),
+        (WrongDeclaration::Holds, "violates a property"),
+        (WrongDeclaration::Missing, "is offered but is not in Model::operations_ever"),
+        (WrongDeclaration::Grows, "in an earlier state, less was declared"),
     ] {
         let model = Counters { lie };
         let exploration = Exploration::of(&model);
@@ -378,7 +382,7 @@ fn wrong_declarations_are_found() {
         let why = explored.unsound.unwrap_or_default();
         assert!(why.contains(expected), "{lie:?}: {why}");
     }
-    let model = Counters { lie: Lie::None };
+    let model = Counters { lie: WrongDeclaration::None };
     let [full, reduced] = both(&Exploration::of(&model));
     assert_eq!(lengths(&full), [("below", 4)]);
     assert_eq!(lengths(&reduced), [("below", 4)]);

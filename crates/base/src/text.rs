@@ -51,10 +51,10 @@ pub fn printable(text: &str) -> String {
 }
 
 /// Formats a number with its noun, such as `1 state` or `2 states`.
-pub fn counted(number: impl Into<u64>, thing: &str) -> String {
+pub fn counted(number: impl Into<u64>, noun: &str) -> String {
     match number.into() {
-        1 => format!("1 {thing}"),
-        number => format!("{number} {thing}s"),
+        1 => format!("1 {noun}"),
+        number => format!("{number} {noun}s"),
     }
 }
 

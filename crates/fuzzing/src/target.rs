@@ -36,8 +36,11 @@ pub fn fuzz<M: Checked>(scenario: Scenario<M>) -> Result<Fuzzed, Bug> {
 ///
 /// # Errors
 /// A violation, or a limit of the model.
-pub fn fuzz_within<M: Checked>(scenario: Scenario<M>, room: &mut Room<M>) -> Result<Fuzzed, Bug> {
-    let verdict = run_within(&scenario, scenario.model.usual(), room);
+pub fn fuzz_within<M: Checked>(
+    scenario: Scenario<M>,
+    buffers: &mut Room<M>,
+) -> Result<Fuzzed, Bug> {
+    let verdict = run_within(&scenario, scenario.model.usual(), buffers);
     if verdict.failures.is_empty() && verdict.halted.is_none() {
         return Ok(Fuzzed::Ran);
     }

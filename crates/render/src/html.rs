@@ -27,8 +27,11 @@ const RUN_SCRIPTS: [&str; 12] = [
 /// The script that shows the run embedded in the page.
 const SINGLE: &str = include_str!("page/single.js");
 /// The scripts that request runs and possible next operations from the server.
-const WALK: [&str; 3] =
-    [include_str!("page/ask.js"), include_str!("page/runs.js"), include_str!("page/walk.js")];
+const INTERACTIVE: [&str; 3] = [
+    include_str!("page/requests.js"),
+    include_str!("page/runs.js"),
+    include_str!("page/interactive.js"),
+];
 
 /// The scripts of an index page.
 const INDEX_SCRIPTS: [&str; 2] = [include_str!("page/dom.js"), include_str!("page/index.js")];
@@ -131,8 +134,8 @@ pub fn walking_page() -> String {
         template: REPLAY,
         title: "Highwater",
         data: "null",
-        scripts: [&RUN_SCRIPTS[..], &WALK[..]].concat(),
-        style: include_str!("page/walk.css"),
+        scripts: [&RUN_SCRIPTS[..], &INTERACTIVE[..]].concat(),
+        style: include_str!("page/interactive.css"),
         policy: "; connect-src 'self'",
     }
     .html()

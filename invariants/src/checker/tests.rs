@@ -100,7 +100,7 @@ impl Player {
         let end = self.run.partition.high_watermark.entries().min(log.len());
         self.run.partition.apply(follower, end as u32);
         if self.cheats() {
-            self.run.partition.meddle(|partition| {
+            self.run.partition.modify(|partition| {
                 let replica = &mut partition.replicas[follower];
                 let table = [&mut replica.data, &mut replica.committed_data];
                 table.into_iter().for_each(crate::Table::clear);
@@ -213,7 +213,7 @@ fn a_violation_is_reported_once() {
     assert_eq!(first, [InvariantId::HwMonotonicity, InvariantId::HwWithinIsr]);
     run.partition.set_log(2, &[]);
     run.partition.apply(0, 0);
-    run.partition.meddle(|partition| partition.replicas[2].data.apply(entry(1, 0, 3)));
+    run.partition.modify(|partition| partition.replicas[2].data.apply(entry(1, 0, 3)));
     run.check();
     let all: Vec<_> = run.findings().violations.iter().map(|one| one.property).collect();
     assert_eq!(all, [&first[..], &[InvariantId::CommittedDataReplay]].concat());

@@ -94,7 +94,7 @@ mod tests {
         let mut run = applied(2);
         run.check();
         run.assert_holds();
-        run.partition.meddle(|partition| partition.replicas[1].data.apply(entry(1, 0, 5)));
+        run.partition.modify(|partition| partition.replicas[1].data.apply(entry(1, 0, 5)));
         run.check();
         run.assert_violated(
             "data-is-not-the-log",
@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn committed_data_must_follow_from_applied_entries() {
         let mut run = applied(2);
-        run.partition.meddle(|partition| partition.replicas[1].committed_data.clear());
+        run.partition.modify(|partition| partition.replicas[1].committed_data.clear());
         run.check();
         run.assert_violated(
             "committed-data-is-not-the-log",
@@ -117,7 +117,7 @@ mod tests {
     fn data_of_removed_entries_is_a_violation() {
         let mut run = applied(0);
         run.check();
-        run.partition.meddle(|partition| partition.replicas[2].log.clear());
+        run.partition.modify(|partition| partition.replicas[2].log.clear());
         run.check();
         run.assert_violated(
             "data-is-not-the-log",
@@ -128,7 +128,7 @@ mod tests {
     #[test]
     fn nothing_beyond_the_log_may_count_as_applied() {
         let mut run = applied(3);
-        run.partition.meddle(|partition| partition.replicas[0].applied = Offset(4));
+        run.partition.modify(|partition| partition.replicas[0].applied = Offset(4));
         run.check();
         run.assert_violated(
             "applied-beyond-log",
@@ -152,7 +152,7 @@ mod tests {
     #[test]
     fn a_model_without_data_tests_nothing() {
         let mut run = applied(2);
-        run.partition.meddle(|partition| partition.keeps_data = false);
+        run.partition.modify(|partition| partition.keeps_data = false);
         run.check();
         run.assert_untested();
     }

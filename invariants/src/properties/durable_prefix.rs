@@ -115,7 +115,7 @@ mod tests {
         run.assert_untested();
         let mut run = Run::new(InvariantId::DurablePrefix, Partition::with_log(&LOG, 0));
         run.partition.fsync(1);
-        run.partition.meddle(|partition| partition.keeps_data = false);
+        run.partition.modify(|partition| partition.keeps_data = false);
         run.check();
         run.assert_untested();
     }

@@ -58,7 +58,7 @@ mod tests {
     #[test]
     fn a_partition_may_have_no_leader() {
         let mut run = Run::new(InvariantId::LeaderInIsr, Partition::of(3));
-        run.partition.meddle(|partition| partition.leader = None);
+        run.partition.modify(|partition| partition.leader = None);
         run.check();
         run.assert_untested();
     }

@@ -140,11 +140,11 @@ mod tests {
         let words = "node-3 let a packet of leader epoch 1 from node-1 change it, though the leader epoch is 2";
         let changes: [fn(&mut Partition); 6] = [
             |partition| partition.append(2, entry(1, 0, 2)),
-            |partition| partition.meddle(|partition| partition.replicas[2].log[1] = entry(2, 0, 1)),
-            |partition| partition.meddle(|partition| partition.replicas[2].applied = Offset(2)),
+            |partition| partition.modify(|partition| partition.replicas[2].log[1] = entry(2, 0, 1)),
+            |partition| partition.modify(|partition| partition.replicas[2].applied = Offset(2)),
             |partition| partition.fsync(2),
-            |partition| partition.meddle(|partition| partition.replicas[2].data.clear()),
-            |partition| partition.meddle(|partition| partition.replicas[2].committed_data.clear()),
+            |partition| partition.modify(|partition| partition.replicas[2].data.clear()),
+            |partition| partition.modify(|partition| partition.replicas[2].committed_data.clear()),
         ];
         for change in changes {
             handled(PACKET, change).assert_violated("stale-epoch-obeyed", words);
@@ -197,7 +197,7 @@ mod tests {
     #[test]
     fn without_a_leader_every_packet_is_foreign() {
         let mut run = in_epoch_two();
-        run.partition.meddle(|partition| partition.leader = None);
+        run.partition.modify(|partition| partition.leader = None);
         run.tell(Event::PacketArrived(packet(1, 1, 2)));
         run.partition.append(node(2).index(), entry(2, 0, 2));
         run.tell(Event::PacketHandled(packet(1, 1, 2)));

@@ -76,7 +76,7 @@ mod tests {
         let mut partition = Partition::with_log(&LOG, 0);
         partition.set_log(2, &LOG[..1]);
         let (isr, high_watermark) = (nodes(isr), Offset(high_watermark));
-        partition.meddle(|partition| {
+        partition.modify(|partition| {
             partition.beliefs[0] = Some(Belief { leads, isr, high_watermark });
         });
         partition

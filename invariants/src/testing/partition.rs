@@ -3,7 +3,7 @@
 use super::node;
 use crate::vocabulary::{Belief, Entry, LeaderEpoch, NodeId, NodeSet, Offset, Table, View};
 
-/// A replica. Change its fields within [`Partition::meddle`].
+/// A replica. Change its fields within [`Partition::modify`].
 #[derive(Clone, Default)]
 pub struct Replica {
     pub log: Vec<Entry>,
@@ -60,7 +60,7 @@ impl Partition {
     }
 
     /// Changes fields directly.
-    pub fn meddle(&mut self, change: impl FnOnce(&mut Self)) {
+    pub fn modify(&mut self, change: impl FnOnce(&mut Self)) {
         change(self);
         self.revision += 1;
         for replica in &mut self.replicas {

@@ -5,7 +5,7 @@ use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limi
 use highwater::invariants::Selection;
 use highwater::model::Model;
 use highwater::search::Dice;
-use highwater::team::{Workers, run_on};
+use highwater::worker::{Workers, run_on};
 use std::cell::Cell;
 use std::path::Path;
 
@@ -96,19 +96,19 @@ impl Options {
             let (write, resume) = checkpoints(&folder.join(worker.to_string()));
             self.disk.map(|_| if resumes { resume } else { write })
         };
-        let go_on = move || {
+        let proceed = move || {
             let chunks = Cell::new(0);
             move || self.stop_after.is_none_or(|most| chunks.replace(chunks.get() + 1) < most)
         };
         let workers = self.workers[usize::from(resumes)];
         if workers == 1 {
-            let run = || self.of(table).run_with(checkpoint(0).as_ref(), go_on(), |_| ());
+            let run = || self.of(table).run_with(checkpoint(0).as_ref(), proceed(), |_| ());
             return on_threads(self.threads, run).unwrap();
         }
         let table = table.clone();
-        let all = run_on(Workers::threads(workers), move |team| {
-            let checkpoint = checkpoint(team.index());
-            self.of(&table).run_together(team, checkpoint.as_ref(), go_on(), |_| ())
+        let all = run_on(Workers::threads(workers), move |worker| {
+            let checkpoint = checkpoint(worker.index());
+            self.of(&table).run_together(worker, checkpoint.as_ref(), proceed(), |_| ())
         });
         all.unwrap().swap_remove(0)
     }

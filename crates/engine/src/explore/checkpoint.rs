@@ -83,8 +83,8 @@ impl Checkpoint {
         self.folder.join(IDENTITY_FILE).exists()
     }
 
-    /// Starts afresh instead of resuming if this folder has no content. With several workers, the content may be in another
-    /// worker's folder only.
+    /// Starts afresh instead of resuming if this folder has no content. With several workers, the content may be in
+    /// another worker's folder only.
     pub(super) fn or_fresh(&self) -> Self {
         Self { resume: self.resume && self.is_there(), ..self.clone() }
     }

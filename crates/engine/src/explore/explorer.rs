@@ -50,7 +50,7 @@ impl<M: Checked> Exploration<'_, M> {
         self.drive(checkpoint, Some(workers), &proceed, &mut on_progress)
     }
 
-    /// The part that is compiled for each model. It is small, because [`drive`] does not depend on the model's type.
+    /// Erases the type of the model, and runs [`drive`].
     fn drive(
         &self,
         checkpoint: Option<&Checkpoint>,

@@ -129,7 +129,7 @@ impl Frontier<'_> {
                 reached.for_each(|list| list.retain(|one| (one.parent as usize) < from));
             }
             let successors = pieces.iter().flat_map(|piece| &piece.successors).map(Vec::len).sum();
-            if !self.make_room_for(successors)? {
+            if !self.reserve(successors)? {
                 return self.stop(Extent::Memory, &of_states, &of_operations);
             }
             let after = range.end..number.min(range.end + chunk);

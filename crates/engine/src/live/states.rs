@@ -55,8 +55,8 @@ const NARROW_LEVELS_MIN: usize = 64;
 const ANCHOR_EVERY: usize = 8;
 
 impl<M: Lively> StateGraph<M> {
-    /// Visits all states that are reachable within `bounds`, on the current rayon pool. `proceed` receives the number of
-    /// states found, and returns whether to continue. The numbering of states does not depend on threads.
+    /// Visits all states that are reachable within `bounds`, on the current rayon pool. `proceed` receives the number
+    /// of states found, and returns whether to continue. The numbering of states does not depend on threads.
     ///
     /// # Errors
     /// It was interrupted. For errors of the model, see [`StateGraph::flaw`].

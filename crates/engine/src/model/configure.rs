@@ -25,8 +25,8 @@ pub fn rules_on<M: Model>(model: &M) -> Vec<Rule<M>> {
     model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(true)).collect()
 }
 
-/// Finds a parameter and a value with which the model satisfies `condition`. Tries each named value. For a parameter that
-/// has its default value, also tries the value 1.
+/// Finds a parameter and a value with which the model satisfies `condition`. Tries each named value. For a parameter
+/// that has its default value, also tries the value 1.
 pub fn choice_for<M: Model>(
     model: &M,
     condition: impl Fn(&M) -> bool,

@@ -1,5 +1,4 @@
-//! Facts about a type of model that do not depend on its configuration, as plain data: code that uses them is compiled
-//! once for all models.
+//! Facts about a type of model that do not depend on its configuration, as plain data for `AnyModel`.
 
 use crate::model::{Class, FormerFormat, Identity, Model, Operation};
 use crate::panel::Legend;

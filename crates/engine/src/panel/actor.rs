@@ -27,7 +27,8 @@ pub struct Actor {
 pub enum Look {
     /// It is the leader, or believes that it is.
     Leads,
-    /// It belongs to the deciding group, such as the replicas in sync: see [`Legend::group`](crate::panel::Legend::group).
+    /// It belongs to the deciding group, such as the replicas in sync: see
+    /// [`Legend::group`](crate::panel::Legend::group).
     Member,
     /// It is stopped or has crashed.
     Down,

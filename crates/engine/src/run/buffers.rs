@@ -20,11 +20,11 @@ impl<M: Checked> fmt::Debug for Room<M> {
 }
 
 impl<M: Checked> Run<'_, M> {
-    /// Takes the buffers of an earlier run out of `room` and uses them. [`Run::leave`] puts them back.
+    /// Takes the buffers of an earlier run out of `buffers` and uses them. [`Run::leave`] puts them back.
     #[inline]
     #[must_use]
-    pub fn within(mut self, room: &mut Room<M>) -> Self {
-        if let Some((mut state, mut ghost)) = room.0.take() {
+    pub fn within(mut self, buffers: &mut Room<M>) -> Self {
+        if let Some((mut state, mut ghost)) = buffers.0.take() {
             state.clone_from(&self.state);
             ghost.clone_from(&self.ghost);
             (self.state, self.ghost) = (state, ghost);
@@ -34,9 +34,9 @@ impl<M: Checked> Run<'_, M> {
 
     /// Ends the run, and leaves its buffers to the next one.
     #[inline]
-    pub fn leave(self, room: &mut Room<M>) -> Verdict {
+    pub fn leave(self, buffers: &mut Room<M>) -> Verdict {
         let (verdict, state, ghost) = self.end();
-        room.0 = Some((state, ghost));
+        buffers.0 = Some((state, ghost));
         verdict
     }
 }

@@ -317,10 +317,10 @@ pub fn run<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Verdict 
 pub fn run_within<M: Checked>(
     scenario: &Scenario<M>,
     selection: Selection,
-    room: &mut Room<M>,
+    buffers: &mut Room<M>,
 ) -> Verdict {
     careful_if_it_panics(|is_careful| {
-        let mut run = Run::of(scenario, selection).within(room);
+        let mut run = Run::of(scenario, selection).within(buffers);
         run.watch_for_panics(is_careful);
         for operation in &scenario.operations {
             run.apply(operation);
@@ -329,6 +329,6 @@ pub fn run_within<M: Checked>(
             }
         }
         run.finish();
-        run.leave(room)
+        run.leave(buffers)
     })
 }

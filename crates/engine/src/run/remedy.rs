@@ -18,7 +18,8 @@ pub struct Remedy<M> {
     /// Names and statements of these rules; empty if the model is corrected by something other than its named rules.
     pub rules: Vec<(&'static str, &'static str)>,
     /// The harmful operation, from 1: if these rules are enabled before it, there is no violation; if they are enabled
-    /// only after it, there is one, in this run or in a continuation. `None` if they help even after the last operation.
+    /// only after it, there is one, in this run or in a continuation. `None` if they help even after the last
+    /// operation.
     pub harm: Option<usize>,
 }
 

@@ -23,8 +23,8 @@ pub struct Shrunk<M: Checked> {
 
 /// Shrinks every candidate of every group, in parallel, in the order of the groups.
 ///
-/// `proceed` can end shrinking with the best result so far. A candidate whose violation does not recur is returned as an
-/// error, because the model is nondeterministic.
+/// `proceed` can end shrinking with the best result so far. A candidate whose violation does not recur is returned as
+/// an error, because the model is nondeterministic.
 pub fn shrink_all<M, S>(
     source: &S,
     seed: u64,

@@ -1,5 +1,5 @@
-//! The names and statements of the invariants of a replicated log. The crate `highwater-invariants` checks them, each in
-//! a file with its name. They are listed here, because only this crate can give [`PropertyId`] constants.
+//! The names and statements of the invariants of a replicated log. The crate `highwater-invariants` checks them, each
+//! in a file with its name. They are listed here, because only this crate can give [`PropertyId`] constants.
 
 use crate::property::PropertyId;
 

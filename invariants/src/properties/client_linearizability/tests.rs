@@ -150,15 +150,15 @@ fn an_accepted_leader_write_may_be_lost() {
 
 #[test]
 fn a_write_that_was_read_must_not_be_refused() {
-    let twins = [Submit(0, 0, 1), Read(0, Some(1)), Submit(1, 0, 1), Submit(2, 0, 2)];
+    let equal_writes = [Submit(0, 0, 1), Read(0, Some(1)), Submit(1, 0, 1), Submit(2, 0, 2)];
     // The value was read before the second write was submitted, so the read used the first one.
-    history(&[&twins[..], &[Refuse(1)]].concat()).assert_holds();
-    history(&[&twins[..], &[Refuse(0)]].concat()).assert_violated(
+    history(&[&equal_writes[..], &[Refuse(1)]].concat()).assert_holds();
+    history(&[&equal_writes[..], &[Refuse(0)]].concat()).assert_violated(
         "refused-write-took-effect",
         "the write k0=v1 was refused at admission, but a read had already returned it",
     );
     // If the value is read again after another value, both writes are needed.
-    let again = [&twins[..], &[Read(0, Some(2)), Read(0, Some(1))]].concat();
+    let again = [&equal_writes[..], &[Read(0, Some(2)), Read(0, Some(1))]].concat();
     history(&again).assert_holds();
     history(&[&again[..], &[Refuse(1)]].concat()).assert_violated(
         "refused-write-took-effect",
@@ -168,8 +168,8 @@ fn a_write_that_was_read_must_not_be_refused() {
 
 #[test]
 fn equal_open_writes_are_interchangeable() {
-    let twins = [Submit(0, 0, 1), Submit(1, 0, 1), Submit(2, 0, 2), Submit(3, 0, 3)];
-    let read = [&twins[..], &[Read(0, Some(1)), Read(0, Some(2)), Accept(0)]].concat();
+    let equal_writes = [Submit(0, 0, 1), Submit(1, 0, 1), Submit(2, 0, 2), Submit(3, 0, 3)];
+    let read = [&equal_writes[..], &[Read(0, Some(1)), Read(0, Some(2)), Accept(0)]].concat();
     // The unresolved write can take effect too, but only once.
     let more = [&read[..], &[Read(0, Some(1)), Read(0, Some(3))]].concat();
     history(&more).assert_holds();
@@ -225,8 +225,8 @@ fn equivalent_histories_have_equal_encodings() {
         assert_eq!(encoding(&[late, &put].concat()), encoding(&[&put, late].concat()));
     }
     // It does not matter which of two equal writes was accepted, if a read can have used either.
-    let twins = [Submit(0, 0, 1), Submit(1, 0, 1), Read(0, Some(1))];
-    let either = |write| encoding(&[&twins[..], &[Accept(write)]].concat());
+    let equal_writes = [Submit(0, 0, 1), Submit(1, 0, 1), Read(0, Some(1))];
+    let either = |write| encoding(&[&equal_writes[..], &[Accept(write)]].concat());
     assert_eq!(either(0), either(1));
     // A write with unknown outcome does not matter once a read has used it.
     let spent = [Submit(0, 0, 1), Unresolve(0), Read(0, Some(1))];

@@ -1,4 +1,4 @@
-//! A folder for engines that visit states in their own way. It stores blocks of data and some notes, and is resumed
+//! A checkpoint folder for engines with their own traversal. It stores blocks of data and some notes, and is resumed
 //! like the folder of an exploration.
 
 use crate::explore::checkpoint::{Checkpoint, CheckpointError, Result};

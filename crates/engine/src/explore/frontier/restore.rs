@@ -67,7 +67,7 @@ impl Frontier<'_> {
                     return Err(CheckpointError::new(folder, why).into());
                 }
                 let range = start..states.min(start + CHUNK);
-                self.make_room_for(range.len())?;
+                self.reserve(range.len())?;
                 if !self.visit_again(level, range)? {
                     return Err(
                         unsound("paths that led to different states lead to the same one").into()

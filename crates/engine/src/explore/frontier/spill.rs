@@ -18,7 +18,7 @@ use highwater_base::parallel;
 
 impl Frontier<'_> {
     /// Whether this many more states fit into memory.
-    pub(in crate::explore) fn has_room_for(&self, more: usize) -> bool {
+    pub(in crate::explore) fn fits_in_memory(&self, more: usize) -> bool {
         let bits = self.table.bits();
         let of_disk = self.disk.as_ref().map_or(0, |disk| disk.bytes_with(more, bits));
         let bytes = self.table.bytes_with(more) + self.tree.bytes() + of_disk;
@@ -26,8 +26,8 @@ impl Frontier<'_> {
     }
 
     /// Makes room for `more` states: if there is a disk, writes the table to it. Returns whether there is room.
-    pub(in crate::explore) fn make_room_for(&mut self, more: usize) -> Result<bool> {
-        let has_room = self.has_room_for(more);
+    pub(in crate::explore) fn reserve(&mut self, more: usize) -> Result<bool> {
+        let has_room = self.fits_in_memory(more);
         // All workers write at the same time, so they agree on what is on disk.
         let has_room = self.agree(has_room)?;
         if has_room || self.disk.is_none() {

@@ -20,7 +20,7 @@ fn the_table_respects_the_memory_limit() {
         let plan = Plan::of(&exploration(memory_max), &typed, &*expander);
         Frontier::new(plan, None, None).unwrap()
     };
-    let has_room = |more, memory_max| frontier(memory_max).has_room_for(more);
+    let has_room = |more, memory_max| frontier(memory_max).fits_in_memory(more);
     let needed = |more| {
         let frontier = frontier(usize::MAX);
         frontier.table.bytes_with(more) + frontier.tree.bytes()
