@@ -1,8 +1,7 @@
 //! One type for all models, so that code for it is compiled once instead of once per model.
 //!
-//! The hot loops keep the concrete type: [`Expand`] explores some hundred states in one call, and
-//! [`Source::run`](highwater_engine::search::Source::run) runs a batch of sequences. All other calls are dispatched at
-//! run time.
+//! The hot loops keep the concrete type: an expander explores some hundred states in one call, and a source runs a
+//! batch of sequences. All other calls are dispatched at run time.
 
 mod checked;
 mod codec;

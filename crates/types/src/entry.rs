@@ -61,7 +61,8 @@ impl Entry {
     pub const fn value(self) -> ValueId {
         match NonZeroU16::new(self.content as u16) {
             Some(id) => ValueId(id),
-            None => panic!("a value id is never 0"),
+            // `new` takes a `ValueId`, which is never 0.
+            None => unreachable!(),
         }
     }
 

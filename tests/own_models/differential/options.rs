@@ -5,7 +5,7 @@ use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limi
 use highwater::invariants::Selection;
 use highwater::model::Model;
 use highwater::search::Dice;
-use highwater::worker::{Workers, run_on};
+use highwater::team::{Workers, run_on};
 use std::cell::Cell;
 use std::path::Path;
 
