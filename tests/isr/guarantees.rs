@@ -1,6 +1,5 @@
 //! The protocol's guarantees to its users, with at least one test for each.
 
-use highwater::cluster::Told;
 use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
     AckLevel, CatchUpMode, GroupBuilder, IsrError, IsrEvent, IsrGroup, Probe, ReadLevel,

@@ -1,7 +1,6 @@
 //! Writes that wait. A submitted write with ticks has the same effect as a blocking write, except that faults can
 //! happen in between.
 
-use highwater::cluster::Told;
 use highwater::invariants::{NodeSet, Offset};
 use highwater::isr::{
     AckLevel, GroupBuilder, IsrEvent, IsrGroup, Trace, TraceEvent, WriteReason, WriteResult,

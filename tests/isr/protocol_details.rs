@@ -5,7 +5,6 @@
 //! snapshot older than the high watermark, the reason `non_current_leader` (`replication.rs`), and a new leader with
 //! unapplied entries (`election.rs`).
 
-use highwater::cluster::Told;
 use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
     AckLevel, CatchUpMode, ConfigurationError, GroupBuilder, IsrError, IsrEvent, IsrGroup,

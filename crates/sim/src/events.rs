@@ -1,8 +1,9 @@
 //! Defines the events of a protocol, one per row, and converts kernel events to JSON, with the names and fields of the
 //! reference simulator.
 
-use crate::{Carried, TraceNames};
+use crate::TraceNames;
 use highwater_engine::sim::{DropReason, KernelEvent, MessageId};
+use highwater_invariants::NodeId;
 use serde_json::{Value, json};
 
 /// Used by the code that [`events!`](crate::events) generates.
@@ -134,15 +135,19 @@ pub(super) const fn kernel_kind<P>(event: &KernelEvent<P>) -> &'static str {
     }
 }
 
-/// The details of the event.
-pub(super) fn kernel_details(event: &KernelEvent<&dyn Carried>, names: &dyn TraceNames) -> Value {
+/// The details of the event. `content` gives those of a message, from its payload and its sender.
+pub(super) fn kernel_details<P>(
+    event: &KernelEvent<P>,
+    names: &dyn TraceNames,
+    content: impl FnOnce(&P, NodeId) -> Value,
+) -> Value {
     match event {
         KernelEvent::MessageSent { id, source, destination, payload }
         | KernelEvent::MessageDelivered { id, source, destination, payload } => json!({
             "message_id": id.0,
             "source": names.node(*source),
             "destination": names.node(*destination),
-            "payload": payload.details(*source, names),
+            "payload": content(payload, *source),
         }),
         KernelEvent::MessageDropped { id, source, destination, reason } => json!({
             "message_id": id.0,

@@ -5,6 +5,7 @@
 //! protocols.
 
 mod bytes;
+mod compat;
 mod detail;
 mod events;
 mod fault;
@@ -32,10 +33,12 @@ mod tables;
 mod trace;
 
 pub use bytes::Bytes;
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{RuleSet, kernel_details, kernel_kind, record, tell_kernel};
 pub use detail::{Detail, object_of};
 #[doc(hidden)]
 pub use events::written;
-use events::{kernel_details, kernel_kind};
 pub use fault::{Fault, FaultKind, Granted, Refusal};
 pub use golden::{apply_golden, number};
 pub use group::{GoldenCluster, Group, GroupCluster, ReadAnswer};
@@ -57,7 +60,6 @@ pub use nodes::{
 pub use offers::{OF_NETWORK, Offers};
 pub use rules::{Parameter, ProtocolRule, Rules, VARIANTS, Variant};
 pub use scenario_names::ScenarioNames;
-use story::tell_kernel;
 pub use story::{CRASHES, DELIVERY, IS_CUT_OFF, IS_REACHABLE, LINKS, RESTARTS, SYNCED, draw_links};
 pub use trace::{Carried, Told, Trace, TraceEvent, TraceRecord};
 

@@ -56,10 +56,10 @@ pub trait ProtocolRule: Copy + Send + Sync + 'static {
 /// The rules of a variant, without disabled ones.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules<R> {
-    variant: Variant,
+    pub(crate) variant: Variant,
     /// A bit for each enabled rule.
-    on: u32,
-    of: PhantomData<R>,
+    pub(crate) on: u32,
+    pub(crate) of: PhantomData<R>,
 }
 
 impl<R: ProtocolRule> Default for Rules<R> {

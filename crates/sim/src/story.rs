@@ -1,9 +1,8 @@
 //! Kernel events in words.
 
-use crate::{Carried, TraceNames};
 use highwater_engine::panel::{EventKind, Look, Mark, Panel, Story, Tone, event_kinds};
 use highwater_engine::sim::{DropReason, KernelEvent, Network};
-use highwater_invariants::NodeSet;
+use highwater_invariants::{NodeId, NodeSet};
 
 /// Events that are shown merged with the same node's next event: here, a message's arrival is merged with its effect.
 pub const DELIVERY: &[&str] = &["message_delivered"];
@@ -51,14 +50,15 @@ event_kinds! {
 }
 
 /// Describes messages and links.
-pub(super) fn tell_kernel(
-    event: &KernelEvent<&dyn Carried>,
-    names: &dyn TraceNames,
+pub(super) fn tell_kernel<P>(
+    event: &KernelEvent<P>,
+    in_words: impl FnOnce(&P) -> String,
+    name: impl Fn(NodeId) -> String,
     story: &mut Story,
 ) {
     match event {
         KernelEvent::MessageSent { id, source, destination, payload } => {
-            story.send(id.0, source.index(), destination.index(), payload.in_words(names));
+            story.send(id.0, source.index(), destination.index(), in_words(payload));
         }
         KernelEvent::MessageDelivered { id, .. } => story.deliver(id.0),
         KernelEvent::MessageDropped { id, destination, reason, .. } => {
@@ -67,7 +67,7 @@ pub(super) fn tell_kernel(
                 DropReason::PartitionAtDelivery => "the link was cut when it would arrive",
                 DropReason::Fault => "the network lost it",
             };
-            story.lose(id.0, id.0.into(), names.called(*destination), why);
+            story.lose(id.0, id.0.into(), name(*destination), why);
         }
         KernelEvent::MessageDuplicated { id, .. } => story.duplicate(id.0),
         KernelEvent::MessageMoved { id, due } => story.postpone(id.0, due.0),
@@ -77,11 +77,7 @@ pub(super) fn tell_kernel(
             let ways = if *bidirectional { "to and from" } else { "to" };
             let is_cut = matches!(event, KernelEvent::PartitionAdded { .. });
             let kind = if is_cut { &LINK_CUT } else { &LINK_HEALED };
-            story.happen(
-                kind,
-                Some(source.index()),
-                [ways.into(), names.called(*destination).into()],
-            );
+            story.happen(kind, Some(source.index()), [ways.into(), name(*destination).into()]);
         }
     }
 }

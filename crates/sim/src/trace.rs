@@ -1,6 +1,8 @@
 //! Records all events of a group, on request.
 
-use crate::{TraceNames, kernel_details, kernel_kind, tell_kernel};
+use crate::TraceNames;
+use crate::events::{kernel_details, kernel_kind};
+use crate::story::tell_kernel;
 use highwater_engine::panel::{Record, Story};
 use highwater_engine::sim::{KernelEvent, KernelTrace, Tick};
 use highwater_invariants::NodeId;
@@ -43,14 +45,18 @@ impl<S: Carried, E: Told> Told for TraceEvent<S, E> {
 
     fn details(&self, names: &dyn TraceNames) -> Value {
         match self {
-            Self::Kernel(event) => kernel_details(&event.map(|it| it as _), names),
+            Self::Kernel(event) => {
+                kernel_details(event, names, |it, sender| it.details(sender, names))
+            }
             Self::Protocol(event) => event.details(names),
         }
     }
 
     fn tell(&self, names: &dyn TraceNames, story: &mut Story) {
         match self {
-            Self::Kernel(event) => tell_kernel(&event.map(|it| it as _), names, story),
+            Self::Kernel(event) => {
+                tell_kernel(event, |it| it.in_words(names), |node| names.called(node), story)
+            }
             Self::Protocol(event) => event.tell(names, story),
         }
     }

@@ -44,7 +44,7 @@ impl State {
     }
 
     fn perform(&mut self, operation: Op) -> Granted<Answer> {
-        use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend, Reorder};
+        use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend};
         self.hosts.check(operation)?;
         let back = |node, back| Refusal::back(node, back, Answer::Done, Answer::NotCaughtUp);
         match operation {
@@ -68,13 +68,7 @@ impl State {
             Op::DelayMessage { node, message, ticks } => {
                 self.hosts.suffer(Delay(self.place(node, message.into())?, ticks.into()))?;
             }
-            Op::ReorderMessage { node, message } => {
-                let behind = self.place(node, usize::from(message) + 1)?;
-                // This also reorders messages to other nodes, which has no effect.
-                for place in self.place(node, message.into())?..behind {
-                    self.hosts.suffer(Reorder(place))?;
-                }
-            }
+            Op::ReorderMessage { node, message } => self.reorder(node, message.into())?,
             Op::CutLink { node, peer } => self.hosts.suffer(Cut(node, peer))?,
             Op::HealLink { node, peer } => self.hosts.suffer(Mend(node, peer))?,
         }
@@ -109,8 +103,16 @@ impl State {
         Ok(())
     }
 
+    /// Lets the next message to `node` overtake message `nth` to it.
+    pub(super) fn reorder(&mut self, node: NodeId, nth: usize) -> Granted<()> {
+        let behind = self.place(node, nth + 1)?;
+        // This also reorders messages to other nodes, which has no effect.
+        (self.place(node, nth)?..behind)
+            .try_for_each(|place| self.hosts.suffer(NetworkFault::Reorder(place)))
+    }
+
     /// The index, among all messages in flight, of message `nth` to `node`.
-    fn place(&self, node: NodeId, nth: usize) -> Granted<usize> {
+    pub(super) fn place(&self, node: NodeId, nth: usize) -> Granted<usize> {
         let all = self.hosts.network.messages().enumerate();
         let mut places = all.filter(|(_, (_, message))| message.destination == node);
         places.nth(nth).map(|(place, _)| place).ok_or(Refusal::NoSuchMessage)

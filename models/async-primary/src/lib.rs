@@ -7,6 +7,7 @@
 #![doc = include_str!("PROTOCOL.md")]
 
 mod apply;
+mod compat;
 mod configuration;
 mod drawn;
 mod events;
@@ -32,6 +33,9 @@ use packet::{Content, Packet};
 use state::{Image, Kept, Replica, State};
 
 pub use apply::Answer as AsyncPrimaryAnswer;
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{Guards, Recorder, Refusal, Trace, TraceEvent};
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};
 pub use events::{Event as AsyncPrimaryEvent, RejectReason};
 pub use highwater_sim::{Fault as ConfigurationError, Variant};
@@ -46,4 +50,6 @@ pub use state::{AsyncPrimaryTrace, ReplicationId, State as AsyncPrimaryState, Sy
 /// The imports that all submodules share.
 mod prelude {
     pub(crate) use super::*;
+    // The crate exports deprecated types of these names.
+    pub(crate) use highwater_sim::{Refusal, Trace};
 }

@@ -10,6 +10,7 @@
 mod branch;
 mod checked;
 mod cluster;
+mod compat;
 mod drawn;
 mod encode;
 mod error;
@@ -34,6 +35,11 @@ pub mod strategy;
 
 pub use branch::Branch;
 pub use cluster::GoldenGroup;
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{
+    Branches, GroupConfiguration, Guards, Limits, NamedNodes, ReadAnswer, TraceRecord, WriteAnswer,
+};
 pub use error::IsrError;
 pub use events::{IsrEvent, Observed, Recorder, RejectReason, Trace, TraceEvent};
 pub use generate::{Generator, Profile};

@@ -23,6 +23,7 @@
 mod apply;
 mod clients;
 mod cluster;
+mod compat;
 mod configuration;
 mod drawn;
 mod election;
@@ -54,6 +55,9 @@ use operation::Op;
 pub use apply::Answered;
 pub use clients::Ticket;
 pub use cluster::{GoldenRaft, RaftCluster};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{Host, News, Sign, Trace, TraceEvent};
 pub use configuration::{RaftConfiguration, Settings as RaftSettings};
 pub use events::{Event as RaftEvent, Reason};
 pub use group::{Member, RaftGroup, RaftGroup as RaftState, RaftTrace, Role};
@@ -70,4 +74,6 @@ pub use timeouts::Timeouts;
 /// The imports that all submodules share.
 mod prelude {
     pub(crate) use super::*;
+    // The crate exports deprecated types of these names.
+    pub(crate) use highwater_sim::{News, Trace};
 }

@@ -7,6 +7,7 @@
 #![doc = include_str!("PROTOCOL.md")]
 
 mod apply;
+mod compat;
 mod configuration;
 mod drawn;
 mod events;
@@ -36,6 +37,9 @@ use operation::{Op, record_in_words, value_at, value_in_words};
 use payload::{Content, Payload, encoded};
 
 pub use apply::{Answer as WalAnswer, WalWritten};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use compat::{WalError, WalRecorder, WalServed, WalState, WalTraceEvent};
 pub use configuration::{Settings as WalSettings, WalConfiguration};
 pub use events::{Event as WalEvent, WalRejectReason};
 pub use group::{WalGroup, WalNode, WalSyncMode, WalTrace};

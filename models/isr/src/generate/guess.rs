@@ -3,7 +3,7 @@
 //! The generator estimates which nodes are up, lead or are isolated, so that most operations apply. The estimate can be
 //! wrong, and is sometimes ignored, because refusals must be tested too.
 
-use super::Weights;
+use super::KindWeights;
 use crate::{Operation as Op, Settings};
 use highwater_base::dice::Dice;
 use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
@@ -15,7 +15,7 @@ const BLIND_ONE_IN: u32 = 12;
 pub(super) fn draw(
     dice: &mut Dice,
     settings: &Settings,
-    weights: &Weights,
+    weights: &KindWeights,
     length: usize,
     operations: &mut Vec<Op>,
 ) {

@@ -12,6 +12,10 @@ use highwater_engine::run::Scenario;
 use highwater_engine::search::Source;
 use std::ops::RangeInclusive;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::compat::Weights;
+
 /// A mix of operations for a purpose.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Profile {
@@ -34,7 +38,7 @@ impl Profile {
 }
 
 /// A weight for each kind of operations, by number.
-type Weights = [u32; Op::NAMES.len()];
+type KindWeights = [u32; Op::NAMES.len()];
 
 /// Draws configurations and sequences of operations.
 #[derive(Clone, PartialEq, Debug)]
@@ -85,7 +89,7 @@ impl Generator {
 
 /// Draws a sequence's own weights: omits each kind with probability 1/`left_out`, else multiplies its weight by up to
 /// four. At least one kind of write and one kind that advances time always remain.
-fn swarm(weights: &mut Weights, left_out: u32, dice: &mut Dice) {
+fn swarm(weights: &mut KindWeights, left_out: u32, dice: &mut Dice) {
     for weight in &mut *weights {
         *weight *= if dice.chance(1, left_out) { 0 } else { dice.pick(&[1, 2, 4]) };
     }
@@ -103,7 +107,7 @@ impl Source<IsrModel> for Generator {
         let mut dice = Dice::new(seed, index);
         let profile = self.profile.unwrap_or_else(|| dice.pick(&Profile::ALL));
         let settings = self.settings(&mut dice);
-        let mut weights = Weights::default();
+        let mut weights = KindWeights::default();
         for (weight, row) in weights.iter_mut().zip(Op::ROWS) {
             *weight = row.mix[profile as usize];
         }

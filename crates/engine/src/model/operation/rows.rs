@@ -9,6 +9,8 @@ pub use crate::model::operation::every::{Among, Every, NoValue, Numbered, Number
 pub use crate::model::operation::json::{FromJson, ToJson};
 pub use crate::model::operation::words::ToWords;
 #[doc(hidden)]
+pub use crate::operations;
+#[doc(hidden)]
 pub use {const_str, serde_json};
 
 use std::hash::{Hash, Hasher};
