@@ -2,16 +2,8 @@
 
 use crate::kraft::ids::{BROKERS_MAX, BrokerId, Brokers};
 use crate::kraft::messages::AlterPartition;
+use crate::kraft::records::{Partition, Record};
 use crate::kraft::settings::VALUES_MAX;
-use crate::kraft::state::Partition;
-
-/// A record; its offset is its place in the log, from 1.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub(super) struct Record {
-    pub(super) epoch: u8,
-    /// The value, from 1.
-    pub(super) value: u8,
-}
 
 /// The partition as a broker knows it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]

@@ -3,44 +3,15 @@
 //! The published models lack consumers; they exist only if clients are enabled. Their observations are ghost state. All
 //! consumers count as one, because they can inform each other.
 
-use crate::kraft::broker::{Broker, Record, Role};
+use crate::kraft::additions::Consumers;
+use crate::kraft::broker::{Broker, Role};
 use crate::kraft::ids::BrokerId;
 use crate::kraft::messages::{Fetch, Fetched};
+use crate::kraft::records::Record;
 use crate::kraft::rules::Protection;
-use crate::kraft::settings::VALUES_MAX;
 use crate::kraft::state::KraftState;
 
-/// Observations of consumers.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Consumers {
-    /// The first record that was read at each offset; blank if none was.
-    pub(super) read: [Record; VALUES_MAX],
-    /// The highest log end that they know.
-    pub(super) end: u8,
-    /// The highest leader epoch that they know.
-    pub(super) leader_epoch: u8,
-    /// Whether an offset had different records in two reads.
-    pub(super) has_read_otherwise: bool,
-    /// Whether a leader has reported a log end below a known one.
-    pub(super) was_told_less: bool,
-}
-
 impl Consumers {
-    /// Consumers without any observations.
-    pub(super) const NEW: Self = Self {
-        read: [Record { epoch: 0, value: 0 }; VALUES_MAX],
-        end: 1,
-        leader_epoch: 0,
-        has_read_otherwise: false,
-        was_told_less: false,
-    };
-
-    /// The records read so far, from the first offset on.
-    pub(super) fn records(&self) -> &[Record] {
-        let end = self.read.iter().position(|record| *record == Record::default());
-        &self.read[..end.unwrap_or(VALUES_MAX)]
-    }
-
     /// The observations after reading everything that `broker` serves.
     fn after_reading(mut self, broker: &Broker, is_up_to_hw: bool) -> Self {
         let end = if is_up_to_hw { broker.high_watermark.min(broker.end) } else { broker.end };

@@ -1,8 +1,9 @@
 //! The controller: leader, ISR, and eligible replicas.
 
 use crate::kraft::ids::{BrokerId, Brokers};
+use crate::kraft::records::Partition;
 use crate::kraft::rules::Protection;
-use crate::kraft::state::{KraftState, Partition};
+use crate::kraft::state::KraftState;
 
 /// The possible leaders after a change of the ISR.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,10 +1,11 @@
 //! The controller and the brokers as a panel: the controller comes first, then the brokers by id.
 
-use crate::kraft::broker::{Broker, Record, Role, Status};
+use crate::kraft::additions::Producers;
+use crate::kraft::broker::{Broker, Role, Status};
 use crate::kraft::ids::{BrokerId, Brokers};
-use crate::kraft::model::KraftModel;
-use crate::kraft::producers::Producers;
-use crate::kraft::state::{KraftState, Partition};
+use crate::kraft::records::{Partition, Record};
+use crate::kraft::settings::KraftModel;
+use crate::kraft::state::KraftState;
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 
 pub(super) const LEGEND: Legend = Legend {

@@ -2,10 +2,10 @@
 
 use crate::kraft::broker::Broker;
 use crate::kraft::drawn::{records, value, values};
-use crate::kraft::model::KraftModel;
-use crate::kraft::properties::{
+use crate::kraft::queries::{
     acknowledged_and_lost, current_leaders, incomplete_candidates, matches_below_hw,
 };
+use crate::kraft::settings::KraftModel;
 use crate::kraft::state::KraftState;
 
 /// Acknowledged or committed records that `broker` lacks.

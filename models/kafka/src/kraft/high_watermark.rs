@@ -1,7 +1,8 @@
 //! The high watermark, and its effect on producers and consumers.
 
-use crate::kraft::broker::{Known, Progress, Record};
+use crate::kraft::broker::{Known, Progress};
 use crate::kraft::ids::{BrokerId, Brokers};
+use crate::kraft::records::Record;
 use crate::kraft::rules::Protection;
 use crate::kraft::state::{KraftState, NO_OFFSET};
 use std::ops::Range;

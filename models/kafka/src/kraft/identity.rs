@@ -1,13 +1,12 @@
 //! The identity of a state in each view.
 
-use crate::kraft::broker::{Broker, Known, Record};
-use crate::kraft::consumers::Consumers;
+use crate::kraft::additions::{Consumers, Lag, Producers};
+use crate::kraft::broker::{Broker, Known};
 use crate::kraft::ids::BROKERS_MAX;
-use crate::kraft::lag::Lag;
 use crate::kraft::messages::{AlterPartition, Fetch};
-use crate::kraft::producers::Producers;
+use crate::kraft::records::{Partition, Record};
 use crate::kraft::settings::{VALUES_MAX, View};
-use crate::kraft::state::{Clients, Counters, KraftState, Partition};
+use crate::kraft::state::{Clients, Counters, KraftState};
 use highwater_engine::model::{Identity, Words};
 use highwater_invariants::Sink;
 

@@ -4,9 +4,10 @@ use crate::kraft::broker::Known;
 use crate::kraft::controller::Leaders;
 use crate::kraft::ids::{BROKERS_MAX, BrokerId, Brokers};
 use crate::kraft::messages::{AlterPartition, Decision, Message};
+use crate::kraft::records::Partition;
 use crate::kraft::rules::Protection;
 use crate::kraft::settings::View;
-use crate::kraft::state::{KraftState, Partition};
+use crate::kraft::state::KraftState;
 
 impl KraftState {
     /// Takes a message off the network.

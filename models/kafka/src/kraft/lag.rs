@@ -4,31 +4,9 @@
 //! its log, like `replica.lag.time.max.ms`. Ghost state records replicas that joined without catching up (KAFKA-19996).
 //! All of this exists only if `lags` is positive.
 
-use crate::kraft::ids::{BROKERS_MAX, BrokerId, Brokers};
+use crate::kraft::ids::{BrokerId, Brokers};
 use crate::kraft::rules::Protection;
 use crate::kraft::state::KraftState;
-
-/// Effects of lagging members.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Lag {
-    /// Number of times that a leader has removed members for lag.
-    pub(super) removals: u8,
-    /// For each replica that lacked records when it joined an ISR of fewer than `min_isr` members: the leader's log end
-    /// at that time. 0 for other replicas, and once the replica has reached that offset.
-    pub(super) joined_before: [u8; BROKERS_MAX],
-    /// Whether such a replica was removed before it reached that log end.
-    pub(super) was_in_vain: bool,
-}
-
-impl Lag {
-    /// Records a follower's log end, as the leader learns it.
-    pub(super) fn note_end(&mut self, follower: BrokerId, end: u8) {
-        let joined_before = &mut self.joined_before[follower.index()];
-        if end >= *joined_before {
-            *joined_before = 0;
-        }
-    }
-}
 
 impl KraftState {
     /// Members whose log end, as the leader knows it, is behind the leader's.

@@ -4,7 +4,7 @@
 //! broker is started only when it is needed, provided that the model's result stays the same.
 
 use crate::kraft::ids::Leader;
-use crate::kraft::model::KraftModel;
+use crate::kraft::settings::KraftModel;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use highwater_engine::model::Model;

@@ -4,8 +4,7 @@
 use crate::kraft::KraftModel;
 use crate::kraft::broker::{Known, Role, Status};
 use crate::kraft::ids::{BROKERS_MAX, BrokerId};
-use crate::kraft::recovery::Recovery;
-use crate::kraft::settings::VALUES_MAX;
+use crate::kraft::settings::{Recovery, VALUES_MAX};
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use highwater_engine::live::{

@@ -1,7 +1,7 @@
 //! Messages, and sets of them.
 
-use crate::kraft::broker::Record;
 use crate::kraft::ids::{BROKERS_MAX, BrokerId, Brokers};
+use crate::kraft::records::Record;
 use smallvec::SmallVec;
 
 /// A proposed ISR; `source` is the leader that proposes it.

@@ -2,7 +2,8 @@
 
 use crate::kraft::broker::{Broker, Known, Progress, Role};
 use crate::kraft::ids::{BROKERS_MAX, BrokerId};
-use crate::kraft::state::{KraftState, Partition};
+use crate::kraft::records::Partition;
+use crate::kraft::state::KraftState;
 
 impl Broker {
     /// Number of conditions that make a metadata record relevant to a broker. The broker skips the record if none

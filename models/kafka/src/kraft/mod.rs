@@ -9,6 +9,7 @@
 //! (`consumers.rs`, `producers.rs`), lagging followers (`lag.rs`), and leaders that may lack records (`recovery.rs`).
 //! Each is disabled by default; the states are then exactly those of the published models.
 
+mod additions;
 mod broker;
 mod consumers;
 mod controller;
@@ -31,8 +32,11 @@ mod model;
 mod moment;
 mod parameters;
 mod played;
+mod preset;
 mod producers;
 mod properties;
+mod queries;
+mod records;
 mod recovery;
 mod rules;
 mod settings;
@@ -44,9 +48,8 @@ mod story;
 
 pub use guest::guest;
 pub use ids::{BROKERS_MAX, BrokerId, Brokers, IsClean, Leader};
-pub use model::KraftModel;
-pub use recovery::Recovery;
+pub use preset::Preset;
 pub use rules::{Protection, Rules};
-pub use settings::{KraftSettings, Preset, VALUES_MAX, View};
+pub use settings::{KraftModel, KraftSettings, Recovery, VALUES_MAX, View};
 pub use state::KraftState;
 pub use step::Step;

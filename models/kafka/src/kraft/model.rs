@@ -1,7 +1,8 @@
 //! The published models as a [`Model`].
 
+use crate::kraft::preset::Preset;
 use crate::kraft::rules::Rules;
-use crate::kraft::settings::{KraftSettings, Preset, View};
+use crate::kraft::settings::{KraftModel, KraftSettings, View};
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use crate::kraft::{drawn, parameters, simplify, story};
@@ -11,20 +12,6 @@ use highwater_engine::model::{
 use highwater_engine::panel::{Legend, Panel, Story};
 use serde_json::Value;
 use std::ops::RangeInclusive;
-
-/// The models `kraft:3.5` and `kraft:kip-966`; the settings select one.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct KraftModel {
-    /// The constants and the rules.
-    pub settings: KraftSettings,
-}
-
-impl KraftModel {
-    /// A published model with all faults enabled.
-    pub const fn of(preset: Preset) -> Self {
-        Self { settings: KraftSettings::of(preset) }
-    }
-}
 
 impl Model for KraftModel {
     type State = KraftState;

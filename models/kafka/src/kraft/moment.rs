@@ -1,8 +1,8 @@
 //! The state of a real cluster between two external actions: held messages, and the expected observation.
 
-use crate::kraft::broker::Record;
 use crate::kraft::ids::{BrokerId, Brokers};
 use crate::kraft::messages::{AlterPartition, Fetch};
+use crate::kraft::records::Record;
 use crate::kraft::state::KraftState;
 use highwater_registry::plan::{Action, ClusterView, Message, NodeView, Unplayable};
 use std::collections::BTreeSet;

@@ -1,10 +1,8 @@
 //! Constants of the published models, and the rules that can be disabled.
 
 use crate::kraft::ids::BROKERS_MAX;
-use crate::kraft::model::KraftModel;
-use crate::kraft::recovery::Recovery;
 use crate::kraft::rules::Protection;
-use crate::kraft::settings::{LIMIT_MAX, VALUES_MAX, View};
+use crate::kraft::settings::{KraftModel, LIMIT_MAX, Recovery, VALUES_MAX, View};
 use highwater_engine::model::{Parameter, Rule, Scope};
 
 const BROKERS: std::ops::RangeInclusive<u8> = 1..=BROKERS_MAX as u8;

@@ -2,39 +2,12 @@
 //!
 //! These exist only if clients are enabled. In the published models, all writes have acks=all (`high_watermark.rs`).
 
-use crate::kraft::broker::Record;
+use crate::kraft::additions::Waiting;
 use crate::kraft::high_watermark::Answer;
 use crate::kraft::ids::BrokerId;
-use crate::kraft::settings::VALUES_MAX;
+use crate::kraft::records::Record;
 use crate::kraft::state::KraftState;
 use std::ops::Range;
-
-/// A write with acks=all that waits only until the HW passes its offset, even if another record is there by then.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Waiting {
-    /// The broker that has accepted it.
-    pub(super) broker: BrokerId,
-    /// The offset that its HW must pass.
-    pub(super) offset: u8,
-}
-
-/// Writes that the published models lack. Values are bits, the first one the lowest.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Producers {
-    /// Writes with acks=0, whose producers get no answer.
-    pub(super) unanswered: u8,
-    /// Writes with acks=1, which the leader acknowledges at once.
-    pub(super) answered_by_leader: u8,
-    /// Writes that wait after the end of a leadership, by value.
-    pub(super) waiting: [Option<Waiting>; VALUES_MAX],
-}
-
-impl Producers {
-    /// Writes with acks=0 or acks=1.
-    pub(super) const fn without_followers(&self) -> u8 {
-        self.unanswered | self.answered_by_leader
-    }
-}
 
 impl KraftState {
     /// Whether a leader accepts a write with acks=0 or acks=1. The size of the ISR does not matter.

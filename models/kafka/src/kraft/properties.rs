@@ -6,9 +6,11 @@
 use crate::kraft::broker::{Broker, Role};
 use crate::kraft::drawn::in_words;
 use crate::kraft::evidence;
-use crate::kraft::ids::BrokerId;
-use crate::kraft::model::KraftModel;
-use crate::kraft::settings::Preset;
+use crate::kraft::preset::Preset;
+use crate::kraft::queries::{
+    acknowledged_and_lost, current_leaders, each_broker, incomplete_candidates, matches_below_hw,
+};
+use crate::kraft::settings::KraftModel;
 use crate::kraft::state::KraftState;
 use highwater_engine::property::{Properties, Property, always};
 
@@ -108,16 +110,6 @@ fn something_is_read(_: &KraftModel, state: &KraftState) -> bool {
     !state.consumers.records().is_empty()
 }
 
-fn each_broker(state: &KraftState) -> impl Iterator<Item = &Broker> {
-    state.brokers.iter().take(state.settings.brokers.into())
-}
-
-/// Brokers that lead in the controller's leader epoch.
-pub(super) fn current_leaders(state: &KraftState) -> impl Iterator<Item = &Broker> {
-    let epoch = state.partition().leader_epoch;
-    each_broker(state).filter(move |broker| broker.leads() && broker.known.leader_epoch == epoch)
-}
-
 /// The leader in the controller's metadata, if that broker runs.
 fn running_leader(state: &KraftState) -> Option<&Broker> {
     let leader = state.partition().leader.map(|leader| state.broker(leader));
@@ -147,14 +139,6 @@ fn leader_candidate_completeness(_: &KraftModel, state: &KraftState) -> bool {
     incomplete_candidates(state).next().is_none()
 }
 
-/// Running brokers that can be elected, but lack committed records.
-pub(super) fn incomplete_candidates(state: &KraftState) -> impl Iterator<Item = BrokerId> {
-    state.partition().isr.or(state.partition().elr).iter().filter(|&candidate| {
-        let broker = state.broker(candidate);
-        broker.runs() && broker.end < state.clients.high_watermark
-    })
-}
-
 fn replication_quorum_superset(_: &KraftModel, state: &KraftState) -> bool {
     let partition = state.partition();
     current_leaders(state).all(|leader| {
@@ -172,25 +156,12 @@ fn log_matching(_: &KraftModel, state: &KraftState) -> bool {
     })
 }
 
-/// Whether both logs have the same values below both high watermarks.
-pub(super) fn matches_below_hw(one: &Broker, other: &Broker) -> bool {
-    let below = |broker: &Broker| broker.end.min(broker.high_watermark);
-    (1..below(one).min(below(other)))
-        .all(|offset| one.get(offset).map(|it| it.value) == other.get(offset).map(|it| it.value))
-}
-
 fn consistent_read(_: &KraftModel, state: &KraftState) -> bool {
     current_leaders(state).all(|leader| leader.records().starts_with(state.committed()))
 }
 
 fn no_committed_record_lost_globally(_: &KraftModel, state: &KraftState) -> bool {
     acknowledged_and_lost(state) == 0
-}
-
-/// The values that were acknowledged and are in no log, as bits.
-pub(super) fn acknowledged_and_lost(state: &KraftState) -> u8 {
-    let known = each_broker(state).fold(0, |all, broker| all | broker.values());
-    state.clients.acknowledged & !known
 }
 
 fn min_isr_recovery_quorum(model: &KraftModel, state: &KraftState) -> bool {

@@ -4,43 +4,10 @@
 //! all at once and without delay: these requests are not modelled as messages.
 
 use crate::kraft::ids::{BrokerId, Brokers};
+use crate::kraft::records::Partition;
 use crate::kraft::rules::Protection;
-use crate::kraft::state::{KraftState, Partition};
-
-/// The possible leaders if no ISR member can lead and no replica is eligible (`unclean.recovery.strategy`).
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub enum Recovery {
-    /// No automatic election: an administrator decides.
-    #[default]
-    Never,
-    /// The last known leader, whatever its log contains: Kafka with eligible leader replicas.
-    LastLeader,
-    /// The replica with the longest log, after all last known eligible replicas have reported theirs.
-    Balanced,
-    /// Any running replica, without waiting for others to report their logs.
-    Aggressive,
-}
-
-impl Recovery {
-    /// The names of the strategies, in order.
-    pub const NAMES: [&'static str; 4] = ["never", "last-leader", "balanced", "aggressive"];
-    const ALL: [Self; 4] = [Self::Never, Self::LastLeader, Self::Balanced, Self::Aggressive];
-
-    /// Its name on the command line.
-    pub const fn name(self) -> &'static str {
-        Self::NAMES[self as usize]
-    }
-
-    /// The strategy with this name.
-    pub fn from_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|strategy| strategy.name() == name)
-    }
-
-    /// Whether it needs the list of eligible replicas, which only KIP-966 has.
-    pub(super) const fn needs_kip_966(self) -> bool {
-        matches!(self, Self::LastLeader | Self::Balanced)
-    }
-}
+use crate::kraft::settings::Recovery;
+use crate::kraft::state::KraftState;
 
 impl KraftState {
     /// Brokers that the controller may elect although they may lack committed records.

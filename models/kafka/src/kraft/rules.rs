@@ -1,6 +1,6 @@
 //! The protections of the protocol, each of which can be disabled.
 
-use crate::kraft::settings::Preset;
+use crate::kraft::preset::Preset;
 
 /// A protection. Its absence causes a bug that Kafka had, or that a proposal prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -1,51 +1,61 @@
-//! Constants of the published models, and further settings.
+//! The model and its settings: the constants of the published models, and additions.
 
 use crate::kraft::ids::BROKERS_MAX;
-use crate::kraft::recovery::Recovery;
+use crate::kraft::preset::Preset;
 use crate::kraft::rules::{Protection, Rules};
 use highwater_engine::model::BadParameter;
-use std::fmt;
 
 /// Maximum number of values that producers write, and so of records in a log.
 pub const VALUES_MAX: usize = 4;
 /// Maximum value of each limit, so that epochs fit into a byte.
 pub(super) const LIMIT_MAX: u8 = 9;
 
-/// A published model.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Preset {
-    /// Kafka 3.5: the ISR keeps its last member.
-    V35,
-    /// KIP-966: the ISR can become empty, and the controller remembers eligible leader replicas.
-    Kip966,
+/// The models `kraft:3.5` and `kraft:kip-966`; the settings select one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct KraftModel {
+    /// The constants and the rules.
+    pub settings: KraftSettings,
 }
 
-impl Preset {
-    /// Both models, in chronological order.
-    pub const ALL: [Self; 2] = [Self::V35, Self::Kip966];
-
-    /// The model's name on the command line.
-    pub const fn command_line_name(self) -> &'static str {
-        match self {
-            Self::V35 => "kraft:3.5",
-            Self::Kip966 => "kraft:kip-966",
-        }
-    }
-
-    /// The statement, in a sentence.
-    pub const fn statement(self) -> &'static str {
-        match self {
-            Self::V35 => {
-                "controller and brokers with AlterPartition and broker epochs, as in Kafka 3.5"
-            }
-            Self::Kip966 => "as kraft:3.5, with eligible leader replicas (KIP-966)",
-        }
+impl KraftModel {
+    /// A published model with all faults enabled.
+    pub const fn of(preset: Preset) -> Self {
+        Self { settings: KraftSettings::of(preset) }
     }
 }
 
-impl fmt::Display for Preset {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.command_line_name())
+/// The possible leaders if no ISR member can lead and no replica is eligible (`unclean.recovery.strategy`).
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+pub enum Recovery {
+    /// No automatic election: an administrator decides.
+    #[default]
+    Never,
+    /// The last known leader, whatever its log contains: Kafka with eligible leader replicas.
+    LastLeader,
+    /// The replica with the longest log, after all last known eligible replicas have reported theirs.
+    Balanced,
+    /// Any running replica, without waiting for others to report their logs.
+    Aggressive,
+}
+
+impl Recovery {
+    /// The names of the strategies, in order.
+    pub const NAMES: [&'static str; 4] = ["never", "last-leader", "balanced", "aggressive"];
+    const ALL: [Self; 4] = [Self::Never, Self::LastLeader, Self::Balanced, Self::Aggressive];
+
+    /// Its name on the command line.
+    pub const fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
+
+    /// The strategy with this name.
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|strategy| strategy.name() == name)
+    }
+
+    /// Whether it needs the list of eligible replicas, which only KIP-966 has.
+    pub(super) const fn needs_kip_966(self) -> bool {
+        matches!(self, Self::LastLeader | Self::Balanced)
     }
 }
 

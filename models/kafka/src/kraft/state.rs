@@ -1,32 +1,16 @@
 //! The complete state: controller, brokers, messages, and answers to clients.
 
-use crate::kraft::broker::{Broker, Record};
-use crate::kraft::consumers::Consumers;
+use crate::kraft::additions::{Consumers, Lag, Producers};
+use crate::kraft::broker::Broker;
 use crate::kraft::ids::{BROKERS_MAX, BrokerId, Brokers};
-use crate::kraft::lag::Lag;
 use crate::kraft::messages::{Fetch, Messages};
-use crate::kraft::producers::Producers;
-use crate::kraft::settings::{KraftSettings, Preset, VALUES_MAX};
+use crate::kraft::preset::Preset;
+use crate::kraft::records::{Partition, Record};
+use crate::kraft::settings::{KraftSettings, VALUES_MAX};
 use smallvec::{SmallVec, smallvec};
 
 /// No offset: nothing was written.
 pub(super) const NO_OFFSET: u8 = u8::MAX;
-
-/// The partition as the controller has it: a record of its metadata log.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Partition {
-    pub(super) replicas: Brokers,
-    pub(super) isr: Brokers,
-    pub(super) leader: Option<BrokerId>,
-    pub(super) leader_epoch: u8,
-    pub(super) partition_epoch: u8,
-    /// Brokers that the reassignment has yet to add and to remove.
-    pub(super) adding: Brokers,
-    pub(super) removing: Brokers,
-    /// Eligible leader replicas, and the last known ones (KIP-966).
-    pub(super) elr: Brokers,
-    pub(super) last_known_elr: Brokers,
-}
 
 /// The controller's registration of a broker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]

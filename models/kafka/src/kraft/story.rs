@@ -2,7 +2,7 @@
 
 use crate::kraft::drawn::{CONTROLLER, lane, value};
 use crate::kraft::messages::{Decision, Fetch, Fetched, Message};
-use crate::kraft::model::KraftModel;
+use crate::kraft::settings::KraftModel;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use highwater_engine::model::{Model, Outcome};
