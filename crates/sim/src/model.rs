@@ -1,12 +1,12 @@
 //! Common methods of the models of simulated groups.
 
 /// The methods of [`Model`](highwater_engine::model::Model) that are the same for all simulated clusters. `$in_rust` is the
-/// model's type in the public library; the modules `$drawn` and `$operation` define the items used here. A model has
+/// model's type in the public library; the modules `$panel` and `$operation` define the items used here. A model has
 /// `settings` with `nodes` and `rules`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! cluster_model {
-    ($name:literal, $in_rust:literal, $drawn:ident, $operation:ident) => {
+    ($name:literal, $in_rust:literal, $panel:ident, $operation:ident) => {
         fn name(&self) -> &'static str {
             $name
         }
@@ -53,7 +53,7 @@ macro_rules! cluster_model {
         }
 
         fn legend() -> Legend {
-            $drawn::LEGEND
+            $panel::LEGEND
         }
     };
 }
@@ -116,8 +116,8 @@ macro_rules! log_model {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! group_model {
-    ($name:literal, $in_rust:literal, $drawn:ident, $operation:ident) => {
-        $crate::cluster_model!($name, $in_rust, $drawn, $operation);
+    ($name:literal, $in_rust:literal, $panel:ident, $operation:ident) => {
+        $crate::cluster_model!($name, $in_rust, $panel, $operation);
 
         fn initial(&self) -> impl IntoIterator<Item = Self::State> {
             [self.begin(Trace::default())]
@@ -150,12 +150,12 @@ macro_rules! group_model {
         }
 
         fn draw(&self, state: &Self::State, panel: &mut Panel) {
-            $drawn::draw(state, panel);
+            $panel::draw(state, panel);
         }
 
         fn tell_start(&self, start: usize, story: &mut Story) -> Option<Self::State> {
             let mut state = (start == 0).then(|| self.begin(Trace::recording()))?;
-            state.hosts.trace.take().report(&$drawn::NAMES, story);
+            state.hosts.trace.take().report(&$panel::NAMES, story);
             Some(state)
         }
 
@@ -167,7 +167,7 @@ macro_rules! group_model {
         ) -> Outcome<Self::Answer> {
             state.hosts.trace = Trace::recording();
             let outcome = state.apply(*operation);
-            state.hosts.trace.take().report(&$drawn::NAMES, story);
+            state.hosts.trace.take().report(&$panel::NAMES, story);
             outcome
         }
     };

@@ -9,12 +9,12 @@
 mod apply;
 mod compat;
 mod configuration;
-mod drawn;
 mod events;
 mod identity;
 mod model;
 mod operation;
 mod packet;
+mod panel;
 mod primary;
 mod properties;
 mod replication;
@@ -24,12 +24,12 @@ mod state;
 // Shared with the submodules through `prelude`.
 use apply::Answer;
 use configuration::Settings;
-use drawn::in_words;
 use events::Event;
 use highwater_registry::Guest;
 use highwater_sim::prelude::*;
 use operation::Op;
 use packet::{Content, Packet};
+use panel::in_words;
 use state::{Image, Kept, Replica, State};
 
 pub use apply::Answer as AsyncPrimaryAnswer;

@@ -33,7 +33,7 @@ impl Model for AsyncPrimaryModel {
     type Operation = Op;
     type Answer = Answer;
 
-    group_model!("async", "async_primary::AsyncPrimaryModel", drawn, operation);
+    group_model!("async", "async_primary::AsyncPrimaryModel", panel, operation);
 
     fn offer(&self, state: &State, offered: &mut Vec<Op>) {
         let (Hosts { all, up, .. }, Offers { keys, left_out, .. }) = (&state.hosts, self.offers);

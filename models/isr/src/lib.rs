@@ -8,10 +8,9 @@
 #![doc = include_str!("PROTOCOL.md")]
 
 mod branch;
-mod checked;
+mod checks;
 mod cluster;
 mod compat;
-mod drawn;
 mod encode;
 mod error;
 mod events;
@@ -19,15 +18,16 @@ pub mod fuzz;
 pub mod fuzz_input;
 pub mod generate;
 mod group;
-mod guest;
 mod model;
 mod offers;
 mod operation;
+mod panel;
 mod parameters;
 mod phases;
-mod played;
+mod plan;
 mod probe;
 mod protocol;
+mod registration;
 mod settings;
 mod simplify;
 #[cfg(feature = "proptest")]
@@ -44,7 +44,6 @@ pub use error::IsrError;
 pub use events::{IsrEvent, Observed, Recorder, RejectReason, Trace, TraceEvent};
 pub use generate::{Generator, Profile};
 pub use group::{IsrGroup, ReadResult, WriteResult, WriteTicket};
-pub use guest::{TARGETS, guest};
 pub use highwater_invariants::{AckLevel, ReadLevel};
 pub use highwater_sim::{ScenarioNames as IsrNames, Variant};
 pub use model::IsrModel;
@@ -57,6 +56,7 @@ pub use protocol::partition::Partition;
 pub use protocol::payload::ShownPayload;
 pub use protocol::pending::WriteReason;
 pub use protocol::state::CatchUpMode;
+pub use registration::{TARGETS, guest};
 pub use settings::{ConfigurationError, GroupBuilder, Settings};
 
 // The released path of everything above is `highwater_isr::isr`.

@@ -2,7 +2,7 @@
 
 use crate::encode::encode_future;
 use crate::{
-    Branch, Offers, Operation, Operation as Op, Outcome, Partition, Rules, Settings, Trace, drawn,
+    Branch, Offers, Operation, Operation as Op, Outcome, Partition, Rules, Settings, Trace, panel,
     parameters, simplify,
 };
 use highwater_engine::model;
@@ -74,7 +74,7 @@ impl Model for IsrModel {
     type Operation = Operation;
     type Answer = Outcome;
 
-    cluster_model!("isr", "isr::IsrModel", drawn, simplify);
+    cluster_model!("isr", "isr::IsrModel", panel, simplify);
     log_model!(Branch, "a crash that loses unsynced entries; `crash` then loses none");
 
     fn initial(&self) -> impl IntoIterator<Item = Partition> {
@@ -227,7 +227,7 @@ impl Model for IsrModel {
     }
 
     fn draw(&self, state: &Partition, panel: &mut Panel) {
-        drawn::draw(state, self.names(), panel);
+        panel::draw(state, self.names(), panel);
     }
 
     fn tell_start(&self, start: usize, story: &mut Story) -> Option<Partition> {

@@ -29,7 +29,7 @@ impl Model for RaftModel {
     type Operation = Op;
     type Answer = Answered;
 
-    group_model!("raft", "raft::RaftModel", drawn, operation);
+    group_model!("raft", "raft::RaftModel", panel, operation);
 
     fn offer(&self, state: &RaftGroup, offered: &mut Vec<Op>) {
         apply::offer(self, state, offered);

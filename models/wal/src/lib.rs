@@ -9,14 +9,14 @@
 mod apply;
 mod compat;
 mod configuration;
-mod drawn;
 mod events;
+mod ghost;
 mod group;
 mod identity;
 mod model;
-mod observed;
 mod offers;
 mod operation;
+mod panel;
 mod payload;
 mod primary;
 mod properties;
@@ -27,13 +27,13 @@ mod writes;
 // Shared with the submodules through `prelude`.
 use apply::Answer;
 use configuration::Settings;
-use drawn::in_words;
 use events::Event;
+use ghost::{Accepted, Promises, WalBranch};
 use group::Waiting;
 use highwater_registry::Guest;
 use highwater_sim::prelude::*;
-use observed::{Accepted, Promises, WalBranch};
 use operation::{Op, record_in_words, value_at, value_in_words};
+use panel::in_words;
 use payload::{Content, Payload, encoded};
 
 pub use apply::{Answer as WalAnswer, WalWritten};

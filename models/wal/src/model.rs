@@ -41,7 +41,7 @@ impl Model for WalModel {
     type Operation = Op;
     type Answer = Answer;
 
-    group_model!("wal", "wal::WalModel", drawn, operation);
+    group_model!("wal", "wal::WalModel", panel, operation);
     log_model!(WalBranch, "a crash that loses unflushed records; `crash` then loses none");
 
     fn offer(&self, state: &WalGroup, offered: &mut Vec<Op>) {

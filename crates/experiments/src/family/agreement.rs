@@ -1,9 +1,9 @@
 //! Requirements on all protocols: without faults, reads at the leader return the same values in all protocols; with
 //! faults, no read returns a value that was never written.
 
-use crate::family::drawn::{Ask, LEVELS, Trouble};
+use crate::family::generate::{Ask, LEVELS, Trouble};
+use crate::family::observations::Contender;
 use crate::family::odds::run_of;
-use crate::family::watched::Contender;
 use highwater_invariants::ReadLevel;
 use rayon::prelude::*;
 

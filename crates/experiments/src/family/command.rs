@@ -1,9 +1,9 @@
 //! The command `lab`: experiments.
 
 use crate::family::PROTOCOLS;
-use crate::family::asked::ask;
 use crate::family::compare::compare;
 use crate::family::experiments::EXPERIMENTS;
+use crate::family::runner::ask;
 use clap::Args;
 use highwater_base::text::expected;
 use highwater_cli::lab::{Command, Exit, Failed, Lab, interrupt, print, print_json, thread_pool};

@@ -1,12 +1,12 @@
 //! A table of the guarantees of each protocol under each kind of fault, with a run for every "no".
 
 use crate::family::agreement::first_disagreement;
-use crate::family::asked::share;
-use crate::family::drawn::{Ask, Trouble};
+use crate::family::generate::{Ask, Trouble};
+use crate::family::observations::{Contender, Seen};
 use crate::family::odds::{Odds, run_of};
 use crate::family::protocol::{Protocol, Setup};
 use crate::family::report::Report;
-use crate::family::watched::{Contender, Seen};
+use crate::family::runner::share;
 use highwater_base::text::table;
 use highwater_cli::lab::interrupt;
 use serde_json::{Map, json};

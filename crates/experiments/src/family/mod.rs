@@ -4,24 +4,24 @@
 //! reference simulator, which `corpus/reference/README.md` describes.
 
 mod agreement;
-mod asked;
 mod command;
 mod compare;
-mod drawn;
 mod experiments;
+mod generate;
 mod golden_model;
+mod observations;
 mod odds;
 mod protocol;
 mod report;
+mod runner;
 mod running;
 mod subject;
-mod watched;
 
 pub use agreement::first_disagreement;
 pub use command::Experiments;
-pub use drawn::{Ask, Trouble};
 pub use experiments::{EXPERIMENTS, Experiment, Trial};
+pub use generate::{Ask, Trouble};
+pub use observations::{BACK_TICKS_MAX, Contender, Seen};
 pub use odds::{Odds, run_of};
 pub use protocol::{PROTOCOLS, Protocol, Setup, Variant};
 pub use subject::Subject;
-pub use watched::{BACK_TICKS_MAX, Contender, Seen};

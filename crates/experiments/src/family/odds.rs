@@ -1,8 +1,8 @@
 //! Frequencies of outcomes in many generated runs.
 
-use crate::family::drawn::{Ask, LEVELS, Trouble, draw};
+use crate::family::generate::{Ask, LEVELS, Trouble, draw};
+use crate::family::observations::{Contender, Seen};
 use crate::family::protocol::Setup;
-use crate::family::watched::{Contender, Seen};
 use highwater_base::dice::Dice;
 use highwater_sim::read_level;
 use rayon::prelude::*;

@@ -9,25 +9,25 @@
 //! and ISR, and sends its decision to all replicas. A replica may receive decisions late, out of order, or never.
 
 mod async_isr;
-mod checked;
-mod drawn;
-mod guest;
+mod checks;
 mod ladder;
 mod model;
 mod names;
+mod panel;
 mod parameters;
+mod registration;
 mod rules;
 mod simplify;
 mod state;
 mod step;
 mod steps;
-mod traced;
+mod trace;
 mod truncation;
 
 pub use async_isr::{AsyncIsrModel, AsyncIsrSettings, AsyncIsrState, AsyncIsrStep, HwOver};
-pub use guest::{async_isr, guest};
 pub use ladder::{Rung, SIZES, Size, Tried, ladder};
 pub use model::KipModel;
+pub use registration::{async_isr, guest};
 pub use rules::{Fencing, Preset, Rules, Truncation};
 pub use state::{KipSettings, KipState};
 pub use step::Step;

@@ -4,7 +4,7 @@ use crate::kip::names::{ReplicaNames, name, require_known};
 use crate::kip::rules::Preset;
 use crate::kip::state::{KipSettings, KipState};
 use crate::kip::step::Step;
-use crate::kip::{checked, drawn, parameters, simplify};
+use crate::kip::{checks, panel, parameters, simplify};
 use highwater_engine::model::{
     BadOperation, Checked, FormerFormat, Identity, Model, Operation, Outcome, Parameter, Rule,
     Words,
@@ -178,16 +178,16 @@ impl Model for KipModel {
     }
 
     fn legend() -> Legend {
-        drawn::LEGEND
+        panel::LEGEND
     }
 
     fn draw(&self, state: &KipState, panel: &mut Panel) {
-        drawn::draw(state, panel);
+        panel::draw(state, panel);
     }
 
     fn tell(&self, state: &mut KipState, step: &Step, story: &mut Story) -> Outcome {
         if state.is_enabled(*step) {
-            drawn::tell(state, *step, story);
+            panel::tell(state, *step, story);
         }
         self.apply(state, step)
     }
@@ -208,7 +208,7 @@ impl Checked for KipModel {
     type Ghost = Checker;
 
     fn properties(&self) -> Vec<PropertyId> {
-        checked::properties(Self::KNOWN)
+        checks::properties(Self::KNOWN)
     }
 
     fn usual(&self) -> Selection {
@@ -224,7 +224,7 @@ impl Checked for KipModel {
     }
 
     fn watch(&self, state: &KipState, selection: Selection, _findings: &mut Findings) -> Checker {
-        checked::watch(state, selection)
+        checks::watch(state, selection)
     }
 
     #[inline]
@@ -236,7 +236,7 @@ impl Checked for KipModel {
         findings: &mut Findings,
     ) -> Outcome {
         let outcome = self.apply(state, step);
-        checked::check(outcome, state, checker, findings)
+        checks::check(outcome, state, checker, findings)
     }
 
     #[inline]
@@ -249,15 +249,15 @@ impl Checked for KipModel {
     ) -> Outcome {
         debug_assert!(state.is_enabled(*step), "{step:?} is offered and not enabled");
         state.take(*step);
-        checked::check(Outcome::Applied(()), state, checker, findings)
+        checks::check(Outcome::Applied(()), state, checker, findings)
     }
 
     #[inline]
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
-        checked::identify(checker, words);
+        checks::identify(checker, words);
     }
 
     fn identify_ghost_renamed(&self, checker: &Checker, renaming: &Renaming, words: &mut Words) {
-        checked::identify_renamed(checker, renaming, words);
+        checks::identify_renamed(checker, renaming, words);
     }
 }

@@ -1,7 +1,7 @@
 //! Explains, in a sentence, how a state violates an invariant.
 
 use crate::kraft::broker::Broker;
-use crate::kraft::drawn::{records, value, values};
+use crate::kraft::panel::{records, value, values};
 use crate::kraft::queries::{
     acknowledged_and_lost, current_leaders, incomplete_candidates, matches_below_hw,
 };

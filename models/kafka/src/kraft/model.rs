@@ -5,7 +5,7 @@ use crate::kraft::rules::Rules;
 use crate::kraft::settings::{KraftModel, KraftSettings, View};
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
-use crate::kraft::{drawn, parameters, simplify, story};
+use crate::kraft::{panel, parameters, simplify, story};
 use highwater_engine::model::{
     BadOperation, BadParameter, Kind, Model, Operation, Outcome, Parameter, Rule,
 };
@@ -123,11 +123,11 @@ impl Model for KraftModel {
     }
 
     fn legend() -> Legend {
-        drawn::LEGEND
+        panel::LEGEND
     }
 
     fn draw(&self, state: &KraftState, panel: &mut Panel) {
-        drawn::draw(state, panel);
+        panel::draw(state, panel);
     }
 
     fn tell(&self, state: &mut KraftState, step: &Step, story: &mut Story) -> Outcome {

@@ -4,8 +4,8 @@
 //! `MetadataLogMatchingProperty` (each broker's metadata log is a prefix of the controller's).
 
 use crate::kraft::broker::{Broker, Role};
-use crate::kraft::drawn::in_words;
 use crate::kraft::evidence;
+use crate::kraft::panel::in_words;
 use crate::kraft::preset::Preset;
 use crate::kraft::queries::{
     acknowledged_and_lost, current_leaders, each_broker, incomplete_candidates, matches_below_hw,

@@ -1,7 +1,7 @@
 //! The actor of a step, and the messages that it sends and receives.
 
-use crate::kraft::drawn::{CONTROLLER, lane, value};
 use crate::kraft::messages::{Decision, Fetch, Fetched, Message};
+use crate::kraft::panel::{CONTROLLER, lane, value};
 use crate::kraft::settings::KraftModel;
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;

@@ -4,8 +4,8 @@
 //! controller may have decided otherwise. So the high watermark must depend on the committed ISR and all proposed
 //! members together.
 
-mod drawn;
 mod model;
+mod panel;
 mod parameters;
 mod simplify;
 mod state;

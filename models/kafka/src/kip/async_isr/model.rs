@@ -4,11 +4,11 @@ use crate::kip::async_isr::state::{
     AsyncIsrSettings, AsyncIsrState, HwOver, LEADER, Messages, Versioned,
 };
 use crate::kip::async_isr::steps::AsyncIsrStep;
-use crate::kip::async_isr::{drawn, parameters, simplify};
-use crate::kip::checked;
-use crate::kip::drawn::LEGEND;
+use crate::kip::async_isr::{panel, parameters, simplify};
+use crate::kip::checks;
 use crate::kip::model::FORMER_FORMATS;
 use crate::kip::names::{ReplicaNames, require_known};
+use crate::kip::panel::LEGEND;
 use crate::kip::state::nodes_of;
 use highwater_engine::model::{
     BadOperation, Checked, FormerFormat, Identity, Model, Operation, Outcome, Parameter, Rule,
@@ -165,12 +165,12 @@ impl Model for AsyncIsrModel {
     }
 
     fn draw(&self, state: &AsyncIsrState, panel: &mut Panel) {
-        drawn::draw(state, panel);
+        panel::draw(state, panel);
     }
 
     fn tell(&self, state: &mut AsyncIsrState, step: &AsyncIsrStep, story: &mut Story) -> Outcome {
         if state.is_enabled(*step) {
-            drawn::tell(*step, story);
+            panel::tell(*step, story);
         }
         self.apply(state, step)
     }
@@ -231,7 +231,7 @@ impl Checked for AsyncIsrModel {
         selection: Selection,
         _findings: &mut Findings,
     ) -> Checker {
-        checked::watch(state, selection)
+        checks::watch(state, selection)
     }
 
     fn apply_watched(
@@ -241,14 +241,14 @@ impl Checked for AsyncIsrModel {
         checker: &mut Checker,
         findings: &mut Findings,
     ) -> Outcome {
-        checked::check(self.apply(state, step), state, checker, findings)
+        checks::check(self.apply(state, step), state, checker, findings)
     }
 
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
-        checked::identify(checker, words);
+        checks::identify(checker, words);
     }
 
     fn identify_ghost_renamed(&self, checker: &Checker, renaming: &Renaming, words: &mut Words) {
-        checked::identify_renamed(checker, renaming, words);
+        checks::identify_renamed(checker, renaming, words);
     }
 }

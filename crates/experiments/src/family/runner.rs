@@ -1,11 +1,11 @@
 //! Runs experiments on protocols, and reports the runs, the observations, and their frequency in generated runs.
 
-use crate::family::drawn::{LEVELS, Trouble};
 use crate::family::experiments::{EXPERIMENTS, Trial};
+use crate::family::generate::{LEVELS, Trouble};
+use crate::family::observations::{BACK_TICKS_MAX, Contender};
 use crate::family::odds::Odds;
 use crate::family::protocol::Protocol;
 use crate::family::report::Report;
-use crate::family::watched::{BACK_TICKS_MAX, Contender};
 use highwater_base::text::table;
 use highwater_cli::lab::{interrupt, width};
 use highwater_sim::read_level;

@@ -2,8 +2,8 @@
 
 use crate::kip::async_isr::state::{AsyncIsrState, LEADER};
 use crate::kip::async_isr::steps::AsyncIsrStep;
-use crate::kip::drawn::draw_controller;
 use crate::kip::names::{name, names};
+use crate::kip::panel::draw_controller;
 use crate::kip::state::NOBODY;
 use highwater_engine::panel::{LogEntry, Look, Looks, Panel, Story};
 use highwater_invariants::View;

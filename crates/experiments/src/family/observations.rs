@@ -1,6 +1,6 @@
 //! A generated run of any protocol, with the observations of its clients.
 
-use crate::family::drawn::{Ask, KEYS, LEVELS, Trouble};
+use crate::family::generate::{Ask, KEYS, LEVELS, Trouble};
 use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup, Variant};
 use highwater_render::Picture;

@@ -4,11 +4,11 @@
 //! A real cluster does not wait: a running follower catches up, and joins the ISR. If the model's follower has not done
 //! so before the next external action, its messages must be held (`moment.rs`).
 
-use crate::kraft::drawn::value;
 use crate::kraft::evidence;
 use crate::kraft::ids::{BrokerId, Brokers, IsClean, Leader};
 use crate::kraft::late_starts::with_late_starts;
 use crate::kraft::moment::{Held, Moment, names, undecided};
+use crate::kraft::panel::value;
 use crate::kraft::queries::incomplete_candidates;
 use crate::kraft::settings::KraftModel;
 use crate::kraft::state::KraftState;
