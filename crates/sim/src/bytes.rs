@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bytes_survive_the_way_to_json_and_back() {
+    fn bytes_round_trip_through_json() {
         for bytes in [b"".as_slice(), b"k0", "\u{fc}\n".as_bytes(), b"\xff\x00", b"{\"hex\""] {
             let json = Bytes::to_json(bytes);
             assert_eq!(serde_json::from_value::<Bytes>(json).unwrap().0, bytes);

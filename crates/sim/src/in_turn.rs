@@ -11,10 +11,10 @@ impl<M: Model> InTurn<M> {
     /// Random walks through these models, each with the weights of a profile.
     pub fn walks(
         of: impl IntoIterator<Item = (M, Option<Profile>)>,
-        wishes: &SequenceOptions,
+        options: &SequenceOptions,
     ) -> Box<dyn Source<M> + Send> {
         let walks = of.into_iter().map(|(model, profile)| {
-            Sequences::default().source(&model, &SequenceOptions { profile, ..wishes.clone() })
+            Sequences::default().source(&model, &SequenceOptions { profile, ..options.clone() })
         });
         Box::new(Self(walks.collect()))
     }

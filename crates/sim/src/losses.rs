@@ -5,7 +5,7 @@ use highwater_invariants::ledger::Promises;
 use highwater_invariants::{AckLevel, Fact, Ledger, Names};
 
 /// Headings of the notices about lost writes, by ack level.
-const GONE: [(AckLevel, &str); 2] = [
+const LOSS_HEADINGS: [(AckLevel, &str); 2] = [
     (AckLevel::AllIsr, "GONE: every copy of what was acknowledged here is lost"),
     (AckLevel::Leader, "GONE: accepted by the leader alone, which promises nothing, and lost"),
 ];
@@ -20,13 +20,13 @@ pub const COUNTED: &[&str] = &[
     "gone.LEADER.refusing_sequences",
 ];
 
-/// Reports accepted writes that no replica has any more. This is not a violation: if every node loses its unsynced
+/// Reports accepted writes that every replica has lost. This is not a violation: if every node loses its unsynced
 /// data, all copies of an entry can be lost although every rule was kept.
 pub fn report(ledger: &Ledger, names: &impl Names, notices: &mut Notices) {
     let served = ledger.served_at_last();
     let revision = u64::from(ledger.losses()) << 2 | served.map_or(2, u64::from);
     let Some(notices) = notices.renew(revision) else { return };
-    for (ack, heading) in GONE {
+    for (ack, heading) in LOSS_HEADINGS {
         for (offset, entry) in ledger.promises(ack).into_iter().flat_map(Promises::gone) {
             let entry = Fact::Entry(Some(entry)).in_words(names);
             notices.push(Notice { heading, words: format!("{entry} at offset {offset}") });
@@ -49,7 +49,7 @@ pub fn count(ledger: &Ledger, counts: &mut [u64]) {
         return;
     }
     let refuses = ledger.served_at_last() == Some(false);
-    for ((ack, _), counts) in GONE.into_iter().zip(counts.chunks_mut(3)) {
+    for ((ack, _), counts) in LOSS_HEADINGS.into_iter().zip(counts.chunks_mut(3)) {
         let writes = ledger.promises(ack).map_or(0, |promises| promises.gone().count());
         counts[0] += writes as u64;
         counts[1] += u64::from(writes > 0);

@@ -59,15 +59,19 @@ macro_rules! cluster_model {
 }
 
 /// Further methods for a model of a replicated log that records its `branches`, and whose `crash` has the field
-/// `lose_unfsynced`. Such crashes form the class `crash_losing`, which `$lossy` describes.
+/// `lose_unfsynced`. Such crashes form the class `crash_losing`, which `$lossy` describes. `$Operation`
+/// names the type of operations; the default is `Op`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! log_model {
     ($branch:ty, $lossy:literal) => {
+        $crate::log_model!(Op, $branch, $lossy);
+    };
+    ($Operation:ident, $branch:ty, $lossy:literal) => {
         fn classes() -> &'static [&'static str] {
-            const CLASSES: [&str; Op::NAMES.len() + 1] = {
-                let mut classes = ["crash_losing"; Op::NAMES.len() + 1];
-                classes.split_at_mut(Op::NAMES.len()).0.copy_from_slice(Op::NAMES);
+            const CLASSES: [&str; $Operation::NAMES.len() + 1] = {
+                let mut classes = ["crash_losing"; $Operation::NAMES.len() + 1];
+                classes.split_at_mut($Operation::NAMES.len()).0.copy_from_slice($Operation::NAMES);
                 classes
             };
             &CLASSES
@@ -78,9 +82,9 @@ macro_rules! log_model {
         }
 
         #[inline]
-        fn class(operation: &Op) -> Class {
+        fn class(operation: &$Operation) -> Class {
             Class(match operation {
-                Op::Crash { lose_unfsynced: true, .. } => Op::NAMES.len(),
+                $Operation::Crash { lose_unfsynced: true, .. } => $Operation::NAMES.len(),
                 other => other.kind().0,
             })
         }
@@ -88,10 +92,11 @@ macro_rules! log_model {
         fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> Self {
             let is_offered = |kind: Class| {
                 is_offered(kind)
-                    || Op::NAMES[kind.0] == "crash" && is_offered(Class(Op::NAMES.len()))
+                    || $Operation::NAMES[kind.0] == "crash"
+                        && is_offered(Class($Operation::NAMES.len()))
             };
             let mut model = self.clone();
-            model.offers.left_out = $crate::Offers::ALL.of_kinds::<Op>(is_offered).left_out;
+            model.offers.left_out = $crate::Offers::ALL.of_kinds::<$Operation>(is_offered).left_out;
             model
         }
 
@@ -104,9 +109,10 @@ macro_rules! log_model {
         }
 
         /// Merges operations that only advance time.
-        fn merged(first: &Op, second: &Op) -> Option<Op> {
-            let is_time = |it: &Op| matches!(it, Op::Tick | Op::RunUntilIdle);
-            (is_time(first) && is_time(second)).then_some(Op::RunUntilIdle)
+        fn merged(first: &$Operation, second: &$Operation) -> Option<$Operation> {
+            let is_time =
+                |it: &$Operation| matches!(it, $Operation::Tick | $Operation::RunUntilIdle);
+            (is_time(first) && is_time(second)).then_some($Operation::RunUntilIdle)
         }
     };
 }

@@ -186,8 +186,8 @@ pub fn without_node<O: HasFields>(operations: &[O], gone: usize) -> Vec<O> {
 
 /// Renumbers nodes in the order of their first use. The `first` nodes keep their numbers.
 pub fn renamed<O: HasFields>(operations: &[O], first: usize) -> Vec<O> {
-    let mut met: Vec<_> = (0..first).collect();
-    let mut number = |_, node| Some(number_of(node, &mut met));
+    let mut seen: Vec<_> = (0..first).collect();
+    let mut number = |_, node| Some(number_of(node, &mut seen));
     operations.iter().filter_map(|operation| operation.placed(&mut number)).collect()
 }
 
@@ -217,9 +217,9 @@ pub fn only_links<O: HasFields>(operation: O) -> Result<O, BadOperation> {
 }
 
 /// The number of `thing` in the order of first use.
-pub fn number_of<T: PartialEq>(thing: T, met: &mut Vec<T>) -> usize {
-    met.iter().position(|other| *other == thing).unwrap_or_else(|| {
-        met.push(thing);
-        met.len() - 1
+pub fn number_of<T: PartialEq>(thing: T, seen: &mut Vec<T>) -> usize {
+    seen.iter().position(|other| *other == thing).unwrap_or_else(|| {
+        seen.push(thing);
+        seen.len() - 1
     })
 }

@@ -57,10 +57,13 @@ impl Offers {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! offer {
-    ($list:ident, unless $left_out:expr; $($kind:ident { $($field:ident $(in $values:expr)?),* } $(if $condition:expr)?;)*) => {$(
+    ($list:ident, unless $left_out:expr; $($rows:tt)*) => {
+        $crate::offer! { $list of Op, unless $left_out; $($rows)* }
+    };
+    ($list:ident of $Operation:ident, unless $left_out:expr; $($kind:ident { $($field:ident $(in $values:expr)?),* } $(if $condition:expr)?;)*) => {$(
         'row: {
             $crate::offer!(@each $($field $(in $values)?,)* {
-                let operation = Op::$kind { $($field),* };
+                let operation = $Operation::$kind { $($field),* };
                 if $left_out >> operation.kind().0 & 1 != 0 {
                     break 'row;
                 }

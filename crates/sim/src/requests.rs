@@ -5,7 +5,7 @@
 /// all protocols in which an operator promotes a primary. Such a group has the field `primary`, and these methods:
 ///
 /// * `lose(node)` discards unsynced data.
-/// * `come_back(node)` catches up after a restart or reconnection.
+/// * `rejoin(node)` catches up after a restart or reconnection.
 /// * `take_over(node)` makes a replica the primary.
 /// * `synchronize(node)` catches up a replica.
 #[doc(hidden)]
@@ -59,7 +59,7 @@ macro_rules! group_requests {
         fn restart(&mut self, node: NodeId) -> Granted<()> {
             self.hosts.bring_up(node)?;
             self.hosts.tell(|| Event::NodeRestarted { node });
-            self.come_back(node)
+            self.rejoin(node)
         }
 
         fn isolate(&mut self, node: NodeId) -> Granted<()> {
@@ -73,7 +73,7 @@ macro_rules! group_requests {
             self.hosts.require_up(node)?;
             self.hosts.reconnect(node);
             self.hosts.tell(|| Event::NodeHealed { node });
-            self.come_back(node)
+            self.rejoin(node)
         }
     };
 }

@@ -74,10 +74,10 @@ pub(super) fn tell_kernel<P>(
         KernelEvent::EventScheduled { .. } | KernelEvent::EventStarted { .. } => {}
         KernelEvent::PartitionAdded { source, destination, bidirectional }
         | KernelEvent::PartitionHealed { source, destination, bidirectional } => {
-            let ways = if *bidirectional { "to and from" } else { "to" };
+            let direction = if *bidirectional { "to and from" } else { "to" };
             let is_cut = matches!(event, KernelEvent::PartitionAdded { .. });
             let kind = if is_cut { &LINK_CUT } else { &LINK_HEALED };
-            story.happen(kind, Some(source.index()), [ways.into(), name(*destination).into()]);
+            story.happen(kind, Some(source.index()), [direction.into(), name(*destination).into()]);
         }
     }
 }

@@ -38,7 +38,7 @@ answers! { Answer:
 impl State {
     /// Applies an operation, and records which guarantees it tested. A refused operation changes nothing.
     pub(super) fn apply(&mut self, operation: Op) -> Outcome<Answer> {
-        self.news = News::default();
+        self.checks = News::default();
         let answer = self.perform(operation);
         self.hosts.outcome(answer)
     }
@@ -48,17 +48,17 @@ impl State {
         self.hosts.check(operation)?;
         let back = |node, back| Refusal::back(node, back, Answer::Done, Answer::NotCaughtUp);
         match operation {
-            Op::Write { key } => return self.write_anew(KeyId(key.into())),
+            Op::Write { key } => return self.write_fresh_value(KeyId(key.into())),
             Op::Read { node, key } => return self.read_at(node, KeyId(key.into())),
             Op::Tick => self.tick(),
-            Op::RunUntilIdle => return Ok(self.come_to_rest()),
+            Op::RunUntilIdle => return Ok(self.run_to_quiescence()),
             Op::Fsync { node } => self.fsync(node)?,
-            Op::Crash { node } => self.keeping_writes(|it| it.crash(node, false))?,
-            Op::CrashLosing { node } => self.keeping_writes(|it| it.crash(node, true))?,
+            Op::Crash { node } => self.checking_write_loss(|it| it.crash(node, false))?,
+            Op::CrashLosing { node } => self.checking_write_loss(|it| it.crash(node, true))?,
             Op::Restart { node } => return back(node, self.restart(node)),
             Op::Isolate { node } => self.isolate(node)?,
             Op::Heal { node } => return back(node, self.heal(node)),
-            Op::Promote { node } => self.keeping_writes(|it| it.promote(node))?,
+            Op::Promote { node } => self.checking_write_loss(|it| it.promote(node))?,
             Op::DropMessage { node, message } => {
                 self.hosts.suffer(Drop(self.place(node, message.into())?))?;
             }
@@ -76,7 +76,7 @@ impl State {
     }
 
     /// Writes a new, distinct value.
-    fn write_anew(&mut self, key: KeyId) -> Granted<Answer> {
+    fn write_fresh_value(&mut self, key: KeyId) -> Granted<Answer> {
         let number = self.writes.len();
         let value = ValueId::from_index(number).filter(|_| number < WRITES_MAX);
         let Some(value) = value else {
@@ -90,16 +90,16 @@ impl State {
         let ReadAnswer { offset, value, .. } = self.read(key, ReadLevel::Local, Some(node))?;
         let (own, primary) = (self.image(node), self.primary_image());
         let newest = self.history.value(primary.log, key);
-        self.news.note(Promise::ReadFresh, value == newest);
-        self.news.note(Promise::ReadOfHistory, own.replication_id == primary.replication_id);
+        self.checks.note(Promise::ReadFresh, value == newest);
+        self.checks.note(Promise::ReadOfHistory, own.replication_id == primary.replication_id);
         Ok(Answer::Read { offset, value })
     }
 
     /// Runs `act`, and records whether the primary still has the last write.
-    fn keeping_writes(&mut self, act: impl FnOnce(&mut Self) -> Granted<()>) -> Granted<()> {
+    fn checking_write_loss(&mut self, act: impl FnOnce(&mut Self) -> Granted<()>) -> Granted<()> {
         let before = self.last_write(self.primary_image());
         act(self)?;
-        self.news.note(Promise::WriteStays, self.last_write(self.primary_image()) == before);
+        self.checks.note(Promise::WriteStays, self.last_write(self.primary_image()) == before);
         Ok(())
     }
 
@@ -126,15 +126,15 @@ impl State {
     ///
     /// Each message in flight causes at most one synchronization, which causes at most one more, an empty one. This
     /// takes a few message delays, so a group that is busy after 64 delays never becomes idle.
-    fn come_to_rest(&mut self) -> Answer {
+    fn run_to_quiescence(&mut self) -> Answer {
         let in_flight = self.hosts.network.in_flight();
         let latest = self.hosts.network.messages().map(|(due, _)| due).max();
         let until_latest = latest.map_or(0, |latest| latest.since(self.hosts.now()));
         let delays = self.settings.delay_ticks.saturating_mul(64);
         if let Ok(ticks) = self.settle(delays.saturating_add(until_latest)) {
-            self.news.note(Promise::ComesToRest, true);
+            self.checks.note(Promise::ComesToRest, true);
             if let Some(is_equal) = self.is_equal() {
-                self.news.note(Promise::EqualAtRest, is_equal);
+                self.checks.note(Promise::EqualAtRest, is_equal);
             }
             return Answer::Idle(ticks);
         }
@@ -144,7 +144,7 @@ impl State {
         let usual =
             (in_flight + self.settings.nodes).saturating_mul(backlog.saturating_mul(backlog));
         if self.hosts.limit.is_none() || self.hosts.network.in_flight() > usual {
-            self.news.note(Promise::ComesToRest, false);
+            self.checks.note(Promise::ComesToRest, false);
         }
         self.hosts.limit.get_or_insert("did not come to rest");
         Answer::Done

@@ -17,9 +17,9 @@ impl Identity for State {
 
 /// Numbers ids in order of first appearance, from 1; 0 means none.
 #[derive(Default)]
-struct Met(SmallVec<[u32; 16]>);
+struct Numbering(SmallVec<[u32; 16]>);
 
-impl Met {
+impl Numbering {
     fn place(&mut self, number: u32) -> u16 {
         let known = self.0.iter().position(|&other| other == number);
         let place = known.unwrap_or_else(|| {
@@ -35,14 +35,14 @@ struct Encoder<'a> {
     words: &'a mut Words,
     renaming: &'a Renaming,
     history: &'a History<Entry>,
-    histories: Met,
-    writes: Met,
+    histories: Numbering,
+    writes: Numbering,
 }
 
 impl State {
     /// Writes the identity of the state with renamed nodes.
     pub(super) fn identify_renamed(&self, renaming: &Renaming, words: &mut Words) {
-        let (histories, writes) = (Met::default(), Met::default());
+        let (histories, writes) = (Numbering::default(), Numbering::default());
         let history = &self.history;
         let mut encoder = Encoder { words, renaming, history, histories, writes };
         encoder.node(self.primary);
@@ -62,8 +62,8 @@ impl State {
             }
         }
         encoder.words.write_u16(self.backlog.len() as u16);
-        for kept in &self.backlog {
-            encoder.kept(kept);
+        for logged in &self.backlog {
+            encoder.logged(logged);
         }
     }
 
@@ -78,7 +78,7 @@ impl State {
         encoder.words.write_u8(1 + u8::from(is_present) + 2 * u8::from(is_full));
         encoder.node(source);
         match packet.content {
-            Content::Entry { kept, .. } => encoder.kept(&kept),
+            Content::Entry { logged, .. } => encoder.logged(&logged),
             Content::FullSync(image) => encoder.image(image),
         }
     }
@@ -113,8 +113,8 @@ impl Encoder<'_> {
         self.words.write_u16(0);
     }
 
-    fn kept(&mut self, kept: &Kept) {
-        let Kept { replication_id, offset, entry, after } = *kept;
+    fn logged(&mut self, logged: &BacklogEntry) {
+        let BacklogEntry { replication_id, offset, entry, after } = *logged;
         self.words.write_u32(offset.0);
         self.history_id(replication_id);
         self.write(entry.write());

@@ -30,7 +30,7 @@ use highwater_sim::prelude::*;
 use operation::Op;
 use packet::{Content, Packet};
 use panel::in_words;
-use state::{Image, Kept, Replica, State};
+use state::{BacklogEntry, Image, Replica, State};
 
 pub use apply::Answer as AsyncPrimaryAnswer;
 #[doc(hidden)]

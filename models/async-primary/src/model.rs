@@ -166,9 +166,9 @@ const PROFILES: &[Profile] = profiles! {
 /// Random walks with the requested profile. By default, walks use no profile first, then each profile in turn.
 #[inline]
 fn sequences() -> Sequences<AsyncPrimaryModel> {
-    Sequences::drawn_by(PROFILES, |model, wishes| {
-        let mut profiles = vec![wishes.profile];
-        if wishes.profile.is_none() {
+    Sequences::drawn_by(PROFILES, |model, options| {
+        let mut profiles = vec![options.profile];
+        if options.profile.is_none() {
             profiles.extend(PROFILES.iter().copied().map(Some));
         }
         let walks = profiles.into_iter().flat_map(|profile| {
@@ -177,6 +177,6 @@ fn sequences() -> Sequences<AsyncPrimaryModel> {
                 (AsyncPrimaryModel { settings, ..*model }, profile)
             })
         });
-        InTurn::walks(walks, wishes)
+        InTurn::walks(walks, options)
     })
 }

@@ -26,7 +26,7 @@ pub struct Packet {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Content {
     /// One write.
-    Entry { mode: EntryMode, kept: Kept },
+    Entry { mode: EntryMode, logged: BacklogEntry },
     /// A copy of all data.
     FullSync(Image),
 }
@@ -43,7 +43,7 @@ impl Packet {
     /// The offset that a replica has after applying it.
     const fn offset(&self) -> Offset {
         match self.content {
-            Content::Entry { kept, .. } => kept.offset,
+            Content::Entry { logged, .. } => logged.offset,
             Content::FullSync(image) => image.offset,
         }
     }
@@ -73,7 +73,7 @@ impl Carried for ShownPacket {
             type = self.packet.kind(), source_primary, generation, replication_id, offset = self.packet.offset(),
         };
         match content {
-            Content::Entry { mode, kept: Kept { entry, .. } } => {
+            Content::Entry { mode, logged: BacklogEntry { entry, .. } } => {
                 details["mode"] = json!(mode);
                 details["key"] = names.key(entry.key());
                 details["value"] = names.value(entry.value());
@@ -85,7 +85,7 @@ impl Carried for ShownPacket {
 
     fn in_words(&self, names: &dyn TraceNames) -> String {
         let what = match self.packet.content {
-            Content::Entry { kept: Kept { entry, .. }, .. } => {
+            Content::Entry { logged: BacklogEntry { entry, .. }, .. } => {
                 names.write_called(entry.key(), entry.value())
             }
             Content::FullSync(_) => "all data".into(),

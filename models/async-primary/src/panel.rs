@@ -5,7 +5,7 @@ use crate::prelude::*;
 pub(super) const LEGEND: Legend = Legend { group: "", committed: "", marks: &[SYNCED] };
 
 pub(super) fn draw(state: &State, panel: &mut Panel) {
-    let backlog = state.backlog.iter().map(|kept| kept.offset.to_string());
+    let backlog = state.backlog.iter().map(|logged| logged.offset.to_string());
     panel.facts = vec![
         ("primary", node_in_words(state.primary)),
         ("generation", state.generation.to_string()),
@@ -24,8 +24,8 @@ pub(super) fn draw(state: &State, panel: &mut Panel) {
                 .push(("lacks writes, and has", data_in_words(&state.history.data(image.log))));
         }
         // The disk mark applies to this log only if the data on disk and in memory have the same history.
-        let is_of_it = durable.replication_id == image.replication_id;
-        actor.marks = vec![is_of_it.then_some(durable.offset.0.into())];
+        let is_same_history = durable.replication_id == image.replication_id;
+        actor.marks = vec![is_same_history.then_some(durable.offset.0.into())];
         let last_write = state.last_write(*image);
         let write = |id: &WriteId| state.writes[id.0 as usize];
         let tell = |id: WriteId| {

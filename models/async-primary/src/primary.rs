@@ -57,7 +57,7 @@ impl Group for State {
         };
         object! { names:
             tick = self.hosts.now(), primary = self.primary,
-            backlog_offsets = self.backlog.iter().map(|kept| kept.offset.0).collect::<Value>(),
+            backlog_offsets = self.backlog.iter().map(|logged| logged.offset.0).collect::<Value>(),
             nodes = self.hosts.all.iter().map(node).collect::<Value>(),
         }
     }
@@ -73,17 +73,17 @@ impl Group for State {
         let entry = Entry::new(LeaderEpoch(self.generation), key, value).of_write(write);
         let Image { replication_id, offset, .. } = self.primary_image();
         let (offset, after) = (offset.next(), self.last_write(self.primary_image()));
-        let kept = Kept { replication_id, offset, entry, after };
+        let logged = BacklogEntry { replication_id, offset, entry, after };
         self.writes.push((entry, after));
-        self.apply_write(primary, kept);
+        self.apply_write(primary, logged);
         if self.backlog.len() >= self.settings.backlog_entries {
             self.backlog.remove(0);
         }
-        self.backlog.push(kept);
+        self.backlog.push(logged);
         let node = primary;
         self.hosts.tell(|| Event::PrimaryApplied { node, replication_id, offset, entry });
         for replica in self.hosts.peers(primary) {
-            self.send(replica, Content::Entry { mode: EntryMode::Stream, kept });
+            self.send(replica, Content::Entry { mode: EntryMode::Stream, logged });
         }
         self.hosts.tell(|| Event::ClientAcknowledged { ack_level: ack, primary, offset });
         Ok((offset, true))
@@ -150,7 +150,7 @@ impl State {
         self.hosts.tell(|| event);
     }
 
-    fn come_back(&mut self, node: NodeId) -> Granted<()> {
+    fn rejoin(&mut self, node: NodeId) -> Granted<()> {
         if node == self.primary { Ok(()) } else { self.synchronize(node) }
     }
 
@@ -164,7 +164,7 @@ impl State {
         }
         let offset = image.offset;
         // The protocol compares offsets only, even across histories.
-        self.backlog.retain(|kept| kept.offset <= offset);
+        self.backlog.retain(|logged| logged.offset <= offset);
         if has_lost && self.has(Guard::NewHistoryAfterLoss) {
             self.begin_history(offset);
         }

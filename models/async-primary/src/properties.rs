@@ -7,9 +7,9 @@ properties! {
         !matches!(name, "acknowledged-survives" | "fresh-reads" | "no-split-brain")
     };
     /// A guarantee that operations can break.
-    pub enum Promise in |state: &State| state.news;
+    pub enum Promise in |state: &State| state.checks;
     "one-history", "two nodes at the same offset of the same history have the same data, in memory and on disk",
-        if |_, state| any_two(state, |_, _| true) => |_, state| !any_two(state, |one, other| !state.has_same_data(one, other));
+        if |_, state| any_pair_at_same_offset(state, |_, _| true) => |_, state| !any_pair_at_same_offset(state, |one, other| !state.has_same_data(one, other));
     "no-write-left-out", "every node has all writes of one history up to some offset",
         if |_, state| state.replicas.iter().any(|it| it.image.offset > Offset::ZERO)
             => |_, state| state.replicas.iter().all(|it| it.image.is_whole);
@@ -31,10 +31,10 @@ fn images(state: &State) -> impl Iterator<Item = Image> {
     state.replicas.iter().flat_map(|replica| [replica.image, replica.durable])
 }
 
-/// Whether `is_so` holds for any two images at the same nonzero offset of the same history.
-fn any_two(state: &State, is_so: impl Fn(Image, Image) -> bool) -> bool {
+/// Whether `predicate` holds for any two images at the same nonzero offset of the same history.
+fn any_pair_at_same_offset(state: &State, predicate: impl Fn(Image, Image) -> bool) -> bool {
     images(state).enumerate().any(|(place, one)| {
         one.offset > Offset::ZERO
-            && images(state).skip(place + 1).any(|other| one.is_at(other) && is_so(one, other))
+            && images(state).skip(place + 1).any(|other| one.is_at(other) && predicate(one, other))
     })
 }

@@ -7,7 +7,7 @@ impl State {
     pub(super) fn send(&mut self, to: NodeId, content: Content) {
         let source_primary = self.primary;
         let (generation, replication_id) = match content {
-            Content::Entry { kept, .. } => (kept.entry.leader_epoch().0, kept.replication_id),
+            Content::Entry { logged, .. } => (logged.entry.leader_epoch().0, logged.replication_id),
             Content::FullSync(image) => (self.generation, image.replication_id),
         };
         let packet = Packet { source_primary, generation, replication_id, content };
@@ -29,15 +29,15 @@ impl State {
         }
         self.replicas[replica].sync_mode = SyncMode::Partial;
         let from_offset = self.replicas[replica].image.offset;
-        let is_lacking = |kept: &&Kept| kept.offset > from_offset;
+        let is_lacking = |logged: &&BacklogEntry| logged.offset > from_offset;
         self.hosts.tell(|| {
             let entries = self.backlog.iter().filter(is_lacking).count();
             Event::PartialResyncStarted { primary, replica, from_offset, entries }
         });
         for index in 0..self.backlog.len() {
-            let kept = self.backlog[index];
-            if is_lacking(&&kept) {
-                self.send(replica, Content::Entry { mode: EntryMode::Partial, kept });
+            let logged = self.backlog[index];
+            if is_lacking(&&logged) {
+                self.send(replica, Content::Entry { mode: EntryMode::Partial, logged });
             }
         }
         Ok(())
@@ -61,25 +61,25 @@ impl State {
             self.hosts.tell(|| Event::MessageIgnored { message: id, node });
             return;
         }
-        let stale = self.why_stale(source, packet);
+        let stale = self.stale_reason(source, packet);
         if let Some(reason) = stale
             && self.has(Guard::FenceStale)
         {
-            self.news.note(Promise::StaleIgnored, true);
+            self.checks.note(Promise::StaleIgnored, true);
             self.hosts.tell(|| Event::MessageRejected { message: id, packet, node, reason });
             return;
         }
         let is_applied = match packet.content {
             Content::FullSync(image) => self.receive_full_sync(node, image),
-            Content::Entry { mode, kept } => self.receive_entry(node, mode, kept),
+            Content::Entry { mode, logged } => self.receive_entry(node, mode, logged),
         };
         if stale.is_some() {
-            self.news.note(Promise::StaleIgnored, !is_applied);
+            self.checks.note(Promise::StaleIgnored, !is_applied);
         }
     }
 
     /// Why a message is stale; `None` if it is current.
-    pub(super) fn why_stale(&self, source: NodeId, packet: Packet) -> Option<RejectReason> {
+    pub(super) fn stale_reason(&self, source: NodeId, packet: Packet) -> Option<RejectReason> {
         if source != self.primary || packet.source_primary != self.primary {
             return Some(RejectReason::NonCurrentPrimary);
         }
@@ -96,7 +96,7 @@ impl State {
         let Replica { image: own, sync_mode, .. } = &mut self.replicas[node];
         let is_older = own.replication_id == image.replication_id && own.offset > image.offset;
         if is_older {
-            self.news.note(Promise::NewerKept, is_checked);
+            self.checks.note(Promise::NewerKept, is_checked);
             if is_checked {
                 return false;
             }
@@ -108,8 +108,8 @@ impl State {
     }
 
     /// Applies a write if it is the node's next one, else synchronizes the node. Returns whether it was applied.
-    fn receive_entry(&mut self, node: NodeId, mode: EntryMode, kept: Kept) -> bool {
-        let Kept { replication_id, offset, entry, .. } = kept;
+    fn receive_entry(&mut self, node: NodeId, mode: EntryMode, logged: BacklogEntry) -> bool {
+        let BacklogEntry { replication_id, offset, entry, .. } = logged;
         let own = self.image(node);
         let is_foreign = own.replication_id != replication_id && self.has(Guard::OwnHistory);
         let is_another = own.offset.next() != offset && self.has(Guard::NextOffset);
@@ -120,7 +120,7 @@ impl State {
             let _ = self.synchronize(node);
             return false;
         }
-        self.apply_write(node, kept);
+        self.apply_write(node, logged);
         if mode == EntryMode::Stream {
             self.replicas[node].sync_mode = SyncMode::Streaming;
         }

@@ -20,7 +20,7 @@ impl fmt::Display for ReplicationId {
 
 /// A write with its place in its history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Kept {
+pub struct BacklogEntry {
     /// The history of the primary that wrote it.
     pub replication_id: ReplicationId,
     pub offset: Offset,
@@ -95,13 +95,13 @@ state! {
         /// Starts at 1, and grows with each promotion and each new history.
         pub(super) generation: u32 = ReplicationId::FIRST.0,
         /// The latest writes, oldest first, to resend to replicas.
-        pub(super) backlog: Vec<Kept> as copied,
+        pub(super) backlog: Vec<BacklogEntry> as copied,
         pub(super) replicas: PerNode<Replica> = PerNode::new(settings.nodes, Replica::default),
         pub(super) history: History<Entry>,
         /// Ghost state for drawings: all writes by number, each with its predecessor.
         pub(super) writes: Vec<(Entry, Option<WriteId>)> as copied,
         /// The guarantees that the last operation tested, by [`Promise`].
-        pub(super) news: News,
+        pub(super) checks: News,
     }
 }
 
@@ -138,7 +138,11 @@ impl State {
         one.log == other.log || self.history.data(one.log) == self.history.data(other.log)
     }
 
-    pub(super) fn apply_write(&mut self, node: NodeId, Kept { offset, entry, after, .. }: Kept) {
+    pub(super) fn apply_write(
+        &mut self,
+        node: NodeId,
+        BacklogEntry { offset, entry, after, .. }: BacklogEntry,
+    ) {
         let follows = self.last_write(self.image(node)) == after;
         let image = &mut self.replicas[node].image;
         image.is_whole &= follows;

@@ -1,6 +1,6 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
-use crate::{IsrModel, Observed, Offers, Operation, Operation as Op, Outcome, Partition};
+use crate::{IsrModel, Observed, Offers, Operation, Outcome, Partition};
 use highwater_engine::live::{Fairness, Lively, Promise, eventually_always, leads_to, weakly};
 use highwater_engine::model;
 use highwater_engine::model::{Checked, Words};
@@ -61,12 +61,12 @@ impl Checked for IsrModel {
     }
 
     fn tell_settling(&self, state: &mut Partition, story: &mut Story) -> Option<&'static str> {
-        self.told(story, |trace| state.settle(trace));
+        self.traced(story, |trace| state.settle(trace));
         state.limit()
     }
 
     fn tell_recovery(&self, state: &mut Partition, story: &mut Story) -> Option<&'static str> {
-        self.told(story, |trace| state.recover(trace));
+        self.traced(story, |trace| state.recover(trace));
         state.limit()
     }
 
@@ -136,14 +136,14 @@ impl Lively for IsrModel {
             |_, state: &Partition| state.pending_writes() > 0,
             |_, state: &Partition| state.pending_writes() == 0,
         ),
-        eventually_always("replicas-come-back", |_, state: &Partition| all_are_back(state)),
+        eventually_always("replicas-come-back", |_, state: &Partition| all_have_rejoined(state)),
         // The promise is also kept if the leader is up and no node can replace it.
         leads_to(
             "lossy-leader-is-replaced",
             |_, state: &Partition| state.leader_is_fenced,
             |_, state: &Partition| {
                 let leader_is_up = state.alive().contains(state.current_leader());
-                !state.leader_is_fenced || leader_is_up && state.fit_to_lead_instead().is_none()
+                !state.leader_is_fenced || leader_is_up && state.replacement_candidate().is_none()
             },
         ),
         // No message is in flight to a follower whose log equals the leader's.
@@ -155,14 +155,14 @@ impl Lively for IsrModel {
 
     fn fairness(&self) -> Vec<Fairness<Self>> {
         vec![
-            weakly("tick", |operation| matches!(operation, Op::Tick)),
-            weakly("restart", |operation| matches!(operation, Op::Restart { .. })),
+            weakly("tick", |operation| matches!(operation, Operation::Tick)),
+            weakly("restart", |operation| matches!(operation, Operation::Restart { .. })),
         ]
     }
 }
 
 /// Whether the ISR has all followers that are up, reachable and not slow. Also true while no leader serves.
-fn all_are_back(state: &Partition) -> bool {
+fn all_have_rejoined(state: &Partition) -> bool {
     let leader = state.current_leader();
     let reached = |&peer: &_| !state.is_cut(leader, peer) && !state.is_cut(peer, leader);
     let followers = state.peers(leader).and(state.alive()).without(state.slow);

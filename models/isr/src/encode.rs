@@ -16,7 +16,7 @@ impl Partition {
     /// Length of the prefix that all logs share and that no event can change. It never decreases. Entries beyond the
     /// high watermark can be truncated, so they do not count. Snapshots in flight can replace a log, so they count as
     /// logs. If crashes can lose unsynced data, durable images count as logs too.
-    fn past(&self, has_losses: bool) -> usize {
+    fn prefix(&self, has_losses: bool) -> usize {
         let high_watermark = self.high_watermark();
         let leader = self.log(self.current_leader());
         let shared = |(log, end): (&[Entry], Offset)| in_common(log, leader).min(end.entries());
@@ -28,19 +28,19 @@ impl Partition {
             let snapshot = self.snapshots.get(slot);
             Some((&*snapshot.log, snapshot.high_watermark))
         });
-        let past = logs.chain(disks).chain(in_flight).map(shared).min();
-        past.unwrap_or_default().min(high_watermark.entries())
+        let prefix = logs.chain(disks).chain(in_flight).map(shared).min();
+        prefix.unwrap_or_default().min(high_watermark.entries())
     }
 
     /// Number of the leader's entries after the [past](Self::past).
     pub(super) fn backlog(&self, has_losses: bool) -> usize {
-        self.log(self.current_leader()).len() - self.past(has_losses)
+        self.log(self.current_leader()).len() - self.prefix(has_losses)
     }
 }
 
 impl Identity for Partition {
     fn identify(&self, words: &mut Words) {
-        encode_cluster(Past(0), self, words);
+        encode_cluster(CommonPrefix(0), self, words);
         self.replicas.iter().for_each(|replica| replica.encode(words));
         words.word(self.sent_by_operations as u64);
     }
@@ -49,27 +49,27 @@ impl Identity for Partition {
 /// Encodes everything after the [past](Partition::past) of `state`, and the part of the past that still matters. The
 /// number of sent messages is omitted, since only a limit of the engine uses it.
 pub(super) fn encode_future(state: &Partition, has_losses: bool, sink: &mut impl Sink) {
-    let past = Past(state.past(has_losses));
-    encode_cluster(past, state, sink);
+    let prefix = CommonPrefix(state.prefix(has_losses));
+    encode_cluster(prefix, state, sink);
     for replica in &state.replicas {
-        encode_replica(past, replica, sink);
+        encode_replica(prefix, replica, sink);
         if has_losses {
-            past.rest(&replica.durable_log).encode(sink);
+            prefix.rest(&replica.durable_log).encode(sink);
         }
     }
     // Future behaviour depends on only three facts about the past: the number of entries that an election can retain,
     // the last epoch, and the data.
-    let everybodys = &state.log(state.current_leader())[..past.0];
-    sink.word(past.0.min(state.settings.log_retention_entries) as u64);
-    sink.word(everybodys.last().map_or(0, |last| last.leader_epoch().0.into()));
-    Table::replay(everybodys).encode(sink);
+    let common_prefix = &state.log(state.current_leader())[..prefix.0];
+    sink.word(prefix.0.min(state.settings.log_retention_entries) as u64);
+    sink.word(common_prefix.last().map_or(0, |last| last.leader_epoch().0.into()));
+    Table::replay(common_prefix).encode(sink);
 }
 
 /// Length of the common log prefix that the encoding omits.
 #[derive(Clone, Copy)]
-struct Past(usize);
+struct CommonPrefix(usize);
 
-impl Past {
+impl CommonPrefix {
     /// `offset` relative to the end of the past; 0 within the past.
     fn beyond(self, offset: Offset) -> u64 {
         offset.entries().saturating_sub(self.0) as u64
@@ -81,23 +81,23 @@ impl Past {
 }
 
 /// Encodes everything except the replicas.
-fn encode_cluster(past: Past, state: &Partition, sink: &mut impl Sink) {
-    encode_control(past, state, sink);
-    encode_messages(past, state, sink);
+fn encode_cluster(prefix: CommonPrefix, state: &Partition, sink: &mut impl Sink) {
+    encode_control(prefix, state, sink);
+    encode_messages(prefix, state, sink);
     sink.word(state.pending.waiting.len() as u64);
     for pending in &state.pending.waiting {
-        sink.word(pending.looks_left);
-        sink.word(past.beyond(pending.ticket.offset));
+        sink.word(pending.polls_left);
+        sink.word(prefix.beyond(pending.ticket.offset));
         sink.entry(pending.entry);
     }
 }
 
-fn encode_control(past: Past, state: &Partition, sink: &mut impl Sink) {
+fn encode_control(prefix: CommonPrefix, state: &Partition, sink: &mut impl Sink) {
     let now = state.now();
     let sets = [state.isr(), state.alive(), state.slow].map(|set| u64::from(set.bits()));
     let leader = state.current_leader().index() as u64;
     sink.word(sets.into_iter().fold(leader, |word, set| word << 16 | set));
-    sink.word(u64::from(state.leader_epoch().0) << 32 | past.beyond(state.high_watermark()));
+    sink.word(u64::from(state.leader_epoch().0) << 32 | prefix.beyond(state.high_watermark()));
     // All expired leases are equivalent.
     let lease_left = state.lease_expiry.saturating_sub(now.0 as i64).max(-1);
     sink.word(lease_left as u64);
@@ -111,15 +111,15 @@ fn encode_control(past: Past, state: &Partition, sink: &mut impl Sink) {
     }
     sink.word(state.retained.len() as u64);
     for &(offset, entry) in &state.retained {
-        sink.word(past.beyond(offset));
+        sink.word(prefix.beyond(offset));
         // Entries that every replica has are never sent again.
-        if past.beyond(offset) > 0 {
+        if prefix.beyond(offset) > 0 {
             sink.entry(entry);
         }
     }
     sink.word(u64::from(state.is_halted()) << 1 | u64::from(state.leader_is_fenced));
     if state.keeps_append_times() {
-        for &appended in state.appended_at.iter().skip(past.0) {
+        for &appended in state.appended_at.iter().skip(prefix.0) {
             sink.word(now.since(appended).min(lag_max));
         }
         sink.word(u64::MAX);
@@ -135,19 +135,19 @@ fn encode_control(past: Past, state: &Partition, sink: &mut impl Sink) {
 
 impl Canonical for Replica {
     fn encode(&self, sink: &mut impl Sink) {
-        encode_replica(Past(0), self, sink);
+        encode_replica(CommonPrefix(0), self, sink);
         self.durable_log.encode(sink);
     }
 }
 
-fn encode_replica(past: Past, replica: &Replica, sink: &mut impl Sink) {
-    past.rest(&replica.log).encode(sink);
+fn encode_replica(prefix: CommonPrefix, replica: &Replica, sink: &mut impl Sink) {
+    prefix.rest(&replica.log).encode(sink);
     replica.data.encode(sink);
     replica.committed_data.encode(sink);
-    sink.word(past.beyond(replica.applied_high_watermark));
+    sink.word(prefix.beyond(replica.applied_high_watermark));
 }
 
-fn encode_messages(past: Past, state: &Partition, sink: &mut impl Sink) {
+fn encode_messages(prefix: CommonPrefix, state: &Partition, sink: &mut impl Sink) {
     sink.word(state.network.in_flight() as u64);
     let place = |node: NodeId| node.index() as u64;
     for (due, message) in state.network.messages() {
@@ -157,8 +157,8 @@ fn encode_messages(past: Past, state: &Partition, sink: &mut impl Sink) {
         let epoch = u64::from(payload.leader_epoch.0) << 32;
         match payload.content {
             Content::Append { offset, entry, after } => {
-                sink.word(past.beyond(payload.high_watermark) << 32 | u64::from(after.0));
-                sink.word(epoch | past.beyond(offset));
+                sink.word(prefix.beyond(payload.high_watermark) << 32 | u64::from(after.0));
+                sink.word(epoch | prefix.beyond(offset));
                 sink.entry(entry);
             }
             Content::Snapshot(slot) => {
@@ -166,9 +166,9 @@ fn encode_messages(past: Past, state: &Partition, sink: &mut impl Sink) {
                 // The second word distinguishes a snapshot from an append. In a snapshot it is a log length; in an
                 // append it is an epoch and an offset.
                 sink.word(epoch);
-                past.rest(&snapshot.log).encode(sink);
+                prefix.rest(&snapshot.log).encode(sink);
                 snapshot.data.encode(sink);
-                sink.word(past.beyond(snapshot.high_watermark));
+                sink.word(prefix.beyond(snapshot.high_watermark));
             }
         }
     }
@@ -207,13 +207,17 @@ mod tests {
                 run.ghost().encode(&mut parts);
                 assert!(parts.words().len() < all.words().len());
                 let (all, parts) = (all.wide_hash(), parts.wide_hash());
-                assert_eq!(*by_all.entry(all).or_insert(parts), parts, "one state is two");
-                assert_eq!(*by_parts.entry(parts).or_insert(all), all, "two states are one");
+                assert_eq!(*by_all.entry(all).or_insert(parts), parts, "one state has two digests");
+                assert_eq!(
+                    *by_parts.entry(parts).or_insert(all),
+                    all,
+                    "two states have the same digest"
+                );
                 states += 1;
             }
         }
         let different = by_all.len();
         assert!(states > 5_000 && different > 2_000, "{different} of {states}");
-        assert!(different < states * 9 / 10, "few come again: {different} of {states}");
+        assert!(different < states * 9 / 10, "too few states repeat: {different} of {states}");
     }
 }

@@ -9,7 +9,6 @@ use highwater_engine::sim::{KernelEvent, KernelTrace, Tick, Untraced};
 use highwater_invariants::{
     AckLevel, Event, LeaderEpoch, NodeId, NodeSet, Observer, Offset, ReadLevel, ValueId,
 };
-use highwater_sim as cluster;
 use highwater_sim::{
     CRASHES, DELIVERY, Detail, IS_CUT_OFF, IS_REACHABLE, RESTARTS, TraceNames, details, events,
 };
@@ -104,9 +103,9 @@ events! {
 }
 
 /// An event of the kernel or of replication.
-pub type TraceEvent = cluster::TraceEvent<ShownPayload, IsrEvent>;
+pub type TraceEvent = highwater_sim::TraceEvent<ShownPayload, IsrEvent>;
 /// The recorded events.
-pub type Trace = cluster::Trace<ShownPayload, IsrEvent>;
+pub type Trace = highwater_sim::Trace<ShownPayload, IsrEvent>;
 
 /// Receives the events of a partition.
 pub trait Recorder: KernelTrace<ShownPayload> {

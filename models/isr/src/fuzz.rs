@@ -45,11 +45,11 @@ pub fn rules_from_environment() -> Result<Rules, String> {
 #[inline]
 pub fn fuzz(bytes: &[u8], rules: Rules) -> Result<Fuzzed, Bug> {
     thread_local! {
-        static ROOM: RefCell<Room<IsrModel>> = RefCell::default();
+        static BUFFERS: RefCell<Room<IsrModel>> = RefCell::default();
     }
     let Ok(mut scenario) = decode(bytes) else { return Ok(Fuzzed::NotAnInput) };
     scenario.model.settings.rules = rules;
-    ROOM.with_borrow_mut(|room| fuzz::fuzz_within(scenario, room))
+    BUFFERS.with_borrow_mut(|room| fuzz::fuzz_within(scenario, room))
 }
 
 /// Target `differential`: runs an input with a checker, and again with a trace. Both runs must reach the same states.

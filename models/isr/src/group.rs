@@ -1,9 +1,7 @@
 //! The API for callers, with names, byte strings and typed errors.
 
 use crate::error::Granted;
-use crate::{
-    GroupBuilder, IsrError, Operation as Op, Partition, Recorder, Settings, Trace, WriteReason,
-};
+use crate::{GroupBuilder, IsrError, Operation, Partition, Recorder, Settings, Trace, WriteReason};
 use highwater_engine::sim::Untraced;
 use highwater_invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId};
 use highwater_sim::{ClusterNames, ReadAnswer};
@@ -238,40 +236,40 @@ impl<R: Recorder> IsrGroup<R> {
 
     /// Marks a follower slow, or removes the mark and catches it up.
     pub fn set_replica_slow(&mut self, node: &str, slow: bool) -> Result<(), IsrError> {
-        self.apply(Op::SetReplicaSlow { node: self.node(node)?, slow })
+        self.apply(Operation::SetReplicaSlow { node: self.node(node)?, slow })
     }
 
     /// Makes the current log of `node` durable.
     pub fn fsync(&mut self, node: &str) -> Result<(), IsrError> {
-        self.apply(Op::Fsync { node: self.node(node)? })
+        self.apply(Operation::Fsync { node: self.node(node)? })
     }
 
     /// Crashes `node`; with `lose_unfsynced`, its log reverts to the durable image.
     pub fn crash(&mut self, node: &str, lose_unfsynced: bool) -> Result<(), IsrError> {
-        self.apply(Op::Crash { node: self.node(node)?, lose_unfsynced })
+        self.apply(Operation::Crash { node: self.node(node)?, lose_unfsynced })
     }
 
     /// Restarts `node` and catches it up. If the leader is down, returns an error, but the node is up.
     pub fn restart(&mut self, node: &str) -> Result<(), IsrError> {
-        self.apply(Op::Restart { node: self.node(node)? })
+        self.apply(Operation::Restart { node: self.node(node)? })
     }
 
     /// Cuts `node` off from every peer.
     pub fn isolate(&mut self, node: &str) -> Result<(), IsrError> {
-        self.apply(Op::Isolate { node: self.node(node)? })
+        self.apply(Operation::Isolate { node: self.node(node)? })
     }
 
     /// Heals all links of `node` and catches it up. If the leader is down, returns an error, but the links are healed.
     pub fn heal(&mut self, node: &str) -> Result<(), IsrError> {
-        self.apply(Op::Heal { node: self.node(node)? })
+        self.apply(Operation::Heal { node: self.node(node)? })
     }
 
     /// Makes `node`, an ISR member, the leader of a new epoch.
     pub fn controller_elect(&mut self, node: &str) -> Result<(), IsrError> {
-        self.apply(Op::ControllerElect { node: self.node(node)? })
+        self.apply(Operation::ControllerElect { node: self.node(node)? })
     }
 
-    fn apply(&mut self, operation: Op) -> Result<(), IsrError> {
+    fn apply(&mut self, operation: Operation) -> Result<(), IsrError> {
         let outcome = self.partition.try_to_apply(operation, &mut self.recorder);
         self.named(outcome).map(drop)
     }

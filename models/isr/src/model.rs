@@ -2,8 +2,8 @@
 
 use crate::encode::encode_future;
 use crate::{
-    Branch, Offers, Operation, Operation as Op, Outcome, Partition, Rules, Settings, Trace, panel,
-    parameters, simplify,
+    Branch, Offers, Operation, Outcome, Partition, Rules, Settings, Trace, panel, parameters,
+    simplify,
 };
 use highwater_engine::model;
 use highwater_engine::model::rows::{FromJson, ToJson, ToWords};
@@ -14,8 +14,7 @@ use highwater_engine::model::{
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_engine::sim::Untraced;
 use highwater_invariants::{Renaming, Sink};
-use highwater_sim as cluster;
-use highwater_sim::{ScenarioNames as IsrNames, Variant, cluster_model, log_model};
+use highwater_sim::{ScenarioNames, Variant, cluster_model, log_model};
 use serde_json::Value;
 use std::sync::{Arc, LazyLock};
 
@@ -27,7 +26,7 @@ pub struct IsrModel {
     /// Which operations [`Model::operations`] offers; scenarios may use any.
     pub offers: Offers,
     /// Names of nodes, keys and values, if the scenario has any.
-    pub names: Option<Arc<IsrNames>>,
+    pub names: Option<Arc<ScenarioNames>>,
 }
 
 impl Default for IsrModel {
@@ -55,13 +54,13 @@ impl IsrModel {
     }
 
     /// The names of nodes, keys and values.
-    pub fn names(&self) -> &IsrNames {
-        static NUMBERED: LazyLock<IsrNames> = LazyLock::new(IsrNames::default);
+    pub fn names(&self) -> &ScenarioNames {
+        static NUMBERED: LazyLock<ScenarioNames> = LazyLock::new(ScenarioNames::default);
         self.names.as_deref().unwrap_or(&NUMBERED)
     }
 
     /// Runs `act`, and reports its events to `story`.
-    pub(super) fn told<T>(&self, story: &mut Story, act: impl FnOnce(&mut Trace) -> T) -> T {
+    pub(super) fn traced<T>(&self, story: &mut Story, act: impl FnOnce(&mut Trace) -> T) -> T {
         let mut trace = Trace::recording();
         let result = act(&mut trace);
         trace.report(self.names(), story);
@@ -75,7 +74,7 @@ impl Model for IsrModel {
     type Answer = Outcome;
 
     cluster_model!("isr", "isr::IsrModel", panel, simplify);
-    log_model!(Branch, "a crash that loses unsynced entries; `crash` then loses none");
+    log_model!(Operation, Branch, "a crash that loses unsynced entries; `crash` then loses none");
 
     fn initial(&self) -> impl IntoIterator<Item = Partition> {
         [Partition::new(self.settings, &mut Untraced)]
@@ -98,7 +97,7 @@ impl Model for IsrModel {
     }
 
     fn mended(&self) -> Vec<Self> {
-        let guards = cluster::Rules::of(Variant::Hardened);
+        let guards = highwater_sim::Rules::of(Variant::Hardened);
         let rules = Rules { guards, ..self.settings.rules };
         vec![self.with(Settings { rules, ..self.settings })]
     }
@@ -204,7 +203,7 @@ impl Model for IsrModel {
     /// Assigns ids to new keys and values.
     fn read_operation(&mut self, json: &Value) -> Result<Operation, BadOperation> {
         let nodes = self.settings.nodes;
-        let numbered = || Arc::new(IsrNames::new(IsrNames::default().node_names(nodes)));
+        let numbered = || Arc::new(ScenarioNames::new(ScenarioNames::default().node_names(nodes)));
         let names = Arc::make_mut(self.names.get_or_insert_with(numbered));
         let (kind, mut fields) = FromJson::of::<Operation>(json, names)?;
         let operation = Operation::supplied(kind, &mut fields)?;
@@ -231,7 +230,7 @@ impl Model for IsrModel {
     }
 
     fn tell_start(&self, start: usize, story: &mut Story) -> Option<Partition> {
-        (start == 0).then(|| self.told(story, |trace| Partition::new(self.settings, trace)))
+        (start == 0).then(|| self.traced(story, |trace| Partition::new(self.settings, trace)))
     }
 
     fn tell(
@@ -240,7 +239,7 @@ impl Model for IsrModel {
         operation: &Operation,
         story: &mut Story,
     ) -> model::Outcome<Outcome> {
-        let outcome = self.told(story, |trace| state.apply(*operation, trace));
+        let outcome = self.traced(story, |trace| state.apply(*operation, trace));
         story.answer(outcome.in_words(self.names()));
         outcome.of_run(state)
     }

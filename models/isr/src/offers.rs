@@ -1,6 +1,6 @@
 //! The operations offered in a state.
 
-use crate::{Operation as Op, Partition};
+use crate::{Operation, Partition};
 use highwater_engine::model::Operation as _;
 use highwater_invariants::{AckLevel, KeyId, NodeId, ReadLevel, ValueId};
 use highwater_sim::offer;
@@ -35,7 +35,7 @@ impl Offers {
         values: None,
         delay_ticks_max: 1,
         backlog_max: Self::ANY_BACKLOG,
-        left_out: (1 << Op::NAMES.len()) - (1 << Op::FIRST_OF_NETWORK),
+        left_out: (1 << Operation::NAMES.len()) - (1 << Operation::FIRST_OF_NETWORK),
     };
 
     /// Disables the limit `backlog_max`.
@@ -43,25 +43,25 @@ impl Offers {
 
     /// Whether crashes can lose unsynced data.
     pub(super) fn has_losses(self) -> bool {
-        let crash = Op::Crash { node: NodeId::new(0), lose_unfsynced: true };
+        let crash = Operation::Crash { node: NodeId::new(0), lose_unfsynced: true };
         self.left_out >> crash.kind().0 & 1 == 0
     }
 
     /// Offers operations similar to `operations`, on any node, to find similar sequences. Writes have new values.
-    pub fn like(operations: &[Op]) -> Self {
+    pub fn like(operations: &[Operation]) -> Self {
         let mut offers = Self::FRESH;
         for operation in operations {
-            if operation.kind().0 >= Op::FIRST_OF_NETWORK {
+            if operation.kind().0 >= Operation::FIRST_OF_NETWORK {
                 offers.left_out = 0;
             }
             match *operation {
-                Op::Write { key, .. }
-                | Op::Submit { key, .. }
-                | Op::Read { key, .. }
-                | Op::LeaseRead { key, .. } => {
+                Operation::Write { key, .. }
+                | Operation::Submit { key, .. }
+                | Operation::Read { key, .. }
+                | Operation::LeaseRead { key, .. } => {
                     offers.keys = offers.keys.max(key.0.saturating_add(1));
                 }
-                Op::DelayMessage { ticks, .. } => {
+                Operation::DelayMessage { ticks, .. } => {
                     offers.delay_ticks_max = offers.delay_ticks_max.max(ticks);
                 }
                 _ => {}
@@ -71,7 +71,7 @@ impl Offers {
     }
 
     /// Adds all operations that are offered in `state`.
-    pub(super) fn offer(self, state: &Partition, all: &mut Vec<Op>) {
+    pub(super) fn offer(self, state: &Partition, all: &mut Vec<Operation>) {
         let fresh = state.pending.submitted as usize;
         let values = self.values.map_or(fresh..fresh + 1, |number| 0..number.into());
         let is_full = self.backlog_max < Self::ANY_BACKLOG
@@ -79,7 +79,7 @@ impl Offers {
         let values = if is_full { 0..0 } else { values }.filter_map(ValueId::from_index);
         let (keys, nodes) = ((0..self.keys).map(KeyId), (0..state.settings.nodes).map(NodeId::new));
         let (acks, messages) = ([AckLevel::Leader, AckLevel::AllIsr], 0..state.in_flight());
-        offer! { all, unless self.left_out;
+        offer! { all of Operation, unless self.left_out;
             Write { ack in acks, key in keys, value in values };
             Submit { ack in acks, key in keys, value in values };
             Read { level in [ReadLevel::Local], key in keys, node in nodes.clone().map(Some) };

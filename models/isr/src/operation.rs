@@ -1,13 +1,11 @@
 //! The operations of a scenario, one per row, and their answers.
 
 use crate::error::Granted;
-use crate::{
-    IsrError, Operation as Op, Partition, Recorder, WriteReason, WriteResult, WriteTicket,
-};
+use crate::{IsrError, Partition, Recorder, WriteReason, WriteResult, WriteTicket};
 use highwater_engine::sim::NetworkFault;
 use highwater_engine::{model, operations};
 use highwater_invariants::{AckLevel, KeyId, Names, NodeId, Offset, ReadLevel, ValueId, View};
-use highwater_sim::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames as IsrNames, Slow, answers};
+use highwater_sim::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames, Slow, answers};
 
 operations! {
     /// An operation of a client, an operator or a fault.
@@ -15,7 +13,7 @@ operations! {
     /// Each is an explicit decision, not a random number. A disabled one is refused, so the others stay meaningful when
     /// one is removed.
     #[derive(Copy)]
-    pub enum Operation: Row, spelled by IsrNames {
+    pub enum Operation: Row, spelled by ScenarioNames {
         /// write key=value at level `LEADER` or `ALL_ISR`, and wait for the answer
         Write "write {key}={value} {ack}" { ack: AckLevel as Named, key: KeyId as Named, value: ValueId as Named }
             = Row { complexity: 2, mix: [12, 10, 10, 10, 8] },
@@ -155,19 +153,21 @@ impl Partition {
 
     /// Checks the preconditions of an operation on a node. An operation that fails them changes nothing.
     #[inline]
-    pub(super) fn admit(&self, operation: Op) -> Granted<()> {
+    pub(super) fn admit(&self, operation: Operation) -> Granted<()> {
         let leader = self.current_leader();
         match operation {
-            Op::SetReplicaSlow { node, .. } if node == leader => Err(IsrError::LeaderCannotBeSlow),
-            Op::SetReplicaSlow { node, .. }
-            | Op::Fsync { node }
-            | Op::Crash { node, .. }
-            | Op::Isolate { node }
-            | Op::Heal { node } => self.require_up(node),
-            Op::Restart { node } if self.alive().contains(node) => {
+            Operation::SetReplicaSlow { node, .. } if node == leader => {
+                Err(IsrError::LeaderCannotBeSlow)
+            }
+            Operation::SetReplicaSlow { node, .. }
+            | Operation::Fsync { node }
+            | Operation::Crash { node, .. }
+            | Operation::Isolate { node }
+            | Operation::Heal { node } => self.require_up(node),
+            Operation::Restart { node } if self.alive().contains(node) => {
                 Err(IsrError::AlreadyRunning(node))
             }
-            Op::ControllerElect { node } => self.require_candidate(node),
+            Operation::ControllerElect { node } => self.require_candidate(node),
             _ => Ok(()),
         }
     }
@@ -180,35 +180,37 @@ impl Partition {
         use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend, Reorder};
         self.admit(operation)?;
         match operation {
-            Op::Write { key, value, ack } => {
+            Operation::Write { key, value, ack } => {
                 return self.write(key, value, ack, out).map(Outcome::Written);
             }
-            Op::Submit { key, value, ack } => {
+            Operation::Submit { key, value, ack } => {
                 let submission = self.submit(key, value, ack, out)?;
                 let waits = |ticket: WriteTicket| Outcome::Submitted(ticket.offset);
                 return Ok(submission.map_or_else(waits, Outcome::Written));
             }
-            Op::Read { key, level, node } => {
+            Operation::Read { key, level, node } => {
                 return self.read(key, level, node, out).map(Outcome::Read);
             }
-            Op::LeaseRead { node, key } => {
+            Operation::LeaseRead { node, key } => {
                 return self.lease_read(node, key, out).map(Outcome::Read);
             }
-            Op::RunUntilIdle => return self.run_until_idle(out).map(Outcome::Idle),
-            Op::Tick => self.tick(out),
-            Op::SetReplicaSlow { node, slow } => self.set_replica_slow(node, slow, out)?,
-            Op::Fsync { node } => self.fsync(node, out),
-            Op::Crash { node, lose_unfsynced } => self.crash(node, lose_unfsynced, out),
-            Op::Restart { node } => self.restart(node, out)?,
-            Op::Isolate { node } => self.isolate(node, out),
-            Op::Heal { node } => self.heal(node, out)?,
-            Op::ControllerElect { node } => self.begin_epoch(node, out)?,
-            Op::DropMessage { message } => self.suffer(Drop(message), out)?,
-            Op::DuplicateMessage { message } => self.suffer(Duplicate(message), out)?,
-            Op::DelayMessage { message, ticks } => self.suffer(Delay(message, ticks), out)?,
-            Op::ReorderMessage { message } => self.suffer(Reorder(message), out)?,
-            Op::CutLink { node, peer } => self.suffer(Cut(node, peer), out)?,
-            Op::HealLink { node, peer } => self.suffer(Mend(node, peer), out)?,
+            Operation::RunUntilIdle => return self.run_until_idle(out).map(Outcome::Idle),
+            Operation::Tick => self.tick(out),
+            Operation::SetReplicaSlow { node, slow } => self.set_replica_slow(node, slow, out)?,
+            Operation::Fsync { node } => self.fsync(node, out),
+            Operation::Crash { node, lose_unfsynced } => self.crash(node, lose_unfsynced, out),
+            Operation::Restart { node } => self.restart(node, out)?,
+            Operation::Isolate { node } => self.isolate(node, out),
+            Operation::Heal { node } => self.heal(node, out)?,
+            Operation::ControllerElect { node } => self.begin_epoch(node, out)?,
+            Operation::DropMessage { message } => self.suffer(Drop(message), out)?,
+            Operation::DuplicateMessage { message } => self.suffer(Duplicate(message), out)?,
+            Operation::DelayMessage { message, ticks } => {
+                self.suffer(Delay(message, ticks), out)?
+            }
+            Operation::ReorderMessage { message } => self.suffer(Reorder(message), out)?,
+            Operation::CutLink { node, peer } => self.suffer(Cut(node, peer), out)?,
+            Operation::HealLink { node, peer } => self.suffer(Mend(node, peer), out)?,
         }
         Ok(Outcome::Done)
     }

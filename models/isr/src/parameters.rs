@@ -2,8 +2,7 @@
 
 use crate::{ConfigurationError, Guard, Hw, IsrModel, Offers, Reads, Rules};
 use highwater_engine::model::{BadParameter, Parameter, Rule, Scope};
-use highwater_sim as cluster;
-use highwater_sim::{NUMBER_MAX, ScenarioNames as IsrNames, Variant, parameters};
+use highwater_sim::{NUMBER_MAX, ScenarioNames, Variant, parameters};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -14,7 +13,7 @@ const READS: &[&str] = &["settled", "own-epoch", "below-hw"];
 /// Parameters of the partition and of the offered operations.
 pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
     let mut all = vec![
-        cluster::Rules::variant_of(|model: &mut IsrModel| &mut model.settings.rules.guards),
+        highwater_sim::Rules::variant_of(|model: &mut IsrModel| &mut model.settings.rules.guards),
         Parameter::new("nodes", "Number of nodes, or their names, as in a,b,c", nodes, set_nodes)
             .of(Scope::Drawn),
         Parameter::new("leader", "Name of the first leader", leader, set_leader)
@@ -121,7 +120,7 @@ fn set_nodes(model: &mut IsrModel, value: &Value) -> Result<(), String> {
     };
     ConfigurationError::of_nodes(&names).map_err(|error| error.to_string())?;
     model.settings.nodes = names.len();
-    model.names = value.is_array().then(|| Arc::new(IsrNames::new(names)));
+    model.names = value.is_array().then(|| Arc::new(ScenarioNames::new(names)));
     Ok(())
 }
 
@@ -160,7 +159,7 @@ pub(super) fn rules() -> Vec<Rule<IsrModel>> {
             // With `known-per-node`, a node learns only from packets that match its log, so `ApplyMatching` is not
             // needed.
             let is_needed = hw == Hw::Shared || guard != Guard::ApplyMatching;
-            let is_known = is_needed && cluster::Rules::of(guards.variant()).has(guard);
+            let is_known = is_needed && highwater_sim::Rules::of(guards.variant()).has(guard);
             is_known.then(|| guards.has(guard))
         };
         let switch_off =

@@ -1,6 +1,6 @@
 //! The phases after the last operation of a run: does the partition become idle, and does it recover once faults stop?
 
-use crate::{Operation as Op, Partition, Recorder, Settings};
+use crate::{Operation, Partition, Recorder, Settings};
 use highwater_engine::sim::Rest;
 use highwater_invariants::{AckLevel, Event, Settled, View};
 
@@ -9,7 +9,7 @@ impl Partition {
     pub fn settle(&mut self, out: &mut impl Recorder) {
         let (bound, mut rest) = (self.idle_bound(), Rest::default());
         let settled = loop {
-            if let Some(settled) = rest.look(bound, self.in_flight(), || self.may_wake()) {
+            if let Some(settled) = rest.look(bound, self.in_flight(), || self.has_pending_timer()) {
                 break settled;
             }
             self.tick(out);
@@ -29,10 +29,9 @@ impl Partition {
 
     /// Whether time alone can cause new messages: the controller replaces a fenced leader, or the leader resends
     /// missing entries. Only an arriving message can change the answer.
-    fn may_wake(&self) -> bool {
+    fn has_pending_timer(&self) -> bool {
         let is_reached = |node| !self.is_cut(self.current_leader(), node);
-        self.fit_to_replace_fenced_leader().is_some()
-            || self.to_be_caught_up().iter().any(is_reached)
+        self.replacement_leader().is_some() || self.lagging_followers().iter().any(is_reached)
     }
 
     /// Stops all faults, then writes periodically until the partition has recovered, within
@@ -78,7 +77,7 @@ impl Partition {
             }
         }
         for node in self.slow.iter() {
-            let _ = self.try_to_apply(Op::SetReplicaSlow { node, slow: false }, out);
+            let _ = self.try_to_apply(Operation::SetReplicaSlow { node, slow: false }, out);
         }
         self.check_message_budget(out);
     }

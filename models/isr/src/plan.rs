@@ -3,7 +3,7 @@
 //! Only leaders and accepted writes are compared during the run. Logs and the ISR differ, because a real system is idle
 //! long before the model's next tick.
 
-use crate::{IsrModel, Operation as Op, Outcome, Partition};
+use crate::{IsrModel, Operation, Outcome, Partition};
 use highwater_engine::model;
 use highwater_engine::model::Model;
 use highwater_engine::run::Scenario;
@@ -100,36 +100,36 @@ impl Clients<'_> {
     }
 
     /// The external actions for an operation; empty if the real system does it by itself.
-    fn actions(&mut self, before: &Partition, operation: Op) -> Result<Vec<Action>, String> {
+    fn actions(&mut self, before: &Partition, operation: Operation) -> Result<Vec<Action>, String> {
         let links = |node: NodeId| {
             let both_ways = |peer| [(node, peer), (peer, node)];
             before.peers(node).iter().flat_map(both_ways).collect()
         };
         let leader = before.current_leader();
         Ok(match operation {
-            Op::Write { value, ack, .. } | Op::Submit { value, ack, .. } => {
+            Operation::Write { value, ack, .. } | Operation::Submit { value, ack, .. } => {
                 self.writes += 1;
                 let ack = if ack == AckLevel::AllIsr { Ack::All } else { Ack::Leader };
                 // The number makes records distinct, even if values repeat.
                 let value = format!("{}-{}", self.names.value(value), self.writes);
                 vec![Action::Write { write: self.writes, value, ack, node: None }]
             }
-            Op::Read { node, .. } => self.read(node),
-            Op::LeaseRead { node, .. } => self.read(Some(node)),
-            Op::Tick | Op::RunUntilIdle => Vec::new(),
-            Op::Fsync { node } => vec![Action::WriteOut { node: name(node) }],
-            Op::Crash { node, lose_unfsynced: true } => {
+            Operation::Read { node, .. } => self.read(node),
+            Operation::LeaseRead { node, .. } => self.read(Some(node)),
+            Operation::Tick | Operation::RunUntilIdle => Vec::new(),
+            Operation::Fsync { node } => vec![Action::WriteOut { node: name(node) }],
+            Operation::Crash { node, lose_unfsynced: true } => {
                 vec![Action::LosePower { node: name(node) }]
             }
-            Op::Crash { node, .. } => vec![Action::Kill { node: name(node) }],
-            Op::Restart { node } => {
+            Operation::Crash { node, .. } => vec![Action::Kill { node: name(node) }],
+            Operation::Restart { node } => {
                 [self.heal(links(node)), vec![Action::Start { node: name(node) }]].concat()
             }
-            Op::Isolate { node } => self.cut(links(node)),
-            Op::Heal { node } => self.heal(links(node)),
-            Op::CutLink { node, peer } => self.cut(vec![(node, peer)]),
-            Op::HealLink { node, peer } => self.heal(vec![(node, peer)]),
-            Op::SetReplicaSlow { node, slow } => {
+            Operation::Isolate { node } => self.cut(links(node)),
+            Operation::Heal { node } => self.heal(links(node)),
+            Operation::CutLink { node, peer } => self.cut(vec![(node, peer)]),
+            Operation::HealLink { node, peer } => self.heal(vec![(node, peer)]),
+            Operation::SetReplicaSlow { node, slow } => {
                 let (kind, from, to) = ("fetch".into(), name(node), name(leader));
                 vec![if slow {
                     Action::Hold { kind, from, to }
@@ -138,15 +138,15 @@ impl Clients<'_> {
                 }]
             }
             // Without a leader, a real controller elects another by itself.
-            Op::ControllerElect { .. } if !before.alive().contains(leader) => Vec::new(),
-            Op::ControllerElect { .. } => {
+            Operation::ControllerElect { .. } if !before.alive().contains(leader) => Vec::new(),
+            Operation::ControllerElect { .. } => {
                 let why = "a real controller elects another leader only if it loses the old one";
                 return Err(why.into());
             }
-            Op::DropMessage { .. }
-            | Op::DuplicateMessage { .. }
-            | Op::DelayMessage { .. }
-            | Op::ReorderMessage { .. } => {
+            Operation::DropMessage { .. }
+            | Operation::DuplicateMessage { .. }
+            | Operation::DelayMessage { .. }
+            | Operation::ReorderMessage { .. } => {
                 return Err("no single message of a real system can be named".into());
             }
         })

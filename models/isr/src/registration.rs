@@ -32,13 +32,13 @@ pub const TARGETS: &[FuzzTarget] = &[
 #[inline]
 pub fn guest() -> Guest<IsrModel> {
     let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
-    let sequences = Sequences::drawn_by(PROFILES, |model: &IsrModel, wishes| {
-        let place = PROFILES.iter().position(|&profile| Some(profile) == wishes.profile);
+    let sequences = Sequences::drawn_by(PROFILES, |model: &IsrModel, options| {
+        let place = PROFILES.iter().position(|&profile| Some(profile) == options.profile);
         Box::new(Generator {
             profile: place.map(|place| generate::Profile::ALL[place]),
-            overrides: wishes.weights.clone(),
+            overrides: options.weights.clone(),
             rules: model.settings.rules,
-            operations: wishes.operations.clone(),
+            operations: options.operations.clone(),
             ..Generator::default()
         })
     });

@@ -3,7 +3,6 @@
 use crate::{IsrGroup, Recorder, Rules, Trace};
 use highwater_engine::sim::Untraced;
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
-use highwater_sim as cluster;
 use highwater_sim::{ClusterNames, Variant, has_twins, number, settings};
 use serde::Deserialize;
 
@@ -48,7 +47,7 @@ impl Settings {
     pub const PROBE_KEY: KeyId = KeyId(0);
 
     /// The value of those writes: the last id, which no scenario reaches.
-    pub const PROBE_VALUE: ValueId = cluster::PROBE_VALUE;
+    pub const PROBE_VALUE: ValueId = highwater_sim::PROBE_VALUE;
 
     /// Maximum number of messages in flight, not counting those sent directly by operations.
     ///

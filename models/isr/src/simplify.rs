@@ -1,91 +1,91 @@
 //! Simplifies operations and configurations for shrinking.
 
-use crate::{IsrModel, Operation as Op, Settings};
+use crate::{IsrModel, Operation, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
 use highwater_sim::number_of;
 
 /// Complexity of a scenario, apart from its length.
-pub(super) fn complexity(model: &IsrModel, operations: &[Op]) -> u64 {
-    operations.iter().map(complexity_of).sum::<u64>() * 64 + oddness(&model.settings)
+pub(super) fn complexity(model: &IsrModel, operations: &[Operation]) -> u64 {
+    operations.iter().map(complexity_of).sum::<u64>() * 64 + settings_complexity(&model.settings)
 }
 
-fn complexity_of(operation: &Op) -> u64 {
+fn complexity_of(operation: &Operation) -> u64 {
     let of_fields = match *operation {
-        Op::Write { ack, .. } | Op::Submit { ack, .. } => match ack {
+        Operation::Write { ack, .. } | Operation::Submit { ack, .. } => match ack {
             AckLevel::AllIsr => 0,
             AckLevel::Leader => 1,
             AckLevel::None | AckLevel::Quorum => 2,
         },
-        Op::Read { node, .. } => node.is_some().into(),
-        Op::SetReplicaSlow { slow, .. } => (!slow).into(),
-        Op::Crash { lose_unfsynced, .. } => 2 * u64::from(lose_unfsynced),
-        Op::DropMessage { message }
-        | Op::DuplicateMessage { message }
-        | Op::ReorderMessage { message } => message as u64,
-        Op::DelayMessage { message, ticks } => message as u64 + ticks,
+        Operation::Read { node, .. } => node.is_some().into(),
+        Operation::SetReplicaSlow { slow, .. } => (!slow).into(),
+        Operation::Crash { lose_unfsynced, .. } => 2 * u64::from(lose_unfsynced),
+        Operation::DropMessage { message }
+        | Operation::DuplicateMessage { message }
+        | Operation::ReorderMessage { message } => message as u64,
+        Operation::DelayMessage { message, ticks } => message as u64 + ticks,
         _ => 0,
     };
-    Op::ROWS[operation.kind().0].complexity + of_fields
+    Operation::ROWS[operation.kind().0].complexity + of_fields
 }
 
 /// Adds simpler operations that may replace `operation`, the simplest first.
-pub(super) fn simplify(operation: Op, simpler: &mut Vec<Op>) {
-    let write = |key, value, ack| Op::Write { key, value, ack };
-    let crash = |node| Op::Crash { node, lose_unfsynced: false };
+pub(super) fn simplify(operation: Operation, simpler: &mut Vec<Operation>) {
+    let write = |key, value, ack| Operation::Write { key, value, ack };
+    let crash = |node| Operation::Crash { node, lose_unfsynced: false };
     // The first message, and the one before `message`.
     let earlier = |message: usize| message.checked_sub(1).into_iter().flat_map(|it| [0, it]);
     match operation {
-        Op::Write { key, value, .. } => {
+        Operation::Write { key, value, .. } => {
             simpler.extend([AckLevel::AllIsr, AckLevel::Leader].map(|ack| write(key, value, ack)));
         }
-        Op::Submit { key, value, ack } => simpler.extend([
+        Operation::Submit { key, value, ack } => simpler.extend([
             write(key, value, AckLevel::AllIsr),
             write(key, value, ack),
-            Op::Submit { key, value, ack: AckLevel::AllIsr },
+            Operation::Submit { key, value, ack: AckLevel::AllIsr },
         ]),
-        Op::Read { key, .. } | Op::LeaseRead { key, .. } => {
-            simpler.push(Op::Read { key, level: ReadLevel::Linearizable, node: None });
+        Operation::Read { key, .. } | Operation::LeaseRead { key, .. } => {
+            simpler.push(Operation::Read { key, level: ReadLevel::Linearizable, node: None });
         }
-        Op::SetReplicaSlow { node, slow: false } | Op::Restart { node } => {
-            simpler.push(Op::Heal { node });
+        Operation::SetReplicaSlow { node, slow: false } | Operation::Restart { node } => {
+            simpler.push(Operation::Heal { node });
         }
-        Op::Crash { node, .. } => simpler.push(crash(node)),
-        Op::Isolate { node } => {
-            simpler.extend([Op::SetReplicaSlow { node, slow: true }, crash(node)]);
+        Operation::Crash { node, .. } => simpler.push(crash(node)),
+        Operation::Isolate { node } => {
+            simpler.extend([Operation::SetReplicaSlow { node, slow: true }, crash(node)]);
         }
-        Op::DropMessage { message } => {
-            simpler.extend(earlier(message).map(|message| Op::DropMessage { message }));
+        Operation::DropMessage { message } => {
+            simpler.extend(earlier(message).map(|message| Operation::DropMessage { message }));
         }
-        Op::DuplicateMessage { message } => {
-            simpler.push(Op::DropMessage { message });
-            simpler.extend(earlier(message).map(|message| Op::DuplicateMessage { message }));
+        Operation::DuplicateMessage { message } => {
+            simpler.push(Operation::DropMessage { message });
+            simpler.extend(earlier(message).map(|message| Operation::DuplicateMessage { message }));
         }
-        Op::ReorderMessage { message } => {
-            simpler.push(Op::DropMessage { message });
-            simpler.extend(earlier(message).map(|message| Op::ReorderMessage { message }));
+        Operation::ReorderMessage { message } => {
+            simpler.push(Operation::DropMessage { message });
+            simpler.extend(earlier(message).map(|message| Operation::ReorderMessage { message }));
         }
-        Op::DelayMessage { message, ticks } => simpler.extend([
-            Op::DropMessage { message },
-            Op::DelayMessage { message: 0, ticks },
-            Op::DelayMessage { message, ticks: 1 },
+        Operation::DelayMessage { message, ticks } => simpler.extend([
+            Operation::DropMessage { message },
+            Operation::DelayMessage { message: 0, ticks },
+            Operation::DelayMessage { message, ticks: 1 },
         ]),
         _ => {}
     }
-    simpler.push(Op::Tick);
+    simpler.push(Operation::Tick);
     simpler.retain(|other| complexity_of(other) < complexity_of(&operation));
 }
 
 /// The explicit form of the recovery phase: restart and reconnect everything, then write.
-pub(super) fn written_out_recovery(settings: &Settings) -> Vec<Op> {
+pub(super) fn written_out_recovery(settings: &Settings) -> Vec<Operation> {
     let nodes = || NodeSet::first(settings.nodes).iter();
-    let mut operations: Vec<_> = nodes().map(|node| Op::Restart { node }).collect();
+    let mut operations: Vec<_> = nodes().map(|node| Operation::Restart { node }).collect();
     // Healing lets a follower catch up if it restarted before its leader.
-    operations.extend(nodes().map(|node| Op::Heal { node }));
-    operations.extend(nodes().map(|node| Op::SetReplicaSlow { node, slow: false }));
+    operations.extend(nodes().map(|node| Operation::Heal { node }));
+    operations.extend(nodes().map(|node| Operation::SetReplicaSlow { node, slow: false }));
     let (key, value) = (Settings::PROBE_KEY, Settings::PROBE_VALUE);
-    let write = Op::Write { key, value, ack: AckLevel::AllIsr };
-    operations.extend([write, Op::Tick, Op::RunUntilIdle].repeat(4));
+    let write = Operation::Write { key, value, ack: AckLevel::AllIsr };
+    operations.extend([write, Operation::Tick, Operation::RunUntilIdle].repeat(4));
     operations
 }
 
@@ -113,22 +113,22 @@ fn with_defaults(mut settings: Settings, changes: &[fn(&mut Settings, &Settings)
 pub(super) fn settings(settings: &Settings) -> impl Iterator<Item = Settings> {
     let all_then_one = std::iter::once(&SIMPLER[1..]).chain(SIMPLER.chunks(1));
     let simpler = all_then_one.map(|changes| with_defaults(*settings, changes));
-    simpler.filter(|one| oddness(one) < oddness(settings))
+    simpler.filter(|one| settings_complexity(one) < settings_complexity(settings))
 }
 
 /// Complexity of a configuration: mainly its number of nodes, then the number of settings that differ from the
 /// defaults.
-fn oddness(settings: &Settings) -> u64 {
-    let is_odd = |change: &&[_]| with_defaults(*settings, change) != *settings;
-    settings.nodes as u64 * 8 + SIMPLER.chunks(1).filter(is_odd).count() as u64
+fn settings_complexity(settings: &Settings) -> u64 {
+    let differs = |change: &&[_]| with_defaults(*settings, change) != *settings;
+    settings.nodes as u64 * 8 + SIMPLER.chunks(1).filter(differs).count() as u64
 }
 
 /// Removes a node and its operations from a scenario. Later nodes move up.
 pub(super) fn without_node(
     settings: &Settings,
-    operations: &[Op],
+    operations: &[Operation],
     node: usize,
-) -> Option<(Settings, Vec<Op>)> {
+) -> Option<(Settings, Vec<Operation>)> {
     let nodes = settings.nodes - 1;
     if nodes < 2 || node == settings.leader.index() || node >= settings.nodes {
         return None;
@@ -148,7 +148,7 @@ pub(super) fn without_node(
 }
 
 /// Renumbers nodes, keys and values in order of first use.
-pub(super) fn renamed(settings: &Settings, operations: &[Op]) -> (Settings, Vec<Op>) {
+pub(super) fn renamed(settings: &Settings, operations: &[Operation]) -> (Settings, Vec<Operation>) {
     let (mut nodes, mut keys, mut values) = (vec![settings.leader], Vec::new(), Vec::new());
     let renamed = operations.iter().filter_map(|operation| {
         operation.renamed(

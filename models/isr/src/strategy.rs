@@ -10,19 +10,17 @@
 //! proptest! {
 //!     # #![proptest_config(ProptestConfig { cases: 16, failure_persistence: None, ..ProptestConfig::default() })]
 //!     // (with #[test] in a test module)
-//!     fn no_packet_of_another_epoch_is_obeyed(case in strategy::scenario(1..=20)) {
+//!     fn packets_of_other_epochs_are_rejected(case in strategy::scenario(1..=20)) {
 //!         let verdict = run(&case, Selection::only(InvariantId::StaleEpochRejection));
 //!         prop_assert!(verdict.failures.is_empty(), "{:?}", verdict.failures);
 //!     }
 //! }
-//! # no_packet_of_another_epoch_is_obeyed();
+//! # packets_of_other_epochs_are_rejected();
 //! ```
 //!
 //! [`IsrReference`] is the partition as the reference of a state machine test, to check your own implementation.
 
-use crate::{
-    IsrModel, Operation, Operation as Op, Partition, Profile, Rules, Settings, fuzz_input,
-};
+use crate::{IsrModel, Operation, Partition, Profile, Rules, Settings, fuzz_input};
 use highwater_engine::run::Scenario;
 use highwater_engine::sim::Untraced;
 use highwater_invariants::MAX_NODES;
@@ -45,7 +43,8 @@ pub fn settings() -> impl Strategy<Value = Settings> {
 pub fn operation(nodes: usize) -> impl Strategy<Value = Operation> {
     assert!((1..=MAX_NODES).contains(&nodes), "{nodes} nodes");
     let times = |row: &crate::operation::Row| row.mix[Profile::Chaos as usize] as usize;
-    let kinds = (0..).zip(Op::ROWS).flat_map(|(kind, row)| std::iter::repeat_n(kind, times(row)));
+    let kinds =
+        (0..).zip(Operation::ROWS).flat_map(|(kind, row)| std::iter::repeat_n(kind, times(row)));
     let kind = prop::sample::select(kinds.collect::<Vec<u8>>());
     (kind, any::<[u8; 3]>()).prop_map(move |(kind, [one, two, three])| {
         let mut names = fuzz_input::Names { nodes, keys: vec![0, 1, 2], values: 64 };

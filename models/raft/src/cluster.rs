@@ -117,13 +117,13 @@ impl Group for RaftGroup {
             ReadLevel::Leader => self.answer_read(node, level, key),
             ReadLevel::Linearizable => {
                 let context = self.start_read(node, key);
-                let is_it = |read: &WaitingRead| read.context == context;
+                let is_this_read = |read: &WaitingRead| read.context == context;
                 let served = self.run_until(self.settings.patience_ticks(), |group| {
-                    let place = group.reads.iter().position(is_it)?;
+                    let place = group.reads.iter().position(is_this_read)?;
                     group.has_quorum(&group.reads[place]).then_some(place)
                 });
                 let Some(place) = served else {
-                    self.reads.retain(|read| !is_it(read));
+                    self.reads.retain(|read| !is_this_read(read));
                     return Err(Refusal::impossible("read-index quorum was not reached"));
                 };
                 self.complete_read(place)

@@ -1,7 +1,6 @@
 //! The configuration of a group, and its validation.
 
 use crate::prelude::*;
-use highwater_golden as conform;
 use serde::Deserializer;
 
 settings! {
@@ -50,7 +49,7 @@ configuration! { RaftConfiguration:
 /// Reads a pair of numbers from a golden run's configuration.
 fn numbers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<(u64, u64), D::Error> {
     let (low, high) = <(i64, i64)>::deserialize(deserializer)?;
-    Ok((conform::number(low), conform::number(high)))
+    Ok((highwater_golden::number(low), highwater_golden::number(high)))
 }
 
 impl RaftConfiguration {

@@ -96,17 +96,23 @@ impl RaftGroup {
         }
     }
 
-    pub(super) fn receive_ask(&mut self, node: NodeId, who: NodeId, asked: Term, log: EntryId) {
+    pub(super) fn receive_ask(
+        &mut self,
+        node: NodeId,
+        candidate: NodeId,
+        asked: Term,
+        log: EntryId,
+    ) {
         let member = &self.members[node];
         let is_up_to_date = self.up_to_dateness(log) >= self.up_to_dateness(member.log);
         let is_yes = asked >= member.term && is_up_to_date && !member.leads();
-        self.send(node, who, Message::Answer { asked, term: member.term, is_yes });
+        self.send(node, candidate, Message::Answer { asked, term: member.term, is_yes });
     }
 
     pub(super) fn receive_answer(
         &mut self,
         node: NodeId,
-        who: NodeId,
+        candidate: NodeId,
         asked: Term,
         term: Term,
         is_yes: bool,
@@ -116,7 +122,7 @@ impl RaftGroup {
             return self.step_down(node, term, Reason::HigherTermVoteResponse);
         }
         if !member.leads() && asked == member.term && is_yes {
-            member.answered.insert(who);
+            member.answered.insert(candidate);
             if member.answered.len() + 1 >= self.settings.quorum() {
                 self.stand_for_election(node);
             }

@@ -22,13 +22,13 @@ impl RaftGroup {
     }
 
     /// Enables election timeouts, so that nodes stand for election in turn.
-    fn begin_turns(&mut self) {
+    fn enable_timeouts(&mut self) {
         let (nodes, least_ticks) = (self.settings.nodes, self.least_timeout());
         self.timeouts = Timeouts::InTurn { nodes, least_ticks };
     }
 
     /// Disables election timeouts, and answers clients.
-    fn end_turns(&mut self) -> Answered {
+    fn disable_timeouts(&mut self) -> Answered {
         self.timeouts = Timeouts::Never;
         for node in self.hosts.all.iter() {
             self.members[node].deadline = Tick(u64::MAX);
@@ -49,7 +49,7 @@ impl RaftGroup {
     }
 
     /// Whether a client's write is committed in time, if the client retries at each new leader.
-    fn takes_a_write(&mut self) -> bool {
+    fn commits_a_write(&mut self) -> bool {
         let Some(value) = ValueId::from_index(usize::from(u8::MAX)) else { return false };
         let mut ticket: Option<Ticket> = None;
         for _ in 0..self.elections_ticks() + self.replication_ticks() {
@@ -67,7 +67,7 @@ impl RaftGroup {
 
     /// Stops all faults, and runs until all logs are equal, or the time for that is over.
     pub(super) fn recover(&mut self) -> Answered {
-        self.begin_turns();
+        self.enable_timeouts();
         for node in self.hosts.all.iter() {
             // Every node needs a new deadline. A restart picks one, but fails if the node is up.
             if self.heal(node).and_then(|()| self.restart(node)).is_err() {
@@ -80,12 +80,12 @@ impl RaftGroup {
             self.has_converged()
         });
         self.promises.news.note(Promise::Recovers, has_recovered);
-        self.end_turns()
+        self.disable_timeouts()
     }
 
     /// Lets time pass during faults, then checks whether a connected majority commits a write.
     pub(super) fn wait(&mut self) -> Answered {
-        self.begin_turns();
+        self.enable_timeouts();
         for node in self.hosts.all.iter() {
             self.draw(node);
         }
@@ -96,8 +96,8 @@ impl RaftGroup {
             // The write is only a test, so it runs on a copy.
             let mut copy = self.clone();
             copy.hosts.trace = RaftTrace::default();
-            self.promises.news.note(Promise::MajorityCommits, copy.takes_a_write());
+            self.promises.news.note(Promise::MajorityCommits, copy.commits_a_write());
         }
-        self.end_turns()
+        self.disable_timeouts()
     }
 }

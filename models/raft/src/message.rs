@@ -14,7 +14,7 @@ pub enum Message {
     RequestVote { term: Term, log: EntryId },
     /// The answer to a `RequestVote`.
     Vote { term: Term, is_granted: bool },
-    /// A pre-vote: after its election timeout, a node asks who would vote for it in the next term.
+    /// A pre-vote: after its election timeout, a node asks which peers would vote for it in the next term.
     Ask { term: Term, log: EntryId },
     /// The answer to a pre-vote; `asked` is the term of the node that asked.
     Answer { asked: Term, term: Term, is_yes: bool },

@@ -143,8 +143,8 @@ const PROFILES: &[Profile] = profiles! {
 
 /// Random walks with the requested profile. By default, walks use each profile in turn.
 pub const fn sequences() -> Sequences<RaftModel> {
-    Sequences::drawn_by(PROFILES, |model, wishes| {
-        let profiles = wishes.profile.map_or(PROFILES.to_vec(), |profile| vec![profile]);
-        InTurn::walks(profiles.into_iter().map(|profile| (*model, Some(profile))), wishes)
+    Sequences::drawn_by(PROFILES, |model, options| {
+        let profiles = options.profile.map_or(PROFILES.to_vec(), |profile| vec![profile]);
+        InTurn::walks(profiles.into_iter().map(|profile| (*model, Some(profile))), options)
     })
 }

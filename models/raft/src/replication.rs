@@ -96,9 +96,9 @@ impl RaftGroup {
         }
         for sent in history.beyond(log, previous) {
             let entry = history.get(sent);
-            let there = history.get(history.through(*own, entry.index));
-            let is_there = there.index == entry.index;
-            if !is_there || there.term != entry.term && cuts_conflict {
+            let existing = history.get(history.through(*own, entry.index));
+            let is_there = existing.index == entry.index;
+            if !is_there || existing.term != entry.term && cuts_conflict {
                 let kept = history.through(*own, entry.index - 1);
                 *own = history.append_copy(kept, sent);
             }

@@ -58,7 +58,7 @@ impl WalGroup {
                 let served = self.read(key, ReadLevel::Local, Some(node))?;
                 let newest = self.get(self.primary, key);
                 self.promises.has_read |= served.node != self.primary;
-                self.promises.has_read_old |= served.value != newest;
+                self.promises.has_stale_read |= served.value != newest;
                 return Ok(Answer::Served(served));
             }
             Op::Tick => self.tick(),
@@ -90,13 +90,13 @@ impl WalGroup {
     }
 
     fn write_next(&mut self, key: KeyId, ack: WalAck) -> Granted<Answer> {
-        let is_well = self.has_time() && self.is_well();
+        let is_healthy = self.can_ack_in_time() && self.is_healthy();
         let level = match ack {
             WalAck::Leader => AckLevel::Leader,
             WalAck::Quorum => AckLevel::Quorum,
         };
         let (lsn, accepted) = self.write(key, self.next_value(), level)?;
-        self.promises.was_refused_when_well |= ack == WalAck::Quorum && !accepted && is_well;
+        self.promises.was_refused_while_healthy |= ack == WalAck::Quorum && !accepted && is_healthy;
         Ok(Answer::Written(WalWritten { lsn, accepted }))
     }
 
@@ -117,13 +117,13 @@ impl WalGroup {
     }
 
     /// Whether an answer can arrive before the writer's timeout.
-    fn has_time(&self) -> bool {
+    fn can_ack_in_time(&self) -> bool {
         self.settings.ack_timeout_ticks > 2 * self.settings.replication_delay_ticks
     }
 
     /// Whether all nodes are up and connected, no message is in flight, and no node missed a message through a fault
     /// that the protocol cannot detect.
-    pub(super) fn is_well(&self) -> bool {
+    pub(super) fn is_healthy(&self) -> bool {
         let Hosts { all, up, network, .. } = &self.hosts;
         up == all
             && self.promises.missed.is_empty()

@@ -12,8 +12,8 @@ pub(super) struct Accepted {
 
 impl Accepted {
     pub(super) fn is_in(self, history: &History<Entry>, log: EntryId) -> bool {
-        let there = history.get(history.through(log, self.lsn.0));
-        there.index == self.lsn.0 && there.content == self.record
+        let existing = history.get(history.through(log, self.lsn.0));
+        existing.index == self.lsn.0 && existing.content == self.record
     }
 }
 
@@ -25,7 +25,7 @@ pub(super) struct Promises {
     /// Nodes that may have missed a message through a network fault since their last synchronization.
     pub(super) missed: NodeSet,
     /// A QUORUM write failed although all nodes were up and connected.
-    pub(super) was_refused_when_well: bool,
+    pub(super) was_refused_while_healthy: bool,
     /// A promotion lost a LEADER write.
     pub(super) lost_leader_write: bool,
     /// The promotion of an asynchronous standby lost a QUORUM write.
@@ -33,11 +33,11 @@ pub(super) struct Promises {
     /// A client has read at a standby.
     pub(super) has_read: bool,
     /// A read returned another value than the primary's.
-    pub(super) has_read_old: bool,
+    pub(super) has_stale_read: bool,
 }
 
 clone_in_place!(Promises: copied { accepted } cloned {
-    missed, was_refused_when_well, lost_leader_write, lost_quorum_write, has_read, has_read_old,
+    missed, was_refused_while_healthy, lost_leader_write, lost_quorum_write, has_read, has_stale_read,
 });
 
 impl Promises {

@@ -45,7 +45,7 @@ pub(super) struct Waiting {
     /// The standbys that have acknowledged this LSN.
     pub(super) acks: NodeSet,
     /// Whether the client waits without a timeout, while other operations go on.
-    pub(super) is_patient: bool,
+    pub(super) is_submitted: bool,
 }
 
 state! {

@@ -71,11 +71,11 @@ impl Promises {
     /// Writes the ghost state that later checks depend on.
     fn identify(&self, words: &mut Words) {
         let flags = [
-            self.was_refused_when_well,
+            self.was_refused_while_healthy,
             self.lost_leader_write,
             self.lost_quorum_write,
             self.has_read,
-            self.has_read_old,
+            self.has_stale_read,
         ];
         let flags = flags.iter().fold(0, |all, &flag| all << 1 | u64::from(flag));
         let (accepted, missed) = (self.accepted.len() as u64, u64::from(self.missed.bits()));

@@ -108,7 +108,7 @@ impl Group for WalGroup {
         while let Some(message) = self.hosts.arrive(|payload| payload.shown(&self.history)) {
             self.receive(&message);
         }
-        self.answer_patient_writers();
+        self.answer_submitted_writes();
         self.check_in_flight();
     }
 
@@ -122,7 +122,7 @@ impl Group for WalGroup {
 impl WalGroup {
     /// Starts a new timeline.
     fn take_over(&mut self, node: NodeId) {
-        self.look_at_promotion(node);
+        self.note_promotion(node);
         let old_primary = std::mem::replace(&mut self.primary, node);
         let timeline = LeaderEpoch(self.timeline.0 + 1);
         self.timeline = timeline;
@@ -152,7 +152,7 @@ impl WalGroup {
         self.hosts.tell(|| Event::FsyncLoss { node, restored_lsn });
     }
 
-    fn look_at_promotion(&mut self, node: NodeId) {
+    fn note_promotion(&mut self, node: NodeId) {
         let is_synchronous = self.synchronous.contains(node);
         self.reach(if is_synchronous {
             WalBranch::PromotionOfSynchronous
@@ -171,7 +171,7 @@ impl WalGroup {
 
     /// Synchronizes a returning standby. A returning primary synchronizes the standbys only under
     /// [`WalRule::CatchUpAll`].
-    fn come_back(&mut self, node: NodeId) -> Granted<()> {
+    fn rejoin(&mut self, node: NodeId) -> Granted<()> {
         if node != self.primary {
             if !self.hosts.up.contains(self.primary) {
                 self.reach(WalBranch::NotBroughtUpToDate);

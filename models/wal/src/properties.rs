@@ -18,18 +18,18 @@ properties! {
         if |_, state| state.nodes.iter().any(|node| node.durable != EntryId::START)
             => |_, state| state.nodes.iter().all(|it| state.history.begins_with(it.log, it.durable));
     "all-become-equal", "when all nodes are up and connected and no message is in flight, all logs are equal",
-        if |_, state| state.is_well() && state.primary_log() != EntryId::START
+        if |_, state| state.is_healthy() && state.primary_log() != EntryId::START
             => |_, state| state.nodes.iter().all(|node| node.log == state.primary_log());
     "quorum-is-available", "with all nodes up and connected, a QUORUM write is accepted",
-        if |model, state| state.promises.was_refused_when_well || has_accepted(model, state)
-            => |_, state| !state.promises.was_refused_when_well;
+        if |model, state| state.promises.was_refused_while_healthy || has_accepted(model, state)
+            => |_, state| !state.promises.was_refused_while_healthy;
     "leader-writes-survive", "a promotion loses no accepted LEADER write (not promised)",
         if has_promoted => |_, state| !state.promises.lost_leader_write;
     "any-standby-will-do",
         "every promoted standby has all accepted QUORUM writes (not promised for asynchronous ones)",
         if has_promoted => |_, state| !state.promises.lost_quorum_write;
     "standbys-are-fresh", "a read at a standby returns the primary's latest data (not promised)",
-        if |_, state| state.promises.has_read => |_, state| !state.promises.has_read_old;
+        if |_, state| state.promises.has_read => |_, state| !state.promises.has_stale_read;
 }
 
 /// All accepted writes, up to the last accepted QUORUM write. Promoting an asynchronous standby is allowed to lose

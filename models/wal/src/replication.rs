@@ -40,7 +40,7 @@ impl WalGroup {
         let is_of_timeline = self.nodes[standby].timeline == self.timeline
             || !self.has(WalRule::CopyAcrossTimelines);
         if is_of_timeline && (is_caught_up || is_in_window) {
-            self.send_again(standby, from);
+            self.resend(standby, from);
         } else {
             self.send_backup(standby);
         }
@@ -48,7 +48,7 @@ impl WalGroup {
     }
 
     /// Resends every retained record after `from`.
-    fn send_again(&mut self, standby: NodeId, from: Offset) {
+    fn resend(&mut self, standby: NodeId, from: Offset) {
         self.nodes[standby].sync_mode = WalSyncMode::Incremental;
         let has_more = self.retained.last().is_some_and(|&(last, _)| last > from);
         self.reach(if has_more { WalBranch::SentAgain } else { WalBranch::NothingToSend });

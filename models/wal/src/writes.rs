@@ -7,8 +7,8 @@ impl WalGroup {
     pub(super) fn submit(&mut self, key: KeyId, value: ValueId) -> Granted<Offset> {
         self.hosts.require_up(self.primary)?;
         let (lsn, record) = self.write_record(key, value);
-        self.waiting.push(Waiting { lsn, record, acks: NodeSet::EMPTY, is_patient: true });
-        self.answer_patient_writers();
+        self.waiting.push(Waiting { lsn, record, acks: NodeSet::EMPTY, is_submitted: true });
+        self.answer_submitted_writes();
         Ok(lsn)
     }
 
@@ -37,12 +37,12 @@ impl WalGroup {
     /// Waits for the synchronous standbys. Returns whether the write was accepted in time, and which nodes acknowledged
     /// it.
     pub(super) fn wait(&mut self, lsn: Offset, record: Entry) -> (bool, NodeSet) {
-        self.waiting.push(Waiting { lsn, record, acks: NodeSet::EMPTY, is_patient: false });
+        self.waiting.push(Waiting { lsn, record, acks: NodeSet::EMPTY, is_submitted: false });
         // No other write starts meanwhile, so this one stays last.
         let acks = |group: &Self| group.waiting.last().map_or(NodeSet::EMPTY, |last| last.acks);
         let mut accepted = false;
         for _ in 0..self.settings.ack_timeout_ticks {
-            accepted = self.is_enough(acks(self));
+            accepted = self.has_required_acks(acks(self));
             if accepted || self.hosts.limit.is_some() {
                 break;
             }
@@ -57,16 +57,16 @@ impl WalGroup {
     }
 
     /// Whether a QUORUM write with these acknowledgements is accepted.
-    fn is_enough(&self, acks: NodeSet) -> bool {
+    fn has_required_acks(&self, acks: NodeSet) -> bool {
         self.synchronous.without(acks).is_empty()
             || !acks.is_empty() && !self.has(WalRule::AllSynchronous)
     }
 
     /// Answers clients that wait without a timeout, once enough standbys have acknowledged their writes.
-    pub(super) fn answer_patient_writers(&mut self) {
+    pub(super) fn answer_submitted_writes(&mut self) {
         for place in (0..self.waiting.len()).rev() {
-            let Waiting { lsn, record, acks, is_patient } = self.waiting[place];
-            if !is_patient || !self.is_enough(acks) {
+            let Waiting { lsn, record, acks, is_submitted } = self.waiting[place];
+            if !is_submitted || !self.has_required_acks(acks) {
                 continue;
             }
             self.waiting.remove(place);

@@ -28,10 +28,10 @@ fn disagreement(contenders: &[Contender], seed: u64, index: u64) -> Option<Strin
         return Some(format!("{} returned a value that nobody wrote", one.name()));
     }
     let (setup, asks) = run_of(seed, index, &[]);
-    let mut told =
+    let mut answers =
         contenders.iter().map(|one| (one, at_leader(&asks, &one.watch(&setup, &asks).answers)));
-    let (first, expected) = told.next()?;
-    let (other, _) = told.find(|(_, told)| *told != expected)?;
+    let (first, expected) = answers.next()?;
+    let (other, _) = answers.find(|(_, answers)| *answers != expected)?;
     Some(format!(
         "without faults, {} and {} returned different values at their leaders",
         first.name(),

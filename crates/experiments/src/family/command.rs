@@ -34,7 +34,7 @@ Examples:
 pub struct Experiments {
     /// 1 to 7, `all`, or `compare` for a table of the guarantees of each protocol, by fault and read level
     #[arg(value_name = "EXPERIMENT", value_parser = which)]
-    experiment: Which,
+    experiment: Selection,
 
     /// Compare only these protocols [default: all]
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = protocol_named)]
@@ -63,18 +63,18 @@ pub struct Experiments {
 
 /// The selected experiments.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Which {
+enum Selection {
     One(usize),
     All,
     Compare,
 }
 
-fn which(text: &str) -> Result<Which, String> {
+fn which(text: &str) -> Result<Selection, String> {
     match text {
-        "all" => Ok(Which::All),
-        "compare" => Ok(Which::Compare),
+        "all" => Ok(Selection::All),
+        "compare" => Ok(Selection::Compare),
         _ => match text.parse() {
-            Ok(number) if (1..=EXPERIMENTS.len()).contains(&number) => Ok(Which::One(number)),
+            Ok(number) if (1..=EXPERIMENTS.len()).contains(&number) => Ok(Selection::One(number)),
             _ => Err(format!(
                 "expected an experiment from 1 to {}, all, or compare",
                 EXPERIMENTS.len()
@@ -100,9 +100,9 @@ impl Command for Experiments {
             .collect();
         let pool = thread_pool(self.threads)?;
         let report = pool.install(|| match self.experiment {
-            Which::Compare => compare(&protocols, self.seed, self.runs),
-            Which::All => ask(&protocols, 1..=EXPERIMENTS.len(), self.seed, self.runs),
-            Which::One(number) => ask(&protocols, number..=number, self.seed, self.runs),
+            Selection::Compare => compare(&protocols, self.seed, self.runs),
+            Selection::All => ask(&protocols, 1..=EXPERIMENTS.len(), self.seed, self.runs),
+            Selection::One(number) => ask(&protocols, number..=number, self.seed, self.runs),
         });
         if interrupt::is_requested() {
             return Ok(Exit::Interrupted);

@@ -54,14 +54,14 @@ pub(super) fn compare(protocols: &[&'static Protocol], seed: u64, runs: u64) -> 
     let classes = std::iter::once(None).chain(Trouble::ALL.map(Some));
     for class in classes {
         let troubles: Vec<_> = class.into_iter().collect();
-        let troubled = class.map_or("no faults", Trouble::in_words);
+        let fault_class = class.map_or("no faults", Trouble::in_words);
         let odds: Vec<_> = contenders
             .iter()
             .map(|&contender| Odds::of(contender, &troubles, seed, runs, &go_on))
             .collect();
         for promise in &PROMISES {
-            let mut row = vec![troubled.to_owned(), promise.words.to_owned()];
-            report.body.push_str(&format!("<tr><td>{troubled}</td><td>{}</td>", promise.words));
+            let mut row = vec![fault_class.to_owned(), promise.words.to_owned()];
+            report.body.push_str(&format!("<tr><td>{fault_class}</td><td>{}</td>", promise.words));
             let (mut answers, mut short) = (Map::new(), Vec::new());
             for (&contender, odds) in contenders.iter().zip(&odds) {
                 let ((broken, asked), (_, first)) =
@@ -73,10 +73,13 @@ pub(super) fn compare(protocols: &[&'static Protocol], seed: u64, runs: u64) -> 
                 };
                 let link = first.map(|index| {
                     let (setup, asks) = run_of(seed, index, &troubles);
-                    let page = format!("{troubled}-{}-{}.html", promise.words, contender.name())
+                    let page = format!("{fault_class}-{}-{}.html", promise.words, contender.name())
                         .replace(' ', "-");
-                    let title =
-                        format!("{}: not so: {}; with {troubled}", contender.name(), promise.words);
+                    let title = format!(
+                        "{}: not so: {}; with {fault_class}",
+                        contender.name(),
+                        promise.words
+                    );
                     let asks = shortened(contender, &setup, asks, promise.is_broken);
                     report.pictures.push((page.clone(), contender.picture(&setup, &asks, title)));
                     page
@@ -101,7 +104,9 @@ pub(super) fn compare(protocols: &[&'static Protocol], seed: u64, runs: u64) -> 
             }));
             report.body.push_str("</tr>");
             lines.push(row);
-            rows.push(json!({"faults": troubled, "promise": promise.words, "protocols": answers}));
+            rows.push(
+                json!({"faults": fault_class, "promise": promise.words, "protocols": answers}),
+            );
         }
     }
     report.body.push_str("</table>");

@@ -71,7 +71,7 @@ fn only((subject, facts): Observed) -> Vec<Trial> {
 fn normal_replication(protocol: &'static Protocol) -> Observed {
     let mut subject = Subject::new(protocol, &Setup { followers: 1, ..Setup::default() });
     let (leader, follower) = (subject.leader(), subject.follower());
-    let write = subject.write_at("project", "MiniDist", quick(protocol));
+    let write = subject.write_at("project", "MiniDist", leader_only_ack(protocol));
     let before = subject.read_at(follower, "project");
     subject.tick();
     let after = subject.read_at(follower, "project");
@@ -188,7 +188,7 @@ fn reconnection(
 fn read_levels(protocol: &'static Protocol) -> Observed {
     let mut subject = Subject::new(protocol, &Setup { delay_ticks: 2, ..Setup::default() });
     let follower = subject.follower();
-    subject.write_at("k", "v", quick(protocol));
+    subject.write_at("k", "v", leader_only_ack(protocol));
     let in_a_word = |answer: Value| match answer.get("error") {
         Some(error) if error["type"] == json!("UnsupportedLevelError") => "unsupported",
         Some(_) => "blocked",
@@ -231,6 +231,6 @@ fn split_brain(protocol: &'static Protocol) -> Observed {
 }
 
 /// The level of a write that waits for no follower, if the protocol has one.
-fn quick(protocol: &Protocol) -> AckLevel {
+fn leader_only_ack(protocol: &Protocol) -> AckLevel {
     if protocol.promote.is_some() { AckLevel::Leader } else { protocol.ack }
 }

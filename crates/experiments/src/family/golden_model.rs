@@ -15,15 +15,15 @@ use serde_json::{Value, json};
 pub(super) struct GoldenModel {
     title: String,
     /// The cluster before the first request.
-    new: Asked,
+    new: RunState,
 }
 
 /// A run so far.
 #[derive(Clone, Debug)]
-pub(super) struct Asked {
+pub(super) struct RunState {
     run: Box<dyn Running>,
     /// Number of events already reported.
-    told: usize,
+    reported: usize,
 }
 
 /// A picture of the run of a cluster with these operations.
@@ -33,13 +33,13 @@ pub(super) fn picture(
     configuration: &Value,
     operations: Vec<Value>,
 ) -> Picture {
-    let run = (variant.run)(configuration).expect("the configuration makes sense");
-    let model = GoldenModel { title, new: Asked { run, told: 0 } };
+    let run = (variant.run)(configuration).expect("an experiment's configuration must be valid");
+    let model = GoldenModel { title, new: RunState { run, reported: 0 } };
     Picture::of(&ScenarioFile::new(Scenario { model, start: 0, operations }))
 }
 
 /// An incomplete identity is enough, because this model is used only for pictures.
-impl Identity for Asked {
+impl Identity for RunState {
     const IS_COMPLETE: bool = false;
 
     fn identify(&self, words: &mut Words) {
@@ -48,7 +48,7 @@ impl Identity for Asked {
 }
 
 impl Model for GoldenModel {
-    type State = Asked;
+    type State = RunState;
     type Operation = Value;
     type Answer = Value;
 
@@ -60,15 +60,15 @@ impl Model for GoldenModel {
         self.title.clone()
     }
 
-    fn initial(&self) -> impl IntoIterator<Item = Asked> {
+    fn initial(&self) -> impl IntoIterator<Item = RunState> {
         [self.new.clone()]
     }
 
-    fn operations(&self, _: &Asked) -> impl IntoIterator<Item = Value> {
+    fn operations(&self, _: &RunState) -> impl IntoIterator<Item = Value> {
         []
     }
 
-    fn apply(&self, state: &mut Asked, operation: &Value) -> Outcome<Value> {
+    fn apply(&self, state: &mut RunState, operation: &Value) -> Outcome<Value> {
         match state.run.apply(operation) {
             Ok(answer) => Outcome::Applied(answer),
             Err(_) => Outcome::Refused("there is no such operation"),
@@ -87,18 +87,18 @@ impl Model for GoldenModel {
         Legend { group: "ISR", committed: "HW", marks: &[] }
     }
 
-    fn draw(&self, state: &Asked, panel: &mut Panel) {
+    fn draw(&self, state: &RunState, panel: &mut Panel) {
         draw(&state.run.state(), panel);
     }
 
-    fn tell_start(&self, _start: usize, story: &mut Story) -> Option<Asked> {
-        let Asked { run, .. } = self.new.clone();
-        Some(Asked { told: run.tell(0, story), run })
+    fn tell_start(&self, _start: usize, story: &mut Story) -> Option<RunState> {
+        let RunState { run, .. } = self.new.clone();
+        Some(RunState { reported: run.tell(0, story), run })
     }
 
-    fn tell(&self, state: &mut Asked, operation: &Value, story: &mut Story) -> Outcome<Value> {
+    fn tell(&self, state: &mut RunState, operation: &Value, story: &mut Story) -> Outcome<Value> {
         let outcome = self.apply(state, operation);
-        state.told = state.run.tell(state.told, story);
+        state.reported = state.run.tell(state.reported, story);
         outcome
     }
 }

@@ -63,16 +63,16 @@ impl Contender {
 
     /// A picture of the run with these requests.
     pub fn picture(self, setup: &Setup, asks: &[Ask], title: String) -> Picture {
-        let Watch { configuration, asked, .. } = self.run(setup, asks, Some(Vec::new()));
+        let Observer { configuration, asked, .. } = self.run(setup, asks, Some(Vec::new()));
         picture(title, self.variant, &configuration, asked.unwrap_or_default())
     }
 
-    fn run(self, setup: &Setup, asks: &[Ask], asked: Option<Vec<Value>>) -> Watch {
+    fn run(self, setup: &Setup, asks: &[Ask], asked: Option<Vec<Value>>) -> Observer {
         let nodes = self.protocol.nodes[..=setup.followers].to_vec();
         let configuration = (self.protocol.configure)(setup, &nodes);
         let cluster = (self.variant.cluster)(&configuration, self.variant.rules);
-        let cluster = cluster.expect("the configuration makes sense");
-        let mut watch = Watch {
+        let cluster = cluster.expect("an experiment's configuration must be valid");
+        let mut watch = Observer {
             contender: self,
             configuration,
             cluster,
@@ -88,13 +88,13 @@ impl Contender {
         for &ask in asks {
             watch.ask(ask);
         }
-        watch.seen.back_ticks = watch.come_back();
-        watch.look_for_losses();
+        watch.seen.back_ticks = watch.recover();
+        watch.check_for_losses();
         watch
     }
 }
 
-struct Watch {
+struct Observer {
     contender: Contender,
     configuration: Value,
     cluster: Box<dyn Cluster>,
@@ -107,7 +107,7 @@ struct Watch {
     values: usize,
 }
 
-impl Watch {
+impl Observer {
     fn ask(&mut self, ask: Ask) {
         if self.cluster.limit().is_some() {
             return;
@@ -231,7 +231,7 @@ impl Watch {
 
     /// Restarts and reconnects all nodes, the leader first. Returns the ticks until a write is accepted and all nodes
     /// agree; `None` if that takes too long.
-    fn come_back(&mut self) -> Option<u64> {
+    fn recover(&mut self) -> Option<u64> {
         let leader = self.cluster.leader();
         let mut nodes = self.nodes.clone();
         nodes.sort_by_key(|node| Some(*node) != leader.as_deref());
@@ -267,7 +267,7 @@ impl Watch {
     }
 
     /// Records a loss if the leader has an older value of a key than the last accepted write.
-    fn look_for_losses(&mut self) {
+    fn check_for_losses(&mut self) {
         for key in 0..KEYS {
             if let Some(value) = self.read(key, 1, "") {
                 self.seen.lost |= self.is_stale(key, value);

@@ -54,9 +54,9 @@ impl Odds {
         self.seen.len() as u64
     }
 
-    /// Number of runs in which `is_so` holds, and the first of them.
-    pub fn count(&self, is_so: impl Fn(&Seen) -> bool) -> (u64, Option<u64>) {
-        let mut runs = self.seen.iter().filter(|(_, seen)| is_so(seen));
+    /// Number of runs in which `predicate` holds, and the first of them.
+    pub fn count(&self, predicate: impl Fn(&Seen) -> bool) -> (u64, Option<u64>) {
+        let mut runs = self.seen.iter().filter(|(_, seen)| predicate(seen));
         let first = runs.next().map(|&(index, _)| index);
         (u64::from(first.is_some()) + runs.count() as u64, first)
     }

@@ -40,7 +40,7 @@ pub(super) fn ask(
         .into_iter()
         .map(|one| (one, Odds::of(one, &Trouble::ALL, seed, runs, &go_on)))
         .collect();
-    report.text.push_str(&often(&odds, runs));
+    report.text.push_str(&frequencies(&odds, runs));
     report.json = json!({
         "experiments": experiments,
         "how_often": odds.iter().map(|(contender, odds)| (contender.name(), odds.to_json()))
@@ -75,7 +75,7 @@ impl Report {
 }
 
 /// Describes how often the same outcome occurs in generated runs.
-fn often(odds: &[(Contender, Odds)], runs: u64) -> String {
+fn frequencies(odds: &[(Contender, Odds)], runs: u64) -> String {
     let mut head = vec!["protocol".to_owned(), "accepted write lost".into()];
     head.extend(LEVELS.map(|level| format!("stale {} reads", read_level(level))));
     head.extend(["service is back after".into(), "never".into()]);
@@ -89,7 +89,7 @@ fn often(odds: &[(Contender, Odds)], runs: u64) -> String {
         );
         let more = format!("over {BACK_TICKS_MAX}");
         let ticks = |percent| odds.back_within(percent).map_or(more.clone(), |it| it.to_string());
-        row.push(format!("{} to {} ticks {}", ticks(50), ticks(90), odds.spark()));
+        row.push(format!("{} to {} ticks {}", ticks(50), ticks(90), odds.recovery_histogram()));
         row.push(share(odds.never_back(), odds.runs()));
         rows.push(row);
     }
@@ -111,7 +111,7 @@ pub(super) fn share(part: u64, whole: u64) -> String {
 
 impl Odds {
     /// A histogram of the recovery times of runs, in steps of 5 ticks.
-    fn spark(&self) -> String {
+    fn recovery_histogram(&self) -> String {
         const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
         let steps = self.back_ticks.last().map_or(0, |longest| longest / 5 + 1);
         let counts: Vec<_> = (0..steps)

@@ -28,8 +28,8 @@ impl Subject {
         let followers = setup.followers.max(protocol.followers_min);
         let nodes = protocol.nodes[..=followers].to_vec();
         let configuration = (protocol.configure)(setup, &nodes);
-        let run =
-            (protocol.variants[0].run)(&configuration).expect("the configuration makes sense");
+        let run = (protocol.variants[0].run)(&configuration)
+            .expect("an experiment's configuration must be valid");
         let mut subject = Self { protocol, nodes, configuration, run, asked: Vec::new() };
         if protocol.promote.is_none() {
             subject.ask(json!({"op": "run_until_leader"}));
@@ -42,7 +42,10 @@ impl Subject {
     /// # Panics
     /// If there is no such operation.
     pub fn ask(&mut self, operation: Value) -> Value {
-        let answer = self.run.apply(&operation).expect("the protocol has this operation");
+        let answer = self
+            .run
+            .apply(&operation)
+            .expect("an experiment must use only operations of its protocol");
         self.asked.push(operation);
         answer
     }
@@ -122,7 +125,7 @@ impl Subject {
     pub fn follower(&self) -> &'static str {
         let leader = self.leader();
         let mut others = self.nodes.iter().filter(|node| **node != leader);
-        others.next().expect("there is more than one node")
+        others.next().expect("an experiment needs at least two nodes")
     }
 
     /// The state, in the format of golden runs.

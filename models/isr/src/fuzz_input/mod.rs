@@ -16,7 +16,7 @@
 
 pub mod mutate;
 
-use crate::{Guard, Hw, IsrModel, Operation as Op, Reads, Rules, Settings};
+use crate::{Guard, Hw, IsrModel, Operation, Reads, Rules, Settings};
 use highwater_engine::model::Operation as _;
 use highwater_engine::run::Scenario;
 use highwater_invariants::{AckLevel, KeyId, MAX_NODES, NodeId, ReadLevel, ValueId};
@@ -104,34 +104,34 @@ impl Names {
     }
 
     /// The numbers of kinds must never change, because stored inputs contain them.
-    pub fn operation(&mut self, [kind, one, two, three]: [u8; RECORD]) -> Op {
+    pub fn operation(&mut self, [kind, one, two, three]: [u8; RECORD]) -> Operation {
         let number = |byte| fold(byte, 0, NUMBER_MAX, 4);
         let ack = ACK_LEVELS[usize::from(fold(one, 0, 3, 2))];
         let (node, peer, message) = (self.node(one), self.node(two), number(one).into());
-        match usize::from(kind) % Op::NAMES.len() {
-            0 => Op::Write { ack, key: self.key(two), value: self.value(three) },
-            1 => Op::Submit { ack, key: self.key(two), value: self.value(three) },
-            2 => Op::Read {
+        match usize::from(kind) % Operation::NAMES.len() {
+            0 => Operation::Write { ack, key: self.key(two), value: self.value(three) },
+            1 => Operation::Submit { ack, key: self.key(two), value: self.value(three) },
+            2 => Operation::Read {
                 level: READ_LEVELS[usize::from(one % 3)],
                 key: self.key(two),
                 node: three.checked_sub(1).map(|node| self.node(node)),
             },
-            3 => Op::LeaseRead { node, key: self.key(two) },
-            4 => Op::Tick,
-            5 => Op::RunUntilIdle,
-            6 => Op::SetReplicaSlow { node, slow: two % 2 == 1 },
-            7 => Op::Fsync { node },
-            8 => Op::Crash { node, lose_unfsynced: two % 2 == 1 },
-            9 => Op::Restart { node },
-            10 => Op::Isolate { node },
-            11 => Op::Heal { node },
-            12 => Op::ControllerElect { node },
-            13 => Op::DropMessage { message },
-            14 => Op::DuplicateMessage { message },
-            15 => Op::DelayMessage { message, ticks: number(two).into() },
-            16 => Op::ReorderMessage { message },
-            17 => Op::CutLink { node, peer },
-            _ => Op::HealLink { node, peer },
+            3 => Operation::LeaseRead { node, key: self.key(two) },
+            4 => Operation::Tick,
+            5 => Operation::RunUntilIdle,
+            6 => Operation::SetReplicaSlow { node, slow: two % 2 == 1 },
+            7 => Operation::Fsync { node },
+            8 => Operation::Crash { node, lose_unfsynced: two % 2 == 1 },
+            9 => Operation::Restart { node },
+            10 => Operation::Isolate { node },
+            11 => Operation::Heal { node },
+            12 => Operation::ControllerElect { node },
+            13 => Operation::DropMessage { message },
+            14 => Operation::DuplicateMessage { message },
+            15 => Operation::DelayMessage { message, ticks: number(two).into() },
+            16 => Operation::ReorderMessage { message },
+            17 => Operation::CutLink { node, peer },
+            _ => Operation::HealLink { node, peer },
         }
     }
 }
@@ -187,7 +187,7 @@ pub fn encode(scenario: &Scenario<IsrModel>) -> Result<Vec<u8>, String> {
 
 /// Encodes the arguments of an operation. `keys` and `values` collect those used so far.
 fn fields(
-    operation: &Op,
+    operation: &Operation,
     keys: &mut Vec<KeyId>,
     values: &mut Vec<ValueId>,
 ) -> Result<[u8; RECORD - 1], String> {
@@ -197,31 +197,34 @@ fn fields(
         number => Ok(number),
     };
     Ok(match *operation {
-        Op::Write { ack, key: of, value } | Op::Submit { ack, key: of, value } => {
+        Operation::Write { ack, key: of, value } | Operation::Submit { ack, key: of, value } => {
             // An input has at most 256 operations, so the distance fits a byte.
             let (before, number) = (values.len(), number_of(value, values));
             [place_in(&ACK_LEVELS, &ack), key(of)?, before.saturating_sub(number) as u8]
         }
-        Op::Read { level, key: of, node } => {
+        Operation::Read { level, key: of, node } => {
             [place_in(&READ_LEVELS, &level), key(of)?, node.map_or(0, |node| place(node) + 1)]
         }
-        Op::LeaseRead { node, key: of } => [place(node), key(of)?, 0],
-        Op::Tick | Op::RunUntilIdle => [0; 3],
-        Op::SetReplicaSlow { node, slow: yes } | Op::Crash { node, lose_unfsynced: yes } => {
-            [place(node), yes.into(), 0]
+        Operation::LeaseRead { node, key: of } => [place(node), key(of)?, 0],
+        Operation::Tick | Operation::RunUntilIdle => [0; 3],
+        Operation::SetReplicaSlow { node, slow: yes }
+        | Operation::Crash { node, lose_unfsynced: yes } => [place(node), yes.into(), 0],
+        Operation::Fsync { node }
+        | Operation::Restart { node }
+        | Operation::Isolate { node }
+        | Operation::Heal { node }
+        | Operation::ControllerElect { node } => [place(node), 0, 0],
+        Operation::DropMessage { message }
+        | Operation::DuplicateMessage { message }
+        | Operation::ReorderMessage { message } => {
+            [small("message", message as u64, NUMBER_MAX)?, 0, 0]
         }
-        Op::Fsync { node }
-        | Op::Restart { node }
-        | Op::Isolate { node }
-        | Op::Heal { node }
-        | Op::ControllerElect { node } => [place(node), 0, 0],
-        Op::DropMessage { message }
-        | Op::DuplicateMessage { message }
-        | Op::ReorderMessage { message } => [small("message", message as u64, NUMBER_MAX)?, 0, 0],
-        Op::DelayMessage { message, ticks } => {
+        Operation::DelayMessage { message, ticks } => {
             [small("message", message as u64, NUMBER_MAX)?, small("ticks", ticks, NUMBER_MAX)?, 0]
         }
-        Op::CutLink { node, peer } | Op::HealLink { node, peer } => [place(node), place(peer), 0],
+        Operation::CutLink { node, peer } | Operation::HealLink { node, peer } => {
+            [place(node), place(peer), 0]
+        }
     })
 }
 

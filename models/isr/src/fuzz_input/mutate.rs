@@ -1,7 +1,7 @@
 //! Mutates the operations of inputs instead of their bytes.
 
 use super::{FUZZ_INPUT_VERSION, HEADER, OPERATIONS_MAX, RECORD, encode, header, scenario};
-use crate::{Operation as Op, Rules, Settings};
+use crate::{Operation, Rules, Settings};
 use highwater_base::dice::Dice;
 
 type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
@@ -22,7 +22,11 @@ fn split(bytes: &[u8]) -> Input {
         Some((&header @ [FUZZ_INPUT_VERSION, ..], records)) => (header, records),
         _ => (header(&Settings::DEFAULTS).unwrap_or_default(), &[][..]),
     };
-    Input { settings, records: records.as_chunks().0.to_vec(), kinds: Op::NAMES.len() as u32 }
+    Input {
+        settings,
+        records: records.as_chunks().0.to_vec(),
+        kinds: Operation::NAMES.len() as u32,
+    }
 }
 
 /// The canonical encoding under `rules`, in at most `max_size` bytes.

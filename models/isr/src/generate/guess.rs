@@ -4,7 +4,7 @@
 //! wrong, and is sometimes ignored, because refusals must be tested too.
 
 use super::KindWeights;
-use crate::{Operation as Op, Settings};
+use crate::{Operation, Settings};
 use highwater_base::dice::Dice;
 use highwater_invariants::{AckLevel, KeyId, NodeId, NodeSet, ReadLevel, ValueId};
 
@@ -17,7 +17,7 @@ pub(super) fn draw(
     settings: &Settings,
     weights: &KindWeights,
     length: usize,
-    operations: &mut Vec<Op>,
+    operations: &mut Vec<Operation>,
 ) {
     let (nodes, none) = (NodeSet::first(settings.nodes), NodeSet::EMPTY);
     let (leader, keys) = (settings.leader, dice.pick(&[1, 1, 2, 3]));
@@ -39,62 +39,62 @@ pub(super) fn draw(
 }
 
 /// A function for each kind of operation, which draws one.
-const DRAWN: [fn(&mut Guess<'_>) -> Op; Op::NAMES.len()] = [
-    |it| Op::Write { ack: it.ack(), key: it.key(), value: it.value() },
-    |it| Op::Submit { ack: it.ack(), key: it.key(), value: it.value() },
+const DRAWN: [fn(&mut Guess<'_>) -> Operation; Operation::NAMES.len()] = [
+    |it| Operation::Write { ack: it.ack(), key: it.key(), value: it.value() },
+    |it| Operation::Submit { ack: it.ack(), key: it.key(), value: it.value() },
     |it| {
         let (level, node) = it.level();
-        Op::Read { level, key: it.key(), node }
+        Operation::Read { level, key: it.key(), node }
     },
-    |it| Op::LeaseRead { node: it.likely_leader(), key: it.key() },
-    |_| Op::Tick,
-    |_| Op::RunUntilIdle,
+    |it| Operation::LeaseRead { node: it.likely_leader(), key: it.key() },
+    |_| Operation::Tick,
+    |_| Operation::RunUntilIdle,
     |it| {
         let slow = it.dice.chance(1, 2);
         let (followers, are_slow) = (it.followers(), it.slow);
         let likely = if slow { followers.without(are_slow) } else { followers.and(are_slow) };
-        let node = it.mostly(likely);
+        let node = it.biased_node(likely);
         let change = if slow { NodeSet::insert } else { NodeSet::remove };
         change(&mut it.slow, node);
-        Op::SetReplicaSlow { node, slow }
+        Operation::SetReplicaSlow { node, slow }
     },
-    |it| Op::Fsync { node: it.mostly(it.alive) },
+    |it| Operation::Fsync { node: it.biased_node(it.alive) },
     |it| {
-        let node = it.mostly(it.alive);
+        let node = it.biased_node(it.alive);
         it.alive.remove(node);
-        Op::Crash { node, lose_unfsynced: it.dice.chance(2, 3) }
+        Operation::Crash { node, lose_unfsynced: it.dice.chance(2, 3) }
     },
     |it| {
-        let node = it.mostly(it.nodes.without(it.alive));
+        let node = it.biased_node(it.nodes.without(it.alive));
         it.alive.insert(node);
         it.cut.remove(node);
-        Op::Restart { node }
+        Operation::Restart { node }
     },
     |it| {
-        let node = it.mostly(it.alive.without(it.cut));
+        let node = it.biased_node(it.alive.without(it.cut));
         it.cut.insert(node);
-        Op::Isolate { node }
+        Operation::Isolate { node }
     },
     |it| {
-        let node = it.mostly(it.cut.and(it.alive));
+        let node = it.biased_node(it.cut.and(it.alive));
         it.cut.remove(node);
-        Op::Heal { node }
+        Operation::Heal { node }
     },
     |it| {
-        it.leader = it.mostly(it.followers());
-        Op::ControllerElect { node: it.leader }
+        it.leader = it.biased_node(it.followers());
+        Operation::ControllerElect { node: it.leader }
     },
-    |it| Op::DropMessage { message: it.message() },
-    |it| Op::DuplicateMessage { message: it.message() },
-    |it| Op::DelayMessage { ticks: it.dice.pick(&[1, 1, 2, 3, 5]), message: it.message() },
-    |it| Op::ReorderMessage { message: it.message() },
-    |it| {
-        let (node, peer) = it.link();
-        Op::CutLink { node, peer }
-    },
+    |it| Operation::DropMessage { message: it.message() },
+    |it| Operation::DuplicateMessage { message: it.message() },
+    |it| Operation::DelayMessage { ticks: it.dice.pick(&[1, 1, 2, 3, 5]), message: it.message() },
+    |it| Operation::ReorderMessage { message: it.message() },
     |it| {
         let (node, peer) = it.link();
-        Op::HealLink { node, peer }
+        Operation::CutLink { node, peer }
+    },
+    |it| {
+        let (node, peer) = it.link();
+        Operation::HealLink { node, peer }
     },
 ];
 
@@ -115,7 +115,7 @@ impl Guess<'_> {
     }
 
     /// Usually a node of `likely`; sometimes, or if `likely` is empty, any node.
-    fn mostly(&mut self, likely: NodeSet) -> NodeId {
+    fn biased_node(&mut self, likely: NodeSet) -> NodeId {
         let blind = self.dice.chance(1, BLIND_ONE_IN);
         let from = if blind || likely.is_empty() { self.nodes } else { likely };
         let place = self.dice.below(from.len() as u32) as usize;
@@ -123,12 +123,12 @@ impl Guess<'_> {
     }
 
     fn likely_leader(&mut self) -> NodeId {
-        self.mostly(NodeSet::from_iter([self.leader]))
+        self.biased_node(NodeSet::from_iter([self.leader]))
     }
 
     fn link(&mut self) -> (NodeId, NodeId) {
         let node = self.likely_leader();
-        (node, self.mostly(self.nodes.except(node)))
+        (node, self.biased_node(self.nodes.except(node)))
     }
 
     /// Usually the next message to arrive, because few are in flight.
@@ -165,6 +165,6 @@ impl Guess<'_> {
             ReadLevel::Local => self.dice.chance(3, 4),
             ReadLevel::Leader | ReadLevel::Linearizable => self.dice.chance(1, 32),
         };
-        (level, names_node.then(|| self.mostly(self.alive)))
+        (level, names_node.then(|| self.biased_node(self.alive)))
     }
 }

@@ -5,7 +5,7 @@
 
 mod guess;
 
-use crate::{IsrModel, Operation, Operation as Op, Rules, Settings};
+use crate::{IsrModel, Operation, Rules, Settings};
 use highwater_base::dice::Dice;
 use highwater_engine::model::Kind;
 use highwater_engine::run::Scenario;
@@ -38,7 +38,7 @@ impl Profile {
 }
 
 /// A weight for each kind of operations, by number.
-type KindWeights = [u32; Op::NAMES.len()];
+type KindWeights = [u32; Operation::NAMES.len()];
 
 /// Draws configurations and sequences of operations.
 #[derive(Clone, PartialEq, Debug)]
@@ -108,7 +108,7 @@ impl Source<IsrModel> for Generator {
         let profile = self.profile.unwrap_or_else(|| dice.pick(&Profile::ALL));
         let settings = self.settings(&mut dice);
         let mut weights = KindWeights::default();
-        for (weight, row) in weights.iter_mut().zip(Op::ROWS) {
+        for (weight, row) in weights.iter_mut().zip(Operation::ROWS) {
             *weight = row.mix[profile as usize];
         }
         if let Some(left_out) = self.swarm {

@@ -62,12 +62,12 @@ impl Partition {
             self.send_entry(follower, offset, entry, out);
         }
         let ticket = WriteTicket { write, offset };
-        let looks_left = self.settings.ack_timeout_ticks;
-        let mut pending = PendingWrite { ticket, entry, looks_left };
+        let polls_left = self.settings.ack_timeout_ticks;
+        let mut pending = PendingWrite { ticket, entry, polls_left };
         if ack == AckLevel::Leader {
             return Ok(Ok(self.answer(pending, WriteReason::LeaderAppended, out)));
         }
-        Ok(self.look_at(&mut pending, out).ok_or_else(|| {
+        Ok(self.poll_write(&mut pending, out).ok_or_else(|| {
             self.pending.waiting.push(pending);
             ticket
         }))
@@ -114,7 +114,7 @@ impl Partition {
             let value = self.replica(node).data.get(key);
             ReadAnswer { node, offset: self.log_end_offset(node), value }
         };
-        self.tell_read(key, level, answer, out);
+        self.record_read(key, level, answer, out);
         Ok(answer)
     }
 
@@ -133,7 +133,7 @@ impl Partition {
         self.require_up(node)?;
         self.require_leader()?;
         let answer = self.read_committed(node, key)?;
-        self.tell_read(key, ReadLevel::Linearizable, answer, out);
+        self.record_read(key, ReadLevel::Linearizable, answer, out);
         Ok(answer)
     }
 
@@ -141,7 +141,7 @@ impl Partition {
     /// the leader has any.
     fn read_committed(&mut self, node: NodeId, key: KeyId) -> Granted<ReadAnswer> {
         let is_committed_only = self.has(Guard::ReadCommitted);
-        let refusal = if is_committed_only && self.may_know_too_little(node) {
+        let refusal = if is_committed_only && self.may_have_stale_high_watermark(node) {
             Branch::UncommittedSuffix
         } else if !self.lease_is_valid() {
             Branch::LeaseExpired
@@ -157,7 +157,13 @@ impl Partition {
         Err(IsrError::NoCommittedLease)
     }
 
-    fn tell_read(&self, key: KeyId, level: ReadLevel, answer: ReadAnswer, out: &mut impl Recorder) {
+    fn record_read(
+        &self,
+        key: KeyId,
+        level: ReadLevel,
+        answer: ReadAnswer,
+        out: &mut impl Recorder,
+    ) {
         let ReadAnswer { node, offset, value } = answer;
         self.trace(out, || IsrEvent::ClientRead { node, level, offset, value });
         out.observe(Event::ReadServed { level, node, key, value, offset }, self);

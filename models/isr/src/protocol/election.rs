@@ -19,7 +19,7 @@ impl Partition {
     /// entries, ISR members first. Without a candidate, every copy of a committed entry may be lost, and the partition
     /// refuses to serve.
     pub(crate) fn replace_fenced_leader(&mut self, out: &mut impl Recorder) {
-        if let Some(node) = self.fit_to_replace_fenced_leader() {
+        if let Some(node) = self.replacement_leader() {
             self.reach(Branch::LeaderReplaced);
             // Cannot fail: all nodes involved are up.
             let _ = self.begin_epoch(node, out);
@@ -27,12 +27,12 @@ impl Partition {
     }
 
     /// The replacement for a fenced leader, if the rules allow one and there is a candidate.
-    pub(crate) fn fit_to_replace_fenced_leader(&self) -> Option<NodeId> {
-        if self.has(Guard::ReplaceFencedLeader) { self.fit_to_lead_instead() } else { None }
+    pub(crate) fn replacement_leader(&self) -> Option<NodeId> {
+        if self.has(Guard::ReplaceFencedLeader) { self.replacement_candidate() } else { None }
     }
 
     /// The candidate to replace a fenced leader, whether or not the rules allow it.
-    pub(crate) fn fit_to_lead_instead(&self) -> Option<NodeId> {
+    pub(crate) fn replacement_candidate(&self) -> Option<NodeId> {
         let alive = self.alive();
         if !self.leader_is_fenced || !alive.contains(self.current_leader()) {
             return None;
@@ -57,7 +57,7 @@ impl Partition {
             self.replica_mut(node).truncate(high_watermark);
         }
         self.compare_logs(self.nodes());
-        self.have_led.insert(old_leader);
+        self.former_leaders.insert(old_leader);
         self.controller.leave_isr(old_leader);
         self.prepare_leader(node);
         self.renew_lease();

@@ -91,7 +91,7 @@ impl Partition {
     }
 
     fn reconnect(&mut self, node: NodeId, out: &mut impl Recorder) {
-        let was_deposed = self.have_led.contains(node) && node != self.current_leader();
+        let was_deposed = self.former_leaders.contains(node) && node != self.current_leader();
         self.reach_if(was_deposed, Branch::DeposedLeaderReturns);
         self.network.reconnect(node, self.nodes(), out);
     }

@@ -6,7 +6,7 @@
 
 use crate::protocol::knowledge::{Hw, Reads};
 use highwater_invariants::InvariantId;
-use highwater_sim::{self as cluster, Variant, rules};
+use highwater_sim::{Variant, rules};
 use std::fmt;
 
 macro_rules! guards {
@@ -84,7 +84,7 @@ guards! {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
     /// The guards of a variant, without disabled ones.
-    pub guards: cluster::Rules<Guard>,
+    pub guards: highwater_sim::Rules<Guard>,
     /// How nodes learn the high watermark.
     pub hw: Hw,
     /// When a leader answers an authoritative read.
@@ -94,7 +94,7 @@ pub struct Rules {
 impl Rules {
     /// The rules of a variant, with all its guards.
     pub const fn of(variant: Variant) -> Self {
-        Self { guards: cluster::Rules::of(variant), hw: Hw::Shared, reads: Reads::Settled }
+        Self { guards: highwater_sim::Rules::of(variant), hw: Hw::Shared, reads: Reads::Settled }
     }
 
     /// Disables a guard.
@@ -108,7 +108,7 @@ impl Rules {
     /// # Errors
     /// Names the unknown variant or guard.
     pub fn from_name(name: &str) -> Result<Self, String> {
-        Ok(Self { guards: cluster::Rules::from_name(name)?, ..Self::default() })
+        Ok(Self { guards: highwater_sim::Rules::from_name(name)?, ..Self::default() })
     }
 }
 

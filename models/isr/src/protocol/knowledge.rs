@@ -92,14 +92,14 @@ impl Partition {
     }
 
     /// Updates `node` from a received high watermark.
-    pub(crate) fn learn(&mut self, node: NodeId, told: Offset) {
+    pub(crate) fn learn(&mut self, node: NodeId, received: Offset) {
         if self.learns_by_packets() {
-            self.apply_through(node, told);
+            self.apply_through(node, received);
         }
     }
 
     /// Whether a leader must refuse authoritative reads, because it may not know of all committed entries.
-    pub(crate) fn may_know_too_little(&self, leader: NodeId) -> bool {
+    pub(crate) fn may_have_stale_high_watermark(&self, leader: NodeId) -> bool {
         let (known, log) = (self.known_high_watermark(leader).entries(), self.log(leader));
         match self.settings.rules.reads {
             Reads::Settled => log.len() > known,

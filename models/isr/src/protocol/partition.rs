@@ -62,7 +62,7 @@ state! {
         /// The ISR at the last refresh, which explains changes of the high watermark. For `branches` only.
         pub(crate) isr_at_refresh: NodeSet = nodes,
         /// Nodes that led an earlier epoch. For `branches` only.
-        pub(crate) have_led: NodeSet,
+        pub(crate) former_leaders: NodeSet,
     }
 }
 
@@ -143,7 +143,7 @@ impl Partition {
         self.refresh(out);
         self.retry_catch_up(out);
         self.is_reacting = false;
-        self.look_at_pending_writes(out);
+        self.poll_pending_writes(out);
         self.check_message_budget(out);
         out.observe(Event::Ticked, self);
     }

@@ -42,7 +42,7 @@ pub struct PendingWrite {
     pub ticket: WriteTicket,
     pub entry: Entry,
     /// Number of checks left before the write times out.
-    pub looks_left: u64,
+    pub polls_left: u64,
 }
 
 /// Waiting writes, and the answers to completed ones.
@@ -87,11 +87,11 @@ impl Partition {
         self.pending.waiting.iter().map(|pending| pending.ticket.offset)
     }
 
-    pub(crate) fn look_at_pending_writes(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn poll_pending_writes(&mut self, out: &mut impl Recorder) {
         let mut index = 0;
         while index < self.pending.waiting.len() {
             let mut pending = self.pending.waiting[index];
-            if let Some(answer) = self.look_at(&mut pending, out) {
+            if let Some(answer) = self.poll_write(&mut pending, out) {
                 self.pending.waiting.remove(index);
                 self.pending.answers.push((pending.ticket, answer));
             } else {
@@ -102,19 +102,19 @@ impl Partition {
     }
 
     /// Checks a pending write, and returns its answer once it is decided. If no checks remain, the write fails.
-    pub(crate) fn look_at(
+    pub(crate) fn poll_write(
         &mut self,
         pending: &mut PendingWrite,
         out: &mut impl Recorder,
     ) -> Option<WriteResult> {
         let epoch = pending.entry.leader_epoch();
         let is_over = || !self.leader_serves() || epoch != self.leader_epoch();
-        let failure = if pending.looks_left == 0 {
+        let failure = if pending.polls_left == 0 {
             Some(Branch::WriteTimesOut)
         } else if self.has(Guard::FenceWaitingWrites) && is_over() {
             Some(Branch::WriteFenced)
         } else {
-            pending.looks_left -= 1;
+            pending.polls_left -= 1;
             self.refresh(out);
             let fails = self.has(Guard::WaitAboveMinInsync) && !self.has_min_insync();
             fails.then_some(Branch::WriteFailsWhileWaiting)

@@ -138,7 +138,7 @@ impl Partition {
     /// Sends missing entries to followers again, after the network had time to deliver them.
     #[inline]
     pub(crate) fn retry_catch_up(&mut self, out: &mut impl Recorder) {
-        for follower in self.to_be_caught_up().iter() {
+        for follower in self.lagging_followers().iter() {
             let had_time = || self.ticks_behind(follower) > self.settings.replication_delay_ticks;
             if had_time() && !self.is_catching_up(follower) {
                 self.reach(Branch::CatchUpRetried);
@@ -150,7 +150,7 @@ impl Partition {
 
     /// Live followers that are not slow, and whose log differs from the leader's.
     #[inline]
-    pub(crate) fn to_be_caught_up(&self) -> NodeSet {
+    pub(crate) fn lagging_followers(&self) -> NodeSet {
         if !self.has(Guard::RetryCatchUp) || !self.leader_serves() {
             return NodeSet::EMPTY;
         }
@@ -183,7 +183,7 @@ impl Partition {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Generator, Operation as Op, Rules, Settings, Trace};
+    use crate::{Generator, Operation, Rules, Settings, Trace};
     use highwater_engine::run::Scenario;
     use highwater_engine::search::Source;
     use highwater_engine::sim::Untraced;
@@ -211,7 +211,7 @@ mod tests {
         let (key, value) = (Settings::PROBE_KEY, Settings::PROBE_VALUE);
         state.slow = state.peers(state.current_leader());
         state.settings.rules = Rules::of(Variant::Hardened);
-        state.apply(Op::Write { ack: AckLevel::Leader, key, value }, &mut Untraced);
+        state.apply(Operation::Write { ack: AckLevel::Leader, key, value }, &mut Untraced);
         let before = state.revision();
         (0..9).for_each(|_| state.tick(&mut Untraced));
         assert_eq!((state.isr().len(), state.high_watermark()), (1, Offset::ZERO));

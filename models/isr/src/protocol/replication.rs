@@ -31,8 +31,8 @@ impl Partition {
         let high_watermark = known.unwrap_or(Offset::ZERO);
         let payload = Payload { source_leader, leader_epoch, high_watermark, content };
         let shown = || payload.shown(&self.snapshots);
-        let is_on_its_way = self.network.send(source_leader, follower, payload, shown, out);
-        if !is_on_its_way {
+        let is_sent = self.network.send(source_leader, follower, payload, shown, out);
+        if !is_sent {
             self.release(content);
         } else if !self.is_reacting {
             self.sent_by_operations += 1;
@@ -120,7 +120,7 @@ impl Partition {
         if let Some((reason, branch)) = self.reason_to_reject(packet) {
             self.reach(branch);
             self.trace(out, || IsrEvent::AppendRejected { node: receiver, reason, leader_epoch });
-        } else if self.take_in(receiver, content, out) {
+        } else if self.apply_packet(receiver, content, out) {
             self.compare_logs(NodeSet::from_iter([receiver]));
             self.learn(receiver, high_watermark);
             self.refresh(out);
@@ -142,10 +142,15 @@ impl Partition {
 
     /// Applies an authorized packet. If its entry does not fit the log, returns false, and starts a catch-up unless one
     /// is in progress.
-    fn take_in(&mut self, receiver: NodeId, content: Content, out: &mut impl Recorder) -> bool {
+    fn apply_packet(
+        &mut self,
+        receiver: NodeId,
+        content: Content,
+        out: &mut impl Recorder,
+    ) -> bool {
         let (offset, entry, after) = match content {
             Content::Snapshot(slot) => {
-                self.take_in_snapshot(receiver, slot);
+                self.apply_snapshot(receiver, slot);
                 return true;
             }
             Content::Append { offset, entry, after } => (offset, entry, after),
@@ -170,7 +175,7 @@ impl Partition {
         false
     }
 
-    fn take_in_snapshot(&mut self, receiver: NodeId, slot: Slot) {
+    fn apply_snapshot(&mut self, receiver: NodeId, slot: Slot) {
         let never_back = self.has(Guard::SnapshotNeverBack);
         let cuts_durable = self.has(Guard::CutDurableImage);
         let snapshot = self.snapshots.get(slot);
@@ -255,7 +260,7 @@ mod tests {
         *snapshot = Snapshot { log: log.clone(), data: data.clone(), high_watermark: Offset(1) };
         partition.controller.high_watermark = Offset(2);
 
-        assert!(partition.take_in(NODE_3, Content::Snapshot(slot), &mut Untraced));
+        assert!(partition.apply_packet(NODE_3, Content::Snapshot(slot), &mut Untraced));
         for applied in [1, 2] {
             let replica = partition.replica(NODE_3);
             assert_eq!((&replica.log, &replica.data), (&log, &data));

@@ -174,7 +174,7 @@ mod tests {
             append(&mut replica, new);
             let before = replica.revision;
             replica.cut_durable_image();
-            assert_eq!(replica.revision > before, common < 3, "a change is told");
+            assert_eq!(replica.revision > before, common < 3, "a change must raise the revision");
             let log = replica.log[..common].to_vec();
             replica.restore_durable_image();
             assert_eq!((&replica.log, &replica.data), (&log, &Table::replay(&log)));

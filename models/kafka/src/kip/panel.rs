@@ -1,7 +1,7 @@
 //! Pictures of replicas and the controller, and the actor of each step.
 
 use crate::kip::names::{name, names};
-use crate::kip::state::{KipState, NOBODY, Replica};
+use crate::kip::state::{KipState, NO_REPLICA, Replica};
 use crate::kip::step::Step;
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel, Story};
 use highwater_invariants::{NodeId, View};
@@ -55,7 +55,7 @@ fn belief(replica: &Replica, own: NodeId) -> String {
     let known = replica.known;
     match known.leader {
         _ if known.epoch < 0 => "knows no leader yet".into(),
-        NOBODY => format!("knows no leader, epoch {}", known.epoch),
+        NO_REPLICA => format!("knows no leader, epoch {}", known.epoch),
         leader if usize::from(leader) == own.index() => {
             format!("leads in epoch {} with ISR {}", known.epoch, names(known.isr))
         }

@@ -13,7 +13,7 @@ pub(super) const RECORDS_MAX: u8 = 7;
 /// The largest leader epoch.
 pub(super) const EPOCH_MAX: u8 = 6;
 /// No replica.
-pub(super) const NOBODY: u8 = 0xf;
+pub(super) const NO_REPLICA: u8 = 0xf;
 
 /// Constants of the specifications, and the rules.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -108,12 +108,12 @@ impl Replica {
 
 impl KipState {
     pub(super) fn initial(settings: &KipSettings) -> Self {
-        let nobody = |isr| Quorum { leader: NOBODY, epoch: -1, isr };
-        let replica = Replica { log: [0; 8], end: 0, high_watermark: 0, known: nobody(0) };
+        let leaderless = |isr| Quorum { leader: NO_REPLICA, epoch: -1, isr };
+        let replica = Replica { log: [0; 8], end: 0, high_watermark: 0, known: leaderless(0) };
         Self {
             replicas: [replica; REPLICAS_MAX],
-            decisions: [nobody(0); 8],
-            quorum: nobody((1 << settings.replicas) - 1),
+            decisions: [leaderless(0); 8],
+            quorum: leaderless((1 << settings.replicas) - 1),
             next_record: 0,
             next_epoch: 0,
             number: settings.replicas as u8,
@@ -152,7 +152,8 @@ impl KipState {
         sink: &mut impl Sink,
     ) {
         let quorum = |quorum: Quorum| {
-            let leader = if quorum.leader == NOBODY { NOBODY } else { rename(quorum.leader) };
+            let leader =
+                if quorum.leader == NO_REPLICA { NO_REPLICA } else { rename(quorum.leader) };
             let isr = u64::from(rename_set(quorum.isr));
             isr << 8 | u64::from(leader) << 4 | (quorum.epoch + 1) as u64
         };
@@ -199,7 +200,7 @@ impl View for KipState {
     }
 
     fn leader(&self) -> Option<NodeId> {
-        (self.quorum.leader != NOBODY).then(|| NodeId::new(self.quorum.leader.into()))
+        (self.quorum.leader != NO_REPLICA).then(|| NodeId::new(self.quorum.leader.into()))
     }
 
     fn leader_epoch(&self) -> LeaderEpoch {

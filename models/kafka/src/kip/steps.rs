@@ -1,7 +1,7 @@
 //! Guards and effects of the steps.
 
 use crate::kip::rules::{Fencing, Truncation};
-use crate::kip::state::{KipState, NOBODY, Quorum, Record, epoch_of, record};
+use crate::kip::state::{KipState, NO_REPLICA, Quorum, Record, epoch_of, record};
 use crate::kip::step::Step;
 
 impl KipState {
@@ -22,7 +22,7 @@ impl KipState {
         }
         for epoch in 0..self.next_epoch {
             // Without an elected leader, there is nobody to follow.
-            if self.decisions[usize::from(epoch)].leader == NOBODY {
+            if self.decisions[usize::from(epoch)].leader == NO_REPLICA {
                 continue;
             }
             offer!(Step::BecomeLeader { epoch });
@@ -68,7 +68,7 @@ impl KipState {
             }
             Step::BecomeLeader { epoch } => {
                 let decision = self.decisions[usize::from(epoch)];
-                decision.leader != NOBODY
+                decision.leader != NO_REPLICA
                     && decision.epoch > self.replicas[usize::from(decision.leader)].known.epoch
             }
             Step::LeaderExpandIsr { leader, replica } => {
@@ -90,14 +90,14 @@ impl KipState {
             Step::LeaderAdvanceHw { leader } => self.may_advance(leader),
             Step::BecomeFollower { replica, epoch } => {
                 let decision = self.decisions[usize::from(epoch)];
-                decision.leader != NOBODY
+                decision.leader != NO_REPLICA
                     && decision.leader != replica
                     && decision.epoch > self.replica(replica).known.epoch
                     && self.truncation(decision, replica).is_some()
             }
             Step::FollowerFetch { follower, leader } => {
                 let end = self.replica(follower).end;
-                self.counts_on(leader, follower, end, rules.fetch)
+                self.trusts(leader, follower, end, rules.fetch)
                     && self.replica(leader).presumes_leadership(leader.into())
                     && end < self.settings.log_size
                     && end < self.replica(leader).end
@@ -120,7 +120,7 @@ impl KipState {
                 let left = isr & !(1 << replica);
                 if leader == replica {
                     // The last member stays in the ISR. Otherwise, no leader could ever be elected.
-                    self.decide(NOBODY, if left == 0 { isr } else { left });
+                    self.decide(NO_REPLICA, if left == 0 { isr } else { left });
                 } else {
                     self.decide(leader, left);
                 }
@@ -206,7 +206,7 @@ impl KipState {
 
     /// Whether `leader` trusts the records of `follower` before `end`. Callers check the follower's log end.
     #[inline]
-    fn counts_on(&self, leader: u8, follower: u8, end: u8, fencing: Fencing) -> bool {
+    fn trusts(&self, leader: u8, follower: u8, end: u8, fencing: Fencing) -> bool {
         if !self.follows(follower, leader) {
             return false;
         }
@@ -232,7 +232,7 @@ impl KipState {
     fn keeps_up(&self, leader: u8, follower: u8) -> bool {
         let end = self.replica(leader).end;
         let reaches = self.replica(follower).end >= end;
-        self.counts_on(leader, follower, end, self.settings.rules.isr) && reaches
+        self.trusts(leader, follower, end, self.settings.rules.isr) && reaches
     }
 
     /// Whether a follower can join the ISR.
@@ -245,7 +245,7 @@ impl KipState {
                 && (rules.isr != Fencing::None || leading.end >= hw));
         let is_current = hw == leading.end
             || leading.get(hw).is_some_and(|record| epoch_of(record) == leading.known.epoch);
-        self.counts_on(leader, follower, hw, rules.isr)
+        self.trusts(leader, follower, hw, rules.isr)
             && reaches_hw
             && (!rules.expand_in_current_epoch || is_current)
     }
@@ -264,7 +264,7 @@ impl KipState {
             Fencing::LeaderEpoch => replica.get(hw).is_some(),
         };
         let has_it = |follower: u8| {
-            self.counts_on(leader, follower, hw + 1, fencing) && self.replica(follower).end > hw
+            self.trusts(leader, follower, hw + 1, fencing) && self.replica(follower).end > hw
         };
         let is_member = |follower: &u8| replica.known.isr & 1 << *follower != 0;
         is_offered && (0..self.number).filter(is_member).all(has_it)

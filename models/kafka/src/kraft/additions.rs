@@ -14,9 +14,9 @@ pub(super) struct Consumers {
     /// The highest leader epoch that they know.
     pub(super) leader_epoch: u8,
     /// Whether an offset had different records in two reads.
-    pub(super) has_read_otherwise: bool,
+    pub(super) has_conflicting_reads: bool,
     /// Whether a leader has reported a log end below a known one.
-    pub(super) was_told_less: bool,
+    pub(super) has_end_regressed: bool,
 }
 
 impl Consumers {
@@ -25,8 +25,8 @@ impl Consumers {
         read: [Record { epoch: 0, value: 0 }; VALUES_MAX],
         end: 1,
         leader_epoch: 0,
-        has_read_otherwise: false,
-        was_told_less: false,
+        has_conflicting_reads: false,
+        has_end_regressed: false,
     };
 
     /// The records read so far, from the first offset on.
@@ -72,7 +72,7 @@ pub(super) struct Lag {
     /// at that time. 0 for other replicas, and once the replica has reached that offset.
     pub(super) joined_before: [u8; BROKERS_MAX],
     /// Whether such a replica was removed before it reached that log end.
-    pub(super) was_in_vain: bool,
+    pub(super) was_removed_early: bool,
 }
 
 impl Lag {

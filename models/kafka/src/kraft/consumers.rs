@@ -20,7 +20,7 @@ impl Consumers {
             if *known == Record::default() {
                 *known = record;
             }
-            self.has_read_otherwise |= *known != record;
+            self.has_conflicting_reads |= *known != record;
         }
         self.end = self.end.max(end);
         self.leader_epoch = self.leader_epoch.max(broker.known.leader_epoch);
@@ -28,8 +28,8 @@ impl Consumers {
     }
 
     /// The observations after `leader` has reported its log end.
-    fn after_asking(mut self, leader: &Broker) -> Self {
-        self.was_told_less |= leader.high_watermark < self.end;
+    fn after_list_offsets(mut self, leader: &Broker) -> Self {
+        self.has_end_regressed |= leader.high_watermark < self.end;
         self.end = self.end.max(leader.high_watermark);
         self.leader_epoch = leader.known.leader_epoch;
         self
@@ -47,7 +47,7 @@ impl KraftState {
 
     /// The observations after `broker` has reported its log end. `None` if it refuses: it does not lead, leads in an
     /// outdated epoch (KIP-320), or may have a HW below records that were read.
-    fn asking(&self, broker: BrokerId) -> Option<Consumers> {
+    fn listing_offsets(&self, broker: BrokerId) -> Option<Consumers> {
         let rules = self.settings.rules;
         let broker = self.broker(broker);
         let waits = rules.has(Protection::EndFromEpochStart);
@@ -56,7 +56,7 @@ impl KraftState {
             && broker.leads()
             && broker.known.leader_epoch >= self.consumers.leader_epoch
             && (broker.high_watermark >= broker.epoch_start || !waits);
-        answers.then(|| self.consumers.after_asking(broker))
+        answers.then(|| self.consumers.after_list_offsets(broker))
     }
 
     /// Whether consumers observe anything new by reading from `broker`.
@@ -70,11 +70,11 @@ impl KraftState {
 
     /// Whether consumers observe anything new by asking `broker` for its log end.
     pub(super) fn may_list_offsets(&self, broker: BrokerId) -> bool {
-        self.asking(broker).is_some_and(|seen| seen != self.consumers)
+        self.listing_offsets(broker).is_some_and(|seen| seen != self.consumers)
     }
 
     pub(super) fn list_offsets(&mut self, broker: BrokerId) {
-        self.consumers = self.asking(broker).unwrap_or(self.consumers);
+        self.consumers = self.listing_offsets(broker).unwrap_or(self.consumers);
     }
 
     /// The HW that a follower takes from a fetch response that also tells it to truncate its log. Until the truncation,

@@ -69,7 +69,7 @@ pub(super) fn lost_everywhere(_: &KraftModel, state: &KraftState) -> String {
     format!("{} was acknowledged, and nobody has it", values(acknowledged_and_lost(state)))
 }
 
-pub(super) fn too_few_are_remembered(model: &KraftModel, state: &KraftState) -> String {
+pub(super) fn last_known_elr_too_small(model: &KraftModel, state: &KraftState) -> String {
     let (last, min_isr) = (state.partition().last_known_elr, model.settings.min_isr);
     format!("nobody is in the ISR or eligible; the last who were: {last:?}; it takes {min_isr}")
 }
@@ -86,17 +86,17 @@ pub(super) fn read_too_much(_: &KraftModel, state: &KraftState) -> String {
     format!("{}, and committed is {}", read(state), records(state.committed()))
 }
 
-pub(super) fn read_otherwise(_: &KraftModel, state: &KraftState) -> String {
+pub(super) fn reads_conflict(_: &KraftModel, state: &KraftState) -> String {
     format!("{}, and read another record at one of these offsets now", read(state))
 }
 
-pub(super) fn told_less(_: &KraftModel, state: &KraftState) -> String {
+pub(super) fn log_end_regressed(_: &KraftModel, state: &KraftState) -> String {
     let known = state.consumers.end - 1;
     format!(
         "consumers know that the log goes to offset {known}, and a leader says that it ends before"
     )
 }
 
-pub(super) fn joined_in_vain(_: &KraftModel, _: &KraftState) -> String {
+pub(super) fn joined_prematurely(_: &KraftModel, _: &KraftState) -> String {
     "a follower joined the ISR behind the leader's log end, and is left out before it has come there".into()
 }

@@ -38,8 +38,8 @@ impl KraftState {
         let records = (first..offsets.end).filter_map(|offset| self.broker(leader).get(offset));
         let values = records.fold(0, |values, record| values | 1 << (record.value - 1));
         let clients = self.clients;
-        let told = clients.acknowledged | clients.refused | self.producers.without_followers();
-        clients.sent & !told & values
+        let answered = clients.acknowledged | clients.refused | self.producers.without_followers();
+        clients.sent & !answered & values
     }
 
     /// Answers the producers of records that `leader` has written at these offsets.
@@ -58,8 +58,8 @@ impl KraftState {
         if new <= old {
             return;
         }
-        let told = if answer == Answer::Acknowledged { old..new } else { old..end };
-        self.tell(leader, told, answer);
+        let answered = if answer == Answer::Acknowledged { old..new } else { old..end };
+        self.tell(leader, answered, answer);
         self.broker_mut(leader).high_watermark = new;
         self.answer_waiting(leader, new, answer);
         let known = self.clients.high_watermark;
@@ -84,7 +84,7 @@ impl KraftState {
     }
 
     /// Answers waiting producers when a broker stops leading.
-    pub(super) fn renounce(&mut self, own: BrokerId, isr: Brokers, leader: Option<BrokerId>) {
+    pub(super) fn resign(&mut self, own: BrokerId, isr: Brokers, leader: Option<BrokerId>) {
         let broker = self.broker(own);
         let (high_watermark, end) = (broker.high_watermark, broker.end);
         if high_watermark < end && (isr.len() < self.settings.min_isr || leader != Some(own)) {

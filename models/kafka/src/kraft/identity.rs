@@ -87,21 +87,30 @@ impl KraftState {
             self.identify_clients(words);
         }
         if self.settings.lags > 0 {
-            let Lag { removals, joined_before: [a, b, c, d], was_in_vain } = self.lag;
-            words.word(u64::from_le_bytes([removals, a, b, c, d, u8::from(was_in_vain), 0, 0]));
+            let Lag { removals, joined_before: [a, b, c, d], was_removed_early } = self.lag;
+            words.word(u64::from_le_bytes([
+                removals,
+                a,
+                b,
+                c,
+                d,
+                u8::from(was_removed_early),
+                0,
+                0,
+            ]));
         }
     }
 
     /// Encodes additions to the published models.
     fn identify_clients(&self, words: &mut Words) {
-        let Consumers { read, end, leader_epoch, has_read_otherwise, was_told_less } =
+        let Consumers { read, end, leader_epoch, has_conflicting_reads, has_end_regressed } =
             self.consumers;
         let Producers { unanswered, answered_by_leader, waiting } = self.producers;
         words.word(log(read));
         words.word(u64::from_le_bytes([
             end,
             leader_epoch,
-            u8::from(has_read_otherwise) << 1 | u8::from(was_told_less),
+            u8::from(has_conflicting_reads) << 1 | u8::from(has_end_regressed),
             unanswered,
             answered_by_leader,
             0,

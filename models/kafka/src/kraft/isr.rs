@@ -71,7 +71,7 @@ impl KraftState {
         let request = self.proposal(own, removed);
         let message = Message::Alter(request);
         let is_new = !self.messages.contains(message) && !self.handled.contains(message);
-        request.isr != broker.known.isr && (is_new || self.objection(&request).is_none())
+        request.isr != broker.known.isr && (is_new || self.rejection_reason(&request).is_none())
     }
 
     pub(super) fn propose(&mut self, own: BrokerId, removed: Brokers) {
@@ -93,7 +93,7 @@ impl KraftState {
     }
 
     /// The reason for which the controller refuses a proposed ISR; `None` if it accepts it.
-    fn objection(&self, request: &AlterPartition) -> Option<Decision> {
+    fn rejection_reason(&self, request: &AlterPartition) -> Option<Decision> {
         let registered = |broker: BrokerId| self.registrations[broker.index()].broker_epoch;
         let now = self.partition();
         if now.leader != Some(request.source)
@@ -153,7 +153,7 @@ impl KraftState {
 
     /// The possible leaders after the controller's decision on a proposal.
     pub(super) fn leaders_by(&self, request: &AlterPartition) -> Leaders {
-        match self.objection(request) {
+        match self.rejection_reason(request) {
             Some(_) => Leaders::AsBefore(self.partition().leader),
             None => Self::leaders_of(&self.accepted(request)),
         }
@@ -161,7 +161,7 @@ impl KraftState {
 
     pub(super) fn decide(&mut self, request: AlterPartition, leader: Option<BrokerId>) {
         self.handle(Message::Alter(request));
-        let decision = self.objection(&request).unwrap_or_else(|| {
+        let decision = self.rejection_reason(&request).unwrap_or_else(|| {
             self.record(Partition { leader, ..self.accepted(&request) });
             let Partition { replicas, isr, leader, leader_epoch, partition_epoch, .. } =
                 *self.partition();

@@ -44,7 +44,8 @@ impl KraftState {
             self.lag.joined_before[member.index()] = if is_early { broker.end } else { 0 };
         }
         for member in left_out.iter() {
-            self.lag.was_in_vain |= std::mem::take(&mut self.lag.joined_before[member.index()]) > 0;
+            self.lag.was_removed_early |=
+                std::mem::take(&mut self.lag.joined_before[member.index()]) > 0;
         }
         self.lag.removals += u8::from(!left_out.is_empty());
     }

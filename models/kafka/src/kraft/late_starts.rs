@@ -24,7 +24,7 @@ pub(super) fn with_late_starts(model: &KraftModel, steps: &[Numbered]) -> Option
     let expected = violated(steps);
     let mut late = steps.to_vec();
     for place in (0..steps.len()).rev() {
-        while let Some(later) = one_later(model, &late, steps[place].0)
+        while let Some(later) = delay_one_start(model, &late, steps[place].0)
             && violated(&later) == expected
         {
             late = later;
@@ -34,7 +34,7 @@ pub(super) fn with_late_starts(model: &KraftModel, steps: &[Numbered]) -> Option
 }
 
 /// Delays a broker's start until another broker has shut down. Its own steps until then are delayed too.
-fn one_later(model: &KraftModel, steps: &[Numbered], number: usize) -> Option<Vec<Numbered>> {
+fn delay_one_start(model: &KraftModel, steps: &[Numbered], number: usize) -> Option<Vec<Numbered>> {
     let start = steps.iter().position(|(it, _)| *it == number)?;
     let (_, Step::BrokerStart { broker }) = steps[start] else { return None };
     let goes_down = |step: Step| {
@@ -47,16 +47,17 @@ fn one_later(model: &KraftModel, steps: &[Numbered], number: usize) -> Option<Ve
     let (own, others): (Vec<_>, Vec<_>) =
         steps[start..next].iter().partition(|(_, step)| step.broker() == Some(broker));
     let order = [&steps[..start], &others, &steps[next..=next], &own, &steps[next + 1..]].concat();
-    fitted(model, &order)
+    adapted(model, &order)
 }
 
 /// Adapts the steps to their new order, in which another broker may lead. Drops steps that have become impossible;
 /// `None` if one of them is external.
-fn fitted(model: &KraftModel, steps: &[Numbered]) -> Option<Vec<Numbered>> {
+fn adapted(model: &KraftModel, steps: &[Numbered]) -> Option<Vec<Numbered>> {
     let mut state = KraftState::initial(&model.settings);
-    let mut fitted = Vec::new();
+    let mut adapted = Vec::new();
     for &(number, step) in steps {
-        let like = || model.operations(&state).into_iter().find(|other| is_like(*other, step));
+        let like =
+            || model.operations(&state).into_iter().find(|other| is_equivalent(*other, step));
         let Some(step) = Some(step).filter(|step| state.is_enabled(*step)).or_else(like) else {
             if comes_from_outside(step) {
                 return None;
@@ -64,9 +65,9 @@ fn fitted(model: &KraftModel, steps: &[Numbered]) -> Option<Vec<Numbered>> {
             continue;
         };
         state.take(step).ok()?;
-        fitted.push((number, step));
+        adapted.push((number, step));
     }
-    Some(fitted)
+    Some(adapted)
 }
 
 const fn comes_from_outside(step: Step) -> bool {
@@ -83,7 +84,7 @@ const fn comes_from_outside(step: Step) -> bool {
 }
 
 /// Whether two steps differ only in the resulting leader and in the message.
-fn is_like(one: Step, other: Step) -> bool {
+fn is_equivalent(one: Step, other: Step) -> bool {
     let plain = |step: Step| match step {
         Step::ReceiveBrokerRegRequest { broker, .. } => {
             Step::ReceiveBrokerRegRequest { broker, request: 0, leader: Leader(None) }

@@ -53,7 +53,7 @@ impl KraftState {
             }
             Some(leader) if leader == own => {
                 if old.leader == Some(own) && is_same_epoch {
-                    self.go_on_leading(own, new);
+                    self.remain_leader(own, new);
                 } else {
                     self.become_leader(own, new);
                 }
@@ -72,7 +72,7 @@ impl KraftState {
         broker.high_watermark = 1;
     }
 
-    fn go_on_leading(&mut self, own: BrokerId, new: Known) {
+    fn remain_leader(&mut self, own: BrokerId, new: Known) {
         self.advance_over(own, new);
         let broker = self.broker_mut(own);
         // Its proposal was based on an outdated ISR.
@@ -99,7 +99,7 @@ impl KraftState {
     }
 
     fn become_follower(&mut self, own: BrokerId, leader: BrokerId, old: Known, new: Known) {
-        self.renounce(own, new.isr, new.leader);
+        self.resign(own, new.isr, new.leader);
         let broker = self.broker_mut(own);
         broker.role = Role::Follower;
         broker.epoch_start = 0;
@@ -111,7 +111,7 @@ impl KraftState {
 
     /// Stops leading and following.
     fn wait(&mut self, own: BrokerId, new: Known) {
-        self.renounce(own, new.isr, new.leader);
+        self.resign(own, new.isr, new.leader);
         let broker = self.broker_mut(own);
         broker.role = Role::Nothing;
         broker.epoch_start = 0;

@@ -144,7 +144,7 @@ impl Moment {
     }
 
     /// Whether a record is committed here without an acknowledgement, so that only consumers can know about it.
-    pub(super) fn only_consumers_know(&self) -> bool {
+    pub(super) fn has_unacknowledged_commit(&self) -> bool {
         let [before, after] = [&self.before, &self.after].map(|state| state.clients.high_watermark);
         let state = &self.after;
         let is_told = |record: &Record| state.clients.acknowledged >> (record.value - 1) & 1 != 0;
@@ -155,10 +155,10 @@ impl Moment {
 /// The leader's proposal that the controller has yet to decide on; outdated ones do not count.
 pub(super) fn undecided(state: &KraftState, leader: BrokerId) -> Option<AlterPartition> {
     let now = state.partition();
-    let is_of_now = |proposal: &AlterPartition| {
+    let is_current = |proposal: &AlterPartition| {
         proposal.partition_epoch == now.partition_epoch && proposal.leader_epoch == now.leader_epoch
     };
-    state.proposals(leader).find(is_of_now)
+    state.proposals(leader).find(is_current)
 }
 
 impl Held {

@@ -125,8 +125,8 @@ fn belief(broker: &Broker) -> String {
 
 /// Records, each with its epoch.
 pub(super) fn records(records: &[Record]) -> String {
-    let told = records.iter().map(|it| format!("{}@{}", value(it.value), it.epoch));
-    format!("[{}]", told.collect::<Vec<_>>().join(" "))
+    let entries = records.iter().map(|it| format!("{}@{}", value(it.value), it.epoch));
+    format!("[{}]", entries.collect::<Vec<_>>().join(" "))
 }
 
 /// A state on one line, for the explanation of a violation.

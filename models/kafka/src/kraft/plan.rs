@@ -25,7 +25,7 @@ const LAG_MILLIS: u32 = 8000;
 impl Playable for KraftModel {
     fn plan(scenario: &Scenario<Self>) -> Result<Plan, Unplayable> {
         let steps: Vec<_> = (1..).zip(scenario.operations.iter().copied()).collect();
-        let plan = Course::of(&scenario.model, &steps)?.plan();
+        let plan = PlanBuilder::of(&scenario.model, &steps)?.plan();
         // A plan without held messages is easier to play, so it is preferred even if its steps are in another order.
         let is_free = |plan: &Plan| {
             let mut actions = plan.stages.iter().flat_map(|stage| &stage.actions);
@@ -37,13 +37,14 @@ impl Playable for KraftModel {
             return Ok(plan.clone());
         }
         let later = with_late_starts(&scenario.model, &steps);
-        let later = later.and_then(|steps| Course::of(&scenario.model, &steps).ok()?.plan().ok());
+        let later =
+            later.and_then(|steps| PlanBuilder::of(&scenario.model, &steps).ok()?.plan().ok());
         later.filter(is_free).map_or(plan, Ok)
     }
 }
 
 /// A scenario, split at its external actions.
-struct Course<'m> {
+struct PlanBuilder<'m> {
     model: &'m KraftModel,
     moments: Vec<Moment>,
     /// Brokers whose heartbeats do not reach the controller.
@@ -51,33 +52,33 @@ struct Course<'m> {
     reads: u64,
 }
 
-impl<'m> Course<'m> {
+impl<'m> PlanBuilder<'m> {
     fn of(model: &'m KraftModel, steps: &[(usize, Step)]) -> Result<Self, Unplayable> {
         let mut state = KraftState::initial(&model.settings);
         let begin = Moment::new(STARTS.into(), Vec::new(), &state);
-        let mut course = Self { model, moments: vec![begin], unheard: Brokers::NONE, reads: 0 };
+        let mut builder = Self { model, moments: vec![begin], unheard: Brokers::NONE, reads: 0 };
         for &(number, step) in steps {
             // Refused steps have no effect.
             if !state.is_enabled(step) {
                 continue;
             }
-            let actions = course.actions(&state, step);
+            let actions = builder.actions(&state, step);
             let actions = actions.map_err(|why| Unplayable { operation: number, why })?;
-            if !course.take(&mut state, step, actions) {
+            if !builder.take(&mut state, step, actions) {
                 break;
             }
-            if let Some(moment) = course.moments.last_mut() {
+            if let Some(moment) = builder.moments.last_mut() {
                 moment.operations.push(number);
             }
         }
-        course.bring_to_light(state);
-        Ok(course)
+        builder.expose_violation(state);
+        Ok(builder)
     }
 
     /// Takes a step. Begins a new moment if the step has external actions, or if its result must be observed
     /// separately. Returns false if a limit of the model ends the run there.
     fn take(&mut self, state: &mut KraftState, step: Step, actions: Vec<Action>) -> bool {
-        let decides = lets_somebody_incomplete_move(state, step);
+        let decides = moves_incomplete_replica(state, step);
         let learns = matches!(
             step,
             Step::ReceiveMetadataUpdate { .. }
@@ -86,7 +87,7 @@ impl<'m> Course<'m> {
         );
         let is_over = !learns && self.moments.last().is_some_and(|moment| moment.decides);
         if !actions.is_empty() || decides || is_over {
-            self.read_what_only_consumers_know(state);
+            self.read_before_loss(state);
             let words = match actions.first() {
                 Some(Action::Kill { node }) => {
                     format!("broker {node} is killed, and keeps its log")
@@ -98,18 +99,18 @@ impl<'m> Course<'m> {
             };
             self.moments.push(Moment { decides, ..Moment::new(words, actions, state) });
         }
-        self.keep_unaware(state, step);
-        let goes_on = state.take(step).is_ok();
-        if let Some(moment) = self.moments.last_mut().filter(|_| goes_on) {
+        self.withhold_metadata(state, step);
+        let is_within_limits = state.take(step).is_ok();
+        if let Some(moment) = self.moments.last_mut().filter(|_| is_within_limits) {
             moment.after.clone_from(state);
         }
-        goes_on
+        is_within_limits
     }
 
     /// Adds a consumer's read before records are lost: the model assumes that all committed records were read.
-    fn read_what_only_consumers_know(&mut self, state: &KraftState) {
+    fn read_before_loss(&mut self, state: &KraftState) {
         let has_consumers = self.model.settings.rules.has_clients();
-        if !has_consumers && self.moments.last().is_some_and(Moment::only_consumers_know) {
+        if !has_consumers && self.moments.last().is_some_and(Moment::has_unacknowledged_commit) {
             self.reads += 1;
             let read = Action::Read { read: self.reads, node: None };
             let words = "a consumer reads what is committed".into();
@@ -118,7 +119,7 @@ impl<'m> Course<'m> {
     }
 
     /// Keeps a broker from learning about a new leader epoch that it does not know in the model.
-    fn keep_unaware(&mut self, state: &KraftState, step: Step) {
+    fn withhold_metadata(&mut self, state: &KraftState, step: Step) {
         let (Step::WriteRecordToLeader { broker, .. }
         | Step::WriteWithoutFollowers { broker, .. }
         | Step::SendFetchRequest { broker, .. }
@@ -127,16 +128,16 @@ impl<'m> Course<'m> {
             return;
         };
         let known = state.broker(broker).known.leader_epoch;
-        let is_news = |moment: &&mut Moment| moment.after.partition().leader_epoch > known;
-        for moment in self.moments.iter_mut().rev().take_while(is_news) {
+        let has_newer_epoch = |moment: &&mut Moment| moment.after.partition().leader_epoch > known;
+        for moment in self.moments.iter_mut().rev().take_while(has_newer_epoch) {
             moment.unaware = moment.unaware.with(broker);
         }
     }
 
     /// Adds actions that make an existing error visible on a real system.
-    fn bring_to_light(&mut self, mut state: KraftState) {
+    fn expose_violation(&mut self, mut state: KraftState) {
         let Some(leader) = state.partition().leader else { return };
-        if state.lag.was_in_vain {
+        if state.lag.was_removed_early {
             let request = (0..).zip(state.proposals(leader)).last();
             if let Some((request, proposal)) = request {
                 let leader = Leader(state.leaders_by(&proposal).iter().next().flatten());
@@ -243,15 +244,16 @@ impl<'m> Course<'m> {
             actions.extend(moment.actions.iter().cloned());
             actions.extend(held.difference(&waiting).map(Held::release));
             held = waiting;
-            let is_in_vain = place == last && moment.after.lag.was_in_vain;
-            let is_seen = place != last || is_in_vain;
+            let is_removed_early = place == last && moment.after.lag.was_removed_early;
+            let is_seen = place != last || is_removed_early;
             stages.push(Stage {
                 operations: moment.operations.clone(),
                 words: moment.words.clone(),
                 actions,
                 expected: if is_seen { moment.view() } else { moment.outcome() },
                 candidates: names(moment.after.partition().isr),
-                wrong: is_in_vain.then(|| evidence::joined_in_vain(self.model, &moment.after)),
+                wrong: is_removed_early
+                    .then(|| evidence::joined_prematurely(self.model, &moment.after)),
             });
         }
         let first = &self.moments[0].after;
@@ -290,7 +292,7 @@ fn is_behind(state: &KraftState, broker: BrokerId, leader: BrokerId) -> bool {
 
 /// Whether the controller adds or removes a running replica that lacks records. A real replica catches up by itself, so
 /// this state must be observed at once.
-fn lets_somebody_incomplete_move(state: &KraftState, step: Step) -> bool {
+fn moves_incomplete_replica(state: &KraftState, step: Step) -> bool {
     let Step::ReceiveAlterPartitionRequest { broker, request, .. } = step else { return false };
     let Some(proposal) = state.proposals(broker).nth(request.into()) else { return false };
     let isr = state.partition().isr;

@@ -43,7 +43,7 @@ impl Properties for KraftModel {
             .when(|_, state| {
                 state.is_kip_966() && state.partition().isr.or(state.partition().elr).is_empty()
             })
-            .showing(evidence::too_few_are_remembered),
+            .showing(evidence::last_known_elr_too_small),
         always("acknowledged-on-leader", acknowledged_on_leader)
             .says("a running leader has all acknowledged records")
             .when(|_, state| state.clients.acknowledged != 0)
@@ -55,18 +55,18 @@ impl Properties for KraftModel {
             .says("consumers read only committed records, below the highest HW of any leader")
             .when(something_is_read)
             .showing(evidence::read_too_much),
-        always("repeatable-reads", |_, state: &KraftState| !state.consumers.has_read_otherwise)
+        always("repeatable-reads", |_, state: &KraftState| !state.consumers.has_conflicting_reads)
             .says("an offset that was read has the same record in later reads")
             .when(something_is_read)
-            .showing(evidence::read_otherwise),
-        always("end-never-goes-back", |_, state: &KraftState| !state.consumers.was_told_less)
+            .showing(evidence::reads_conflict),
+        always("end-never-goes-back", |_, state: &KraftState| !state.consumers.has_end_regressed)
             .says("no leader reports a log end below one that consumers already know (KIP-207)")
             .when(|_, state: &KraftState| state.consumers.end > 1)
-            .showing(evidence::told_less),
-        always("joins-to-stay", |_, state: &KraftState| !state.lag.was_in_vain)
+            .showing(evidence::log_end_regressed),
+        always("joins-to-stay", |_, state: &KraftState| !state.lag.was_removed_early)
             .says("a replica that joins an ISR below min.insync.replicas reaches the leader's log end before it is removed again")
             .when(|_, state: &KraftState| state.lag.removals > 0)
-            .showing(evidence::joined_in_vain),
+            .showing(evidence::joined_prematurely),
         always("acks-1-survives-elections", acks_1_survives_elections)
             .says("a running leader has all records acknowledged with acks=1 (not promised)")
             .when(|_, state: &KraftState| state.producers.answered_by_leader != 0)

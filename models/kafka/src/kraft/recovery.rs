@@ -16,17 +16,17 @@ impl KraftState {
         if self.settings.recovery == Recovery::Never || now.leader.is_some() {
             return Brokers::NONE;
         }
-        let is_hopeless = now.isr.or(now.elr).is_empty();
+        let has_no_candidate = now.isr.or(now.elr).is_empty();
         let answers =
             |&replica: &BrokerId| self.unfenced.contains(replica) && self.broker(replica).runs();
         match self.settings.recovery {
             Recovery::Aggressive => now.replicas.iter().filter(answers).collect(),
             Recovery::Balanced
-                if is_hopeless && now.last_known_elr.iter().all(|it| answers(&it)) =>
+                if has_no_candidate && now.last_known_elr.iter().all(|it| answers(&it)) =>
             {
-                self.with_most(now.last_known_elr)
+                self.with_longest_log(now.last_known_elr)
             }
-            Recovery::LastLeader if is_hopeless => {
+            Recovery::LastLeader if has_no_candidate => {
                 let last = self.metadata.iter().rev().find_map(|record| record.leader);
                 last.into_iter().filter(|&last| self.unfenced.contains(last)).collect()
             }
@@ -35,7 +35,7 @@ impl KraftState {
     }
 
     /// The replicas with the highest epoch in their last record and, among these, the longest log.
-    fn with_most(&self, replicas: Brokers) -> Brokers {
+    fn with_longest_log(&self, replicas: Brokers) -> Brokers {
         let has = |replica: BrokerId| {
             let broker = self.broker(replica);
             (broker.last_epoch(), broker.end)

@@ -271,7 +271,9 @@ mod tests {
         while state.metadata.len() < METADATA_MAX {
             state.record(*state.partition());
         }
-        let Outcome::Halted(limit) = model.apply(&mut state, &fence) else { panic!("it goes on") };
+        let Outcome::Halted(limit) = model.apply(&mut state, &fence) else {
+            panic!("the run must halt at the limit")
+        };
         assert!(limit.contains("200 records"), "{limit}");
     }
 }

@@ -42,7 +42,7 @@ pub(super) fn tell(
         match step {
             // Messages of a broken connection are lost, not delivered.
             Step::DataLossShutdown { .. } | Step::NoDataLossShutdown { .. } => {
-                let (_, to, words) = told(message);
+                let (_, to, words) = describe(message);
                 let called = format!("\"{words}\"").into();
                 story.lose(id, called, lane_name(to), "the connection is broken");
             }
@@ -51,7 +51,7 @@ pub(super) fn tell(
         is_told = true;
     }
     for (&id, &message) in new {
-        let (from, to, words) = told(message);
+        let (from, to, words) = describe(message);
         story.send(id, from, to, words);
         is_told = true;
     }
@@ -81,7 +81,7 @@ const fn actor(step: Step) -> usize {
 }
 
 /// Sender, receiver and text of a message.
-fn told(message: Message) -> (usize, usize, String) {
+fn describe(message: Message) -> (usize, usize, String) {
     match message {
         Message::Register { broker, incarnation, .. } => {
             (lane(broker), CONTROLLER, format!("register me, incarnation {incarnation}"))

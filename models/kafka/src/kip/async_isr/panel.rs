@@ -4,7 +4,7 @@ use crate::kip::async_isr::state::{AsyncIsrState, LEADER};
 use crate::kip::async_isr::steps::AsyncIsrStep;
 use crate::kip::names::{name, names};
 use crate::kip::panel::draw_controller;
-use crate::kip::state::NOBODY;
+use crate::kip::state::NO_REPLICA;
 use highwater_engine::panel::{LogEntry, Look, Looks, Panel, Story};
 use highwater_invariants::View;
 
@@ -33,7 +33,7 @@ fn belief(state: &AsyncIsrState) -> String {
     let known = state.leader;
     let isr = members(known.isr);
     let proposed = match state.pending_version {
-        NOBODY => String::new(),
+        NO_REPLICA => String::new(),
         _ => format!("; has proposed {}", members(state.pending_isr)),
     };
     format!("knows ISR {isr}, version {}{proposed}", known.version)

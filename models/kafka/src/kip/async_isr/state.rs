@@ -1,6 +1,6 @@
 //! The state of `AsyncIsr`, and its view for checkers.
 
-use crate::kip::state::{NOBODY, nodes_of};
+use crate::kip::state::{NO_REPLICA, nodes_of};
 use highwater_invariants::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, Table, View};
 
 /// Maximum number of replicas; replica 0 leads.
@@ -97,7 +97,7 @@ pub struct AsyncIsrState {
     pub(super) leader: Versioned,
     /// All members that the leader has proposed since it last received a decision of the controller.
     pub(super) pending_isr: u8,
-    /// The ISR version that the proposal is based on; [`NOBODY`] if none is pending.
+    /// The ISR version that the proposal is based on; [`NO_REPLICA`] if none is pending.
     pub(super) pending_version: u8,
     pub(super) offsets: [u8; REPLICAS_MAX],
     pub(super) requests: Messages,
@@ -113,7 +113,7 @@ impl AsyncIsrState {
             controller: all,
             leader: all,
             pending_isr: 0,
-            pending_version: NOBODY,
+            pending_version: NO_REPLICA,
             offsets: [0; REPLICAS_MAX],
             requests: Messages::default(),
             updates: Messages::default(),

@@ -2,7 +2,7 @@
 
 use crate::kip::async_isr::state::{AsyncIsrState, HwOver, LEADER, Versioned};
 use crate::kip::names::{Replica, Replicas};
-use crate::kip::state::NOBODY;
+use crate::kip::state::NO_REPLICA;
 use highwater_engine::operations;
 
 operations! {
@@ -97,7 +97,7 @@ impl AsyncIsrState {
             AsyncIsrStep::LeaderWrite => self.offsets[usize::from(LEADER)] += 1,
             AsyncIsrStep::LeaderHandleUpdate { isr, version } => {
                 self.leader = Versioned { isr, version };
-                (self.pending_isr, self.pending_version) = (0, NOBODY);
+                (self.pending_isr, self.pending_version) = (0, NO_REPLICA);
             }
             AsyncIsrStep::FollowerReplicate { replica } => self.offsets[usize::from(replica)] += 1,
         }
