@@ -27,6 +27,3 @@ pub mod team {
 pub mod walk {
     pub use crate::interactive::*;
 }
-
-// Code in this crate can call it `highwater_engine`, as other crates do.
-extern crate self as highwater_engine;

@@ -237,35 +237,14 @@ impl<M: Checked> Registration<M> {
         let Self { model, strict, sequences, codec, living, tracing, plan, .. } = self;
         let sequences = Arc::new(sequences);
         let of_living = Arc::clone(&sequences);
-        let living = living.map(|living| Living {
-            fairness: {
-                let of = living.fairness;
-                Box::new(move |model: &AnyModel| of(model.of::<M>()))
-            },
-            report: {
-                let of = living.report;
-                Box::new(
-                    move |checkpoint: Option<&Checkpoint>,
-                          model: &AnyModel,
-                          bounds: &Bounds,
-                          is_fair: &dyn Fn(&str) -> bool,
-                          proceed: &dyn Fn(usize) -> bool| {
-                        of(checkpoint, model.of::<M>(), bounds, is_fair, proceed)
-                    },
-                )
-            },
-            hunt: {
-                let of = living.hunt;
-                Box::new(
-                    move |model: &AnyModel,
-                          _: &Sequences<AnyModel>,
-                          hunt,
-                          is_fair: &(dyn Fn(&str) -> bool + Sync),
-                          proceed: &(dyn Fn(u64) -> bool + Sync)| {
-                        of(model.of::<M>(), &of_living, hunt, is_fair, proceed)
-                    },
-                )
-            },
+        let living = living.map(|Living { fairness, report, hunt }| Living::<AnyModel> {
+            fairness: Box::new(move |model| fairness(model.of::<M>())),
+            report: Box::new(move |checkpoint, model, bounds, is_fair, proceed| {
+                report(checkpoint, model.of::<M>(), bounds, is_fair, proceed)
+            }),
+            hunt: Box::new(move |model, _, options, is_fair, proceed| {
+                hunt(model.of::<M>(), &of_living, options, is_fair, proceed)
+            }),
         });
         // All models show states; only some report events.
         let tracing = tracing.map_or_else(by_pictures, |tracing| {

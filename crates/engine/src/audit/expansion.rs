@@ -174,7 +174,12 @@ impl<A: Audited> Expansion<A> {
 }
 
 /// Whether two states of the model have one identity.
-fn same_identity<M: Model>(model: &M, one: &M::State, other: &M::State, words: &mut Words) -> bool {
+pub(crate) fn same_identity<M: Model>(
+    model: &M,
+    one: &M::State,
+    other: &M::State,
+    words: &mut Words,
+) -> bool {
     let mut identity = |state| {
         words.clear();
         model.identify(state, words);

@@ -9,7 +9,7 @@ mod expansion;
 mod merges;
 mod sample;
 
-pub(crate) use expansion::{Arrival, Audited, Effect, changed_by_refusal};
+pub(crate) use expansion::{Arrival, Audited, Effect, changed_by_refusal, same_identity};
 pub(crate) use sample::Sample;
 pub use sample::Strand;
 

@@ -119,10 +119,7 @@ fn remove(fields: &mut Value, name: &str) {
 
 /// The model's parameters, and its title, which names the disabled rules.
 fn parameters<M: Model>(model: &M) -> BTreeMap<String, String> {
-    let mut all = BTreeMap::new();
-    for one in model.own_parameters() {
-        all.insert(one.name().to_owned(), one.get(model).to_string());
-    }
-    all.insert("title".to_owned(), model.title());
-    all
+    let all = model.own_parameters().into_iter();
+    let all = all.map(|one| (one.name().to_owned(), one.get(model).to_string()));
+    all.chain([("title".to_owned(), model.title())]).collect()
 }

@@ -1,14 +1,11 @@
 //! The default name of a model.
 
+use highwater_base::text::lasting;
 use std::any::type_name;
-use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 
 /// The name of a type as commands and files write it: `two-phase-commit` for `TwoPhaseCommit`.
 pub(crate) fn name_of<T: ?Sized>() -> &'static str {
-    static NAMES: Mutex<BTreeMap<&'static str, &'static str>> = Mutex::new(BTreeMap::new());
-    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
-    names.entry(type_name::<T>()).or_insert_with(|| spelled(type_name::<T>()).leak())
+    lasting(spelled(type_name::<T>()))
 }
 
 /// The last part of a type's path, in kebab case.

@@ -1,6 +1,7 @@
 //! Checks the requirements that every engine has on a model. If a model breaks one, no verdict about it can be trusted.
 
-use crate::model::{Checked, Identity, Model, Words};
+use crate::audit::same_identity;
+use crate::model::{Checked, Identity, Words};
 use crate::run::{Run, Scenario};
 use highwater_types::Selection;
 use serde::{Deserialize, Serialize};
@@ -63,7 +64,7 @@ pub fn first_breach<M: Checked>(scenario: &Scenario<M>, selection: Selection) ->
         if outcomes.0 != outcomes.1 || one.fingerprint() != two.fingerprint() {
             return breach(Promise::IsDeterministic, number);
         }
-        let is_known = same_identity(&scenario.model, &before, one.state());
+        let is_known = same_identity(&scenario.model, &before, one.state(), &mut Words::default());
         let is_equal = before.equals(one.state());
         if is_equal.is_some_and(|is_equal| is_equal != is_known) {
             return breach(Promise::IdentityIsEquality, number);
@@ -81,14 +82,4 @@ pub fn first_breach<M: Checked>(scenario: &Scenario<M>, selection: Selection) ->
         return breach(Promise::IsDeterministic, scenario.operations.len());
     }
     None
-}
-
-/// Whether two states have the same identity.
-fn same_identity<M: Model>(model: &M, one: &M::State, other: &M::State) -> bool {
-    let identity = |state| {
-        let mut words = Words::default();
-        model.identify(state, &mut words);
-        words
-    };
-    identity(one).words() == identity(other).words()
 }

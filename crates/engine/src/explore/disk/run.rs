@@ -137,8 +137,7 @@ impl RunWriter {
         self.write()?;
         let Self { mut file, bits, pieces, len, .. } = self;
         let index = Index { pieces, len };
-        let content = serde_json::to_vec(&index)
-            .unwrap_or_else(|error| unreachable!("an index serializes to JSON: {error}"));
+        let content = serde_json::to_vec(&index).expect("an index serializes to JSON");
         let block = file.append(&content)?;
         file.sync()?;
         Ok(SortedRun { file, bits, pieces: index.pieces, len, index: block })

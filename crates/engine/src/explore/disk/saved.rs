@@ -11,8 +11,7 @@ const FILE: &str = "progress";
 
 /// Replaces the saved `progress`. `digest` identifies the exploration.
 pub(super) fn save(folder: &Path, digest: u64, progress: &impl Serialize) -> Result<()> {
-    let mut content = serde_json::to_vec(progress)
-        .unwrap_or_else(|error| unreachable!("progress serializes to JSON: {error}"));
+    let mut content = serde_json::to_vec(progress).expect("progress serializes to JSON");
     content.extend(xxh3_64_with_seed(&content, digest).to_le_bytes());
     let file = folder.join(FILE);
     replace_durably(&file, &content).map_err(|error| CheckpointError::write_failed(&file, &error))

@@ -172,8 +172,7 @@ impl DiskTree {
             choices: last.map_or_else(Vec::new, |last| last.choices.clone()),
             children: levels.next().map_or_else(Vec::new, |before| before.children.clone()),
         };
-        let content = serde_json::to_vec(&index)
-            .unwrap_or_else(|error| unreachable!("an index serializes to JSON: {error}"));
+        let content = serde_json::to_vec(&index).expect("an index serializes to JSON");
         let block = self.file.append(&content)?;
         self.file.sync()?;
         self.saved = Some(block);

@@ -18,6 +18,7 @@ use crate::explore::levels::Choice;
 use crate::run::{NO_PANIC, Phase};
 use crate::workers::{self, Team, hear_all};
 use highwater_types::PropertyId;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -47,20 +48,22 @@ struct WireSummary {
 type WireHit = (usize, Option<Choice>, String, usize);
 
 impl Frontier<'_> {
+    /// The values of all workers, in order.
+    fn all_gather<T: Serialize + DeserializeOwned>(&mut self, own: T) -> Result<Vec<T>> {
+        Ok(match &mut self.workers {
+            None => vec![own],
+            Some(workers) => hear_all(&mut **workers, &own)?,
+        })
+    }
+
     /// Whether all workers vote true.
     pub(in crate::explore) fn agree(&mut self, vote: bool) -> Result<bool> {
-        Ok(match &mut self.workers {
-            None => vote,
-            Some(workers) => hear_all(&mut **workers, &vote)?.into_iter().all(|vote| vote),
-        })
+        Ok(self.all_gather(vote)?.into_iter().all(|vote| vote))
     }
 
     /// The sum over all workers.
     pub(super) fn sum(&mut self, own: u64) -> Result<u64> {
-        Ok(match &mut self.workers {
-            None => own,
-            Some(workers) => hear_all(&mut **workers, &own)?.into_iter().sum(),
-        })
+        Ok(self.all_gather(own)?.into_iter().sum())
     }
 
     /// The message of the first worker that has one.
@@ -68,10 +71,7 @@ impl Frontier<'_> {
         &mut self,
         own: Option<String>,
     ) -> Result<Option<String>> {
-        Ok(match &mut self.workers {
-            None => own,
-            Some(workers) => hear_all(&mut **workers, &own)?.into_iter().flatten().next(),
-        })
+        Ok(self.all_gather(own)?.into_iter().flatten().next())
     }
 
     /// The results of all shares, in the order of the workers.
@@ -158,10 +158,7 @@ impl Frontier<'_> {
 
     /// Collects the smallest fingerprint distances from all workers, in ascending order of their ranges.
     pub(super) fn gather_nearest(&mut self, own: Vec<Nearest>) -> Result<Vec<Nearest>> {
-        Ok(match &mut self.workers {
-            None => own,
-            Some(workers) => hear_all(&mut **workers, &own)?.concat(),
-        })
+        Ok(self.all_gather(own)?.concat())
     }
 
     /// Marks the exploration as unsound for all workers if any worker has found it unsound.

@@ -109,7 +109,6 @@ impl Frontier<'_> {
 
     pub(super) fn notes(&self) -> String {
         let notes = Notes { counts: self.counts.clone(), violations: self.places.clone() };
-        let written = serde_json::to_string(&notes);
-        written.unwrap_or_else(|error| unreachable!("notes serialize to JSON: {error}"))
+        serde_json::to_string(&notes).expect("notes serialize to JSON")
     }
 }

@@ -45,7 +45,10 @@ impl<T: Serialize, N> Visits<T, Plain> for ToJson<N> {
 /// Reads the fields of an operation.
 #[derive(Debug)]
 pub struct FromJson<N> {
-    fields: Fields,
+    kind: &'static str,
+    /// The fields that have not been taken yet.
+    left: Map<String, Value>,
+    requested: Vec<&'static str>,
     /// Spells the names of nodes.
     pub names: N,
 }
@@ -56,42 +59,7 @@ impl<N> FromJson<N> {
     /// # Errors
     /// The JSON is not an operation of type `O`.
     pub fn of<O: Operation>(json: &Value, names: N) -> Result<(Kind, Self), BadOperation> {
-        let (kind, fields) = Fields::of(json, O::kinds())?;
-        Ok((kind, Self { fields, names }))
-    }
-
-    /// Takes the value of a field, if present.
-    pub fn take(&mut self, field: &'static str) -> Option<Value> {
-        self.fields.take(field)
-    }
-
-    /// Takes the value of a required field.
-    ///
-    /// # Errors
-    /// The field is missing.
-    pub fn require(&mut self, field: &'static str) -> Result<Value, BadOperation> {
-        self.take(field).ok_or_else(|| missing(field))
-    }
-
-    /// Checks that no fields are left.
-    ///
-    /// # Errors
-    /// The first field that this operation does not have.
-    pub fn finish(self) -> Result<(), BadOperation> {
-        self.fields.finish()
-    }
-}
-
-/// The fields of an operation that have not been taken yet.
-#[derive(Debug)]
-struct Fields {
-    kind: &'static str,
-    left: Map<String, Value>,
-    requested: Vec<&'static str>,
-}
-
-impl Fields {
-    fn of(json: &Value, kinds: &[&'static str]) -> Result<(Kind, Self), BadOperation> {
+        let kinds = O::kinds();
         let Value::Object(json) = json else {
             let reason = "an operation is an object, as in {\"op\": \"tick\"}";
             return Err(BadOperation::new("", reason));
@@ -109,15 +77,28 @@ impl Fields {
         })?;
         let mut left = json.clone();
         left.shift_remove(KIND);
-        Ok((Kind(kind), Self { kind: kinds[kind], left, requested: Vec::new() }))
+        Ok((Kind(kind), Self { kind: kinds[kind], left, requested: Vec::new(), names }))
     }
 
-    fn take(&mut self, field: &'static str) -> Option<Value> {
+    /// Takes the value of a field, if present.
+    pub fn take(&mut self, field: &'static str) -> Option<Value> {
         self.requested.push(field);
         self.left.remove(field)
     }
 
-    fn finish(self) -> Result<(), BadOperation> {
+    /// Takes the value of a required field.
+    ///
+    /// # Errors
+    /// The field is missing.
+    pub fn require(&mut self, field: &'static str) -> Result<Value, BadOperation> {
+        self.take(field).ok_or_else(|| missing(field))
+    }
+
+    /// Checks that no fields are left.
+    ///
+    /// # Errors
+    /// The first field that this operation does not have.
+    pub fn finish(self) -> Result<(), BadOperation> {
         let Some(foreign) = self.left.keys().next() else { return Ok(()) };
         let takes = match self.requested.as_slice() {
             [] => "it takes none".into(),
