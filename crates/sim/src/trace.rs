@@ -55,7 +55,7 @@ impl<S: Carried, E: Told> Told for TraceEvent<S, E> {
     fn tell(&self, names: &dyn TraceNames, story: &mut Story) {
         match self {
             Self::Kernel(event) => {
-                tell_kernel(event, |it| it.in_words(names), |node| names.called(node), story)
+                tell_kernel(event, |it| it.in_words(names), |node| names.called(node), story);
             }
             Self::Protocol(event) => event.tell(names, story),
         }

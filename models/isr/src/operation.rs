@@ -206,7 +206,7 @@ impl Partition {
             Operation::DropMessage { message } => self.suffer(Drop(message), out)?,
             Operation::DuplicateMessage { message } => self.suffer(Duplicate(message), out)?,
             Operation::DelayMessage { message, ticks } => {
-                self.suffer(Delay(message, ticks), out)?
+                self.suffer(Delay(message, ticks), out)?;
             }
             Operation::ReorderMessage { message } => self.suffer(Reorder(message), out)?,
             Operation::CutLink { node, peer } => self.suffer(Cut(node, peer), out)?,

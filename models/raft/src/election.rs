@@ -112,7 +112,7 @@ impl RaftGroup {
     pub(super) fn receive_answer(
         &mut self,
         node: NodeId,
-        candidate: NodeId,
+        voter: NodeId,
         asked: Term,
         term: Term,
         is_yes: bool,
@@ -122,7 +122,7 @@ impl RaftGroup {
             return self.step_down(node, term, Reason::HigherTermVoteResponse);
         }
         if !member.leads() && asked == member.term && is_yes {
-            member.answered.insert(candidate);
+            member.answered.insert(voter);
             if member.answered.len() + 1 >= self.settings.quorum() {
                 self.stand_for_election(node);
             }
