@@ -6,7 +6,7 @@ use highwater_engine::sim::{DropReason, KernelEvent, MessageId};
 use highwater_invariants::NodeId;
 use serde_json::{Value, json};
 
-/// Used by the code that [`events!`](crate::events) generates.
+/// Used by the code that `events!` generates.
 #[doc(hidden)]
 pub mod written {
     pub use crate::{Detail, Told, TraceNames};

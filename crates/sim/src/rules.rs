@@ -45,7 +45,7 @@ impl fmt::Display for Variant {
     }
 }
 
-/// A rule of a simulated protocol, implemented by [`rules!`](crate::rules).
+/// A rule of a simulated protocol, implemented by `rules!`.
 pub trait ProtocolRule: Copy + Send + Sync + 'static {
     /// All rules: name, statement, and whether the reference has it.
     const ALL: &'static [(Self, &'static str, &'static str, bool)];

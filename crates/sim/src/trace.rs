@@ -8,7 +8,7 @@ use highwater_engine::sim::{KernelEvent, KernelTrace, Tick};
 use highwater_invariants::NodeId;
 use serde_json::{Value, json};
 
-/// An event of a protocol, implemented by [`events!`](crate::events).
+/// An event of a protocol, implemented by `events!`.
 pub trait Told {
     /// The kind of event, as in golden runs.
     fn kind(&self) -> &'static str;

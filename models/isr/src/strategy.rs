@@ -64,7 +64,7 @@ pub fn scenario(operations: RangeInclusive<usize>) -> impl Strategy<Value = Scen
 /// a state machine test.
 ///
 /// Apply the same [`Operation`]s to the implementation under test, and compare its answers with those of
-/// [`Model::apply`] on the state before the transition.
+/// [`Model::apply`](highwater_engine::model::Model::apply) on the state before the transition.
 #[derive(Clone, Copy, Debug)]
 pub struct IsrReference;
 

@@ -22,7 +22,7 @@ macro_rules! guards {
                 match self { $(Self::$name => InvariantId::$catcher),* }
             }
 
-            /// The file in `models/isr/src/` that enforces the guard.
+            /// The file in `models/isr/src/protocol/` that enforces the guard.
             pub const fn place(self) -> &'static str {
                 match self { $(Self::$name => $place),* }
             }
