@@ -25,7 +25,7 @@ mod state;
 use apply::Answer;
 use configuration::Settings;
 use events::Event;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_sim::prelude::*;
 use operation::Op;
 use packet::{Content, Packet};

@@ -136,9 +136,9 @@ const VARIANTS: &[(&str, &str)] = &[
 
 /// The model `async` with its variants, profiles and golden runs.
 #[inline]
-pub fn guest() -> Guest<AsyncPrimaryModel> {
+pub fn guest() -> Registration<AsyncPrimaryModel> {
     let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
-    Guest::new(AsyncPrimaryModel::default())
+    Registration::new(AsyncPrimaryModel::default())
         .says("a primary that acknowledges at once, and replicas that follow it (models/async-primary/src/PROTOCOL.md)")
         .strictly(AsyncPrimaryModel::of(hardened))
         .variants(VARIANTS)

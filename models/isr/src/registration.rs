@@ -4,7 +4,7 @@ use crate::fuzz::IsrBytes;
 use crate::{Generator, GoldenGroup, IsrModel, Rules, Settings, generate};
 use highwater_engine::search::{Profile, Sequences};
 use highwater_fuzzing::FuzzTarget;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_sim::{VARIANTS, Variant, profiles};
 
 /// In the order of [`generate::Profile::ALL`].
@@ -30,7 +30,7 @@ pub const TARGETS: &[FuzzTarget] = &[
 
 /// The model `isr`, with its variants, profiles and fuzz targets.
 #[inline]
-pub fn guest() -> Guest<IsrModel> {
+pub fn guest() -> Registration<IsrModel> {
     let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
     let sequences = Sequences::drawn_by(PROFILES, |model: &IsrModel, options| {
         let place = PROFILES.iter().position(|&profile| Some(profile) == options.profile);
@@ -42,7 +42,7 @@ pub fn guest() -> Guest<IsrModel> {
             ..Generator::default()
         })
     });
-    Guest::new(IsrModel::default())
+    Registration::new(IsrModel::default())
         .says(
             "one Kafka-style partition: leader, followers, controller (models/isr/src/PROTOCOL.md)",
         )

@@ -4,12 +4,12 @@ pub mod kip;
 pub mod kraft;
 
 use highwater_dynamic::AnyModel;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 
 /// The models of this crate, with their metadata for commands. Inline, so that only programs that call it compile the
 /// engines for these models.
 #[inline]
-pub fn guests() -> Vec<Guest<AnyModel>> {
+pub fn guests() -> Vec<Registration<AnyModel>> {
     let kip = kip::Preset::ALL.into_iter().map(|preset| kip::guest(preset).into_any());
     let kraft = kraft::Preset::ALL.into_iter().map(|preset| kraft::guest(preset).into_any());
     kip.chain(kraft).chain([kip::async_isr().into_any()]).collect()

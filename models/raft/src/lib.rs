@@ -46,7 +46,7 @@ use clients::WaitingRead;
 use configuration::Settings;
 use events::Event;
 use group::short;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_sim::prelude::*;
 use history::value;
 use operation::Op;

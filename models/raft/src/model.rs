@@ -104,14 +104,14 @@ const VARIANTS: &[(&str, &str)] = &[
 
 /// The model `raft` with its variants, profiles and golden runs.
 #[inline]
-pub fn guest() -> Guest<RaftModel> {
+pub fn guest() -> Registration<RaftModel> {
     // Short appends make every rule necessary.
     let settings = Settings {
         append_entries_max: 1,
         rules: Rules::of(Variant::Hardened),
         ..Settings::DEFAULTS
     };
-    Guest::new(RaftModel::default())
+    Registration::new(RaftModel::default())
         .says("a Raft group: elected leader, log replicated to a majority (models/raft/src/PROTOCOL.md)")
         .strictly(RaftModel { settings, ..RaftModel::default() })
         .variants(VARIANTS)

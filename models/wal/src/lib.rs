@@ -30,7 +30,7 @@ use configuration::Settings;
 use events::Event;
 use ghost::{Accepted, Promises, WalBranch};
 use group::Waiting;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_sim::prelude::*;
 use operation::{Op, record_in_words, value_at, value_in_words};
 use panel::in_words;

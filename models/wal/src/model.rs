@@ -120,8 +120,8 @@ const PROFILES: &[Profile] = profiles! {
 
 /// The model `wal` with its variants, profiles and golden runs.
 #[inline]
-pub fn guest() -> Guest<WalModel> {
-    Guest::new(WalModel::default())
+pub fn guest() -> Registration<WalModel> {
+    Registration::new(WalModel::default())
         .says("log shipping with synchronous standbys, and promotion by hand (models/wal/src/PROTOCOL.md)")
         .strictly(WalModel::of(Variant::Hardened))
         .variants(VARIANTS)

@@ -12,7 +12,7 @@ use highwater_base::text::{counted, expected, table};
 use highwater_engine::model::{Checked, Rule, ablated, rules_on};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::{Ablation, SequenceOptions, ablate_telling};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_render::Picture;
 use highwater_types::PropertyId;
 use indicatif::ProgressBar;
@@ -78,7 +78,7 @@ struct Row<M: Checked> {
 impl Ablate {
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let model = given.configure(registered.strict.clone())?;
@@ -159,7 +159,7 @@ impl Ablate {
 
     fn rows<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         model: &M,
         rules: &[Rule<M>],
     ) -> Result<Vec<Row<M>>, Failed> {
@@ -199,7 +199,7 @@ impl Ablate {
     /// Refuses a model that already has violations, because removing a rule from it would show nothing.
     fn require_clean<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         model: &M,
         progress: &ProgressBar,
     ) -> Result<(), Failed> {
@@ -217,7 +217,7 @@ impl Ablate {
 
     fn search<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         model: &M,
         sequences: u64,
         tell: impl Fn(u64),

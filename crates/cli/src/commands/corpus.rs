@@ -11,7 +11,7 @@ use crate::lab::options::{Base, ModelArguments, ModelOption, with_model_options}
 use crate::lab::{Exit, Failed, Lab};
 use clap::{Args, Subcommand};
 use highwater_engine::model::Checked;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 
 /// Convert, generate and minimize fuzz inputs, and upgrade old scenario files
 #[derive(Args, Debug)]
@@ -61,7 +61,7 @@ impl Corpus {
 
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         match &self.command {

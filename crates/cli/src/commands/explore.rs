@@ -21,7 +21,7 @@ use highwater_engine::explore::{
     Trouble, obstacle,
 };
 use highwater_engine::model::{Checked, Facts};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_render::Picture;
 use highwater_types::{Renaming, Selection};
 use std::path::PathBuf;
@@ -174,7 +174,7 @@ impl Explore {
 
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let origin = resumed::origin_of(self.resume.as_deref())?;

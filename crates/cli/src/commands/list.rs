@@ -4,7 +4,7 @@ use crate::lab::output::{print, print_json};
 use crate::lab::{Exit, Failed, Lab};
 use clap::{Args, ValueEnum};
 use highwater_engine::model::{Checked, Class, choice_for};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_types::Selection;
 use serde_json::json;
 
@@ -139,7 +139,7 @@ fn option_for<M: Checked>(model: &M, holds: impl Fn(&M) -> bool) -> Option<Strin
 }
 
 /// The rows that a model contributes to a list.
-fn rows_of<M: Checked>(registered: &Guest<M>, what: Listing) -> Vec<Row> {
+fn rows_of<M: Checked>(registered: &Registration<M>, what: Listing) -> Vec<Row> {
     let model = &registered.model;
     let facts = model.facts();
     let row = |name: &'static str, statement: &str| Row { name, statement: statement.to_owned() };

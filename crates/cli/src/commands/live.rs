@@ -13,7 +13,7 @@ use highwater_base::text::expected;
 use highwater_engine::explore::{Origin, obstacle};
 use highwater_engine::live::{Ended, Hunt, Kept};
 use highwater_engine::model::Checked;
-use highwater_registry::{Guest, Living};
+use highwater_registry::{Living, Registration};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -92,7 +92,7 @@ impl Live {
 
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let Some(living) = &registered.living else {
@@ -127,7 +127,7 @@ impl Live {
     /// Visits all states.
     fn visit<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         living: &Living<M>,
         given: &ModelArguments,
         progress: &ProgressBar,
@@ -188,7 +188,7 @@ impl Live {
     /// Looks for lassos in random sequences.
     fn search_lassos<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         living: &Living<M>,
         given: &ModelArguments,
         progress: &ProgressBar,

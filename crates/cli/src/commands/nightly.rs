@@ -11,7 +11,7 @@ use crate::report::NightlyResult;
 use clap::Args;
 use highwater_base::files::replace;
 use highwater_engine::model::{Checked, rules_off};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_render::{Index, IndexEntry, Picture, TEXT_WIDTH};
 use indicatif::ProgressBar;
 use serde_json::json;
@@ -74,7 +74,7 @@ pub(crate) struct Nightly {
 impl Nightly {
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
         lab: &Lab,
     ) -> Result<Exit, Failed> {

@@ -3,7 +3,7 @@
 mod generated;
 mod progress;
 
-use crate::lab::any::{AnyGuest, AnyScenario};
+use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::ModelArguments;
 use crate::lab::output::{print, print_json};
 use crate::lab::pages::{Pages, require_place};
@@ -288,7 +288,7 @@ fn failed(trouble: Trouble) -> Failed {
 
 /// Translates a scenario into a plan for a real system. Also returns the property that the model violates.
 fn plan(
-    registered: &AnyGuest,
+    registered: &AnyRegistration,
     file: &Path,
     scenario: &AnyScenario,
 ) -> Result<(Plan, Option<String>), Failed> {

@@ -16,7 +16,7 @@ use crate::lab::{Exit, Failed, Lab, parse};
 use clap::Args;
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Stop, next_stop};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 pub(crate) use progress::of_ablation;
 use run::SearchRun;
 pub(crate) use run::not_reproduced;
@@ -136,7 +136,7 @@ impl Search {
     /// The generator of sequences for `model`.
     pub(crate) fn source<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         model: &M,
     ) -> Result<SourceWithLengths<M>, Failed> {
         Ok(self.drawn.length.source(registered, model, self.drawn.of(registered, model)?))
@@ -144,7 +144,7 @@ impl Search {
 
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let model = given.configure(registered.model.clone())?;

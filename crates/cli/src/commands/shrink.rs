@@ -12,7 +12,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::run;
 use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_render::Picture;
 use highwater_types::Selection;
 use indicatif::ProgressBar;
@@ -64,7 +64,7 @@ impl Shrink {
 
     pub(crate) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         bytes: &[u8],
     ) -> Result<Exit, Failed> {
         let scenario = ScenarioFile::parse(&registered.model, &self.file, bytes)?;

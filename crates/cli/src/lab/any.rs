@@ -3,24 +3,24 @@
 use highwater_dynamic::AnyModel;
 use highwater_engine::model::{Model, flaw};
 use highwater_engine::scenario::{Heading, ScenarioFile};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use std::ops::Deref;
 
 /// A scenario file of any model.
 pub(crate) type AnyScenario = ScenarioFile<AnyModel>;
 
 /// A model of any type, with its metadata.
-pub(crate) struct AnyGuest(pub(crate) Guest<AnyModel>);
+pub(crate) struct AnyRegistration(pub(crate) Registration<AnyModel>);
 
-impl Deref for AnyGuest {
-    type Target = Guest<AnyModel>;
+impl Deref for AnyRegistration {
+    type Target = Registration<AnyModel>;
 
     fn deref(&self) -> &Self::Target {
         &self.0
     }
 }
 
-impl AnyGuest {
+impl AnyRegistration {
     pub(crate) fn name(&self) -> &'static str {
         self.model.name()
     }

@@ -15,7 +15,7 @@ use crate::commands::search::Search;
 use crate::commands::shrink::Shrink;
 #[cfg(feature = "web")]
 use crate::commands::ui::Ui;
-use crate::lab::any::AnyGuest;
+use crate::lab::any::AnyRegistration;
 use crate::lab::options::{Base, ModelArguments, ModelOption, options, with_model_options};
 use crate::lab::parse::with_whole_lists;
 use crate::lab::registry::AnyCommand;
@@ -87,7 +87,7 @@ fn clap(
         .after_help(AFTER_HELP)
         .subcommand(own(new("search", Search::augment_args), Base::Usual)?)
         .subcommand(own(new("explore", Explore::augment_args), Base::Explored)?);
-    if lab.guests.iter().any(AnyGuest::is_lively) {
+    if lab.guests.iter().any(AnyRegistration::is_lively) {
         command = command.subcommand(own(new("live", Live::augment_args), Base::Explored)?);
     }
     command = command
@@ -144,7 +144,7 @@ fn asks_for_help(error: &clap::Error) -> bool {
 fn help(lab: &Lab, arguments: &[OsString]) -> Result<Exit, Failed> {
     let named = named_in(arguments).and_then(|name| lab.registered_as(name));
     let shown = named.or(lab.guests.first());
-    let options = options(lab, shown.map(AnyGuest::name));
+    let options = options(lab, shown.map(AnyRegistration::name));
     let command = lab.with_help(clap(lab, &options, arguments, Extent::Whole)?);
     let command = match shown {
         Some(registered) => explore::with_usual_bounds(command, registered.usual_bounds()),

@@ -1,6 +1,6 @@
 //! Matches a trace of a real system with a run of a registered model.
 
-use crate::lab::any::AnyGuest;
+use crate::lab::any::AnyRegistration;
 use crate::lab::{Failed, Lab, memory};
 use bytesize::ByteSize;
 use highwater_engine::model::Model;
@@ -37,7 +37,7 @@ impl Lab {
 }
 
 /// Configures the model as the trace's header says, and searches for a matching run.
-fn fit(registered: &AnyGuest, trace: &Trace, limits: FitLimits) -> Result<Fit, Failed> {
+fn fit(registered: &AnyRegistration, trace: &Trace, limits: FitLimits) -> Result<Fit, Failed> {
     let mut file = json!({"format": FORMAT, "model": registered.name(), "operations": []});
     if !trace.header.parameters.is_null() {
         file["parameters"] = trace.header.parameters.clone();

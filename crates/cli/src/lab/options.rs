@@ -1,6 +1,6 @@
 //! Options shared by several commands: the model, its parameters, and the properties to check.
 
-use crate::lab::any::AnyGuest;
+use crate::lab::any::AnyRegistration;
 use crate::lab::help::WHAT;
 use crate::lab::{Failed, Lab, parse};
 use clap::{Arg, ArgAction, ArgMatches, Args};
@@ -73,7 +73,7 @@ const WITHOUT: &str = "without";
 
 /// The parameters of all models as options; with help for one model, if `shown` names one.
 pub(crate) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
-    let is_shown = |registered: &AnyGuest| Some(registered.name()) == shown;
+    let is_shown = |registered: &AnyRegistration| Some(registered.name()) == shown;
     // The shown model comes first, because models share options, and the first one provides the help.
     let (first, others): (Vec<_>, Vec<_>) =
         lab.guests.iter().partition(|registered| is_shown(registered));
@@ -82,7 +82,7 @@ pub(crate) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
 }
 
 /// A model's parameters as options, with their help if `is_shown`.
-fn options_of(registered: &AnyGuest, is_shown: bool) -> Vec<ModelOption> {
+fn options_of(registered: &AnyRegistration, is_shown: bool) -> Vec<ModelOption> {
     let explored = is_shown.then(|| registered.model.for_exploration());
     let option = |one: Parameter<AnyModel>| ModelOption {
         name: one.option(),
@@ -128,7 +128,7 @@ pub(crate) fn with_model_options(
     let mut command = command.arg(model);
     let taken: Vec<_> =
         command.get_arguments().filter_map(Arg::get_long).map(str::to_owned).collect();
-    if lab.guests.iter().any(AnyGuest::has_rules) {
+    if lab.guests.iter().any(AnyRegistration::has_rules) {
         let without = Arg::new(WITHOUT)
             .long(WITHOUT)
             .value_name("RULES")
@@ -217,7 +217,7 @@ impl ModelArguments {
 
     /// Warns of options that are ignored, because a search of this model draws their values at random.
     pub(crate) fn warn_of_drawn(&self, lab: &Lab, options: &[ModelOption]) {
-        let selected = self.registered(lab).map(AnyGuest::name).ok();
+        let selected = self.registered(lab).map(AnyRegistration::name).ok();
         for ModelOption { name, model, scope, .. } in options {
             let is_given = self.parameters.iter().any(|(given, _)| given == name);
             if is_given && *scope == Scope::Drawn && Some(*model) == selected {
@@ -229,7 +229,7 @@ impl ModelArguments {
     }
 
     /// The selected model.
-    pub(crate) fn registered<'l>(&self, lab: &'l Lab) -> Result<&'l AnyGuest, Failed> {
+    pub(crate) fn registered<'l>(&self, lab: &'l Lab) -> Result<&'l AnyRegistration, Failed> {
         let Some(name) = &self.model else {
             return lab.guests.first().ok_or_else(|| Failed::from("there is no model"));
         };

@@ -1,6 +1,6 @@
 //! What a program registers: models, commands of its own, and real systems.
 
-use crate::lab::any::{AnyGuest, AnyScenario};
+use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::{Exit, Failed};
 use clap::{ArgMatches, Args};
 use highwater_base::text::expected;
@@ -8,7 +8,7 @@ use highwater_dynamic::AnyModel;
 use highwater_engine::live::Lively;
 use highwater_engine::model::Checked;
 use highwater_engine::scenario::{Heading, Place, ScenarioError, ScenarioFile, text_in};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use serde_json::Value;
 use std::marker::PhantomData;
 use std::path::Path;
@@ -18,7 +18,7 @@ use std::path::Path;
 pub struct Lab {
     pub(crate) name: Option<&'static str>,
     pub(crate) about: &'static str,
-    pub(crate) guests: Vec<AnyGuest>,
+    pub(crate) guests: Vec<AnyRegistration>,
     pub(crate) commands: Vec<Box<dyn AnyCommand>>,
     pub(crate) systems: Vec<System>,
     pub(crate) examples: Vec<(&'static str, &'static str)>,
@@ -39,25 +39,25 @@ impl Lab {
     /// Registers a model. The first one is the default for `--model`.
     #[must_use]
     pub fn model<M: Checked>(self, model: M) -> Self {
-        self.guest(Guest::new(model))
+        self.guest(Registration::new(model))
     }
 
     /// Registers a model with liveness properties.
     #[must_use]
     pub fn lively<M: Checked + Lively>(self, model: M) -> Self {
-        self.guest(Guest::new(model).lively())
+        self.guest(Registration::new(model).lively())
     }
 
     /// Registers a model with extra metadata.
     #[must_use]
-    pub fn guest<M: Checked>(self, guest: Guest<M>) -> Self {
+    pub fn guest<M: Checked>(self, guest: Registration<M>) -> Self {
         self.guests([guest.into_any()])
     }
 
     /// Registers several models of any type.
     #[must_use]
-    pub fn guests(mut self, guests: impl IntoIterator<Item = Guest<AnyModel>>) -> Self {
-        self.guests.extend(guests.into_iter().map(AnyGuest));
+    pub fn guests(mut self, guests: impl IntoIterator<Item = Registration<AnyModel>>) -> Self {
+        self.guests.extend(guests.into_iter().map(AnyRegistration));
         self
     }
 
@@ -83,13 +83,13 @@ impl Lab {
     }
 
     /// The model with this name.
-    pub(crate) fn registered_as(&self, name: &str) -> Option<&AnyGuest> {
+    pub(crate) fn registered_as(&self, name: &str) -> Option<&AnyRegistration> {
         self.guests.iter().find(|guest| guest.name() == name)
     }
 
     /// The error for an unknown model name, with suggestions.
     pub(crate) fn unknown_model(&self, name: &str) -> String {
-        let known = self.guests.iter().map(AnyGuest::name);
+        let known = self.guests.iter().map(AnyRegistration::name);
         format!("unknown model {name:?}; {}", expected(name, known))
     }
 
@@ -104,7 +104,11 @@ impl Lab {
     }
 
     /// The model that a scenario file belongs to.
-    pub(crate) fn author(&self, file: &Path, bytes: &[u8]) -> Result<&AnyGuest, ScenarioError> {
+    pub(crate) fn author(
+        &self,
+        file: &Path,
+        bytes: &[u8],
+    ) -> Result<&AnyRegistration, ScenarioError> {
         let text = highwater_engine::scenario::text_of(file, bytes)?;
         let heading = Heading::of(text);
         if let Some(guest) = self.guests.iter().find(|guest| guest.has_written(&heading)) {

@@ -5,7 +5,7 @@ use crate::system::lacked_step;
 use highwater_dynamic::AnyModel;
 use highwater_engine::model::{Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_registry::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ pub(super) struct Fitted {
 /// Adapts scenarios to a driver.
 #[derive(Clone)]
 pub(super) struct Fitter<'g> {
-    pub(super) guest: &'g Guest<AnyModel>,
+    pub(super) guest: &'g Registration<AnyModel>,
     /// The supported actions; `None` if the driver does not list them.
     pub(super) steps: Option<BTreeSet<String>>,
     /// Steps that the user has excluded.

@@ -22,7 +22,7 @@ use highwater_engine::model::Model;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioFile;
 use highwater_engine::search::Source;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_registry::plan::Action;
 use highwater_validate::history::Account;
 use player::{Player, Stage};
@@ -38,7 +38,7 @@ const FAILURES_MAX: u64 = 3;
 /// The configuration of generated runs.
 pub struct Hunt<'r> {
     /// The model with its mapping to real systems.
-    pub guest: &'r Guest<AnyModel>,
+    pub guest: &'r Registration<AnyModel>,
     /// The configured model.
     pub model: AnyModel,
     /// The source of scenarios; `None` to play one scenario [again](Self::again).

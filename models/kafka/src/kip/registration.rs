@@ -1,19 +1,19 @@
 //! The `kip` models with their metadata for commands.
 
 use crate::kip::{AsyncIsrModel, KipModel, Preset};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 
 /// The model of a specification.
 #[inline]
-pub fn guest(preset: Preset) -> Guest<KipModel> {
+pub fn guest(preset: Preset) -> Registration<KipModel> {
     let statement = format!("{} ({})", preset.statement(), preset.module());
-    Guest::new(KipModel::of(preset)).says(statement).of("the models kip:...").traced()
+    Registration::new(KipModel::of(preset)).says(statement).of("the models kip:...").traced()
 }
 
 /// The model `kip:async-isr`.
 #[inline]
-pub fn async_isr() -> Guest<AsyncIsrModel> {
-    Guest::new(AsyncIsrModel::default())
+pub fn async_isr() -> Registration<AsyncIsrModel> {
+    Registration::new(AsyncIsrModel::default())
         .says("the leader proposes ISR changes and does not wait (AsyncIsr)")
         .traced()
 }

@@ -1,15 +1,15 @@
 //! The published models with their metadata for commands.
 
 use crate::kraft::{KraftModel, KraftSettings, Preset};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 
 /// A published model.
 #[inline]
-pub fn guest(preset: Preset) -> Guest<KraftModel> {
+pub fn guest(preset: Preset) -> Registration<KraftModel> {
     let model = KraftModel::of(preset);
     // With fewer kinds of faults, random runs reach the situations that some rules protect from.
     let settings = KraftSettings { no_data_loss_shutdowns: 0, leader_shrinks: 0, ..model.settings };
-    Guest::new(model)
+    Registration::new(model)
         .strictly(KraftModel { settings })
         .says(preset.statement())
         .of("the models kraft:...")

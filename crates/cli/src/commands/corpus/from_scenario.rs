@@ -8,7 +8,7 @@ use clap::Args;
 use highwater_base::input;
 use highwater_engine::model::Checked;
 use highwater_engine::scenario::ScenarioFile;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use std::path::{Path, PathBuf};
 
 /// Write scenario files as inputs of a fuzz target
@@ -32,7 +32,7 @@ pub(super) struct FromScenario {
 }
 
 impl FromScenario {
-    pub(super) fn run<M: Checked>(&self, registered: &Guest<M>) -> Result<Exit, Failed> {
+    pub(super) fn run<M: Checked>(&self, registered: &Registration<M>) -> Result<Exit, Failed> {
         let read = |file: &PathBuf| {
             let scenario = ScenarioFile::read(&registered.model, file)?.scenario;
             let encoded = registered.codec.encode(&scenario);

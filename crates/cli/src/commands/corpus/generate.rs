@@ -10,7 +10,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::search::{SequenceOptions, Source};
 use highwater_fuzzing::{Coverage, Feature, features_of, minimize};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
@@ -43,7 +43,7 @@ pub(super) struct Generate {
 impl Generate {
     pub(super) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let model = given.configure(registered.strict.clone())?;

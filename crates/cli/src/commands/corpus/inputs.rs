@@ -4,14 +4,14 @@ use crate::lab::Failed;
 use highwater_base::files::{files_in, name_of, save_beside};
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// Reads an input. `asked_for` is the model with the command-line options, if there are any.
 pub(super) fn read<M: Checked>(
-    registered: &Guest<M>,
+    registered: &Registration<M>,
     asked_for: Option<&M>,
     file: &Path,
 ) -> Result<Scenario<M>, Failed> {
@@ -39,7 +39,7 @@ pub(super) fn files(folder: &Path) -> Result<Vec<PathBuf>, Failed> {
 
 /// Writes inputs into `folder`, each named by its digest, and returns their paths.
 pub(super) fn save_all<M: Checked>(
-    registered: &Guest<M>,
+    registered: &Registration<M>,
     inputs: &[Scenario<M>],
     folder: &Path,
 ) -> Result<BTreeSet<PathBuf>, Failed> {

@@ -8,7 +8,7 @@ use clap::Args;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_fuzzing::{Coverage, features_of, minimize};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use std::path::PathBuf;
 
 /// Replace the inputs of a folder by fewer and shorter ones with the same coverage
@@ -38,7 +38,7 @@ pub(super) struct Minimize {
 impl Minimize {
     pub(super) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let asked_for = given.asked_for(&registered.strict)?;

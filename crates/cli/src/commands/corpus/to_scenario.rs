@@ -12,7 +12,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, run};
 use highwater_engine::scenario::{Expectation, ScenarioFile};
 use highwater_engine::search::shrink::{Shrinker, Target};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use highwater_render::Picture;
 use std::path::{Path, PathBuf};
 
@@ -44,7 +44,7 @@ pub(super) struct ToScenario {
 impl ToScenario {
     pub(super) fn run<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         given: &ModelArguments,
     ) -> Result<Exit, Failed> {
         let asked_for = given.asked_for(&registered.strict)?;

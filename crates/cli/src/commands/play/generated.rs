@@ -13,7 +13,7 @@ use highwater_dynamic::AnyModel;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioFile;
 use highwater_play::{Downtime, Found, Hunt, Hunted, Played, Trouble};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;
@@ -117,7 +117,7 @@ impl Play {
     /// Plays all steps of one scenario, like a generated run.
     pub(super) fn play_all_steps(
         &self,
-        registered: &Guest<AnyModel>,
+        registered: &Registration<AnyModel>,
         scenario: &Scenario<AnyModel>,
         downtime: Downtime,
         chosen: &DriverChoice,
@@ -132,7 +132,7 @@ impl Play {
     /// Prepares the runs, and passes them to `work`.
     fn hunt<T>(
         &self,
-        registered: &Guest<AnyModel>,
+        registered: &Registration<AnyModel>,
         model: AnyModel,
         chosen: &DriverChoice,
         folder: &Path,

@@ -6,7 +6,7 @@ use clap::Args;
 use highwater_base::text::expected;
 use highwater_engine::model::{Checked, Kind};
 use highwater_engine::search::{Profile, SequenceOptions, Source};
-use highwater_registry::Guest;
+use highwater_registry::Registration;
 use std::ops::RangeInclusive;
 
 /// A source of sequences, and their lengths.
@@ -23,7 +23,7 @@ impl LengthOption {
     /// The sequences of `model` with these options, but with the length that the user or the model gives.
     pub(crate) fn source<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         model: &M,
         options: SequenceOptions,
     ) -> SourceWithLengths<M> {
@@ -53,7 +53,7 @@ impl SequenceArguments {
     /// The command-line options, validated for this model.
     pub(crate) fn of<M: Checked>(
         &self,
-        registered: &Guest<M>,
+        registered: &Registration<M>,
         model: &M,
     ) -> Result<SequenceOptions, Failed> {
         let operations = self.length.operations.clone().or_else(|| model.usual_length());
@@ -64,7 +64,10 @@ impl SequenceArguments {
         })
     }
 
-    fn profile_of<M: Checked>(&self, registered: &Guest<M>) -> Result<Option<Profile>, Failed> {
+    fn profile_of<M: Checked>(
+        &self,
+        registered: &Registration<M>,
+    ) -> Result<Option<Profile>, Failed> {
         let Some(name) = &self.profile else { return Ok(None) };
         let profiles = registered.sequences.profiles;
         let known = profiles.iter().find(|profile| profile.name == name);

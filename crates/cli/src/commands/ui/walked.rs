@@ -1,7 +1,7 @@
 //! What a page shows about the run so far.
 
 use crate::lab::Failed;
-use crate::lab::any::{AnyGuest, AnyScenario};
+use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::ModelArguments;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 /// A scenario without operations.
 pub(super) fn beginning(
-    registered: &AnyGuest,
+    registered: &AnyRegistration,
     given: &ModelArguments,
 ) -> Result<AnyScenario, Failed> {
     let model = given.configure(registered.model.clone())?;
