@@ -240,7 +240,13 @@ impl Clients {
     pub(super) fn lost(&self) -> Option<String> {
         let (begun, there) = self.final_read()?;
         let is_lost = |write: &&Written| write.answered < begun && !there.contains(&*write.value);
-        let lost: Vec<_> = self.acknowledged(Ack::All).filter(is_lost).collect();
+        // A read that has the last write is up to date, so it must have the earlier closing writes too.
+        let is_served = self.is_served();
+        let closing = self
+            .writes
+            .values()
+            .filter(|it| is_served && it.is_closing && it.accepted == Some(true));
+        let lost: Vec<_> = self.acknowledged(Ack::All).chain(closing).filter(is_lost).collect();
         let Some(first) = lost.first() else {
             let earlier = self.reads.values().filter(|it| it.answered.is_some_and(|at| at < begun));
             let mut earlier = earlier.filter_map(|read| read.records.as_ref()).flatten();
@@ -266,6 +272,25 @@ impl Clients {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_closing_write_is_lost_once_a_later_one_is_read_without_it() {
+        let mut clients = Clients::new(tempfile::tempfile().unwrap(), 1);
+        clients.is_closing = true;
+        let mut write_and_read = |write: u64, offset, records: Records| {
+            let value = format!("last-{write}");
+            clients.call(&Action::Write { write, value, ack: Ack::All, node: None }).unwrap();
+            let accepted = Answer::Write { write, accepted: true, offset: Some(offset) };
+            clients.hear(accepted, &BTreeSet::new()).unwrap();
+            clients.call(&Action::Read { read: write, node: None }).unwrap();
+            let read = Answer::Read { read: write, records: Some(records) };
+            clients.hear(read, &BTreeSet::new()).unwrap();
+            clients.lost()
+        };
+        assert_eq!(write_and_read(1, 5, Vec::new()), None, "the read may be behind");
+        let lost = write_and_read(2, 0, vec![(0, "last-2".into())]);
+        assert_eq!(lost.as_deref(), Some("the record last-1 was acknowledged, and is gone"));
+    }
 
     #[test]
     fn a_wrong_answer_is_told_by_its_field() {
