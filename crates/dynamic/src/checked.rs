@@ -31,6 +31,10 @@ forward! {
             Checked::usual_of_states(self)
         }
 
+        fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
+            Checked::not_applicable(self)
+        }
+
         fn must_be_seen(&self) -> Selection {
             Checked::must_be_seen(self)
         }

@@ -168,6 +168,10 @@ forward! {
             Some((AnyModel::new(model), untyped::<M>(left)))
         }
 
+        fn usual_bounds_for_liveness(&self) -> Option<&'static str> {
+            Model::usual_bounds_for_liveness(self)
+        }
+
         fn parts(&self) -> usize {
             Model::parts(self)
         }
@@ -179,6 +183,10 @@ forward! {
 
         fn written_out_recovery(&self) -> Vec<AnyOperation> {
             untyped::<M>(Model::written_out_recovery(self))
+        }
+
+        fn written_out_recovery_after(&self, start: usize, operations: &[AnyOperation]) -> Vec<AnyOperation> {
+            untyped::<M>(Model::written_out_recovery_after(self, start, &typed::<M>(operations)))
         }
 
         fn write_operation(&self, operation: &AnyOperation) -> Value {

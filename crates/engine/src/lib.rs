@@ -16,6 +16,7 @@ pub mod run;
 pub mod scenario;
 pub mod search;
 pub mod sim;
+pub mod symmetry;
 mod workers;
 
 #[doc(hidden)]

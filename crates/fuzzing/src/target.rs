@@ -1,6 +1,6 @@
 //! The fuzz target of a model.
 
-use crate::{Bug, Choices, Codec, Fuzzed};
+use crate::{Bug, Fuzzed};
 use highwater_base::text::{call_program, typed};
 use highwater_engine::model::{Checked, Scope, rules_off};
 use highwater_engine::run::{Room, Scenario, run_within};
@@ -10,14 +10,14 @@ use highwater_render::{Picture, TEXT_WIDTH};
 /// The environment variable that tells fuzz targets which variant of the model to use, by its title. `nightly` sets it.
 pub const MODEL_VARIABLE: &str = "HIGHWATER_FUZZ_VARIANT";
 
-/// Runs bytes as a scenario: each byte selects one of the operations that the model offers next.
+/// Runs bytes as a scenario. By default, each byte selects one of the operations that the model offers next.
 ///
 /// # Panics
 /// On a violation, as libFuzzer expects. The message has the run, and the scenario to replay.
 pub fn check<M: Checked>(model: &M, bytes: &[u8]) {
     // The fuzz target is a separate program. Suggested commands must name the model's program.
     call_program(model.name(), "cargo run --release --");
-    if let Ok(scenario) = Choices.decode(model, bytes)
+    if let Ok(scenario) = M::usual_codec().decode(model, bytes)
         && let Err(bug) = fuzz(scenario)
     {
         panic!("{bug}");

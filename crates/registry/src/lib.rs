@@ -13,7 +13,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::{SequenceOptions, Sequences};
-use highwater_fuzzing::{Choices, Codec, FuzzTarget};
+use highwater_fuzzing::{Codec, FuzzTarget};
 use highwater_golden::{Conformance, GoldenFile, Reference, conform};
 use highwater_types::Selection;
 use highwater_validate::trace::{
@@ -132,8 +132,8 @@ impl<M: Checked> Registration<M> {
             statement: String::new(),
             family: "",
             variants: &[],
-            sequences: Sequences::default(),
-            codec: Box::new(Choices),
+            sequences: M::usual_sequences(),
+            codec: M::usual_codec(),
             targets: &[],
             living: None,
             tracing: None,

@@ -1,10 +1,10 @@
 //! Draws a picture in the terminal: one lane for each actor, time runs downwards.
 
-use crate::parts::NOTHING_MORE;
+use crate::parts::{Event, NOTHING_MORE};
 use crate::wrap::{columns, wrap};
 use crate::{ActorState, Picture, State, Step};
 use highwater_engine::model::notable_answer;
-use highwater_engine::panel::{EventKind, Look, Tone};
+use highwater_engine::panel::{EventKind, Look, Message, Tone};
 use std::borrow::Cow;
 
 /// Minimum width of a readable lane.
@@ -84,28 +84,79 @@ impl<'p> Lanes<'p> {
                 notable_answer(&step.answer).map_or(String::new(), |answer| format!(" ─ {answer}"));
             self.across(&number, BOLD, &format!("{}{answer}", step.words));
         }
-        for event in &step.events {
-            let kind = self.picture.kind_of(event);
-            if *kind == EventKind::STEP {
-                // The event would only repeat the operation's text.
-                continue;
-            }
-            let at = event.tick.map_or(String::new(), |tick| format!("@{tick}"));
-            let words = self.picture.words_of(event);
-            match event.actor {
-                None => self.across(&at, "", &words),
-                Some(place) => {
-                    let mut cells = vec![("", String::new()); self.picture.actors.len()];
-                    cells[place] = (style_of(kind.tone), words.into_owned());
-                    self.row(&at, &cells, |actor| mark(&after.actors[actor]));
-                }
-            }
-        }
+        self.events(step, after);
         self.state(step, before, after);
         self.violations(&violations);
         if self.picture.cycle().is_some_and(|cycle| cycle.is_empty() && cycle.end == index + 1) {
             self.across("∞", "", NOTHING_MORE);
         }
+    }
+
+    fn events(&mut self, step: &Step, after: &State) {
+        let picture = self.picture;
+        let mark = |actor: usize| mark(&after.actors[actor]);
+        let message = |event: &Event, kind| {
+            // With a clock, a step has many messages, so each one needs its text where it arrives.
+            let is_meant = *picture.kind_of(event) == kind && after.tick.is_none();
+            event.message.filter(|_| is_meant).map(|message| &picture.messages[message])
+        };
+        let is_broadcast = |one: &Event, other: &Event| {
+            let sent = message(one, EventKind::SENT).zip(message(other, EventKind::SENT));
+            sent.is_some_and(|(one, other)| (one.from, &one.words) == (other.from, &other.words))
+        };
+        for events in step.events.chunk_by(is_broadcast) {
+            let (event, kind) = (&events[0], picture.kind_of(&events[0]));
+            if *kind == EventKind::STEP {
+                // The event would only repeat the operation's text.
+                continue;
+            }
+            if let Some(arrived) =
+                message(event, EventKind::DELIVERED).filter(|it| it.from != it.to)
+            {
+                self.arrow(arrived, mark);
+                if step.words.contains(&arrived.words) {
+                    continue;
+                }
+            }
+            let at = event.tick.map_or(String::new(), |tick| format!("@{tick}"));
+            let mut words = picture.words_of(event).into_owned();
+            // The fields would fill the lane. The step that delivers the message has them.
+            if let Some(sent) = message(event, EventKind::SENT).filter(|_| step.number.is_some())
+                && let Some((name, _)) = sent
+                    .words
+                    .split_once(" { ")
+                    .filter(|(name, _)| name.chars().all(char::is_alphanumeric))
+            {
+                words = words.replacen(&sent.words, name, 1);
+            }
+            for sent in events[1..].iter().filter_map(|event| message(event, EventKind::SENT)) {
+                words.push_str(&format!(", {}", picture.actors[sent.to]));
+            }
+            match event.actor {
+                None => self.across(&at, "", &words),
+                Some(place) => {
+                    let mut cells = vec![("", String::new()); picture.actors.len()];
+                    cells[place] = (style_of(kind.tone), words);
+                    self.row(&at, &cells, mark);
+                }
+            }
+        }
+    }
+
+    /// Adds an arrow from the lane of a message's sender to that of its receiver.
+    fn arrow<'m>(&mut self, message: &Message, mark: impl Fn(usize) -> &'m str) {
+        let (start, &Message { from, to, .. }) = (self.begin(""), message);
+        for actor in 0..self.picture.actors.len() {
+            self.text.push_str(mark(actor));
+            if (from.min(to)..from.max(to)).contains(&actor) {
+                let [left, right] = [(actor == to, "◀"), (actor + 1 == to, "▶")]
+                    .map(|(is_end, head)| if is_end { head } else { "─" });
+                self.text.push_str(&[left, &"─".repeat(self.lane - 3), right].concat());
+            } else {
+                self.space(self.lane - 1);
+            }
+        }
+        self.end(start);
     }
 
     fn violations(&mut self, invariants: &[String]) {

@@ -275,6 +275,9 @@ impl<'m, M: Checked> Recorder<'m, M> {
             named.map(|property| property.name().to_owned()).collect()
         };
         let usual = model.usual().among(&model.properties()).collect();
+        let mut not_checked: Vec<String> =
+            names(&|property| !verdict.checked.contains(property), usual);
+        not_checked.extend(model.not_applicable().into_iter().map(|(name, _)| name.to_owned()));
         Picture {
             format: PICTURE_FORMAT.into(),
             program: typed().into(),
@@ -296,7 +299,7 @@ impl<'m, M: Checked> Recorder<'m, M> {
                 .into_iter()
                 .map(|failure| violation_picture(model, failure, verdict.operations))
                 .collect(),
-            not_checked: names(&|property| !verdict.checked.contains(property), usual),
+            not_checked,
             undecided: names(&|property| verdict.undecided.contains(property), model.properties()),
             notices: noticed.into_iter().map(notice).collect(),
             entries: logs.into_entries(),

@@ -1,8 +1,8 @@
-//! Permutations of node names.
+//! Permutations of the names of nodes, and of values.
 
 use crate::{MAX_NODES, NodeId, NodeSet};
 
-/// A permutation of the nodes of a configuration.
+/// A permutation of the nodes of a configuration, and of its first values.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Renaming {
     /// The new name for each old one.
@@ -10,7 +10,11 @@ pub struct Renaming {
     /// The old name for each new one.
     from: [u8; MAX_NODES],
     nodes: u8,
+    /// The new number for each of the first values.
+    values: [u8; MAX_NODES],
 }
+
+const UNCHANGED: [u8; MAX_NODES] = [0, 1, 2, 3, 4, 5, 6, 7];
 
 impl Renaming {
     /// The permutation that changes no name.
@@ -18,11 +22,8 @@ impl Renaming {
     /// # Panics
     /// If there are more than [`MAX_NODES`].
     pub fn identity(nodes: usize) -> Self {
-        let mut names = [0; MAX_NODES];
-        for (node, name) in names[..nodes].iter_mut().enumerate() {
-            *name = node as u8;
-        }
-        Self { to: names, from: names, nodes: nodes as u8 }
+        assert!(nodes <= MAX_NODES, "at most {MAX_NODES} nodes can be renamed");
+        Self { to: UNCHANGED, from: UNCHANGED, nodes: nodes as u8, values: UNCHANGED }
     }
 
     /// All permutations of `nodes` nodes, the identity first.
@@ -43,6 +44,20 @@ impl Renaming {
             }
         }
         all
+    }
+
+    /// This renaming of nodes, which also renames values as `other` renames nodes.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn and_values(self, other: &Self) -> Self {
+        Self { values: other.to, ..self }
+    }
+
+    /// The new numbers of the first nodes, and those of the first values.
+    #[doc(hidden)]
+    #[inline]
+    pub const fn numbers(&self) -> [[u8; MAX_NODES]; 2] {
+        [self.to, self.values]
     }
 
     fn invert(&mut self) {

@@ -181,14 +181,11 @@ impl Ledger {
         }
     }
 
-    /// Extends the committed history up to the high watermark. The entries come from the live leader's log. If there is
-    /// no live leader, they come from a live ISR member whose log is long enough.
+    /// Extends the committed history up to the high watermark.
     #[inline(never)]
     fn extend_history<V: View>(&mut self, view: &V) {
         let high_watermark = view.high_watermark();
-        let reaches = |&member: &NodeId| view.log_end_offset(member) >= high_watermark;
-        let witness = view.live_leader().or_else(|| view.live_isr().iter().find(reaches));
-        let Some(witness) = witness else { return };
+        let Some(witness) = view.witness() else { return };
         let log = view.log(witness);
         let end = high_watermark.entries().min(log.len());
         if let Some(fresh) = log.get(self.commitments.history.len()..end) {

@@ -87,7 +87,8 @@ impl Invariant for CommittedPrefixAgreement {
         tested: &mut u64,
     ) -> Result<(), Finding> {
         let Some(checks) = ghost.all_have_history(ledger, view) else {
-            return compare_all(ledger, view, tested);
+            compare_all(ledger, view, tested)?;
+            return if V::IS_DISTRIBUTED { compare_with_history(ledger, view) } else { Ok(()) };
         };
         *tested += checks;
         Ok(())
@@ -120,6 +121,26 @@ fn compare_all<V: View>(ledger: &Ledger, view: &V, tested: &mut u64) -> Result<(
     if !agree(view.alive(), applied, tested) {
         let words = replicas_disagree(high_watermark);
         return Err(disagreement(view.alive(), applied, words).into());
+    }
+    Ok(())
+}
+
+/// Compares applied entries with the committed history: all nodes that applied it before may have crashed since.
+#[cold]
+fn compare_with_history<V: View>(ledger: &Ledger, view: &V) -> Result<(), Finding> {
+    for node in view.alive().iter() {
+        let applied = through(view.applied_high_watermark(node), view.log(node));
+        if let Some(offset) = first_difference(applied, ledger.history()) {
+            return Err(Evidence::new(
+                "committed-again",
+                "{node} takes {found} at offset {@offset} for committed, but {committed} was committed there",
+            )
+            .with("node", Fact::Node(node))
+            .with("offset", Fact::Offset(offset))
+            .with("found", Fact::Entry(entry_at(applied, offset)))
+            .with("committed", Fact::Entry(entry_at(ledger.history(), offset)))
+            .into());
+        }
     }
     Ok(())
 }

@@ -30,7 +30,16 @@ impl Invariant for LinearizableReadBelowHw {
         };
         *tested += 1;
         let committed = ledger.committed().get(key);
-        let evidence = if value != committed {
+        // A read that takes time may return an earlier value. `client-linearizability` decides how much earlier.
+        let was_committed = |value| {
+            ledger.history().iter().rev().any(|entry| (entry.key(), entry.value()) == (key, value))
+        };
+        let evidence = if V::IS_DISTRIBUTED && !value.is_none_or(was_committed) {
+            Evidence::new(
+                "read-not-committed",
+                "a read at {node} returned {value}, which is not committed; HW is {hw}",
+            )
+        } else if !V::IS_DISTRIBUTED && value != committed {
             Evidence::new(
                 "read-not-last-committed",
                 "a linearizable read of {key} at {node} returned {value}, but the last committed value is {committed}",

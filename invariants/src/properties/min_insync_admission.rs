@@ -7,7 +7,7 @@ use crate::checker::Finding;
 use crate::digest::Digest;
 use crate::ledger::Ledger;
 use crate::vocabulary::{
-    AckLevel, Entry, Event, Evidence, Fact, NodeId, Offset, View, WriteId, entry_at,
+    AckLevel, Entry, Event, Evidence, Fact, NodeId, NodeSet, Offset, View, WriteId, entry_at,
 };
 
 /// An `ALL_ISR` write is accepted only if the ISR has at least `min.insync.replicas` members, all of them are alive and
@@ -108,7 +108,16 @@ fn refused_without_trace(
 #[inline]
 fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(), Finding> {
     let isr = view.isr();
-    if isr.len() < view.min_insync_replicas() {
+    // No node can know that another has lost an entry since it confirmed it.
+    let has_had = |node| entry_at(view.log(node), offset) == Some(entry) || view.lossy().contains(node);
+    if V::IS_DISTRIBUTED && isr.is_empty() {
+        let holders: NodeSet = view.nodes().iter().filter(|&node| has_had(node)).collect();
+        if holders.len() < view.min_insync_replicas() {
+            let sentence = "the write {entry} at offset {@offset} was accepted while only {holders} had it, fewer than the quorum of {min}";
+            let evidence = evidence("accepted-without-quorum", sentence, offset, entry, view);
+            return Err(evidence.with("holders", Fact::Nodes(holders)).into());
+        }
+    } else if isr.len() < view.min_insync_replicas() {
         return Err(accepted(
             "accepted-below-min-insync",
             "the ALL_ISR write {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}",
@@ -117,7 +126,7 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
             view,
         ));
     }
-    if let Some(dead) = isr.without(view.alive()).iter().next() {
+    if let Some(dead) = isr.without(view.alive()).iter().next().filter(|_| !V::IS_DISTRIBUTED) {
         return Err(on_member(
             "accepted-with-dead-isr-member",
             "the ALL_ISR write {entry} at offset {@offset} was accepted while {member}, a member of the ISR {isr}, is down",
@@ -128,7 +137,7 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
         ));
     }
     for member in isr.iter() {
-        if entry_at(view.log(member), offset) != Some(entry) {
+        if !has_had(member) {
             return Err(on_member(
                 "accepted-without-isr-member",
                 "the ALL_ISR write {entry} at offset {@offset} was accepted, but {member}, a member of the ISR {isr}, has {found} there",

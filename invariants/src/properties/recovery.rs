@@ -72,7 +72,31 @@ fn serves_a_shorter_history() -> Evidence {
     )
 }
 
+/// Recovery of a protocol without an ISR. It need not have a leader either.
+fn converged<V: View>(write_accepted: bool, ticks: u64, view: &V) -> Result<(), Finding> {
+    let longest = view.nodes().iter().max_by_key(|&node| view.log_end_offset(node));
+    let differs = |&node: &_| longest.is_some_and(|longest| view.log(node) != view.log(longest));
+    let differing: NodeSet = view.nodes().iter().filter(differs).collect();
+    let evidence = match longest {
+        _ if !write_accepted => Evidence::new(
+            "no-write-accepted",
+            "{ticks} ticks after faults stopped no write has been accepted",
+        ),
+        Some(longest) if !differing.is_empty() => Evidence::new(
+            "logs-stay-different",
+            "{ticks} ticks after faults stopped, {differing} has another log than {longest}",
+        )
+        .with("differing", Fact::Nodes(differing))
+        .with("longest", Fact::Node(longest)),
+        _ => return Ok(()),
+    };
+    Err(evidence.with("ticks", Fact::Count(ticks)).into())
+}
+
 fn recovered<V: View>(write_accepted: bool, ticks: u64, view: &V) -> Result<(), Finding> {
+    if V::IS_DISTRIBUTED && view.isr().is_empty() {
+        return converged(write_accepted, ticks, view);
+    }
     let Some(leader) = view.live_leader() else {
         return Err(Evidence::new("no-live-leader", "{ticks} ticks after faults stopped there is no live leader")
             .with("ticks", Fact::Count(ticks))

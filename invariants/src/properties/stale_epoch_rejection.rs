@@ -66,7 +66,12 @@ impl Invariant for StaleEpochRejection {
 
 #[cold]
 fn changed_its_receiver<V: View>(packet: Packet, view: &V) -> Evidence {
-    let evidence = if packet.leader_epoch == view.leader_epoch() {
+    let evidence = if V::IS_DISTRIBUTED {
+        Evidence::new(
+            "stale-epoch-obeyed",
+            "{receiver} knew of a later epoch, yet let a message of epoch {epoch} from {source} change its log, its HW or its epoch",
+        )
+    } else if packet.leader_epoch == view.leader_epoch() {
         Evidence::new(
             "foreign-leader-obeyed",
             "{receiver} let a packet from {source} in the name of {leader} change it, though both had to be the leader of epoch {current}",
@@ -95,6 +100,9 @@ fn digest_of_receiver<V: View>(packet: Packet, view: &V) -> Digest {
     view.durable(node).unwrap_or(empty).encode(&mut digest);
     let Offset(applied) = view.applied_high_watermark(node);
     digest.word(u64::from(applied));
+    if V::IS_DISTRIBUTED {
+        digest.word(view.known_epoch(node).0.into());
+    }
     let nothing = Table::default();
     view.data(node).unwrap_or(&nothing).encode(&mut digest);
     view.committed_data(node).unwrap_or(&nothing).encode(&mut digest);

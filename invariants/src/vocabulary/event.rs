@@ -134,9 +134,13 @@ pub enum Event {
 }
 
 impl Packet {
-    /// Whether the packet is of the current leader epoch and from the current leader.
+    /// Whether the packet is of the current leader epoch and from the current leader. In a
+    /// [distributed](View::IS_DISTRIBUTED) view: whether its receiver knows of no later epoch.
     #[inline]
     pub fn has_authority<V: View>(self, view: &V) -> bool {
+        if V::IS_DISTRIBUTED {
+            return self.leader_epoch >= view.known_epoch(self.receiver);
+        }
         self.leader_epoch == view.leader_epoch()
             && view.leader() == Some(self.source)
             && view.leader() == Some(self.source_leader)

@@ -17,6 +17,11 @@ pub struct Belief {
 ///
 /// A model without durable images or key-value data returns `None` for them. Invariants about them are then not tested.
 pub trait View {
+    /// Whether the nodes learn of each other only by messages, and the view is put together from what each one knows.
+    /// Then no node can be blamed for an election or a crash that it has not heard of, and a read takes time. The ISR
+    /// is empty in a protocol of majorities, and `min.insync.replicas` is the size of its quorum.
+    const IS_DISTRIBUTED: bool = false;
+
     /// All nodes of the configuration.
     fn nodes(&self) -> NodeSet;
     /// Nodes that are up.
@@ -46,6 +51,25 @@ pub trait View {
     fn belief(&self, node: NodeId) -> Option<Belief> {
         let _ = node;
         None
+    }
+
+    /// The latest epoch that `node` knows of. It differs from the current one only in a distributed view.
+    #[inline]
+    fn known_epoch(&self, node: NodeId) -> LeaderEpoch {
+        let _ = node;
+        self.leader_epoch()
+    }
+
+    /// In a distributed view, the nodes that have lost entries in a crash.
+    fn lossy(&self) -> NodeSet {
+        NodeSet::EMPTY
+    }
+
+    /// A node whose log has the committed entries: the live leader or, if there is none, a live ISR member whose log is
+    /// long enough.
+    fn witness(&self) -> Option<NodeId> {
+        let reaches = |&member: &NodeId| self.log_end_offset(member) >= self.high_watermark();
+        self.live_leader().or_else(|| self.live_isr().iter().find(reaches))
     }
 
     /// The entry of `node` at `offset`, if it has one. A model that packs its logs returns empty ones from

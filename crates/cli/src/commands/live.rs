@@ -140,7 +140,7 @@ impl Live {
         }
         self.require_known(&(living.fairness)(&model))?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
-        let bounds = bounds_of(&model, bounds)?;
+        let bounds = bounds_of(&model, bounds.or(model.usual_bounds_for_liveness()))?;
         let model = model.offering_classes(&|class| bounds.offers(class));
         let end = self.end();
         let go_on = |states: usize| {

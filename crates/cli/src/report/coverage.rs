@@ -53,6 +53,9 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
         "branches": branches.collect::<Map<_, _>>(),
         "halted_sequences": tally.halted,
     });
+    if let Some(reasons) = not_applicable_json(model) {
+        coverage[NOT_APPLICABLE] = reasons;
+    }
     for (number, path) in model.run_facts().counted.iter().enumerate() {
         let count = tally.counted.get(number).copied().unwrap_or_default();
         let place = path.split('.').fold(&mut coverage, |place, name| &mut place[name]);
@@ -61,8 +64,27 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
     coverage
 }
 
-/// Fields that every coverage has. All others are counters of the model.
-const COMMON: [&str; 4] = ["operations", "invariants", "branches", "halted_sequences"];
+/// The field for invariants that cannot apply to a model. It is left out if there are none.
+pub(super) const NOT_APPLICABLE: &str = "not_applicable";
+
+/// The invariants that cannot apply, each with its reason.
+pub(super) fn not_applicable_json<M: Checked>(model: &M) -> Option<Value> {
+    let reasons =
+        model.not_applicable().into_iter().map(|(name, why)| (name.to_owned(), why.into()));
+    Some(reasons.collect::<Map<_, _>>()).filter(|reasons| !reasons.is_empty()).map(Value::Object)
+}
+
+/// A line for each invariant that cannot apply.
+pub(super) fn not_applicable_text(reasons: &Value) -> String {
+    let line = |(name, why): (_, &Value)| {
+        format!("NOT APPLICABLE: {name} ({})\n", why.as_str().unwrap_or_default())
+    };
+    fields(reasons).map(line).collect()
+}
+
+/// Fields that any coverage can have. All others are counters of the model.
+const COMMON: [&str; 5] =
+    ["operations", "invariants", "branches", "halted_sequences", NOT_APPLICABLE];
 
 /// The counters of a model in words; may be empty.
 fn counted_text(coverage: &Value) -> String {
@@ -99,7 +121,7 @@ pub fn coverage_in_short(coverage: &Value, asked_for: &Value) -> String {
     if !open.is_empty() {
         text.push_str(&format!("NOT TESTED: {}\n", open.join(", ")));
     }
-    text
+    text + &not_applicable_text(&coverage[NOT_APPLICABLE])
 }
 
 /// The width of a column with these names, at least `least`.
@@ -144,6 +166,7 @@ pub fn coverage_text(coverage: &Value) -> String {
         }
         text.push('\n');
     }
+    text.push_str(&not_applicable_text(&coverage[NOT_APPLICABLE]));
     if let Some(halted @ 1..) = coverage["halted_sequences"].as_u64() {
         text.push_str(&format!(
             "\n{} ended early by a limit of the model\n",

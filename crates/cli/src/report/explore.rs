@@ -1,6 +1,7 @@
 //! The result of an exploration, as text and as JSON.
 
 use crate::report::Finding;
+use crate::report::coverage::{NOT_APPLICABLE, not_applicable_json, not_applicable_text};
 use highwater_base::text::counted;
 use highwater_engine::explore::{Exploration, Explored, Extent};
 use highwater_engine::model::{Checked, Class, Parameter};
@@ -226,6 +227,9 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                 text.push_str(&format!("{what}: {}\n", names.join(", ")));
             }
         }
+        text.push_str(&not_applicable_text(
+            &not_applicable_json(self.exploration.model).unwrap_or_default(),
+        ));
         if self.exploration.model.run_facts().has_second_phase && !self.exploration.second_phase {
             text.push_str("quiescence and recovery were not checked\n");
         }
@@ -355,7 +359,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         let tested = explored.checked.among(&self.properties).map(|property| {
             (property.name().to_owned(), json!(explored.counts.tested[property.index()]))
         });
-        json!({
+        let mut json = json!({
             "format": "highwater-explore/1",
             "verdict": self.verdict(),
             "model": self.exploration.model.name(),
@@ -386,6 +390,10 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "beyond_bounds": explored.counts.beyond,
             "bytes": explored.bytes,
             "bytes_on_disk": explored.bytes_on_disk,
-        })
+        });
+        if let Some(reasons) = not_applicable_json(self.exploration.model) {
+            json[NOT_APPLICABLE] = reasons;
+        }
+        json
     }
 }

@@ -1,5 +1,6 @@
 //! Adds up the JSON of several searches as if one machine had run them.
 
+use crate::report::coverage::NOT_APPLICABLE;
 use crate::report::search::{GroupResult, SearchResult};
 use highwater_engine::run::Phase;
 use highwater_engine::scenario::ScenarioError;
@@ -158,6 +159,8 @@ fn add_numbers(sum: &mut Value, other: &Value, place: &str) -> Result<(), String
         json!(one.saturating_add(two))
     } else if let (Some(one), Some(two)) = (sum.as_f64(), other.as_f64()) {
         json!(one + two)
+    } else if place.contains(NOT_APPLICABLE) && sum == other {
+        return Ok(());
     } else {
         return Err(place.to_owned());
     };

@@ -55,7 +55,7 @@ use crate::report::Finding;
 use highwater_engine::model::{Checked, Model, Outcome};
 use highwater_engine::run::{Failure, Scenario, caught};
 use highwater_engine::search::shrink::{Shrinker, Target};
-use highwater_engine::search::{Source, Tally, Walk};
+use highwater_engine::search::{SequenceOptions, Source, Tally};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -125,7 +125,9 @@ const SEQUENCES_MIN: u64 = 16_384;
 #[track_caller]
 pub fn check<M: Checked>(model: &M, operations: RangeInclusive<usize>) {
     require_usable(model);
-    let source = Walk::new(model.clone(), *operations.start() as u32..=*operations.end() as u32);
+    let operations = *operations.start() as u32..=*operations.end() as u32;
+    let options = SequenceOptions { operations, ..SequenceOptions::default() };
+    let source = M::usual_sequences().source(model, &options);
     let sequences = SEQUENCES_MIN.max(ProptestConfig::default().cases.into());
     match search(model, &source, sequences, None) {
         Err(failure) => panic!("{failure}"),

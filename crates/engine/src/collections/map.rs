@@ -2,6 +2,7 @@
 
 use crate::collections::Small;
 use crate::collections::narrow::Narrow;
+use crate::symmetry;
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::cmp::Ordering;
@@ -217,7 +218,18 @@ impl<K, V: Hash, const N: usize> Hash for Map<K, V, N> {
     #[inline]
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         let mut narrow = Narrow::new(hasher);
-        for value in &self.values {
+        let mut unchanged = &self.values[..];
+        if let Some(numbers) = symmetry::numbers_of::<K>() {
+            let mut moved = numbers.map(|_| None);
+            for (value, new) in unchanged.iter().zip(numbers) {
+                moved[usize::from(new)] = value.as_ref();
+            }
+            for value in moved {
+                value.hash(&mut narrow);
+            }
+            unchanged = &unchanged[N.min(numbers.len())..];
+        }
+        for value in unchanged {
             value.hash(&mut narrow);
         }
         narrow.end();

@@ -1,6 +1,7 @@
 //! A set as bits.
 
 use crate::collections::Small;
+use crate::symmetry;
 use serde::de::{Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::cmp::Ordering;
@@ -230,7 +231,9 @@ impl<T> Eq for Set<T> {}
 impl<T> Hash for Set<T> {
     #[inline]
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        hasher.write_u64(self.bits);
+        let Some(numbers) = symmetry::numbers_of::<T>() else { return hasher.write_u64(self.bits) };
+        let moved = numbers.iter().zip(0..).map(|(new, old)| (self.bits >> old & 1) << new);
+        hasher.write_u64(self.bits >> numbers.len() << numbers.len() | moved.sum::<u64>());
     }
 }
 

@@ -85,8 +85,8 @@ impl<M: Checked> Audited for Explorable<'_, M> {
         if self.space.symmetries.is_empty() {
             "`Hash` (or `Identity`) leaves out something that matters, of the state or of a monitor"
         } else {
-            "the model or a property is not symmetric, or `identify_renamed` or `Monitor::renamed` is wrong; explore \
-             without --symmetry"
+            "the model or a property is not symmetric, a `Vec` or a `BTreeSet` is ordered by names, or `identify_renamed` \
+             or `Monitor::renamed` is wrong; explore without --symmetry"
         }
     }
 }

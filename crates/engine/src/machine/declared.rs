@@ -4,7 +4,7 @@ use crate::machine::{Parts, StateMachine};
 use crate::model::{Parameter, Rule, name_of};
 use std::fmt::Debug;
 
-/// The configuration of a [`StateMachine`]. [`model!`](crate::declare_model!) implements it.
+/// The configuration of a [`StateMachine`], or of nodes. [`model!`](crate::declare_model!) implements it.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not declared as a model",
     label = "declare it as `model! {{ struct {Self} {{ … }} }}`"
@@ -115,7 +115,11 @@ macro_rules! declare_model {
             }
 
             #[inline]
-            fn parts() -> $crate::machine::Parts<Self> {
+            // The lifetime defers the check of this bound: the configuration of nodes is no state machine.
+            fn parts() -> $crate::machine::Parts<Self>
+            where
+                for<'any> Self: $crate::machine::StateMachine,
+            {
                 #[allow(unused_imports, reason = "it is not needed if all optional traits are there")]
                 use $crate::machine::Without as _;
                 $crate::machine::Parts {

@@ -15,6 +15,8 @@ pub use parts::{Parts, Probe, Without};
 use crate::model::{self, Footprint, Identity, Model, Outcome, Parameter, Places, Rule, Words};
 use crate::panel::{Legend, Panel, Story};
 use crate::property::{Properties, Property};
+use crate::symmetry::{self, Symmetry};
+use highwater_types::Renaming;
 use std::fmt::Debug;
 use std::ops::RangeInclusive;
 
@@ -58,7 +60,7 @@ use std::ops::RangeInclusive;
 /// The struct is declared with [`model!`](crate::declare_model!), which turns its fields into options. Further
 /// abilities are separate traits; implement those that you need: [`Lively`](crate::live::Lively), [`Drawn`],
 /// [`Shrinkable`], [`Reducible`], [`Recurring`]. The larger trait [`Model`] has all of these abilities and more, such
-/// as answers of operations and symmetry.
+/// as answers of operations.
 pub trait StateMachine: Declared {
     /// The whole state; cloning it should be cheap.
     type State: Clone + Debug + Identity + Send + Sync;
@@ -96,6 +98,11 @@ pub trait StateMachine: Declared {
     /// longer runs as long as they reach states that shorter ones do not.
     fn run_length(&self) -> Option<RangeInclusive<u32>> {
         None
+    }
+
+    /// The symmetry for `explore --symmetry`, as in `Symmetry::nodes(3)`: see [`symmetry`].
+    fn symmetry(&self) -> Symmetry {
+        Symmetry::NONE
     }
 }
 
@@ -159,6 +166,15 @@ impl<M: StateMachine> Model for M {
             Some(identify) => identify(self, state, words),
             None => state.identify(words),
         }
+    }
+
+    fn symmetries(&self) -> Result<Vec<Renaming>, String> {
+        self.symmetry().renamings(self.name())
+    }
+
+    #[inline]
+    fn identify_renamed(&self, state: &State<M>, renaming: &Renaming, words: &mut Words) {
+        symmetry::renamed(renaming, || state.identify(words));
     }
 
     fn operations_ever(&self) -> Vec<Operation<M>> {

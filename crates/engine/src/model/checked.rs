@@ -1,8 +1,10 @@
 //! Models with the checks of their runs.
 
+use crate::bytes::{Choices, Codec};
 use crate::explore::{Expand, Expander, Exploration};
 use crate::model::{Model, Outcome, Places, RunFacts, Words, continuation};
 use crate::panel::{Notices, Story};
+use crate::search::Sequences;
 use highwater_types::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
 use std::fmt::Debug;
 
@@ -26,6 +28,21 @@ pub trait Checked: Model {
     /// The properties that an exploration checks by default. Properties with ghost state increase the number of states.
     fn usual_of_states(&self) -> Selection {
         self.usual()
+    }
+
+    /// Properties that a user might expect but that cannot apply to this model: names and reasons. Reports list them.
+    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
+        Vec::new()
+    }
+
+    /// The generator for searches, unless the model's registration names another.
+    fn usual_sequences() -> Sequences<Self> {
+        Sequences::default()
+    }
+
+    /// The encoding of fuzz inputs, unless the model's registration names another.
+    fn usual_codec() -> Box<dyn Codec<Self>> {
+        Box::new(Choices)
     }
 
     /// Reachability properties: reported if no state satisfies them.

@@ -208,6 +208,11 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         ""
     }
 
+    /// The default bounds of a liveness check, if they are not [`Model::usual_bounds`].
+    fn usual_bounds_for_liveness(&self) -> Option<&'static str> {
+        None
+    }
+
     // ---- exploration ----
 
     /// State number `start` of [`Model::initial`]. Override it if states are large, to avoid creating
@@ -382,6 +387,16 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// show a violation that otherwise appears only in that phase.
     fn written_out_recovery(&self) -> Vec<Self::Operation> {
         Vec::new()
+    }
+
+    /// Like [`Model::written_out_recovery`], for a recovery that depends on the run.
+    fn written_out_recovery_after(
+        &self,
+        start: usize,
+        operations: &[Self::Operation],
+    ) -> Vec<Self::Operation> {
+        let _ = (start, operations);
+        self.written_out_recovery()
     }
 
     // ---- files and words ----

@@ -5,15 +5,17 @@ use std::fmt;
 /// Whether a rule is enabled; `None` if a configuration does not have it.
 type IsOn<M> = dyn Fn(&M) -> Option<bool> + Send + Sync;
 
+type Switch<M> = dyn Fn(&mut M) + Send + Sync;
+
 /// A rule that protects a protocol from a failure, and can be disabled.
 pub struct Rule<M> {
     name: &'static str,
     statement: &'static str,
     note: String,
     is_on: Box<IsOn<M>>,
-    switch_off: Box<dyn Fn(&mut M) + Send + Sync>,
-    /// The field of the model that stores whether it is enabled, if there is one.
-    field: Option<fn(&mut M) -> &mut bool>,
+    switch_off: Box<Switch<M>>,
+    /// Only a rule that is stored in a field can be enabled.
+    switch_on: Option<Box<Switch<M>>>,
 }
 
 impl<M> fmt::Debug for Rule<M> {
@@ -30,7 +32,7 @@ impl<M> Rule<M> {
     {
         let is_on = move |model: &M| Some(*field(&mut model.clone()));
         let rule = Self::of(name, statement, is_on, move |model| *field(model) = false);
-        Self { field: Some(field), ..rule }
+        Self { switch_on: Some(Box::new(move |model| *field(model) = true)), ..rule }
     }
 
     /// A rule that only some configurations have; `is_on` returns `None` for the others.
@@ -41,7 +43,7 @@ impl<M> Rule<M> {
         switch_off: impl Fn(&mut M) + Send + Sync + 'static,
     ) -> Self {
         let (is_on, switch_off) = (Box::new(is_on), Box::new(switch_off));
-        Self { name, statement, note: String::new(), is_on, switch_off, field: None }
+        Self { name, statement, note: String::new(), is_on, switch_off, switch_on: None }
     }
 
     /// This rule, for a type that contains the model.
@@ -53,15 +55,18 @@ impl<M> Rule<M> {
     where
         M: 'static,
     {
-        let Self { name, statement, note, is_on, switch_off, .. } = self;
+        let Self { name, statement, note, is_on, switch_off, switch_on } = self;
+        let through = |switch: Box<Switch<M>>| -> Box<Switch<A>> {
+            Box::new(move |it| switch(model_mut(it)))
+        };
         let is_on = Box::new(move |it: &A| is_on(model(it)));
         Rule {
             name,
             statement,
             note,
             is_on,
-            switch_off: Box::new(move |it| switch_off(model_mut(it))),
-            field: None,
+            switch_off: through(switch_off),
+            switch_on: switch_on.map(through),
         }
     }
 
@@ -103,8 +108,8 @@ impl<M> Rule<M> {
 
     /// The model with the rule enabled, if the rule is stored in a field.
     pub(super) fn enabled_in(&self, mut model: M) -> M {
-        if let Some(field) = self.field {
-            *field(&mut model) = true;
+        if let Some(switch_on) = &self.switch_on {
+            switch_on(&mut model);
         }
         model
     }

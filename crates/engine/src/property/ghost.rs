@@ -6,9 +6,24 @@ use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
 use std::fmt;
 use std::hash::Hash;
+use std::marker::PhantomData;
+
+/// A list of properties of the model `M`. A model with other checks too keeps a [`PropertyGhost`] for such a list.
+#[doc(hidden)]
+pub trait Listed<M: Model>: 'static {
+    /// The properties.
+    const LIST: &'static [Property<M>];
+    /// The number of the first one.
+    const FIRST: usize = 0;
+}
+
+impl<M: Properties> Listed<M> for M {
+    const LIST: &'static [Property<M>] = M::PROPERTIES;
+}
 
 /// Ghost state of a model's properties: the ones still to be checked, and their monitors.
-pub struct PropertyGhost<M: Model> {
+pub struct PropertyGhost<M: Model, L = M> {
+    list: PhantomData<fn() -> L>,
     active: Selection,
     /// Properties whose premise about the past has held.
     due: Selection,
@@ -16,7 +31,7 @@ pub struct PropertyGhost<M: Model> {
     monitors: Vec<(usize, Box<dyn DynMonitor<M>>)>,
 }
 
-impl<M: Model> fmt::Debug for PropertyGhost<M> {
+impl<M: Model, L> fmt::Debug for PropertyGhost<M, L> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("PropertyGhost")
             .field("active", &self.active)
@@ -26,11 +41,11 @@ impl<M: Model> fmt::Debug for PropertyGhost<M> {
     }
 }
 
-impl<M: Model> Clone for PropertyGhost<M> {
+impl<M: Model, L> Clone for PropertyGhost<M, L> {
     #[inline]
     fn clone(&self) -> Self {
         let monitors = self.monitors.iter().map(|(number, monitor)| (*number, monitor.boxed()));
-        Self { active: self.active, due: self.due, monitors: monitors.collect() }
+        Self { list: PhantomData, active: self.active, due: self.due, monitors: monitors.collect() }
     }
 
     #[inline]
@@ -45,13 +60,13 @@ impl<M: Model> Clone for PropertyGhost<M> {
 /// The kind of all violations of declared properties.
 const VIOLATED: &str = "violated";
 
-impl<M: Properties> PropertyGhost<M> {
+impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
     /// Whether some property checks steps, so that the state before each must be kept.
-    const LOOKS_AT_STEPS: bool = {
+    #[doc(hidden)]
+    pub const LOOKS_AT_STEPS: bool = {
         let (mut number, mut looks) = (0, false);
-        while number < M::PROPERTIES.len() {
-            looks |=
-                matches!(M::PROPERTIES[number].check, Check::Transition(_) | Check::Monitor(_));
+        while number < L::LIST.len() {
+            looks |= matches!(L::LIST[number].check, Check::Transition(_) | Check::Monitor(_));
             number += 1;
         }
         looks
@@ -60,8 +75,8 @@ impl<M: Properties> PropertyGhost<M> {
     /// Whether some property depends on the past.
     const LOOKS_BACK: bool = {
         let (mut number, mut looks) = (0, false);
-        while number < M::PROPERTIES.len() {
-            looks |= M::PROPERTIES[number].past.is_some();
+        while number < L::LIST.len() {
+            looks |= L::LIST[number].past.is_some();
             number += 1;
         }
         looks
@@ -82,17 +97,26 @@ impl<M: Properties> PropertyGhost<M> {
     }
 
     fn is_due(&self, number: usize) -> bool {
-        M::PROPERTIES[number].past.is_none() || self.due.contains_index(number)
+        L::LIST[number - L::FIRST].past.is_none() || self.due.contains_index(number)
     }
 
-    fn checked(&self) -> impl Iterator<Item = (usize, &'static Property<M>)> + use<M> {
+    fn numbered() -> impl Iterator<Item = (usize, &'static Property<M>)> + use<M, L> {
+        L::LIST.iter().enumerate().map(|(index, property)| (L::FIRST + index, property))
+    }
+
+    fn select(is_selected: impl Fn(&Property<M>) -> bool) -> Selection {
+        let selected = Self::numbered().filter(|(_, property)| is_selected(property));
+        selected.fold(Selection::NONE, |all, (number, property)| all.with(property.id(number)))
+    }
+
+    fn checked(&self) -> impl Iterator<Item = (usize, &'static Property<M>)> + use<M, L> {
         let active = self.active;
-        M::PROPERTIES.iter().enumerate().filter(move |&(number, _)| active.contains_index(number))
+        Self::numbered().filter(move |&(number, _)| active.contains_index(number))
     }
 
     #[cold]
     fn violate(&mut self, number: usize, words: String, findings: &mut Findings) {
-        let property = M::PROPERTIES[number].id(number);
+        let property = L::LIST[number - L::FIRST].id(number);
         self.active = self.active.without(property);
         let evidence = Evidence::told(VIOLATED, words);
         findings.violations.push(Violation { property, evidence });
@@ -100,7 +124,7 @@ impl<M: Properties> PropertyGhost<M> {
 
     #[cold]
     fn violate_in(&mut self, number: usize, model: &M, state: &M::State, findings: &mut Findings) {
-        let words = in_words(&M::PROPERTIES[number], model, state);
+        let words = in_words(&L::LIST[number - L::FIRST], model, state);
         self.violate(number, words, findings);
     }
 
@@ -148,8 +172,9 @@ impl<M: Properties> PropertyGhost<M> {
     }
 
     /// Checks an operation and the state after it.
+    #[doc(hidden)]
     #[inline(never)]
-    fn check(
+    pub fn check(
         &mut self,
         model: &M,
         before: Option<&M::State>,
@@ -206,24 +231,81 @@ fn step_in_words<M: Model>(model: &M, step: &Transition<'_, M>) -> String {
     }
 }
 
-fn select<M: Properties>(is_selected: impl Fn(&Property<M>) -> bool) -> Selection {
-    let selected = M::PROPERTIES.iter().enumerate().filter(|(_, property)| is_selected(property));
-    selected.fold(Selection::NONE, |all, (number, property)| all.with(property.id(number)))
+/// The methods of [`Checked`] with these names, for the properties of the list.
+#[doc(hidden)]
+impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
+    pub fn properties() -> Vec<PropertyId> {
+        Self::numbered().map(|(number, property)| property.id(number)).collect()
+    }
+
+    pub fn must_be_seen() -> Selection {
+        Self::select(Property::is_reachable)
+    }
+
+    pub fn watch(model: &M, state: &M::State, active: Selection, findings: &mut Findings) -> Self {
+        let mut ghost =
+            Self { list: PhantomData, active, due: Selection::NONE, monitors: Vec::new() };
+        for (number, property) in ghost.checked() {
+            if let Check::Monitor(start) = property.check {
+                ghost.monitors.push((number, start(model, state)));
+            }
+        }
+        if Self::LOOKS_BACK {
+            ghost.look_back(model, state, true);
+        }
+        ghost.check_state(model, state, findings);
+        ghost
+    }
+
+    #[inline]
+    pub fn identify(&self, words: &mut Words) {
+        if Self::LOOKS_BACK {
+            self.due.hash(words);
+        }
+        for (_, monitor) in &self.monitors {
+            monitor.identify(words);
+        }
+    }
+
+    pub fn identify_renamed(&self, renaming: &Renaming, words: &mut Words) {
+        if Self::LOOKS_BACK {
+            self.due.hash(words);
+        }
+        for (_, monitor) in &self.monitors {
+            if !monitor.identify_renamed(renaming, words) {
+                // The monitor may hold names, so states under different renamings must stay apart.
+                monitor.identify(words);
+                renaming.hash(words);
+            }
+        }
+    }
+
+    pub fn asymmetry(model: &M, selection: Selection, renaming: &Renaming) -> Option<String> {
+        let ghost = Self::watch(model, &model.start(0)?, selection, &mut Findings::default());
+        let mut monitors = ghost.monitors.iter();
+        let (number, _) = monitors
+            .find(|(_, monitor)| !monitor.identify_renamed(renaming, &mut Words::default()))?;
+        Some(format!(
+            "the monitor of {} may remember names of nodes, and cannot rename them; implement `Monitor::renamed` \
+             (`Some(self.clone())` if it remembers none), or select other properties with --invariant",
+            L::LIST[number - L::FIRST].name
+        ))
+    }
 }
 
 impl<M: Properties> Checked for M {
     type Ghost = PropertyGhost<M>;
 
     fn properties(&self) -> Vec<PropertyId> {
-        M::PROPERTIES.iter().enumerate().map(|(number, property)| property.id(number)).collect()
+        PropertyGhost::<M>::properties()
     }
 
     fn usual(&self) -> Selection {
-        select::<M>(|property| self.is_usual(property.name))
+        PropertyGhost::<M>::select(|property| self.is_usual(property.name))
     }
 
     fn must_be_seen(&self) -> Selection {
-        select::<M>(Property::is_reachable)
+        PropertyGhost::<M>::must_be_seen()
     }
 
     fn holds_until(&self, state: &M::State, selection: Selection) -> Places {
@@ -238,18 +320,7 @@ impl<M: Properties> Checked for M {
         selection: Selection,
         findings: &mut Findings,
     ) -> PropertyGhost<M> {
-        let mut ghost =
-            PropertyGhost { active: selection, due: Selection::NONE, monitors: Vec::new() };
-        for (number, property) in ghost.checked() {
-            if let Check::Monitor(start) = property.check {
-                ghost.monitors.push((number, start(self, state)));
-            }
-        }
-        if PropertyGhost::<M>::LOOKS_BACK {
-            ghost.look_back(self, state, true);
-        }
-        ghost.check_state(self, state, findings);
-        ghost
+        PropertyGhost::watch(self, state, selection, findings)
     }
 
     #[inline]
@@ -279,12 +350,7 @@ impl<M: Properties> Checked for M {
 
     #[inline]
     fn identify_ghost(&self, ghost: &PropertyGhost<M>, words: &mut Words) {
-        if PropertyGhost::<M>::LOOKS_BACK {
-            ghost.due.hash(words);
-        }
-        for (_, monitor) in &ghost.monitors {
-            monitor.identify(words);
-        }
+        ghost.identify(words);
     }
 
     fn identify_ghost_renamed(
@@ -293,28 +359,11 @@ impl<M: Properties> Checked for M {
         renaming: &Renaming,
         words: &mut Words,
     ) {
-        if PropertyGhost::<M>::LOOKS_BACK {
-            ghost.due.hash(words);
-        }
-        for (_, monitor) in &ghost.monitors {
-            if !monitor.identify_renamed(renaming, words) {
-                // The monitor may hold names, so states under different renamings must stay apart.
-                monitor.identify(words);
-                renaming.hash(words);
-            }
-        }
+        ghost.identify_renamed(renaming, words);
     }
 
     fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
-        let ghost = self.watch(&self.start(0)?, selection, &mut Findings::default());
-        let mut monitors = ghost.monitors.iter();
-        let (number, _) = monitors
-            .find(|(_, monitor)| !monitor.identify_renamed(renaming, &mut Words::default()))?;
-        Some(format!(
-            "the monitor of {} may remember names of nodes, and cannot rename them; implement `Monitor::renamed` \
-             (`Some(self.clone())` if it remembers none), or select other properties with --invariant",
-            M::PROPERTIES[*number].name
-        ))
+        PropertyGhost::<M>::asymmetry(self, selection, renaming)
     }
 
     #[inline]

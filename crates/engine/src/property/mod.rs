@@ -25,6 +25,8 @@
 mod ghost;
 mod monitor;
 
+#[doc(hidden)]
+pub use ghost::Listed;
 pub use ghost::PropertyGhost;
 pub use monitor::{Judgement, Monitor};
 

@@ -2,6 +2,7 @@
 
 use crate::model::{Model, Words};
 use crate::property::Transition;
+use crate::symmetry;
 use highwater_types::Renaming;
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -17,8 +18,8 @@ pub trait Monitor<M: Model>: Clone + Hash + Debug + Send + Sync + 'static {
     /// Judges an applied operation, and updates the data.
     fn watch(&mut self, model: &M, step: &Transition<'_, M>) -> Judgement;
 
-    /// The data after a renaming from [`Model::symmetries`]: `Some(self.clone())` if they contain no names. `None`
-    /// means that they cannot be renamed, so `explore --symmetry` refuses this monitor. That is the default, unless the
+    /// The data after a renaming from [`Model::symmetries`]: `Some(self.clone())` if they contain no names other than
+    /// those of [`symmetry`]. `None` means that they cannot be renamed, so `explore --symmetry` refuses this monitor. That is the default, unless the
     /// type has no data.
     fn renamed(&self, renaming: &Renaming) -> Option<Self> {
         let _ = renaming;
@@ -60,6 +61,7 @@ impl<M: Model, W: Monitor<M>> DynMonitor<M> for W {
     }
 
     fn identify_renamed(&self, renaming: &Renaming, words: &mut Words) -> bool {
-        self.renamed(renaming).map(|renamed| renamed.hash(words)).is_some()
+        let renamed = self.renamed(renaming);
+        renamed.map(|renamed| symmetry::renamed(renaming, || renamed.hash(words))).is_some()
     }
 }

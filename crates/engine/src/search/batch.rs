@@ -10,6 +10,7 @@ use crate::search::{Answered, Tally, trial};
 use highwater_base::stop;
 use highwater_types::Selection;
 use serde::{Deserialize, Serialize};
+use std::borrow::Borrow;
 use std::fmt;
 use std::ops::Range;
 
@@ -148,62 +149,75 @@ impl Job {
     /// Compiled once for all sources of a model.
     #[inline(never)]
     fn run_drawn<M: Checked>(&self, draw: &Draw<'_, M>, range: Range<u64>) -> Batch {
-        let mut batch = Batch::new::<M>();
-        let (mut buffer, mut recorder) = (Room::default(), Recorder::default());
-        let mut operations = Vec::new();
-        for sequence in range {
-            if stop::is_requested() {
-                break;
-            }
+        let (mut runner, mut operations) = (Runner::new(self), Vec::new());
+        for sequence in range.take_while(|_| !stop::is_requested()) {
+            let unsound = |flaw| Some(Unsound { sequence, flaw });
             let (scenario, panics) = match draw(sequence, operations) {
                 Ok(drawn) => drawn,
-                Err(why) => {
-                    batch.unsound = Some(Unsound { sequence, flaw: Flaw::Panic(why) });
-                    return batch;
-                }
+                Err(why) => return Batch { unsound: unsound(Flaw::Panic(why)), ..runner.batch },
             };
             if self.check_determinism
                 // The run below reports a panic.
                 && let Ok(Some(breach)) = caught(|| first_breach(&scenario, self.selection))
             {
-                batch.unsound = Some(Unsound { sequence, flaw: Flaw::Breach(breach) });
-                return batch;
+                return Batch { unsound: unsound(Flaw::Breach(breach)), ..runner.batch };
             }
-            let tally = &mut batch.tally;
             // Careful mode lists the operations in each state, as drawing did, so that the same panic occurs.
-            let verdict = careful_if_it_panics(|is_repeated| {
-                recorder.begin(sequence, self.selection);
-                self.run_one(
-                    &scenario,
-                    &mut buffer,
-                    tally,
-                    &mut recorder,
-                    panics || is_repeated,
-                    is_repeated,
-                )
+            runner.check(sequence, &scenario.model, panics, || {
+                let mut operations = scenario.operations.iter();
+                (scenario.start, move |_: &M::State| operations.next())
             });
-            recorder.end(&mut tally.seen);
-            batch.groups.count(sequence, &verdict.failures);
             operations = scenario.operations;
         }
-        recorder.end_all(&mut batch.tally.seen);
-        batch
+        runner.finish()
+    }
+}
+
+/// Checks the sequences of a batch.
+pub(super) struct Runner<M: Checked> {
+    selection: Selection,
+    batch: Batch,
+    buffer: Room<M>,
+    recorder: Recorder,
+}
+
+impl<M: Checked> Runner<M> {
+    pub(super) fn new(job: &Job) -> Self {
+        let (buffer, recorder) = Default::default();
+        Self { selection: job.selection, batch: Batch::new::<M>(), buffer, recorder }
+    }
+
+    /// `begin` returns the number of the initial state, and the operations. After a panic it is called again.
+    #[inline]
+    pub(super) fn check<O: Borrow<M::Operation>, N: FnMut(&M::State) -> Option<O>>(
+        &mut self,
+        sequence: u64,
+        model: &M,
+        is_careful: bool,
+        begin: impl Fn() -> (usize, N),
+    ) {
+        let verdict = careful_if_it_panics(|is_repeated| {
+            self.recorder.begin(sequence, self.selection);
+            self.run(model, begin(), is_careful || is_repeated, is_repeated)
+        });
+        self.recorder.end(&mut self.batch.tally.seen);
+        self.batch.groups.count(sequence, &verdict.failures);
     }
 
     #[inline(never)]
-    fn run_one<M: Checked>(
-        &self,
-        scenario: &Scenario<M>,
-        buffer: &mut Room<M>,
-        tally: &mut Tally,
-        recorder: &mut Recorder,
+    fn run<O: Borrow<M::Operation>>(
+        &mut self,
+        model: &M,
+        (start, mut next): (usize, impl FnMut(&M::State) -> Option<O>),
         is_careful: bool,
         is_repeated: bool,
     ) -> Verdict {
-        let mut run = Run::of(scenario, self.selection).within(buffer);
+        let Self { batch: Batch { tally, .. }, buffer, recorder, .. } = self;
+        let mut run = Run::new(model, start, self.selection).within(buffer);
         run.watch_for_panics(is_careful);
         let kinds = M::Operation::kinds().len();
-        for operation in &scenario.operations {
+        while let Some(operation) = next(run.state()) {
+            let operation = operation.borrow();
             let outcome = run.apply(operation);
             // A run repeated after a panic does not count its operations again.
             if !is_repeated {
@@ -225,5 +239,10 @@ impl Job {
         let verdict = run.leave(buffer);
         tally.count_sequence(&verdict, branches);
         verdict
+    }
+
+    pub(super) fn finish(mut self) -> Batch {
+        self.recorder.end_all(&mut self.batch.tally.seen);
+        self.batch
     }
 }

@@ -10,6 +10,7 @@ mod campaign;
 mod distributed;
 mod findings;
 mod groups;
+mod guide;
 mod lengths;
 mod operation_index;
 mod priorities;
@@ -17,6 +18,7 @@ mod queue;
 mod random_walk;
 mod sequences;
 pub mod shrink;
+mod swarm;
 mod tally;
 mod trial;
 mod unseen;
@@ -32,9 +34,13 @@ pub use campaign::next_stop;
 pub use campaign::{Campaign, Ended, Results, Stop};
 pub use findings::{Shrunk, shrink_all};
 pub use groups::{CANDIDATES_MAX, Candidate, Group, Groups};
+#[doc(hidden)]
+pub use guide::{Guide, Guided};
 pub use highwater_base::dice::Dice;
 pub use random_walk::{Choice, Walk};
 pub use sequences::{Profile, SequenceOptions, Sequences};
+#[doc(hidden)]
+pub use swarm::swarm;
 pub use tally::{Answers, Tally};
 #[doc(hidden)]
 pub use unseen::three_steps;

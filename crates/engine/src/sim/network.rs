@@ -51,6 +51,12 @@ impl<P: Copy> Network<P> {
         self.now = self.now.after(1);
     }
 
+    /// The number that the next message gets.
+    #[inline]
+    pub fn next_id(&self) -> MessageId {
+        MessageId(self.sent)
+    }
+
     /// Number of messages in flight.
     #[inline]
     pub fn in_flight(&self) -> usize {

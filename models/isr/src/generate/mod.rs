@@ -1,7 +1,6 @@
 //! Random sequences of operations.
 //!
-//! Every sequence draws its own configuration and weights (swarm testing, Groce and others, ISSTA 2012): sequences
-//! without some kinds of operations reach states that a uniform mix hardly ever does.
+//! Every sequence draws its own configuration and weights.
 
 mod guess;
 
@@ -9,7 +8,7 @@ use crate::{IsrModel, Operation, Rules, Settings};
 use highwater_base::dice::Dice;
 use highwater_engine::model::Kind;
 use highwater_engine::run::Scenario;
-use highwater_engine::search::Source;
+use highwater_engine::search::{self, Source};
 use std::ops::RangeInclusive;
 
 #[doc(hidden)]
@@ -87,12 +86,9 @@ impl Generator {
     }
 }
 
-/// Draws a sequence's own weights: omits each kind with probability 1/`left_out`, else multiplies its weight by up to
-/// four. At least one kind of write and one kind that advances time always remain.
+/// Draws a sequence's own weights. At least one kind of write and one kind that advances time always remain.
 fn swarm(weights: &mut KindWeights, left_out: u32, dice: &mut Dice) {
-    for weight in &mut *weights {
-        *weight *= if dice.chance(1, left_out) { 0 } else { dice.pick(&[1, 2, 4]) };
-    }
+    search::swarm(weights, left_out, dice);
     let [write, submit, _, _, tick, ..] = weights;
     if *write == 0 && *submit == 0 {
         *write = 8;

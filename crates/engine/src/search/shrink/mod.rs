@@ -137,8 +137,9 @@ impl<'g, J> Shrinker<'g, J> {
         if self.target.phase == Phase::Operations {
             return None;
         }
-        let Scenario { model, operations, .. } = &case.scenario;
-        let longer = [operations.clone(), model.written_out_recovery()].concat();
+        let Scenario { model, start, operations } = &case.scenario;
+        let recovery = model.written_out_recovery_after(*start, operations);
+        let longer = [operations.clone(), recovery].concat();
         let target = Target { phase: Phase::Operations, ..self.target };
         self.try_target(&case.scenario.with(longer), &target)
     }
