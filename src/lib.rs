@@ -7,8 +7,10 @@
 //! or the first build includes the built-in protocols.
 //!
 //! * [`prelude`]: everything that a model needs, in one import.
+//! * [`nodes`]: a protocol as its nodes, with generated faults, clients, the invariants of a log, and pictures.
 //! * [`machine`]: the trait [`StateMachine`](machine::StateMachine): states, operations, their effects, and properties.
 //! * [`collections`]: a set, a list and a map that are fast to copy.
+//! * [`symmetry`]: names of nodes and values that an exploration can rename.
 //! * [`model`]: the trait [`Model`](model::Model), the full interface behind `StateMachine`.
 //! * [`property`]: what must hold in every run.
 //! * [`panel`]: pictures of your states and messages.
@@ -62,8 +64,8 @@ pub use highwater_light::trace;
 pub use highwater_light::{any, cluster, conform, nightly, play, report, sim, team, walk};
 #[doc(inline)]
 pub use highwater_light::{
-    collections, declare_model, explore, fuzz, lab, live, machine, model, operations, panel,
-    picture, plan, prelude, property, run, scenario, search, strategy,
+    collections, declare_model, explore, fuzz, lab, live, machine, model, nodes, operations, panel,
+    picture, plan, prelude, property, run, scenario, search, strategy, symmetry,
 };
 #[doc(inline)]
 #[cfg(feature = "protocols")]

@@ -22,7 +22,7 @@ pub use highwater_dynamic as any;
 #[doc(inline)]
 pub use highwater_engine::{
     collections, declare_model, explore, live, machine, model, operations, panel, property, run,
-    scenario, search,
+    scenario, search, symmetry,
 };
 #[doc(hidden)]
 pub use highwater_engine::{sim, team, walk};
@@ -31,6 +31,8 @@ pub use highwater_fuzzing as fuzz;
 #[doc(hidden)]
 pub use highwater_golden as conform;
 pub use highwater_invariants as invariants;
+#[doc(inline)]
+pub use highwater_nodes as nodes;
 #[doc(hidden)]
 #[cfg(feature = "play")]
 pub use highwater_play as play;

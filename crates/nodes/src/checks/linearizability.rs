@@ -1,0 +1,212 @@
+//! Linearizability of a register and of a log, checked answer by answer, for writes of unique values.
+//!
+//! A write is *finished* once a client knows of its effect: it was acknowledged or read. Time is the number of finished
+//! writes, because only their order relative to new requests matters.
+//!
+//! * In a register, a write and the reads of its value form a group. One group must precede another if it was finished
+//!   before a request of the other began. The history is linearizable unless two groups must precede each other (Gibbons
+//!   and Korach, "Testing shared memories", 1997).
+//! * In a log, the reads show the order. They must be prefixes of each other, and a write that was finished before a
+//!   request began must precede that request.
+//!
+//! So there is no search and no limit. The checker of `isr` needs instantaneous reads, and those of `validate` need the
+//! whole history; an exploration has neither.
+
+use crate::{Answer, Read, Request, Value};
+use highwater_engine::model::Words;
+use highwater_invariants::{Evidence, Sink, clone_in_place};
+use smallvec::SmallVec;
+use std::hash::Hash;
+
+type Time = u16;
+
+const NEVER: Time = Time::MAX;
+
+#[derive(Clone, Copy, Debug)]
+struct Write {
+    /// When it was requested; `NEVER` if it was not, or was refused.
+    began: Time,
+    /// When the last request of its group began.
+    last_began: Time,
+    /// The time that it ended by finishing; `NEVER` until then.
+    finished: Time,
+}
+
+const UNWRITTEN: Write = Write { began: NEVER, last_began: 0, finished: NEVER };
+
+/// The observations of clients, as far as later answers depend on them.
+#[derive(Debug)]
+pub(crate) struct Linearizability {
+    /// First the initial state, as a write of nothing; then by value.
+    writes: Vec<Write>,
+    /// The open reads, each with the time at which it began.
+    reads: Vec<(Read, Time)>,
+    /// The longest log that was read.
+    longest: Vec<Value>,
+    now: Time,
+}
+
+clone_in_place!(Linearizability: copied { writes, reads, longest } cloned { now });
+
+impl Default for Linearizability {
+    fn default() -> Self {
+        let nothing = Write { began: 0, last_began: 0, finished: 0 };
+        Self { writes: vec![nothing], reads: Vec::new(), longest: Vec::new(), now: 1 }
+    }
+}
+
+fn place(value: Option<Value>) -> usize {
+    value.map_or(0, |value| value.index() + 1)
+}
+
+fn name(place: usize) -> String {
+    place.checked_sub(1).map_or("nothing".into(), |index| Value::new(index).to_string())
+}
+
+impl Linearizability {
+    pub fn ask(&mut self, request: Request) {
+        match request {
+            Request::Write(value) => {
+                self.writes.resize(place(Some(value)), UNWRITTEN);
+                self.writes.push(Write { began: self.now, last_began: self.now, finished: NEVER });
+            }
+            Request::Read(read) => self.reads.push((read, self.now)),
+        }
+    }
+
+    /// Checks the first answer to a request.
+    pub fn answer(&mut self, request: Request, answer: &Answer) -> Result<(), Box<Evidence>> {
+        let checked = match (request, answer) {
+            (Request::Write(value), Answer::Refused) => self.refuse(value),
+            (Request::Write(value), _) => {
+                self.finish(place(Some(value)));
+                Ok(())
+            }
+            (Request::Read(read), _) => {
+                let open = self.reads.iter().position(|&(open, _)| open == read);
+                let (_, began) = self.reads.remove(open.expect("the read is open"));
+                match answer {
+                    Answer::Value(value) => self.read_register(place(*value), began),
+                    Answer::Log(values) => self.read_log(values, began),
+                    Answer::Done | Answer::Refused => Ok(()),
+                }
+            }
+        };
+        let told = |(kind, why)| {
+            Evidence::told(kind, format!("{request:?} {}, but {why}", answer.in_words()))
+        };
+        checked.map_err(|wrong| Box::new(told(wrong)))
+    }
+
+    fn refuse(&mut self, value: Value) -> Result<(), (&'static str, String)> {
+        let write = &mut self.writes[place(Some(value))];
+        if write.finished != NEVER {
+            return Err(("refused-write-took-effect", "a read has returned it".into()));
+        }
+        *write = UNWRITTEN;
+        Ok(())
+    }
+
+    fn finish(&mut self, write: usize) {
+        if self.writes[write].finished == NEVER {
+            self.writes[write].finished = self.now;
+            self.now += 1;
+        }
+    }
+
+    fn require_written(&self, write: usize) -> Result<(), (&'static str, String)> {
+        if self.writes.get(write).is_none_or(|write| write.began == NEVER) {
+            let why = format!("the write of {} was refused, or never requested", name(write));
+            return Err(("read-of-unwritten-value", why));
+        }
+        Ok(())
+    }
+
+    /// Only a read can make two groups precede each other: a write that finishes precedes no request so far.
+    fn read_register(&mut self, write: usize, began: Time) -> Result<(), (&'static str, String)> {
+        self.require_written(write)?;
+        self.finish(write);
+        let own = &mut self.writes[write];
+        own.last_began = own.last_began.max(began);
+        let own = *own;
+        let conflicts = |&(other, group): &(usize, &Write)| {
+            other != write && group.finished < own.last_began && own.finished < group.last_began
+        };
+        let Some((other, _)) = self.writes.iter().enumerate().rfind(conflicts) else {
+            return Ok(());
+        };
+        let why = match write {
+            0 => format!("{} was acknowledged or read before this read began", name(other)),
+            _ => format!(
+                "clients saw that {} had replaced {} before this read began",
+                name(other),
+                name(write)
+            ),
+        };
+        Err(("read-not-linearizable", why))
+    }
+
+    fn read_log(&mut self, values: &[Value], began: Time) -> Result<(), (&'static str, String)> {
+        if values.iter().zip(&self.longest).any(|(one, other)| one != other) {
+            return Err(("reads-disagree", format!("an earlier read returned {:?}", self.longest)));
+        }
+        let mut is_read: SmallVec<[bool; 64]> = smallvec::smallvec![false; self.writes.len()];
+        is_read[0] = true;
+        let missing = |is_read: &[bool], before: Time| {
+            self.writes
+                .iter()
+                .zip(is_read)
+                .position(|(write, is_read)| !is_read && write.finished < before)
+        };
+        for (offset, &value) in values.iter().enumerate() {
+            let write = place(Some(value));
+            self.require_written(write)?;
+            if is_read[write] {
+                return Err(("value-read-twice", format!("{value} was written only once")));
+            }
+            // The earlier values were checked by the read that first had them.
+            let overtaken =
+                (offset >= self.longest.len()).then(|| missing(&is_read, self.writes[write].began));
+            if let Some(earlier) = overtaken.flatten() {
+                let why = format!(
+                    "{} was acknowledged or read before the write of {value} began",
+                    name(earlier)
+                );
+                return Err(("writes-out-of-order", why));
+            }
+            is_read[write] = true;
+        }
+        if let Some(earlier) = missing(&is_read, began) {
+            let why = format!("{} was acknowledged or read before this read began", name(earlier));
+            return Err(("read-not-linearizable", why));
+        }
+        for &value in values.iter().skip(self.longest.len()) {
+            self.finish(place(Some(value)));
+            self.longest.push(value);
+        }
+        Ok(())
+    }
+
+    /// Writes the identity, under the renaming that is in force.
+    pub fn identify(&self, words: &mut Words) {
+        let writes = self.writes.iter().enumerate().map(|(place, write)| {
+            let renamed =
+                place.checked_sub(1).map_or(0, |index| Value::new(index).renamed().index() + 1);
+            let fields = [renamed as u16, write.began, write.last_began, write.finished];
+            fields.into_iter().fold(0, |word, field| word << 16 | u64::from(field))
+        });
+        let mut writes: SmallVec<[u64; 8]> = writes.collect();
+        writes.sort_unstable();
+        words.word(
+            [writes.len(), self.reads.len(), self.longest.len()]
+                .iter()
+                .fold(0, |all, &one| all << 20 | one as u64),
+        );
+        writes.into_iter().for_each(|word| words.word(word));
+        self.reads.iter().for_each(|read| read.hash(words));
+        self.longest.iter().for_each(|value| value.hash(words));
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,171 @@
+//! Translates the steps of nodes into the events of a partition, for its invariants.
+
+use crate::checks::logs::Logs;
+use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
+use crate::setup::Simulator;
+use crate::world::{Effects, World};
+use crate::{Answer, Id, Request, Step, Value};
+use highwater_engine::model::Words;
+use highwater_invariants::{
+    AckLevel, Canonical, Checker, Entry, Event, Findings, Ledger, NodeId, NodeSet, Offset, Packet,
+    ReadLevel, Renaming, Selection, Sink, View, WriteId, clone_in_place,
+};
+
+/// Ghost state of the log's invariants.
+#[derive(Debug)]
+pub(super) struct LogWatch {
+    logs: Logs,
+    checker: Checker,
+}
+
+clone_in_place!(LogWatch: copied {} cloned { logs, checker });
+
+const ACK: AckLevel = AckLevel::AllIsr;
+
+impl LogWatch {
+    pub fn new(
+        simulator: Simulator<'_>,
+        world: &World,
+        selection: Selection,
+        findings: &mut Findings,
+    ) -> Self {
+        let logs = Logs::new(simulator.nodes);
+        let mut watch = Self { checker: Checker::new(selection, &logs), logs };
+        for node in Id::all(simulator.nodes) {
+            watch.look(simulator, world, node);
+            watch.observe(Event::OperationEnded, findings);
+        }
+        watch
+    }
+
+    pub fn ledger(&self) -> &Ledger {
+        self.checker.ledger()
+    }
+
+    #[inline]
+    pub fn observe(&mut self, event: Event, findings: &mut Findings) {
+        self.checker.observe(event, &self.logs, findings);
+    }
+
+    fn look(&mut self, simulator: Simulator<'_>, world: &World, node: Id) {
+        let log = world.log(simulator, node).expect("a model with log invariants has logs");
+        self.logs.update(node.into(), log, !world.shared.down.contains(&node));
+    }
+
+    /// Checks a step that has been applied. Until `look`, the logs are those before the step.
+    pub fn check(
+        &mut self,
+        simulator: Simulator<'_>,
+        world: &World,
+        step: &Step,
+        effects: &Effects,
+        findings: &mut Findings,
+    ) {
+        let Some(id) = step.node() else { return };
+        let node = (id != Id::CONTROLLER).then(|| NodeId::from(id));
+        let afterwards = node.and_then(|node| match *step {
+            Step::Deliver { from, .. } => {
+                let leader_epoch = epoch_of((simulator.log?.epoch_of)(effects.message.as_ref()?)?);
+                let source = from.into();
+                let packet = Packet { source, receiver: node, source_leader: source, leader_epoch };
+                (!packet.has_authority(&self.logs)).then(|| {
+                    self.observe(Event::PacketArrived(packet), findings);
+                    Event::PacketHandled(packet)
+                })
+            }
+            Step::Write { value, .. } => {
+                let (write, refused) = (write_of(value), (Request::Write(value), Answer::Refused));
+                effects.answers.contains(&refused).then(|| {
+                    let submitted =
+                        Event::WriteSubmitted { write, key: KEY, value: value_id(value), ack: ACK };
+                    self.logs.serving = Some(node);
+                    self.observe(submitted, findings);
+                    Event::WriteRefused { write }
+                })
+            }
+            // Any crash takes the memory, and with it the HW that the node knew.
+            Step::Crash { .. } | Step::PowerLoss { .. } | Step::LoseDisk { .. } => {
+                Some(Event::Crashed { node, lost_unfsynced: true })
+            }
+            _ => None,
+        });
+        if node.is_some() {
+            self.look(simulator, world, id);
+        }
+        if let Some(event) = afterwards {
+            self.observe(event, findings);
+        }
+        self.logs.serving = node;
+        for (request, answer) in &effects.answers {
+            self.check_answer(id.into(), *request, answer, findings);
+        }
+        self.logs.serving = None;
+        self.observe(Event::OperationEnded, findings);
+    }
+
+    fn check_answer(
+        &mut self,
+        node: NodeId,
+        request: Request,
+        answer: &Answer,
+        findings: &mut Findings,
+    ) {
+        let read = |value: Option<Value>| {
+            let (level, value) = (ReadLevel::Linearizable, value.map(value_id));
+            Event::ReadServed { level, node, key: KEY, value, offset: Offset::ZERO }
+        };
+        match (request, answer) {
+            (Request::Write(value), Answer::Done) => {
+                let (offset, entry) = self.entry_of(value);
+                let write = write_of(value);
+                self.observe(
+                    Event::WriteAnswered { write, ack: ACK, accepted: true, offset, entry },
+                    findings,
+                );
+            }
+            (_, Answer::Value(value)) => self.observe(read(*value), findings),
+            (_, Answer::Log(values)) => {
+                values.iter().for_each(|&it| self.observe(read(Some(it)), findings))
+            }
+            (_, Answer::Done | Answer::Refused) => {}
+        }
+    }
+
+    /// The entry of a value: the committed one, or else one in a log, or else one that would follow the history.
+    fn entry_of(&self, value: Value) -> (Offset, Entry) {
+        let (logs, history) = (&self.logs, self.ledger().history());
+        let nodes = logs.witness().into_iter().chain(logs.serving).chain(logs.nodes().iter());
+        let found = [history].into_iter().chain(nodes.map(|node| logs.log(node))).find_map(|log| {
+            let index = log.iter().position(|&entry| value_in(entry) == Some(value))?;
+            Some((Offset(index as u32 + 1), log[index]))
+        });
+        found.unwrap_or((logs.high_watermark().next(), entry(logs.epoch, Some(value))))
+    }
+
+    /// Writes the identity; `renaming` must be in force.
+    pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
+        let lossy: NodeSet = renaming.map_or(self.logs.lossy, |it| it.set(self.logs.lossy));
+        words.word(u64::from(self.logs.epoch.0) << 16 | u64::from(lossy.bits()));
+        match renaming {
+            Some(renaming) => self.checker.encode_renamed(renaming, &mut RenamingValues(words)),
+            None => self.checker.encode(words),
+        }
+    }
+}
+
+const fn write_of(value: Value) -> WriteId {
+    WriteId(value.index() as u32)
+}
+
+/// Encodes entries with the new names of their values.
+struct RenamingValues<'w>(&'w mut Words);
+
+impl Sink for RenamingValues<'_> {
+    fn word(&mut self, word: u64) {
+        self.0.word(word);
+    }
+
+    fn entry(&mut self, old: Entry) {
+        self.0.word(entry(old.leader_epoch(), value_in(old).map(Value::renamed)).content());
+    }
+}

@@ -1,0 +1,152 @@
+//! The logs of all replicas, as the invariants of a partition see them.
+
+use crate::LogView;
+use highwater_invariants::{
+    Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, Table, View, clone_in_place,
+};
+
+/// The partition, put together from what each replica knows.
+///
+/// Its HW is the greatest that any node has known. Its epoch is the latest in which any node has led, and its leader is
+/// the node that leads in that epoch. So a deposed leader is not blamed for entries that were committed without it.
+#[derive(Debug)]
+pub(super) struct Logs {
+    replicas: Vec<Stamped<Replica>>,
+    pub alive: NodeSet,
+    pub lossy: NodeSet,
+    pub epoch: LeaderEpoch,
+    leader: Option<NodeId>,
+    high_watermark: Offset,
+    /// The node that knew this HW first.
+    witness: Option<NodeId>,
+    /// The node whose request or answer is being checked. It counts as the leader.
+    pub serving: Option<NodeId>,
+    revision: u64,
+}
+
+clone_in_place!(Logs:
+    plain { alive, lossy, epoch, leader, high_watermark, witness, serving, revision } copied {} each { replicas } cloned {});
+
+#[derive(Debug, Default)]
+struct Replica {
+    log: LogView,
+    revision: u64,
+}
+
+clone_in_place!(Replica: copied {} cloned { log, revision });
+
+impl Logs {
+    /// Replicas that are up, with empty logs.
+    pub fn new(nodes: usize) -> Self {
+        Self {
+            replicas: (0..nodes).map(|_| Stamped::default()).collect(),
+            alive: NodeSet::first(nodes),
+            lossy: NodeSet::EMPTY,
+            epoch: LeaderEpoch(0),
+            leader: None,
+            high_watermark: Offset::ZERO,
+            witness: None,
+            serving: None,
+            revision: 0,
+        }
+    }
+
+    #[inline]
+    pub fn of(&self, node: NodeId) -> &LogView {
+        &self.replicas[node.index()].log
+    }
+
+    /// Takes the state of a replica after a step.
+    pub fn update(&mut self, node: NodeId, log: LogView, is_up: bool) {
+        let has_turned = if is_up { self.alive.insert(node) } else { self.alive.remove(node) };
+        if !has_turned && log == *self.of(node) {
+            return;
+        }
+        if !is_up && !log.entries.starts_with(&self.of(node).entries) {
+            self.lossy.insert(node);
+        }
+        if log.leads {
+            self.epoch = self.epoch.max(log.epoch);
+        }
+        if log.committed > self.high_watermark {
+            (self.high_watermark, self.witness) = (log.committed, Some(node));
+        }
+        self.revision += 1;
+        *self.replicas[node.index()] = Replica { log, revision: self.revision };
+        let leads = |&node: &NodeId| self.of(node).leads && self.of(node).epoch == self.epoch;
+        self.leader = [node].into_iter().chain(self.nodes().iter()).find(leads);
+    }
+}
+
+impl View for Logs {
+    const IS_DISTRIBUTED: bool = true;
+
+    fn nodes(&self) -> NodeSet {
+        NodeSet::first(self.replicas.len())
+    }
+
+    fn alive(&self) -> NodeSet {
+        self.alive
+    }
+
+    fn leader(&self) -> Option<NodeId> {
+        self.serving.or(self.leader)
+    }
+
+    fn leader_epoch(&self) -> LeaderEpoch {
+        self.epoch
+    }
+
+    fn isr(&self) -> NodeSet {
+        self.leader().map_or(NodeSet::EMPTY, |leader| self.of(leader).isr.and(self.nodes()))
+    }
+
+    fn min_insync_replicas(&self) -> usize {
+        let quorum = self.leader().and_then(|leader| self.of(leader).quorum);
+        quorum.unwrap_or(self.replicas.len() / 2 + 1)
+    }
+
+    fn high_watermark(&self) -> Offset {
+        self.high_watermark
+    }
+
+    fn log(&self, node: NodeId) -> &[Entry] {
+        &self.of(node).entries
+    }
+
+    fn applied_high_watermark(&self, node: NodeId) -> Offset {
+        self.of(node).committed
+    }
+
+    fn durable(&self, _node: NodeId) -> Option<&[Entry]> {
+        None
+    }
+
+    fn data(&self, _node: NodeId) -> Option<&Table> {
+        None
+    }
+
+    fn committed_data(&self, _node: NodeId) -> Option<&Table> {
+        None
+    }
+
+    fn known_epoch(&self, node: NodeId) -> LeaderEpoch {
+        self.of(node).epoch
+    }
+
+    fn lossy(&self) -> NodeSet {
+        self.lossy
+    }
+
+    fn witness(&self) -> Option<NodeId> {
+        self.witness
+    }
+
+    fn revision(&self) -> Option<u64> {
+        Some(self.revision)
+    }
+
+    fn node_revision(&self, node: NodeId) -> Option<u64> {
+        Some(self.replicas[node.index()].revision)
+    }
+}

@@ -1,0 +1,112 @@
+//! The built-in invariants as they hold for nodes. They have the names and numbers that they have in `isr`.
+
+use crate::log_view::value_in;
+use crate::setup::Setup;
+use crate::{Id, Value};
+use highwater_invariants::{Entry, KeyId, Names, NodeId, PropertyId, Selection, ValueId};
+
+const fn stated(invariant: PropertyId, statement: &'static str) -> PropertyId {
+    PropertyId::new(invariant.index(), invariant.name(), statement)
+}
+
+const READ_BELOW_HW: PropertyId =
+    stated(PropertyId::LinearizableReadBelowHw, "a read returns only committed values");
+
+pub(super) const LINEARIZABLE: PropertyId = stated(
+    PropertyId::ClientLinearizability,
+    "writes and reads are linearizable; a write without an answer may take effect once, or never; a refused write \
+     never does",
+);
+
+pub(super) const RECOVERY: PropertyId = stated(
+    PropertyId::Recovery,
+    "after faults have stopped, a read and a write succeed within a bounded time; all replicas of a log get the same \
+     entries, and are in the ISR if there is one",
+);
+
+const ALL: [PropertyId; 9] = [
+    stated(
+        PropertyId::HwMonotonicity,
+        "the HW that a node knows decreases only if the node crashes",
+    ),
+    stated(
+        PropertyId::CommittedPrefixAgreement,
+        "all nodes take the same entries for committed; the latest leader has every committed entry; members of its \
+         ISR agree up to the HW",
+    ),
+    stated(
+        PropertyId::StaleEpochRejection,
+        "a message of an earlier epoch than its receiver knows changes neither the receiver's log, nor its HW, nor \
+         its epoch",
+    ),
+    stated(
+        PropertyId::MinInsyncAdmission,
+        "a write is acknowledged only once it is committed, and the whole ISR of at least min.insync members has had \
+         it (without an ISR: a majority); a write that is refused at once leaves the log unchanged",
+    ),
+    READ_BELOW_HW,
+    stated(
+        PropertyId::AckedDurability,
+        "an acknowledged write stays in the committed history and in every later leader's log",
+    ),
+    PropertyId::EpochOrder,
+    LINEARIZABLE,
+    RECOVERY,
+];
+
+/// The built-in invariant with this name.
+pub(crate) fn named(name: &str) -> Option<PropertyId> {
+    ALL.into_iter().find(|invariant| invariant.name() == name)
+}
+
+/// The invariants that a model has asked for, each with the reason why it cannot apply, if there is one.
+fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static str>)> {
+    let is = |one: &PropertyId, other: PropertyId| one.index() == other.index();
+    let asked = ALL.into_iter().filter(move |it| {
+        setup.log.is_some()
+            || setup.is_linearizable && is(it, LINEARIZABLE)
+            || setup.has_writes && is(it, RECOVERY)
+    });
+    asked.map(move |invariant| {
+        let needs_reads = is(&invariant, READ_BELOW_HW) || is(&invariant, LINEARIZABLE);
+        let excepted = setup.excepted.iter().find(|(it, _)| is(it, invariant)).map(|&(_, why)| why);
+        (
+            invariant,
+            excepted.or((needs_reads && !setup.has_reads).then_some("the protocol has no reads")),
+        )
+    })
+}
+
+pub(crate) fn properties(setup: &Setup) -> impl Iterator<Item = PropertyId> {
+    asked_for(setup).filter_map(|(invariant, why_not)| why_not.is_none().then_some(invariant))
+}
+
+pub(super) fn selection(setup: &Setup) -> Selection {
+    properties(setup).fold(Selection::NONE, Selection::with)
+}
+
+pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)> {
+    asked_for(setup).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?))).collect()
+}
+
+/// The names in evidence.
+pub(crate) struct Spelling;
+
+impl Names for Spelling {
+    fn node(&self, node: NodeId) -> String {
+        Id::new(node.index()).to_string()
+    }
+
+    fn key(&self, _key: KeyId) -> String {
+        "the log".into()
+    }
+
+    fn value(&self, value: ValueId) -> String {
+        Value::new(value.index()).to_string()
+    }
+
+    fn entry(&self, entry: Entry) -> String {
+        let value = value_in(entry).map_or("a blank entry".into(), |value| value.to_string());
+        format!("{value} of epoch {}", entry.leader_epoch())
+    }
+}

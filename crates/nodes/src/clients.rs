@@ -1,0 +1,156 @@
+//! Clients: their requests, and the answers that they wait for.
+
+use crate::{Id, Value};
+use highwater_engine::model::Words;
+use highwater_invariants::{Sink, clone_in_place};
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
+use std::fmt;
+
+/// A client's request. No two requests of a run are equal.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Request {
+    /// Write this value to the register, or append it to the log.
+    Write(Value),
+    /// Read the register, or the log.
+    Read(Read),
+}
+
+/// The number of a read, from 1. Later reads have greater numbers.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Read(pub(crate) u16);
+
+/// An answer to a [`Request`].
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Answer {
+    /// The write has taken effect, for good.
+    Done,
+    /// The request has had no effect, and never will. If that is unknown, give no answer.
+    Refused,
+    /// The value of the register, or the last committed value of the log; `None` before the first write.
+    Value(Option<Value>),
+    /// All committed values of the log.
+    Log(Vec<Value>),
+}
+
+impl fmt::Debug for Read {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "r{}", self.0)
+    }
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Write(value) => write!(f, "write {value}"),
+            Self::Read(read) => write!(f, "read {read:?}"),
+        }
+    }
+}
+
+impl Request {
+    /// The value of a write.
+    #[inline]
+    pub const fn value(self) -> Option<Value> {
+        match self {
+            Self::Write(value) => Some(value),
+            Self::Read(_) => None,
+        }
+    }
+}
+
+impl Answer {
+    pub(crate) const fn fits(&self, request: Request) -> bool {
+        matches!(
+            (self, request),
+            (Self::Refused, _)
+                | (Self::Done, Request::Write(_))
+                | (Self::Value(_) | Self::Log(_), Request::Read(_))
+        )
+    }
+
+    /// The words that follow the request.
+    pub(crate) fn in_words(&self) -> String {
+        match self {
+            Self::Done => "is done".into(),
+            Self::Refused => "is refused".into(),
+            Self::Value(None) => "returns nothing".into(),
+            Self::Value(Some(value)) => format!("returns {value}"),
+            Self::Log(values) => format!("returns {values:?}"),
+        }
+    }
+}
+
+/// All clients. Each request comes from a new one, so any number of requests can be concurrent.
+#[derive(Debug, Default)]
+pub(crate) struct Clients {
+    /// Number of values up to the last one that was written.
+    pub writes: u16,
+    /// The number of the last read.
+    pub reads: u16,
+    /// Requests without an answer, each with the node that took it, unless that has stopped since.
+    open: Vec<(Request, Option<Id>)>,
+}
+
+clone_in_place!(Clients: copied { open } cloned { writes, reads });
+
+impl Clients {
+    pub fn next_value(&self) -> Option<Value> {
+        let index = usize::from(self.writes);
+        (index < Value::COUNT).then(|| Value::new(index))
+    }
+
+    pub fn next_read(&self) -> Option<Read> {
+        self.reads.checked_add(1).map(Read)
+    }
+
+    /// Notes a request. Numbers may be skipped, so that a request keeps its name when earlier ones are removed.
+    pub fn ask(&mut self, request: Request, node: Id) -> Result<(), &'static str> {
+        let (last, number) = match request {
+            Request::Write(value) => (&mut self.writes, value.index() as u16 + 1),
+            Request::Read(Read(number)) => (&mut self.reads, number),
+        };
+        if number <= *last {
+            return Err("an earlier request has this number or a greater one");
+        }
+        *last = number;
+        self.open.push((request, Some(node)));
+        Ok(())
+    }
+
+    /// Closes a request; false if it is not open.
+    pub fn close(&mut self, request: Request) -> bool {
+        let place = self.open.iter().rposition(|&(open, _)| open == request);
+        place.map(|place| self.open.remove(place)).is_some()
+    }
+
+    /// The clients of a node that stops expect no answer any more.
+    pub fn disconnect(&mut self, node: Id) {
+        for (_, taken_by) in &mut self.open {
+            taken_by.take_if(|taken_by| *taken_by == node);
+        }
+    }
+
+    pub fn waiting(&self) -> impl Iterator<Item = Request> {
+        self.open.iter().filter_map(|&(request, node)| node.map(|_| request))
+    }
+
+    /// `renamed_values` is the number of values that a renaming may change.
+    pub fn identify(&self, renamed_values: usize, words: &mut Words) {
+        let used = Value::all(renamed_values.min(self.writes.into()));
+        let used = used.fold(0, |bits, value| bits | 1 << value.renamed().index());
+        let counts = [self.writes.into(), self.reads.into(), self.open.len() as u64, used];
+        words.word(counts.into_iter().fold(0, |word, count| word << 16 | count));
+        let open = self.open.iter().map(|&(request, node)| {
+            let request = match request {
+                Request::Write(value) => value.renamed().index() as u64,
+                Request::Read(Read(number)) => 1 << 16 | u64::from(number),
+            };
+            request << 8 | node.map_or(0xff, |node| node.renamed().index() as u64)
+        });
+        let mut open: SmallVec<[u64; 8]> = open.collect();
+        open.sort_unstable();
+        open.into_iter().for_each(|word| words.word(word));
+    }
+}

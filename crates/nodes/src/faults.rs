@@ -1,0 +1,138 @@
+//! The faults that a protocol claims to survive.
+
+use highwater_base::text::expected;
+use std::fmt;
+
+/// A kind of fault. Messages can always be delayed.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Fault {
+    /// A message is lost.
+    Drop,
+    /// A message arrives twice.
+    Duplicate,
+    /// A message overtakes an earlier one with the same sender and receiver.
+    Reorder,
+    /// A link is cut in one direction, or the nodes are partitioned. Messages that are sent over a cut link are lost.
+    Cut,
+    /// A node does nothing for a while. The limit counts the nodes that are paused at once.
+    Pause,
+    /// A node loses its memory, and keeps what it has written. The limit counts the nodes that are down at once.
+    Crash,
+    /// A node crashes, and keeps only some prefix of its unsynced writes. The limit counts nodes in the whole run.
+    PowerLoss,
+    /// A node crashes, and gets an empty disk. The limit counts nodes in the whole run. Not a default.
+    LoseDisk,
+    /// The controller pauses, crashes and loses power too, beyond the limits. Not a default.
+    Controller,
+}
+
+/// The number of nodes that a fault may hit.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
+pub enum Limit {
+    /// At most this number.
+    AtMost(u8),
+    /// Less than half.
+    Minority,
+    /// Any number.
+    All,
+}
+
+const NAMED: [(Fault, &str); 9] = [
+    (Fault::Drop, "drop"),
+    (Fault::Duplicate, "duplicate"),
+    (Fault::Reorder, "reorder"),
+    (Fault::Cut, "cut"),
+    (Fault::Pause, "pause"),
+    (Fault::Crash, "crash"),
+    (Fault::PowerLoss, "power_loss"),
+    (Fault::LoseDisk, "lose_disk"),
+    (Fault::Controller, "controller"),
+];
+
+const NEVER: Limit = Limit::AtMost(0);
+
+/// The limit of each fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Faults([Limit; NAMED.len()]);
+
+impl Faults {
+    pub const NONE: Self = Self([NEVER; NAMED.len()]);
+
+    pub const USUAL: Self = {
+        let mut limits = [Limit::All; NAMED.len()];
+        limits[Fault::LoseDisk as usize] = NEVER;
+        limits[Fault::Controller as usize] = NEVER;
+        Self(limits)
+    };
+
+    /// # Errors
+    /// The fault does not hit nodes, so it can only be on or off.
+    pub fn set(&mut self, fault: Fault, limit: Limit) -> Result<(), String> {
+        let counts =
+            matches!(fault, Fault::Pause | Fault::Crash | Fault::PowerLoss | Fault::LoseDisk);
+        if !counts && limit != NEVER && limit != Limit::All {
+            let name = NAMED[fault as usize].1;
+            return Err(format!(
+                "{name} takes no limit; only pause, crash, power_loss and lose_disk do"
+            ));
+        }
+        self.0[fault as usize] = limit;
+        Ok(())
+    }
+
+    #[inline]
+    pub fn has(&self, fault: Fault) -> bool {
+        self.0[fault as usize] != NEVER
+    }
+
+    /// The most nodes that `fault` may hit, among this number.
+    #[inline]
+    pub fn most(&self, fault: Fault, nodes: usize) -> usize {
+        match self.0[fault as usize] {
+            Limit::AtMost(most) => nodes.min(most.into()),
+            Limit::Minority => (nodes - 1) / 2,
+            Limit::All => nodes,
+        }
+    }
+
+    /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let mut faults = Self::NONE;
+        for part in text.split(',').map(str::trim).filter(|part| !["", "none"].contains(part)) {
+            let (name, limit) = part.split_once('=').unwrap_or((part, "all"));
+            let name = name.trim().replace('-', "_");
+            let Some(&(fault, _)) = NAMED.iter().find(|(_, known)| *known == name) else {
+                return Err(format!(
+                    "unknown fault {name:?}; {}",
+                    expected(&name, NAMED.map(|(_, it)| it))
+                ));
+            };
+            let limit = match limit.trim() {
+                "all" => Limit::All,
+                "minority" => Limit::Minority,
+                other => Limit::AtMost(other.parse().map_err(|_| {
+                    format!(
+                        "{other:?} is no limit of {name}; give a number of nodes, minority or all"
+                    )
+                })?),
+            };
+            faults.set(fault, limit)?;
+        }
+        Ok(faults)
+    }
+}
+
+impl fmt::Display for Faults {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let parts = NAMED.iter().zip(self.0).filter_map(|((_, name), limit)| match limit {
+            NEVER => None,
+            Limit::AtMost(most) => Some(format!("{name}={most}")),
+            Limit::Minority => Some(format!("{name}=minority")),
+            Limit::All => Some((*name).to_owned()),
+        });
+        let text = parts.collect::<Vec<_>>().join(",");
+        f.write_str(if text.is_empty() { "none" } else { &text })
+    }
+}

@@ -1,0 +1,218 @@
+//! Random runs of a cluster.
+//!
+//! A walk over all possible steps drowns in faults, because there are many more of them than messages. So a run draws
+//! the kind of its next step first, and then a step of that kind. Each run has its own weights (swarm testing), and its
+//! own priorities among links, which change a few times (as in PCT).
+
+use crate::setup::Simulator;
+use crate::step::{self, KINDS};
+use crate::world::{InFlight, World};
+use crate::{Cluster, Id, Node, Nodes, Step};
+use highwater_base::dice::Dice;
+use highwater_engine::collections::Set;
+use highwater_engine::model::{Kind, Model};
+use highwater_engine::search::{Guide, Guided, Profile, SequenceOptions, Sequences, swarm};
+use highwater_invariants::MAX_NODES;
+use highwater_sim::profiles;
+use std::ops::RangeInclusive;
+
+pub(crate) const LENGTHS: RangeInclusive<u32> = 20..=200;
+
+/// The weights of the kinds of steps, unless a profile has others.
+const WEIGHTS: [u32; KINDS] = [160, 16, 8, 6, 4, 2, 1, 2, 1, 1, 1, 1, 6, 6, 12];
+
+const PROFILES: &[Profile] = profiles! {
+    "calm", "messages are delayed, lost and duplicated; no node fails, no link is cut",
+        cut = 0, partition = 0, pause = 0, crash = 0, power_loss = 0, lose_disk = 0;
+    "partitions", "nodes are cut off or pause, and come back",
+        cut = 3, partition = 6, pause = 3, crash = 0, power_loss = 0, lose_disk = 0;
+    "elections", "timers fire early, and many messages are lost", timeout = 32, drop = 24;
+    "power-loss", "nodes crash, and lose what they had not synced",
+        cut = 0, partition = 0, crash = 3, power_loss = 4, lose_disk = 3;
+    "chaos", "everything at once";
+};
+
+/// Maximum weight. Greater weights are reduced to this.
+const WEIGHT_MAX: u32 = 1 << 24;
+
+/// Number of messages in flight for which deliveries get their weight once more.
+const BACKLOG: u32 = 4;
+
+const ALL_FAST: [Set<Id>; MAX_NODES + 1] = [Set::new(); MAX_NODES + 1];
+
+pub(crate) const fn weight(kind: Kind) -> u32 {
+    WEIGHTS[kind.0]
+}
+
+pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
+    Sequences::drawn_by(PROFILES, |model, options| {
+        let starts = model.initial().into_iter().count() as u32;
+        Box::new(Guided(Generator { model: model.clone(), options: options.clone(), starts }))
+    })
+}
+
+struct Generator<N: Node> {
+    model: Nodes<N>,
+    options: SequenceOptions,
+    /// Number of initial states.
+    starts: u32,
+}
+
+impl<N: Node> Guide<Nodes<N>> for Generator<N> {
+    fn model(&self) -> &Nodes<N> {
+        &self.model
+    }
+
+    fn begin(&self, seed: u64, index: u64) -> (usize, impl FnMut(&Cluster<N>) -> Option<Step>) {
+        let mut dice = Dice::new(seed, index);
+        let start = dice.below(self.starts) as usize;
+        let mut schedule = Schedule::new(self.model.simulator(), &self.options, dice);
+        (start, move |cluster: &Cluster<N>| schedule.next(&cluster.world))
+    }
+}
+
+/// The random decisions of one run.
+struct Schedule<'m> {
+    simulator: Simulator<'m>,
+    dice: Dice,
+    /// Number of steps that are left.
+    length: u32,
+    weights: [u32; KINDS],
+    /// For each sender, the receivers whose messages wait.
+    slow: [Set<Id>; MAX_NODES + 1],
+    /// Priorities change at one step in this number; 0 if all links are alike.
+    changes_one_in: u32,
+    /// One timeout in this number is of any timer, not of the next one by a true clock.
+    early_one_in: u32,
+    /// The node that has taken the last step. Faults hit it more often, because it is in the middle of something.
+    active: Id,
+    candidates: Vec<Step>,
+    ready: Vec<InFlight>,
+}
+
+impl<'m> Schedule<'m> {
+    fn new(simulator: Simulator<'m>, options: &SequenceOptions, mut dice: Dice) -> Self {
+        let mut weights = WEIGHTS;
+        for (name, weight) in options.profile.unwrap_or_else(|| dice.pick(PROFILES)).weights {
+            let kind = Step::NAMES.iter().position(|kind| kind == name);
+            weights[kind.expect("profiles name kinds of steps")] = *weight;
+        }
+        // Only faults and requests are left out: without the other kinds, a run would be stuck.
+        let (progress, rest) = weights.split_at_mut(step::WRITE.0);
+        let (optional, repairs) = rest.split_at_mut(step::HEAL.0 - step::WRITE.0);
+        swarm(optional, 5, &mut dice);
+        progress.iter_mut().chain(repairs).for_each(|weight| *weight *= dice.pick(&[1, 2, 4]));
+        for &(kind, weight) in &options.weights {
+            weights[kind.0] = weight.min(WEIGHT_MAX);
+        }
+        Self {
+            simulator,
+            length: dice.within(&options.operations),
+            weights,
+            slow: ALL_FAST,
+            changes_one_in: dice.pick(&[0, 8, 16, 32]),
+            early_one_in: dice.pick(&[1, 2, 4, 16]),
+            active: Id::new(0),
+            candidates: Vec::with_capacity(32),
+            ready: Vec::with_capacity(32),
+            dice,
+        }
+    }
+
+    fn next(&mut self, world: &World) -> Option<Step> {
+        self.length = self.length.checked_sub(1)?;
+        if self.changes_one_in > 0 && self.dice.chance(1, self.changes_one_in) {
+            self.change_priorities();
+        }
+        let step = self.draw(world).or_else(|| {
+            // Slow links may have messages left.
+            self.slow = ALL_FAST;
+            self.draw(world)
+        })?;
+        self.active = step.node().unwrap_or(self.active);
+        Some(step.drawn(&self.simulator, &mut self.dice))
+    }
+
+    /// Makes one node slow, or some links. Their messages wait, and arrive when they are stale.
+    fn change_priorities(&mut self) {
+        let Self { simulator, dice, slow, .. } = self;
+        let node =
+            dice.chance(1, 2).then(|| simulator.id(dice.below(simulator.hosts() as u32) as usize));
+        for from in simulator.ids() {
+            let is_slow = |&to: &Id| {
+                node.map_or_else(|| dice.chance(1, 3), |node| from == node || to == node)
+            };
+            slow[from.index()] = simulator.ids().filter(is_slow).collect();
+        }
+    }
+
+    fn draw(&mut self, world: &World) -> Option<Step> {
+        let mut weights = self.weights;
+        // The more messages wait, the sooner one arrives.
+        weights[step::DELIVER.0] *= 1 + (world.shared.wire.len() as u32 / BACKLOG).min(8);
+        let mut total: u32 = weights.iter().sum();
+        while total > 0 {
+            let (mut rest, mut kind) = (self.dice.below(total), 0);
+            while rest >= weights[kind] {
+                rest -= weights[kind];
+                kind += 1;
+            }
+            let step = match Kind(kind) {
+                step::DELIVER => self.delivery(world),
+                step::TIMEOUT if !self.dice.chance(1, self.early_one_in) => self.timeout(world),
+                kind => self.any(world, kind),
+            };
+            if step.is_some() {
+                return step;
+            }
+            total -= std::mem::take(&mut weights[kind]);
+        }
+        None
+    }
+
+    fn delivery(&mut self, world: &World) -> Option<Step> {
+        self.ready.clear();
+        for message in world.shared.wire.messages() {
+            if !self.slow[message.from.index()].contains(&message.to)
+                && world.can_deliver(&self.simulator, message)
+            {
+                self.ready.push(message);
+            }
+        }
+        let index = self.dice.below(self.ready.len() as u32);
+        self.ready.get(index as usize).map(|&message| world.delivery(message))
+    }
+
+    /// The next timer by a true clock. Each may be late by half its length, as timers of elections are.
+    fn timeout(&mut self, world: &World) -> Option<Step> {
+        let (setup, mut next) = (self.simulator.setup, None);
+        for node in setup.ids().filter(|&node| world.runs(node)) {
+            for (index, timer) in world.hosts[setup.place(node)].timers.set.iter().enumerate() {
+                let due = timer.due + u64::from(self.dice.below(1 + u32::from(timer.ticks) / 2));
+                next = next.filter(|&(earlier, _, _)| earlier <= due).or(Some((due, node, index)));
+            }
+        }
+        next.map(|(_, node, index)| world.timeout(setup, node, index))
+    }
+
+    /// Any step of a kind. Requests prefer a leader, and faults the active node.
+    fn any(&mut self, world: &World, kind: Kind) -> Option<Step> {
+        let Self { simulator, dice, candidates, active, .. } = self;
+        candidates.clear();
+        world.offer_kind(simulator, kind, candidates);
+        let leads = |node: Id| world.log(*simulator, node).is_some_and(|log| log.leads);
+        let is_preferred = |step: &Step| match *step {
+            Step::Write { node, .. } | Step::Read { node, .. } => leads(node),
+            Step::Cut { from, .. } => from == *active,
+            _ => step.node() == Some(*active),
+        };
+        let is_request = kind == step::WRITE || kind == step::READ;
+        let prefers =
+            if is_request { dice.chance(7, 8) } else { kind != step::TIMEOUT && dice.chance(1, 3) };
+        if prefers && candidates.iter().any(is_preferred) {
+            candidates.retain(is_preferred);
+        }
+        let index = dice.below(candidates.len() as u32) as usize;
+        (!candidates.is_empty()).then(|| candidates.swap_remove(index))
+    }
+}

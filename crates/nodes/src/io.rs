@@ -1,0 +1,119 @@
+//! The effects of a node's step.
+
+use crate::step::OUTCOMES_MAX;
+use crate::world::{Context, Disk};
+use crate::{Answer, Id, MessageName, Node, Request};
+use std::fmt;
+
+/// A node's access to the network, its disk, its timers and its clients, during one step.
+pub struct Io<'s, N: Node> {
+    pub(crate) config: &'s N::Config,
+    pub(crate) disk: &'s mut Disk<N::Disk>,
+    pub(crate) context: Context<'s>,
+}
+
+impl<N: Node> fmt::Debug for Io<'_, N> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Io").field("id", &self.id()).finish_non_exhaustive()
+    }
+}
+
+impl<'s, N: Node> Io<'s, N> {
+    /// This node.
+    pub fn id(&self) -> Id {
+        self.context.id
+    }
+
+    /// The protocol's parameters and rules.
+    pub fn config(&self) -> &'s N::Config {
+        self.config
+    }
+
+    /// All nodes but the controller.
+    pub fn nodes(&self) -> impl DoubleEndedIterator<Item = Id> + Clone + use<N> {
+        Id::all(self.context.setup.nodes)
+    }
+
+    /// All nodes but the controller and this one.
+    pub fn peers(&self) -> impl DoubleEndedIterator<Item = Id> + Clone + use<N> {
+        let id = self.id();
+        self.nodes().filter(move |&node| node != id)
+    }
+
+    /// The size of the smallest majority of [`Io::nodes`].
+    pub fn majority(&self) -> usize {
+        self.context.setup.nodes / 2 + 1
+    }
+
+    /// Sends a message. A message to this node itself travels like any other.
+    ///
+    /// # Panics
+    /// If there is no such node.
+    #[track_caller]
+    pub fn send(&mut self, to: Id, message: N::Message) {
+        self.context.send(to, MessageName::of(message));
+    }
+
+    /// Sends a message to all [`Io::peers`].
+    pub fn broadcast(&mut self, message: N::Message) {
+        let message = MessageName::of(message);
+        for peer in self.peers() {
+            self.context.send(peer, message.clone());
+        }
+    }
+
+    /// Sets a timer, which fires once. If it is set already, it starts again. A crash cancels it.
+    ///
+    /// A timer may fire at any moment, because clocks are not trusted. `ticks` only says when it usually does, and when
+    /// it does after faults have stopped. A message then takes one tick.
+    pub fn set_timer(&mut self, timer: &'static str, ticks: u16) {
+        self.context.timers.set(timer, ticks, self.context.shared.now);
+    }
+
+    /// Cancels a timer, if it is set.
+    pub fn cancel_timer(&mut self, timer: &'static str) {
+        self.context.timers.take(timer);
+    }
+
+    /// Replaces the content of the disk. The write survives a crash. It is sure to survive a power loss only after
+    /// [`Io::sync`].
+    pub fn save(&mut self, disk: N::Disk) {
+        self.disk.write(disk);
+        if !self.context.setup.faults.has(crate::Fault::PowerLoss) {
+            self.disk.sync();
+        }
+    }
+
+    /// Makes all writes so far durable.
+    pub fn sync(&mut self) {
+        self.disk.sync();
+    }
+
+    /// Answers a client. A client takes only the first answer to its request.
+    ///
+    /// # Panics
+    /// If the answer does not fit the request, such as [`Answer::Done`] for a read.
+    #[track_caller]
+    pub fn answer(&mut self, request: Request, answer: Answer) {
+        self.context.answer(request, answer);
+    }
+
+    /// One of `options`, in place of a random choice. The engines try each.
+    ///
+    /// # Panics
+    /// If there are no options, if [`Node::CHOOSES`] is false, or if one step has more than 256 outcomes.
+    #[track_caller]
+    pub fn choose<T>(&mut self, options: impl IntoIterator<Item = T>) -> T {
+        assert!(N::CHOOSES, "`choose` needs `const CHOOSES: bool = true;` in the `impl Node`");
+        let mut options: Vec<_> = options.into_iter().collect();
+        assert!(!options.is_empty(), "`choose` needs at least one option");
+        let effects = &mut *self.context.effects;
+        let chosen = usize::from(self.context.choice) / effects.outcomes % options.len();
+        effects.outcomes *= options.len();
+        assert!(
+            effects.outcomes <= OUTCOMES_MAX,
+            "the choices of a step have more than {OUTCOMES_MAX} outcomes"
+        );
+        options.swap_remove(chosen)
+    }
+}

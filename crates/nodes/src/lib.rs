@@ -1,0 +1,69 @@
+//! A protocol as its nodes: you write what one [`Node`] does, and [`Nodes`] adds a network, disks, faults, clients,
+//! invariants and pictures. The guide is `docs/nodes.md`.
+//!
+//! ```
+//! use highwater::{nodes::*, prelude::*};
+//!
+//! model! {
+//!     struct Register {
+//!         /// A write is on the disk before it is acknowledged.
+//!         sync: bool,
+//!     }
+//! }
+//!
+//! #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+//! struct Server(Option<Value>);
+//!
+//! impl Node for Server {
+//!     type Config = Register;
+//!     type Message = ();
+//!     type Disk = Value;
+//!
+//!     fn start(disk: Option<Value>, _io: &mut Io<Self>) -> Self {
+//!         Server(disk)
+//!     }
+//!
+//!     fn receive(&mut self, _from: Id, (): (), _io: &mut Io<Self>) {}
+//!
+//!     fn request(&mut self, request: Request, io: &mut Io<Self>) {
+//!         let Request::Write(value) = request else { return io.answer(request, Answer::Value(self.0)) };
+//!         self.0 = Some(value);
+//!         io.save(value);
+//!         if io.config().sync {
+//!             io.sync();
+//!         }
+//!         io.answer(request, Answer::Done);
+//!     }
+//! }
+//!
+//! highwater::strategy::check(&Nodes::<Server>::new(1, Register { sync: true }).linearizable(), 1..=20);
+//! ```
+
+mod checks;
+mod clients;
+mod faults;
+mod fuzz;
+mod generate;
+mod io;
+mod liveness;
+mod log_view;
+mod model;
+mod node;
+mod nodes;
+mod picture;
+mod recovery;
+mod setup;
+mod simplify;
+mod step;
+mod world;
+
+pub use clients::{Answer, Read, Request};
+pub use faults::{Fault, Limit};
+pub use fuzz::mutate;
+#[doc(inline)]
+pub use highwater_engine::symmetry::{Id, Unordered, Value};
+pub use io::Io;
+pub use log_view::LogView;
+pub use node::{LogNode, Node};
+pub use nodes::{Cluster, Nodes};
+pub use step::{MessageName, Step, TimerName};

@@ -1,0 +1,29 @@
+//! Fairness for nodes: messages arrive, timers fire, and faults end.
+
+use crate::{Node, Nodes, Step};
+use highwater_engine::live::{Fairness, Lively, Promise, weakly};
+
+/// Timers must never run out, or every protocol that needs them would seem stuck.
+pub(crate) const BOUNDS: &str = "deliver,timeout,restart,write=1,drop+crash=1";
+
+impl<N: Node> Lively for Nodes<N> {
+    const PROMISES: &'static [Promise<Self>] = N::PROMISES;
+
+    /// Fairness to the oldest message of each link is fairness to every message, and so for timers.
+    fn fairness(&self) -> Vec<Fairness<Self>> {
+        let ends_fault =
+            |step: &Step| matches!(step, Step::Heal | Step::Resume { .. } | Step::Restart { .. });
+        let mut all = vec![weakly("recover", ends_fault)];
+        for id in self.setup.ids() {
+            all.push(weakly(format!("timeout:{id}"), move |step| {
+                matches!(step, Step::Timeout { node, timer, .. } if *node == id && timer.is_oldest)
+            }));
+            all.extend(self.setup.ids().map(|sender| {
+                weakly(format!("deliver:{sender}:{id}"), move |step| {
+                    matches!(step, Step::Deliver { from, to, message, .. } if (*from, *to) == (sender, id) && message.is_oldest)
+                })
+            }));
+        }
+        all
+    }
+}

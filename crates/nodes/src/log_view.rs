@@ -1,0 +1,95 @@
+//! A node's own description of its log.
+
+use crate::{Id, Value};
+use highwater_invariants::{
+    Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ValueId, clone_in_place,
+};
+
+/// A node's log, and what the node knows about it. The invariants and the pictures see nothing else of a replica.
+#[derive(PartialEq, Eq, Debug, Default)]
+pub struct LogView {
+    pub(crate) entries: Vec<Entry>,
+    pub(crate) epoch: LeaderEpoch,
+    pub(crate) committed: Offset,
+    pub(crate) leads: bool,
+    /// Empty in a protocol of majorities.
+    pub(crate) isr: NodeSet,
+    /// `None` for a majority.
+    pub(crate) quorum: Option<usize>,
+}
+
+clone_in_place!(LogView: copied { entries } cloned { epoch, committed, leads, isr, quorum });
+
+/// The key of all clients' values.
+pub(crate) const KEY: KeyId = KeyId(0);
+/// The key of entries without a value.
+const BLANK: KeyId = KeyId(1);
+
+impl LogView {
+    /// A follower's log in a protocol of majorities.
+    ///
+    /// * `epoch` is the latest epoch (term, view, ballot) that the node knows of. Each new leader has a greater one.
+    /// * Each of the `entries` has the epoch in which it was first written, and a client's [`Value`]. Give `None` for
+    ///   an entry without one, such as a new leader's blank entry.
+    /// * `committed` is the number of entries that the node knows to be committed: its commit index, or HW.
+    ///
+    /// # Panics
+    /// If an epoch is 2³² or more.
+    #[inline]
+    pub fn new<E: Into<u64>, V: Into<Option<Value>>>(
+        epoch: E,
+        entries: impl IntoIterator<Item = (E, V)>,
+        committed: usize,
+    ) -> Self {
+        let entries =
+            entries.into_iter().map(|(epoch, value)| entry(epoch_of(epoch.into()), value.into()));
+        let entries: Vec<_> = entries.collect();
+        let committed = Offset(committed.min(entries.len()) as u32);
+        Self { entries, epoch: epoch_of(epoch.into()), committed, ..Self::default() }
+    }
+
+    /// States whether the node acts as the leader of its epoch. A leader must have every committed entry, so a node
+    /// that is still collecting them does not lead yet.
+    #[must_use]
+    #[inline]
+    pub fn leading(self, leads: bool) -> Self {
+        Self { leads, ..self }
+    }
+
+    /// In a protocol with an ISR: the replicas that this node waits for before it acknowledges a write, itself
+    /// included, and `min.insync.replicas`. Needed for leaders, and for nodes that acknowledge writes.
+    #[must_use]
+    #[inline]
+    pub fn with_isr(self, isr: impl IntoIterator<Item = Id>, min_insync: usize) -> Self {
+        let isr = isr.into_iter().map(NodeId::from).collect();
+        Self { isr, quorum: Some(min_insync), ..self }
+    }
+
+    /// The number of replicas that must have an acknowledged write, if it is not a majority.
+    #[must_use]
+    #[inline]
+    pub fn with_quorum(self, quorum: usize) -> Self {
+        Self { quorum: Some(quorum), ..self }
+    }
+}
+
+#[inline]
+pub(crate) fn epoch_of(epoch: u64) -> LeaderEpoch {
+    LeaderEpoch(epoch.try_into().expect("an epoch is below 2^32"))
+}
+
+#[inline]
+pub(crate) fn value_id(value: Value) -> ValueId {
+    ValueId::from_index(value.index()).expect("there are more ids than values")
+}
+
+#[inline]
+pub(crate) fn entry(epoch: LeaderEpoch, value: Option<Value>) -> Entry {
+    let key = if value.is_some() { KEY } else { BLANK };
+    Entry::new(epoch, key, value_id(value.unwrap_or(Value::new(0))))
+}
+
+#[inline]
+pub(crate) fn value_in(entry: Entry) -> Option<Value> {
+    (entry.key() == KEY).then(|| Value::new(entry.value().index()))
+}

@@ -1,0 +1,394 @@
+//! [`Nodes`] for the engines.
+
+use crate::checks::{self, Checks, Spelling};
+use crate::faults::Faults;
+use crate::fuzz::StepBytes;
+use crate::recovery::Stage;
+use crate::step::KINDS;
+use crate::world::{Effects, World};
+use crate::{Cluster, Node, Nodes, Step, generate, liveness, picture, recovery, simplify};
+use highwater_engine::bytes::Codec;
+use highwater_engine::machine::Declared;
+use highwater_engine::model::{Checked, Class, Kind, Model, Outcome, Parameter, Rule, Words};
+use highwater_engine::panel::{Legend, Notices, Panel, Story};
+use highwater_engine::property::{Listed, Property, PropertyGhost};
+use highwater_engine::run::caught;
+use highwater_engine::search::Sequences;
+use highwater_engine::symmetry::{self, Symmetry};
+use highwater_invariants::{
+    Evidence, Findings, INVARIANT_COUNT, MAX_NODES, PropertyId, Renaming, Selection,
+};
+use highwater_sim::losses;
+use std::marker::PhantomData;
+use std::ops::RangeInclusive;
+
+/// Number of steps of the recovery phase that pictures show. If it fails, it has thousands.
+const TOLD_MAX: usize = 60;
+
+impl<N: Node> Model for Nodes<N> {
+    type State = Cluster<N>;
+    type Operation = Step;
+    type Answer = ();
+
+    fn initial(&self) -> impl IntoIterator<Item = Cluster<N>> {
+        (0..).map_while(|start| self.start(start))
+    }
+
+    fn start(&self, start: usize) -> Option<Cluster<N>> {
+        Some(Cluster { world: World::start(self.simulator(), start, None)?, nodes: PhantomData })
+    }
+
+    fn operations(&self, cluster: &Cluster<N>) -> impl IntoIterator<Item = Step> {
+        let mut steps = Vec::new();
+        self.offer(cluster, &mut steps);
+        steps
+    }
+
+    fn offer(&self, cluster: &Cluster<N>, steps: &mut Vec<Step>) {
+        cluster.world.offer(self.simulator(), steps);
+    }
+
+    fn apply(&self, cluster: &mut Cluster<N>, step: &Step) -> Outcome {
+        cluster.world.apply(self.simulator(), step, &mut Effects::default(), None)
+    }
+
+    fn name(&self) -> &'static str {
+        N::Config::declared_name()
+    }
+
+    fn weight(kind: Kind) -> u32 {
+        generate::weight(kind)
+    }
+
+    fn usual_length(&self) -> Option<RangeInclusive<u32>> {
+        Some(generate::LENGTHS)
+    }
+
+    fn parameters() -> Vec<Parameter<Self>> {
+        let faults = Parameter::new(
+            "faults",
+            "Faults to survive, among drop,duplicate,reorder,cut,pause,crash,power_loss,lose_disk,controller; \
+             limit one as in crash=1 or lose_disk=minority",
+            |it: &Self| it.setup.faults.to_string().into(),
+            |it, value| {
+                it.setup.faults =
+                    Faults::parse(value.as_str().ok_or("give a list, as in drop,crash=1")?)?;
+                Ok(())
+            },
+        );
+        let copies =
+            "Most equal messages in flight on a link; more are lost, if drop is among the faults";
+        let mut all = vec![
+            Parameter::number("nodes", "Number of nodes", 1..=MAX_NODES, |it: &mut Self| {
+                &mut it.setup.nodes
+            }),
+            faults,
+            Parameter::number("copies", copies, 1..=u8::MAX, |it: &mut Self| &mut it.setup.copies),
+        ];
+        let own = N::Config::declared_parameters().into_iter();
+        all.extend(own.map(|one| one.seen_through(Self::config, |it| &mut it.config)));
+        all
+    }
+
+    fn rules() -> Vec<Rule<Self>> {
+        let own = N::Config::declared_rules().into_iter();
+        own.map(|one| one.seen_through(Self::config, |it| &mut it.config)).collect()
+    }
+
+    fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> Self {
+        let mut model = self.clone();
+        model.setup.offered =
+            (0..KINDS).map(|kind| u32::from(is_offered(Class(kind))) << kind).sum();
+        model
+    }
+
+    fn offering_like(&self, steps: &[Step]) -> Self {
+        self.offering_classes(&|class| steps.iter().any(|step| Self::class(step) == class))
+    }
+
+    fn usual_bounds() -> &'static str {
+        N::BOUNDS
+    }
+
+    fn usual_bounds_for_liveness(&self) -> Option<&'static str> {
+        Some(liveness::BOUNDS)
+    }
+
+    fn identify(&self, cluster: &Cluster<N>, words: &mut Words) {
+        cluster.world.identify(&self.setup, words);
+    }
+
+    fn identify_future(&self, cluster: &Cluster<N>, words: &mut Words) {
+        cluster.world.identify_in_order(words);
+    }
+
+    fn symmetries(&self) -> Result<Vec<Renaming>, String> {
+        let setup = &self.setup;
+        if !setup.renames_nodes && setup.renamed_values == 0 {
+            return Err(format!(
+                "{} does not declare a symmetry; call `Nodes::symmetric`",
+                self.name()
+            ));
+        }
+        let symmetry = Symmetry::nodes(setup.nodes).and_values(setup.renamed_values);
+        let mut renamings = symmetry.renamings(self.name())?;
+        let unchanged = Renaming::identity(setup.nodes).numbers()[0];
+        renamings.retain(|renaming| setup.renames_nodes || renaming.numbers()[0] == unchanged);
+        Ok(renamings)
+    }
+
+    fn identify_renamed(&self, cluster: &Cluster<N>, renaming: &Renaming, words: &mut Words) {
+        symmetry::renamed(renaming, || cluster.world.identify_renamed(&self.setup, words));
+    }
+
+    fn complexity(&self, steps: &[Step]) -> u64 {
+        steps.iter().map(simplify::complexity).sum()
+    }
+
+    fn simpler_operations(step: &Step, simpler: &mut Vec<Step>) {
+        simplify::simpler(step, simpler);
+    }
+
+    /// A counterexample keeps the user's cluster: with fewer nodes, most protocols fail for duller reasons.
+    fn simpler(&self, _simpler: &mut Vec<Self>) {}
+
+    fn renamed(&self, steps: &[Step]) -> (Self, Vec<Step>) {
+        let renumbered = simplify::renumbered(self.simulator(), steps);
+        (self.clone(), renumbered.unwrap_or_else(|| steps.to_vec()))
+    }
+
+    fn written_out_recovery_after(&self, start: usize, steps: &[Step]) -> Vec<Step> {
+        let (simulator, mut written) = (self.simulator(), Vec::new());
+        // After a panic, the last step is the one that causes it.
+        let _ = caught(|| {
+            let mut cluster = self.start(start)?;
+            for step in steps {
+                self.apply(&mut cluster, step);
+            }
+            let mut stage =
+                (&mut cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+                    written.push(step.clone());
+                    cluster.world.apply(simulator, step, effects, None)
+                });
+            recovery::stop_faults(&mut stage).ok()?;
+            recovery::recover(simulator, &mut stage).ok()
+        });
+        written
+    }
+
+    fn legend() -> Legend {
+        picture::LEGEND
+    }
+
+    fn draw(&self, cluster: &Cluster<N>, panel: &mut Panel) {
+        picture::draw(self.simulator(), &cluster.world, panel);
+    }
+
+    fn tell_start(&self, start: usize, story: &mut Story) -> Option<Cluster<N>> {
+        Some(Cluster {
+            world: World::start(self.simulator(), start, Some(story))?,
+            nodes: PhantomData,
+        })
+    }
+
+    fn tell(&self, cluster: &mut Cluster<N>, step: &Step, story: &mut Story) -> Outcome {
+        cluster.world.apply(self.simulator(), step, &mut Effects::default(), Some(story))
+    }
+}
+
+/// The list [`Node::PROPERTIES`]. Its numbers follow those of the built-in invariants.
+struct Own;
+
+impl<N: Node> Listed<Nodes<N>> for Own {
+    const LIST: &'static [Property<Nodes<N>>] = N::PROPERTIES;
+    const FIRST: usize = INVARIANT_COUNT;
+}
+
+type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
+
+/// Ghost state of all checks.
+#[derive(Debug)]
+pub struct Ghost<N: Node> {
+    checks: Checks,
+    own: OwnGhost<N>,
+}
+
+highwater_invariants::clone_in_place!(Ghost<N: Node>: copied {} cloned { checks, own });
+
+impl<N: Node> Nodes<N> {
+    #[inline]
+    fn apply_checked(
+        &self,
+        before: Option<&Cluster<N>>,
+        cluster: &mut Cluster<N>,
+        (step, effects): (&Step, &mut Effects),
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Outcome {
+        let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
+        let outcome = cluster.world.apply(self.simulator(), step, effects, None);
+        if !outcome.is_refused() {
+            ghost.checks.check(self.simulator(), &cluster.world, step, effects, findings);
+            if !N::PROPERTIES.is_empty() {
+                ghost.own.check(
+                    self,
+                    before.or(copy.as_ref()),
+                    cluster,
+                    (step, &outcome),
+                    findings,
+                );
+            }
+        }
+        outcome
+    }
+
+    /// The stage for a phase with all checks.
+    fn checking<'p>(
+        &'p self,
+        cluster: &'p mut Cluster<N>,
+        ghost: &'p mut Ghost<N>,
+        findings: &'p mut Findings,
+    ) -> impl Stage {
+        (cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            self.apply_checked(None, cluster, (step, effects), ghost, findings)
+        })
+    }
+}
+
+impl<N: Node> Checked for Nodes<N> {
+    type Ghost = Ghost<N>;
+
+    fn properties(&self) -> Vec<PropertyId> {
+        checks::properties(&self.setup).chain(OwnGhost::<N>::properties()).collect()
+    }
+
+    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
+        checks::not_applicable(&self.setup)
+    }
+
+    fn usual_sequences() -> Sequences<Self> {
+        generate::sequences()
+    }
+
+    fn usual_codec() -> Box<dyn Codec<Self>> {
+        Box::new(StepBytes)
+    }
+
+    fn must_be_seen(&self) -> Selection {
+        OwnGhost::<N>::must_be_seen()
+    }
+
+    fn watch(
+        &self,
+        cluster: &Cluster<N>,
+        selection: Selection,
+        findings: &mut Findings,
+    ) -> Ghost<N> {
+        let checks = Checks::new(self.simulator(), &cluster.world, selection, findings);
+        Ghost { checks, own: PropertyGhost::watch(self, cluster, selection, findings) }
+    }
+
+    fn apply_watched(
+        &self,
+        cluster: &mut Cluster<N>,
+        step: &Step,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Outcome {
+        self.apply_checked(None, cluster, (step, &mut Effects::default()), ghost, findings)
+    }
+
+    fn apply_after(
+        &self,
+        before: &Cluster<N>,
+        cluster: &mut Cluster<N>,
+        step: &Step,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Outcome {
+        self.apply_checked(Some(before), cluster, (step, &mut Effects::default()), ghost, findings)
+    }
+
+    const HAS_SECOND_PHASE: bool = true;
+
+    fn settle(
+        &self,
+        cluster: &mut Cluster<N>,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Option<&'static str> {
+        ghost.checks.begin_recovery(findings);
+        recovery::stop_faults(&mut self.checking(cluster, ghost, findings)).err()
+    }
+
+    fn recover(
+        &self,
+        cluster: &mut Cluster<N>,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Option<&'static str> {
+        let recovered =
+            recovery::recover(self.simulator(), &mut self.checking(cluster, ghost, findings));
+        recovered.map(|recovered| ghost.checks.end_recovery(recovered, findings)).err()
+    }
+
+    fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
+        let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            cluster.world.apply(self.simulator(), step, effects, Some(story))
+        };
+        recovery::stop_faults(&mut (cluster, apply)).err()
+    }
+
+    fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
+        let mut steps = 0;
+        let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            steps += 1;
+            if steps <= TOLD_MAX {
+                picture::tell_cause(&self.setup, step, story);
+            }
+            cluster.world.apply(
+                self.simulator(),
+                step,
+                effects,
+                (steps <= TOLD_MAX).then_some(story),
+            )
+        };
+        let recovered = recovery::recover(self.simulator(), &mut (cluster, apply));
+        if steps > TOLD_MAX {
+            picture::tell_omitted(steps - TOLD_MAX, story);
+        }
+        recovered.err()
+    }
+
+    fn phases_in_words() -> [&'static str; 2] {
+        [
+            "all links heal, and all nodes come up",
+            "clients try a read and a write, until the cluster has recovered or time is up",
+        ]
+    }
+
+    fn explain(&self, evidence: &Evidence) -> String {
+        // Clients of nodes have only one level of acknowledgement.
+        evidence.in_words(&Spelling).replace("an ALL_ISR ", "a ").replace("ALL_ISR ", "")
+    }
+
+    fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {
+        if let Some(ledger) = ghost.checks.ledger() {
+            losses::report(ledger, &Spelling, notices);
+        }
+    }
+
+    fn identify_ghost(&self, ghost: &Ghost<N>, words: &mut Words) {
+        ghost.checks.identify(None, words);
+        ghost.own.identify(words);
+    }
+
+    fn identify_ghost_renamed(&self, ghost: &Ghost<N>, renaming: &Renaming, words: &mut Words) {
+        symmetry::renamed(renaming, || ghost.checks.identify(Some(renaming), words));
+        ghost.own.identify_renamed(renaming, words);
+    }
+
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+        OwnGhost::<N>::asymmetry(self, selection, renaming)
+    }
+}

@@ -1,0 +1,65 @@
+//! The traits that a user implements.
+
+use crate::{Cluster, Id, Io, LogView, Nodes, Request};
+use highwater_engine::live::{Promise, leads_to};
+use highwater_engine::machine::Declared;
+use highwater_engine::property::Property;
+use std::fmt::Debug;
+use std::hash::Hash;
+
+/// A node of a protocol: its memory, and its reactions to messages, timers and clients.
+///
+/// Each call is one atomic step. Its messages and answers leave the node after its writes and syncs, whatever their
+/// order in the code. A step is deterministic: it uses no clock, no random numbers and no `HashMap`.
+pub trait Node: Debug + Sized + 'static {
+    /// The protocol's parameters and rules, declared by `model!`. Its name is the model's name.
+    type Config: Declared;
+    /// The messages of all roles. Scenario files name a message by its `Debug` text.
+    type Message: Clone + Eq + Hash + Debug + Send + Sync;
+    /// The content of the node's disk; `()` if it has none.
+    type Disk: Clone + Eq + Hash + Debug + Send + Sync;
+
+    /// Properties of your own, over all nodes. Those of the controller's type are ignored.
+    const PROPERTIES: &'static [Property<Nodes<Self>>] = &[];
+
+    /// Liveness properties, for `live`.
+    const PROMISES: &'static [Promise<Nodes<Self>>] = &[leads_to(
+        "requests-are-answered",
+        |_, cluster: &Cluster<Self>| cluster.waiting().next().is_some(),
+        |_, cluster: &Cluster<Self>| cluster.waiting().next().is_none(),
+    )];
+
+    /// The default budgets of `explore`, as in its option `--operations`.
+    const BOUNDS: &'static str =
+        "deliver,restart,write=1,read=1,timeout=2,crash+power_loss+lose_disk=1";
+
+    /// Whether the node calls [`Io::choose`]. Its steps are then tried out to count their outcomes, which takes time.
+    const CHOOSES: bool = false;
+
+    /// Starts the node, also after a crash. `disk` is `None` until the first [`Io::save`], and after the disk is lost.
+    fn start(disk: Option<Self::Disk>, io: &mut Io<Self>) -> Self;
+
+    /// Handles a message.
+    fn receive(&mut self, from: Id, message: Self::Message, io: &mut Io<Self>);
+
+    /// Handles a timer of [`Io::set_timer`].
+    fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
+        let _ = io;
+        panic!("the timer {timer:?} fires, but `Node::timeout` is not implemented");
+    }
+
+    /// Handles a client's request. Any node may [answer](Io::answer) it, at once, later or never.
+    fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        let _ = io;
+        panic!("a client sends {request:?}, but `Node::request` is not implemented");
+    }
+}
+
+/// A replica of a log, for [`Nodes::with_log_invariants`].
+pub trait LogNode: Node {
+    /// The node's log, and what it knows about it.
+    fn log(&self) -> LogView;
+
+    /// The epoch in which a message was sent, if a node of a later epoch must ignore it.
+    fn epoch_of(message: &Self::Message) -> Option<u64>;
+}

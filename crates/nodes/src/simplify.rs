@@ -1,0 +1,54 @@
+//! Simpler steps, for shrinking.
+
+use crate::clients::Clients;
+use crate::setup::Simulator;
+use crate::world::{Effects, World};
+use crate::{Read, Step, Value};
+use highwater_base::panics::caught;
+use highwater_engine::model::{Operation, Outcome};
+
+/// Adds milder faults, and the first choice.
+pub(crate) fn simpler(step: &Step, simpler: &mut Vec<Step>) {
+    if let Step::PowerLoss { node, .. } | Step::LoseDisk { node } = *step {
+        simpler.extend([Step::Crash { node }, Step::PowerLoss { node, keep: 0 }]);
+    }
+    let mut first = step.clone();
+    if first.choice_mut().is_some_and(|choice| std::mem::take(choice) > 0) {
+        simpler.push(first);
+    }
+}
+
+pub(crate) fn complexity(step: &Step) -> u64 {
+    let keep = if let Step::PowerLoss { keep, .. } = *step { keep.min(1) } else { 0 };
+    let choice = step.clone().choice_mut().map_or(0, |choice| *choice);
+    2 * step.kind().0 as u64 + u64::from(keep) + u64::from(choice)
+}
+
+/// The same run with requests numbered without gaps, in which each step names exactly the message that it takes.
+pub(crate) fn renumbered(simulator: Simulator<'_>, steps: &[Step]) -> Option<Vec<Step>> {
+    let mut old = World::start(simulator, 0, None)?;
+    let (mut new, mut renumbered) = (old.clone(), Vec::new());
+    for step in steps {
+        let (before, mut effects) = (old.shared.wire.clone(), Effects::default());
+        let outcome = caught(|| old.apply(simulator, step, &mut effects, None));
+        if outcome.as_ref().is_ok_and(Outcome::is_refused) {
+            continue;
+        }
+        let (mut same, Clients { writes, reads, .. }) =
+            (step.clone().into_taken(effects), &new.shared.clients);
+        match &mut same {
+            Step::Write { value, .. } => *value = Value::new((*writes).into()),
+            Step::Read { read, .. } => *read = Read(reads + 1),
+            _ => {}
+        }
+        if let Some((from, to, message)) = same.message_mut() {
+            // Both runs send corresponding messages in the same order.
+            let taken = before.find(from, to, message, usize::MAX)?;
+            let index = before.between(from, to).position(|it| it.place == taken.place)?;
+            *message = new.shared.wire.name(new.shared.wire.between(from, to).nth(index)?);
+        }
+        let _ = caught(|| new.apply(simulator, &same, &mut Effects::default(), None));
+        renumbered.push(same);
+    }
+    Some(renumbered)
+}

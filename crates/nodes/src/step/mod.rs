@@ -1,0 +1,158 @@
+//! The operations of a run.
+
+mod names;
+
+pub use names::{MessageName, TimerName};
+
+use crate::setup::Setup;
+use crate::world::Effects;
+use crate::{Id, Read, Value};
+use highwater_base::dice::Dice;
+use highwater_engine::collections::Set;
+use highwater_engine::model::rows::{FromJson, Supplies, ToJson, ToWords, Visits};
+use highwater_engine::model::{BadOperation, Kind};
+use highwater_engine::operations;
+
+operations! {
+    /// An operation of [`Nodes`](crate::Nodes). `choice` decides [`Io::choose`](crate::Io::choose).
+    #[non_exhaustive]
+    pub enum Step {
+        /// A message arrives.
+        Deliver "{from} → {to}: {message}{choice}" { from: Id, to: Id, message: MessageName, choice: u8 as Choice },
+        /// A timer fires.
+        Timeout "timeout {timer} at {node}{choice}" { node: Id, timer: TimerName, choice: u8 as Choice },
+        /// A client asks a node to write a new value.
+        Write "write {value} at {node}{choice}" { node: Id, value: Value, choice: u8 as Choice },
+        /// A client asks a node to read.
+        Read "read {read} at {node}{choice}" { node: Id, read: Read, choice: u8 as Choice },
+        /// A message is lost.
+        Drop "drop {from} → {to}: {message}" { from: Id, to: Id, message: MessageName },
+        /// A message will arrive twice.
+        Duplicate "duplicate {from} → {to}: {message}" { from: Id, to: Id, message: MessageName },
+        /// A link is cut, in one direction.
+        Cut "cut {from} → {to}" { from: Id, to: Id },
+        /// All links between some nodes and the others are cut.
+        Partition "partition {nodes} from the others" { nodes: Set<Id> },
+        /// A node pauses.
+        Pause "pause {node}" { node: Id },
+        /// A node crashes, and keeps what it has written.
+        Crash "crash {node}" { node: Id },
+        /// A node loses power, and keeps only this number of its unsynced writes.
+        PowerLoss "power loss at {node}, which keeps {keep} of its unsynced writes" { node: Id, keep: u16 },
+        /// A node crashes, and gets an empty disk.
+        LoseDisk "{node} loses its disk" { node: Id },
+        /// All links work again.
+        Heal "heal all links",
+        /// A paused node continues.
+        Resume "resume {node}" { node: Id },
+        /// A node that is down starts from its disk.
+        Restart "restart {node}{choice}" { node: Id, choice: u8 as Choice },
+    }
+}
+
+macro_rules! kinds {
+    ($($number:literal $name:ident)*) => { $(pub(crate) const $name: Kind = Kind($number);)* };
+}
+
+kinds! {
+    0 DELIVER 1 TIMEOUT 2 WRITE 3 READ 4 DROP 5 DUPLICATE 6 CUT 7 PARTITION 8 PAUSE 9 CRASH 10 POWER_LOSS 11 LOSE_DISK
+    12 HEAL 13 RESUME 14 RESTART
+}
+
+/// Maximum number of outcomes of a step: its choice is a byte.
+pub(crate) const OUTCOMES_MAX: usize = 256;
+
+pub(crate) const KINDS: usize = Step::NAMES.len();
+
+impl Step {
+    /// The node at which the step happens: for a message its receiver, for a partition the first node of its side.
+    #[inline]
+    pub fn node(&self) -> Option<Id> {
+        match *self {
+            Self::Deliver { to, .. }
+            | Self::Drop { to, .. }
+            | Self::Duplicate { to, .. }
+            | Self::Cut { to, .. } => Some(to),
+            Self::Timeout { node, .. }
+            | Self::Write { node, .. }
+            | Self::Read { node, .. }
+            | Self::Pause { node }
+            | Self::Crash { node }
+            | Self::PowerLoss { node, .. }
+            | Self::LoseDisk { node }
+            | Self::Resume { node }
+            | Self::Restart { node, .. } => Some(node),
+            Self::Partition { nodes } => nodes.first(),
+            Self::Heal => None,
+        }
+    }
+
+    /// Draws the choice, if the step's node makes any.
+    #[inline]
+    pub(crate) fn drawn(mut self, setup: &Setup, dice: &mut Dice) -> Self {
+        if self.node().is_some_and(|node| setup.role(node).chooses)
+            && let Some(choice) = self.choice_mut()
+        {
+            *choice = dice.below(OUTCOMES_MAX as u32) as u8;
+        }
+        self
+    }
+
+    /// The step as it is offered, after it has had these effects: with its actual message, and the smallest such choice.
+    pub(crate) fn into_taken(mut self, effects: Effects) -> Self {
+        if let Some(choice) = self.choice_mut() {
+            *choice = (usize::from(*choice) % effects.outcomes) as u8;
+        }
+        if let (Some((_, _, message)), Some(taken)) = (self.message_mut(), effects.message) {
+            *message = taken;
+        }
+        self
+    }
+
+    /// The sender, the receiver and the message, if the step has one.
+    pub(crate) const fn message_mut(&mut self) -> Option<(Id, Id, &mut MessageName)> {
+        match self {
+            Self::Deliver { from, to, message, .. }
+            | Self::Drop { from, to, message }
+            | Self::Duplicate { from, to, message } => Some((*from, *to, message)),
+            _ => None,
+        }
+    }
+
+    /// The choice, if the step runs a node's code.
+    #[inline]
+    pub(crate) const fn choice_mut(&mut self) -> Option<&mut u8> {
+        match self {
+            Self::Deliver { choice, .. }
+            | Self::Timeout { choice, .. }
+            | Self::Write { choice, .. }
+            | Self::Read { choice, .. }
+            | Self::Restart { choice, .. } => Some(choice),
+            _ => None,
+        }
+    }
+}
+
+/// Spells a choice: files and texts omit 0.
+#[derive(Clone, Copy, Debug)]
+pub struct Choice;
+
+impl<N> Visits<u8, Choice> for ToJson<N> {
+    fn visit(&mut self, field: &'static str, &choice: &u8) {
+        if choice > 0 {
+            self.put(field, choice);
+        }
+    }
+}
+
+impl<N> Visits<u8, Choice> for ToWords<N> {
+    fn visit(&mut self, field: &'static str, &choice: &u8) {
+        self.put(field, if choice > 0 { format!(" (choice {choice})") } else { String::new() });
+    }
+}
+
+impl<N> Supplies<u8, Choice> for FromJson<N> {
+    fn supply(&mut self, field: &'static str) -> Result<u8, BadOperation> {
+        <Self as Supplies<Option<u8>>>::supply(self, field).map(Option::unwrap_or_default)
+    }
+}

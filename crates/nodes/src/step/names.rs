@@ -1,0 +1,186 @@
+//! Messages and timers as steps name them: by content, so that a name survives the removal of earlier steps.
+
+use highwater_engine::symmetry::digest;
+use highwater_invariants::Stamped;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::any::Any;
+use std::borrow::Cow;
+use std::fmt::{self, Debug};
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+/// A message in a [`Step`](crate::Step). Files have its `Debug` text.
+///
+/// If no such message is in flight, the step takes the most similar one that begins with the same word. So a scenario
+/// goes on after an epoch or a field has changed, and `"Append"` is enough in a handwritten one.
+pub struct MessageName {
+    content: Arc<dyn Content>,
+    /// Whether it was the oldest of its link when the step was offered. Fairness needs that.
+    pub(crate) is_oldest: bool,
+}
+
+/// A message of any type, or its text.
+trait Content: Debug + Send + Sync {
+    /// `None` for a text.
+    fn message(&self) -> Option<&dyn Any>;
+    fn equals(&self, other: &dyn Any) -> bool;
+    fn digest(&self, is_renamed: bool) -> u128;
+}
+
+impl<M: Eq + Hash + Debug + Send + Sync + 'static> Content for Stamped<M> {
+    fn message(&self) -> Option<&dyn Any> {
+        Some(&**self)
+    }
+
+    fn equals(&self, other: &dyn Any) -> bool {
+        other.downcast_ref() == Some(&**self)
+    }
+
+    fn digest(&self, is_renamed: bool) -> u128 {
+        if is_renamed { digest(&**self) } else { Stamped::digest(self, digest) }
+    }
+}
+
+struct Text(String);
+
+impl Debug for Text {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl Content for Text {
+    fn message(&self) -> Option<&dyn Any> {
+        None
+    }
+
+    fn equals(&self, _other: &dyn Any) -> bool {
+        false
+    }
+
+    fn digest(&self, _is_renamed: bool) -> u128 {
+        digest(&self.0)
+    }
+}
+
+impl MessageName {
+    pub(crate) fn of<M: Eq + Hash + Debug + Send + Sync + 'static>(message: M) -> Self {
+        Self { content: Arc::new(Stamped::new(message)), is_oldest: false }
+    }
+
+    /// The message; `None` if the step was read from a file.
+    pub(crate) fn get<M: 'static>(&self) -> Option<&M> {
+        self.content.message()?.downcast_ref()
+    }
+
+    pub(crate) fn digest(&self, is_renamed: bool) -> u128 {
+        self.content.digest(is_renamed)
+    }
+
+    /// Whether both are messages, and equal.
+    #[inline]
+    pub(crate) fn is_message(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.content, &other.content)
+            || other.content.message().is_some_and(|other| self.content.equals(other))
+    }
+
+    /// How much this message resembles `text`; `None` if it begins with another word. Numbers count last, because they
+    /// are what changes when earlier steps are removed.
+    pub(crate) fn likeness(&self, text: &str) -> Option<(bool, usize, usize)> {
+        fn words(text: &str) -> impl Iterator<Item = &str> {
+            text.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+                .filter(|it| !it.is_empty())
+        }
+        fn stem(word: &str) -> &str {
+            word.trim_end_matches(|letter: char| letter.is_ascii_digit())
+        }
+        let own = format!("{self:?}");
+        let pairs = || words(&own).zip(words(text));
+        let alike = pairs().take_while(|(one, other)| stem(one) == stem(other)).count();
+        let equal = pairs().filter(|(one, other)| one == other).count();
+        (alike > 0 || own == text).then_some((own == text, alike, equal))
+    }
+}
+
+impl Clone for MessageName {
+    #[inline]
+    fn clone(&self) -> Self {
+        Self { content: Arc::clone(&self.content), is_oldest: self.is_oldest }
+    }
+
+    /// Most messages of two states are the same ones, and counting a reference is slow.
+    #[inline]
+    fn clone_from(&mut self, other: &Self) {
+        if !Arc::ptr_eq(&self.content, &other.content) {
+            self.content = Arc::clone(&other.content);
+        }
+        self.is_oldest = other.is_oldest;
+    }
+}
+
+impl PartialEq for MessageName {
+    fn eq(&self, other: &Self) -> bool {
+        let has_text = || self.content.message().and(other.content.message()).is_none();
+        self.is_message(other) || has_text() && format!("{self:?}") == format!("{other:?}")
+    }
+}
+
+impl Eq for MessageName {}
+
+impl Hash for MessageName {
+    /// Writes nothing: a message equals its text, and formatting is slow.
+    fn hash<H: Hasher>(&self, _hasher: &mut H) {}
+}
+
+impl Debug for MessageName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}", self.content)
+    }
+}
+
+impl Serialize for MessageName {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&format_args!("{self:?}"))
+    }
+}
+
+impl<'de> Deserialize<'de> for MessageName {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(Self { content: Arc::new(Text(String::deserialize(deserializer)?)), is_oldest: false })
+    }
+}
+
+/// A timer in a [`Step`](crate::Step).
+#[derive(Clone, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct TimerName {
+    pub(crate) name: Cow<'static, str>,
+    /// Whether no timer of its node had been set for longer when the step was offered. Fairness needs that.
+    #[serde(skip)]
+    pub(crate) is_oldest: bool,
+}
+
+impl TimerName {
+    /// The name that [`Io::set_timer`](crate::Io::set_timer) has given.
+    pub fn as_str(&self) -> &str {
+        &self.name
+    }
+}
+
+impl PartialEq for TimerName {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Hash for TimerName {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.name.hash(hasher);
+    }
+}
+
+impl Debug for TimerName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.name.fmt(f)
+    }
+}

@@ -1,0 +1,77 @@
+//! The part of [`Io`](crate::Io) that is the same for all types of nodes.
+
+use crate::picture;
+use crate::setup::Setup;
+use crate::world::{Shared, Timers};
+use crate::{Answer, Fault, Id, MessageName, Request};
+use highwater_engine::panel::Story;
+use smallvec::SmallVec;
+
+/// The surroundings of a node during a step.
+pub(crate) struct Context<'s> {
+    pub id: Id,
+    pub choice: u8,
+    pub setup: &'s Setup,
+    pub timers: &'s mut Timers,
+    pub shared: &'s mut Shared,
+    pub effects: &'s mut Effects,
+    pub story: Option<&'s mut Story>,
+}
+
+/// The effects of a step that the state does not show.
+#[derive(Debug)]
+pub(crate) struct Effects {
+    /// The message that the step has delivered, dropped or duplicated.
+    pub message: Option<MessageName>,
+    /// The answers that clients have taken.
+    pub answers: SmallVec<[(Request, Answer); 1]>,
+    /// Number of outcomes of the step's choices.
+    pub outcomes: usize,
+}
+
+impl Default for Effects {
+    #[inline]
+    fn default() -> Self {
+        Self { message: None, answers: SmallVec::new(), outcomes: 1 }
+    }
+}
+
+impl Context<'_> {
+    #[track_caller]
+    pub fn send(&mut self, to: Id, message: MessageName) {
+        let Self { id, setup, shared, story, .. } = self;
+        assert!(setup.has(to), "{id} sends {message:?} to {to}, which does not exist");
+        let (from, wire) = (*id, &mut shared.wire);
+        let is_full = || wire.copies(from, to, &message) >= setup.copies.into();
+        let lost = if wire.is_cut(from, to) {
+            Some("the link is cut")
+        } else if shared.down.contains(&to) {
+            Some("the receiver is down")
+        } else if setup.faults.has(Fault::Drop) && is_full() {
+            Some("equal messages fill the link")
+        } else {
+            None
+        };
+        if let Some(story) = story {
+            picture::tell_send(setup, wire.next_id(), (from, to), &message, lost, story);
+        }
+        if lost.is_none() {
+            wire.send(from, to, message);
+        }
+    }
+
+    #[track_caller]
+    pub fn answer(&mut self, request: Request, answer: Answer) {
+        assert!(
+            answer.fits(request),
+            "{} answers {request:?} with {answer:?}, which does not fit",
+            self.id
+        );
+        if self.shared.clients.close(request) {
+            if let Some(story) = &mut self.story {
+                picture::tell_answer(self.setup.place(self.id), request, &answer, story);
+            }
+            self.effects.answers.push((request, answer));
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! A disk with synced and unsynced writes.
+
+use highwater_invariants::clone_in_place;
+
+/// A node's disk. Each write replaces its whole content.
+#[derive(Hash, Debug)]
+pub(crate) struct Disk<D> {
+    synced: Option<D>,
+    /// The content after each unsynced write.
+    unsynced: Vec<D>,
+}
+
+clone_in_place!(Disk<D: Clone>: copied {} cloned { synced, unsynced });
+
+/// The data that a node loses when it stops, besides its memory.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Loss {
+    Nothing,
+    /// The unsynced writes after this number.
+    Unsynced(usize),
+    Everything,
+}
+
+impl<D: PartialEq> Disk<D> {
+    pub const EMPTY: Self = Self { synced: None, unsynced: Vec::new() };
+
+    pub fn read(&self) -> Option<&D> {
+        self.unsynced.last().or(self.synced.as_ref())
+    }
+
+    pub fn write(&mut self, content: D) {
+        if self.read() != Some(&content) {
+            self.unsynced.push(content);
+        }
+    }
+
+    pub fn sync(&mut self) {
+        if let Some(last) = self.unsynced.pop() {
+            self.synced = Some(last);
+            self.unsynced.clear();
+        }
+    }
+
+    /// Number of unsynced writes.
+    pub const fn unsynced(&self) -> usize {
+        self.unsynced.len()
+    }
+
+    pub fn suffer(&mut self, loss: Loss) {
+        match loss {
+            // The writes stay in the operating system's cache, where a later power loss can still take them.
+            Loss::Nothing => {}
+            Loss::Unsynced(keep) => {
+                self.unsynced.truncate(keep);
+                self.sync();
+            }
+            Loss::Everything => *self = Self::EMPTY,
+        }
+    }
+}

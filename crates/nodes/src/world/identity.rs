@@ -1,0 +1,99 @@
+//! The identity of a cluster's state.
+
+use crate::setup::Setup;
+use crate::world::{Host, World};
+use crate::{Fault, Id};
+use highwater_engine::model::Words;
+use highwater_engine::symmetry::digest;
+use highwater_invariants::{MAX_NODES, Sink};
+use smallvec::SmallVec;
+use std::hash::{Hash, Hasher};
+use std::sync::LazyLock;
+
+/// An odd pseudo-random number for each link.
+static FACTORS: LazyLock<[u128; (MAX_NODES + 1).pow(2)]> =
+    LazyLock::new(|| std::array::from_fn(|link| digest(&link) | 1));
+
+/// The purpose of an identity.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Purpose {
+    Plain,
+    /// A renaming is in force, so cached digests are useless.
+    Renamed,
+    /// Fairness depends on the age of messages and timers.
+    Liveness,
+}
+
+impl World {
+    #[inline]
+    pub fn identify(&self, setup: &Setup, words: &mut Words) {
+        self.encode(setup.faults.has(Fault::Reorder), 0, Purpose::Plain, words);
+    }
+
+    /// Writes the identity under the renaming that is in force.
+    pub fn identify_renamed(&self, setup: &Setup, words: &mut Words) {
+        self.encode(
+            setup.faults.has(Fault::Reorder),
+            setup.renamed_values,
+            Purpose::Renamed,
+            words,
+        );
+    }
+
+    /// Writes an identity that also has the order of each link's messages, and of each node's timers.
+    pub fn identify_in_order(&self, words: &mut Words) {
+        self.encode(false, 0, Purpose::Liveness, words);
+    }
+
+    fn encode(&self, reorders: bool, renamed_values: usize, purpose: Purpose, words: &mut Words) {
+        let (shared, is_renamed) = (&self.shared, purpose == Purpose::Renamed);
+        let digest = |host: &Host| host.process.digest(&host.timers);
+        let mut digests = [0; MAX_NODES + 1];
+        for (place, host) in self.hosts.iter().enumerate() {
+            if is_renamed {
+                // The controller comes after all nodes that are renamed, so its place stays.
+                digests[Id::new(place).renamed().index()] = digest(host);
+            } else {
+                digests[place] = host.digest(digest);
+            }
+            if purpose == Purpose::Liveness {
+                host.timers.set.iter().for_each(|timer| timer.name.hash(words));
+            }
+        }
+        digests[..self.hosts.len()].iter().for_each(|&digest| words.write_u128(digest));
+        let sets = [shared.down, shared.paused, shared.without_power, shared.without_disk];
+        let mut flags = 0;
+        for (set, shift) in sets.iter().zip([0, 16, 32, 48]) {
+            set.iter().for_each(|id| flags |= 1 << (shift + id.renamed().index()));
+        }
+        words.word(flags);
+
+        let link =
+            |from: Id, to: Id| from.renamed().index() * (MAX_NODES + 1) + to.renamed().index();
+        // A sum ignores the order of its terms, which are the digests of cut links and of messages.
+        let mut sum = 0_u128;
+        for place in 0..self.hosts.len() {
+            let from = if place < self.replicas { Id::new(place) } else { Id::CONTROLLER };
+            shared
+                .wire
+                .cut_from(from)
+                .for_each(|to| sum = sum.wrapping_add(FACTORS[link(from, to)]));
+        }
+        let mut ordered = SmallVec::<[_; 8]>::new();
+        for message in shared.wire.messages() {
+            let (link, digest) =
+                (link(message.from, message.to), shared.wire.content(message).digest(is_renamed));
+            if reorders {
+                sum = sum.wrapping_add(digest.wrapping_mul(FACTORS[link]));
+            } else {
+                ordered.push((link, digest));
+            }
+        }
+        words.write_u128(sum);
+        if !reorders {
+            ordered.sort_by_key(|&(link, _)| link);
+            ordered.hash(words);
+        }
+        shared.clients.identify(renamed_values, words);
+    }
+}

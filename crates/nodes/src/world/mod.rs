@@ -1,0 +1,149 @@
+//! The state of a cluster, and the effect of each step on it.
+
+mod apply;
+mod context;
+mod disk;
+mod identity;
+mod offers;
+mod process;
+mod timers;
+mod wire;
+
+pub(crate) use context::{Context, Effects};
+pub(crate) use disk::{Disk, Loss};
+pub(crate) use process::{InMemory, Input, Process};
+pub(crate) use timers::Timers;
+pub(crate) use wire::InFlight;
+
+use crate::clients::Clients;
+use crate::setup::Simulator;
+use crate::step::OUTCOMES_MAX;
+use crate::{Id, LogView};
+use highwater_base::panics::caught;
+use highwater_engine::collections::Set;
+use highwater_engine::panel::Story;
+use highwater_invariants::{Stamped, clone_in_place};
+use wire::Wire;
+
+/// The state of a cluster.
+#[derive(Debug)]
+pub(crate) struct World {
+    /// The replicas, then the controller. A step changes one, so the others are neither copied nor hashed again.
+    pub hosts: Vec<Stamped<Host>>,
+    /// Number of hosts without the controller.
+    pub replicas: usize,
+    pub shared: Shared,
+}
+
+clone_in_place!(World: copied {} each { hosts } cloned { replicas, shared });
+
+/// A node with its disk and its timers.
+#[derive(Debug)]
+pub(crate) struct Host {
+    pub process: Box<dyn Process>,
+    pub timers: Timers,
+}
+
+clone_in_place!(Host: copied {} cloned { process, timers });
+
+/// Everything between the nodes.
+#[derive(Debug, Default)]
+pub(crate) struct Shared {
+    pub wire: Wire,
+    pub clients: Clients,
+    pub down: Set<Id>,
+    pub paused: Set<Id>,
+    /// The nodes that have lost power, and those that have lost a disk, if there is a limit to their number.
+    pub without_power: Set<Id>,
+    pub without_disk: Set<Id>,
+    /// The time, for schedulers only: it limits no step, and is no part of the identity.
+    pub now: u64,
+}
+
+clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now } copied {} cloned { wire, clients });
+
+impl World {
+    /// Initial state number `start`. Its digits are the choices of the nodes that choose when they start.
+    pub fn start(
+        simulator: Simulator<'_>,
+        mut start: usize,
+        mut story: Option<&mut Story>,
+    ) -> Option<Self> {
+        let host = |id| Host { process: (simulator.role(id).process)(), timers: Timers::default() };
+        let hosts = simulator.ids().map(host).map(Stamped::new).collect();
+        let mut world = Self { hosts, replicas: simulator.nodes, shared: Shared::default() };
+        for id in simulator.ids() {
+            let mut outcomes = 1;
+            if simulator.role(id).chooses {
+                outcomes = world.outcomes(|world, choice, effects| {
+                    world.handle(simulator, id, Input::Start, choice, effects, None)
+                });
+            }
+            let choice = (start % outcomes) as u8;
+            world.handle(
+                simulator,
+                id,
+                Input::Start,
+                choice,
+                &mut Effects::default(),
+                story.as_deref_mut(),
+            );
+            start /= outcomes;
+        }
+        (start == 0).then_some(world)
+    }
+
+    /// The number of choices that cover all outcomes of a step. A later choice may depend on an earlier one, so each is
+    /// tried. A panic is left to the real step.
+    fn outcomes(&self, step: impl Fn(&mut Self, u8, &mut Effects)) -> usize {
+        let (mut tried, mut outcomes) = (0, 1);
+        while tried < outcomes {
+            let mut effects = Effects::default();
+            let _ = caught(|| step(&mut self.clone(), tried as u8, &mut effects));
+            (tried, outcomes) = (tried + 1, outcomes.max(effects.outcomes).min(OUTCOMES_MAX));
+        }
+        outcomes
+    }
+
+    /// Whether a node can take a step.
+    #[inline]
+    pub fn runs(&self, id: Id) -> bool {
+        !(self.shared.down | self.shared.paused).contains(&id)
+    }
+
+    /// Runs a node's code.
+    #[inline]
+    fn handle(
+        &mut self,
+        simulator: Simulator<'_>,
+        id: Id,
+        input: Input<'_>,
+        choice: u8,
+        effects: &mut Effects,
+        story: Option<&mut Story>,
+    ) {
+        let Host { process, timers } = &mut *self.hosts[simulator.place(id)];
+        let (setup, shared) = (simulator.setup, &mut self.shared);
+        let context = Context { id, choice, setup, timers, shared, effects, story };
+        process.handle(input, simulator.config, context);
+    }
+
+    /// The log of a replica; for one that is down, the log that it would start with. `None` if the model has no logs.
+    pub fn log(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
+        let (view, process) = (simulator.log?.view, &self.hosts[id.index()].process);
+        view(&**process).or_else(|| {
+            let mut process = process.clone();
+            let context = Context {
+                id,
+                choice: 0,
+                setup: simulator.setup,
+                timers: &mut Timers::default(),
+                shared: &mut Shared::default(),
+                effects: &mut Effects::default(),
+                story: None,
+            };
+            process.handle(Input::Start, simulator.config, context);
+            view(&*process).map(|log| log.leading(false))
+        })
+    }
+}

@@ -1,0 +1,174 @@
+//! The steps that are possible in a state.
+
+use crate::setup::{Setup, Simulator};
+use crate::step::{self, KINDS};
+use crate::world::World;
+use crate::world::wire::InFlight;
+use crate::{Fault, Id, Step, TimerName};
+use highwater_engine::collections::Set;
+use highwater_engine::model::Kind;
+use smallvec::SmallVec;
+
+impl World {
+    /// Adds all possible steps of the offered kinds.
+    pub fn offer(&self, simulator: Simulator<'_>, steps: &mut Vec<Step>) {
+        let first = steps.len();
+        for kind in (0..KINDS).filter(|kind| simulator.offered >> kind & 1 == 1) {
+            self.offer_kind(&simulator, Kind(kind), steps);
+        }
+        self.add_choices(simulator, steps, first);
+    }
+
+    /// Adds the other choices of the steps from index `first` on.
+    pub fn add_choices(&self, simulator: Simulator<'_>, steps: &mut Vec<Step>, first: usize) {
+        for index in first..steps.len() {
+            let step = &mut steps[index];
+            if !step.node().is_some_and(|node| simulator.role(node).chooses)
+                || step.choice_mut().is_none()
+            {
+                continue;
+            }
+            let step = step.clone();
+            let with = |chosen| {
+                let mut step = step.clone();
+                step.choice_mut().into_iter().for_each(|choice| *choice = chosen);
+                step
+            };
+            let outcomes = self.outcomes(|world, choice, effects| {
+                _ = world.apply(simulator, &with(choice), effects, None)
+            });
+            steps.extend((1..outcomes).map(|choice| with(choice as u8)));
+        }
+    }
+
+    /// Adds the possible steps of one kind, each with its first choice. Their order depends only on the state's identity
+    /// for liveness.
+    pub fn offer_kind(&self, setup: &Setup, kind: Kind, steps: &mut Vec<Step>) {
+        let mut add = |step| steps.push(step);
+        let (shared, choice) = (&self.shared, 0);
+        let serving = || Id::all(setup.nodes).filter(|&node| self.runs(node));
+        let hit = |fault| setup.ids().filter(move |&node| self.may_hit(setup, fault, node).is_ok());
+        match kind {
+            step::DELIVER => self.each_message(
+                setup,
+                |it| self.can_deliver(setup, it),
+                |it| add(self.delivery(it)),
+            ),
+            step::TIMEOUT => {
+                for node in setup.ids().filter(|&node| self.runs(node)) {
+                    (0..self.hosts[setup.place(node)].timers.set.len())
+                        .for_each(|timer| add(self.timeout(setup, node, timer)));
+                }
+            }
+            step::WRITE if setup.has_writes => {
+                if let Some(value) = shared.clients.next_value() {
+                    serving().for_each(|node| add(Step::Write { node, value, choice }));
+                }
+            }
+            step::READ if setup.has_reads => {
+                if let Some(read) = shared.clients.next_read() {
+                    serving().for_each(|node| add(Step::Read { node, read, choice }));
+                }
+            }
+            step::DROP if setup.faults.has(Fault::Drop) => self.each_message(
+                setup,
+                |_| true,
+                |it| {
+                    add(Step::Drop { from: it.from, to: it.to, message: shared.wire.name(it) });
+                },
+            ),
+            step::DUPLICATE if setup.faults.has(Fault::Duplicate) => self.each_message(
+                setup,
+                |_| true,
+                |it| {
+                    add(Step::Duplicate {
+                        from: it.from,
+                        to: it.to,
+                        message: shared.wire.name(it),
+                    });
+                },
+            ),
+            step::CUT if setup.faults.has(Fault::Cut) => {
+                for from in setup.ids() {
+                    let linked =
+                        setup.ids().filter(|&to| to != from && !shared.wire.is_cut(from, to));
+                    linked.for_each(|to| add(Step::Cut { from, to }));
+                }
+            }
+            step::PARTITION if setup.faults.has(Fault::Cut) => {
+                let cutting = sides(setup).filter(|&nodes| self.would_cut(setup, nodes));
+                cutting.for_each(|nodes| add(Step::Partition { nodes }));
+            }
+            step::PAUSE => hit(Fault::Pause).for_each(|node| add(Step::Pause { node })),
+            step::CRASH => hit(Fault::Crash).for_each(|node| add(Step::Crash { node })),
+            step::POWER_LOSS => {
+                for node in hit(Fault::PowerLoss) {
+                    let unsynced = self.hosts[setup.place(node)].process.unsynced();
+                    (0..=unsynced as u16).for_each(|keep| add(Step::PowerLoss { node, keep }));
+                }
+            }
+            step::LOSE_DISK => hit(Fault::LoseDisk).for_each(|node| add(Step::LoseDisk { node })),
+            step::HEAL if self.has_cut_link(setup) => add(Step::Heal),
+            step::RESUME => shared.paused.iter().for_each(|node| add(Step::Resume { node })),
+            step::RESTART => {
+                shared.down.iter().for_each(|node| add(Step::Restart { node, choice }))
+            }
+            _ => {}
+        }
+    }
+
+    #[inline]
+    pub fn can_deliver(&self, setup: &Setup, message: InFlight) -> bool {
+        let wire = &self.shared.wire;
+        self.runs(message.to)
+            && !wire.is_cut(message.from, message.to)
+            && (setup.faults.has(Fault::Reorder) || wire.is_oldest(message))
+    }
+
+    #[inline]
+    pub fn delivery(&self, it: InFlight) -> Step {
+        Step::Deliver { from: it.from, to: it.to, message: self.shared.wire.name(it), choice: 0 }
+    }
+
+    /// The step in which the timer with this index fires.
+    #[inline]
+    pub fn timeout(&self, setup: &Setup, node: Id, index: usize) -> Step {
+        let name = self.hosts[setup.place(node)].timers.set[index].name.into();
+        Step::Timeout { node, timer: TimerName { name, is_oldest: index == 0 }, choice: 0 }
+    }
+
+    /// Visits the wanted messages, link by link. Of equal ones it visits the oldest, which is the one that a step takes.
+    fn each_message(
+        &self,
+        setup: &Setup,
+        is_wanted: impl Fn(InFlight) -> bool,
+        mut visit: impl FnMut(InFlight),
+    ) {
+        let wire = &self.shared.wire;
+        let mut messages: SmallVec<[_; 32]> = wire.messages().filter(|&it| is_wanted(it)).collect();
+        messages.sort_unstable_by_key(|it| (setup.place(it.to), it.from, it.place));
+        for link in messages.chunk_by(|one, other| (one.from, one.to) == (other.from, other.to)) {
+            for (older, &message) in link.iter().enumerate() {
+                if !link[..older]
+                    .iter()
+                    .any(|&it| wire.content(it).is_message(wire.content(message)))
+                {
+                    visit(message);
+                }
+            }
+        }
+    }
+}
+
+/// One side of each partition: the smaller one, or the one without the last node.
+fn sides(setup: &Setup) -> impl Iterator<Item = Set<Id>> {
+    let hosts = setup.hosts();
+    let is_side = move |bits: &u32| {
+        let twice = 2 * bits.count_ones() as usize;
+        twice < hosts || twice == hosts && bits >> (hosts - 1) == 0
+    };
+    let nodes = move |bits: u32| {
+        (0..hosts).filter(|place| bits >> place & 1 == 1).map(|it| setup.id(it)).collect()
+    };
+    (1..1 << hosts).filter(is_side).map(nodes)
+}
