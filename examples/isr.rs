@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! cargo run --release --example isr -- ablate
+//! cargo run --release --example isr -- explore --nodes 2 --operations deliver,write=1,timeout=2
 //! cargo run --release --example isr -- search --without truncate-by-epoch --html pages
 //! ```
 
@@ -154,7 +155,7 @@ impl Node for Broker {
     type Message = Message;
     type Disk = Saved;
 
-    const BOUNDS: &'static str = "deliver,write=1,timeout=1";
+    const BOUNDS: &'static str = "deliver,write=2";
 
     fn start(disk: Option<Saved>, io: &mut Io<Self>) -> Self {
         io.set_timer("tick", 3);

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! cargo run --release --example raft -- search --without commit-own-term     # figure 8 of the paper
-//! cargo run --release --example raft -- ablate
+//! cargo run --release --example raft -- explore --symmetry
 //! ```
 
 use highwater::{nodes::*, prelude::*};
@@ -74,7 +74,7 @@ impl Node for Replica {
         })
         .showing(|_, _| "two nodes lead in the same term".into())];
 
-    const BOUNDS: &'static str = "deliver,restart,write=1,timeout=2,power_loss=1";
+    const BOUNDS: &'static str = "deliver,write=1,timeout=2";
 
     fn start(disk: Option<Saved>, io: &mut Io<Self>) -> Self {
         io.set_timer("election", 12);

@@ -168,8 +168,8 @@ forward! {
             Some((AnyModel::new(model), untyped::<M>(left)))
         }
 
-        fn usual_bounds_for_liveness(&self) -> Option<&'static str> {
-            Model::usual_bounds_for_liveness(self)
+        fn for_liveness(&self) -> Option<(AnyModel, &'static str)> {
+            Model::for_liveness(self).map(|(model, bounds)| (AnyModel::new(model), bounds))
         }
 
         fn parts(&self) -> usize {

@@ -110,8 +110,11 @@ impl<N: Node> Model for Nodes<N> {
         N::BOUNDS
     }
 
-    fn usual_bounds_for_liveness(&self) -> Option<&'static str> {
-        Some(liveness::BOUNDS)
+    fn for_liveness(&self) -> Option<(Self, &'static str)> {
+        let mut model = self.clone();
+        // Timers fire without a budget, so each further copy of a retransmitted message multiplies the states.
+        model.setup.copies = 1;
+        Some((model, liveness::BOUNDS))
     }
 
     fn identify(&self, cluster: &Cluster<N>, words: &mut Words) {
@@ -340,6 +343,8 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
+        // A shrunk run leaves most messages in flight. Their long arrows would cross all those that matter.
+        story.abandon_messages();
         let mut steps = 0;
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             steps += 1;

@@ -30,8 +30,7 @@ pub trait Node: Debug + Sized + 'static {
     )];
 
     /// The default budgets of `explore`, as in its option `--operations`.
-    const BOUNDS: &'static str =
-        "deliver,restart,write=1,read=1,timeout=2,crash+power_loss+lose_disk=1";
+    const BOUNDS: &'static str = "deliver,restart,write=1,read=1,timeout=2,crash+power_loss=1";
 
     /// Whether the node calls [`Io::choose`]. Its steps are then tried out to count their outcomes, which takes time.
     const CHOOSES: bool = false;

@@ -2,7 +2,7 @@
 
 use crate::log_view::value_in;
 use crate::setup::{Setup, Simulator};
-use crate::world::{Input, World};
+use crate::world::{InFlight, Input, World};
 use crate::{Answer, Id, LogView, MessageName, Request, Step};
 use highwater_engine::panel::{
     Actor, EventKind, Legend, LogEntry, Look, Looks, Mark, Panel, Story, Tone, event_kinds,
@@ -10,6 +10,8 @@ use highwater_engine::panel::{
 use highwater_engine::sim::MessageId;
 use highwater_invariants::NodeSet;
 use highwater_sim::{CRASHES, RESTARTS};
+use std::any::type_name;
+use std::fmt::Debug;
 
 pub(crate) const LEGEND: Legend = Legend { group: "ISR", committed: "", marks: &[COMMITTED] };
 
@@ -66,9 +68,7 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
         ]);
         match logs.get(place) {
             Some(log) => draw_log(log, actor),
-            None => {
-                actor.cells = vec![("", fields_of(&world.hosts[place].process.in_words()).into())]
-            }
+            None => actor.cells = vec![("", world.hosts[place].process.in_words())],
         }
     }
 }
@@ -84,10 +84,12 @@ fn draw_log(log: &LogView, actor: &mut Actor) {
     actor.log.write(shown.collect());
 }
 
-/// The text of a struct without its name, which is the same in every step.
-fn fields_of(text: &str) -> &str {
-    let fields = text.split_once(" { ").filter(|(name, _)| name.chars().all(char::is_alphanumeric));
-    fields.and_then(|(_, fields)| fields.strip_suffix(" }")).unwrap_or(text)
+/// The text of a struct without the name of its type, which is the same in every step.
+pub(crate) fn fields_of<T: Debug>(value: &T) -> String {
+    let (text, path) = (format!("{value:?}"), type_name::<T>());
+    let name = path.split('<').next().and_then(|path| path.rsplit("::").next()).unwrap_or(path);
+    let inside = |open, close| text.strip_prefix(name)?.strip_prefix(open)?.strip_suffix(close);
+    inside(" { ", " }").or_else(|| inside("(", ")")).unwrap_or(&text).to_owned()
 }
 
 /// Reports a message, and why it is lost at once, if it is.
@@ -102,6 +104,18 @@ pub(crate) fn tell_send(
     story.send(id.0, setup.place(from), setup.place(to), format!("{message:?}"));
     if let Some(why) = lost {
         story.lose(id.0, kind_of(message).into(), to.to_string(), why);
+    }
+}
+
+pub(crate) fn tell_delivery(setup: &Setup, it: InFlight, message: &MessageName, story: &mut Story) {
+    if story.follows(it.id.0) {
+        story.deliver(it.id.0);
+    } else {
+        story.happen(
+            &CAUSE,
+            Some(setup.place(it.to)),
+            [format!("receives {message:?} from {}", it.from).into()],
+        );
     }
 }
 

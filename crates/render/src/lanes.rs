@@ -122,10 +122,8 @@ impl<'p> Lanes<'p> {
             let mut words = picture.words_of(event).into_owned();
             // The fields would fill the lane. The step that delivers the message has them.
             if let Some(sent) = message(event, EventKind::SENT).filter(|_| step.number.is_some())
-                && let Some((name, _)) = sent
-                    .words
-                    .split_once(" { ")
-                    .filter(|(name, _)| name.chars().all(char::is_alphanumeric))
+                && sent.words.contains(" { ")
+                && let Some(name) = sent.words.split([' ', '(']).next().filter(|it| !it.is_empty())
             {
                 words = words.replacen(&sent.words, name, 1);
             }

@@ -134,13 +134,15 @@ impl Live {
     ) -> Result<Verdicts, Failed> {
         let origin = origin_of(self.resume.as_deref())?;
         let origin = origin.as_ref();
-        let model = configured(registered.model.for_exploration(), origin, given)?;
+        let (usual, usual_bounds) = registered.model.for_liveness().unzip();
+        let model =
+            configured(usual.unwrap_or_else(|| registered.model.for_exploration()), origin, given)?;
         if let Some(why) = obstacle(&model) {
             return Err(Failed::from(why));
         }
         self.require_known(&(living.fairness)(&model))?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
-        let bounds = bounds_of(&model, bounds.or(model.usual_bounds_for_liveness()))?;
+        let bounds = bounds_of(&model, bounds.or(usual_bounds))?;
         let model = model.offering_classes(&|class| bounds.offers(class));
         let end = self.end();
         let go_on = |states: usize| {

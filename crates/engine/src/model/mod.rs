@@ -208,8 +208,8 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         ""
     }
 
-    /// The default bounds of a liveness check, if they are not [`Model::usual_bounds`].
-    fn usual_bounds_for_liveness(&self) -> Option<&'static str> {
+    /// The default configuration and bounds for liveness checks, if they are not those for explorations.
+    fn for_liveness(&self) -> Option<(Self, &'static str)> {
         None
     }
 

@@ -340,6 +340,16 @@ impl Story {
         self.push(kind, Some(actor), vec![why.into()], message);
     }
 
+    /// Omits the arrivals of all messages so far: they stay in flight in the picture.
+    pub fn abandon_messages(&mut self) {
+        self.places.clear();
+    }
+
+    /// Whether the arrival of this message would be reported.
+    pub fn follows(&self, id: u64) -> bool {
+        self.places.contains_key(&id)
+    }
+
     /// Sets the operation's answer, as text.
     pub fn answer(&mut self, words: String) {
         self.answer = Some(words);

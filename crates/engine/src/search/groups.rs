@@ -84,7 +84,9 @@ impl Groups {
     #[must_use]
     pub fn gravest(&self, grave: &[PropertyId]) -> Self {
         let soonest = self.iter().min_by_key(|&(target, group)| {
-            (!grave.contains(&target.property), group.candidates.first(), target)
+            // By name, because a model may have its own statement of an invariant.
+            let is_grave = grave.iter().any(|it| it.name() == target.property.name());
+            (!is_grave, group.candidates.first(), target)
         });
         let only = soonest.map(|(target, group)| {
             let candidates = group.candidates[..1].to_vec();

@@ -54,7 +54,7 @@ impl World {
                 let found = self.find(from, to, message, among)?;
                 let message = self.shared.wire.take(found);
                 if let Some(story) = &mut story {
-                    story.deliver(found.id.0);
+                    picture::tell_delivery(setup, found, &message, story);
                 }
                 self.handle(simulator, to, Input::Message(from, &message), choice, effects, story);
                 effects.message = Some(message);

@@ -1,7 +1,7 @@
 //! A node of any type, with its disk.
 
 use crate::world::{Context, Disk, Loss};
-use crate::{Id, Io, MessageName, Node, Request};
+use crate::{Id, Io, MessageName, Node, Request, picture};
 use std::any::Any;
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -82,8 +82,8 @@ impl<N: Node + Clone + Hash + Send + Sync> Process for InMemory<N> {
 
     fn in_words(&self) -> String {
         match (&self.node, self.disk.read()) {
-            (Some(node), _) => format!("{node:?}"),
-            (None, Some(disk)) => format!("disk: {disk:?}"),
+            (Some(node), _) => picture::fields_of(node),
+            (None, Some(disk)) => format!("disk: {}", picture::fields_of(disk)),
             (None, None) => "disk: empty".into(),
         }
     }
