@@ -5,7 +5,7 @@ use crate::support::command::limited;
 use crate::support::example;
 use serde_json::Value;
 
-fn run(name: &str, arguments: &str) -> (Value, i32) {
+pub(super) fn run(name: &str, arguments: &str) -> (Value, i32) {
     let mut command = limited(example::program(name));
     let output = command.args(arguments.split_whitespace()).arg("--json").output().unwrap();
     let said = String::from_utf8_lossy(&output.stderr);

@@ -12,6 +12,7 @@ mod explore_small;
 mod live;
 mod live_random;
 mod live_resume;
+mod node_examples;
 mod resume;
 mod shards;
 mod shrinking;

@@ -20,8 +20,8 @@ const README: &[(Ends, &str)] = &[
     (With(1), "cargo run --release -- search"),
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install --path ."),
+    (Excerpt(1), "cargo run --release --example raft -- search --without commit-own-term"),
     (Excerpt(1), "highwater search --html pages"),
-    (With(1), "cargo run --release --example counter -- search"),
 ];
 
 const COMMANDS: &[(Ends, &str)] = &[

@@ -1,12 +1,33 @@
-//! The guide to models of one's own is correct: its program is an example, and its commands print what the page shows.
+//! The guides to models of one's own are correct: their programs are examples, and their commands print what the pages
+//! show.
 
 use crate::support::command::limited;
 use crate::support::page::Ends::{self, Elsewhere, Excerpt, With};
 use crate::support::{example, page};
 use std::path::Path;
 
-const GUIDE: &str = "docs/your-own-model.md";
-const PROGRAM: &str = include_str!("../../examples/primary_backup.rs");
+/// A page, the example that it builds, and its commands.
+const GUIDES: [(&str, &str, &[(Ends, &str)]); 2] = [
+    ("docs/your-own-model.md", "primary_backup", COMMANDS),
+    ("docs/nodes.md", "fixed_leader", OF_NODES),
+];
+
+const OF_NODES: &[(Ends, &str)] = &[
+    (Elsewhere, "cargo new fixed-leader"),
+    (Elsewhere, "cd fixed-leader"),
+    (Elsewhere, "cargo add highwater --path ../highwater --no-default-features"),
+    (With(0), "cargo run --release -- search --sequences 20000"),
+    (Excerpt(1), "cargo run --release -- search --without sync-before-send --html pages"),
+    (With(0), "cargo run --release -- replay findings/*.json"),
+    (With(0), "cargo run --release -- ablate"),
+    (With(0), "cargo run --release -- explore"),
+    (With(0), "cargo run --release -- live"),
+    (Elsewhere, "cargo run --release -- ui"),
+    (
+        With(0),
+        "cargo run --release -- explore --operations deliver,write=2,drop+duplicate=1,power_loss=1,restart",
+    ),
+];
 
 const COMMANDS: &[(Ends, &str)] = &[
     (Elsewhere, "cargo new primary-backup"),
@@ -28,31 +49,34 @@ const COMMANDS: &[(Ends, &str)] = &[
 ];
 
 #[test]
-fn commands_print_the_output_in_the_guide() {
-    let folder = tempfile::tempdir().unwrap();
-    // The path at which Cargo puts the program of the reader's crate.
-    let program = folder.path().join("target/release/primary-backup");
-    std::fs::create_dir_all(program.parent().unwrap()).unwrap();
-    std::fs::copy(example::program("primary_backup"), &program).unwrap();
-    page::check(GUIDE, COMMANDS, |command| {
-        let arguments = command.strip_prefix("cargo run --release -- ").unwrap();
-        // A shell, because arguments may have wildcards.
-        let mut shell = limited("sh");
-        shell
-            .arg("-c")
-            .arg(format!("exec target/release/primary-backup {arguments}"))
-            .current_dir(folder.path());
-        let output = shell.output().unwrap();
-        (String::from_utf8(output.stdout).unwrap(), output.status.code().unwrap())
-    });
+fn commands_print_the_output_in_the_guides() {
+    for (guide, example, commands) in GUIDES {
+        let folder = tempfile::tempdir().unwrap();
+        // The path at which Cargo puts the program of the reader's crate.
+        let program = format!("target/release/{}", example.replace('_', "-"));
+        std::fs::create_dir_all(folder.path().join("target/release")).unwrap();
+        std::fs::copy(example::program(example), folder.path().join(&program)).unwrap();
+        page::check(guide, commands, |command| {
+            let arguments = command.strip_prefix("cargo run --release -- ").unwrap();
+            // A shell, because arguments may have wildcards.
+            let mut shell = limited("sh");
+            shell.arg("-c").arg(format!("exec {program} {arguments}")).current_dir(folder.path());
+            let output = shell.output().unwrap();
+            (String::from_utf8(output.stdout).unwrap(), output.status.code().unwrap())
+        });
+    }
 }
 
 #[test]
-fn the_program_that_the_guide_builds_is_the_example() {
-    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join(GUIDE);
-    let guide = std::fs::read_to_string(guide).unwrap();
-    let blocks = guide.split("```rust\n").skip(1).map(|rest| rest.split("```").next().unwrap());
-    let written: Vec<_> = blocks.flat_map(str::lines).filter(|line| !line.is_empty()).collect();
-    let program = PROGRAM.lines().filter(|line| !line.is_empty() && !line.starts_with("//!"));
-    assert_eq!(written, program.collect::<Vec<_>>());
+fn the_programs_that_the_guides_build_are_the_examples() {
+    let read = |file: &str| {
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(file)).unwrap()
+    };
+    for (guide, example, _) in GUIDES {
+        let (guide, program) = (read(guide), read(&format!("examples/{example}.rs")));
+        let blocks = guide.split("```rust\n").skip(1).map(|rest| rest.split("```").next().unwrap());
+        let written: Vec<_> = blocks.flat_map(str::lines).filter(|line| !line.is_empty()).collect();
+        let program = program.lines().filter(|line| !line.is_empty() && !line.starts_with("//!"));
+        assert_eq!(written, program.collect::<Vec<_>>());
+    }
 }

@@ -10,9 +10,12 @@ use smallvec::SmallVec;
 use std::hash::{Hash, Hasher};
 use std::sync::LazyLock;
 
+/// Keeps a link's factor apart from the digest of a message that is a number: products commute.
+const SALT: &str = "the factor of a link, and no message";
+
 /// An odd pseudo-random number for each link.
 static FACTORS: LazyLock<[u128; (MAX_NODES + 1).pow(2)]> =
-    LazyLock::new(|| std::array::from_fn(|link| digest(&link) | 1));
+    LazyLock::new(|| std::array::from_fn(|link| digest(&(SALT, link)) | 1));
 
 /// The purpose of an identity.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

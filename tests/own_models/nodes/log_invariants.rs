@@ -1,0 +1,166 @@
+//! The invariants of a log agree with naive ones that see only the pictures, in runs of protocols with planted bugs.
+
+use super::{isr, raft};
+use highwater::model::{Checked, Model, without};
+use highwater::nodes::{Fault, Limit, Node, Nodes, Step};
+use highwater::panel::{Look, Panel, Story};
+use highwater::run::{Phase, Scenario};
+use highwater::search::SequenceOptions;
+use highwater_base::dice::seeds;
+use std::collections::{BTreeMap, BTreeSet};
+
+type Entry = (i64, String);
+
+#[derive(Clone, Default)]
+struct Replica {
+    log: Vec<Entry>,
+    hw: usize,
+    epoch: i64,
+    leads: bool,
+    is_up: bool,
+}
+
+#[derive(Default)]
+struct Naive {
+    replicas: Vec<Replica>,
+    committed: Vec<Entry>,
+    latest_epoch: i64,
+    acknowledged: Vec<String>,
+    seen: BTreeMap<(usize, i64), String>,
+    /// The first operation that violates each invariant.
+    violated: BTreeMap<&'static str, usize>,
+}
+
+impl Naive {
+    /// `answers` are texts such as `write v1 is done`.
+    fn check(&mut self, number: usize, step: &Step, panel: &Panel, answers: &[String]) {
+        let actors = panel.actors.iter().filter(|actor| actor.name != "controller");
+        let replicas: Vec<_> = actors
+            .map(|actor| Replica {
+                log: actor.log.entries().iter().map(|it| (it.epoch, it.text.clone())).collect(),
+                hw: actor.marks[0].unwrap() as usize,
+                epoch: actor.epoch.unwrap(),
+                leads: actor.looks.has(Look::Leads),
+                is_up: !actor.looks.has(Look::Down),
+            })
+            .collect();
+        let before = std::mem::replace(&mut self.replicas, replicas.clone());
+        let mut require = |invariant, holds: bool| {
+            _ = (!holds).then(|| *self.violated.entry(invariant).or_insert(number))
+        };
+        for (old, new) in before.iter().zip(&replicas) {
+            require("hw-monotonicity", new.hw >= old.hw || !new.is_up);
+        }
+        if let Step::Deliver { to, message, .. } = step
+            && let Some((old, new)) = before.get(to.index()).zip(replicas.get(to.index()))
+        {
+            // The first number of every message is its epoch.
+            let text = format!("{message:?}");
+            let epoch: i64 =
+                text.split(|it: char| !it.is_ascii_digit()).find_map(|it| it.parse().ok()).unwrap();
+            require(
+                "stale-epoch-rejection",
+                epoch >= old.epoch
+                    || (&old.log, old.hw, old.epoch) == (&new.log, new.hw, new.epoch),
+            );
+        }
+        for replica in &replicas {
+            self.committed
+                .extend(replica.log[..replica.hw].iter().skip(self.committed.len()).cloned());
+            self.latest_epoch =
+                self.latest_epoch.max(if replica.leads { replica.epoch } else { 0 });
+            require("epoch-order", replica.log.is_sorted_by_key(|entry| entry.0));
+            for (offset, (epoch, value)) in replica.log.iter().enumerate() {
+                require(
+                    "epoch-order",
+                    self.seen.entry((offset, *epoch)).or_insert_with(|| value.clone()) == value,
+                );
+            }
+        }
+        let place = |value: &str| self.committed.iter().position(|entry| entry.1 == value);
+        for answer in answers {
+            let values =
+                answer.split(|it: char| !it.is_alphanumeric()).filter(|it| it.starts_with('v'));
+            if answer.ends_with("is done") {
+                self.acknowledged.extend(values.map(str::to_owned));
+            } else if answer.contains("returns") {
+                require(
+                    "linearizable-read-below-hw",
+                    { values }.all(|value| place(value).is_some()),
+                );
+            }
+        }
+        require("acked-durability", self.acknowledged.iter().all(|value| place(value).is_some()));
+        let mut members = Vec::new();
+        for (replica, actor) in
+            replicas.iter().zip(&panel.actors).filter(|(replica, _)| replica.is_up)
+        {
+            require(
+                "committed-prefix-agreement",
+                self.committed.starts_with(&replica.log[..replica.hw]),
+            );
+            members.extend(actor.looks.has(Look::Member).then_some(&replica.log));
+        }
+        for leader in replicas.iter().filter(|it| it.leads && it.epoch == self.latest_epoch) {
+            require("committed-prefix-agreement", leader.log.starts_with(&self.committed));
+            let agrees =
+                |log: &&Vec<_>| log.iter().zip(&self.committed).all(|(one, other)| one == other);
+            require("committed-prefix-agreement", members.iter().all(agrees));
+            let places = self.acknowledged.iter().filter_map(|value| place(value));
+            require(
+                "acked-durability",
+                { places }.all(|it| leader.log.get(it) == self.committed.get(it)),
+            );
+        }
+    }
+}
+
+/// Compares the first violations of a run. Returns the invariants that its first violating operation violates.
+fn compare<N: Node>(scenario: &Scenario<Nodes<N>>) -> BTreeSet<&'static str> {
+    let (model, mut story, mut panel, mut naive) =
+        (&scenario.model, Story::default(), Panel::default(), Naive::default());
+    let mut state = model.start(scenario.start).unwrap();
+    for (step, number) in scenario.operations.iter().zip(1..) {
+        model.tell(&mut state, step, &mut story);
+        model.draw(&state, &mut panel);
+        let answers =
+            story.take().into_iter().filter(|event| event.kind.name == "request_answered");
+        naive.check(
+            number,
+            step,
+            &panel,
+            &answers.map(|it| it.kind.in_words(&it.values)).collect::<Vec<_>>(),
+        );
+        if !naive.violated.is_empty() {
+            break;
+        }
+    }
+    let uncompared = ["client-linearizability", "min-insync-admission", "one-leader-per-term"];
+    let mut failures = scenario.verdict().failures;
+    failures
+        .retain(|it| it.phase == Phase::Operations && !uncompared.contains(&it.property().name()));
+    let first = failures.iter().filter(|it| it.operation == failures[0].operation);
+    let first: BTreeMap<_, _> = first.map(|it| (it.property().name(), it.operation)).collect();
+    assert_eq!(first, naive.violated, "{scenario:?}");
+    first.into_keys().collect()
+}
+
+fn violated_without_each_rule<N: Node>(model: &Nodes<N>) -> BTreeSet<&'static str> {
+    let broken = Nodes::<N>::rules().into_iter().map(|rule| without(model, rule.name()).unwrap());
+    let forgetful = model.clone().surviving(Fault::LoseDisk, Limit::Minority);
+    let of_model = |model| {
+        let source = Nodes::<N>::usual_sequences().source(
+            &model,
+            &SequenceOptions { operations: 200..=200, ..SequenceOptions::default() },
+        );
+        seeds(400).flat_map(move |seed| compare(&source.draw(seed, 0, Vec::new())))
+    };
+    broken.chain([model.clone(), forgetful]).flat_map(of_model).collect()
+}
+
+#[test]
+fn first_violations_are_those_of_naive_invariants() {
+    let violated =
+        &violated_without_each_rule(&isr::model()) | &violated_without_each_rule(&raft::model());
+    assert_eq!(violated.len(), 6, "{violated:?}");
+}
