@@ -83,12 +83,8 @@ impl Node for Replica {
 
 impl LogNode for Replica {
     fn log(&self) -> LogView {
-        let entries = self.log.iter().map(|&value| (1_u32, value));
+        let entries = self.log.iter().map(|&value| (1, value));
         LogView::new(1, entries, self.committed).leading(self.leads)
-    }
-
-    fn epoch_of(_message: &Message) -> Option<u64> {
-        None
     }
 }
 

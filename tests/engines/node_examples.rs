@@ -147,3 +147,36 @@ fn merged_shards_name_the_invariants_that_cannot_apply() {
     assert_eq!((exit, reason), (0, &Value::from("there is only one epoch")));
     assert_eq!(json["coverage"]["invariants"].get("stale-epoch-rejection"), None);
 }
+
+#[test]
+fn what_could_not_be_tested_is_said() {
+    let output = |arguments: &[&str], input: &str, code| {
+        let run = limited(example::program("raft"))
+            .args(arguments)
+            .write_stdin(input)
+            .assert()
+            .code(code);
+        String::from_utf8_lossy(&[&run.get_output().stdout[..], &run.get_output().stderr].concat())
+            .into_owned()
+    };
+    assert!(
+        output(&["explore", "--operations", "deliver,lose_disk=1"], "", 2)
+            .contains("add lose_disk to --faults")
+    );
+    assert!(
+        output(&["search", "--faults", "drop,controller"], "", 2)
+            .contains("add pause, crash or power_loss")
+    );
+    let mut file: Value =
+        serde_json::from_str(include_str!("../../examples/raft-figure-8.json")).unwrap();
+    let trace = output(&["replay", "-", "--trace"], &file.to_string(), 0);
+    assert!(
+        trace.split("-- after the last operation").nth(1).unwrap().contains("message_delivered"),
+        "{trace}"
+    );
+    file.as_object_mut().unwrap().remove("expect");
+    file["operations"] = serde_json::json!([{"op": "timeout", "node": "node-1", "timer": "elektion"}, {"op": "crash", "node": "node-3"}]);
+    assert!(output(&["replay", "-"], &file.to_string(), 0).contains("REFUSED: 1 of 2 operations"));
+    file["operations"][1]["node"] = "node-5".into();
+    assert!(output(&["replay", "-"], &file.to_string(), 2).contains("there is no node-5"));
+}

@@ -168,6 +168,10 @@ forward! {
             Some((AnyModel::new(model), untyped::<M>(left)))
         }
 
+        fn excludes(&self, class: Class) -> Option<String> {
+            Model::excludes(self, class)
+        }
+
         fn for_liveness(&self) -> Option<(AnyModel, &'static str)> {
             Model::for_liveness(self).map(|(model, bounds)| (AnyModel::new(model), bounds))
         }

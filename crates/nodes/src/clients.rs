@@ -96,6 +96,11 @@ pub(crate) struct Clients {
 clone_in_place!(Clients: copied { open } cloned { writes, reads });
 
 impl Clients {
+    /// Clients that have made every request, and wait for none.
+    pub const fn all_served() -> Self {
+        Self { writes: u16::MAX, reads: u16::MAX, open: Vec::new() }
+    }
+
     pub fn next_value(&self) -> Option<Value> {
         let index = usize::from(self.writes);
         (index < Value::COUNT).then(|| Value::new(index))
@@ -117,6 +122,14 @@ impl Clients {
         *last = number;
         self.open.push((request, Some(node)));
         Ok(())
+    }
+
+    /// Whether a request may have been made.
+    pub fn knows(&self, request: Request) -> bool {
+        match request {
+            Request::Write(value) => value.index() < self.writes.into(),
+            Request::Read(Read(number)) => number <= self.reads,
+        }
     }
 
     /// Closes a request; false if it is not open.

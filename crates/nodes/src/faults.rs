@@ -23,7 +23,7 @@ pub enum Fault {
     PowerLoss,
     /// A node crashes, and gets an empty disk. The limit counts nodes in the whole run. Not a default.
     LoseDisk,
-    /// The controller pauses, crashes and loses power too, beyond the limits. Not a default.
+    /// The model's pauses, crashes and power losses hit the controller too, beyond their limits. Not a default.
     Controller,
 }
 
@@ -51,6 +51,13 @@ const NAMED: [(Fault, &str); 9] = [
     (Fault::Controller, "controller"),
 ];
 
+impl Fault {
+    /// Its name in `--faults`.
+    pub(crate) const fn name(self) -> &'static str {
+        NAMED[self as usize].1
+    }
+}
+
 const NEVER: Limit = Limit::AtMost(0);
 
 /// The limit of each fault.
@@ -73,7 +80,7 @@ impl Faults {
         let counts =
             matches!(fault, Fault::Pause | Fault::Crash | Fault::PowerLoss | Fault::LoseDisk);
         if !counts && limit != NEVER && limit != Limit::All {
-            let name = NAMED[fault as usize].1;
+            let name = fault.name();
             return Err(format!(
                 "{name} takes no limit; only pause, crash, power_loss and lose_disk do"
             ));
@@ -99,7 +106,7 @@ impl Faults {
 
     /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let mut faults = Self::NONE;
+        let (mut faults, mut is_given) = (Self::NONE, [false; NAMED.len()]);
         for part in text.split(',').map(str::trim).filter(|part| !["", "none"].contains(part)) {
             let (name, limit) = part.split_once('=').unwrap_or((part, "all"));
             let name = name.trim().replace('-', "_");
@@ -118,7 +125,15 @@ impl Faults {
                     )
                 })?),
             };
+            if std::mem::replace(&mut is_given[fault as usize], true) {
+                return Err(format!("{name} is given twice"));
+            }
             faults.set(fault, limit)?;
+        }
+        if faults.has(Fault::Controller)
+            && ![Fault::Pause, Fault::Crash, Fault::PowerLoss].iter().any(|&it| faults.has(it))
+        {
+            return Err("controller only extends other faults to the controller; add pause, crash or power_loss".into());
         }
         Ok(faults)
     }

@@ -15,11 +15,11 @@ impl<N: Node> Lively for Nodes<N> {
             |step: &Step| matches!(step, Step::Heal | Step::Resume { .. } | Step::Restart { .. });
         let mut all = vec![weakly("recover", ends_fault)];
         for id in self.setup.ids() {
-            all.push(weakly(format!("timeout:{id}"), move |step| {
+            all.push(weakly("timeout", move |step| {
                 matches!(step, Step::Timeout { node, timer, .. } if *node == id && timer.is_oldest)
             }));
             all.extend(self.setup.ids().map(|sender| {
-                weakly(format!("deliver:{sender}:{id}"), move |step| {
+                weakly("deliver", move |step| {
                     matches!(step, Step::Deliver { from, to, message, .. } if (*from, *to) == (sender, id) && message.is_oldest)
                 })
             }));

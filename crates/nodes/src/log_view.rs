@@ -31,21 +31,22 @@ impl LogView {
     /// * `epoch` is the latest epoch (term, view, ballot) that the node knows of. Each new leader has a greater one.
     /// * Each of the `entries` has the epoch in which it was first written, and a client's [`Value`]. Give `None` for
     ///   an entry without one, such as a new leader's blank entry.
-    /// * `committed` is the number of entries that the node knows to be committed: its commit index, or HW.
+    /// * `committed` is the number of entries that the node knows to be committed: its commit index, or HW. It counts
+    ///   only up to the end of the log.
     ///
     /// # Panics
-    /// If an epoch is 2³² or more.
+    /// If an epoch is negative, or 2³² or more.
     #[inline]
-    pub fn new<E: Into<u64>, V: Into<Option<Value>>>(
-        epoch: E,
+    pub fn new<E: TryInto<u32>, V: Into<Option<Value>>>(
+        epoch: impl TryInto<u32>,
         entries: impl IntoIterator<Item = (E, V)>,
         committed: usize,
     ) -> Self {
         let entries =
-            entries.into_iter().map(|(epoch, value)| entry(epoch_of(epoch.into()), value.into()));
+            entries.into_iter().map(|(epoch, value)| entry(epoch_of(epoch), value.into()));
         let entries: Vec<_> = entries.collect();
         let committed = Offset(committed.min(entries.len()) as u32);
-        Self { entries, epoch: epoch_of(epoch.into()), committed, ..Self::default() }
+        Self { entries, epoch: epoch_of(epoch), committed, ..Self::default() }
     }
 
     /// States whether the node acts as the leader of its epoch. A leader must have every committed entry, so a node
@@ -74,8 +75,8 @@ impl LogView {
 }
 
 #[inline]
-pub(crate) fn epoch_of(epoch: u64) -> LeaderEpoch {
-    LeaderEpoch(epoch.try_into().expect("an epoch is below 2^32"))
+pub(crate) fn epoch_of(epoch: impl TryInto<u32>) -> LeaderEpoch {
+    LeaderEpoch(epoch.try_into().unwrap_or_else(|_| panic!("an epoch is from 0 to 2^32 - 1")))
 }
 
 #[inline]

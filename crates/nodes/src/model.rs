@@ -4,21 +4,23 @@ use crate::checks::{self, Checks, Spelling};
 use crate::faults::Faults;
 use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
-use crate::step::KINDS;
+use crate::step::{self, KINDS};
 use crate::world::{Effects, World};
 use crate::{Cluster, Node, Nodes, Step, generate, liveness, picture, recovery, simplify};
 use highwater_engine::bytes::Codec;
+use highwater_engine::collections::Set;
 use highwater_engine::machine::Declared;
-use highwater_engine::model::{Checked, Class, Kind, Model, Outcome, Parameter, Rule, Words};
+use highwater_engine::model::{
+    BadOperation, Checked, Class, Kind, Model, Operation, Outcome, Parameter, Rule, Words,
+};
 use highwater_engine::panel::{Legend, Notices, Panel, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
 use highwater_engine::run::caught;
 use highwater_engine::search::Sequences;
 use highwater_engine::symmetry::{self, Symmetry};
-use highwater_invariants::{
-    Evidence, Findings, INVARIANT_COUNT, MAX_NODES, PropertyId, Renaming, Selection,
-};
+use highwater_invariants::{Evidence, Findings, MAX_NODES, PropertyId, Renaming, Selection};
 use highwater_sim::losses;
+use serde_json::Value;
 use std::marker::PhantomData;
 use std::ops::RangeInclusive;
 
@@ -108,6 +110,38 @@ impl<N: Node> Model for Nodes<N> {
 
     fn usual_bounds() -> &'static str {
         N::BOUNDS
+    }
+
+    fn excludes(&self, class: Class) -> Option<String> {
+        let (setup, kind, name) = (&self.setup, Kind(class.0), Step::NAMES[class.0]);
+        if kind == step::WRITE && !setup.has_writes || kind == step::READ && !setup.has_reads {
+            return Some(format!("the clients of {} make no {name}", self.name()));
+        }
+        let missing =
+            step::fault_of(kind).filter(|&fault| setup.faults.most(fault, setup.nodes) == 0)?;
+        Some(format!(
+            "{name} is not among the faults ({}); add {} to --faults",
+            setup.faults,
+            missing.name()
+        ))
+    }
+
+    fn read_operation(&mut self, json: &Value) -> Result<Step, BadOperation> {
+        let mut step = Step::from_json(json)?;
+        let (mut named, from) =
+            (Set::from_iter(step.node()), step.message_mut().map(|(from, ..)| from));
+        match step {
+            Step::Cut { from, .. } => _ = named.insert(from),
+            Step::Partition { nodes } => named = nodes,
+            _ => named.extend(from),
+        }
+        match named.iter().find(|&id| !self.setup.has(id)) {
+            Some(id) => Err(BadOperation::new(
+                "",
+                format!("there is no {id}; the nodes are {:?}", self.setup.all()),
+            )),
+            None => Ok(step),
+        }
     }
 
     fn for_liveness(&self) -> Option<(Self, &'static str)> {
@@ -204,7 +238,7 @@ struct Own;
 
 impl<N: Node> Listed<Nodes<N>> for Own {
     const LIST: &'static [Property<Nodes<N>>] = N::PROPERTIES;
-    const FIRST: usize = INVARIANT_COUNT;
+    const FIRST: usize = checks::FREE;
 }
 
 type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
@@ -345,22 +379,17 @@ impl<N: Node> Checked for Nodes<N> {
     fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
         // A shrunk run leaves most messages in flight. Their long arrows would cross all those that matter.
         story.abandon_messages();
-        let mut steps = 0;
+        let (mut steps, told) = (0, if story.wants_records() { usize::MAX } else { TOLD_MAX });
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             steps += 1;
-            if steps <= TOLD_MAX {
+            if steps <= told {
                 picture::tell_cause(&self.setup, step, story);
             }
-            cluster.world.apply(
-                self.simulator(),
-                step,
-                effects,
-                (steps <= TOLD_MAX).then_some(story),
-            )
+            cluster.world.apply(self.simulator(), step, effects, (steps <= told).then_some(story))
         };
         let recovered = recovery::recover(self.simulator(), &mut (cluster, apply));
-        if steps > TOLD_MAX {
-            picture::tell_omitted(steps - TOLD_MAX, story);
+        if steps > told {
+            picture::tell_omitted(steps - told, story);
         }
         recovered.err()
     }

@@ -60,5 +60,8 @@ pub trait LogNode: Node {
     fn log(&self) -> LogView;
 
     /// The epoch in which a message was sent, if a node of a later epoch must ignore it.
-    fn epoch_of(message: &Self::Message) -> Option<u64>;
+    fn epoch_of(message: &Self::Message) -> Option<u64> {
+        let _ = message;
+        None
+    }
 }

@@ -222,11 +222,16 @@ impl<N> Clone for Cluster<N> {
 
 impl<N> fmt::Debug for Cluster<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let hosts: Vec<_> = self.world.hosts.iter().map(|host| &host.process).collect();
-        f.debug_struct("Cluster")
-            .field("nodes", &hosts)
-            .field("messages", &self.world.shared.wire)
-            .finish_non_exhaustive()
+        let World { hosts, replicas, shared } = &self.world;
+        for (place, host) in hosts.iter().enumerate() {
+            let id = if place < *replicas { Id::new(place) } else { Id::CONTROLLER };
+            write!(f, "{id}: {}; ", host.process.in_words())?;
+        }
+        if f.alternate() {
+            write!(f, "in flight: {:?}", shared.wire)
+        } else {
+            write!(f, "{} in flight", shared.wire.len())
+        }
     }
 }
 

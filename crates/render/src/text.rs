@@ -16,6 +16,13 @@ impl Picture {
     /// Like [`text`](Self::text), with terminal colours.
     pub fn coloured_text(&self, width: usize) -> String {
         let mut text = self.coloured_text_of_a_finding(width);
+        let refused = self.steps.iter().filter(|step| step.refused).count();
+        if refused > 0 && self.violations.is_empty() {
+            let all = self.steps.iter().filter(|step| step.number > Some(0)).count();
+            text.push_str(&format!(
+                "\nREFUSED: {refused} of {all} operations, which therefore tested nothing\n"
+            ));
+        }
         text.push_str(&match (&self.expectation, self.expectation_met) {
             (Some(expectation), Some(true)) => format!("\nas expected: {expectation}\n"),
             (Some(expectation), Some(false)) => {

@@ -1,7 +1,7 @@
 //! Lists all events of a run, with every detail. Only their text is kept in memory.
 
 use highwater_engine::model::Checked;
-use highwater_engine::panel::{Record, Story};
+use highwater_engine::panel::{Event, EventKind, Panel, Record, Story};
 use highwater_engine::run::Phase;
 use highwater_engine::scenario::ScenarioFile;
 use serde_json::json;
@@ -20,22 +20,44 @@ fn replay<M: Checked>(file: &ScenarioFile<M>, mut visit: impl FnMut(Moment, Vec<
     let (scenario, model) = (&file.scenario, &file.scenario.model);
     let mut story = Story::recording();
     let Some(mut state) = model.tell_start(scenario.start, &mut story) else { return };
-    visit(Moment::Beginning, story.take_records());
+    let mut panel = Panel::default();
+    model.draw(&state, &mut panel);
+    let mut visit = |moment, story: &mut Story| visit(moment, records_of(story, &panel));
+    visit(Moment::Beginning, &mut story);
     for (index, operation) in scenario.operations.iter().enumerate() {
         let outcome = model.tell(&mut state, operation, &mut story);
-        visit(Moment::Operation(index), story.take_records());
+        visit(Moment::Operation(index), &mut story);
         if outcome.is_halted() {
             return;
         }
     }
     if file.scenario.model.run_facts().has_second_phase {
         let halted = model.tell_settling(&mut state, &mut story);
-        visit(Moment::Phase(Phase::Quiescence), story.take_records());
+        visit(Moment::Phase(Phase::Quiescence), &mut story);
         if halted.is_none() {
             model.tell_recovery(&mut state, &mut story);
-            visit(Moment::Phase(Phase::Recovery), story.take_records());
+            visit(Moment::Phase(Phase::Recovery), &mut story);
         }
     }
+}
+
+/// The records since the last call. A model that reports none has its events converted.
+fn records_of(story: &mut Story, panel: &Panel) -> Vec<Record> {
+    let (records, events) = (story.take_records(), story.take());
+    if !records.is_empty() {
+        return records;
+    }
+    let name = |actor: usize| panel.actors.get(actor).map(|actor| &actor.name);
+    let record = |event: Event| {
+        let details = match event.message.map(|place| story.message(place)) {
+            Some(it) => json!({"from": name(it.from), "to": name(it.to), "message": it.words}),
+            None => {
+                json!({"node": event.actor.and_then(name), "words": event.kind.in_words(&event.values)})
+            }
+        };
+        Record { tick: event.tick.unwrap_or(0), kind: event.kind.name, details }
+    };
+    events.into_iter().filter(|event| *event.kind != EventKind::STEP).map(record).collect()
 }
 
 /// All events of a scenario as text, one a line, below their operations. Empty if the model reports only operations.

@@ -17,6 +17,7 @@ model! {
         waits_for_quorum: bool,
         fits_its_answers: bool,
         retries: bool,
+        names_its_leader: bool,
     }
 }
 
@@ -24,6 +25,7 @@ model! {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Server {
     leads: bool,
+    says_so: bool,
     log: Vec<Value>,
     committed: usize,
 }
@@ -50,7 +52,12 @@ impl Node for Server {
         if leads && io.config().retries {
             io.set_timer("retry", 4);
         }
-        Self { leads, log: disk.unwrap_or_default(), committed: 0 }
+        Self {
+            leads,
+            says_so: io.config().names_its_leader,
+            log: disk.unwrap_or_default(),
+            committed: 0,
+        }
     }
 
     fn request(&mut self, request: Request, io: &mut Io<Self>) {
@@ -110,11 +117,7 @@ impl Server {
 impl LogNode for Server {
     fn log(&self) -> LogView {
         LogView::new(1_u8, self.log.iter().map(|&value| (1, value)), self.committed)
-            .leading(self.leads)
-    }
-
-    fn epoch_of(_message: &Vec<Value>) -> Option<u64> {
-        None
+            .leading(self.leads && self.says_so)
     }
 }
 
@@ -127,6 +130,7 @@ fn plain() -> Nodes<Server> {
         waits_for_quorum: true,
         fits_its_answers: true,
         retries: true,
+        names_its_leader: true,
     };
     Nodes::new(3, rules)
 }
@@ -153,6 +157,7 @@ fn each_mistake_is_reported_as_what_it_is() {
         ("answers-writes", "no-write-accepted", Some("no-write-accepted")),
         ("refuses-without-append", "refused-write-changed-log", Some("read-of-unwritten-value")),
         ("waits-for-quorum", "accepted-without-quorum", None),
+        ("names-its-leader", "no-leader", None),
         ("retries", "logs-stay-different", None),
     ];
     assert_eq!([kinds(&log), kinds(&register)], [BTreeSet::new(), BTreeSet::new()]);
@@ -170,7 +175,9 @@ fn each_mistake_is_reported_as_what_it_is() {
 fn an_answer_that_does_not_fit_is_a_violation() {
     let model = without(&plain().with_clients(), "fits-its-answers").unwrap();
     let failure = runs(&model).find_map(|run| run.verdict().failures.into_iter().next()).unwrap();
-    assert!(model.explain(&failure.violation.evidence).contains("with Done, which does not fit"));
+    assert!(
+        model.explain(&failure.violation.evidence).contains("with Done, but a write takes Done")
+    );
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn assert_round_trips<N: Node>(model: &Nodes<N>) {
                 .iter()
                 .all(|step| model.apply(&mut cluster, step) == Outcome::Applied(()))
         );
-        format!("{cluster:?}")
+        format!("{cluster:#?}")
     };
     for index in 0..200 {
         let drawn = source.draw(0, index, Vec::new());

@@ -20,7 +20,7 @@ use highwater_engine::explore::{
     Bounds, Checkpoint, CheckpointError, Exploration, Explored, Extent, Limits, Origin, Reduction,
     Trouble, obstacle,
 };
-use highwater_engine::model::{Checked, Facts};
+use highwater_engine::model::{Checked, Class, Facts};
 use highwater_registry::Registration;
 use highwater_render::Picture;
 use highwater_types::{Renaming, Selection};
@@ -143,6 +143,16 @@ pub(crate) fn bounds_of<M: Checked>(model: &M, asked: Option<&str>) -> Result<Bo
     Bounds::parse_of(classes, text).map_err(|error| Failed::from(format!("--operations: {error}")))
 }
 
+/// Refuses operations of `--operations` that the model never offers: a clean result would seem to cover them.
+pub(crate) fn require_offered<M: Checked>(model: &M, asked: Option<&str>) -> Result<(), Failed> {
+    let Some(bounds) = asked.map(|_| bounds_of(model, asked)).transpose()? else { return Ok(()) };
+    let mut named =
+        (0..model.facts().classes.len()).map(Class).filter(|&class| bounds.offers(class));
+    named
+        .find_map(|class| model.excludes(class))
+        .map_or(Ok(()), |why| Err(Failed::from(format!("--operations: {why}"))))
+}
+
 /// The model's symmetries, if they also apply to the ghost state of these properties.
 fn symmetries_of<M: Checked>(model: &M, selection: Selection) -> Result<Vec<Renaming>, String> {
     let symmetries = model.symmetries()?;
@@ -181,6 +191,7 @@ impl Explore {
         let origin = origin.as_ref();
         let model = resumed::configured(registered.model.for_exploration(), origin, given)?;
         obstacle(&model).map_or(Ok(()), |why| Err(Failed::from(why)))?;
+        require_offered(&model, self.operations.as_deref())?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
         let bounds = bounds_of(&model, bounds)?;
         let model = model.offering_classes(&|class| bounds.offers(class));

@@ -1,7 +1,7 @@
 //! `live`: checks liveness properties.
 
 use crate::commands::explore::resumed::{configured, origin_of, with_model_of};
-use crate::commands::explore::{bounds_of, checkpoint_in, unusable};
+use crate::commands::explore::{bounds_of, checkpoint_in, require_offered, unusable};
 use crate::lab::help::{BOUNDS, WHAT};
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{print, print_json, warn_of_overflow};
@@ -141,6 +141,7 @@ impl Live {
             return Err(Failed::from(why));
         }
         self.require_known(&(living.fairness)(&model))?;
+        require_offered(&model, self.operations.as_deref())?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
         let bounds = bounds_of(&model, bounds.or(usual_bounds))?;
         let model = model.offering_classes(&|class| bounds.offers(class));

@@ -155,7 +155,14 @@ pub(crate) fn with_model_options(
         if !added.insert(name) {
             continue;
         }
-        let value_name = if option.choices.is_empty() { "N" } else { "NAME" };
+        let is_list = option.help.as_ref().is_some_and(|help| help.defaults[0].contains(','));
+        let value_name = if is_list {
+            "LIST"
+        } else if option.choices.is_empty() {
+            "N"
+        } else {
+            "NAME"
+        };
         let arg = Arg::new(name.clone())
             .long(name.clone())
             .value_name(value_name)

@@ -208,6 +208,12 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         ""
     }
 
+    /// Why this configuration never offers operations of a class, if so. A bound that names the class is then an error.
+    fn excludes(&self, class: Class) -> Option<String> {
+        let _ = class;
+        None
+    }
+
     /// The default configuration and bounds for liveness checks, if they are not those for explorations.
     fn for_liveness(&self) -> Option<(Self, &'static str)> {
         None

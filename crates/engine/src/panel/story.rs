@@ -381,6 +381,11 @@ impl Story {
         self.records.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
+    /// The message that an event names by its index.
+    pub fn message(&self, index: usize) -> &Message {
+        &self.messages[index]
+    }
+
     /// All messages, in the order in which they were sent.
     pub fn into_messages(self) -> Vec<Message> {
         self.messages

@@ -1,14 +1,15 @@
 //! Translates the steps of nodes into the events of a partition, for its invariants.
 
 use crate::checks::logs::Logs;
+use crate::checks::stated::LEADER_BEFORE_COMMIT;
 use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::setup::Simulator;
 use crate::world::{Effects, World};
 use crate::{Answer, Id, Request, Step, Value};
 use highwater_engine::model::Words;
 use highwater_invariants::{
-    AckLevel, Canonical, Checker, Entry, Event, Findings, Ledger, NodeId, NodeSet, Offset, Packet,
-    ReadLevel, Renaming, Selection, Sink, View, WriteId, clone_in_place,
+    AckLevel, Canonical, Checker, Entry, Event, Evidence, Findings, Ledger, NodeId, NodeSet,
+    Offset, Packet, ReadLevel, Renaming, Selection, Sink, View, Violation, WriteId, clone_in_place,
 };
 
 /// Ghost state of the log's invariants.
@@ -16,9 +17,11 @@ use highwater_invariants::{
 pub(super) struct LogWatch {
     logs: Logs,
     checker: Checker,
+    /// Whether `leader-before-commit` is checked and nothing is committed yet.
+    awaits_commit: bool,
 }
 
-clone_in_place!(LogWatch: copied {} cloned { logs, checker });
+clone_in_place!(LogWatch: copied {} cloned { logs, checker, awaits_commit });
 
 const ACK: AckLevel = AckLevel::AllIsr;
 
@@ -29,8 +32,9 @@ impl LogWatch {
         selection: Selection,
         findings: &mut Findings,
     ) -> Self {
-        let logs = Logs::new(simulator.nodes);
-        let mut watch = Self { checker: Checker::new(selection, &logs), logs };
+        let (logs, awaits_commit) =
+            (Logs::new(simulator.nodes), selection.contains(LEADER_BEFORE_COMMIT));
+        let mut watch = Self { checker: Checker::new(selection, &logs), logs, awaits_commit };
         for node in Id::all(simulator.nodes) {
             watch.look(simulator, world, node);
             watch.observe(Event::OperationEnded, findings);
@@ -101,6 +105,19 @@ impl LogWatch {
         }
         self.logs.serving = None;
         self.observe(Event::OperationEnded, findings);
+        if self.awaits_commit && self.logs.high_watermark() > Offset::ZERO {
+            self.awaits_commit = false;
+            findings.tested[LEADER_BEFORE_COMMIT.index()] += 1;
+            if self.logs.epoch.is_none() {
+                let words = format!(
+                    "{id} has committed an entry, but no node has led; mark the leader by `LogView::leading`, or `except` this invariant if there is none"
+                );
+                findings.violations.push(Violation {
+                    property: LEADER_BEFORE_COMMIT,
+                    evidence: Evidence::told("no-leader", words),
+                });
+            }
+        }
     }
 
     fn check_answer(
@@ -139,13 +156,16 @@ impl LogWatch {
             let index = log.iter().position(|&entry| value_in(entry) == Some(value))?;
             Some((Offset(index as u32 + 1), log[index]))
         });
-        found.unwrap_or((logs.high_watermark().next(), entry(logs.epoch, Some(value))))
+        found.unwrap_or((logs.high_watermark().next(), entry(logs.leader_epoch(), Some(value))))
     }
 
     /// Writes the identity; `renaming` must be in force.
     pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
         let lossy: NodeSet = renaming.map_or(self.logs.lossy, |it| it.set(self.logs.lossy));
-        words.word(u64::from(self.logs.epoch.0) << 16 | u64::from(lossy.bits()));
+        words.word(
+            self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1) << 16
+                | u64::from(lossy.bits()),
+        );
         match renaming {
             Some(renaming) => self.checker.encode_renamed(renaming, &mut RenamingValues(words)),
             None => self.checker.encode(words),

@@ -14,7 +14,8 @@ pub(super) struct Logs {
     replicas: Vec<Stamped<Replica>>,
     pub alive: NodeSet,
     pub lossy: NodeSet,
-    pub epoch: LeaderEpoch,
+    /// The latest epoch in which a node has led.
+    pub epoch: Option<LeaderEpoch>,
     leader: Option<NodeId>,
     high_watermark: Offset,
     /// The node that knew this HW first.
@@ -42,7 +43,7 @@ impl Logs {
             replicas: (0..nodes).map(|_| Stamped::default()).collect(),
             alive: NodeSet::first(nodes),
             lossy: NodeSet::EMPTY,
-            epoch: LeaderEpoch(0),
+            epoch: None,
             leader: None,
             high_watermark: Offset::ZERO,
             witness: None,
@@ -66,14 +67,14 @@ impl Logs {
             self.lossy.insert(node);
         }
         if log.leads {
-            self.epoch = self.epoch.max(log.epoch);
+            self.epoch = self.epoch.max(Some(log.epoch));
         }
         if log.committed > self.high_watermark {
             (self.high_watermark, self.witness) = (log.committed, Some(node));
         }
         self.revision += 1;
         *self.replicas[node.index()] = Replica { log, revision: self.revision };
-        let leads = |&node: &NodeId| self.of(node).leads && self.of(node).epoch == self.epoch;
+        let leads = |&node: &NodeId| self.of(node).leads && Some(self.of(node).epoch) == self.epoch;
         self.leader = [node].into_iter().chain(self.nodes().iter()).find(leads);
     }
 }
@@ -94,7 +95,7 @@ impl View for Logs {
     }
 
     fn leader_epoch(&self) -> LeaderEpoch {
-        self.epoch
+        self.epoch.unwrap_or_default()
     }
 
     fn isr(&self) -> NodeSet {

@@ -5,7 +5,7 @@ mod log_watch;
 mod logs;
 mod stated;
 
-pub(crate) use stated::{Spelling, named, not_applicable, properties};
+pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
 use crate::recovery::Recovered;
 use crate::setup::Simulator;

@@ -3,7 +3,9 @@
 use crate::log_view::value_in;
 use crate::setup::Setup;
 use crate::{Id, Value};
-use highwater_invariants::{Entry, KeyId, Names, NodeId, PropertyId, Selection, ValueId};
+use highwater_invariants::{
+    Entry, INVARIANT_COUNT, KeyId, Names, NodeId, PropertyId, Selection, ValueId,
+};
 
 const fn stated(invariant: PropertyId, statement: &'static str) -> PropertyId {
     PropertyId::new(invariant.index(), invariant.name(), statement)
@@ -24,7 +26,17 @@ pub(super) const RECOVERY: PropertyId = stated(
      entries, and are in the ISR if there is one",
 );
 
-const ALL: [PropertyId; 9] = [
+/// Without a leader, most invariants would pass with little to check.
+pub(super) const LEADER_BEFORE_COMMIT: PropertyId = PropertyId::new(
+    INVARIANT_COUNT,
+    "leader-before-commit",
+    "nothing is committed before some node has led",
+);
+
+/// The first number that no built-in invariant has.
+pub(crate) const FREE: usize = INVARIANT_COUNT + 1;
+
+const ALL: [PropertyId; 10] = [
     stated(
         PropertyId::HwMonotonicity,
         "the HW that a node knows decreases only if the node crashes",
@@ -52,6 +64,7 @@ const ALL: [PropertyId; 9] = [
     PropertyId::EpochOrder,
     LINEARIZABLE,
     RECOVERY,
+    LEADER_BEFORE_COMMIT,
 ];
 
 /// The built-in invariant with this name.

@@ -6,7 +6,7 @@ pub use names::{MessageName, TimerName};
 
 use crate::setup::Setup;
 use crate::world::Effects;
-use crate::{Id, Read, Value};
+use crate::{Fault, Id, Read, Value};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::rows::{FromJson, Supplies, ToJson, ToWords, Visits};
@@ -63,6 +63,20 @@ kinds! {
 pub(crate) const OUTCOMES_MAX: usize = 256;
 
 pub(crate) const KINDS: usize = Step::NAMES.len();
+
+/// The fault that steps of a kind are.
+pub(crate) const fn fault_of(kind: Kind) -> Option<Fault> {
+    Some(match kind {
+        DROP => Fault::Drop,
+        DUPLICATE => Fault::Duplicate,
+        CUT | PARTITION => Fault::Cut,
+        PAUSE => Fault::Pause,
+        CRASH => Fault::Crash,
+        POWER_LOSS => Fault::PowerLoss,
+        LOSE_DISK => Fault::LoseDisk,
+        _ => return None,
+    })
+}
 
 impl Step {
     /// The node at which the step happens: for a message its receiver, for a partition the first node of its side.

@@ -62,10 +62,14 @@ impl Context<'_> {
 
     #[track_caller]
     pub fn answer(&mut self, request: Request, answer: Answer) {
+        let id = self.id;
         assert!(
             answer.fits(request),
-            "{} answers {request:?} with {answer:?}, which does not fit",
-            self.id
+            "{id} answers {request:?} with {answer:?}, but a write takes Done or Refused, and a read takes Value, Log or Refused"
+        );
+        assert!(
+            self.shared.clients.knows(request),
+            "{id} answers {request:?}, which no client has requested"
         );
         if self.shared.clients.close(request) {
             if let Some(story) = &mut self.story {

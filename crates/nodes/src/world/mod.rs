@@ -62,6 +62,13 @@ pub(crate) struct Shared {
 
 clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now } copied {} cloned { wire, clients });
 
+impl Shared {
+    /// The surroundings for a step whose effects are discarded.
+    pub fn aside() -> Self {
+        Self { clients: Clients::all_served(), ..Self::default() }
+    }
+}
+
 impl World {
     /// Initial state number `start`. Its digits are the choices of the nodes that choose when they start.
     pub fn start(
@@ -138,7 +145,7 @@ impl World {
                 choice: 0,
                 setup: simulator.setup,
                 timers: &mut Timers::default(),
-                shared: &mut Shared::default(),
+                shared: &mut Shared::aside(),
                 effects: &mut Effects::default(),
                 story: None,
             };

@@ -114,18 +114,26 @@ impl<'g, J> Shrinker<'g, J> {
             self.target = Target::of(&written_out.failure);
             case = written_out;
         }
-        let mut has_changed = true;
-        while has_changed && (self.proceed)() && !stop::is_overdue() {
-            has_changed = delete::run(self, &mut case);
-            has_changed |= merge::run(self, &mut case);
-            has_changed |= parts::run(self, &mut case);
-            has_changed |= replace::run(self, &mut case);
-            has_changed |= configuration::run(self, &mut case);
-        }
-        if !self.keep_names {
-            rename::run(self, &mut case);
-        }
+        self.simplify(&mut case);
+        // An operation may be needed only because another one has an inexact name.
+        while !self.keep_names && rename::run(self, &mut case) && self.simplify(&mut case) {}
         Some(case)
+    }
+
+    /// Repeats the passes until none changes anything. True if one did.
+    fn simplify<M: Checked>(&mut self, case: &mut Case<M>) -> bool
+    where
+        J: Judge<M>,
+    {
+        let (before, mut has_changed) = (case.size(), true);
+        while has_changed && (self.proceed)() && !stop::is_overdue() {
+            has_changed = delete::run(self, case);
+            has_changed |= merge::run(self, case);
+            has_changed |= parts::run(self, case);
+            has_changed |= replace::run(self, case);
+            has_changed |= configuration::run(self, case);
+        }
+        case.size() < before
     }
 
     /// Replaces the recovery phase by explicit operations. The scenario gets longer, but shows what happens. `None` if

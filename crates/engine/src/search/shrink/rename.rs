@@ -1,11 +1,15 @@
-//! Numbers nodes, keys and values in the order of their first use. This makes similar scenarios equal, not shorter, so
-//! it is done once, at the end.
+//! Numbers nodes, keys and values in the order of their first use. This makes similar scenarios equal, so it is done at the
+//! end.
 
 use super::{Case, Judge, Shrinker};
 use crate::model::Checked;
 use crate::run::Scenario;
 
-pub(super) fn run<M: Checked, J: Judge<M>>(shrinker: &mut Shrinker<'_, J>, case: &mut Case<M>) {
+/// True if anything was renamed.
+pub(super) fn run<M: Checked, J: Judge<M>>(
+    shrinker: &mut Shrinker<'_, J>,
+    case: &mut Case<M>,
+) -> bool {
     let Scenario { model, start, operations } = &case.scenario;
     let (model, renamed) = model.renamed(operations);
     if renamed != *operations
@@ -14,5 +18,7 @@ pub(super) fn run<M: Checked, J: Judge<M>>(shrinker: &mut Shrinker<'_, J>, case:
         && renamed.size() <= case.size()
     {
         *case = renamed;
+        return true;
     }
+    false
 }
