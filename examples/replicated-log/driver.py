@@ -86,6 +86,7 @@ class Driver:
         """Whether nothing more happens by itself."""
         running = [name for name in self.names if self.nodes[name].poll() is None]
         are_same = len({node['end'] for node in now['up'].values()}) < 2 and now['isr'] == sorted(now['up'])
+        are_same = are_same and all(node['isr'] == now['isr'] for node in now['up'].values())
         return not self.asked and sorted(now['up']) == sorted(running) and (are_same or not now['leader'])
 
     def stop(self):

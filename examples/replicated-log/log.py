@@ -61,7 +61,7 @@ class Controller:
     def answer(self, question):
         with self.lock:
             if name := question.get('name'):
-                self.up[name] = {'port': question['port'], 'end': question['end']}
+                self.up[name] = {'port': question['port'], 'end': question['end'], 'isr': question['isr']}
                 if name == self.leader:
                     self.isr |= {it for it, node in self.up.items() if node['port'] in question['caught_up']}
                 self.elect()
@@ -101,6 +101,7 @@ class Replica:
             with self.changed:
                 self.joined |= {port for port, end in self.ends.items() if end == len(self.log)}
                 state = {'name': name, 'port': self.port, 'end': len(self.log), 'caught_up': list(self.joined)}
+                state['isr'] = self.now['isr']
             now = ask(state)
             with self.changed:
                 if now['epoch'] != self.now['epoch']:

@@ -199,11 +199,14 @@ impl<'r> System<'r> {
     pub(super) fn close(&mut self) -> Result<bool, Trouble> {
         let end = Instant::now() + self.limit;
         loop {
+            // A write that is refused on the way to rest may succeed the next time.
+            let was_at_rest = self.is_at_rest;
             self.take_steps(Logs::closing_writes)?;
             self.until(|system| system.logs.iter().all(|log| log.last_write().is_some()))?;
             let is_late = Instant::now() >= end;
-            let is_stuck =
-                self.is_at_rest && self.logs.iter().any(|log| log.last_write() == Some(false));
+            let is_stuck = was_at_rest
+                && self.is_at_rest
+                && self.logs.iter().any(|log| log.last_write() == Some(false));
             self.take_steps(|logs| logs.closing_reads(is_late || is_stuck))?;
             self.until_within(self.limit, |system| !system.logs.iter().any(Clients::is_reading))?;
             let is_served = self.logs.iter().all(Clients::is_served);
