@@ -143,10 +143,10 @@ impl Actor for Peer {
                 out.send(from, Message::Stored(request));
             }
             Message::Seen(request, seen) => {
-                self.hear(id, state.to_mut(), (from, request, false), seen, out)
+                self.hear(id, state.to_mut(), (from, request, false), seen, out);
             }
             Message::Stored(request) => {
-                self.hear(id, state.to_mut(), (from, request, true), (0, 0), out)
+                self.hear(id, state.to_mut(), (from, request, true), (0, 0), out);
             }
             Message::Answer(..) => {}
         }

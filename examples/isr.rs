@@ -78,7 +78,7 @@ impl Node for Controller {
         let current = self.0.epoch;
         match message {
             Message::Heartbeat { epoch, .. } if epoch < current => {
-                io.send(from, Message::Assign(self.0))
+                io.send(from, Message::Assign(self.0));
             }
             Message::Heartbeat { leads: true, .. } => io.set_timer("session", 16),
             Message::AlterIsr { epoch, isr } if epoch == current => {
@@ -214,7 +214,7 @@ impl Node for Broker {
         let is_obeyed = |epoch| epoch == own || !rules.fence_old_leaders;
         match (message, &mut self.role) {
             (Message::Assign(partition), _) if partition.epoch > own => {
-                self.take_role(partition, io)
+                self.take_role(partition, io);
             }
             (Message::Fetch { epoch, end, round }, Role::Leader(_)) if epoch == own => {
                 self.answer_fetch(from, end, round, io);

@@ -42,6 +42,7 @@ pub(crate) struct Saved {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a box would be allocated for each copy of a state")]
 enum Role {
     Follower,
     Candidate {

@@ -9,6 +9,7 @@
 //! * [`prelude`]: everything that a model needs, in one import.
 //! * [`nodes`]: a protocol as its nodes, with generated faults, clients, the invariants of a log, and pictures.
 //! * [`machine`]: the trait [`StateMachine`](machine::StateMachine): states, operations, their effects, and properties.
+//! * [`system`]: the trait [`System`](system::System): real code that can only be started and stepped.
 //! * [`collections`]: a set, a list and a map that are fast to copy.
 //! * [`symmetry`]: names of nodes and values that an exploration can rename.
 //! * [`model`]: the trait [`Model`](model::Model), the full interface behind `StateMachine`.
@@ -65,7 +66,7 @@ pub use highwater_light::{any, cluster, conform, nightly, play, report, sim, tea
 #[doc(inline)]
 pub use highwater_light::{
     collections, declare_model, explore, fuzz, lab, live, machine, model, nodes, operations, panel,
-    picture, plan, prelude, property, run, scenario, search, strategy, symmetry,
+    picture, plan, prelude, property, run, scenario, search, strategy, symmetry, system,
 };
 #[doc(inline)]
 #[cfg(feature = "protocols")]

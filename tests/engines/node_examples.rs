@@ -125,7 +125,7 @@ fn the_saved_figure_8_is_drawn_with_arrows() {
     let output = limited(example::program("raft")).args(["replay", file]).assert().success();
     let text = String::from_utf8_lossy(&output.get_output().stdout).into_owned();
     assert!(
-        text.starts_with("VIOLATED committed-prefix-agreement") && !text.contains("refused:"),
+        text.contains("\nVIOLATED committed-prefix-agreement") && !text.contains("refused:"),
         "{text}"
     );
     assert_eq!(text.matches(" → node-").count(), text.matches(['▶', '◀']).count(), "{text}");

@@ -6,13 +6,15 @@ use crate::support::page::Ends::{self, Elsewhere, Excerpt, With};
 use crate::support::{example, page};
 use std::path::Path;
 
+type Commands = &'static [(Ends, &'static str)];
+
 /// A page, the example that it builds, and its commands.
-const GUIDES: [(&str, &str, &[(Ends, &str)]); 2] = [
+const GUIDES: [(&str, &str, Commands); 2] = [
     ("docs/your-own-model.md", "primary_backup", COMMANDS),
     ("docs/nodes.md", "fixed_leader", OF_NODES),
 ];
 
-const OF_NODES: &[(Ends, &str)] = &[
+const OF_NODES: Commands = &[
     (Elsewhere, "cargo new fixed-leader"),
     (Elsewhere, "cd fixed-leader"),
     (Elsewhere, "cargo add highwater --path ../highwater --no-default-features"),
@@ -29,7 +31,7 @@ const OF_NODES: &[(Ends, &str)] = &[
     ),
 ];
 
-const COMMANDS: &[(Ends, &str)] = &[
+const COMMANDS: Commands = &[
     (Elsewhere, "cargo new primary-backup"),
     (Elsewhere, "cd primary-backup"),
     (Elsewhere, "cargo add highwater --path ../highwater --no-default-features"),

@@ -11,6 +11,7 @@ mod nondeterminism;
 mod panics;
 mod pictures;
 mod properties;
+mod real_code;
 mod reduction;
 mod reduction_limits;
 mod state_machine;

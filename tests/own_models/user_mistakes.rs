@@ -15,11 +15,22 @@ use std::time::Duration;
 
 /// Runs the program in `program/`. Checks its exit code and that it prints these texts, and returns its output.
 #[track_caller]
-fn expect(arguments: &str, code: i32, texts: &[&str]) -> String {
+pub(crate) fn expect(arguments: &str, code: i32, texts: &[&str]) -> String {
+    expect_with(&[], arguments, code, texts)
+}
+
+/// The same, with these environment variables.
+#[track_caller]
+pub(crate) fn expect_with(
+    variables: &[(&str, &str)],
+    arguments: &str,
+    code: i32,
+    texts: &[&str],
+) -> String {
     let folder = tempfile::tempdir().unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_user-program"));
     command.timeout(Duration::from_secs(600)).current_dir(&folder).args(arguments.split(' '));
-    let output = command.output().unwrap();
+    let output = command.envs(variables.iter().copied()).output().unwrap();
     let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{arguments}: {printed}");
     for text in texts {

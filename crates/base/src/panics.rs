@@ -2,11 +2,14 @@
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
-use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};
+use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, resume_unwind};
 use std::sync::Once;
 
 thread_local! {
     static IS_WATCHED: Cell<bool> = const { Cell::new(false) };
+    /// Inside of [`rethrowing`]: the message and the place of its first panic, once there is one.
+    #[expect(clippy::option_option, reason = "outside, inside, and after a panic")]
+    static FIRST: RefCell<Option<Option<(String, String)>>> = const { RefCell::new(None) };
     static PLACE: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
@@ -20,6 +23,27 @@ pub fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     let result = catch_unwind(AssertUnwindSafe(work));
     IS_WATCHED.set(was_watched);
     result.map_err(|payload| PLACE.with_borrow(|place| message_of(&*payload) + place))
+}
+
+/// Returns the result of `work`, unless something panics in it. The first panic is raised again even if it was caught
+/// there, as executors do with those of their tasks.
+///
+/// # Panics
+/// If `work` does.
+pub fn rethrowing<T>(work: impl FnOnce() -> T) -> T {
+    install_hook();
+    let (was_watched, outer) = (IS_WATCHED.replace(true), FIRST.replace(Some(None)));
+    let result = catch_unwind(AssertUnwindSafe(work));
+    IS_WATCHED.set(was_watched);
+    match (FIRST.replace(outer).flatten(), result) {
+        (None, Ok(result)) => result,
+        (None, Err(payload)) => resume_unwind(payload),
+        (Some((message, place)), _) if was_watched => {
+            PLACE.set(place);
+            resume_unwind(Box::new(message))
+        }
+        (Some((message, place)), _) => panic!("{message}{place}"),
+    }
 }
 
 /// Makes panics inside of [`caught`] record their place instead of printing it.
@@ -40,6 +64,11 @@ fn install_hook() {
 fn note_place(panic: &PanicHookInfo<'_>) {
     let place = panic.location().map_or(String::new(), |place| {
         format!(" at {}, line {}", without_home(place.file()), place.line())
+    });
+    FIRST.with_borrow_mut(|first| {
+        if let Some(first @ None) = first {
+            *first = Some((message_of(panic.payload()), place.clone()));
+        }
     });
     PLACE.set(place);
 }

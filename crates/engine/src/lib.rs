@@ -17,6 +17,7 @@ pub mod scenario;
 pub mod search;
 pub mod sim;
 pub mod symmetry;
+pub mod system;
 mod workers;
 
 #[doc(hidden)]

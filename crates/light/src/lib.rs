@@ -22,7 +22,7 @@ pub use highwater_dynamic as any;
 #[doc(inline)]
 pub use highwater_engine::{
     collections, declare_model, explore, live, machine, model, operations, panel, property, run,
-    scenario, search, symmetry,
+    scenario, search, symmetry, system,
 };
 #[doc(hidden)]
 pub use highwater_engine::{sim, team, walk};

@@ -70,7 +70,12 @@ impl<N: Node> Codec<Nodes<N>> for StepBytes {
         let (start, mut world) = started.ok_or("the model has no initial state")?;
         let (mut operations, mut steps) = (Vec::new(), Vec::new());
         for [code, node, low, high] in records {
-            candidates(model, &world, kind_of(code), node.into(), &mut steps);
+            let kind = if world.simulation.is_some() && kind_of(code) == step::DELIVER {
+                step::TICK
+            } else {
+                kind_of(code)
+            };
+            candidates(model, &world, kind, node.into(), &mut steps);
             if steps.is_empty() {
                 continue;
             }

@@ -14,12 +14,10 @@ use highwater_engine::model::{Kind, Model};
 use highwater_engine::search::{Guide, Guided, Profile, SequenceOptions, Sequences, swarm};
 use highwater_invariants::MAX_NODES;
 use highwater_sim::profiles;
-use std::ops::RangeInclusive;
-
-pub(crate) const LENGTHS: RangeInclusive<u32> = 20..=200;
+use std::borrow::Cow;
 
 /// The weights of the kinds of steps, unless a profile has others.
-const WEIGHTS: [u32; KINDS] = [160, 16, 8, 6, 4, 2, 1, 2, 1, 1, 1, 1, 6, 6, 12];
+const WEIGHTS: [u32; KINDS] = [160, 16, 64, 8, 6, 3, 4, 2, 1, 2, 1, 1, 1, 1, 6, 6, 12];
 
 const PROFILES: &[Profile] = profiles! {
     "calm", "messages are delayed, lost and duplicated; no node fails, no link is cut",
@@ -59,14 +57,28 @@ struct Generator<N: Node> {
 }
 
 impl<N: Node> Guide<Nodes<N>> for Generator<N> {
-    fn model(&self) -> &Nodes<N> {
-        &self.model
+    fn model(&self, dice: &mut Dice) -> Cow<'_, Nodes<N>> {
+        let (mut model, setup) = (Cow::Borrowed(&self.model), &self.model.setup);
+        if let Some(fewest) = setup.fewest.filter(|&fewest| fewest < setup.nodes) {
+            model.to_mut().setup.nodes =
+                dice.within(&(fewest as u32..=setup.nodes as u32)) as usize;
+        }
+        if setup.replica.is_replayed {
+            model.to_mut().setup.seed = dice.below(u32::MAX);
+        }
+        model
     }
 
-    fn begin(&self, seed: u64, index: u64) -> (usize, impl FnMut(&Cluster<N>) -> Option<Step>) {
-        let mut dice = Dice::new(seed, index);
-        let start = dice.below(self.starts) as usize;
-        let mut schedule = Schedule::new(self.model.simulator(), &self.options, dice);
+    fn begin<'m>(
+        &'m self,
+        model: &'m Nodes<N>,
+        mut dice: Dice,
+    ) -> (usize, impl FnMut(&Cluster<N>) -> Option<Step>) {
+        let has_other_starts = self.starts > 1 && model.setup.nodes != self.model.setup.nodes;
+        let starts =
+            if has_other_starts { model.initial().into_iter().count() as u32 } else { self.starts };
+        let start = dice.below(starts) as usize;
+        let mut schedule = Schedule::new(model.simulator(), &self.options, dice);
         (start, move |cluster: &Cluster<N>| schedule.next(&cluster.world))
     }
 }
@@ -88,6 +100,7 @@ struct Schedule<'m> {
     active: Id,
     candidates: Vec<Step>,
     ready: Vec<InFlight>,
+    working: Vec<(Id, usize)>,
 }
 
 impl<'m> Schedule<'m> {
@@ -115,6 +128,7 @@ impl<'m> Schedule<'m> {
             active: Id::new(0),
             candidates: Vec::with_capacity(32),
             ready: Vec::with_capacity(32),
+            working: Vec::new(),
             dice,
         }
     }
@@ -179,8 +193,22 @@ impl<'m> Schedule<'m> {
                 self.ready.push(message);
             }
         }
-        let index = self.dice.below(self.ready.len() as u32);
-        self.ready.get(index as usize).map(|&message| world.delivery(message))
+        let setup = self.simulator.setup;
+        // Timers of 0 ticks are work in progress, and as urgent as messages.
+        self.working.clear();
+        for (place, host) in world.hosts.iter().enumerate() {
+            let work = host.timers.set.iter().position(|timer| timer.ticks == 0);
+            self.working.extend(
+                work.map(|index| (setup.id(place), index)).filter(|&(node, _)| world.runs(node)),
+            );
+        }
+        let index = self.dice.below((self.ready.len() + self.working.len()) as u32) as usize;
+        match index.checked_sub(self.ready.len()) {
+            None => Some(world.delivery(self.ready[index])),
+            Some(index) => {
+                self.working.get(index).map(|&(node, timer)| world.timeout(setup, node, timer))
+            }
+        }
     }
 
     /// The next timer by a true clock. Each may be late by half its length, as timers of elections are.
@@ -200,13 +228,21 @@ impl<'m> Schedule<'m> {
         let Self { simulator, dice, candidates, active, .. } = self;
         candidates.clear();
         world.offer_kind(simulator, kind, candidates);
-        let leads = |node: Id| world.log(*simulator, node).is_some_and(|log| log.leads);
+        let is_request =
+            [step::WRITE, step::READ, step::ACT].contains(&kind) && !candidates.is_empty();
+        let leads = |&node: &Id| {
+            world.runs(node) && world.log(*simulator, node).is_some_and(|log| log.leads)
+        };
+        let leaders: Set<Id> =
+            Id::all(if is_request { simulator.nodes } else { 0 }).filter(leads).collect();
         let is_preferred = |step: &Step| match *step {
-            Step::Write { node, .. } | Step::Read { node, .. } => leads(node),
+            Step::Write { node, .. }
+            | Step::Read { node, .. }
+            | Step::Act { node, peer: Some(_), .. } => leaders.contains(&node),
+            Step::Act { .. } => true,
             Step::Cut { from, .. } => from == *active,
             _ => step.node() == Some(*active),
         };
-        let is_request = kind == step::WRITE || kind == step::READ;
         let prefers =
             if is_request { dice.chance(7, 8) } else { kind != step::TIMEOUT && dice.chance(1, 3) };
         if prefers && candidates.iter().any(is_preferred) {

@@ -1,7 +1,7 @@
 //! The effects of a node's step.
 
 use crate::step::OUTCOMES_MAX;
-use crate::world::{Context, Disk};
+use crate::world::{Context, Disk, Input};
 use crate::{Answer, Id, MessageName, Node, Request};
 use std::fmt;
 
@@ -10,6 +10,10 @@ pub struct Io<'s, N: Node> {
     pub(crate) config: &'s N::Config,
     pub(crate) disk: &'s mut Disk<N::Disk>,
     pub(crate) context: Context<'s>,
+    pub(crate) seed: u64,
+    /// These need traits that the types of real code may lack.
+    pub(crate) name: fn(N::Message) -> MessageName,
+    pub(crate) is_same: fn(&N::Disk, &N::Disk) -> bool,
 }
 
 impl<N: Node> fmt::Debug for Io<'_, N> {
@@ -19,6 +23,28 @@ impl<N: Node> fmt::Debug for Io<'_, N> {
 }
 
 impl<'s, N: Node> Io<'s, N> {
+    /// Runs a step of a node that is up.
+    #[inline]
+    pub(crate) fn run(&mut self, node: &mut Option<N>, input: Input<'_>) {
+        let node = node.as_mut().expect("steps of a node that is down are refused");
+        match input {
+            Input::Start => unreachable!("the start of a node that is up is refused"),
+            Input::Message(from, message) => {
+                let message: &N::Message = message.get().expect("all roles have the same messages");
+                node.receive(from, message.clone(), self);
+            }
+            Input::Timeout(timer) => node.timeout(timer, self),
+            Input::Request(request) => node.request(request, self),
+            Input::Action(action, peer) => node.act(action, peer, self),
+        }
+    }
+
+    /// A seed for real code's random numbers, under [`Nodes::replayed`](crate::Nodes::replayed); else 0. It differs for
+    /// each run, node and start.
+    pub fn seed(&self) -> u64 {
+        self.seed
+    }
+
     /// This node.
     pub fn id(&self) -> Id {
         self.context.id
@@ -51,12 +77,12 @@ impl<'s, N: Node> Io<'s, N> {
     /// If there is no such node.
     #[track_caller]
     pub fn send(&mut self, to: Id, message: N::Message) {
-        self.context.send(to, MessageName::of(message));
+        self.context.send(to, (self.name)(message));
     }
 
     /// Sends a message to all [`Io::peers`].
     pub fn broadcast(&mut self, message: N::Message) {
-        let message = MessageName::of(message);
+        let message = (self.name)(message);
         for peer in self.peers() {
             self.context.send(peer, message.clone());
         }
@@ -65,7 +91,8 @@ impl<'s, N: Node> Io<'s, N> {
     /// Sets a timer, which fires once. If it is set already, it starts again. A crash cancels it.
     ///
     /// A timer may fire at any moment, because clocks are not trusted. `ticks` only says when it usually does, and when
-    /// it does after faults have stopped. A message then takes one tick.
+    /// it does after faults have stopped. A message then takes one tick. With 0 ticks the timer stands for work in
+    /// progress, such as a sync: it fires as soon as a message would arrive.
     pub fn set_timer(&mut self, timer: &'static str, ticks: u16) {
         self.context.timers.set(timer, ticks, self.context.shared.now);
     }
@@ -78,7 +105,9 @@ impl<'s, N: Node> Io<'s, N> {
     /// Replaces the content of the disk. The write survives a crash. It is sure to survive a power loss only after
     /// [`Io::sync`].
     pub fn save(&mut self, disk: N::Disk) {
-        self.disk.write(disk);
+        if !self.disk.read().is_some_and(|old| (self.is_same)(old, &disk)) {
+            self.disk.write(disk);
+        }
         if !self.context.setup.faults.has(crate::Fault::PowerLoss) {
             self.disk.sync();
         }

@@ -41,6 +41,7 @@
 
 mod checks;
 mod clients;
+mod cluster;
 mod faults;
 mod fuzz;
 mod generate;
@@ -54,16 +55,21 @@ mod picture;
 mod recovery;
 mod setup;
 mod simplify;
+mod simulation;
 mod step;
 mod world;
 
 pub use clients::{Answer, Read, Request};
+pub use cluster::Cluster;
 pub use faults::{Fault, Limit};
 pub use fuzz::mutate;
 #[doc(inline)]
 pub use highwater_engine::symmetry::{Id, Unordered, Value};
 pub use io::Io;
 pub use log_view::LogView;
-pub use node::{LogNode, Node};
-pub use nodes::{Cluster, Nodes};
+pub use node::{Action, LogNode, Node};
+pub use nodes::Nodes;
+pub use simulation::{Simulated, Simulation};
 pub use step::{MessageName, Step, TimerName};
+#[doc(hidden)]
+pub use world::{Disk, Loss, Plain};

@@ -4,25 +4,27 @@ use crate::checks::{self, Checks, Spelling};
 use crate::faults::Faults;
 use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
+use crate::setup::Setup;
 use crate::step::{self, KINDS};
-use crate::world::{Effects, World};
+use crate::world::Effects;
 use crate::{Cluster, Node, Nodes, Step, generate, liveness, picture, recovery, simplify};
 use highwater_engine::bytes::Codec;
 use highwater_engine::collections::Set;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{
-    BadOperation, Checked, Class, Kind, Model, Operation, Outcome, Parameter, Rule, Words,
+    BadOperation, Checked, Class, Facts, Kind, Model, Operation, Outcome, Parameter, Rule, Words,
 };
 use highwater_engine::panel::{Legend, Notices, Panel, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
 use highwater_engine::run::caught;
 use highwater_engine::search::Sequences;
 use highwater_engine::symmetry::{self, Symmetry};
+use highwater_engine::system::seed_parameter;
 use highwater_invariants::{Evidence, Findings, MAX_NODES, PropertyId, Renaming, Selection};
 use highwater_sim::losses;
 use serde_json::Value;
-use std::marker::PhantomData;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 /// Number of steps of the recovery phase that pictures show. If it fails, it has thousands.
 const TOLD_MAX: usize = 60;
@@ -37,7 +39,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn start(&self, start: usize) -> Option<Cluster<N>> {
-        Some(Cluster { world: World::start(self.simulator(), start, None)?, nodes: PhantomData })
+        Cluster::start(self, start, None)
     }
 
     fn operations(&self, cluster: &Cluster<N>) -> impl IntoIterator<Item = Step> {
@@ -51,7 +53,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn apply(&self, cluster: &mut Cluster<N>, step: &Step) -> Outcome {
-        cluster.world.apply(self.simulator(), step, &mut Effects::default(), None)
+        cluster.apply(self, step, &mut Effects::default(), None)
     }
 
     fn name(&self) -> &'static str {
@@ -63,7 +65,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(generate::LENGTHS)
+        Some(N::LENGTHS)
     }
 
     fn parameters() -> Vec<Parameter<Self>> {
@@ -86,15 +88,18 @@ impl<N: Node> Model for Nodes<N> {
             }),
             faults,
             Parameter::number("copies", copies, 1..=u8::MAX, |it: &mut Self| &mut it.setup.copies),
+            seed_parameter(|it: &mut Self| &mut it.setup.seed),
         ];
         let own = N::Config::declared_parameters().into_iter();
-        all.extend(own.map(|one| one.seen_through(Self::config, |it| &mut it.config)));
+        all.extend(
+            own.map(|one| one.seen_through(Self::config, |it| Arc::make_mut(&mut it.config))),
+        );
         all
     }
 
     fn rules() -> Vec<Rule<Self>> {
         let own = N::Config::declared_rules().into_iter();
-        own.map(|one| one.seen_through(Self::config, |it| &mut it.config)).collect()
+        own.map(|one| one.seen_through(Self::config, |it| Arc::make_mut(&mut it.config))).collect()
     }
 
     fn offering_classes(&self, is_offered: &dyn Fn(Class) -> bool) -> Self {
@@ -116,6 +121,11 @@ impl<N: Node> Model for Nodes<N> {
         let (setup, kind, name) = (&self.setup, Kind(class.0), Step::NAMES[class.0]);
         if kind == step::WRITE && !setup.has_writes || kind == step::READ && !setup.has_reads {
             return Some(format!("the clients of {} make no {name}", self.name()));
+        }
+        if kind == step::TICK && setup.simulation.is_none()
+            || kind == step::ACT && setup.ids().all(|id| setup.role(id).actions.is_empty())
+        {
+            return Some(format!("{} has no such steps as {name}", self.name()));
         }
         let missing =
             step::fault_of(kind).filter(|&fault| setup.faults.most(fault, setup.nodes) == 0)?;
@@ -179,15 +189,26 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn complexity(&self, steps: &[Step]) -> u64 {
-        steps.iter().map(simplify::complexity).sum()
+        self.setup.nodes as u64 + steps.iter().map(simplify::complexity).sum::<u64>()
     }
 
     fn simpler_operations(step: &Step, simpler: &mut Vec<Step>) {
         simplify::simpler(step, simpler);
     }
 
-    /// A counterexample keeps the user's cluster: with fewer nodes, most protocols fail for duller reasons.
-    fn simpler(&self, _simpler: &mut Vec<Self>) {}
+    /// A counterexample has a size that the user has asked for: with fewer nodes, most protocols fail for duller reasons.
+    fn simpler(&self, simpler: &mut Vec<Self>) {
+        for nodes in self.setup.fewest.unwrap_or(usize::MAX)..self.setup.nodes {
+            simpler.push(Self {
+                config: Arc::clone(&self.config),
+                setup: Setup { nodes, ..self.setup.clone() },
+            });
+        }
+    }
+
+    fn facts(&self) -> Facts {
+        Facts { identity_is_complete: !self.setup.replica.is_replayed, ..Facts::of::<Self>() }
+    }
 
     fn renamed(&self, steps: &[Step]) -> (Self, Vec<Step>) {
         let renumbered = simplify::renumbered(self.simulator(), steps);
@@ -205,7 +226,7 @@ impl<N: Node> Model for Nodes<N> {
             let mut stage =
                 (&mut cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
                     written.push(step.clone());
-                    cluster.world.apply(simulator, step, effects, None)
+                    cluster.apply(self, step, effects, None)
                 });
             recovery::stop_faults(&mut stage).ok()?;
             recovery::recover(simulator, &mut stage).ok()
@@ -222,14 +243,11 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn tell_start(&self, start: usize, story: &mut Story) -> Option<Cluster<N>> {
-        Some(Cluster {
-            world: World::start(self.simulator(), start, Some(story))?,
-            nodes: PhantomData,
-        })
+        Cluster::start(self, start, Some(story))
     }
 
     fn tell(&self, cluster: &mut Cluster<N>, step: &Step, story: &mut Story) -> Outcome {
-        cluster.world.apply(self.simulator(), step, &mut Effects::default(), Some(story))
+        cluster.apply(self, step, &mut Effects::default(), Some(story))
     }
 }
 
@@ -244,10 +262,15 @@ impl<N: Node> Listed<Nodes<N>> for Own {
 type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
 
 /// Ghost state of all checks.
-#[derive(Debug)]
 pub struct Ghost<N: Node> {
     checks: Checks,
     own: OwnGhost<N>,
+}
+
+impl<N: Node> std::fmt::Debug for Ghost<N> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        (&self.checks, &self.own).fmt(f)
+    }
 }
 
 highwater_invariants::clone_in_place!(Ghost<N: Node>: copied {} cloned { checks, own });
@@ -263,7 +286,7 @@ impl<N: Node> Nodes<N> {
         findings: &mut Findings,
     ) -> Outcome {
         let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
-        let outcome = cluster.world.apply(self.simulator(), step, effects, None);
+        let outcome = cluster.apply(self, step, effects, None);
         if !outcome.is_refused() {
             ghost.checks.check(self.simulator(), &cluster.world, step, effects, findings);
             if !N::PROPERTIES.is_empty() {
@@ -371,7 +394,7 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
-            cluster.world.apply(self.simulator(), step, effects, Some(story))
+            cluster.apply(self, step, effects, Some(story))
         };
         recovery::stop_faults(&mut (cluster, apply)).err()
     }
@@ -385,7 +408,7 @@ impl<N: Node> Checked for Nodes<N> {
             if steps <= told {
                 picture::tell_cause(&self.setup, step, story);
             }
-            cluster.world.apply(self.simulator(), step, effects, (steps <= told).then_some(story))
+            cluster.apply(self, step, effects, (steps <= told).then_some(story))
         };
         let recovered = recovery::recover(self.simulator(), &mut (cluster, apply));
         if steps > told {

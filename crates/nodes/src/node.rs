@@ -5,19 +5,19 @@ use highwater_engine::live::{Promise, leads_to};
 use highwater_engine::machine::Declared;
 use highwater_engine::property::Property;
 use std::fmt::Debug;
-use std::hash::Hash;
+use std::ops::RangeInclusive;
 
 /// A node of a protocol: its memory, and its reactions to messages, timers and clients.
 ///
 /// Each call is one atomic step. Its messages and answers leave the node after its writes and syncs, whatever their
 /// order in the code. A step is deterministic: it uses no clock, no random numbers and no `HashMap`.
-pub trait Node: Debug + Sized + 'static {
+pub trait Node: Sized + 'static {
     /// The protocol's parameters and rules, declared by `model!`. Its name is the model's name.
     type Config: Declared;
     /// The messages of all roles. Scenario files name a message by its `Debug` text.
-    type Message: Clone + Eq + Hash + Debug + Send + Sync;
+    type Message: Clone + Debug + Send + Sync;
     /// The content of the node's disk; `()` if it has none.
-    type Disk: Clone + Eq + Hash + Debug + Send + Sync;
+    type Disk: Clone + Debug + Send + Sync;
 
     /// Properties of your own, over all nodes. Those of the controller's type are ignored.
     const PROPERTIES: &'static [Property<Nodes<Self>>] = &[];
@@ -31,6 +31,12 @@ pub trait Node: Debug + Sized + 'static {
 
     /// The default budgets of `explore`, as in its option `--operations`.
     const BOUNDS: &'static str = "deliver,restart,write=1,read=1,timeout=2,crash+power_loss=1";
+
+    /// The number of steps in a run of `search`.
+    const LENGTHS: RangeInclusive<u32> = 20..=200;
+
+    /// What an operator may ask of a node at any time: see [`Node::act`].
+    const ACTIONS: &'static [Action] = &[];
 
     /// Whether the node calls [`Io::choose`]. Its steps are then tried out to count their outcomes, which takes time.
     const CHOOSES: bool = false;
@@ -51,6 +57,34 @@ pub trait Node: Debug + Sized + 'static {
     fn request(&mut self, request: Request, io: &mut Io<Self>) {
         let _ = io;
         panic!("a client sends {request:?}, but `Node::request` is not implemented");
+    }
+
+    /// Handles one of [`Node::ACTIONS`]. `peer` is this node itself for an action without one.
+    fn act(&mut self, action: &'static str, peer: Id, io: &mut Io<Self>) {
+        let _ = (peer, io);
+        panic!("an operator asks for {action:?}, but `Node::act` is not implemented");
+    }
+
+    /// The text in the node's lane, beside its log or in place of its `Debug` text.
+    fn summary(&self) -> Option<String> {
+        None
+    }
+}
+
+/// A command of an operator. Unlike a timer, it is never needed for recovery.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Action {
+    /// It concerns one node, such as "snapshot".
+    Alone(&'static str),
+    /// It names any node, also the acting one, such as "remove". A search mostly asks the leader.
+    WithPeer(&'static str),
+}
+
+impl Action {
+    pub(crate) const fn name(self) -> &'static str {
+        let (Self::Alone(name) | Self::WithPeer(name)) = self;
+        name
     }
 }
 

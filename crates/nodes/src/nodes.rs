@@ -1,19 +1,17 @@
-//! The model of a protocol's nodes, as a user sets it up, and its state, as properties see it.
+//! The model of a protocol's nodes, as a user sets it up.
 
 use crate::faults::Faults;
 use crate::setup::{LogAccess, Role, Setup, Simulator};
-use crate::world::{InMemory, World};
-use crate::{Fault, Id, Limit, LogNode, Node, Request, checks};
-use highwater_engine::model::{Identity, Words};
+use crate::world::{InMemory, Plain, Replayed};
+use crate::{Fault, Limit, LogNode, Node, checks};
 use highwater_invariants::MAX_NODES;
 use std::fmt;
-use std::hash::Hash;
-use std::marker::PhantomData;
+use std::sync::Arc;
 
 /// A cluster of nodes of the type `N`, with a network, disks, faults and clients. It is a
 /// [`Model`](highwater_engine::model::Model), so every engine and command runs it.
 pub struct Nodes<N: Node> {
-    pub(crate) config: N::Config,
+    pub(crate) config: Arc<N::Config>,
     pub(crate) setup: Setup,
 }
 
@@ -33,8 +31,13 @@ impl<N: Node> fmt::Debug for Nodes<N> {
     }
 }
 
-fn role<N: Node + Clone + Hash + Send + Sync>() -> Role {
-    Role { process: InMemory::<N>::down, chooses: N::CHOOSES }
+fn role<N: Plain>() -> Role {
+    Role {
+        process: InMemory::<N>::down,
+        chooses: N::CHOOSES,
+        is_replayed: false,
+        actions: N::ACTIONS,
+    }
 }
 
 impl<N: Node> Nodes<N> {
@@ -44,15 +47,34 @@ impl<N: Node> Nodes<N> {
     /// Unless there are 1 to 8 nodes.
     pub fn new(nodes: usize, config: N::Config) -> Self
     where
-        N: Clone + Hash + Send + Sync,
+        N: Plain,
     {
+        Self::of(nodes, config, role::<N>())
+    }
+
+    /// Like [`Nodes::new`], for nodes that wrap real code: they need not be `Clone`, `Hash`, `Debug` or `Send`. The
+    /// engines get back to a state by replaying a node's steps, and cannot explore. See `docs/real-code.md`.
+    ///
+    /// # Panics
+    /// Unless there are 1 to 8 nodes.
+    pub fn replayed(nodes: usize, config: N::Config) -> Self {
+        let role = Role {
+            process: Replayed::<N>::down,
+            chooses: N::CHOOSES,
+            is_replayed: true,
+            actions: N::ACTIONS,
+        };
+        Self::of(nodes, config, role)
+    }
+
+    pub(crate) fn of(nodes: usize, config: N::Config, replica: Role) -> Self {
         assert!(
             (1..=MAX_NODES).contains(&nodes),
             "{nodes} nodes are out of range 1 to {MAX_NODES}"
         );
         let setup = Setup {
             nodes,
-            replica: role::<N>(),
+            replica,
             controller: None,
             faults: Faults::USUAL,
             copies: 2,
@@ -64,16 +86,27 @@ impl<N: Node> Nodes<N> {
             renames_nodes: false,
             renamed_values: 0,
             offered: u32::MAX,
+            fewest: None,
+            seed: 0,
+            simulation: None,
         };
-        Self { config, setup }
+        Self { config: Arc::new(config), setup }
     }
 
-    /// Adds a node of another type, [`Id::CONTROLLER`]. It stands for a replicated service, so only its links fail,
+    /// Lets a search draw the size of each cluster, from `fewest` up to the number of nodes. Shrinking tries the smaller
+    /// sizes too.
+    #[must_use]
+    pub fn with_sizes_from(mut self, fewest: usize) -> Self {
+        self.setup.fewest = Some(fewest.max(1));
+        self
+    }
+
+    /// Adds a node of another type, [`Id::CONTROLLER`](crate::Id::CONTROLLER). It stands for a replicated service, so only its links fail,
     /// unless you add [`Fault::Controller`].
     #[must_use]
     pub fn with_controller<C>(mut self) -> Self
     where
-        C: Node<Config = N::Config, Message = N::Message> + Clone + Hash + Send + Sync,
+        C: Node<Config = N::Config, Message = N::Message> + Plain,
     {
         self.setup.controller = Some(role::<C>());
         self
@@ -102,7 +135,7 @@ impl<N: Node> Nodes<N> {
         N: LogNode,
     {
         self.setup.log = Some(LogAccess {
-            view: |process| process.node()?.downcast_ref().map(N::log),
+            view: |node| node.downcast_ref().map(N::log),
             epoch_of: |message| N::epoch_of(message.get()?),
         });
         self.linearizable()
@@ -163,86 +196,12 @@ impl<N: Node> Nodes<N> {
     }
 
     /// The protocol's parameters and rules.
-    pub const fn config(&self) -> &N::Config {
+    pub fn config(&self) -> &N::Config {
         &self.config
     }
 
     #[inline]
     pub(crate) fn simulator(&self) -> Simulator<'_> {
         Simulator { setup: &self.setup, config: &self.config }
-    }
-}
-
-/// The state of [`Nodes`], for properties of your own.
-pub struct Cluster<N> {
-    pub(crate) world: World,
-    pub(crate) nodes: PhantomData<fn() -> N>,
-}
-
-impl<N: Node> Cluster<N> {
-    /// The nodes that are up, without the controller.
-    pub fn nodes(&self) -> impl Iterator<Item = (Id, &N)> + Clone {
-        Id::all(self.world.hosts.len()).filter_map(|id| Some((id, self.node(id)?)))
-    }
-
-    /// A node, if it is up.
-    pub fn node(&self, id: Id) -> Option<&N> {
-        let is_replica = id.index() < self.world.replicas;
-        self.world.hosts.get(id.index()).filter(|_| is_replica)?.process.node()?.downcast_ref()
-    }
-
-    /// The controller, if it is up and has the type `C`.
-    pub fn controller<C: Node>(&self) -> Option<&C> {
-        self.world.hosts.get(self.world.replicas)?.process.node()?.downcast_ref()
-    }
-
-    /// The messages in flight, each after its sender and its receiver.
-    pub fn messages(&self) -> impl Iterator<Item = (Id, Id, &N::Message)> {
-        let wire = &self.world.shared.wire;
-        wire.messages().filter_map(|it| Some((it.from, it.to, wire.content(it).get()?)))
-    }
-
-    /// The requests without an answer, unless the node that took them has stopped since.
-    pub fn waiting(&self) -> impl Iterator<Item = Request> {
-        self.world.shared.clients.waiting()
-    }
-}
-
-impl<N> Clone for Cluster<N> {
-    #[inline]
-    fn clone(&self) -> Self {
-        Self { world: self.world.clone(), nodes: PhantomData }
-    }
-
-    #[inline]
-    fn clone_from(&mut self, other: &Self) {
-        self.world.clone_from(&other.world);
-    }
-}
-
-impl<N> fmt::Debug for Cluster<N> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let World { hosts, replicas, shared } = &self.world;
-        for (place, host) in hosts.iter().enumerate() {
-            let id = if place < *replicas { Id::new(place) } else { Id::CONTROLLER };
-            write!(f, "{id}: {}; ", host.process.in_words())?;
-        }
-        if f.alternate() {
-            write!(f, "in flight: {:?}", shared.wire)
-        } else {
-            write!(f, "{} in flight", shared.wire.len())
-        }
-    }
-}
-
-impl<N> Identity for Cluster<N> {
-    fn identify(&self, words: &mut Words) {
-        self.world.identify_in_order(words);
-    }
-}
-
-impl<N> AsMut<World> for Cluster<N> {
-    fn as_mut(&mut self) -> &mut World {
-        &mut self.world
     }
 }

@@ -67,7 +67,10 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
             (Look::Slow, shared.paused.contains(&id)),
         ]);
         match logs.get(place) {
-            Some(log) => draw_log(log, actor),
+            Some(log) => {
+                draw_log(log, actor);
+                actor.cells.extend(world.hosts[place].process.summary().map(|words| ("", words)));
+            }
             None => actor.cells = vec![("", world.hosts[place].process.in_words())],
         }
     }
@@ -133,7 +136,7 @@ pub(crate) fn tell_answer(actor: usize, request: Request, answer: &Answer, story
 pub(crate) fn tell_input(actor: usize, input: Input<'_>, story: &mut Story) {
     match input {
         Input::Start => story.happen(&RESTARTED, Some(actor), []),
-        Input::Message(..) | Input::Timeout(_) | Input::Request(_) => story.act(actor),
+        _ => story.act(actor),
     }
 }
 

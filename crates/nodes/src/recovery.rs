@@ -136,12 +136,13 @@ impl Recovery<'_> {
         let nodes = self.simulator.nodes;
         for node in (first..first + nodes).map(|index| Id::new(index % nodes)) {
             let clients = &self.stage.world().shared.clients;
-            let step = match is_read {
-                true => clients.next_read().map(|read| Step::Read { node, read, choice: 0 }),
-                false => clients.next_value().map(|value| Step::Write { node, value, choice: 0 }),
+            let step = if is_read {
+                clients.next_read().map(|read| Step::Read { node, read, choice: 0 })
+            } else {
+                clients.next_value().map(|value| Step::Write { node, value, choice: 0 })
             };
             let effects = self.take(step.ok_or("the clients have no numbers left")?)?;
-            if !effects.answers.iter().any(|(_, answer)| *answer == Answer::Refused) {
+            if !effects.answers.iter().any(|(_, _, answer)| *answer == Answer::Refused) {
                 break;
             }
         }
@@ -150,6 +151,9 @@ impl Recovery<'_> {
 
     /// Delivers the messages in flight, and fires the timers that are due. Skips idle time, up to `latest`.
     fn tick(&mut self, latest: u64) -> Result<(), Halted> {
+        if self.simulator.simulation.is_some() {
+            return self.take(Step::Tick).map(drop);
+        }
         let (setup, in_flight) = (self.simulator.setup, self.stage.world().shared.wire.len());
         let mut now = self.stage.world().shared.now + 1;
         if in_flight == 0 {
@@ -188,11 +192,12 @@ impl Recovery<'_> {
         if let Outcome::Halted(limit) = self.stage.apply(&step, &mut effects) {
             return Err(limit);
         }
-        for (request, _) in effects.answers.iter().filter(|(_, answer)| *answer != Answer::Refused)
+        for (_, request, _) in
+            effects.answers.iter().filter(|(_, _, answer)| *answer != Answer::Refused)
         {
             match request {
                 Request::Write(value) => {
-                    self.result.is_written |= value.index() >= self.first_value.into()
+                    self.result.is_written |= value.index() >= self.first_value.into();
                 }
                 Request::Read(read) => self.result.is_read |= read.0 > self.first_read,
             }

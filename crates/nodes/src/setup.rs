@@ -1,8 +1,9 @@
 //! The description of a cluster, without the types of its nodes. So the simulator is compiled once for all protocols.
 
 use crate::faults::Faults;
-use crate::world::Process;
-use crate::{Id, LogView, MessageName};
+use crate::simulation::AnySimulation;
+use crate::world::{Process, View};
+use crate::{Action, Id, MessageName};
 use highwater_engine::collections::Set;
 use highwater_invariants::PropertyId;
 use std::any::Any;
@@ -26,6 +27,12 @@ pub(crate) struct Setup {
     pub renamed_values: usize,
     /// The offered kinds of steps, a bit each.
     pub offered: u32,
+    /// The smallest number of nodes that a search draws.
+    pub fewest: Option<usize>,
+    /// The seed of real code.
+    pub seed: u32,
+    /// Makes the simulation that runs all nodes, if there is one.
+    pub simulation: Option<fn() -> Box<dyn AnySimulation>>,
 }
 
 /// A type of nodes.
@@ -34,13 +41,15 @@ pub(crate) struct Role {
     /// Makes a process that has not started.
     pub process: fn() -> Box<dyn Process>,
     pub chooses: bool,
+    /// Whether it is real code, whose states have no complete identity.
+    pub is_replayed: bool,
+    pub actions: &'static [Action],
 }
 
 /// The functions of a [`LogNode`](crate::LogNode).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LogAccess {
-    /// `None` if the process is down.
-    pub view: fn(&dyn Process) -> Option<LogView>,
+    pub view: View,
     pub epoch_of: fn(&MessageName) -> Option<u64>,
 }
 

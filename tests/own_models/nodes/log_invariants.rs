@@ -46,7 +46,7 @@ impl Naive {
             .collect();
         let before = std::mem::replace(&mut self.replicas, replicas.clone());
         let mut require = |invariant, holds: bool| {
-            _ = (!holds).then(|| *self.violated.entry(invariant).or_insert(number))
+            _ = (!holds).then(|| *self.violated.entry(invariant).or_insert(number));
         };
         for (old, new) in before.iter().zip(&replicas) {
             require("hw-monotonicity", new.hw >= old.hw || !new.is_up);

@@ -125,23 +125,23 @@ impl Naive {
             }
             if host.memory.is_none() {
                 add("restart", &|next| {
-                    next.hosts[node].memory = Some((*host.disk.last().unwrap(), BTreeSet::new()))
+                    next.hosts[node].memory = Some((*host.disk.last().unwrap(), BTreeSet::new()));
                 });
                 continue;
             }
             add(if host.is_paused { "resume" } else { "pause" }, &|next| {
-                next.hosts[node].is_paused ^= true
+                next.hosts[node].is_paused ^= true;
             });
             let stopped =
                 |disk, has_lost_disk| Host { memory: None, disk, is_paused: false, has_lost_disk };
             if self.hosts.iter().all(|host| host.memory.is_some()) {
                 add("crash", &|next| {
-                    next.hosts[node] = stopped(host.disk.clone(), host.has_lost_disk)
+                    next.hosts[node] = stopped(host.disk.clone(), host.has_lost_disk);
                 });
             }
             for &kept in &host.disk {
                 add("power_loss", &|next| {
-                    next.hosts[node] = stopped(vec![kept], host.has_lost_disk)
+                    next.hosts[node] = stopped(vec![kept], host.has_lost_disk);
                 });
             }
             if others().all(|other| !self.hosts[other].has_lost_disk) {

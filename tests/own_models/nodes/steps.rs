@@ -114,7 +114,7 @@ fn mutations_of_whole_steps_reach_a_violation() {
     });
     assert!(is_found);
     let panic = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-        highwater::fuzz::check(&model, &data[..size])
+        highwater::fuzz::check(&model, &data[..size]);
     }));
     assert!(panic.unwrap_err().downcast_ref::<String>().unwrap().contains("VIOLATED"));
 }

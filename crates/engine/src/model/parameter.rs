@@ -279,7 +279,7 @@ impl<M> Parameter<M> {
     }
 
     /// Adds variants of the model with smaller values: the minimum, the middle, and one less.
-    pub(super) fn with_less(&self, model: &M, less: &mut Vec<M>)
+    pub(crate) fn with_less(&self, model: &M, less: &mut Vec<M>)
     where
         M: Clone,
     {

@@ -6,12 +6,15 @@
 
 mod buffers;
 mod contract;
+mod difference;
 mod panics;
 mod remedy;
 mod verdict;
 
 pub use buffers::Room;
 pub use contract::{Breach, Promise, first_breach};
+#[doc(hidden)]
+pub use difference::difference_of_runs;
 #[doc(hidden)]
 pub use highwater_base::panics::caught;
 pub use panics::NO_PANIC;

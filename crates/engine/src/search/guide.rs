@@ -4,23 +4,28 @@ use crate::model::{Checked, Model};
 use crate::run::{Scenario, caught};
 use crate::search::batch::Runner;
 use crate::search::{Batch, Job, Source};
+use highwater_base::dice::Dice;
 use highwater_base::stop;
+use std::borrow::Cow;
 use std::ops::Range;
 
 /// Draws each operation from the state before it. So a search can check a sequence while it is drawn, and executes it
 /// only once. [`Guided`] makes it a [`Source`].
 pub trait Guide<M: Model>: Sync {
-    /// The model.
-    fn model(&self) -> &M;
+    /// The model of a sequence; it may have drawn parameters.
+    fn model(&self, dice: &mut Dice) -> Cow<'_, M>;
 
-    /// Begins sequence `index` of `seed`. Returns the number of its initial state, and a function that draws the next
+    /// Begins a sequence of that model. Returns the number of its initial state, and a function that draws the next
     /// operation, or `None` at the end.
-    fn begin(
-        &self,
-        seed: u64,
-        index: u64,
+    fn begin<'m>(
+        &'m self,
+        model: &'m M,
+        dice: Dice,
     ) -> (usize, impl FnMut(&M::State) -> Option<M::Operation>);
 }
+
+/// Number of first sequences in which real code is tested for determinism, even if nobody asks for it.
+const REPEATED: u64 = 8;
 
 /// The sequences of a [`Guide`].
 #[derive(Debug)]
@@ -28,7 +33,9 @@ pub struct Guided<G>(pub G);
 
 impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
     fn draw(&self, seed: u64, index: u64, mut operations: Vec<M::Operation>) -> Scenario<M> {
-        let (model, (start, mut next)) = (self.0.model(), self.0.begin(seed, index));
+        let mut dice = Dice::new(seed, index);
+        let model = &*self.0.model(&mut dice);
+        let (start, mut next) = self.0.begin(model, dice);
         operations.clear();
         // After a panic, the last operation is the one that causes it. Running the scenario reports it.
         let _ = caught(|| {
@@ -47,12 +54,20 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
     where
         M: Checked,
     {
-        if job.check_determinism {
-            return job.run(self, range);
+        let is_real = !self.0.model(&mut Dice::new(0, 0)).facts().identity_is_complete;
+        if job.check_determinism || is_real && range.start < REPEATED {
+            let end = if job.check_determinism { range.end } else { range.end.min(REPEATED) };
+            let mut batch = Job { check_determinism: true, ..*job }.run(self, range.start..end);
+            if end < range.end && batch.unsound.is_none() && !stop::is_requested() {
+                batch.add(self.run(job, end..range.end));
+            }
+            return batch;
         }
         let mut runner = Runner::new(job);
         for sequence in range.take_while(|_| !stop::is_requested()) {
-            runner.check(sequence, self.0.model(), false, || self.0.begin(job.seed, sequence));
+            let mut dice = Dice::new(job.seed, sequence);
+            let model = &*self.0.model(&mut dice);
+            runner.check(sequence, model, false, || self.0.begin(model, dice.clone()));
         }
         runner.finish()
     }

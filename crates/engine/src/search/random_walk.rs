@@ -4,7 +4,7 @@ use crate::model::{Checked, Kind, Model, Operation, Outcome};
 use crate::run::{Scenario, caught};
 use crate::search::operation_index::OperationIndex;
 use crate::search::priorities::Priorities;
-use crate::search::{Batch, Job, Source};
+use crate::search::{Batch, Job, SequenceOptions, Source};
 use highwater_base::dice::Dice;
 use std::mem;
 use std::ops::{Range, RangeInclusive};
@@ -41,6 +41,35 @@ impl<M: Model> Walk<M> {
     pub fn new(model: M, operations: RangeInclusive<u32>) -> Self {
         let weights = (0..M::Operation::kinds().len()).map(|kind| M::weight(Kind(kind))).collect();
         Self { model, weights, operations, choice: Choice::default() }
+    }
+
+    /// A walk with the lengths and weights of `options`.
+    pub(crate) fn with(model: &M, options: &SequenceOptions) -> Self {
+        let mut walk = Self::new(model.clone(), options.operations.clone());
+        for (name, weight) in options.profile.map_or(&[][..], |profile| profile.weights) {
+            if let Some(kind) = M::Operation::kinds().iter().position(|kind| kind == name) {
+                walk.weights[kind] = *weight;
+            }
+        }
+        for &(kind, weight) in &options.weights {
+            walk.weights[kind.0] = weight;
+        }
+        walk
+    }
+
+    /// One walk, as a function that picks the next among operations that are all possible.
+    pub(crate) fn among_possible(
+        &self,
+        mut dice: Dice,
+    ) -> impl FnMut(&[M::Operation]) -> Option<M::Operation> {
+        let (mut known, mut priorities) = (OperationIndex::default(), Priorities::default());
+        let mut steps = 0..dice.within(&self.operations);
+        priorities.draw(steps.end, &mut dice);
+        move |possible| {
+            let weight = |operation: &M::Operation| self.weights[operation.kind().0];
+            priorities.begin(steps.next()?, possible, &mut known, false, weight, &mut dice);
+            priorities.find(&mut dice, |place| Some(possible[place].clone()))
+        }
     }
 
     /// Takes an enabled operation, and returns whether the walk can continue. `None` if no enabled operation has a

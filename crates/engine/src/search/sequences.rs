@@ -68,20 +68,7 @@ impl<M: Model> Default for Sequences<M> {
 impl<M: Model> Sequences<M> {
     /// Random walks with the weights of a profile.
     pub const fn walks(profiles: &'static [Profile]) -> Self {
-        Self::drawn_by(profiles, |model, options| {
-            let mut walk = Walk::new(model.clone(), options.operations.clone());
-            let kinds = M::Operation::kinds();
-            let weights = options.profile.map_or(&[][..], |profile| profile.weights);
-            for (name, weight) in weights {
-                if let Some(kind) = kinds.iter().position(|kind| kind == name) {
-                    walk.weights[kind] = *weight;
-                }
-            }
-            for &(kind, weight) in &options.weights {
-                walk.weights[kind.0] = weight;
-            }
-            Box::new(walk)
-        })
+        Self::drawn_by(profiles, |model, options| Box::new(Walk::with(model, options)))
     }
 
     /// The first name in the profiles' weights that is not an operation of the model, if there is one.

@@ -65,8 +65,8 @@ impl LogWatch {
         effects: &Effects,
         findings: &mut Findings,
     ) {
-        let Some(id) = step.node() else { return };
-        let node = (id != Id::CONTROLLER).then(|| NodeId::from(id));
+        let id = step.node().filter(|&id| id != Id::CONTROLLER);
+        let node = id.map(NodeId::from);
         let afterwards = node.and_then(|node| match *step {
             Step::Deliver { from, .. } => {
                 let leader_epoch = epoch_of((simulator.log?.epoch_of)(effects.message.as_ref()?)?);
@@ -78,7 +78,8 @@ impl LogWatch {
                 })
             }
             Step::Write { value, .. } => {
-                let (write, refused) = (write_of(value), (Request::Write(value), Answer::Refused));
+                let (write, refused) =
+                    (write_of(value), (id?, Request::Write(value), Answer::Refused));
                 effects.answers.contains(&refused).then(|| {
                     let submitted =
                         Event::WriteSubmitted { write, key: KEY, value: value_id(value), ack: ACK };
@@ -93,15 +94,17 @@ impl LogWatch {
             }
             _ => None,
         });
-        if node.is_some() {
+        if world.simulation.is_some() {
+            Id::all(simulator.nodes).for_each(|id| self.look(simulator, world, id));
+        } else if let Some(id) = id {
             self.look(simulator, world, id);
         }
         if let Some(event) = afterwards {
             self.observe(event, findings);
         }
-        self.logs.serving = node;
-        for (request, answer) in &effects.answers {
-            self.check_answer(id.into(), *request, answer, findings);
+        for (id, request, answer) in &effects.answers {
+            self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
+            self.check_answer((*id).into(), *request, answer, findings);
         }
         self.logs.serving = None;
         self.observe(Event::OperationEnded, findings);
@@ -109,12 +112,11 @@ impl LogWatch {
             self.awaits_commit = false;
             findings.tested[LEADER_BEFORE_COMMIT.index()] += 1;
             if self.logs.epoch.is_none() {
-                let words = format!(
-                    "{id} has committed an entry, but no node has led; mark the leader by `LogView::leading`, or `except` this invariant if there is none"
-                );
+                let words = "an entry is committed, but no node has led; mark the leader by `LogView::leading`, or \
+                             `except` this invariant if there is none";
                 findings.violations.push(Violation {
                     property: LEADER_BEFORE_COMMIT,
-                    evidence: Evidence::told("no-leader", words),
+                    evidence: Evidence::told("no-leader", words.into()),
                 });
             }
         }
@@ -142,7 +144,9 @@ impl LogWatch {
             }
             (_, Answer::Value(value)) => self.observe(read(*value), findings),
             (_, Answer::Log(values)) => {
-                values.iter().for_each(|&it| self.observe(read(Some(it)), findings))
+                for &value in values {
+                    self.observe(read(Some(value)), findings);
+                }
             }
             (_, Answer::Done | Answer::Refused) => {}
         }

@@ -75,7 +75,19 @@ impl Logs {
         self.revision += 1;
         *self.replicas[node.index()] = Replica { log, revision: self.revision };
         let leads = |&node: &NodeId| self.of(node).leads && Some(self.of(node).epoch) == self.epoch;
-        self.leader = [node].into_iter().chain(self.nodes().iter()).find(leads);
+        let mut leaders = [node].into_iter().chain(self.nodes().iter()).filter(leads);
+        let first = leaders.next();
+        // If two lead in one epoch, the sound one must not hide the other.
+        let rival = leaders.find(|&other| Some(other) != first && self.lacks_committed(other));
+        self.leader = rival.or(first);
+    }
+
+    /// Whether a node lacks an entry that some node takes for committed.
+    fn lacks_committed(&self, node: NodeId) -> bool {
+        self.replicas.iter().map(|replica| &replica.log).any(|log| {
+            let committed = log.entries.len().min(log.committed.0 as usize);
+            !self.of(node).entries.starts_with(&log.entries[..committed])
+        })
     }
 }
 

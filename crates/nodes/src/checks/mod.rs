@@ -71,7 +71,7 @@ impl Checks {
             Step::Read { read, .. } => clients.ask(Request::Read(read)),
             _ => {}
         }
-        let checked = effects.answers.iter().try_for_each(|(request, answer)| {
+        let checked = effects.answers.iter().try_for_each(|(_, request, answer)| {
             let is_read = matches!(answer, Answer::Value(_) | Answer::Log(_));
             findings.tested[LINEARIZABLE.index()] += u64::from(is_read);
             clients.answer(*request, answer)

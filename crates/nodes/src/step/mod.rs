@@ -1,6 +1,7 @@
 //! The operations of a run.
 
 mod names;
+mod spelling;
 
 pub use names::{MessageName, TimerName};
 
@@ -9,9 +10,10 @@ use crate::world::Effects;
 use crate::{Fault, Id, Read, Value};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
-use highwater_engine::model::rows::{FromJson, Supplies, ToJson, ToWords, Visits};
-use highwater_engine::model::{BadOperation, Kind};
+use highwater_engine::model::Kind;
 use highwater_engine::operations;
+use spelling::{Bare, Choice};
+use std::borrow::Cow;
 
 operations! {
     /// An operation of [`Nodes`](crate::Nodes). `choice` decides [`Io::choose`](crate::Io::choose).
@@ -21,10 +23,14 @@ operations! {
         Deliver "{from} → {to}: {message}{choice}" { from: Id, to: Id, message: MessageName, choice: u8 as Choice },
         /// A timer fires.
         Timeout "timeout {timer} at {node}{choice}" { node: Id, timer: TimerName, choice: u8 as Choice },
+        /// Time passes in a simulation that has its own network and clock.
+        Tick,
         /// A client asks a node to write a new value.
         Write "write {value} at {node}{choice}" { node: Id, value: Value, choice: u8 as Choice },
         /// A client asks a node to read.
         Read "read {read} at {node}{choice}" { node: Id, read: Read, choice: u8 as Choice },
+        /// An operator gives a node a command.
+        Act "{action}{peer} at {node}{choice}" { node: Id, action: Cow<'static, str> as Bare, peer: Option<Id> as Bare, choice: u8 as Choice },
         /// A message is lost.
         Drop "drop {from} → {to}: {message}" { from: Id, to: Id, message: MessageName },
         /// A message will arrive twice.
@@ -55,8 +61,8 @@ macro_rules! kinds {
 }
 
 kinds! {
-    0 DELIVER 1 TIMEOUT 2 WRITE 3 READ 4 DROP 5 DUPLICATE 6 CUT 7 PARTITION 8 PAUSE 9 CRASH 10 POWER_LOSS 11 LOSE_DISK
-    12 HEAL 13 RESUME 14 RESTART
+    0 DELIVER 1 TIMEOUT 2 TICK 3 WRITE 4 READ 5 ACT 6 DROP 7 DUPLICATE 8 CUT 9 PARTITION 10 PAUSE 11 CRASH 12 POWER_LOSS
+    13 LOSE_DISK 14 HEAL 15 RESUME 16 RESTART
 }
 
 /// Maximum number of outcomes of a step: its choice is a byte.
@@ -90,6 +96,7 @@ impl Step {
             Self::Timeout { node, .. }
             | Self::Write { node, .. }
             | Self::Read { node, .. }
+            | Self::Act { node, .. }
             | Self::Pause { node }
             | Self::Crash { node }
             | Self::PowerLoss { node, .. }
@@ -97,7 +104,7 @@ impl Step {
             | Self::Resume { node }
             | Self::Restart { node, .. } => Some(node),
             Self::Partition { nodes } => nodes.first(),
-            Self::Heal => None,
+            Self::Tick | Self::Heal => None,
         }
     }
 
@@ -141,32 +148,9 @@ impl Step {
             | Self::Timeout { choice, .. }
             | Self::Write { choice, .. }
             | Self::Read { choice, .. }
+            | Self::Act { choice, .. }
             | Self::Restart { choice, .. } => Some(choice),
             _ => None,
         }
-    }
-}
-
-/// Spells a choice: files and texts omit 0.
-#[derive(Clone, Copy, Debug)]
-pub struct Choice;
-
-impl<N> Visits<u8, Choice> for ToJson<N> {
-    fn visit(&mut self, field: &'static str, &choice: &u8) {
-        if choice > 0 {
-            self.put(field, choice);
-        }
-    }
-}
-
-impl<N> Visits<u8, Choice> for ToWords<N> {
-    fn visit(&mut self, field: &'static str, &choice: &u8) {
-        self.put(field, if choice > 0 { format!(" (choice {choice})") } else { String::new() });
-    }
-}
-
-impl<N> Supplies<u8, Choice> for FromJson<N> {
-    fn supply(&mut self, field: &'static str) -> Result<u8, BadOperation> {
-        <Self as Supplies<Option<u8>>>::supply(self, field).map(Option::unwrap_or_default)
     }
 }

@@ -7,7 +7,7 @@ use std::any::Any;
 use std::borrow::Cow;
 use std::fmt::{self, Debug};
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// A message in a [`Step`](crate::Step). Files have its `Debug` text.
 ///
@@ -20,10 +20,10 @@ pub struct MessageName {
 }
 
 /// A message of any type, or its text.
-trait Content: Debug + Send + Sync {
+trait Content: Any + Debug + Send + Sync {
     /// `None` for a text.
     fn message(&self) -> Option<&dyn Any>;
-    fn equals(&self, other: &dyn Any) -> bool;
+    fn equals(&self, other: &dyn Content) -> bool;
     fn digest(&self, is_renamed: bool) -> u128;
 }
 
@@ -32,8 +32,8 @@ impl<M: Eq + Hash + Debug + Send + Sync + 'static> Content for Stamped<M> {
         Some(&**self)
     }
 
-    fn equals(&self, other: &dyn Any) -> bool {
-        other.downcast_ref() == Some(&**self)
+    fn equals(&self, other: &dyn Content) -> bool {
+        (other as &dyn Any).downcast_ref::<Self>().is_some_and(|other| **other == **self)
     }
 
     fn digest(&self, is_renamed: bool) -> u128 {
@@ -41,6 +41,36 @@ impl<M: Eq + Hash + Debug + Send + Sync + 'static> Content for Stamped<M> {
     }
 }
 
+/// A message of real code, which is compared by its text.
+struct ByText<M>(M, OnceLock<String>);
+
+impl<M: Debug> ByText<M> {
+    fn text(&self) -> &str {
+        self.1.get_or_init(|| format!("{:?}", self.0))
+    }
+}
+
+impl<M: Debug> Debug for ByText<M> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.text())
+    }
+}
+
+impl<M: Debug + Send + Sync + 'static> Content for ByText<M> {
+    fn message(&self) -> Option<&dyn Any> {
+        Some(&self.0)
+    }
+
+    fn equals(&self, other: &dyn Content) -> bool {
+        (other as &dyn Any).downcast_ref::<Self>().is_some_and(|other| other.text() == self.text())
+    }
+
+    fn digest(&self, _is_renamed: bool) -> u128 {
+        digest(&self.text())
+    }
+}
+
+/// The name in a file.
 struct Text(String);
 
 impl Debug for Text {
@@ -54,7 +84,7 @@ impl Content for Text {
         None
     }
 
-    fn equals(&self, _other: &dyn Any) -> bool {
+    fn equals(&self, _other: &dyn Content) -> bool {
         false
     }
 
@@ -66,6 +96,10 @@ impl Content for Text {
 impl MessageName {
     pub(crate) fn of<M: Eq + Hash + Debug + Send + Sync + 'static>(message: M) -> Self {
         Self { content: Arc::new(Stamped::new(message)), is_oldest: false }
+    }
+
+    pub(crate) fn by_text<M: Debug + Send + Sync + 'static>(message: M) -> Self {
+        Self { content: Arc::new(ByText(message, OnceLock::new())), is_oldest: false }
     }
 
     /// The message; `None` if the step was read from a file.
@@ -80,8 +114,7 @@ impl MessageName {
     /// Whether both are messages, and equal.
     #[inline]
     pub(crate) fn is_message(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.content, &other.content)
-            || other.content.message().is_some_and(|other| self.content.equals(other))
+        Arc::ptr_eq(&self.content, &other.content) || self.content.equals(&*other.content)
     }
 
     /// How much this message resembles `text`; `None` if it begins with another word. Numbers count last, because they

@@ -3,7 +3,7 @@
 use crate::setup::{Setup, Simulator};
 use crate::world::wire::InFlight;
 use crate::world::{Effects, Input, Loss, World};
-use crate::{Fault, Id, MessageName, Request, Step, picture};
+use crate::{Action, Fault, Id, MessageName, Request, Step, picture};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Outcome;
 use highwater_engine::panel::Story;
@@ -26,9 +26,13 @@ impl World {
         simulator: Simulator<'_>,
         step: &Step,
         effects: &mut Effects,
-        story: Option<&mut Story>,
+        mut story: Option<&mut Story>,
     ) -> Outcome {
-        match self.try_step(simulator, step, effects, story) {
+        let tried = self.try_step(simulator, step, effects, story.as_deref_mut());
+        if tried.is_ok() && self.simulation.is_some() {
+            self.simulate(&simulator, simulator.config, Some(step), effects, story);
+        }
+        match tried {
             Err(why) => Outcome::Refused(why),
             Ok(()) if self.shared.wire.len() > IN_FLIGHT_MAX => {
                 Outcome::Halted("more than 4,096 messages are in flight")
@@ -73,6 +77,28 @@ impl World {
             }
             Step::Read { node, read, choice } => {
                 (node, self.ask(Request::Read(read), node, setup.has_reads)?, choice)
+            }
+            Step::Tick => {
+                require(self.simulation.is_some(), "only a simulation has ticks")?;
+                self.shared.now += 1;
+                return Ok(());
+            }
+            Step::Act { node, ref action, peer, choice } => {
+                self.require_running(node)?;
+                let is_meant = |it: &&Action| {
+                    it.name() == action && matches!(it, Action::WithPeer(_)) == peer.is_some()
+                };
+                let action = setup
+                    .role(node)
+                    .actions
+                    .iter()
+                    .find(is_meant)
+                    .ok_or("there is no such action")?;
+                require(
+                    peer.is_none_or(|peer| peer.index() < setup.nodes),
+                    "there is no such node",
+                )?;
+                (node, Input::Action(action.name(), peer.unwrap_or(node)), choice)
             }
             Step::Restart { node, choice } => {
                 require(self.shared.down.remove(&node), "the node is up")?;
@@ -159,15 +185,17 @@ impl World {
                 self.shared.paused.insert(node);
             }
             Step::Resume { node } => {
-                require(self.shared.paused.remove(&node), "the node is not paused")?
+                require(self.shared.paused.remove(&node), "the node is not paused")?;
             }
             Step::Crash { node } => self.stop(setup, Fault::Crash, node, Loss::Nothing)?,
             Step::PowerLoss { node, keep } => {
-                self.stop(setup, Fault::PowerLoss, node, Loss::Unsynced(keep.into()))?
+                self.stop(setup, Fault::PowerLoss, node, Loss::Unsynced(keep.into()))?;
             }
             Step::LoseDisk { node } => self.stop(setup, Fault::LoseDisk, node, Loss::Everything)?,
             Step::Deliver { .. }
             | Step::Timeout { .. }
+            | Step::Tick
+            | Step::Act { .. }
             | Step::Write { .. }
             | Step::Read { .. }
             | Step::Restart { .. } => {

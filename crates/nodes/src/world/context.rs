@@ -23,8 +23,10 @@ pub(crate) struct Context<'s> {
 pub(crate) struct Effects {
     /// The message that the step has delivered, dropped or duplicated.
     pub message: Option<MessageName>,
-    /// The answers that clients have taken.
-    pub answers: SmallVec<[(Request, Answer); 1]>,
+    /// The answers that clients have taken, each after its node.
+    pub answers: SmallVec<[(Id, Request, Answer); 1]>,
+    /// The messages that the step has sent, if somebody wants them.
+    pub sent: Option<Vec<(Id, MessageName)>>,
     /// Number of outcomes of the step's choices.
     pub outcomes: usize,
 }
@@ -32,14 +34,17 @@ pub(crate) struct Effects {
 impl Default for Effects {
     #[inline]
     fn default() -> Self {
-        Self { message: None, answers: SmallVec::new(), outcomes: 1 }
+        Self { message: None, answers: SmallVec::new(), sent: None, outcomes: 1 }
     }
 }
 
 impl Context<'_> {
     #[track_caller]
     pub fn send(&mut self, to: Id, message: MessageName) {
-        let Self { id, setup, shared, story, .. } = self;
+        let Self { id, setup, shared, story, effects, .. } = self;
+        if let Some(sent) = &mut effects.sent {
+            sent.push((to, message.clone()));
+        }
         assert!(setup.has(to), "{id} sends {message:?} to {to}, which does not exist");
         let (from, wire) = (*id, &mut shared.wire);
         let is_full = || wire.copies(from, to, &message) >= setup.copies.into();
@@ -75,7 +80,7 @@ impl Context<'_> {
             if let Some(story) = &mut self.story {
                 picture::tell_answer(self.setup.place(self.id), request, &answer, story);
             }
-            self.effects.answers.push((request, answer));
+            self.effects.answers.push((id, request, answer));
         }
     }
 }

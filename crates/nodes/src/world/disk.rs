@@ -1,10 +1,12 @@
 //! A disk with synced and unsynced writes.
 
+use crate::picture;
 use highwater_invariants::clone_in_place;
+use std::fmt::Debug;
 
 /// A node's disk. Each write replaces its whole content.
 #[derive(Hash, Debug)]
-pub(crate) struct Disk<D> {
+pub struct Disk<D> {
     synced: Option<D>,
     /// The content after each unsynced write.
     unsynced: Vec<D>,
@@ -14,14 +16,17 @@ clone_in_place!(Disk<D: Clone>: copied {} cloned { synced, unsynced });
 
 /// The data that a node loses when it stops, besides its memory.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Loss {
+pub enum Loss {
+    /// No writes.
     Nothing,
     /// The unsynced writes after this number.
     Unsynced(usize),
+    /// The whole disk.
     Everything,
 }
 
-impl<D: PartialEq> Disk<D> {
+#[allow(missing_docs, reason = "it is public only for the crate for tokio")]
+impl<D> Disk<D> {
     pub const EMPTY: Self = Self { synced: None, unsynced: Vec::new() };
 
     pub fn read(&self) -> Option<&D> {
@@ -29,9 +34,7 @@ impl<D: PartialEq> Disk<D> {
     }
 
     pub fn write(&mut self, content: D) {
-        if self.read() != Some(&content) {
-            self.unsynced.push(content);
-        }
+        self.unsynced.push(content);
     }
 
     pub fn sync(&mut self) {
@@ -44,6 +47,13 @@ impl<D: PartialEq> Disk<D> {
     /// Number of unsynced writes.
     pub const fn unsynced(&self) -> usize {
         self.unsynced.len()
+    }
+
+    pub(crate) fn in_words(&self) -> String
+    where
+        D: Debug,
+    {
+        self.read().map_or("empty".into(), picture::fields_of)
     }
 
     pub fn suffer(&mut self, loss: Loss) {

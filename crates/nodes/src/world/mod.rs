@@ -6,17 +6,21 @@ mod disk;
 mod identity;
 mod offers;
 mod process;
+mod replayed;
 mod timers;
 mod wire;
 
 pub(crate) use context::{Context, Effects};
-pub(crate) use disk::{Disk, Loss};
-pub(crate) use process::{InMemory, Input, Process};
+pub use disk::{Disk, Loss};
+pub use process::Plain;
+pub(crate) use process::{InMemory, Input, Process, View};
+pub(crate) use replayed::Replayed;
 pub(crate) use timers::Timers;
 pub(crate) use wire::InFlight;
 
 use crate::clients::Clients;
 use crate::setup::Simulator;
+use crate::simulation::AnySimulation;
 use crate::step::OUTCOMES_MAX;
 use crate::{Id, LogView};
 use highwater_base::panics::caught;
@@ -33,9 +37,11 @@ pub(crate) struct World {
     /// Number of hosts without the controller.
     pub replicas: usize,
     pub shared: Shared,
+    /// Runs all nodes, if another simulator does that. The hosts then only show them.
+    pub simulation: Option<Box<dyn AnySimulation>>,
 }
 
-clone_in_place!(World: copied {} each { hosts } cloned { replicas, shared });
+clone_in_place!(World: copied {} each { hosts } cloned { replicas, shared, simulation });
 
 /// A node with its disk and its timers.
 #[derive(Debug)]
@@ -78,12 +84,15 @@ impl World {
     ) -> Option<Self> {
         let host = |id| Host { process: (simulator.role(id).process)(), timers: Timers::default() };
         let hosts = simulator.ids().map(host).map(Stamped::new).collect();
-        let mut world = Self { hosts, replicas: simulator.nodes, shared: Shared::default() };
+        let simulation = simulator.simulation.map(|new| new());
+        let mut world =
+            Self { hosts, replicas: simulator.nodes, shared: Shared::default(), simulation };
+        world.simulate(&simulator, simulator.config, None, &mut Effects::default(), None);
         for id in simulator.ids() {
             let mut outcomes = 1;
             if simulator.role(id).chooses {
                 outcomes = world.outcomes(|world, choice, effects| {
-                    world.handle(simulator, id, Input::Start, choice, effects, None)
+                    world.handle(simulator, id, Input::Start, choice, effects, None);
                 });
             }
             let choice = (start % outcomes) as u8;
@@ -138,7 +147,7 @@ impl World {
     /// The log of a replica; for one that is down, the log that it would start with. `None` if the model has no logs.
     pub fn log(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
         let (view, process) = (simulator.log?.view, &self.hosts[id.index()].process);
-        view(&**process).or_else(|| {
+        let log = process.log(view).or_else(|| {
             let mut process = process.clone();
             let context = Context {
                 id,
@@ -150,7 +159,8 @@ impl World {
                 story: None,
             };
             process.handle(Input::Start, simulator.config, context);
-            view(&*process).map(|log| log.leading(false))
-        })
+            process.log(view)
+        })?;
+        Some(if self.shared.down.contains(&id) { log.leading(false) } else { log })
     }
 }

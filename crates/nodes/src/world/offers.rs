@@ -4,7 +4,7 @@ use crate::setup::{Setup, Simulator};
 use crate::step::{self, KINDS};
 use crate::world::World;
 use crate::world::wire::InFlight;
-use crate::{Fault, Id, Step, TimerName};
+use crate::{Action, Fault, Id, Step, TimerName};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
 use smallvec::SmallVec;
@@ -35,7 +35,7 @@ impl World {
                 step
             };
             let outcomes = self.outcomes(|world, choice, effects| {
-                _ = world.apply(simulator, &with(choice), effects, None)
+                _ = world.apply(simulator, &with(choice), effects, None);
             });
             steps.extend((1..outcomes).map(|choice| with(choice as u8)));
         }
@@ -58,6 +58,20 @@ impl World {
                 for node in setup.ids().filter(|&node| self.runs(node)) {
                     (0..self.hosts[setup.place(node)].timers.set.len())
                         .for_each(|timer| add(self.timeout(setup, node, timer)));
+                }
+            }
+            step::TICK if self.simulation.is_some() => add(Step::Tick),
+            step::ACT => {
+                for node in setup.ids().filter(|&node| self.runs(node)) {
+                    for &action in setup.role(node).actions {
+                        let mut with = |peer| {
+                            add(Step::Act { node, action: action.name().into(), peer, choice });
+                        };
+                        match action {
+                            Action::Alone(_) => with(None),
+                            Action::WithPeer(_) => Id::all(setup.nodes).map(Some).for_each(with),
+                        }
+                    }
                 }
             }
             step::WRITE if setup.has_writes => {
@@ -111,7 +125,7 @@ impl World {
             step::HEAL if self.has_cut_link(setup) => add(Step::Heal),
             step::RESUME => shared.paused.iter().for_each(|node| add(Step::Resume { node })),
             step::RESTART => {
-                shared.down.iter().for_each(|node| add(Step::Restart { node, choice }))
+                shared.down.iter().for_each(|node| add(Step::Restart { node, choice }));
             }
             _ => {}
         }

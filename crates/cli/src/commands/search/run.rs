@@ -11,6 +11,7 @@ use crate::report::{
     coverage_json, not_covered, survey,
 };
 use highwater_engine::model::{Checked, Scope};
+use highwater_engine::run::{caught, difference_of_runs};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{
@@ -26,6 +27,9 @@ use std::time::{Duration, Instant};
 
 /// A record is lost, or replicas differ. Other violations are often only steps towards these.
 const GRAVE: [PropertyId; 2] = [PropertyId::AckedDurability, PropertyId::CommittedPrefixAgreement];
+
+/// Number of pairs of runs in which a difference is looked for.
+const TRIES: usize = 16;
 
 /// A search of the model `M`.
 pub(super) struct SearchRun<'s, M: Checked> {
@@ -144,7 +148,32 @@ impl<M: Checked> SearchRun<'_, M> {
         let is_in_time = || self.search.shrink_for.is_none_or(|limit| started.elapsed() < limit);
         let shrunk = shrink_all(&**source, search.seed, groups, is_in_time, || progress.inc(1));
         progress.finish_and_clear();
-        shrunk.map_err(|(target, candidate)| not_reproduced(target, candidate, search.seed))
+        let shrunk =
+            shrunk.map_err(|(target, candidate)| match self.difference_in(candidate.sequence) {
+                Some(difference) => self.not_deterministic(candidate.sequence, &difference),
+                None => not_reproduced(target, candidate, search.seed),
+            })?;
+        // Real code may differ only now and then, and a finding that does not replay is worthless.
+        for one in shrunk.iter().filter(|_| !self.model.facts().identity_is_complete) {
+            if let Some(difference) = difference_of_runs(&one.case.scenario, TRIES) {
+                return Err(self.not_deterministic(one.candidate.sequence, &difference));
+            }
+        }
+        Ok(shrunk)
+    }
+
+    /// Where and in what two runs of a sequence differ.
+    fn difference_in(&self, sequence: u64) -> Option<String> {
+        let scenario = caught(|| self.source.draw(self.search.seed, sequence, Vec::new())).ok()?;
+        difference_of_runs(&scenario, TRIES)
+    }
+
+    fn not_deterministic(&self, sequence: u64, difference: &str) -> Failed {
+        let why = format!(
+            "sequence {sequence} of seed {}: the model is not deterministic: {difference}",
+            self.search.seed
+        );
+        Failed(why, Exit::Nondeterministic)
     }
 
     /// Replaces scenarios by shorter ones, if exploration finds them. Returns a line about each.
@@ -282,6 +311,7 @@ impl<M: Checked> SearchRun<'_, M> {
         if let Ended::Unsound(unsound) = &results.ended {
             let (sequence, seed) = (unsound.sequence, self.search.seed);
             error(&format!("sequence {sequence} of seed {seed}: {}", unsound.flaw));
+            self.difference_in(sequence).inspect(|difference| error(difference));
         }
         let exit = Exit::from(result.verdict);
         let is_missed = self.search.require_coverage && !open.is_empty();

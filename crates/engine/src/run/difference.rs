@@ -1,0 +1,72 @@
+//! Says where and in what two runs of one scenario differ.
+
+use crate::model::{Checked, Model};
+use crate::panel::Panel;
+use crate::run::{Run, Scenario};
+use crate::system::USUAL_CAUSES;
+use highwater_base::panics::caught;
+
+/// Number of differing parts that are named.
+const PARTS_MAX: usize = 3;
+
+/// Runs a scenario twice, up to this number of times. Describes the first difference, if there is one.
+pub fn difference_of_runs<M: Checked>(scenario: &Scenario<M>, tries: usize) -> Option<String> {
+    let difference = (0..tries).find_map(|_| compare(scenario))?;
+    Some(format!("two runs of the same operations differ {difference}. {USUAL_CAUSES}"))
+}
+
+fn compare<M: Checked>(scenario: &Scenario<M>) -> Option<String> {
+    let (model, new) = (&scenario.model, || caught(|| Run::of(scenario, scenario.model.usual())));
+    let mut runs = [new().ok()?, new().ok()?];
+    let mut place = "at the start".to_owned();
+    for (number, operation) in (1..).zip(scenario.operations.iter().map(Some).chain([None])) {
+        if let Some(parts) = differing(&runs) {
+            return Some(format!("{place}: {parts}"));
+        }
+        let words = |operation| {
+            format!("after operation {number}, `{}`", model.operation_in_words(operation))
+        };
+        place = operation.map_or("after the last operation".into(), words);
+        let ends = runs.each_mut().map(|run| {
+            caught(|| {
+                let Some(operation) = operation else {
+                    run.finish();
+                    return true;
+                };
+                run.apply(operation).is_halted()
+            })
+        });
+        match ends {
+            [Err(why), Ok(_)] | [Ok(_), Err(why)] => {
+                return Some(format!("{place}: only one panics: {why}"));
+            }
+            [Err(_), Err(_)] => return None,
+            [Ok(one), Ok(other)] if one || other => break,
+            _ => {}
+        }
+    }
+    differing(&runs).map(|parts| format!("{place}: {parts}"))
+}
+
+fn differing<M: Checked>([one, other]: &[Run<'_, M>; 2]) -> Option<String> {
+    if one.fingerprint() == other.fingerprint() {
+        return None;
+    }
+    let mut panel = Panel::default();
+    panel.tell(one.state());
+    panel.tell(other.state());
+    let parts: Vec<_> = panel
+        .differences()
+        .iter()
+        .take(PARTS_MAX)
+        .map(|it| format!("{} {it}", it.sign()).trim().to_owned())
+        .collect();
+    let offered = |run: &Run<'_, M>| {
+        Model::operations(run.model, run.state()).into_iter().collect::<Vec<_>>()
+    };
+    Some(match (offered(one), offered(other)) {
+        _ if !parts.is_empty() => parts.join("; "),
+        (one, other) if one != other => format!("one offers {one:?}, the other {other:?}"),
+        _ => "in a part of the state that `Debug` does not show".into(),
+    })
+}

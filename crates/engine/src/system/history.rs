@@ -1,0 +1,149 @@
+//! States of an object that cannot be copied.
+//!
+//! A state is the list of inputs so far. The object itself stays with the thread that made it, and belongs to the state
+//! that stepped it last. Any other state gets an object by replaying its inputs. So a run that only goes forward
+//! executes each step once.
+
+use highwater_base::panics::rethrowing;
+use std::any::Any;
+use std::cell::RefCell;
+use std::fmt::Debug;
+use std::mem::ManuallyDrop;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// The causes that every report of nondeterminism names.
+pub const USUAL_CAUSES: &str = "The usual causes are the order of a `HashMap` or `HashSet`, `select!` without a seed, the \
+    system clock, `rand` without a seed, threads, and global variables";
+
+/// Maximum number of objects that a thread keeps. An object is normally dropped with its state.
+const KEPT_MAX: usize = 64;
+
+type Objects = Vec<(u64, Box<dyn Any>)>;
+
+thread_local! {
+    /// Each object after the number of its last link. Those left when a thread ends are leaked, because their
+    /// destructors may need other thread-locals.
+    static OBJECTS: RefCell<ManuallyDrop<Objects>> = const { RefCell::new(ManuallyDrop::new(Vec::new())) };
+}
+
+fn take(link: u64) -> Option<Box<dyn Any>> {
+    OBJECTS.with_borrow_mut(|objects| {
+        let place = objects.iter().rposition(|&(last, _)| last == link)?;
+        Some(objects.remove(place).1)
+    })
+}
+
+fn keep(link: u64, object: Box<dyn Any>) {
+    let oldest = OBJECTS.with_borrow_mut(|objects| {
+        objects.push((link, object));
+        (objects.len() > KEPT_MAX).then(|| objects.remove(0))
+    });
+    drop(oldest);
+}
+
+/// The inputs of an object, each with its output. Copies share them.
+#[derive(Debug)]
+pub struct History<I, O>(Option<Arc<Link<I, O>>>);
+
+#[derive(Debug)]
+struct Link<I, O> {
+    number: u64,
+    before: History<I, O>,
+    input: I,
+    output: O,
+}
+
+impl<I, O> Drop for Link<I, O> {
+    fn drop(&mut self) {
+        drop(take(self.number));
+        // A loop, because a recursion as deep as a long run would overflow the stack.
+        let mut next = self.before.0.take();
+        while let Some(mut link) = next.and_then(Arc::into_inner) {
+            next = link.before.0.take();
+        }
+    }
+}
+
+impl<I, O> Clone for History<I, O> {
+    fn clone(&self) -> Self {
+        Self(self.0.clone())
+    }
+}
+
+impl<I, O> Default for History<I, O> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<I, O> History<I, O> {
+    /// The last output; `None` before the first input.
+    pub fn output(&self) -> Option<&O> {
+        self.0.as_ref().map(|link| &link.output)
+    }
+
+    /// The inputs, the last one first.
+    pub fn inputs(&self) -> impl Iterator<Item = &I> {
+        self.links().map(|link| &link.input)
+    }
+
+    fn links(&self) -> impl Iterator<Item = &Link<I, O>> {
+        std::iter::successors(self.0.as_deref(), |link| link.before.0.as_deref())
+    }
+
+    /// Adds an input that needs no object.
+    pub fn record(&mut self, input: I, output: O) -> u64 {
+        static LINKS: AtomicU64 = AtomicU64::new(0);
+        let number = LINKS.fetch_add(1, Ordering::Relaxed);
+        self.0 = Some(Arc::new(Link { number, before: Self(self.0.take()), input, output }));
+        number
+    }
+}
+
+/// `replay` repeats an input, without effects outside the object. The object is `None` before the first input.
+impl<I: Debug, O: PartialEq + Debug> History<I, O> {
+    /// Executes an input. A panic that the object swallows, as an executor does for its tasks, is raised again.
+    pub fn step<T: 'static>(
+        &mut self,
+        input: I,
+        execute: impl FnOnce(&mut Option<T>, &I) -> O,
+        replay: impl Fn(&mut Option<T>, &I) -> O,
+    ) {
+        let mut object = self.object(replay);
+        let output = rethrowing(|| execute(&mut object, &input));
+        keep(self.record(input, output), object);
+    }
+
+    /// Looks at the object; `None` if there is none.
+    pub fn inspect<T: 'static, R>(
+        &self,
+        look: impl FnOnce(&T) -> R,
+        replay: impl Fn(&mut Option<T>, &I) -> O,
+    ) -> Option<R> {
+        let (last, object) = (self.0.as_ref()?.number, self.object(replay));
+        let seen = (*object).as_ref().map(look);
+        keep(last, object);
+        seen
+    }
+
+    /// Takes the object of this state, or that of an earlier state, and replays the rest.
+    #[expect(clippy::unnecessary_box_returns, reason = "it is kept in this box")]
+    fn object<T: 'static>(&self, replay: impl Fn(&mut Option<T>, &I) -> O) -> Box<Option<T>> {
+        let mut later = Vec::new();
+        let kept = self.links().find_map(|link| {
+            let kept = take(link.number).and_then(|object| object.downcast().ok());
+            later.extend(kept.is_none().then_some(link));
+            kept
+        });
+        let mut object = kept.unwrap_or_default();
+        for Link { input, output, .. } in later.into_iter().rev() {
+            let again = rethrowing(|| replay(&mut object, input));
+            assert!(
+                again == *output,
+                "the system is not deterministic: {input:?} gave {output:?}, and in a replay {again:?}. {USUAL_CAUSES}"
+            );
+        }
+        object
+    }
+}

@@ -1,0 +1,103 @@
+//! The trait [`System`]: real code that can only be started and stepped. The guide is `docs/real-code.md`.
+//!
+//! ```
+//! use highwater::prelude::*;
+//! use highwater::system::{Observed, Real, System};
+//! use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+//!
+//! model! { struct Channel { capacity: usize = 1..=8 } }
+//! operations! { enum Step { Send, Receive } }
+//!
+//! /// A real channel, and the numbers of items that went in and out.
+//! struct Running(SyncSender<u32>, Receiver<u32>, [u32; 2]);
+//!
+//! impl System for Running {
+//!     type Config = Channel;
+//!     type Operation = Step;
+//!     type Observation = [u32; 2];
+//!
+//!     const PROPERTIES: &'static [Property<Real<Self>>] =
+//!         &[always("bounded", |real: &Real<Self>, seen: &Observed<Self>| {
+//!             (seen[0] - seen[1]) as usize <= real.config().capacity
+//!         })];
+//!
+//!     fn start(config: &Channel, _seed: u64) -> Self {
+//!         let (sender, receiver) = sync_channel(config.capacity);
+//!         Running(sender, receiver, [0, 0])
+//!     }
+//!
+//!     fn operations(&self, next: &mut Vec<Step>) {
+//!         next.extend([Step::Send, Step::Receive]);
+//!     }
+//!
+//!     fn apply(&mut self, step: &Step) {
+//!         let Running(sender, receiver, [sent, received]) = self;
+//!         match step {
+//!             Step::Send => *sent += u32::from(sender.try_send(*sent).is_ok()),
+//!             Step::Receive => *received += u32::from(receiver.try_recv() == Ok(*received)),
+//!         }
+//!     }
+//!
+//!     fn observe(&self) -> [u32; 2] {
+//!         self.2
+//!     }
+//! }
+//!
+//! highwater::strategy::check(&Real::<Running>::new(Channel { capacity: 2 }), 1..=20);
+//! ```
+
+mod history;
+mod model;
+mod watchdog;
+
+#[doc(hidden)]
+pub use history::{History, USUAL_CAUSES};
+#[doc(hidden)]
+pub use model::seed_parameter;
+pub use model::{Observed, Real};
+#[doc(hidden)]
+pub use watchdog::Trail;
+
+use crate::machine::Declared;
+use crate::model::{Kind, Operation};
+use crate::property::Property;
+use std::fmt::Debug;
+use std::ops::RangeInclusive;
+
+/// A running system. It need not be `Clone`, `Hash` or `Send`: the engines get back to a state by replaying its
+/// operations. [`Real`] makes it a model.
+///
+/// With the same configuration, seed and operations it must offer and show the same. A panic is a violation, also one
+/// that an executor catches.
+pub trait System: Sized + 'static {
+    /// The parameters and rules, declared by `model!`. Its name is the model's name.
+    type Config: Declared;
+    /// An event, such as a call, a fault, or the passing of time.
+    type Operation: Operation;
+    /// All that properties and pictures see of the system.
+    type Observation: PartialEq + Debug + Send + Sync;
+
+    /// The properties that must hold. Their state dereferences to the observation.
+    const PROPERTIES: &'static [Property<Real<Self>>];
+
+    /// The number of operations in a random run.
+    const LENGTHS: RangeInclusive<u32> = 5..=100;
+
+    /// Starts the system. `seed` is for its random numbers; a search draws one for each run.
+    fn start(config: &Self::Config, seed: u64) -> Self;
+
+    /// Adds the operations that are possible, in a fixed order. Others are refused without a call of [`System::apply`].
+    fn operations(&self, next: &mut Vec<Self::Operation>);
+
+    /// Applies an operation.
+    fn apply(&mut self, operation: &Self::Operation);
+
+    /// Reports the present state.
+    fn observe(&self) -> Self::Observation;
+
+    /// The relative frequency of a kind of operations in random runs.
+    fn weight(kind: Kind) -> u32 {
+        let _ = kind;
+        1
+    }
+}

@@ -1,0 +1,124 @@
+//! The state of a cluster, as properties see it.
+
+use crate::world::{Effects, World};
+use crate::{Id, Node, Nodes, Request, Step};
+use highwater_engine::model::{Identity, Outcome, Words};
+use highwater_engine::panel::Story;
+use highwater_engine::system::Trail;
+use std::fmt;
+
+/// The state of [`Nodes`], for properties of your own.
+pub struct Cluster<N: Node> {
+    pub(crate) world: World,
+    /// For real code: the run so far, in case a step never ends.
+    trail: Option<Trail<Nodes<N>>>,
+}
+
+impl<N: Node> Cluster<N> {
+    pub(crate) fn start(model: &Nodes<N>, start: usize, story: Option<&mut Story>) -> Option<Self> {
+        let trail = model.setup.replica.is_replayed.then(|| Trail::new(model, start));
+        let begin = || World::start(model.simulator(), start, story);
+        let world = match &trail {
+            Some(trail) => trail.watch(begin),
+            None => begin(),
+        };
+        Some(Self { world: world?, trail })
+    }
+
+    #[inline]
+    pub(crate) fn apply(
+        &mut self,
+        model: &Nodes<N>,
+        step: &Step,
+        effects: &mut Effects,
+        story: Option<&mut Story>,
+    ) -> Outcome {
+        let apply = || self.world.apply(model.simulator(), step, effects, story);
+        let Some(trail) = &mut self.trail else { return apply() };
+        trail.push(step);
+        trail.watch(apply)
+    }
+
+    /// Looks at a node, if it is up. Unlike [`Cluster::node`], this also works under [`Nodes::replayed`].
+    pub fn inspect<T>(&self, id: Id, look: impl Fn(&N) -> T) -> Option<T> {
+        let (host, mut seen) = (self.world.hosts[..self.world.replicas].get(id.index())?, None);
+        host.process.inspect(&mut |node| seen = node.downcast_ref().map(&look));
+        seen
+    }
+
+    /// The nodes that are up, without the controller.
+    pub fn nodes(&self) -> impl Iterator<Item = (Id, &N)> + Clone {
+        Id::all(self.world.hosts.len()).filter_map(|id| Some((id, self.node(id)?)))
+    }
+
+    /// A node, if it is up.
+    ///
+    /// # Panics
+    /// Under [`Nodes::replayed`], as does [`Cluster::nodes`]; use [`Cluster::inspect`] there.
+    pub fn node(&self, id: Id) -> Option<&N> {
+        let is_replica = id.index() < self.world.replicas;
+        self.world.hosts.get(id.index()).filter(|_| is_replica)?.process.node()?.downcast_ref()
+    }
+
+    /// The controller, if it is up and has the type `C`.
+    pub fn controller<C: Node>(&self) -> Option<&C> {
+        self.world.hosts.get(self.world.replicas)?.process.node()?.downcast_ref()
+    }
+
+    /// The messages in flight, each after its sender and its receiver.
+    pub fn messages(&self) -> impl Iterator<Item = (Id, Id, &N::Message)> {
+        let wire = &self.world.shared.wire;
+        wire.messages().filter_map(|it| Some((it.from, it.to, wire.content(it).get()?)))
+    }
+
+    /// The requests without an answer, unless the node that took them has stopped since.
+    pub fn waiting(&self) -> impl Iterator<Item = Request> {
+        self.world.shared.clients.waiting()
+    }
+}
+
+impl<N: Node> Clone for Cluster<N> {
+    #[inline]
+    fn clone(&self) -> Self {
+        Self { world: self.world.clone(), trail: self.trail.clone() }
+    }
+
+    #[inline]
+    fn clone_from(&mut self, other: &Self) {
+        self.world.clone_from(&other.world);
+        self.trail.clone_from(&other.trail);
+    }
+}
+
+impl<N: Node> fmt::Debug for Cluster<N> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let World { hosts, replicas, shared, .. } = &self.world;
+        let named = hosts.iter().enumerate().map(|(place, host)| {
+            (if place < *replicas { Id::new(place) } else { Id::CONTROLLER }, &host.process)
+        });
+        if f.alternate() {
+            let mut all = f.debug_struct("Cluster");
+            named.for_each(|(id, process)| _ = all.field(&id.to_string(), process));
+            return all
+                .field("in_flight", &shared.wire)
+                .field("clients", &shared.clients)
+                .finish_non_exhaustive();
+        }
+        for (id, process) in named {
+            write!(f, "{id}: {}; ", process.in_words())?;
+        }
+        write!(f, "{} in flight", shared.wire.len())
+    }
+}
+
+impl<N: Node> Identity for Cluster<N> {
+    fn identify(&self, words: &mut Words) {
+        self.world.identify_in_order(words);
+    }
+}
+
+impl<N: Node> AsMut<World> for Cluster<N> {
+    fn as_mut(&mut self) -> &mut World {
+        &mut self.world
+    }
+}

@@ -1,0 +1,228 @@
+//! A cluster that another simulator runs as a whole, with the faults, clients, checks and pictures of nodes.
+
+use crate::setup::{Role, Setup};
+use crate::world::{Context, Effects, Input, Loss, Process, Timers, View, World};
+use crate::{Answer, Fault, Id, Io, LogNode, LogView, Node, Nodes, Request, Step};
+use highwater_engine::machine::Declared;
+use highwater_engine::panel::Story;
+use highwater_engine::symmetry::digest;
+use highwater_engine::system::History;
+use std::any::Any;
+use std::fmt;
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+/// A running cluster with its own network and clock, such as a simulation of turmoil. It need not be `Clone`, `Hash` or
+/// `Send`. [`Nodes::simulated`] makes it a model.
+pub trait Simulation: Sized + 'static {
+    /// The parameters and rules, declared by `model!`. Its name is the model's name.
+    type Config: Declared;
+
+    /// Starts this number of nodes. `seed` is for all random numbers.
+    fn start(config: &Self::Config, nodes: usize, seed: u64) -> Self;
+
+    /// Applies [`Step::Tick`], a request, or a fault of links or nodes. Steps are possible when they get here, and none
+    /// names a message or a timer. Returns the answers that clients have received, each after its node.
+    fn apply(&mut self, step: &Step) -> Vec<(Id, Request, Answer)>;
+
+    /// A node's log; for one that is down, the log on its disk. Needed for [`Nodes::with_log_invariants`].
+    fn log(&self, node: Id) -> Option<LogView> {
+        let _ = node;
+        None
+    }
+
+    /// The number of a node's unsynced writes, of which a power loss keeps some.
+    fn unsynced(&self, node: Id) -> usize {
+        let _ = node;
+        0
+    }
+}
+
+/// Stands for the nodes of a [`Simulation`]. It has no values.
+#[derive(Debug)]
+pub struct Simulated<S>(std::convert::Infallible, PhantomData<S>);
+
+impl<S: Simulation> Node for Simulated<S> {
+    type Config = S::Config;
+    type Message = ();
+    type Disk = ();
+
+    fn start(_disk: Option<()>, _io: &mut Io<Self>) -> Self {
+        panic!("make the model of a simulation by `Nodes::simulated`")
+    }
+
+    fn receive(&mut self, _from: Id, (): (), _io: &mut Io<Self>) {
+        match self.0 {}
+    }
+}
+
+impl<S: Simulation> LogNode for Simulated<S> {
+    fn log(&self) -> LogView {
+        match self.0 {}
+    }
+}
+
+impl<S: Simulation> Nodes<Simulated<S>> {
+    /// A simulation of this number of nodes, without clients. Faults of single messages are the simulator's own affair.
+    ///
+    /// # Panics
+    /// Unless there are 1 to 8 nodes.
+    pub fn simulated(nodes: usize, config: S::Config) -> Self {
+        let replica = Role {
+            process: || Box::<Shown>::default(),
+            chooses: false,
+            is_replayed: true,
+            actions: &[],
+        };
+        let mut model = Self::of(nodes, config, replica).without_faults([
+            Fault::Drop,
+            Fault::Duplicate,
+            Fault::Reorder,
+        ]);
+        model.setup.simulation = Some(|| Box::new(Running::<S>(History::default())));
+        model
+    }
+}
+
+/// A [`Simulation`] of any type.
+pub(crate) trait AnySimulation: Send + Sync {
+    /// Applies a step; the first call has none, and starts the simulation.
+    fn apply(&mut self, setup: &Setup, config: &dyn Any, step: Option<&Step>) -> &Output;
+
+    fn boxed(&self) -> Box<dyn AnySimulation>;
+}
+
+impl Clone for Box<dyn AnySimulation> {
+    fn clone(&self) -> Self {
+        self.boxed()
+    }
+}
+
+impl fmt::Debug for dyn AnySimulation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Simulation")
+    }
+}
+
+#[derive(Debug)]
+enum Cause<C> {
+    Start { config: Arc<C>, nodes: usize, seed: u32 },
+    Step(Step),
+}
+
+#[derive(PartialEq, Debug)]
+pub(crate) struct Output {
+    answers: Vec<(Id, Request, Answer)>,
+    nodes: Vec<Shown>,
+}
+
+struct Running<S: Simulation>(History<Cause<S::Config>, Output>);
+
+fn execute<S: Simulation>(running: &mut Option<(S, usize)>, cause: &Cause<S::Config>) -> Output {
+    if let Cause::Start { config, nodes, seed } = cause {
+        *running = Some((S::start(config, *nodes, (*seed).into()), *nodes));
+    }
+    let (simulation, nodes) = running.as_mut().expect("the first input starts it");
+    let answers = if let Cause::Step(step) = cause { simulation.apply(step) } else { Vec::new() };
+    let shown = |node| Shown { log: simulation.log(node), unsynced: simulation.unsynced(node) };
+    Output { answers, nodes: Id::all(*nodes).map(shown).collect() }
+}
+
+impl<S: Simulation> AnySimulation for Running<S> {
+    fn apply(&mut self, setup: &Setup, config: &dyn Any, step: Option<&Step>) -> &Output {
+        let cause = step.cloned().map_or_else(
+            || {
+                let config = Arc::clone(
+                    config.downcast_ref().expect("it is the simulation's configuration"),
+                );
+                Cause::Start { config, nodes: setup.nodes, seed: setup.seed }
+            },
+            Cause::Step,
+        );
+        self.0.step(cause, execute::<S>, execute::<S>);
+        self.0.output().expect("it has an input")
+    }
+
+    fn boxed(&self) -> Box<dyn AnySimulation> {
+        Box::new(Self(self.0.clone()))
+    }
+}
+
+impl World {
+    /// Hands a step that the cluster has allowed to its simulation, if it has one.
+    pub(crate) fn simulate(
+        &mut self,
+        setup: &Setup,
+        config: &dyn Any,
+        step: Option<&Step>,
+        effects: &mut Effects,
+        mut story: Option<&mut Story>,
+    ) {
+        let Some(simulation) = &mut self.simulation else { return };
+        let Output { answers, nodes } = simulation.apply(setup, config, step);
+        for (host, shown) in self.hosts.iter_mut().zip(nodes) {
+            assert!(
+                setup.log.is_none() || shown.log.is_some(),
+                "the invariants of a log need the simulation's `log`"
+            );
+            host.process.copy(shown);
+        }
+        for (id, request, answer) in answers {
+            let (timers, shared, story) =
+                (&mut Timers::default(), &mut self.shared, story.as_deref_mut());
+            Context { id: *id, choice: 0, setup, timers, shared, effects, story }
+                .answer(*request, answer.clone());
+        }
+    }
+}
+
+/// A node of a simulation, as far as it shows itself.
+#[derive(Clone, PartialEq, Debug, Default)]
+struct Shown {
+    log: Option<LogView>,
+    unsynced: usize,
+}
+
+impl Process for Shown {
+    fn handle(&mut self, _input: Input<'_>, _config: &dyn Any, _context: Context<'_>) {}
+
+    fn stop(&mut self, _loss: Loss) {}
+
+    fn unsynced(&self) -> usize {
+        self.unsynced
+    }
+
+    fn node(&self) -> Option<&dyn Any> {
+        None
+    }
+
+    fn inspect(&self, _look: &mut dyn FnMut(&dyn Any)) {}
+
+    fn log(&self, _view: View) -> Option<LogView> {
+        self.log.clone()
+    }
+
+    fn summary(&self) -> Option<String> {
+        None
+    }
+
+    fn in_words(&self) -> String {
+        if self.unsynced == 0 {
+            String::new()
+        } else {
+            format!("unsynced writes: {}", self.unsynced)
+        }
+    }
+
+    fn digest(&self, _beside: &Timers) -> u128 {
+        digest(&format!("{self:?}"))
+    }
+
+    fn boxed(&self) -> Box<dyn Process> {
+        Box::new(self.clone())
+    }
+
+    fn copy(&mut self, other: &dyn Process) -> bool {
+        (other as &dyn Any).downcast_ref().map(|other| self.clone_from(other)).is_some()
+    }
+}

@@ -1,0 +1,72 @@
+//! Fields of steps in files and texts, where the default would be noisy.
+
+use crate::Id;
+use highwater_engine::model::BadOperation;
+use highwater_engine::model::rows::{FromJson, Supplies, ToJson, ToWords, Visits};
+use std::borrow::Cow;
+
+/// Spells a choice: files and texts omit 0.
+#[derive(Clone, Copy, Debug)]
+pub struct Choice;
+
+impl<N> Visits<u8, Choice> for ToJson<N> {
+    fn visit(&mut self, field: &'static str, &choice: &u8) {
+        if choice > 0 {
+            self.put(field, choice);
+        }
+    }
+}
+
+impl<N> Visits<u8, Choice> for ToWords<N> {
+    fn visit(&mut self, field: &'static str, &choice: &u8) {
+        self.put(field, if choice > 0 { format!(" (choice {choice})") } else { String::new() });
+    }
+}
+
+impl<N> Supplies<u8, Choice> for FromJson<N> {
+    fn supply(&mut self, field: &'static str) -> Result<u8, BadOperation> {
+        <Self as Supplies<Option<u8>>>::supply(self, field).map(Option::unwrap_or_default)
+    }
+}
+
+/// Spells an action and its peer: texts have no quotes, and an absent peer is omitted.
+#[derive(Clone, Copy, Debug)]
+pub struct Bare;
+
+impl<N> Visits<Cow<'static, str>, Bare> for ToJson<N> {
+    fn visit(&mut self, field: &'static str, name: &Cow<'static, str>) {
+        self.put(field, &**name);
+    }
+}
+
+impl<N> Visits<Cow<'static, str>, Bare> for ToWords<N> {
+    fn visit(&mut self, field: &'static str, name: &Cow<'static, str>) {
+        self.put(field, name.escape_debug());
+    }
+}
+
+impl<N> Visits<Option<Id>, Bare> for ToJson<N> {
+    fn visit(&mut self, field: &'static str, peer: &Option<Id>) {
+        if let Some(peer) = peer {
+            self.put(field, peer.to_string());
+        }
+    }
+}
+
+impl<N> Visits<Option<Id>, Bare> for ToWords<N> {
+    fn visit(&mut self, field: &'static str, peer: &Option<Id>) {
+        self.put(field, peer.map(|peer| format!(" {peer}")).unwrap_or_default());
+    }
+}
+
+impl<N> Supplies<Cow<'static, str>, Bare> for FromJson<N> {
+    fn supply(&mut self, field: &'static str) -> Result<Cow<'static, str>, BadOperation> {
+        <Self as Supplies<Cow<'static, str>>>::supply(self, field)
+    }
+}
+
+impl<N> Supplies<Option<Id>, Bare> for FromJson<N> {
+    fn supply(&mut self, field: &'static str) -> Result<Option<Id>, BadOperation> {
+        <Self as Supplies<Option<Id>>>::supply(self, field)
+    }
+}
