@@ -1,0 +1,234 @@
+//! Async code as a node.
+
+use crate::links::{Content, Envelope};
+use crate::paused::Paused;
+use crate::{Disk, Host, Links};
+use highwater_engine::machine::Declared;
+use highwater_engine::property::Property;
+use highwater_nodes::{Action, Answer, Id, Io, LogNode, LogView, Node, Nodes, Request};
+use std::cell::{OnceCell, RefCell};
+use std::fmt::{self, Debug};
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::sync::Notify;
+
+/// A node of async code whose network can be replaced. `Nodes::<Tokio<YourService>>::replayed(…)` makes it a model.
+///
+/// Each node has a paused runtime of its own, and may spawn tasks there. After each step they run until all wait. A
+/// crash drops them. Threads, `spawn_blocking` and real I/O are not simulated.
+pub trait Service: Sized + 'static {
+    /// The parameters and rules, declared by `model!`. Its name is the model's name.
+    type Config: Declared;
+    /// A call to another node. Scenario files name it by its `Debug` text.
+    type Call: Clone + Debug + Send + Sync;
+    /// The reply to a call.
+    type Reply: Clone + Debug + Send + Sync;
+    /// The content of the disk. A new disk has the default.
+    type Disk: Clone + Default + Debug + Send + Sync;
+
+    /// The time that passes for a node in one `timeout "tick"`. Choose the interval of heartbeats, or a little more. Once
+    /// faults have stopped, a call with a sync returns within one tick.
+    const TICK: Duration;
+
+    /// Properties of your own; `Cluster::inspect` and [`Tokio::service`] lead to a service.
+    const PROPERTIES: &'static [Property<Nodes<Tokio<Self>>>] = &[];
+
+    /// The number of steps in a run of `search`.
+    const LENGTHS: RangeInclusive<u32> = 40..=400;
+
+    /// What an operator may ask of a node at any time: see [`Service::act`].
+    const ACTIONS: &'static [Action] = &[];
+
+    /// Starts the node, also after a crash. Calls and requests wait until it has returned.
+    fn start(
+        host: Host<Self::Config, Self::Disk>,
+        links: Links<Self>,
+    ) -> impl Future<Output = Self>;
+
+    /// Serves a call of [`Links::call`], in a task of its own. `None` sends no reply.
+    fn serve(&self, from: Id, call: Self::Call) -> impl Future<Output = Option<Self::Reply>>;
+
+    /// Serves a client, in a task of its own. `None` leaves the outcome unknown.
+    fn request(&self, request: Request) -> impl Future<Output = Option<Answer>>;
+
+    /// Carries out one of [`Service::ACTIONS`], in a task of its own. `peer` is this node for an action without one.
+    fn act(&self, action: &'static str, peer: Id) -> impl Future<Output = ()> {
+        let _ = peer;
+        async move { panic!("an operator asks for {action:?}, but `Service::act` is not implemented") }
+    }
+}
+
+/// A replica of a log, for `Nodes::with_log_invariants`.
+pub trait LogService: Service {
+    /// The node's log, and what it knows about it. `running` is `None` until [`Service::start`] has returned.
+    fn log(disk: &Self::Disk, running: Option<&Self>) -> LogView;
+
+    /// The epoch in which a call was made, if a node of a later epoch must ignore it.
+    fn epoch_of(call: &Self::Call) -> Option<u64> {
+        let _ = call;
+        None
+    }
+}
+
+/// The [`Node`] that runs a [`Service`].
+pub struct Tokio<S: Service> {
+    shared: Rc<Shared<S>>,
+    disk: Disk<S::Disk>,
+    is_syncing: bool,
+    /// Last, so that the service is dropped with its tasks, inside the runtime.
+    runtime: Paused,
+}
+
+struct Shared<S: Service> {
+    service: OnceCell<S>,
+    started: Notify,
+    links: Links<S>,
+    answers: RefCell<Vec<(Request, Answer)>>,
+}
+
+impl<S: Service> Shared<S> {
+    async fn service(&self) -> &S {
+        loop {
+            match self.service.get() {
+                Some(service) => return service,
+                None => self.started.notified().await,
+            }
+        }
+    }
+}
+
+const TICK: &str = "tick";
+const SYNC: &str = "sync";
+
+/// The length of a tick for the simulator, in which a message takes 1.
+const TICK_LENGTH: u16 = 8;
+
+impl<S: Service> Debug for Tokio<S> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Tokio").finish_non_exhaustive()
+    }
+}
+
+impl<S: Service> Tokio<S> {
+    /// The service, once it has started.
+    pub fn service(&self) -> Option<&S> {
+        self.shared.service.get()
+    }
+
+    fn run(&mut self, task: impl AsyncFnOnce(&Shared<S>) + 'static, io: &mut Io<Self>) {
+        let shared = Rc::clone(&self.shared);
+        self.runtime.spawn(async move { task(&shared).await });
+        self.rest(io);
+    }
+
+    /// Runs the tasks until all wait, and hands their effects to the simulator.
+    fn rest(&mut self, io: &mut Io<Self>) {
+        self.runtime.rest();
+        self.disk.take_writes().into_iter().for_each(|content| io.save(content));
+        if self.disk.awaits_sync() && !std::mem::replace(&mut self.is_syncing, true) {
+            io.set_timer(SYNC, 0);
+        }
+        self.shared.links.take_sent().into_iter().for_each(|(to, message)| io.send(to, message));
+        self.shared
+            .answers
+            .take()
+            .into_iter()
+            .for_each(|(request, answer)| io.answer(request, answer));
+    }
+}
+
+impl<S: Service> Node for Tokio<S> {
+    type Config = S::Config;
+    type Message = Envelope<S::Call, S::Reply>;
+    type Disk = S::Disk;
+
+    const PROPERTIES: &'static [Property<Nodes<Self>>] = S::PROPERTIES;
+    const LENGTHS: RangeInclusive<u32> = S::LENGTHS;
+    const ACTIONS: &'static [Action] = S::ACTIONS;
+
+    fn start(disk: Option<S::Disk>, io: &mut Io<Self>) -> Self {
+        let (seed, disk) = (io.seed(), Disk::with(disk.unwrap_or_default()));
+        let host = Host {
+            id: io.id(),
+            nodes: io.nodes().collect(),
+            config: io.config().clone(),
+            seed,
+            disk: disk.clone(),
+        };
+        let (service, started, answers) = Default::default();
+        let shared = Rc::new(Shared { service, started, links: Links::new(seed), answers });
+        let mut node = Self { shared, disk, is_syncing: false, runtime: Paused::new(seed) };
+        io.set_timer(TICK, TICK_LENGTH);
+        let start = async move |shared: &Shared<S>| {
+            let _ = shared.service.set(S::start(host, shared.links.clone()).await);
+            shared.started.notify_waiters();
+            // This task owns the service from now on.
+            std::future::pending::<()>().await;
+        };
+        node.run(start, io);
+        node
+    }
+
+    fn receive(
+        &mut self,
+        from: Id,
+        Envelope { call: id, content }: Self::Message,
+        io: &mut Io<Self>,
+    ) {
+        match content {
+            Content::Call(call) => {
+                let serve = async move |shared: &Shared<S>| {
+                    if let Some(reply) = shared.service().await.serve(from, call).await {
+                        shared.links.reply(from, id, reply);
+                    }
+                };
+                self.run(serve, io);
+            }
+            Content::Reply(reply) => {
+                self.shared.links.complete(id, reply);
+                self.rest(io);
+            }
+        }
+    }
+
+    fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
+        if timer == SYNC {
+            io.sync();
+            self.is_syncing = false;
+            self.disk.complete_syncs();
+        } else {
+            io.set_timer(TICK, TICK_LENGTH);
+            self.runtime.advance(S::TICK);
+        }
+        self.rest(io);
+    }
+
+    fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        let serve = async move |shared: &Shared<S>| {
+            let answer = shared.service().await.request(request).await;
+            shared.answers.borrow_mut().extend(answer.map(|answer| (request, answer)));
+        };
+        self.run(serve, io);
+    }
+
+    fn act(&mut self, action: &'static str, peer: Id, io: &mut Io<Self>) {
+        self.run(
+            async move |shared: &Shared<S>| shared.service().await.act(action, peer).await,
+            io,
+        );
+    }
+}
+
+impl<S: LogService> LogNode for Tokio<S> {
+    fn log(&self) -> LogView {
+        // A copy, because the service may read its disk.
+        let disk = self.disk.read(Clone::clone);
+        self.runtime.within(|| S::log(&disk, self.service()))
+    }
+
+    fn epoch_of(message: &Self::Message) -> Option<u64> {
+        let Content::Call(call) = &message.content else { return None };
+        S::epoch_of(call)
+    }
+}

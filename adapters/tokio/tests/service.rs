@@ -1,0 +1,169 @@
+//! Time, syncs, replies and crashes of a service are steps, and nothing else happens by itself.
+
+use highwater::model::{Checked, Operation};
+use highwater::run::{Scenario, difference_of_runs};
+use highwater::search::SequenceOptions;
+use highwater::{nodes::*, prelude::*};
+use highwater_tokio::{Host, Links, Service, Tokio};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+model! { struct Probe; }
+
+/// Notes what happens to it.
+struct Noting {
+    host: Host<Probe, Vec<u32>>,
+    links: Links<Self>,
+    started: Instant,
+    notes: Arc<Mutex<Vec<String>>>,
+}
+
+impl Noting {
+    fn note(&self, what: impl std::fmt::Debug) {
+        self.notes.lock().unwrap().push(format!("{what:?} at {:?}", self.started.elapsed()));
+    }
+}
+
+impl Service for Noting {
+    type Config = Probe;
+    type Call = u32;
+    type Reply = u32;
+    type Disk = Vec<u32>;
+
+    const TICK: Duration = Duration::from_millis(100);
+    const ACTIONS: &'static [Action] = &[
+        Action::Alone("sleep"),
+        Action::Alone("work"),
+        Action::Alone("store"),
+        Action::Alone("select"),
+        Action::Alone("fail"),
+        Action::WithPeer("call"),
+    ];
+
+    async fn start(host: Host<Probe, Vec<u32>>, links: Links<Self>) -> Self {
+        Self { host, links, started: Instant::now(), notes: Arc::default() }
+    }
+
+    async fn serve(&self, _from: Id, call: u32) -> Option<u32> {
+        Some(call + 1)
+    }
+
+    async fn request(&self, _request: Request) -> Option<Answer> {
+        None
+    }
+
+    async fn act(&self, action: &'static str, peer: Id) {
+        match action {
+            "sleep" => {
+                sleep(Duration::from_millis(150)).await;
+                self.note("slept");
+            }
+            "work" => {
+                // More than the budgets of the runtime and of its local tasks.
+                for _ in 0..500 {
+                    tokio::spawn(tokio::task::yield_now()).await.unwrap();
+                    tokio::task::spawn_local(sleep(Duration::ZERO)).await.unwrap();
+                }
+                self.note("worked");
+            }
+            "store" => {
+                self.host.disk.write(|disk| disk.push(7));
+                self.host.disk.sync().await;
+                self.note("synced");
+            }
+            "select" => {
+                let branch = tokio::select! { () = async {} => 1, () = async {} => 2 };
+                self.host.disk.write(|disk| disk.push(branch));
+            }
+            "fail" => _ = tokio::spawn(async { panic!("in a task") }),
+            _ => self.note(self.links.call(peer, 40).await),
+        }
+    }
+}
+
+fn model() -> Nodes<Tokio<Noting>> {
+    Nodes::replayed(2, Probe)
+}
+
+/// Steps at `node-1`, in short.
+fn scenario(steps: &str) -> Scenario<Nodes<Tokio<Noting>>> {
+    let step = |name| {
+        let fields = match name {
+            "tick" | "sync" => format!(r#""op": "timeout", "node": "node-1", "timer": "{name}""#),
+            "crash" | "restart" => format!(r#""op": "{name}", "node": "node-1""#),
+            "power" => r#""op": "power_loss", "node": "node-1", "keep": 0"#.into(),
+            "call" => r#""op": "act", "node": "node-1", "action": "call", "peer": "node-2""#.into(),
+            "there" => {
+                r#""op": "deliver", "from": "node-1", "to": "node-2", "message": "40""#.into()
+            }
+            "back" => {
+                r#""op": "deliver", "from": "node-2", "to": "node-1", "message": "reply""#.into()
+            }
+            _ => format!(r#""op": "act", "node": "node-1", "action": "{name}""#),
+        };
+        Step::from_json(&format!("{{{fields}}}").parse().unwrap()).unwrap()
+    };
+    Scenario::new(model(), steps.split(' ').map(step).collect())
+}
+
+/// The notes of `node-1`, and its disk.
+fn after(steps: &str) -> (Vec<String>, Vec<u32>) {
+    let Scenario { model, operations, .. } = scenario(steps);
+    let mut cluster = model.start(0).unwrap();
+    assert!(
+        operations.iter().all(|step| model.apply(&mut cluster, step) == Outcome::Applied(())),
+        "{steps}"
+    );
+    let seen = |node: &Tokio<Noting>| {
+        let service = node.service().unwrap();
+        (service.notes.lock().unwrap().clone(), service.host.disk.read(Vec::clone))
+    };
+    cluster.inspect(Id::new(0), seen).unwrap()
+}
+
+#[test]
+fn time_passes_only_in_ticks() {
+    assert_eq!(after("sleep work tick").0, [r#""worked" at 0ns"#]);
+    assert_eq!(after("sleep tick tick").0, [r#""slept" at 150ms"#]);
+}
+
+#[test]
+fn a_sync_completes_as_a_step() {
+    assert_eq!(after("store"), (vec![], vec![7]));
+    assert_eq!(after("store sync").0, [r#""synced" at 0ns"#]);
+    assert_eq!(after("store crash restart").1, [7]);
+    assert_eq!(after("store sync store power restart").1, [7]);
+}
+
+#[test]
+fn a_reply_reaches_only_the_life_that_called() {
+    assert_eq!(after("call there back").0, ["41 at 0ns"]);
+    assert_eq!(after("call there crash restart call back").0, [""; 0]);
+}
+
+#[test]
+fn a_crash_drops_the_tasks() {
+    assert_eq!(after("sleep crash restart tick tick").0, [""; 0]);
+}
+
+#[test]
+fn a_panic_in_a_spawned_task_is_a_violation() {
+    let failure = scenario("tick fail").verdict().failures.remove(0);
+    let words = model().explain(&failure.violation.evidence);
+    assert!(
+        failure.operation == 2 && words.contains("panics: in a task at tests/service.rs"),
+        "{words}"
+    );
+}
+
+#[test]
+fn select_depends_only_on_the_seed() {
+    let steps = ["select"; 32].join(" ");
+    let (_, branches) = after(&steps);
+    assert!(branches.contains(&1) && branches.contains(&2) && after(&steps).1 == branches);
+    let source = Nodes::usual_sequences().source(&model(), &SequenceOptions::default());
+    assert!(
+        (0..20).all(|index| difference_of_runs(&source.draw(0, index, Vec::new()), 1).is_none())
+    );
+}

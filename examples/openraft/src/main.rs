@@ -1,0 +1,152 @@
+//! The crate openraft, unmodified: elections, crashes, power losses, snapshots and changes of membership.
+//!
+//! ```text
+//! cargo run --release -- search
+//! ```
+
+mod network;
+mod storage;
+
+use highwater::{nodes::*, prelude::*};
+use highwater_tokio::{Host, Links, LogService, Service, Tokio};
+use network::{Call, Network, Reply};
+use openraft::{ChangeMembers, Config, EntryPayload, LeaderId, Raft, ServerState, SnapshotPolicy};
+use std::collections::BTreeSet;
+use std::io::Cursor;
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+use storage::{Machine, Storage, Stored};
+
+openraft::declare_raft_types!(pub Types: D = Value, R = (), Node = openraft::EmptyNode);
+
+model! { pub struct Openraft; }
+
+pub struct Replica {
+    raft: Raft<Types>,
+    machine: Machine,
+}
+
+fn number(id: Id) -> u64 {
+    id.index() as u64 + 1
+}
+
+/// A term can have several leaders, ordered by their numbers. Epoch 32 is node 2's in term 3.
+fn epoch(leader: &LeaderId<u64>) -> u64 {
+    leader.term * 10 + leader.node_id
+}
+
+/// Making it runs a parser of arguments, which is slow.
+static DEFAULTS: LazyLock<Config> = LazyLock::new(Config::default);
+
+impl Service for Replica {
+    type Config = Openraft;
+    type Call = Call;
+    type Reply = Reply;
+    type Disk = Stored;
+
+    /// Openraft looks at its clock every one and a half heartbeats.
+    const TICK: Duration = Duration::from_millis(150);
+
+    const ACTIONS: &'static [Action] =
+        &[Action::Alone("snapshot"), Action::WithPeer("demote"), Action::WithPeer("promote")];
+
+    async fn start(
+        Host { id, nodes, seed, disk, .. }: Host<Openraft, Stored>,
+        links: Links<Self>,
+    ) -> Self {
+        // Openraft draws its timeout from a range by `rand`, so it gets a range of one, drawn from the seed.
+        let timeout = 160 + seed % 300;
+        let config = Config {
+            heartbeat_interval: 100,
+            election_timeout_min: timeout,
+            election_timeout_max: timeout + 1,
+            max_payload_entries: [1, 2, 300][(seed >> 32) as usize % 3],
+            snapshot_policy: SnapshotPolicy::Never,
+            max_in_snapshot_log_to_keep: 0,
+            ..DEFAULTS.clone()
+        };
+        let (is_new, machine) = (disk.read(Stored::is_empty), Machine::on(disk.clone()));
+        if !is_new {
+            // Openraft takes all that it reads for durable, and a crash may have left unsynced writes.
+            disk.sync().await;
+        }
+        let raft = Raft::new(
+            number(id),
+            Arc::new(config),
+            Network(links, id),
+            Storage(disk),
+            machine.clone(),
+        );
+        let raft = raft.await.expect("the storage never fails");
+        if is_new && id == nodes[0] {
+            let _ = raft.initialize(nodes.into_iter().map(number).collect::<BTreeSet<_>>()).await;
+        }
+        Self { raft, machine }
+    }
+
+    async fn serve(&self, _from: Id, call: Call) -> Option<Reply> {
+        network::serve(&self.raft, call).await
+    }
+
+    async fn request(&self, request: Request) -> Option<Answer> {
+        match request {
+            _ if self.raft.metrics().borrow().state != ServerState::Leader => Some(Answer::Refused),
+            // After an error, another leader may still commit the write.
+            Request::Write(value) => self.raft.client_write(value).await.ok().map(|_| Answer::Done),
+            Request::Read(_) => {
+                let is_confirmed = self.raft.ensure_linearizable().await.is_ok();
+                let values = self.machine.applied().iter().filter_map(storage::value).collect();
+                Some(if is_confirmed { Answer::Log(values) } else { Answer::Refused })
+            }
+        }
+    }
+
+    /// A demoted node stays a learner, so that all logs can become equal.
+    async fn act(&self, action: &'static str, peer: Id) {
+        let peer = BTreeSet::from([number(peer)]);
+        match action {
+            "snapshot" => _ = self.raft.trigger().snapshot().await,
+            "demote" => {
+                _ = self.raft.change_membership(ChangeMembers::RemoveVoters(peer), true).await
+            }
+            _ => _ = self.raft.change_membership(ChangeMembers::AddVoterIds(peer), true).await,
+        }
+    }
+}
+
+impl LogService for Replica {
+    fn log(disk: &Stored, running: Option<&Self>) -> LogView {
+        let (entries, vote) = (disk.all_entries(), disk.vote.unwrap_or_default());
+        let committed = running.map_or(0, |it| it.machine.applied().len());
+        // The metrics would not do: they lag behind the disk.
+        let leads = vote.committed
+            && running.is_some_and(|it| it.raft.metrics().borrow().id == vote.leader_id.node_id);
+        // An acknowledgement may come after the next change, so the smallest quorum so far counts.
+        let voters = entries.iter().flat_map(|entry| match &entry.payload {
+            EntryPayload::Membership(members) => {
+                members.get_joint_config().iter().map(BTreeSet::len).collect()
+            }
+            _ => Vec::new(),
+        });
+        let shown =
+            entries.iter().map(|entry| (epoch(&entry.log_id.leader_id), storage::value(entry)));
+        LogView::new(epoch(&vote.leader_id), shown, committed)
+            .leading(leads)
+            .with_quorum(voters.min().unwrap_or(0) / 2 + 1)
+    }
+
+    fn epoch_of(call: &Call) -> Option<u64> {
+        Some(epoch(&call.vote().leader_id))
+    }
+}
+
+fn main() -> ExitCode {
+    let nodes = Nodes::<Tokio<Replica>>::replayed(7, Openraft)
+        .with_sizes_from(3)
+        .with_log_invariants()
+        .except(
+            "epoch-order",
+            "a restarted leader reuses the ids of unsent entries that it has lost",
+        );
+    Lab::new().model(nodes).main()
+}
