@@ -106,8 +106,10 @@ impl Server for Replica {
     async fn run(self: Rc<Self>) -> turmoil::Result {
         let (listener, replica) = (TcpListener::bind(("0.0.0.0", PORT)).await?, Rc::clone(&self));
         spawn_local(async move {
-            while replica.host.id == PRIMARY {
-                if replica.committed.get() < replica.host.disk.read(Vec::len) {
+            loop {
+                if replica.host.id == PRIMARY
+                    && replica.committed.get() < replica.host.disk.read(Vec::len)
+                {
                     replica.replicate().await;
                 }
                 sleep(Self::TICK).await;
