@@ -188,20 +188,20 @@ fn stateright(replicas: usize) -> (u64, u64) {
     (checker.unique_state_count() as u64, checker.state_count() as u64)
 }
 
-fn highwater() -> (u64, u64) {
+fn highwater(replicas: usize) -> (u64, u64) {
     let bounds = Bounds::parse::<Nodes<abd::Replica>>("deliver,write=1,read=1")
         .expect("the bounds are right");
-    let model =
-        highwater::model::Model::offering_classes(&abd::model(), &|class| bounds.offers(class));
+    let model = Nodes::<abd::Replica>::new(replicas, abd::model().config().clone()).linearizable();
+    let model = highwater::model::Model::offering_classes(&model, &|class| bounds.offers(class));
     let explored =
         Exploration { bounds, second_phase: false, ..Exploration::of(&model) }.run(|| true, |_| ());
     assert!(explored.is_clean());
     (explored.distinct(), explored.generated())
 }
 
-/// Prints the best of five runs, and returns its states a second.
-fn measure(engine: &str, explore: impl Fn() -> (u64, u64)) -> f64 {
-    let runs = (0..5).map(|_| {
+/// Prints the best of some runs, and returns its states a second.
+fn measure(engine: &str, runs: usize, explore: impl Fn() -> (u64, u64)) -> f64 {
+    let runs = (0..runs).map(|_| {
         let started = Instant::now();
         (explore(), started.elapsed())
     });
@@ -215,8 +215,11 @@ fn measure(engine: &str, explore: impl Fn() -> (u64, u64)) -> f64 {
 
 fn main() {
     rayon::ThreadPoolBuilder::new().num_threads(1).build_global().expect("a thread starts");
-    let ratio = measure("highwater", highwater) / measure("stateright", || stateright(3));
-    println!("highwater visits {ratio:.1} times as many states a second");
+    for (replicas, runs) in [(3, 5), (4, 1)] {
+        let ratio = measure("highwater", runs, || highwater(replicas))
+            / measure("stateright", runs, || stateright(replicas));
+        println!("{replicas} replicas: highwater visits {ratio:.1} times as many states a second");
+    }
 
     let model = abd::model();
     let (source, _) =
