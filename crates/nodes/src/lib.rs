@@ -39,6 +39,7 @@
 //! highwater::strategy::check(&Nodes::<Server>::new(1, Register { sync: true }).linearizable(), 1..=20);
 //! ```
 
+mod checked;
 mod checks;
 mod clients;
 mod cluster;

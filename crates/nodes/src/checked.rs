@@ -1,0 +1,217 @@
+//! What the engines check in the runs of [`Nodes`].
+
+use crate::checks::{self, Checks, Spelling};
+use crate::fuzz::StepBytes;
+use crate::recovery::Stage;
+use crate::world::Effects;
+use crate::{Cluster, Node, Nodes, Step, generate, picture, recovery};
+use highwater_engine::bytes::Codec;
+use highwater_engine::model::{Checked, Outcome, Words};
+use highwater_engine::panel::{Notices, Story};
+use highwater_engine::property::{Listed, Property, PropertyGhost};
+use highwater_engine::search::Sequences;
+use highwater_engine::symmetry;
+use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
+use highwater_sim::losses;
+
+/// Number of steps of the recovery phase that pictures show. If it fails, it has thousands.
+const TOLD_MAX: usize = 60;
+
+/// The list [`Node::PROPERTIES`]. Its numbers follow those of the built-in invariants.
+struct Own;
+
+impl<N: Node> Listed<Nodes<N>> for Own {
+    const LIST: &'static [Property<Nodes<N>>] = N::PROPERTIES;
+    const FIRST: usize = checks::FREE;
+}
+
+type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
+
+/// Ghost state of all checks.
+pub struct Ghost<N: Node> {
+    checks: Checks,
+    own: OwnGhost<N>,
+}
+
+impl<N: Node> std::fmt::Debug for Ghost<N> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        (&self.checks, &self.own).fmt(f)
+    }
+}
+
+highwater_invariants::clone_in_place!(Ghost<N: Node>: copied {} cloned { checks, own });
+
+impl<N: Node> Nodes<N> {
+    #[inline]
+    fn apply_checked(
+        &self,
+        before: Option<&Cluster<N>>,
+        cluster: &mut Cluster<N>,
+        (step, effects): (&Step, &mut Effects),
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Outcome {
+        let copy = (OwnGhost::<N>::LOOKS_AT_STEPS && before.is_none()).then(|| cluster.clone());
+        let outcome = cluster.apply(self, step, effects, None);
+        if !outcome.is_refused() {
+            ghost.checks.check(self.simulator(), &cluster.world, step, effects, findings);
+            if !N::PROPERTIES.is_empty() {
+                ghost.own.check(
+                    self,
+                    before.or(copy.as_ref()),
+                    cluster,
+                    (step, &outcome),
+                    findings,
+                );
+            }
+        }
+        outcome
+    }
+
+    /// The stage for a phase with all checks.
+    fn checking<'p>(
+        &'p self,
+        cluster: &'p mut Cluster<N>,
+        ghost: &'p mut Ghost<N>,
+        findings: &'p mut Findings,
+    ) -> impl Stage {
+        (cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            self.apply_checked(None, cluster, (step, effects), ghost, findings)
+        })
+    }
+}
+
+impl<N: Node> Checked for Nodes<N> {
+    type Ghost = Ghost<N>;
+
+    fn properties(&self) -> Vec<PropertyId> {
+        checks::properties(&self.setup).chain(OwnGhost::<N>::properties()).collect()
+    }
+
+    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
+        checks::not_applicable(&self.setup)
+    }
+
+    fn usual_sequences() -> Sequences<Self> {
+        generate::sequences()
+    }
+
+    fn usual_codec() -> Box<dyn Codec<Self>> {
+        Box::new(StepBytes)
+    }
+
+    fn must_be_seen(&self) -> Selection {
+        OwnGhost::<N>::must_be_seen()
+    }
+
+    fn watch(
+        &self,
+        cluster: &Cluster<N>,
+        selection: Selection,
+        findings: &mut Findings,
+    ) -> Ghost<N> {
+        let checks = Checks::new(self.simulator(), &cluster.world, selection, findings);
+        Ghost { checks, own: PropertyGhost::watch(self, cluster, selection, findings) }
+    }
+
+    fn apply_watched(
+        &self,
+        cluster: &mut Cluster<N>,
+        step: &Step,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Outcome {
+        self.apply_checked(None, cluster, (step, &mut Effects::default()), ghost, findings)
+    }
+
+    fn apply_after(
+        &self,
+        before: &Cluster<N>,
+        cluster: &mut Cluster<N>,
+        step: &Step,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Outcome {
+        self.apply_checked(Some(before), cluster, (step, &mut Effects::default()), ghost, findings)
+    }
+
+    const HAS_SECOND_PHASE: bool = true;
+
+    fn settle(
+        &self,
+        cluster: &mut Cluster<N>,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Option<&'static str> {
+        ghost.checks.begin_recovery(findings);
+        recovery::stop_faults(&mut self.checking(cluster, ghost, findings)).err()
+    }
+
+    fn recover(
+        &self,
+        cluster: &mut Cluster<N>,
+        ghost: &mut Ghost<N>,
+        findings: &mut Findings,
+    ) -> Option<&'static str> {
+        let recovered =
+            recovery::recover(self.simulator(), &mut self.checking(cluster, ghost, findings));
+        recovered.map(|recovered| ghost.checks.end_recovery(recovered, findings)).err()
+    }
+
+    fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
+        let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            cluster.apply(self, step, effects, Some(story))
+        };
+        recovery::stop_faults(&mut (cluster, apply)).err()
+    }
+
+    fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
+        // A shrunk run leaves most messages in flight. Their long arrows would cross all those that matter.
+        story.abandon_messages();
+        let (mut steps, told) = (0, if story.wants_records() { usize::MAX } else { TOLD_MAX });
+        let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            steps += 1;
+            if steps <= told {
+                picture::tell_cause(&self.setup, step, story);
+            }
+            cluster.apply(self, step, effects, (steps <= told).then_some(story))
+        };
+        let recovered = recovery::recover(self.simulator(), &mut (cluster, apply));
+        if steps > told {
+            picture::tell_omitted(steps - told, story);
+        }
+        recovered.err()
+    }
+
+    fn phases_in_words() -> [&'static str; 2] {
+        [
+            "all links heal, and all nodes come up",
+            "clients try a read and a write, until the cluster has recovered or time is up",
+        ]
+    }
+
+    fn explain(&self, evidence: &Evidence) -> String {
+        // Clients of nodes have only one level of acknowledgement.
+        evidence.in_words(&Spelling).replace("an ALL_ISR ", "a ").replace("ALL_ISR ", "")
+    }
+
+    fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {
+        if let Some(ledger) = ghost.checks.ledger() {
+            losses::report(ledger, &Spelling, notices);
+        }
+    }
+
+    fn identify_ghost(&self, ghost: &Ghost<N>, words: &mut Words) {
+        ghost.checks.identify(None, words);
+        ghost.own.identify(words);
+    }
+
+    fn identify_ghost_renamed(&self, ghost: &Ghost<N>, renaming: &Renaming, words: &mut Words) {
+        symmetry::renamed(renaming, || ghost.checks.identify(Some(renaming), words));
+        ghost.own.identify_renamed(renaming, words);
+    }
+
+    fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+        OwnGhost::<N>::asymmetry(self, selection, renaming)
+    }
+}
