@@ -81,6 +81,7 @@ impl<N: Node> Nodes<N> {
             has_writes: false,
             has_reads: false,
             is_linearizable: false,
+            recovery_ticks: 1024,
             log: None,
             excepted: Vec::new(),
             renames_nodes: false,
@@ -145,6 +146,14 @@ impl<N: Node> Nodes<N> {
     #[must_use]
     pub const fn without_reads(mut self) -> Self {
         (self.setup.has_writes, self.setup.has_reads) = (true, false);
+        self
+    }
+
+    /// Gives recovery at least this many ticks, instead of 1,024. Long timers extend it by themselves, so only code that
+    /// counts short ones needs this.
+    #[must_use]
+    pub const fn with_recovery_ticks(mut self, ticks: u32) -> Self {
+        self.setup.recovery_ticks = ticks;
         self
     }
 

@@ -11,8 +11,6 @@ use highwater_invariants::{NodeSet, PropertyId};
 
 /// Number of times that clients try again. Elections with random timeouts can fail many times in a row.
 const ROUNDS: u64 = 64;
-/// Minimum number of ticks that a client waits for an answer.
-const PATIENCE_MIN: u64 = 16;
 
 /// The result of recovery.
 #[derive(Clone, Copy, Debug, Default)]
@@ -108,9 +106,11 @@ impl Recovery<'_> {
         Ok(())
     }
 
+    /// The number of ticks that a client waits for an answer.
     fn patience(&mut self) -> u64 {
+        let least = u64::from(self.simulator.recovery_ticks).div_ceil(ROUNDS);
         let timers = self.stage.world().hosts.iter().flat_map(|host| &host.timers.set);
-        timers.map(|timer| 2 * u64::from(timer.ticks)).fold(PATIENCE_MIN, u64::max)
+        timers.map(|timer| 2 * u64::from(timer.ticks)).fold(least, u64::max)
     }
 
     fn is_over(&mut self) -> bool {

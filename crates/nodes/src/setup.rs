@@ -20,6 +20,8 @@ pub(crate) struct Setup {
     pub has_writes: bool,
     pub has_reads: bool,
     pub is_linearizable: bool,
+    /// The minimum number of ticks before recovery fails.
+    pub recovery_ticks: u32,
     pub log: Option<LogAccess>,
     /// Invariants that cannot apply, each with the reason.
     pub excepted: Vec<(PropertyId, &'static str)>,

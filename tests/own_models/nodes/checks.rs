@@ -234,3 +234,38 @@ fn a_lost_message_needs_a_retry_to_be_answered() {
     assert_eq!(verdict(&without, "deliver,timeout,write=1"), "clean");
     assert_eq!(verdict(&without, "deliver,timeout,write=1,drop=1"), "violated");
 }
+
+/// Refuses all writes until its timer has fired 3,000 times.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Sleeper(u32);
+
+model! { struct Sleeping; }
+
+impl Node for Sleeper {
+    type Config = Sleeping;
+    type Message = ();
+    type Disk = ();
+
+    fn start(_: Option<()>, io: &mut Io<Self>) -> Self {
+        io.set_timer("count", 1);
+        Self(0)
+    }
+
+    fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        io.answer(request, if self.0 < 3000 { Answer::Refused } else { Answer::Done });
+    }
+
+    fn receive(&mut self, _: Id, (): (), _: &mut Io<Self>) {}
+
+    fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
+        self.0 += 1;
+        io.set_timer(timer, 1);
+    }
+}
+
+#[test]
+fn slow_code_can_get_more_time_to_recover() {
+    let model = Nodes::<Sleeper>::new(1, Sleeping).with_clients().without_reads();
+    let failures = |model| Scenario::new(model, Vec::new()).verdict().failures.len();
+    assert_eq!([model.clone(), model.with_recovery_ticks(4000)].map(failures), [1, 0]);
+}
