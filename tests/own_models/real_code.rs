@@ -65,7 +65,8 @@ fn a_panic_that_the_code_catches_is_a_violation() {
 
 #[test]
 fn nondeterminism_is_named_with_its_step() {
-    let texts = ["two runs of the same operations differ after operation", "`HashMap`"];
+    let texts =
+        ["two runs of the same operations differ after operation", "`, the other `", "`HashMap`"];
     expect("search --model queue --without ordered", 4, &texts);
 }
 

@@ -52,20 +52,23 @@ fn differing<M: Checked>([one, other]: &[Run<'_, M>; 2]) -> Option<String> {
     if one.fingerprint() == other.fingerprint() {
         return None;
     }
-    let mut panel = Panel::default();
-    panel.tell(one.state());
-    panel.tell(other.state());
-    let parts: Vec<_> = panel
-        .differences()
-        .iter()
-        .take(PARTS_MAX)
-        .map(|it| format!("{} {it}", it.sign()).trim().to_owned())
-        .collect();
+    let parts_of = |run: &Run<'_, M>, other: &Run<'_, M>| {
+        let mut panel = Panel::default();
+        panel.tell(other.state());
+        panel.tell(run.state());
+        let differences = panel.differences();
+        let parts = differences.iter().take(PARTS_MAX);
+        parts
+            .map(|it| format!("{} {it}", it.sign()).trim().to_owned())
+            .collect::<Vec<_>>()
+            .join("; ")
+    };
+    let parts = [parts_of(one, other), parts_of(other, one)];
     let offered = |run: &Run<'_, M>| {
         Model::operations(run.model, run.state()).into_iter().collect::<Vec<_>>()
     };
     Some(match (offered(one), offered(other)) {
-        _ if !parts.is_empty() => parts.join("; "),
+        _ if !parts[0].is_empty() => format!("one has `{}`, the other `{}`", parts[0], parts[1]),
         (one, other) if one != other => format!("one offers {one:?}, the other {other:?}"),
         _ => "in a part of the state that `Debug` does not show".into(),
     })
