@@ -6,7 +6,8 @@
 #[cfg(not(any(tokio_unstable, doc)))]
 compile_error!(
     "tokio's `select!` is random unless it is built with `--cfg tokio_unstable`. Put this into .cargo/config.toml:\n\
-     [build]\nrustflags = [\"--cfg\", \"tokio_unstable\"]"
+     [build]\nrustflags = [\"--cfg\", \"tokio_unstable\"]\n\
+     `cargo fuzz` and the variable RUSTFLAGS override that file; then set RUSTFLAGS=\"--cfg tokio_unstable\""
 );
 
 mod disk;
