@@ -33,6 +33,7 @@
 //! * [`isr`]: a Kafka-style replicated partition. Start with [`isr::IsrGroup`].
 //! * [`async_primary`], [`wal`], [`raft`]: asynchronous replication, log shipping, Raft.
 //! * [`kip`], [`kraft`]: the published specifications of Kafka's replication.
+//! * [`kafka`]: Kafka as released, with failures of brokers.
 //! * [`invariants`]: the invariants of a replicated log, one file each.
 //!
 //! # Results and real systems
@@ -81,6 +82,13 @@ pub mod kip {
     pub use highwater_experiments::ladder::Ladder;
     #[doc(inline)]
     pub use highwater_kafka::kip::*;
+}
+
+/// Apache Kafka as released: the model behind the command `risk`.
+#[cfg(feature = "protocols")]
+pub mod kafka {
+    #[doc(inline)]
+    pub use highwater_kafka::apache::{Kafka, Step};
 }
 
 /// The examples of the manual, as tests.

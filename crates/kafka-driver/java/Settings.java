@@ -67,6 +67,8 @@ final class Settings {
         hasEligibleReplicas = settings.path("eligible_leader_replicas").asBoolean(true);
         JsonNode more = settings.path("properties");
         more.fieldNames().forEachRemaining(name -> properties.put(name, more.get(name).asText()));
+        JsonNode ofProducers = settings.path("producer");
+        ofProducers.fieldNames().forEachRemaining(name -> take(PRODUCER + name, ofProducers.get(name).asText()));
         for (String argument : arguments) {
             String[] setting = argument.split("=", 2);
             if (setting.length < 2) {

@@ -1,5 +1,6 @@
-//! The published specifications of Kafka's replication, as models.
+//! Kafka's replication as models: its published specifications, and Kafka as released.
 
+pub mod apache;
 pub mod kip;
 pub mod kraft;
 
@@ -12,5 +13,7 @@ use highwater_registry::Registration;
 pub fn guests() -> Vec<Registration<AnyModel>> {
     let kip = kip::Preset::ALL.into_iter().map(|preset| kip::guest(preset).into_any());
     let kraft = kraft::Preset::ALL.into_iter().map(|preset| kraft::guest(preset).into_any());
-    kip.chain(kraft).chain([kip::async_isr().into_any()]).collect()
+    kip.chain(kraft)
+        .chain([kip::async_isr().into_any(), apache::registration().into_any()])
+        .collect()
 }
