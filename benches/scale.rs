@@ -1,8 +1,7 @@
-//! Estimates the duration of an exploration on many machines, and the resources of each.
+//! Measures the cost of a state when several workers explore together.
 //!
-//! `cargo bench -p highwater-benches --bench scale` measures the cost of a state on this machine: the part that workers
-//! share, the part that each repeats, and the bytes that they send. From these it computes, chunk by chunk and level by
-//! level, the time on 1 to 256 machines of 64 cores. It reads processor time from `/proc`, so it requires Linux.
+//! `cargo bench -p highwater-benches --bench scale` prints the work that workers share, the work that each repeats, and
+//! the bytes that they send. It reads processor time from `/proc`, so it requires Linux.
 
 use highwater::explore::{Exploration, Limits, Trouble};
 use highwater::isr::{IsrModel, Offers, Rules, Settings, Variant};
@@ -10,19 +9,6 @@ use highwater::kip::{KipModel, KipSettings, Preset};
 use highwater::model::{Model, Words};
 use highwater::team::{Lost, Team, Workers, run_on};
 use std::collections::{HashSet, VecDeque};
-
-/// Cores per machine.
-const CORES: f64 = 64.0;
-/// Relative speed of a core when all cores use the shared memory.
-const EFFICIENCY: f64 = 0.8;
-/// Bytes per second that a machine can receive: 10 Gbit/s.
-const NETWORK: f64 = 1.25e9;
-/// Seconds that one wait for the slowest machine takes. Each chunk has four such waits.
-const ANSWER: f64 = 0.5e-3;
-/// Levels of the state space, whose sizes form a bell curve.
-const LEVELS: usize = 60;
-/// States per thread in a chunk: see `explore/frontier.rs`.
-const STATES_OF_THREAD: f64 = 2048.0;
 
 /// The cost of a state.
 #[derive(Clone, Copy, Debug)]
@@ -146,74 +132,11 @@ impl Cost {
     }
 }
 
-/// The cost of exploring a number of states.
-#[derive(Debug, Default)]
-struct Taken {
-    seconds: f64,
-    longest_level: f64,
-    /// Bytes that a machine receives.
-    received: f64,
-}
-
-fn simulated(cost: Cost, machines: f64, states: f64) -> Taken {
-    let middle = LEVELS as f64 / 2.0;
-    let weight = |level: usize| (-((level as f64 - middle) / (middle / 3.0)).powi(2) / 2.0).exp();
-    let all: f64 = (0..LEVELS).map(weight).sum();
-    let mut taken = Taken::default();
-    for level in 0..LEVELS {
-        let of_level = states * weight(level) / all;
-        let chunks = (of_level / (STATES_OF_THREAD * CORES * machines)).ceil();
-        let chunk = of_level / chunks;
-        let received = if machines > 1.0 {
-            cost.reached * chunk / machines * (1.0 - 1.0 / machines) + cost.told * chunk
-        } else {
-            0.0
-        };
-        let work = cost.shared * chunk / (machines * CORES * EFFICIENCY) + cost.own * chunk;
-        let answers = if machines > 1.0 { 4.0 * ANSWER } else { 0.0 };
-        let seconds = chunks * (work + received / NETWORK + answers);
-        taken.seconds += seconds;
-        taken.longest_level = taken.longest_level.max(seconds);
-        taken.received += chunks * received;
-    }
-    taken
-}
-
-fn time(seconds: f64) -> String {
-    match seconds {
-        ..120.0 => format!("{seconds:.0} s"),
-        ..7200.0 => format!("{:.0} min", seconds / 60.0),
-        ..172_800.0 => format!("{:.0} h", seconds / 3600.0),
-        _ => format!("{:.0} d", seconds / 86_400.0),
-    }
-}
-
-fn bytes(bytes: f64) -> String {
-    match bytes {
-        ..1e9 => format!("{:.0} MB", bytes / 1e6),
-        ..1e12 => format!("{:.0} GB", bytes / 1e9),
-        _ => format!("{:.0} TB", bytes / 1e12),
-    }
-}
-
 fn main() {
-    let cost = Cost::measured();
-    println!("{cost:?}");
+    let Cost { shared, own, reached, told, kept } = Cost::measured();
+    println!("work: {:.0} ns shared, {:.0} ns on each worker", 1e9 * shared, 1e9 * own);
+    println!("bytes: {reached:.1} to the owner, {told:.1} to each worker, {kept:.1} stored");
     let settings = Settings { rules: Rules::of(Variant::Hardened), ..Settings::SMALL };
     let isr = IsrModel::of(settings).offering(Offers::FRESH);
-    println!("encoded: {:.0} bytes of kip:320, {:.0} of isr\n", encoded(&kip()), encoded(&isr));
-    let numbers = [1.0, 4.0, 16.0, 64.0, 256.0];
-    let machines = numbers.map(|machines| format!(" {machines} |")).concat();
-    println!("| states | tree |{machines}");
-    println!("|-|-|{}", "-|".repeat(numbers.len()));
-    for exponent in 9..=13 {
-        let states = 10_f64.powi(exponent);
-        let of = |machines: f64| {
-            let taken = simulated(cost, machines, states);
-            let [kept, received] = [cost.kept * states / machines, taken.received].map(bytes);
-            let [all, level] = [taken.seconds, taken.longest_level].map(time);
-            format!(" {all} ({level}), {kept}, {received} |")
-        };
-        println!("| 10^{exponent} | {} |{}", bytes(2.0 * states), numbers.map(of).concat());
-    }
+    println!("encoded: {:.0} bytes of kip:320, {:.0} of isr", encoded(&kip()), encoded(&isr));
 }
