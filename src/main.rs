@@ -21,6 +21,7 @@ fn main() -> ExitCode {
         .command::<kip::Ladder>()
         .command::<family::Experiments>()
         .command::<validate::Validate>()
+        .command::<highwater_risk::Risk>()
         .examples("highwater", EXAMPLES)
         .examples("search", SEARCH)
         .examples("explore", EXPLORE)

@@ -9,4 +9,5 @@ mod kafka;
 mod manual;
 mod pictures;
 mod protocols;
+mod risk;
 mod support;

@@ -20,6 +20,7 @@ const README: &[(Ends, &str)] = &[
     (With(1), "cargo run --release -- search"),
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install --path ."),
+    (Excerpt(0), "highwater risk corpus/described/*s.txt"),
     (Excerpt(1), "cargo run --release --example raft -- search --without commit-own-term"),
     (Excerpt(1), "highwater search --html pages"),
 ];
@@ -115,6 +116,20 @@ const SEVERAL_MACHINES: &[(Ends, &str)] = &[
     (With(1), "highwater report merge a.json b.json"),
 ];
 
+const RISK: &[(Ends, &str)] = &[
+    (
+        AsShown(0),
+        "highwater risk corpus/described/topics.txt corpus/described/endpoints.txt corpus/described/features.txt",
+    ),
+    (Excerpt(1), "highwater risk corpus/described/topics-broker-4-down.txt --stop 3"),
+    (
+        Excerpt(1),
+        "highwater risk corpus/described/*s.txt --require rack-power-loss --require any --require-writes any",
+    ),
+    (Excerpt(0), "highwater replay findings/risk/orders-0.lag+crash+power-loss.json"),
+    (With(1), "highwater explore --model kafka --min-insync-replicas 2 --failures 3"),
+];
+
 const EXPLORER: &[(Ends, &str)] =
     &[(Elsewhere, "highwater ui corpus/regressions/kip-101-strong-isr.json")];
 
@@ -184,6 +199,7 @@ fn commands_about_clusters_and_clients_print_what_their_pages_show() {
     check("docs/histories.md", HISTORIES);
     check("docs/several-machines.md", SEVERAL_MACHINES);
     check("docs/explorer.md", EXPLORER);
+    check("docs/risk.md", RISK);
 }
 
 /// Replaces a file that a fuzzer found.

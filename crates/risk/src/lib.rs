@@ -1,0 +1,10 @@
+//! The command `risk`: which failures lose a Kafka cluster's data, and which setting prevents that.
+
+mod analysis;
+mod cluster;
+mod command;
+mod input;
+mod output;
+mod report;
+
+pub use command::Risk;

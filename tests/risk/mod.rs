@@ -1,0 +1,61 @@
+//! The command `risk`, and its model `kafka`.
+
+mod answers;
+mod inputs;
+mod message_orders;
+mod unsettled;
+
+use crate::support::command::command;
+use serde_json::Value;
+use std::fs;
+use std::path::Path;
+use tempfile::TempDir;
+
+/// A folder with the described cluster of the corpus.
+struct Folder(TempDir);
+
+impl Folder {
+    fn new() -> Self {
+        let described = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/described");
+        Self(crate::support::files::copy_of(&described))
+    }
+
+    fn read(&self, file: &str) -> String {
+        fs::read_to_string(self.0.path().join(file)).unwrap()
+    }
+
+    fn write(&self, file: &str, content: impl AsRef<[u8]>) -> &Self {
+        fs::write(self.0.path().join(file), content).unwrap();
+        self
+    }
+
+    /// Standard output and standard error of a command that ends with this code.
+    fn run(&self, line: &str, code: i32) -> String {
+        let mut command = command();
+        command.current_dir(&self.0).env("COLUMNS", "500").args(line.split_whitespace());
+        let output = command.assert().code(code).get_output().clone();
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+    }
+
+    fn risk(&self, options: &str, code: i32) -> Value {
+        serde_json::from_str(&self.run(&format!("risk --json {options}"), code)).unwrap()
+    }
+}
+
+fn each(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().unwrap().iter()
+}
+
+fn texts(list: &Value) -> Vec<&str> {
+    each(list).map(|text| text.as_str().unwrap()).collect()
+}
+
+/// The sets of failures of a list of losses or outages, as in `lag+crash`.
+fn sets(ways: &Value) -> Vec<String> {
+    each(ways).map(|way| texts(&way["failures"]).join("+")).collect()
+}
+
+/// The group of a partition.
+fn group<'r>(report: &'r Value, partition: &str) -> &'r Value {
+    each(&report["groups"]).find(|group| texts(&group["partitions"]).contains(&partition)).unwrap()
+}
