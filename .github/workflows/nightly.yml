@@ -160,6 +160,28 @@ jobs:
           path: out
           if-no-files-found: warn
 
+  risk:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+
+      - name: Install stable Rust
+        run: |
+          rustup toolchain install stable --profile minimal
+          rustup default stable
+
+      - name: Play the losses and remedies of risk on a real Kafka
+        run: bash .ci/play-risk out
+
+      - name: Keep the scenarios and their results
+        if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: risk
+          path: out
+          if-no-files-found: warn
+
   issues:
     needs: search
     if: always()
