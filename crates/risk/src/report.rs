@@ -87,9 +87,9 @@ impl<'c> Report<'c> {
 
     /// The partitions that fail a requirement, the worst first.
     pub(crate) fn failing(&self, requirement: Requirement) -> Vec<&'c Partition> {
-        let way =
-            if requirement.is_for_writes { Analysis::outage_within } else { Analysis::loss_within };
-        let fails = |group: &&Group<'c>| way(&group.analysis, requirement.failures).is_some();
+        let is_harmed_by =
+            if requirement.is_for_writes { Analysis::stops_by } else { Analysis::loses_by };
+        let fails = |group: &&Group<'c>| is_harmed_by(&group.analysis, requirement.failures);
         let partitions = self.groups.iter().filter(fails).flat_map(|group| &group.partitions);
         partitions.copied().filter(|it| !requirement.is_of_stop || it.loses_member()).collect()
     }

@@ -8,7 +8,7 @@ mod situation;
 pub(crate) use failures::{FAILURES_MAX, Failure, Failures};
 pub(crate) use remedy::{Change, Remedies, Remedy};
 pub(crate) use search::Way;
-pub(crate) use situation::{Observed, Situation};
+pub(crate) use situation::{Observed, Situation, replayed};
 
 use search::{Harm, smallest_ways};
 
@@ -41,20 +41,20 @@ impl Analysis {
         Some(Self { losses: losses.into_iter().map(loss).collect(), outages, bound })
     }
 
-    /// A way to lose a record that needs no more and no worse than these failures.
-    pub(crate) fn loss_within(&self, failures: Failures) -> Option<&Way> {
-        self.losses.iter().map(|loss| &loss.way).find(|way| way.failures.is_within(failures))
+    /// Whether these failures, or fewer or milder ones, can lose a record.
+    pub(crate) fn loses_by(&self, failures: Failures) -> bool {
+        self.losses.iter().any(|loss| loss.way.failures.is_within(failures))
     }
 
-    /// A way to stop writes that needs no more and no worse than these failures.
-    pub(crate) fn outage_within(&self, failures: Failures) -> Option<&Way> {
-        self.outages.iter().find(|way| way.failures.is_within(failures))
+    /// Whether these failures, or fewer or milder ones, can stop writes.
+    pub(crate) fn stops_by(&self, failures: Failures) -> bool {
+        self.outages.iter().any(|way| way.failures.is_within(failures))
     }
 
     /// How many failures of single brokers lose no record, whatever their kinds; `None` if a record can be lost without
     /// any.
     pub(crate) fn survives(&self) -> Option<u8> {
         let any = |count| std::iter::repeat_n(Failure::Any, usize::from(count)).collect();
-        (0..=self.bound).take_while(|&count| self.loss_within(any(count)).is_none()).last()
+        (0..=self.bound).take_while(|&count| !self.loses_by(any(count))).last()
     }
 }

@@ -2,9 +2,9 @@
 
 use crate::analysis::failures::{Failure, Failures};
 use crate::analysis::search::{Harm, Way, smallest_ways};
-use crate::analysis::situation::Situation;
+use crate::analysis::situation::{Situation, replayed};
 use foldhash::HashMap;
-use highwater_kafka::apache::{Acks, Partition, REPLICAS_MAX, Settings, Version};
+use highwater_kafka::apache::{Acks, REPLICAS_MAX, Settings, Version};
 use std::sync::{Mutex, PoisonError};
 
 /// A change of a setting, or of the assignment.
@@ -101,9 +101,7 @@ impl Remedies {
     fn prevents(&self, remedy: &Remedy, situation: &Situation, way: &Way) -> bool {
         let mut changed = remedy.applied_to(situation);
         // Mostly the same run still loses the record. Steps at a former rack would count as more failures.
-        let settings = changed.settings;
-        let take = |state: Partition, &step| state.after(settings, step).unwrap_or(state);
-        let end = way.steps.iter().fold(Partition::new(settings), take);
+        let end = replayed(changed.settings, &way.steps);
         if end.has_lost_record() && remedy.0.iter().all(|change| change.is_setting()) {
             return false;
         }

@@ -29,6 +29,12 @@ pub(super) type StepAt = fn(u32) -> Step;
 /// A state of the model, and the steps that lead to it.
 pub(super) type Reached = (Partition, Vec<Step>);
 
+/// The state that these steps lead a healthy partition to. Refused steps change nothing.
+pub(crate) fn replayed(settings: Settings, steps: &[Step]) -> Partition {
+    let take = |state: Partition, &step| state.after(settings, step).unwrap_or(state);
+    steps.iter().fold(Partition::new(settings), take)
+}
+
 impl Situation {
     /// The situation in which its records were written. Before Kafka 3.7, a partition with fewer replicas than
     /// `min.insync.replicas` refuses all writes, but it may have records from before that setting.

@@ -137,18 +137,18 @@ impl Reader<'_> {
             ));
         }
         let described = value.split_once("sensitive=").map(|(value, _)| value.trim());
-        let starts_file = |config: &Config| match &config.origin {
-            Origin::File => {
-                let names_other = |id: u32| id.to_string() != value && value != "-1";
-                ["node.id", "broker.id"].contains(&&*key) && config.broker.is_some_and(names_other)
-            }
-            _ => described.is_none(),
+        let names_other = |id: u32| {
+            ["node.id", "broker.id"].contains(&&*key) && id.to_string() != value && value != "-1"
         };
-        if self.config.as_ref().is_some_and(starts_file) {
-            if self.config.as_ref().is_some_and(|config| config.origin == Origin::File) {
+        match &self.config {
+            Some(Config { origin: Origin::File, broker: Some(id), .. }) if names_other(*id) => {
                 return Err(self.error("this is a second broker's id; give a file for each broker"));
             }
-            self.end_config();
+            // A plain property after described settings begins a file.
+            Some(config) if config.origin != Origin::File && described.is_none() => {
+                self.end_config();
+            }
+            _ => {}
         }
         let config = self.config.get_or_insert_default();
         let is_fact = config.set(&key, described.unwrap_or(value));

@@ -69,7 +69,8 @@ impl Facts {
                 && !noise::is_comment(&line)
                 && let Some((next, _)) = lines.next()
             {
-                line = format!("{}{}", &line[..line.len() - 1], noise::plain(next)).into();
+                line.to_mut().pop();
+                line.to_mut().push_str(&noise::plain(next));
             }
             reader.take(&line)?;
         }

@@ -13,8 +13,7 @@ pub(crate) fn html(report: &Report<'_>, scenarios: &Scenarios) -> String {
         format!("<p{class}><strong>{}</strong></p>", escaped(&words))
     };
     let mut body: String = words::verdicts(report).into_iter().map(verdict).collect();
-    let with_stop = if cluster.stopping.is_empty() { "" } else { "After the stop: " };
-    body += &format!("<p>{with_stop}{}</p>", escaped(&words::summary(report)));
+    body += &format!("<p>{}</p>", escaped(&words::summary(report)));
     body += &section("Read from", cluster.files.iter().cloned());
     body += &section("Assumed", words::assumptions(cluster));
     for (group, saved) in report.groups.iter().zip(scenarios.of_groups()) {

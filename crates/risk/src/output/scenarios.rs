@@ -1,6 +1,6 @@
 //! A scenario file for each loss, and for the same steps under each of its remedies.
 
-use crate::analysis::{Change, Loss, Way};
+use crate::analysis::{Change, Loss, Way, replayed};
 use crate::output::words;
 use crate::report::{Group, Report};
 use highwater_base::files::save_beside;
@@ -8,7 +8,7 @@ use highwater_base::text::printable;
 use highwater_engine::model::Operation;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::{Expectation, ScenarioFile};
-use highwater_kafka::apache::{Kafka, Partition, Settings, Step};
+use highwater_kafka::apache::{Kafka, Settings, Step};
 use std::path::{Path, PathBuf};
 
 /// The files of all losses, in the order of the report.
@@ -57,8 +57,7 @@ pub(super) fn steps(group: &Group<'_>, way: &Way) -> Vec<String> {
 /// A remedy can make the write fail. Then the brokers are repaired and the producer tries again, so that the scenario has
 /// a record to check.
 fn with_retry(settings: Settings, steps: &[Step]) -> Vec<Step> {
-    let take = |state: Partition, &step| state.after(settings, step).unwrap_or(state);
-    let mut state = steps.iter().fold(Partition::new(settings), take);
+    let mut state = replayed(settings, steps);
     let mut retried = steps.to_vec();
     let is_repair = |step: &Step| matches!(step, Step::Start { .. } | Step::Heal { .. });
     for step in Step::of_partition(settings).filter(is_repair).chain([Step::Write]) {

@@ -22,8 +22,7 @@ pub(crate) fn text(report: &Report<'_>, scenarios: &Scenarios, all: bool, width:
     let cluster = report.cluster;
     let mut text: String =
         words::verdicts(report).iter().map(|(_, it)| wrapped(it, "  ")).collect();
-    let with_stop = if cluster.stopping.is_empty() { "" } else { "After the stop: " };
-    text += &wrapped(&format!("{with_stop}{}", words::summary(report)), "  ");
+    text += &wrapped(&words::summary(report), "  ");
     if !cluster.assumptions.is_empty() {
         text += &wrapped(&format!("Assumed: {}.", words::assumptions(cluster).join("; ")), "  ");
     }

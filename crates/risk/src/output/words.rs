@@ -35,8 +35,9 @@ pub(super) fn summary(report: &Report<'_>) -> String {
         0 => String::new(),
         count => format!(" in {}", counted(count as u64, "rack")),
     };
+    let when = if cluster.stopping.is_empty() { "" } else { "After the stop: " };
     format!(
-        "{} of {}, {}{racks}. Kafka {} {} eligible leader replicas, acks={}.",
+        "{when}{} of {}, {}{racks}. Kafka {} {} eligible leader replicas, acks={}.",
         counted(cluster.partitions.len() as u64, "partition"),
         counted(topics.len() as u64, "topic"),
         counted(cluster.brokers.len() as u64, "broker"),
@@ -137,7 +138,7 @@ pub(super) fn settings(group: &Group<'_>) -> String {
 /// The failures that lose no record; `None` if there are none.
 pub(super) fn survives(group: &Group<'_>) -> Option<String> {
     let analysis = &group.analysis;
-    let is_survived = |failure| analysis.loss_within(Failures::NONE.with(failure)).is_none();
+    let is_survived = |failure| !analysis.loses_by(Failures::NONE.with(failure));
     let mut parts = Vec::new();
     match analysis.survives()? {
         0 if is_survived(Failure::PowerLoss) => parts.push("a power loss of a broker".into()),
