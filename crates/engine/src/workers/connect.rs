@@ -10,7 +10,7 @@ const TURN: Duration = Duration::from_millis(100);
 /// Time limit for the handshake of a caller.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// First bytes of a handshake. Connections that begin otherwise are closed.
-const MAGIC: u64 = u64::from_le_bytes(*b"hwteam02");
+const MAGIC: u64 = u64::from_le_bytes(*b"hwteam03");
 /// Each process sends this to process 0 when it is connected to all others. After receiving it from every process,
 /// process 0 sends it to all.
 const READY: [u8; 1] = [1];

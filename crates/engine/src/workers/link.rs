@@ -4,7 +4,7 @@ use crate::workers::health::Health;
 use std::io::{ErrorKind, Read, Result, Write};
 use std::net::{Shutdown, TcpStream};
 use std::sync::Arc;
-use timely_communication::allocator::zero_copy::stream::Stream;
+use timely::communication::allocator::zero_copy::stream::Stream;
 
 /// When a connection ends, the `timely` crate panics: first in its own thread, then wherever data from this connection
 /// are awaited. So a link hides the end from `timely`: it informs the workers, and parks `timely`'s thread until the

@@ -2,11 +2,13 @@
 //!
 //! Workers proceed in rounds. In each round, every worker sends a message, called a parcel, to every other worker. It
 //! continues once it has received a parcel from each of them. Decisions based on parcels are therefore the same
-//! everywhere, on any number of machines. The communication layer of timely dataflow transports the parcels.
+//! everywhere, on any number of machines. A timely dataflow routes the parcels, and tracks the rounds.
 
 mod agreement;
 #[cfg(feature = "cluster")]
 mod connect;
+#[cfg(feature = "cluster")]
+mod dataflow;
 #[cfg(feature = "cluster")]
 mod health;
 #[cfg(feature = "cluster")]

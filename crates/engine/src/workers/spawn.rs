@@ -1,11 +1,12 @@
 //! Runs work on all workers of this process.
 
+use crate::workers::dataflow::Worker;
 use crate::workers::health::Health;
-use crate::workers::transport::{Worker, Workers};
+use crate::workers::transport::Workers;
 use crate::workers::{Lost, Team};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, mpsc};
-use timely_communication::{Allocator, initialize_from};
+use timely::communication::{Allocator, initialize_from};
 
 /// Runs `work` as each worker of this process. Returns the results in order.
 ///

@@ -1,21 +1,15 @@
-//! Workers on the channels of timely dataflow. In each round, every worker sends one parcel to every worker.
+//! The threads and connections on which the workers run.
 
 use crate::workers::connect::connect_all;
 use crate::workers::health::Health;
 use crate::workers::link::Link;
-use crate::workers::{Hosts, Lost, Team};
+use crate::workers::{Hosts, Lost};
 use std::any::Any;
-use std::collections::VecDeque;
-use std::io::Write;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
-use timely_bytes::arc::Bytes;
-use timely_communication::allocator::ProcessBuilder;
-use timely_communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
-use timely_communication::{Allocator, AllocatorBuilder, Bytesable, Hooks, Pull, Push};
-
-/// Interval at which a waiting worker checks for failed processes.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
+use std::time::Duration;
+use timely::communication::allocator::ProcessBuilder;
+use timely::communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
+use timely::communication::{AllocatorBuilder, Hooks};
 
 /// The workers of all processes.
 #[derive(Debug)]
@@ -79,138 +73,15 @@ impl Workers {
     }
 }
 
-/// Data from one worker to another.
-struct Parcel {
-    from: u32,
-    /// `None` if the sender has finished.
-    content: Option<Vec<u8>>,
-}
-
-/// The encoding: the sender, whether there is content, and the content.
-impl Bytesable for Parcel {
-    fn from_bytes(bytes: Bytes) -> Self {
-        let ([from @ .., has_content], content) =
-            bytes.split_first_chunk::<5>().expect("a parcel has a 5-byte header");
-        let content = (*has_content == 1).then(|| content.to_vec());
-        Self { from: u32::from_le_bytes(*from), content }
-    }
-
-    fn length_in_bytes(&self) -> usize {
-        5 + self.content.as_ref().map_or(0, Vec::len)
-    }
-
-    fn into_bytes<W: Write>(&self, writer: &mut W) {
-        let [a, b, c, d] = self.from.to_le_bytes();
-        let begin = [a, b, c, d, u8::from(self.content.is_some())];
-        let content = self.content.as_deref().unwrap_or_default();
-        writer
-            .write_all(&begin)
-            .and_then(|()| writer.write_all(content))
-            .expect("the buffer has length_in_bytes() bytes");
-    }
-}
-
-/// A worker of this process.
-pub(super) struct Worker {
-    allocator: Allocator,
-    /// A channel to each worker.
-    senders: Vec<Box<dyn Push<Parcel>>>,
-    receiver: Box<dyn Pull<Parcel>>,
-    /// Data received from each worker. A faster worker can be one round ahead.
-    received: Vec<VecDeque<Option<Vec<u8>>>>,
-    health: Arc<Health>,
-    /// Workers of each process.
-    threads: usize,
-    timeout: Duration,
-}
-
-impl Worker {
-    pub(super) fn new(
-        mut allocator: Allocator,
-        health: Arc<Health>,
-        threads: usize,
-        timeout: Duration,
-    ) -> Self {
-        let (senders, receiver) = allocator.allocate(0);
-        let received = senders.iter().map(|_| VecDeque::new()).collect();
-        Self { allocator, senders, receiver, received, health, threads, timeout }
-    }
-
-    fn send(&mut self, to: usize, content: Option<Vec<u8>>) {
-        let from = self.allocator.index() as u32;
-        self.senders[to].send(Parcel { from, content });
-    }
-
-    /// Announces that this worker has finished, and waits until all others have: if it ended earlier, they would report
-    /// it as failed.
-    pub(super) fn leave(mut self) {
-        for to in 0..self.size() {
-            self.send(to, None);
-        }
-        // A failure of another worker no longer matters.
-        let _ = self.wait();
-    }
-
-    /// Waits until a parcel of each worker has arrived.
-    fn wait(&mut self) -> Result<(), Lost> {
-        let since = Instant::now();
-        self.allocator.release();
-        loop {
-            self.allocator.receive();
-            while let Some(Parcel { from, content }) = self.receiver.recv() {
-                self.received[from as usize].push_back(content);
-            }
-            self.allocator.release();
-            let Some(silent) = self.received.iter().position(VecDeque::is_empty) else {
-                return Ok(());
-            };
-            if let Some(lost) = self.health.lost() {
-                return Err(lost);
-            }
-            if since.elapsed() > self.timeout {
-                return Err(self.timed_out(silent / self.threads));
-            }
-            self.allocator.events().borrow_mut().clear();
-            self.allocator.await_events(Some(POLL_INTERVAL));
-        }
-    }
-
-    /// The error if a process has sent nothing in this round.
-    fn timed_out(&self, process: usize) -> Lost {
-        let (address, timeout) = (self.health.address(process), self.timeout.as_secs());
-        Lost(format!("process {process} at {address} has been silent for {timeout} s"))
-    }
-}
-
-impl Team for Worker {
-    fn index(&self) -> usize {
-        self.allocator.index()
-    }
-
-    fn size(&self) -> usize {
-        self.allocator.peers()
-    }
-
-    fn exchange(&mut self, parcels: Vec<Vec<u8>>) -> Result<Vec<Vec<u8>>, Lost> {
-        for (to, parcel) in parcels.into_iter().enumerate() {
-            self.send(to, Some(parcel));
-        }
-        self.wait()?;
-        let parcels = self.received.iter_mut().map(|from| from.pop_front().flatten());
-        parcels
-            .collect::<Option<_>>()
-            .ok_or_else(|| Lost("another worker has ended before the work was done".into()))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::workers::hosts::tests::hosts;
-    use crate::workers::{hear_all, run_on, share_of};
+    use crate::workers::{Team, hear_all, run_on, share_of};
     use std::panic::catch_unwind;
     use std::sync::atomic::{AtomicUsize, Ordering};
     use std::sync::mpsc;
+    use std::time::Instant;
 
     /// Time limit of a test. A busy machine needs some seconds.
     const LIMIT: Duration = Duration::from_secs(60);
