@@ -157,6 +157,9 @@ fn searches_find_only_violations_of_the_reference() {
             |threads| options::on_threads(threads, || campaign.run::<Table>(|| true, |_| ()));
         let results = search(threads);
         assert_eq!(results, search(1));
+        // Without that check, a walk is checked while it is drawn.
+        let at_once = Campaign { check_determinism: false, ..campaign };
+        assert_eq!(results, at_once.run::<Table>(|| true, |_| ()));
         assert_eq!(results.tally.sequences, 256, "{:?}", results.ended);
         let mut found = BTreeSet::new();
         for (target, group) in results.groups.iter() {

@@ -130,3 +130,19 @@ fn the_first_breach_of_the_contract_is_named() {
         assert_eq!(ended(fault, true), Ended::Unsound(Unsound { sequence: 0, flaw }), "{fault:?}");
     }
 }
+
+#[test]
+fn a_search_applies_each_operation_once() {
+    let model = Counter { fault: Fault::None, applied: Arc::default() };
+    let campaign = Campaign {
+        source: &Walk::new(model.clone(), 1..=10),
+        seed: 0,
+        range: 0..500,
+        selection: Selection::of(&highwater::model::Checked::properties(&model)),
+        stop: Stop::AtEnd,
+        check_determinism: false,
+    };
+    let operations = campaign.run::<Counter>(|| true, |_| ()).tally.operations;
+    assert!(operations > 2_000);
+    assert_eq!(model.applied.load(Ordering::Relaxed), operations);
+}

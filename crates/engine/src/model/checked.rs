@@ -103,6 +103,24 @@ pub trait Checked: Model {
         self.apply_offered(state, operation, ghost, findings)
     }
 
+    /// Whether [`Checked::apply_watched`] is [`Model::apply`] and then, unless the operation is refused,
+    /// [`Checked::check_applied`]. If so, whether that needs the state before the operation.
+    #[doc(hidden)]
+    const CHECKS_AFTERWARDS: Option<bool> = None;
+
+    /// Checks an operation that was applied; see [`Checked::CHECKS_AFTERWARDS`].
+    #[doc(hidden)]
+    fn check_applied(
+        &self,
+        states: (Option<&Self::State>, &Self::State),
+        applied: (&Self::Operation, &Outcome<Self::Answer>),
+        ghost: &mut Self::Ghost,
+        findings: &mut Findings,
+    ) {
+        let _ = (states, applied, ghost, findings);
+        unreachable!("the checks of this model are not separate from its operations")
+    }
+
     /// Whether a run has a second phase: [`Checked::settle`], then [`Checked::recover`].
     const HAS_SECOND_PHASE: bool = false;
 

@@ -348,6 +348,20 @@ impl<M: Properties> Checked for M {
         ghost.apply(self, before, state, operation, findings)
     }
 
+    const CHECKS_AFTERWARDS: Option<bool> =
+        if M::REFUSAL_CHANGES_STATE { None } else { Some(PropertyGhost::<M>::LOOKS_AT_STEPS) };
+
+    #[inline]
+    fn check_applied(
+        &self,
+        (before, after): (Option<&M::State>, &M::State),
+        applied: (&M::Operation, &Outcome<M::Answer>),
+        ghost: &mut PropertyGhost<M>,
+        findings: &mut Findings,
+    ) {
+        ghost.check(self, before, after, applied, findings);
+    }
+
     #[inline]
     fn identify_ghost(&self, ghost: &PropertyGhost<M>, words: &mut Words) {
         ghost.identify(words);

@@ -200,6 +200,27 @@ impl<'m, M: Checked> Run<'m, M> {
         outcome
     }
 
+    /// Lets `draw` choose an operation and apply it, and then checks the properties. Only for models with
+    /// [`Checked::CHECKS_AFTERWARDS`]; panics are not caught.
+    #[inline]
+    pub(crate) fn apply_drawn(
+        &mut self,
+        draw: impl FnOnce(&mut M::State) -> Option<(M::Operation, Outcome<M::Answer>)>,
+    ) -> Option<(M::Operation, Outcome<M::Answer>)> {
+        let Self { model, state, ghost, findings, .. } = self;
+        let before = (M::CHECKS_AFTERWARDS == Some(true)).then(|| state.clone());
+        let (operation, outcome) = draw(state)?;
+        if !outcome.is_refused() {
+            model.check_applied((before.as_ref(), state), (&operation, &outcome), ghost, findings);
+        }
+        if let Outcome::Halted(limit) = outcome {
+            self.halted = Some(limit);
+        }
+        self.operations += 1;
+        self.record_failures(Phase::Operations);
+        Some((operation, outcome))
+    }
+
     #[cold]
     fn apply_carefully(&mut self, operation: &M::Operation) -> Outcome<M::Answer> {
         let before = self.state.clone();

@@ -1,9 +1,7 @@
 //! Sources of sequences, and a batch of sequences on one thread.
 
-use crate::model::{Checked, Model, Operation};
-use crate::run::{
-    Breach, Room, Run, Scenario, Verdict, careful_if_it_panics, caught, first_breach,
-};
+use crate::model::{Checked, Kind, Model, Operation, Outcome};
+use crate::run::{Breach, Room, Run, Scenario, careful_if_it_panics, caught, first_breach};
 use crate::search::groups::Groups;
 use crate::search::unseen::Recorder;
 use crate::search::{Answered, Tally, trial};
@@ -151,23 +149,10 @@ impl Job {
     fn run_drawn<M: Checked>(&self, draw: &Draw<'_, M>, range: Range<u64>) -> Batch {
         let (mut runner, mut operations) = (Runner::new(self), Vec::new());
         for sequence in range.take_while(|_| !stop::is_requested()) {
-            let unsound = |flaw| Some(Unsound { sequence, flaw });
-            let (scenario, panics) = match draw(sequence, operations) {
-                Ok(drawn) => drawn,
-                Err(why) => return Batch { unsound: unsound(Flaw::Panic(why)), ..runner.batch },
-            };
-            if self.check_determinism
-                // The run below reports a panic.
-                && let Ok(Some(breach)) = caught(|| first_breach(&scenario, self.selection))
-            {
-                return Batch { unsound: unsound(Flaw::Breach(breach)), ..runner.batch };
+            match runner.check_drawn(sequence, draw(sequence, operations)) {
+                Some(buffer) => operations = buffer,
+                None => return runner.batch,
             }
-            // Careful mode lists the operations in each state, as drawing did, so that the same panic occurs.
-            runner.check(sequence, &scenario.model, panics, || {
-                let mut operations = scenario.operations.iter();
-                (scenario.start, move |_: &M::State| operations.next())
-            });
-            operations = scenario.operations;
         }
         runner.finish()
     }
@@ -175,16 +160,40 @@ impl Job {
 
 /// Checks the sequences of a batch.
 pub(super) struct Runner<M: Checked> {
-    selection: Selection,
-    batch: Batch,
+    job: Job,
+    pub(super) batch: Batch,
     buffer: Room<M>,
     recorder: Recorder,
+    /// Number of operations of this sequence that the tally has. A run that is repeated after a panic skips them.
+    counted: usize,
 }
 
 impl<M: Checked> Runner<M> {
     pub(super) fn new(job: &Job) -> Self {
         let (buffer, recorder) = Default::default();
-        Self { selection: job.selection, batch: Batch::new::<M>(), buffer, recorder }
+        Self { job: *job, batch: Batch::new::<M>(), buffer, recorder, counted: 0 }
+    }
+
+    /// Checks the result of [`drawn`]. Returns its operations, or `None` if the model breaks its contract.
+    pub(super) fn check_drawn(
+        &mut self,
+        sequence: u64,
+        drawn: Result<(Scenario<M>, bool), String>,
+    ) -> Option<Vec<M::Operation>> {
+        let drawn = drawn.map_err(Flaw::Panic).and_then(|drawn| {
+            let breach = || caught(|| first_breach(&drawn.0, self.job.selection)).ok()?;
+            // The run below reports a panic.
+            let breach = self.job.check_determinism.then(breach).flatten();
+            breach.map_or(Ok(drawn), |breach| Err(Flaw::Breach(breach)))
+        });
+        let (scenario, panics) =
+            drawn.map_err(|flaw| self.batch.unsound = Some(Unsound { sequence, flaw })).ok()?;
+        // Careful mode lists the operations in each state, as drawing did, so that the same panic occurs.
+        self.check(sequence, &scenario.model, panics, || {
+            let mut operations = scenario.operations.iter();
+            (scenario.start, move |_: &M::State| operations.next())
+        });
+        Some(scenario.operations)
     }
 
     /// `begin` returns the number of the initial state, and the operations. After a panic it is called again.
@@ -196,36 +205,38 @@ impl<M: Checked> Runner<M> {
         is_careful: bool,
         begin: impl Fn() -> (usize, N),
     ) {
-        let verdict = careful_if_it_panics(|is_repeated| {
-            self.recorder.begin(sequence, self.selection);
-            self.run(model, begin(), is_careful || is_repeated, is_repeated)
+        careful_if_it_panics(|is_repeated| {
+            let (start, mut next) = begin();
+            self.run(sequence, (model, start), is_careful || is_repeated, |run| {
+                let operation = next(run.state())?;
+                Some((operation.borrow().kind(), run.apply(operation.borrow())))
+            });
         });
-        self.recorder.end(&mut self.batch.tally.seen);
-        self.batch.groups.count(sequence, &verdict.failures);
     }
 
+    /// Runs a sequence of a model from an initial state. `step` applies the next operation.
     #[inline(never)]
-    fn run<O: Borrow<M::Operation>>(
+    pub(super) fn run(
         &mut self,
-        model: &M,
-        (start, mut next): (usize, impl FnMut(&M::State) -> Option<O>),
+        sequence: u64,
+        (model, start): (&M, usize),
         is_careful: bool,
-        is_repeated: bool,
-    ) -> Verdict {
-        let Self { batch: Batch { tally, .. }, buffer, recorder, .. } = self;
-        let mut run = Run::new(model, start, self.selection).within(buffer);
+        mut step: impl FnMut(&mut Run<'_, M>) -> Option<(Kind, Outcome<M::Answer>)>,
+    ) {
+        let Self { job, batch: Batch { tally, groups, .. }, buffer, recorder, counted } = self;
+        recorder.begin(sequence, job.selection);
+        let mut run = Run::new(model, start, job.selection).within(buffer);
         run.watch_for_panics(is_careful);
-        let kinds = M::Operation::kinds().len();
-        while let Some(operation) = next(run.state()) {
-            let operation = operation.borrow();
-            let outcome = run.apply(operation);
-            // A run repeated after a panic does not count its operations again.
-            if !is_repeated {
-                tally.count_outcome::<M>(operation.kind(), &outcome);
+        let (kinds, mut operations) = (M::Operation::kinds().len(), 0);
+        while let Some((kind, outcome)) = step(&mut run) {
+            operations += 1;
+            if operations > *counted {
+                *counted = operations;
+                tally.count_outcome::<M>(kind, &outcome);
             }
             if M::branches().is_empty() {
                 let answer = tally.answers.mark(Answered::of::<M>(&outcome), kinds);
-                recorder.step(operation.kind(), answer);
+                recorder.step(kind, answer);
             } else {
                 recorder.reach(M::reached(run.state()), run.tested());
             }
@@ -238,7 +249,9 @@ impl<M: Checked> Runner<M> {
         run.count(&mut tally.counted);
         let verdict = run.leave(buffer);
         tally.count_sequence(&verdict, branches);
-        verdict
+        recorder.end(&mut tally.seen);
+        groups.count(sequence, &verdict.failures);
+        *counted = 0;
     }
 
     pub(super) fn finish(mut self) -> Batch {

@@ -9,7 +9,7 @@
 
 use crate::model::Operation;
 use crate::search::operation_index::OperationIndex;
-use crate::search::queue::{Queue, ones};
+use crate::search::queue::Queue;
 use crate::search::weighted_draw::WeightedDraw;
 use highwater_base::dice::Dice;
 use std::mem;
@@ -18,7 +18,7 @@ use std::mem;
 const WEIGHT_MAX: u32 = u16::MAX as u32;
 
 /// A taken operation gets a new priority with a probability of 1 in this number. Otherwise an operation that is always
-/// enabled would dominate.
+/// enabled would dominate. A refused one keeps its priority, like one that is not offered.
 const FORGOTTEN_ONE_IN: u32 = 2;
 
 /// Maximum number of known operations that the next walk reuses. If there are more, it starts without any.
@@ -42,12 +42,10 @@ pub(super) struct Priorities {
     are_offered_known: bool,
     /// Number of lists of offered operations so far.
     lists: u64,
-    /// The offered operations by priority. Tried ones stay in the queue, unless an operation is offered twice.
+    /// The offered operations by priority. Tried ones stay in the queue.
     queue: Queue,
-    /// Offered operations whose priority was discarded at this step, a bit each.
-    forgotten: Vec<u64>,
-    /// Whether the next operation is simply the first one in the queue.
-    is_plain: bool,
+    /// The index of the offered operation whose priority was discarded at this step.
+    forgotten: Option<usize>,
     /// Whether an operation is offered twice at this step.
     has_duplicates: bool,
     /// Replaces the queue if there are no priorities.
@@ -87,7 +85,6 @@ impl Priorities {
     pub(super) fn renew(&mut self, changes: Option<Vec<u32>>) {
         (self.changes, self.is_new) = (changes, true);
         self.known.iter_mut().for_each(|one| one.wait = FORGOTTEN);
-        self.forgotten.clear();
     }
 
     /// Starts the next step. `is_same_offer` tells whether the last step offered the same operations. Operations with
@@ -104,7 +101,7 @@ impl Priorities {
         let weight = |operation: &O| weight(operation).min(WEIGHT_MAX);
         let is_new = mem::take(&mut self.is_new);
         self.are_offered_known &= is_same_offer;
-        self.is_plain = false;
+        let forgotten = self.forgotten.take();
         let Some(changes) = &self.changes else {
             if is_same_offer && !is_new {
                 return self.weighted.begin_again();
@@ -113,18 +110,20 @@ impl Priorities {
         };
         self.is_change = changes.contains(&step);
         if !self.are_offered_known {
-            self.forget();
             self.index_all(offered, known, weight);
         } else if !is_new && !self.has_duplicates {
-            return self.draw_again(dice);
+            // Only an operation with a new priority moves in the queue.
+            if let Some(place) = forgotten {
+                let weight = self.known_at(place).weight;
+                self.set_wait(place, wait(weight, dice));
+            }
+            return self.queue.begin();
         }
         self.fill_queue(dice);
     }
 
     /// Queues all offered operations, and draws the priorities that are missing.
     fn fill_queue(&mut self, dice: &mut Dice) {
-        self.forgotten.clear();
-        self.forgotten.resize(self.offered.len().div_ceil(64), 0);
         self.queue.clear(self.offered.len());
         for (place, &known) in self.offered.iter().enumerate() {
             if known != WITHOUT_WEIGHT {
@@ -136,14 +135,6 @@ impl Priorities {
             }
         }
         self.queue.begin();
-        self.is_plain = !self.is_change && !self.has_duplicates;
-    }
-
-    /// Discards the priorities of `forgotten` operations in the list of known ones.
-    fn forget(&mut self) {
-        for place in ones(&self.forgotten) {
-            self.known[self.offered[place] as usize].wait = FORGOTTEN;
-        }
     }
 
     /// Finds the index in `known` of each offered operation with a weight, and adds new operations.
@@ -175,20 +166,6 @@ impl Priorities {
         }
     }
 
-    /// Starts a step with the same operations as the last one. Only operations with a new priority move in the queue.
-    fn draw_again(&mut self, dice: &mut Dice) {
-        self.is_plain = !self.is_change;
-        let Self { known, offered: places, queue, forgotten, .. } = self;
-        for place in ones(forgotten) {
-            let one = &mut known[places[place] as usize];
-            one.wait = wait(one.weight, dice);
-            queue.remove(place);
-            queue.push(one.wait, place);
-        }
-        forgotten.fill(0);
-        queue.begin();
-    }
-
     /// Calls `attempt` with the index of one offered operation after the other, until it returns something. `None` if
     /// no operation with a weight is left.
     #[inline(never)]
@@ -197,55 +174,35 @@ impl Priorities {
         dice: &mut Dice,
         mut attempt: impl FnMut(usize) -> Option<T>,
     ) -> Option<T> {
-        while !self.is_plain {
-            if let Some(found) = attempt(self.next(dice)?) {
+        while self.changes.is_none() {
+            if let Some(found) = attempt(self.weighted.draw(dice)?) {
                 return Some(found);
             }
         }
-        // A local copy of `dice` stays in registers. This matters, because hundreds of operations may be refused here.
-        let (mut own, forgotten) = (dice.clone(), &mut self.forgotten[..]);
-        let found = self.queue.find(|place| {
-            maybe_forget(forgotten, place, &mut own);
-            attempt(place)
-        });
-        *dice = own;
-        found
+        if mem::take(&mut self.is_change) {
+            self.demote_first()?;
+        }
+        self.queue.find(attempt)
     }
 
-    /// Returns the index of the next offered operation, at a step where the queue alone does not decide.
-    fn next(&mut self, dice: &mut Dice) -> Option<usize> {
-        if self.changes.is_none() {
-            return self.weighted.draw(dice);
-        }
-        if mem::take(&mut self.is_change) {
-            let first = self.queue.next()?;
-            let mut behind_all = 0;
-            for one in &self.known {
-                // This wraps to 0 for `FORGOTTEN`.
-                behind_all = one.wait.wrapping_add(1).max(behind_all);
-            }
-            self.set_wait(first, behind_all);
-        }
-        if !self.has_duplicates {
-            self.is_plain = true;
-            return self
-                .queue
-                .next()
-                .inspect(|&first| maybe_forget(&mut self.forgotten, first, dice));
-        }
-        // An operation offered twice needs a new priority at once if its last one was discarded.
-        let known = |place: usize| &self.known[self.offered[place] as usize];
-        let duplicate = self.queue.places().find(|&place| known(place).wait == FORGOTTEN);
-        if let Some(duplicate) = duplicate {
-            let weight = known(duplicate).weight;
-            self.set_wait(duplicate, wait(weight, dice));
-        }
+    /// Gives the operation with the highest priority the lowest. `None` if there is no operation.
+    fn demote_first(&mut self) -> Option<()> {
         let first = self.queue.next()?;
-        self.queue.remove(first);
-        if dice.chance(1, FORGOTTEN_ONE_IN) {
-            self.known_at(first).wait = FORGOTTEN;
+        let mut behind_all = 0;
+        for one in &self.known {
+            // This wraps to 0 for `FORGOTTEN`.
+            behind_all = one.wait.wrapping_add(1).max(behind_all);
         }
-        Some(first)
+        self.set_wait(first, behind_all);
+        Some(())
+    }
+
+    /// Ends a step with the offered operation at this index, and discards its priority by chance.
+    pub(super) fn note_taken(&mut self, place: usize, dice: &mut Dice) {
+        if self.changes.is_some() && dice.chance(1, FORGOTTEN_ONE_IN) {
+            self.known_at(place).wait = FORGOTTEN;
+            self.forgotten = Some(place);
+        }
     }
 
     /// The entry of the operation that is offered at an index.
@@ -257,23 +214,13 @@ impl Priorities {
     fn set_wait(&mut self, place: usize, wait: u64) {
         self.known_at(place).wait = wait;
         let Self { offered, queue, .. } = self;
-        let places = if self.has_duplicates {
-            queue.places().filter(|&other| offered[other] == offered[place]).collect()
-        } else {
-            vec![place]
-        };
-        for place in places {
+        let places = if self.has_duplicates { 0..offered.len() } else { place..place + 1 };
+        for place in places.filter(|&other| offered[other] == offered[place]) {
             queue.remove(place);
             queue.push(wait, place);
         }
         queue.begin();
     }
-}
-
-/// Discards the priority of a tried operation, by chance.
-#[inline]
-fn maybe_forget(forgotten: &mut [u64], place: usize, dice: &mut Dice) {
-    forgotten[place / 64] |= u64::from(dice.chance(1, FORGOTTEN_ONE_IN)) << (place % 64);
 }
 
 #[inline]

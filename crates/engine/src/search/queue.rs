@@ -149,30 +149,6 @@ impl Queue {
             buckets &= buckets - 1;
         }
     }
-
-    /// All indices in the queue, in any order.
-    pub(super) fn places(&self) -> impl Iterator<Item = usize> {
-        let buckets = ones(&self.filled);
-        let next = |&place: &u32| Some(self.places[place as usize].1).filter(|&next| next != END);
-        let places =
-            buckets.flat_map(move |bucket| std::iter::successors(Some(self.first[bucket]), next));
-        places.map(|place| place as usize)
-    }
-}
-
-/// The indices of all bits that are set.
-#[inline]
-pub(super) fn ones(words: &[u64]) -> impl Iterator<Item = usize> {
-    let (mut word, mut left) = (0, words.first().copied().unwrap_or_default());
-    std::iter::from_fn(move || {
-        while left == 0 {
-            word += 1;
-            left = *words.get(word)?;
-        }
-        let bit = left.trailing_zeros() as usize;
-        left &= left - 1;
-        Some(word * 64 + bit)
-    })
 }
 
 #[cfg(test)]
@@ -213,9 +189,6 @@ mod tests {
                     queue.remove(one.1);
                     queue.push(one.0, one.1);
                 }
-                let mut places: Vec<_> = queue.places().collect();
-                places.sort_unstable();
-                assert!(places.into_iter().eq(0..count));
             }
             expected.sort_unstable();
             queue.begin();

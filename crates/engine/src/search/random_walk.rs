@@ -1,11 +1,13 @@
 //! Random walks: sequences of operations that are enabled when they are drawn.
 
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
-use crate::run::{Scenario, caught};
+use crate::run::{NO_PANIC, Scenario, caught};
+use crate::search::batch::{Runner, drawn};
 use crate::search::operation_index::OperationIndex;
 use crate::search::priorities::Priorities;
 use crate::search::{Batch, Job, SequenceOptions, Source};
 use highwater_base::dice::Dice;
+use highwater_base::stop;
 use std::mem;
 use std::ops::{Range, RangeInclusive};
 use std::sync::{Mutex, PoisonError};
@@ -68,61 +70,84 @@ impl<M: Model> Walk<M> {
         move |possible| {
             let weight = |operation: &M::Operation| self.weights[operation.kind().0];
             priorities.begin(steps.next()?, possible, &mut known, false, weight, &mut dice);
-            priorities.find(&mut dice, |place| Some(possible[place].clone()))
+            let place = priorities.find(&mut dice, Some)?;
+            priorities.note_taken(place, &mut dice);
+            Some(possible[place].clone())
         }
     }
+}
 
-    /// Takes an enabled operation, and returns whether the walk can continue. `None` if no enabled operation has a
-    /// weight. The first refused operation is stored in `refused`.
-    fn take(
-        &self,
-        step: u32,
-        state: &mut M::State,
-        buffers: &mut Buffers<M>,
-        refused: &mut Option<M::Operation>,
-        dice: &mut Dice,
-    ) -> Option<(M::Operation, bool)> {
-        let weight = |operation: &M::Operation| self.weights[operation.kind().0];
-        let Buffers { offered, known, priorities, .. } = buffers;
-        let are_the_same = are_equal(offered, &buffers.offered_before);
-        priorities.begin(step, offered, known, are_the_same, weight, dice);
-        let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
-        let (mut place, offered) = (0, offered.as_slice());
-        // `caught` surrounds the whole loop, not each operation, because many operations are refused.
-        let applied = caught(|| {
-            priorities.find(dice, |next| {
-                place = next;
-                match self.model.apply(state, &offered[next]) {
-                    Outcome::Applied(_) => return Some(true),
-                    Outcome::Halted(_) => return Some(false),
-                    Outcome::Refused(_) => {}
-                }
-                if M::REFUSAL_CHANGES_STATE
-                    && let Some(before) = &before
-                {
-                    state.clone_from(before);
-                }
-                if refused.is_none() {
-                    *refused = Some(offered[next].clone());
-                }
-                None
-            })
-        });
-        // A panic is reported when the sequence is run.
-        let continues = applied.unwrap_or(Some(false))?;
-        Some((offered[place].clone(), continues))
+/// A walk in progress.
+struct Walker<'w, M: Model> {
+    walk: &'w Walk<M>,
+    buffers: &'w mut Buffers<M>,
+    dice: Dice,
+    /// The index of its initial state.
+    start: usize,
+    /// The steps that are not begun.
+    steps: Range<u32>,
+    /// Whether a step is begun, and has not yet found an enabled operation.
+    is_in_step: bool,
+    has_refused: bool,
+    /// The index of the offered operation that was tried last.
+    tried: usize,
+}
+
+impl<'w, M: Model> Walker<'w, M> {
+    fn new(walk: &'w Walk<M>, seed: u64, index: u64, buffers: &'w mut Buffers<M>) -> Self {
+        let mut dice = Dice::new(seed, index);
+        let initial = buffers.initial.len();
+        // No random number is needed to choose a single initial state.
+        let start = if initial > 1 { dice.below(initial as u32) as usize } else { 0 };
+        let length = dice.within(&walk.operations);
+        if buffers.priorities.is_overfull() {
+            (buffers.known, buffers.priorities) = Default::default();
+        }
+        match walk.choice {
+            Choice::Anew => buffers.priorities.renew(None),
+            Choice::ByPriority => buffers.priorities.draw(length, &mut dice),
+        }
+        let (steps, is_in_step, has_refused) = (0..length, false, false);
+        Self { walk, buffers, dice, start, steps, is_in_step, has_refused, tried: 0 }
     }
 
-    /// Lists the operations in `state`. `None` if the model panics in careful mode.
-    fn offer(&self, state: &M::State, buffers: &mut Buffers<M>, is_careful: bool) -> Option<()> {
-        mem::swap(&mut buffers.offered, &mut buffers.offered_before);
-        let offered = &mut buffers.offered;
-        offered.clear();
-        if is_careful {
-            return caught(|| self.model.offer(state, offered)).ok();
+    /// Begins the next step, unless the last one has not ended. `None` at the end of the walk.
+    fn offer(&mut self, state: &M::State) -> Option<()> {
+        if !mem::replace(&mut self.is_in_step, true) {
+            let step = self.steps.next()?;
+            let Buffers { offered, offered_before, known, priorities, .. } = self.buffers;
+            mem::swap(offered, offered_before);
+            offered.clear();
+            self.walk.model.offer(state, offered);
+            let weight = |operation: &M::Operation| self.walk.weights[operation.kind().0];
+            let are_the_same = are_equal(offered, offered_before);
+            priorities.begin(step, offered, known, are_the_same, weight, &mut self.dice);
         }
-        self.model.offer(state, offered);
         Some(())
+    }
+
+    /// Applies the next operation of the walk: an enabled one, or the first that is refused. `None` if no enabled
+    /// operation has a weight.
+    fn take(&mut self, state: &mut M::State) -> Option<(M::Operation, Outcome<M::Answer>)> {
+        let Self { walk: Walk { model, .. }, dice, has_refused, tried, .. } = self;
+        let Buffers { offered, priorities, .. } = self.buffers;
+        let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
+        let (offered, skips_refusals) = (offered.as_slice(), *has_refused);
+        let outcome = priorities.find(dice, |place| {
+            *tried = place;
+            let outcome = model.apply(state, &offered[place]);
+            if let (true, Some(before)) = (outcome.is_refused(), &before) {
+                state.clone_from(before);
+            }
+            (!(skips_refusals && outcome.is_refused())).then_some(outcome)
+        })?;
+        if outcome.is_refused() {
+            *has_refused = true;
+        } else {
+            priorities.note_taken(*tried, dice);
+            self.is_in_step = false;
+        }
+        Some((offered[*tried].clone(), outcome))
     }
 }
 
@@ -196,7 +221,31 @@ impl<M: Model> Source<M> for Walk<M> {
     where
         M: Checked,
     {
-        job.run(&Walks { walk: self, buffers: Mutex::default() }, range)
+        let is_careful = job.check_determinism || job.selection.contains(NO_PANIC);
+        if is_careful || M::CHECKS_AFTERWARDS.is_none() {
+            return job.run(&Walks { walk: self, buffers: Mutex::default() }, range);
+        }
+        // Each operation is applied once: the walk is checked while it is drawn.
+        let (mut runner, mut buffers) = (Runner::new(job), None);
+        for sequence in range.take_while(|_| !stop::is_requested()) {
+            let walked = caught(|| {
+                let buffers = buffers.get_or_insert_with(|| Buffers::new(&self.model));
+                let mut walker = Walker::new(self, job.seed, sequence, buffers);
+                runner.run(sequence, (&self.model, walker.start), false, |run| {
+                    walker.offer(run.state())?;
+                    let (operation, outcome) = run.apply_drawn(|state| walker.take(state))?;
+                    Some((operation.kind(), outcome))
+                });
+            });
+            if walked.is_err() {
+                buffers = None;
+                let drawn = drawn(self, job.seed, sequence, Vec::new());
+                if runner.check_drawn(sequence, drawn).is_none() {
+                    return runner.batch;
+                }
+            }
+        }
+        runner.finish()
     }
 }
 
@@ -210,35 +259,23 @@ impl<M: Model> Walk<M> {
         buffers: &mut Buffers<M>,
         is_careful: bool,
     ) -> Scenario<M> {
-        let mut dice = Dice::new(seed, index);
-        let initial = buffers.initial.len();
-        // No random number is needed to choose a single initial state.
-        let start = if initial > 1 { dice.below(initial as u32) as usize } else { 0 };
-        let mut state = buffers.initial[start].clone();
-        let mut refused = None;
+        let mut walker = Walker::new(self, seed, index, buffers);
+        let mut state = walker.buffers.initial[walker.start].clone();
         operations.clear();
-        let length = dice.within(&self.operations);
-        if buffers.priorities.is_overfull() {
-            (buffers.known, buffers.priorities) = Default::default();
-        }
-        match self.choice {
-            Choice::Anew => buffers.priorities.renew(None),
-            Choice::ByPriority => buffers.priorities.draw(length, &mut dice),
-        }
-        for step in 0..length {
-            let had_refused = refused.is_some();
-            let taken = self
-                .offer(&state, buffers, is_careful)
-                .and_then(|()| self.take(step, &mut state, buffers, &mut refused, &mut dice));
-            if !had_refused {
-                operations.extend(refused.clone());
-            }
-            let Some((operation, continues)) = taken else { break };
+        let mut next = || {
+            if is_careful { caught(|| walker.offer(&state)).ok()? } else { walker.offer(&state) }?;
+            // The panic of an operation ends the walk, and is reported when the sequence is run.
+            let Ok(taken) = caught(|| walker.take(&mut state)) else {
+                return Some((walker.buffers.offered[walker.tried].clone(), true));
+            };
+            taken.map(|(operation, outcome)| (operation, outcome.is_halted()))
+        };
+        while let Some((operation, is_last)) = next() {
             operations.push(operation);
-            if !continues {
+            if is_last {
                 break;
             }
         }
-        Scenario { model: self.model.clone(), start, operations }
+        Scenario { model: self.model.clone(), start: walker.start, operations }
     }
 }

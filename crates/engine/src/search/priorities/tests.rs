@@ -22,7 +22,9 @@ fn taken(priorities: &mut Priorities, steps: u32, weights: [u32; 4]) -> Vec<usiz
             weight,
             &mut dice,
         );
-        priorities.find(&mut dice, Some).unwrap()
+        let place = priorities.find(&mut dice, Some).unwrap();
+        priorities.note_taken(place, &mut dice);
+        place
     };
     (0..steps).map(&mut take).collect()
 }
@@ -99,9 +101,6 @@ impl Literally {
             self.known.iter_mut().find(|(known, _)| *known == first.1).unwrap().1 = last + 1;
             first = self.first(offered, dice)?;
         }
-        if dice.chance(1, FORGOTTEN_ONE_IN) {
-            self.known.retain(|(known, _)| *known != first.1);
-        }
         offered.retain(|one| *one != first);
         Some(first.0)
     }
@@ -135,12 +134,16 @@ fn choices_agree_with_a_linear_scan() {
             priorities.begin(step, &offered, &mut known, offered == before, weight, &mut dice_here);
             let mut left: Vec<_> = offered.iter().copied().enumerate().collect();
             let mut is_change = literally.changes.contains(&step);
-            for _ in 0..=offers.below(9) {
+            for refusals_left in (0..=offers.below(9)).rev() {
                 let there = literally.next(&mut left, is_change, &mut dice_there);
                 let here = priorities.find(&mut dice_here, Some);
                 assert_eq!(here, there, "step {step} of {seed}: {offered:?}");
-                if there.is_none() {
-                    break;
+                let Some(place) = there else { break };
+                if refusals_left == 0 {
+                    priorities.note_taken(place, &mut dice_here);
+                    if dice_there.chance(1, FORGOTTEN_ONE_IN) {
+                        literally.known.retain(|(known, _)| *known != offered[place]);
+                    }
                 }
                 (is_change, turns) = (false, turns + 1);
             }
