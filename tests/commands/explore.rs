@@ -29,7 +29,13 @@ fn short_fingerprints_are_inconclusive() {
     let arguments: Vec<_> = model.split(' ').chain(["--fingerprint-bits", "48"]).collect();
     let undecided =
         "undecided: a fingerprint collision may have hidden a state, kip:320; use longer";
+    let warning = "warning: beyond about 1 million states, collisions of 48-bit fingerprints make a clean \
+        result inconclusive; if you expect so many, start again with --fingerprint-bits 64\n";
     highwater(folder.path(), &arguments).assert().code(3).stdout(contains(undecided));
+    // It comes once, at a tenth of those states.
+    for (limit, said) in [("50000", ""), ("300000", warning)] {
+        highwater(folder.path(), &arguments).args(["--max-states", limit]).assert().stderr(said);
+    }
 }
 
 #[test]

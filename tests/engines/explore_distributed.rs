@@ -131,6 +131,29 @@ fn the_output_does_not_depend_on_the_number_of_workers() {
     assert!(written > 5, "{written}");
 }
 
+const LARGE: &str = "--model kip:320 --log-size 3 --max-records 3 --max-leader-epoch 2";
+
+/// Its levels take several rounds, whose length depends on the number of threads.
+#[test]
+fn a_limit_on_states_stops_all_workers_at_the_same_state() {
+    let (highwater, arguments) = (cargo_bin("highwater"), format!("{LARGE} --max-states 150000"));
+    let alone = but_for_room(printed(&highwater, &format!("{arguments} --threads 1")));
+    assert!(alone.0["unexpanded"].as_u64() > alone.0["levels"][11].as_u64(), "within a level");
+    for others in ["--threads 9", "--workers 2", "--workers 5 --memory 1MB --disk states"] {
+        let together = printed(&highwater, &format!("{arguments} {others}"));
+        assert_eq!(but_for_room(together), alone, "{others}");
+    }
+}
+
+#[test]
+fn twice_the_workers_need_half_the_memory_each() {
+    let bytes = [8, 16, 32].map(|workers| {
+        let arguments = format!("{LARGE} --max-depth 13 --workers {workers}");
+        printed(&cargo_bin("highwater"), &arguments).0["bytes"].as_f64().unwrap()
+    });
+    assert!(bytes.windows(2).all(|two| (1.7..2.3).contains(&(two[0] / two[1]))), "{bytes:?}");
+}
+
 const SMALL: &str = "--model kip:320 --log-size 2 --max-records 2 --max-leader-epoch 1";
 
 /// In each round but the last, one worker is killed after it has saved something, and the others report an inconclusive

@@ -101,15 +101,21 @@ fn folders_of_early_builds_open() {
         if !exploration.is_dir() {
             continue;
         }
-        let copy = copy_of(&exploration.join("states"));
         let command = std::fs::read_to_string(exploration.join("command")).unwrap();
         let whole = format!("{} --json", command.trim_end());
         let whole = run(&cargo_bin("highwater"), scratch.path(), &whole);
         let code = whole.get_output().status.code().unwrap();
         let (name, _) = command.split_once(' ').unwrap();
-        let go_on = format!("{name} --json --resume {}", copy.path().display());
-        let resumed = run(&cargo_bin("highwater"), scratch.path(), &go_on).code(code);
-        assert_eq!(json(&resumed), json(&whole), "{command}");
+        let states = exploration.join("states");
+        let has_workers = states.join("worker-1").exists();
+        for workers in
+            ["", " --workers 2", " --workers 3"].iter().take(if has_workers { 3 } else { 1 })
+        {
+            let copy = copy_of(&states);
+            let go_on = format!("{name} --json --resume {}{workers}", copy.path().display());
+            let resumed = run(&cargo_bin("highwater"), scratch.path(), &go_on).code(code);
+            assert_eq!(json(&resumed), json(&whole), "{command}{workers}");
+        }
         opened += 1;
     }
     assert!(opened > 5, "{opened}");

@@ -6,10 +6,20 @@ use tempfile::TempDir;
 /// A temporary copy of a folder without subfolders.
 pub fn copy_of(folder: &Path) -> TempDir {
     let copy = tempfile::tempdir().unwrap();
-    for file in std::fs::read_dir(folder).unwrap().map(|file| file.unwrap()) {
-        std::fs::copy(file.path(), copy.path().join(file.file_name())).unwrap();
-    }
+    copy_into(folder, copy.path());
     copy
+}
+
+fn copy_into(folder: &Path, copy: &Path) {
+    std::fs::create_dir_all(copy).unwrap();
+    for file in std::fs::read_dir(folder).unwrap().map(|file| file.unwrap()) {
+        let (from, to) = (file.path(), copy.join(file.file_name()));
+        if from.is_dir() {
+            copy_into(&from, &to);
+        } else {
+            std::fs::copy(from, to).unwrap();
+        }
+    }
 }
 
 /// The scenario files of `corpus/regressions`, sorted.

@@ -281,7 +281,7 @@ impl Explore {
     ) -> Result<Explored<M>, Failed> {
         let pool = thread_pool(self.threads)?;
         let is_in_time = || self.duration.is_none_or(|limit| started.elapsed() < limit);
-        let mut progress = progress::Bar::new(started);
+        let mut progress = progress::Bar::new(started, exploration.fingerprint_bits);
         let checkpoint = self.checkpoint_of(0);
         let explored = pool.install(|| {
             let go_on = || !interrupt::is_requested() && is_in_time();

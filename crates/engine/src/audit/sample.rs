@@ -92,13 +92,15 @@ impl<'s> Sample<'s> {
 
     /// The states of a level that belong to a strand. The windows lie in equal parts of the level, each at a
     /// pseudo-random position.
-    fn window(&self, level: usize, strand: usize) -> Range<usize> {
+    pub fn window(&self, level: usize, strand: usize) -> Range<usize> {
         let width = self.widths[level];
         let (windows, strand) = (self.windows_of(width), strand as u64);
         if strand >= windows {
             return 0..0;
         }
-        let part = |all: u64, number: u64| all * number / windows;
+        let part = |all: u64, number: u64| {
+            (u128::from(all) * u128::from(number) / u128::from(windows)) as u64
+        };
         let length = |all: u64| part(all, strand + 1) - part(all, strand);
         let (states, span) = (length(self.states_of(width)).min(length(width)), length(width));
         let offset = Dice::new(level as u64, strand).below((span - states + 1) as u32);

@@ -3,6 +3,9 @@
 use crate::explore::fingerprint::Fingerprint;
 use serde::{Deserialize, Serialize};
 
+/// The highest probability of a missed state that allows a verdict.
+pub(super) const PROBABILITY_MAX: f64 = 0.01;
+
 /// Two estimates, as TLC gives them.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Collisions {
@@ -18,16 +21,13 @@ pub struct Collisions {
 impl Collisions {
     /// Whether the probability of a missed state is low enough for a reliable verdict: at most 1 %.
     pub fn are_improbable(&self) -> bool {
-        self.calculated <= 0.01
+        self.calculated <= PROBABILITY_MAX
     }
 
     /// The estimates after an exploration. `nearest` describes the distances between fingerprints, which have `bits`
     /// bits.
     pub(super) fn of(nearest: &[Nearest], bits: u32, distinct: u64, generated: u64) -> Self {
-        let ends: Vec<_> = nearest.iter().filter_map(|part| part.ends).collect();
-        let between = ends.windows(2).map(|pair| pair[1].0 - pair[0].1);
-        let within = nearest.iter().filter_map(|part| part.distance);
-        let closest = within.chain(between).min().unwrap_or(u128::MAX);
+        let closest = Nearest::of(nearest).distance.unwrap_or(u128::MAX);
         // As a fraction of all fingerprints.
         let closest = closest as f64 / 2_f64.powi(128);
         let all = 2_f64.powi(bits as i32);
@@ -49,6 +49,28 @@ pub(super) struct Nearest {
 }
 
 impl Nearest {
+    /// The distances in all `parts` together, which are in ascending order.
+    pub(super) fn of(parts: &[Self]) -> Self {
+        let ends: Vec<_> = parts.iter().filter_map(|part| part.ends).collect();
+        let between = ends.windows(2).map(|pair| pair[1].0 - pair[0].1);
+        let within = parts.iter().filter_map(|part| part.distance);
+        let ends = ends.first().zip(ends.last()).map(|(first, last)| (first.0, last.1));
+        Self { ends, distance: within.chain(between).min() }
+    }
+
+    /// The distances before the fingerprints of `owner` were [stretched](Fingerprint::stretched).
+    pub(super) fn unstretched(self, owner: usize, workers: usize) -> Self {
+        let workers = workers as u128;
+        // Long division of a number of three words, of which `owner` is the first.
+        let place = |stretched: u128| {
+            let high = (owner as u128) << 64 | stretched >> 64;
+            let low = (high % workers) << 64 | u128::from(stretched as u64);
+            ((high / workers) << 64) | (low / workers)
+        };
+        let ends = self.ends.map(|(first, last)| (place(first), place(last)));
+        Self { ends, distance: self.distance.map(|distance| distance / workers) }
+    }
+
     /// Adds the next fingerprint, in ascending order. Equal ones belong to the same state.
     #[inline]
     pub(super) fn add(&mut self, fingerprint: Fingerprint) {
@@ -65,6 +87,25 @@ impl Nearest {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn distances_do_not_depend_on_the_number_of_workers() {
+        let mut dice = highwater_base::dice::Dice::new(1, 0);
+        let mut word = || u64::from(dice.below(u32::MAX)) << 32 | u64::from(dice.below(u32::MAX));
+        for (bits, number) in [(48, 2), (64, 5), (64, 500), (80, 3), (128, 500)] {
+            let mut all: Vec<_> =
+                (0..number).map(|_| Fingerprint::from_words(word(), word(), bits)).collect();
+            all.sort_unstable();
+            let distance = all.windows(2).map(|two| two[1].as_number() - two[0].as_number()).min();
+            for workers in [1, 2, 3, 10, 1000] {
+                let mut parts = vec![Nearest::default(); workers];
+                all.iter().for_each(|one| parts[one.owner(workers)].add(one.stretched(workers)));
+                let parts =
+                    parts.iter().enumerate().map(|(owner, it)| it.unstretched(owner, workers));
+                assert_eq!(Nearest::of(&parts.collect::<Vec<_>>()).distance, distance);
+            }
+        }
+    }
 
     /// Three fingerprints, the nearest two of them 1024 apart, and seven states generated again.
     #[test]

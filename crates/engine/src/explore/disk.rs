@@ -19,7 +19,6 @@ mod run;
 mod runs;
 mod saved;
 mod tree;
-mod waiting;
 mod wanted;
 
 pub(crate) use journal::Journal;
@@ -27,11 +26,10 @@ pub(super) use merge::merge;
 pub(super) use progress::{Progress, Share};
 pub(super) use runs::Runs;
 pub(super) use tree::DiskTree;
-pub(super) use waiting::Waiting;
+pub(super) use wanted::Wanted;
 
 use crate::explore::checkpoint::{CheckpointError, Result};
 use crate::explore::origin::Origin;
-use crate::explore::table::{Marks, Table};
 use run::Kind;
 use std::path::{Path, PathBuf};
 
@@ -41,7 +39,6 @@ pub(super) struct Disk {
     folder: PathBuf,
     digest: u64,
     pub(super) runs: Runs,
-    pub(super) waiting: Waiting,
     /// The worker whose fingerprints the runs hold.
     share: Share,
     /// Number of states on disk, of all workers together. These are the states that were found first.
@@ -63,9 +60,8 @@ impl Disk {
         let digest = origin.digest();
         let disk_tree = DiskTree::create(folder.join("ways"), digest)?;
         let runs = Runs::open(folder, Kind { bits, digest }, &[])?;
-        let (folder, waiting) = (folder.to_owned(), Waiting::default());
-        let initial = initial.to_owned();
-        Ok((Self { folder, digest, runs, waiting, share, spilled: 0, initial }, disk_tree))
+        let (folder, initial) = (folder.to_owned(), initial.to_owned());
+        Ok((Self { folder, digest, runs, share, spilled: 0, initial }, disk_tree))
     }
 
     /// Resumes in a folder, and returns the last saved notes. `None` if nothing was saved.
@@ -87,22 +83,12 @@ impl Disk {
         let disk_tree = DiskTree::open(folder.join("ways"), digest, disk_tree)?;
         let runs = Runs::open(folder, Kind { bits, digest }, &runs)?;
         let is_alone = share == (0, 1);
-        if is_alone && runs.len() != spilled {
+        // Earlier builds counted too few if they wrote a run while resuming. Those states are simply rebuilt.
+        if is_alone && runs.len() < spilled {
             return Err(CheckpointError::damaged(folder));
         }
-        let (folder, waiting) = (folder.to_owned(), Waiting::default());
-        Ok(Some((
-            Self { folder, digest, runs, waiting, share, spilled, initial },
-            disk_tree,
-            notes,
-        )))
-    }
-
-    /// Writes the unmarked fingerprints of `table`. `states` is the number of states on disk afterwards.
-    pub(super) fn add(&mut self, table: &Table, marks: &[Marks], states: u64) -> Result<()> {
-        self.runs.add(table, marks)?;
-        self.spilled = states;
-        Ok(())
+        let folder = folder.to_owned();
+        Ok(Some((Self { folder, digest, runs, share, spilled, initial }, disk_tree, notes)))
     }
 
     /// Saves the last level as complete, with `notes`.
@@ -114,10 +100,26 @@ impl Disk {
         progress.write(&self.folder, self.digest)?;
         self.runs.mark_saved()
     }
+}
 
-    /// Bytes in memory if `more` states are added to the waiting ones, with fingerprints of `bits` bits.
-    pub(super) fn bytes_with(&self, more: usize, bits: u32) -> usize {
-        let waiting = if self.runs.is_empty() { 0 } else { self.waiting.bytes_with(more, bits) };
-        self.runs.bytes().0 + waiting
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::explore::{Fingerprint, Table};
+
+    #[test]
+    fn runs_may_hold_more_states_than_were_counted_but_not_fewer() {
+        for (spilled, opens) in [(0, true), (1, true), (2, false)] {
+            let (folder, origin) = (tempfile::tempdir().unwrap(), Origin::new(().into()));
+            let (mut disk, mut tree) =
+                Disk::create(folder.path(), &origin, 64, (0, 1), "1").unwrap();
+            let mut table = Table::new(64);
+            table.insert(Fingerprint::from_words(1, 0, 64));
+            disk.runs.add(&table, &[table.no_marks(0)]).unwrap();
+            disk.spilled = spilled;
+            disk.save(&mut tree, String::new()).unwrap();
+            drop((disk, tree));
+            assert_eq!(Disk::open(folder.path(), &origin, 64, (0, 1), "1").is_ok(), opens);
+        }
     }
 }

@@ -1,20 +1,18 @@
 //! Expands some states of a level: computes their successors, and checks them.
 
+use crate::explore::brood::Step;
 use crate::explore::counts::Counts;
 use crate::explore::fingerprint::Fingerprint;
-use crate::explore::levels::{Choice, Level, PathCursor};
 use crate::explore::node::{Node, Space};
+use crate::explore::paths::{Choice, NO_CHOICE, Paths};
 use crate::explore::recent::Recent;
-pub use crate::explore::recent::Successor;
 use crate::explore::reduction::{Chosen, Reduction};
 use crate::explore::refusals::{Refusals, faulty_refusal};
-use crate::explore::table::SEGMENTS;
 use crate::model::{Checked, Words};
 use crate::run::Phase;
 use highwater_base::stop;
 use highwater_types::{Findings, PropertyId, Violation};
 use std::any::Any;
-use std::ops::Range;
 use std::sync::Arc;
 
 /// Maximum number of operations of a state. Their indices, and the number of children, have 16 bits.
@@ -54,15 +52,18 @@ pub(super) type AnyNode = Arc<dyn Any + Send + Sync>;
 /// The result of expanding states.
 #[derive(Clone, Debug)]
 pub struct Expanded {
-    /// Successors by segment of the table, in order within each segment.
-    pub(super) successors: Vec<Vec<Successor>>,
+    /// The states, once the expander has returned them.
+    pub(super) paths: Paths,
+    /// The steps to their successors, in order. A step with [`NO_CHOICE`] leads to the state itself, which must be
+    /// among the visited ones.
+    pub(super) steps: Vec<Step>,
+    /// The fingerprint that each step leads to.
+    pub(super) reached: Vec<Fingerprint>,
     /// The first violation of each property by a state itself.
     pub(super) of_states: Vec<Hit>,
     /// The first violation of each property by an operation.
     pub(super) of_operations: Vec<Hit>,
     pub(super) counts: Counts,
-    /// Fingerprints of some of the states that were expanded. They must already be in the visited set.
-    pub(super) again: Vec<Fingerprint>,
     /// The states themselves, if they are to be kept.
     pub(super) kept: Vec<AnyNode>,
     /// The reason why no result can be trusted, if there is one.
@@ -75,15 +76,22 @@ impl Expanded {
     /// An empty result, with room for the successors of this many states.
     pub(super) fn new(states: usize, counts: Counts) -> Self {
         Self {
-            successors: (0..SEGMENTS).map(|_| Vec::with_capacity(states / 4)).collect(),
+            paths: Paths::default(),
+            steps: Vec::with_capacity(3 * states),
+            reached: Vec::with_capacity(3 * states),
             of_states: Vec::new(),
             of_operations: Vec::new(),
             counts,
-            again: Vec::new(),
             kept: Vec::new(),
             unsound: None,
             is_complete: true,
         }
+    }
+
+    /// Keeps only the steps that look up a state again.
+    pub(super) fn drop_successors(&mut self) {
+        let all = self.steps.iter().copied().zip(self.reached.iter().copied());
+        (self.steps, self.reached) = all.filter(|(step, _)| step.choice == NO_CHOICE).unzip();
     }
 }
 
@@ -107,12 +115,10 @@ pub(super) struct LevelExpander<'e, 'm, M: Checked> {
     pub(super) space: &'e Space<'m, M>,
     /// The initial states.
     pub(super) roots: &'e [Node<M>],
-    /// A part of the tree that contains the paths to the expanded states.
-    pub(super) levels: &'e [Level],
-    /// The states of the first level in `levels`, unless these are the initial ones.
+    /// Steps of each path.
+    pub(super) depth: usize,
+    /// The states at which the paths begin, unless these are the initial ones.
     pub(super) anchor: Option<&'e [AnyNode]>,
-    /// Number of states missing at the start of the last level in `levels`.
-    pub(super) before: usize,
     /// Whether to look up all states again, instead of a sample.
     pub(super) looks_up_all: bool,
     /// Whether to keep the states.
@@ -135,40 +141,36 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             words: Words::default(),
             recent: Recent::default(),
             // Placeholders, each replaced before it is used. Without an initial state there are none.
-            path: self.roots.iter().cycle().take(self.levels.len() + 1).cloned().collect(),
-            offered: vec![Vec::new(); self.levels.len()],
+            path: self.roots.iter().cycle().take(self.depth + 1).cloned().collect(),
+            offered: vec![Vec::new(); self.depth],
             chosen: Chosen::default(),
             refusals: Refusals::of(self.roots),
         }
     }
 
-    /// Expands the states of `range` in the last level. In careful mode, panics of the model are caught.
+    /// Expands the states of a piece. In careful mode, panics of the model are caught.
     pub(super) fn run(
         &self,
-        range: Range<usize>,
+        piece: &Paths,
         buffers: &mut Buffers<M>,
         is_careful: bool,
     ) -> Expanded {
-        let mut expanded = Expanded::new(range.len(), Counts::new::<M>());
+        let mut expanded = Expanded::new(piece.states.len(), Counts::new::<M>());
         let Buffers { words, recent, path, offered, chosen, refusals } = buffers;
-        // `recent` may hold successors from a later range. They must not be skipped here, because a state belongs to
+        // `recent` may hold successors from a later piece. They must not be skipped here, because a state belongs to
         // its first parent.
         recent.clear();
-        let mut cursor = PathCursor::from(self.levels, range.start - self.before);
+        let mut cursor = piece.cursor();
         // Findings on the path were counted when its states were first reached.
         let (mut known, mut findings) = (Findings::default(), Findings::default());
-        let mut changed = 0;
-        for index in range.clone() {
+        for (index, parent) in piece.states.clone().zip(0..) {
             if self.may_stop && stop::is_requested() {
                 expanded.is_complete = false;
                 break;
             }
-            if index > range.start {
-                changed = cursor.advance();
-            }
-            for level in changed..self.levels.len() {
+            for level in cursor.advance()..self.depth {
                 let (before, after) = path.split_at_mut(level);
-                let (next, choice) = (&mut after[0], usize::from(cursor.choice(level)));
+                let (next, choice) = (&mut after[0], usize::from(cursor.path[level]));
                 if let Some(parent) = before.last() {
                     next.clone_from(parent);
                     let operation = &offered[level - 1][choice];
@@ -180,17 +182,18 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                         known.violations.clear();
                     }
                 } else {
-                    next.clone_from(self.start_of(&cursor));
+                    next.clone_from(self.start_of(choice));
                 }
                 // The operations of the last state are listed below, if needed.
-                if level + 1 < self.levels.len() {
+                if level + 1 < self.depth {
                     self.space.offered(next, &mut offered[level]);
                 }
             }
-            let (path, scratch) = path.split_at_mut(self.levels.len());
+            let (path, scratch) = path.split_at_mut(self.depth);
             let (node, next) = (&path[path.len() - 1], &mut scratch[0]);
             if index % LOOKED_UP_AGAIN == 0 || self.looks_up_all {
-                expanded.again.push(self.space.fingerprint(node, words));
+                expanded.steps.push(Step { parent, choice: NO_CHOICE });
+                expanded.reached.push(self.space.fingerprint(node, words));
             }
             if self.keeps {
                 expanded.kept.push(Arc::new(node.clone()));
@@ -206,7 +209,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 self.finish(node, next, index, &mut findings, &mut expanded);
             }
             if self.expands && self.space.model.is_within_bounds(&node.state) {
-                let offered = &mut offered[self.levels.len() - 1];
+                let offered = &mut offered[self.depth - 1];
                 self.space.offered(node, offered);
                 if let Some(reduction) = self.reduction
                     && let Err(why) = reduction.choose(self.space, node, offered, chosen)
@@ -223,25 +226,26 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 let is_skipped = skips_some.then_some(&is_skipped as IsSkipped<'_>);
                 let choices = (offered.as_slice(), is_skipped);
                 let parts = (&mut *words, &mut *recent, &mut *refusals);
-                self.expand(node, next, index, choices, parts, &mut findings, &mut expanded);
+                let place = (index, parent);
+                self.expand(node, next, place, choices, parts, &mut findings, &mut expanded);
                 if refusals.have_changed() {
                     expanded.unsound = Some(faulty_refusal(self.space, node, offered));
                     break;
                 }
             }
         }
-        recent.flush(&mut expanded.successors);
+        recent.flush(&mut expanded.steps, &mut expanded.reached);
         expanded.counts.count_checks(&findings);
         expanded
     }
 
     /// The first state of a path.
-    fn start_of(&self, cursor: &PathCursor<'_>) -> &Node<M> {
+    fn start_of(&self, number: usize) -> &Node<M> {
         match self.anchor {
-            None => &self.roots[usize::from(cursor.choice(0))],
-            Some(anchor) => anchor[cursor.first()]
-                .downcast_ref()
-                .expect("anchor states have the type of this model"),
+            None => &self.roots[number],
+            Some(anchor) => {
+                anchor[number].downcast_ref().expect("anchor states have the type of this model")
+            }
         }
     }
 
@@ -251,7 +255,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         &self,
         node: &Node<M>,
         next: &mut Node<M>,
-        index: usize,
+        (index, parent): (usize, u16),
         (offered, is_skipped): (&[M::Operation], Option<IsSkipped<'_>>),
         (words, recent, refusals): (&mut Words, &mut Recent, &mut Refusals),
         findings: &mut Findings,
@@ -314,10 +318,10 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 continue;
             }
             let fingerprint = space.fingerprint(next, words);
-            recent.waiting.push(Successor { parent: index as u32, choice, fingerprint });
+            recent.waiting.push((Step { parent, choice }, fingerprint));
         }
         if recent.has_batch() {
-            recent.flush(&mut expanded.successors);
+            recent.flush(&mut expanded.steps, &mut expanded.reached);
         }
         refusals.end(space.model, node, next, is_copied, offered);
     }

@@ -6,30 +6,21 @@ use crate::explore::audited::Explorable;
 use crate::explore::counts::Counts;
 use crate::explore::expand::{AnyNode, Expanded, LevelExpander};
 use crate::explore::exploration::Exploration;
-use crate::explore::levels::Level;
 use crate::explore::node::{Node, Space};
+use crate::explore::paths::Paths;
 use crate::explore::reduction::Reduction;
 use crate::model::Checked;
 use crate::run::{NO_PANIC, careful_if_it_panics, caught};
 use highwater_base::parallel;
 use highwater_types::{Findings, Selection};
-use std::ops::Range;
 
 /// States of one level, to be rebuilt and expanded in pieces.
 #[derive(Clone, Debug)]
 pub struct Work<'w> {
-    /// A part of the tree that contains the paths to these states.
-    pub(super) levels: &'w [Level],
-    /// The states of the first level in `levels`, unless these are the initial ones.
+    /// The paths to the states. A piece is the unit of work of a thread.
+    pub(super) pieces: &'w [Paths],
+    /// The states at which the paths begin, unless these are the initial ones.
     pub(super) anchor: Option<&'w [AnyNode]>,
-    /// Number of states missing at the start of the last level in `levels`.
-    pub(super) before: usize,
-    /// The states to expand.
-    pub(super) states: Range<usize>,
-    /// Number of states in a piece, the unit of work of a thread.
-    pub(super) piece: usize,
-    /// The numbers of the pieces that this worker expands.
-    pub(super) pieces: Range<usize>,
     /// The task for each state.
     pub(super) task: Task,
     /// Whether a request to stop can end the work early. The result reports an early end.
@@ -96,14 +87,13 @@ impl<'e, M: Checked> Expander<'e, M> {
 
 impl<M: Checked> Expand for Expander<'_, M> {
     fn expand(&self, work: &Work<'_>) -> Vec<Expanded> {
-        let Work { levels, anchor, before, ref states, piece, ref pieces, task, may_stop } = *work;
+        let Work { pieces, anchor, task, may_stop } = *work;
         let is_new = matches!(task, Task::Expand | Task::Check);
         let expander = LevelExpander {
             space: &self.space,
             roots: &self.roots,
-            levels,
+            depth: pieces.first().map_or(0, |piece| piece.depth),
             anchor,
-            before,
             looks_up_all: task == Task::LookUp,
             keeps: task == Task::Keep,
             second_phase: self.second_phase && is_new,
@@ -115,10 +105,8 @@ impl<M: Checked> Expand for Expander<'_, M> {
         // Looks for panics from the start: listing operations may panic even in a state that is not expanded.
         let looks_for_panics = self.selection.contains(NO_PANIC) && is_new;
         let expand = |buffers: &mut _, number: usize| {
-            let start = states.start + (pieces.start + number) * piece;
-            let end = states.end.min(start + piece);
             let run =
-                |is_careful| expander.run(start..end, buffers, is_careful || looks_for_panics);
+                |is_careful| expander.run(&pieces[number], buffers, is_careful || looks_for_panics);
             // Careful mode catches the panics of new steps. Any other is on a path that was followed without one.
             caught(|| careful_if_it_panics(run)).unwrap_or_else(|why| Expanded {
                 unsound: Some(format!(

@@ -19,7 +19,7 @@ pub fn obstacle<M: Checked>(model: &M) -> Option<String> {
 /// Limits that end an exploration before the space is exhausted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
-    /// Maximum number of visited states, checked after every chunk.
+    /// Maximum number of visited states, checked every few thousand states.
     pub states_max: u64,
     /// Maximum number of operations on a path.
     pub depth_max: usize,

@@ -1,7 +1,7 @@
 //! The result of an exploration.
 
 use crate::audit::Sample;
-use crate::explore::collisions::Collisions;
+use crate::explore::collisions::{Collisions, PROBABILITY_MAX};
 use crate::explore::counterexample::Counterexample;
 use crate::explore::counts::Counts;
 use crate::model::Checked;
@@ -118,4 +118,14 @@ pub struct Progress {
     pub bytes: usize,
     /// Bytes on disk for visited states.
     pub bytes_on_disk: u64,
+}
+
+impl Progress {
+    /// The number of states beyond which fingerprints of `bits` bits make the result inconclusive, if later states are
+    /// reached again as often as those so far. See [`Collisions::are_improbable`].
+    pub fn conclusive_states(&self, bits: u32) -> f64 {
+        let again =
+            self.generated.saturating_sub(self.distinct) as f64 / self.distinct.max(1) as f64;
+        (PROBABILITY_MAX * 2_f64.powi(bits as i32) / again).sqrt()
+    }
 }

@@ -10,7 +10,7 @@ use crate::model::Checked;
 use crate::workers::Team;
 
 impl<M: Checked> Exploration<'_, M> {
-    /// Explores on the current rayon pool. After every chunk of states, `proceed` returns whether to continue, and
+    /// Explores on the current rayon pool. After every round of states, `proceed` returns whether to continue, and
     /// `on_progress` receives the progress.
     pub fn run(
         &self,

@@ -56,6 +56,21 @@ impl Fingerprint {
         (self.high >> (64 - bits)) as usize
     }
 
+    /// The worker that stores this fingerprint. Each has an equal part of the range.
+    #[inline]
+    pub(super) const fn owner(self, workers: usize) -> usize {
+        let carry = (self.low as u128 * workers as u128) >> 64;
+        ((self.high as u128 * workers as u128 + carry) >> 64) as usize
+    }
+
+    /// This fingerprint as its owner stores it. The owner's part is stretched to the whole range, which keeps
+    /// fingerprints distinct and in order, and spreads them over all slots of a table.
+    #[inline]
+    pub(super) const fn stretched(self, workers: usize) -> Self {
+        let number = self.as_number().wrapping_mul(workers as u128);
+        Self { high: (number >> 64) as u64, low: number as u64 }
+    }
+
     /// Like [`Fingerprint::part`], but `bits` bits in the middle of the high word select the part.
     #[inline]
     pub(super) const fn part_after(self, bits: u32) -> usize {

@@ -1,43 +1,53 @@
 //! Level-synchronous breadth-first search.
 //!
-//! A level is expanded in chunks. The successors of one chunk are inserted into the table, each segment by one thread,
-//! in the order of parents and operations, while other threads expand the next chunk. So the same path to each state is
-//! kept on any number of threads, and the counterexample is always the same shortest one.
+//! A level is the list of the paths to its states. It is expanded in rounds, and a round in pieces that workers and
+//! their threads share:
+//!
+//! 1. A thread rebuilds the states of a piece from their paths, and computes the fingerprints of their successors.
+//! 2. The owners of these fingerprints insert them in the order of parents and operations, and answer which are new.
+//! 3. The thread adds the new states to the next level.
+//!
+//! The next round is expanded during the last two steps. The same path to each state is kept on any number of workers
+//! and threads, so the counterexample is always the same shortest one.
 
 mod audit;
 mod changed;
-mod distributed;
+mod conclusion;
+mod grow;
+mod held;
 mod initial;
-mod insert;
-mod parcels;
 mod rebuild;
 mod restore;
+mod round;
 mod sample;
-mod spill;
 
-use crate::explore::collisions::Collisions;
 use crate::explore::counts::Counts;
-use crate::explore::disk::Disk;
+use crate::explore::crew::Crew;
 use crate::explore::erased::{CounterexampleId, Plan};
 use crate::explore::error::Result;
-use crate::explore::expand::{Expanded, Hit, first, note};
+use crate::explore::expand::{Expanded, Hit, first};
 use crate::explore::expander::Task;
 use crate::explore::explored::{Extent, Progress};
-use crate::explore::levels::{Choice, PathCursor, Place};
-use crate::explore::table::Table;
+use crate::explore::paths::Place;
 use crate::explore::tree::Tree;
+use crate::explore::visited::Visited;
 use crate::run::NO_PANIC;
-use crate::workers::Team;
-pub(super) use distributed::share_of;
-use insert::{Inserted, insert};
-use rebuild::{Anchor, Job};
-use std::ops::Range;
+pub(super) use conclusion::Conclusion;
+use grow::Found;
+use held::Held;
+use rebuild::Anchor;
+use round::Outcome;
+use std::sync::Arc;
 
-/// Number of pieces in the smallest chunk.
+/// Number of pieces in the smallest round. Every round is a multiple of it, and an exploration stops only at such
+/// multiples, so that its result does not depend on the number of threads.
 const PIECES: usize = 16;
 
-/// Approximate number of pieces for each thread in a chunk.
-const PIECES_OF_THREAD: usize = 2;
+/// Number of pieces in a round that keeps this number of threads busy. Several workers have longer rounds, because
+/// each round costs messages between all of them.
+const fn pieces_for(threads: usize, workers: usize) -> usize {
+    (threads * if workers > 1 { 16 } else { 8 }).next_multiple_of(PIECES)
+}
 
 /// Number of states that a thread expands at a time: more in a large level, because neighbours share successors; fewer
 /// in a small one, to keep all threads busy.
@@ -47,28 +57,28 @@ fn piece_of(level: usize) -> usize {
 
 /// An exploration in progress: the tree so far, and how far it was expanded.
 pub(super) struct Frontier<'e> {
-    pub(super) plan: Plan<'e>,
-    /// Violations in the initial states.
-    of_roots: Vec<Hit>,
-    pub(super) tree: Tree,
-    anchor: Anchor,
-    /// The level that is expanded.
-    pub(super) level: usize,
-    /// Visited states: all of them, or those since the last write to `disk`.
-    pub(super) table: Table,
-    /// The part of the visited states that does not fit into the table.
-    pub(super) disk: Option<Disk>,
+    plan: Plan<'e>,
+    crew: Crew<'e>,
+    /// Number of pieces in a round.
+    pieces: usize,
+    tree: Tree,
+    held: Held,
+    anchor: Arc<Anchor>,
+    visited: Visited,
+    /// Round by round, the successors that this worker has found and that may be on disk.
+    waiting: Vec<Vec<Found>>,
+    /// The level that is expanded, and the number of its states that are done.
+    level: usize,
+    expanded: usize,
+    /// The first violation of each property in this level: by a state, and by an operation.
+    of_states: Vec<Hit>,
+    of_operations: Vec<Hit>,
     /// States in the tree.
-    pub(super) distinct: u64,
-    pub(super) counts: Counts,
-    pub(super) counterexamples: Vec<CounterexampleId>,
+    distinct: u64,
+    counts: Counts,
+    counterexamples: Vec<CounterexampleId>,
     /// The positions of the counterexamples.
-    pub(super) places: Vec<Place>,
-    pub(super) expanded: usize,
-    /// The connection to the other workers, if there are any.
-    pub(super) workers: Option<&'e mut dyn Team>,
-    /// Threads of all workers.
-    pub(super) threads: usize,
+    places: Vec<Place>,
     /// The reason why no result can be trusted, if there is one.
     unsound: Option<String>,
 }
@@ -82,68 +92,22 @@ impl Frontier<'_> {
     ) -> Result<Option<Extent>> {
         self.level = self.tree.levels() - 1;
         let limits = self.plan.limits;
-        let number = self.tree.len_of(self.level);
         let expands = self.level < limits.depth_max;
-        let are_checked = !self.plan.second_phase && !self.looks_for_panics();
-        if !expands && are_checked && self.of_roots.is_empty() {
+        // Listing the operations of a state may panic, even if it is not expanded.
+        let are_checked = !self.plan.second_phase && !self.plan.selection.contains(NO_PANIC);
+        if !expands && are_checked && self.of_states.is_empty() {
             // States were checked when they were reached.
             return Ok(Some(Extent::Depth));
         }
-        let (mut of_states, mut of_operations) = (Vec::new(), Vec::new());
-        if self.level == 0 {
-            of_states.append(&mut self.of_roots);
-        }
         self.tree.begin();
         self.expanded = 0;
-        // The index of a state within its level must fit into 32 bits.
-        if u32::try_from(number).is_err() {
-            return self.stop(Extent::Memory, &of_states, &of_operations);
+        let task = if expands { Task::Expand } else { Task::Check };
+        let stopped = self.expand_rounds(task, proceed, on_progress)?;
+        // After a stop, findings are kept, but a shorter counterexample may exist.
+        self.finish_level()?;
+        if stopped.is_some() {
+            return Ok(stopped);
         }
-        let least = piece_of(number) * PIECES;
-        let chunk = least * self.chunks_at_once();
-        let mut ahead = self.insert_and_expand(&[], &(0..0), 0..number.min(chunk), expands)?.1;
-        for start in (0..number).step_by(chunk) {
-            // If a piece was ended early, successors are missing.
-            let is_complete = ahead.iter().all(|piece| piece.is_complete);
-            if !self.agree(is_complete && proceed())? {
-                return self.stop(Extent::Interrupted, &of_states, &of_operations);
-            }
-            let range = start..number.min(start + chunk);
-            let mut pieces = ahead;
-            for summary in self.summaries(&mut pieces)? {
-                note(&mut of_states, summary.of_states);
-                note(&mut of_operations, summary.of_operations);
-                self.counts.add(&summary.counts);
-                self.unsound = self.unsound.take().or(summary.unsound);
-            }
-            if self.unsound.is_some() {
-                return self.stop(Extent::AtViolation, &of_states, &of_operations);
-            }
-            // A violation ends the exploration after this level, so successors of later states are dropped.
-            if !self.plan.keep_going
-                && let Some(hit) = first(&of_operations)
-            {
-                // A multiple of the smallest chunk, so that the result does not depend on the number of threads.
-                let from = hit.state / least * least;
-                let reached = pieces.iter_mut().flat_map(|piece| &mut piece.successors);
-                reached.for_each(|list| list.retain(|one| (one.parent as usize) < from));
-            }
-            let successors = pieces.iter().flat_map(|piece| &piece.successors).map(Vec::len).sum();
-            if !self.reserve(successors)? {
-                return self.stop(Extent::Memory, &of_states, &of_operations);
-            }
-            let after = range.end..number.min(range.end + chunk);
-            let new;
-            let pieces = self.deliver(pieces)?;
-            (new, ahead) = self.insert_and_expand(&pieces, &range, after, expands)?;
-            self.take(new)?;
-            self.expanded = range.end;
-            on_progress(self.progress());
-            if range.end < number && self.has_more_than(limits.states_max)? {
-                return self.stop(Extent::States, &of_states, &of_operations);
-            }
-        }
-        self.finish_level(&of_states, &of_operations)?;
         let is_over = !self.counterexamples.is_empty() && !self.plan.keep_going;
         if !is_over && self.unsound.is_none() {
             self.audit_early()?;
@@ -161,100 +125,94 @@ impl Frontier<'_> {
             return Ok(Some(Extent::States));
         }
         self.save()?;
-        self.move_anchor(self.level)?;
+        self.move_anchor(self.level + 1)?;
         Ok(None)
     }
 
-    /// Ends in the middle of a level. Findings are kept, but a shorter counterexample may exist.
-    fn stop(
+    /// Does `task` for all states of the level. Returns the extent of the exploration if it stops on the way.
+    fn expand_rounds(
         &mut self,
-        extent: Extent,
-        of_states: &[Hit],
-        of_operations: &[Hit],
+        task: Task,
+        proceed: &dyn Fn() -> bool,
+        on_progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<Extent>> {
-        self.finish_level(of_states, of_operations)?;
-        Ok(Some(extent))
+        let (level, number) = (self.level, self.tree.len_of(self.level));
+        let piece = piece_of(number);
+        let (least, mut length) = (piece * PIECES, piece * self.pieces);
+        let mut ahead: Option<Vec<Expanded>> = None;
+        while self.expanded < number {
+            let round = self.expanded..number.min(self.expanded + length);
+            let pieces = match ahead.take() {
+                Some(pieces) => pieces,
+                None => self.job(level, round.clone(), piece, task)?.run(true),
+            };
+            let next = self.job(level, round.end..number.min(round.end + length), piece, task)?;
+            let pieces_ahead = ahead.insert(Vec::new());
+            let outcome = rayon::in_place_scope(|scope| {
+                if !next.is_empty() {
+                    scope.spawn(move |_| *pieces_ahead = next.run(true));
+                }
+                self.finish_round(pieces, round.len(), least, proceed)
+            });
+            match outcome? {
+                Outcome::Done => {}
+                Outcome::Stopped(extent) => return Ok(Some(extent)),
+                Outcome::TooLong => {
+                    (length, ahead) = (least, None);
+                    continue;
+                }
+            }
+            self.expanded = round.end;
+            self.held.forget(round.end);
+            on_progress(self.progress());
+            if round.end < number && self.has_more_than(self.plan.limits.states_max)? {
+                return Ok(Some(Extent::States));
+            }
+        }
+        Ok(None)
     }
 
     /// Ends a level, complete or not: adds the waiting states to the tree, and records the violations.
-    fn finish_level(&mut self, of_states: &[Hit], of_operations: &[Hit]) -> Result<()> {
+    fn finish_level(&mut self) -> Result<()> {
         self.settle()?;
         self.tree.finish()?;
-        self.note_violations(of_states, of_operations)?;
+        self.held.advance();
+        self.note_violations()?;
         self.agree_on_soundness()
-    }
-
-    /// The chunk size, as a multiple of the smallest chunk. It is large enough to keep all threads busy, or 1 if the
-    /// limit on states must be checked after every smallest chunk.
-    const fn chunks_at_once(&self) -> usize {
-        if self.plan.limits.states_max == u64::MAX {
-            (self.threads * PIECES_OF_THREAD).div_ceil(PIECES)
-        } else {
-            1
-        }
-    }
-
-    /// Inserts the successors of the states in `range`, and meanwhile expands the states `after` them.
-    fn insert_and_expand(
-        &mut self,
-        pieces: &[Expanded],
-        range: &Range<usize>,
-        after: Range<usize>,
-        expands: bool,
-    ) -> Result<(Inserted, Vec<Expanded>)> {
-        let Self { plan: Plan { expander, .. }, tree, anchor, level, table, workers, .. } = self;
-        let piece = piece_of(tree.len_of(*level));
-        let share = share_of(workers, after.len().div_ceil(piece));
-        let task = if expands { Task::Expand } else { Task::Check };
-        let job = Job { level: *level, states: after, piece, pieces: share, task, may_stop: true };
-        let expand = || job.run(*expander, tree, anchor);
-        let (new, expanded) = rayon::join(|| insert(table, pieces, range), expand);
-        Ok((new, expanded?))
-    }
-
-    /// Whether to look for panics. Then even states that are not expanded are checked, because listing their operations
-    /// may panic.
-    fn looks_for_panics(&self) -> bool {
-        self.plan.selection.contains(NO_PANIC)
     }
 
     /// Keeps the first violation of each property. A violation by a state of this level takes precedence over a
     /// violation by an operation, because the operation leads to the next level.
-    fn note_violations(&mut self, of_states: &[Hit], of_operations: &[Hit]) -> Result<()> {
-        for hits in [of_states, of_operations] {
-            let only_one = [first(hits).cloned()];
-            let hits: Vec<_> = if self.plan.keep_going {
-                hits.to_vec()
-            } else {
-                only_one.into_iter().flatten().collect()
-            };
-            for hit in hits {
-                let property = hit.property;
-                let is_known = |one: &CounterexampleId| one.property == property;
-                let is_enough = !self.plan.keep_going && !self.counterexamples.is_empty();
-                if !is_enough && !self.counterexamples.iter().any(is_known) {
-                    let Hit { state, choice, .. } = hit;
-                    let place = Place { level: self.level, state, choice };
-                    match self.plan.erased.confirm(&self.path_to(place)?, &hit) {
-                        Ok(counterexample) => {
-                            self.counterexamples.push(counterexample);
-                            self.places.push(place);
-                        }
-                        Err(why) => {
-                            self.unsound.get_or_insert(why);
-                        }
-                    }
+    fn note_violations(&mut self) -> Result<()> {
+        let [of_states, of_operations] =
+            [&mut self.of_states, &mut self.of_operations].map(std::mem::take);
+        let mut known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
+        let hits: Vec<_> = if self.plan.keep_going {
+            of_states.iter().chain(&of_operations).collect()
+        } else {
+            first(&of_states).or_else(|| first(&of_operations)).into_iter().collect()
+        };
+        for hit in hits {
+            if known.contains(&hit.property) {
+                continue;
+            }
+            known.push(hit.property);
+            let place = Place { level: self.level, state: hit.state, choice: hit.choice };
+            match self.plan.erased.confirm(&self.path_to(place)?, hit) {
+                Ok(counterexample) => {
+                    self.counterexamples.push(counterexample);
+                    self.places.push(place);
                 }
+                Err(why) => _ = self.unsound.get_or_insert(why),
             }
         }
         Ok(())
     }
 
-    /// The path to a violation.
-    pub(super) fn path_to(&self, place: Place) -> Result<Vec<Choice>> {
-        let part = self.tree.part(0..=place.level, place.state..place.state + 1)?;
-        let cursor = PathCursor::from(&part.levels, place.state - part.before);
-        Ok(cursor.choices_from(0).chain(place.choice).collect())
+    /// Marks the exploration as unsound for all workers if any worker has found it unsound.
+    fn agree_on_soundness(&mut self) -> Result<()> {
+        self.unsound = self.crew.first_of_all(self.unsound.take())?;
+        Ok(())
     }
 
     fn progress(&self) -> Progress {
@@ -264,67 +222,11 @@ impl Frontier<'_> {
             expanded: self.expanded,
             distinct: self.distinct,
             generated: self.counts.generated,
-            load: self.table.load(),
-            bytes: self.bytes(),
+            load: self.visited.table.load(),
+            bytes: self.bytes_with(None),
             bytes_on_disk: self.bytes_on_disk(),
         }
     }
-
-    /// Ends before anything is visited.
-    pub(super) fn give_up(mut self, why: String) -> Result<Conclusion> {
-        self.unsound = Some(why);
-        self.conclude(Extent::Interrupted)
-    }
-
-    /// The result.
-    pub(super) fn conclude(mut self, extent: Extent) -> Result<Conclusion> {
-        let levels = (0..self.tree.levels()).map(|level| self.tree.len_of(level) as u64);
-        let mut levels: Vec<_> = levels.collect();
-        while levels.last() == Some(&0) {
-            levels.pop();
-        }
-        self.counterexamples.sort_by_key(CounterexampleId::rank);
-        self.agree_on_soundness()?;
-        Ok(Conclusion {
-            extent,
-            collisions: self.collisions()?,
-            bytes: self.bytes(),
-            bytes_on_disk: self.bytes_on_disk(),
-            load: self.table.load(),
-            unexpanded: self.unexpanded(extent),
-            counterexamples: self.counterexamples,
-            levels,
-            counts: self.counts,
-            unsound: self.unsound,
-        })
-    }
-
-    /// States that were visited and not expanded.
-    fn unexpanded(&self, extent: Extent) -> u64 {
-        let states = self.tree.len_of(self.level);
-        let left = match extent {
-            Extent::Exhausted => 0,
-            Extent::Depth => states,
-            Extent::AtViolation | Extent::States | Extent::Memory | Extent::Interrupted => {
-                states - self.expanded + self.tree.len_of(self.level + 1)
-            }
-        };
-        left as u64
-    }
-}
-
-/// The result of an exploration without its model; see [`Explored`](crate::explore::Explored).
-pub(super) struct Conclusion {
-    pub(super) extent: Extent,
-    pub(super) counterexamples: Vec<CounterexampleId>,
-    pub(super) levels: Vec<u64>,
-    pub(super) unexpanded: u64,
-    pub(super) counts: Counts,
-    pub(super) unsound: Option<String>,
-    pub(super) collisions: Collisions,
-    pub(super) bytes: usize,
-    pub(super) bytes_on_disk: u64,
-    pub(super) load: f64,
 }
 
 #[cfg(test)]

@@ -77,11 +77,6 @@ impl Identity {
         Value::Object(self.fields.clone())
     }
 
-    /// The fingerprint of the first initial state, as this build has it.
-    pub(super) fn initial(&self) -> &str {
-        self.fields.get(INITIAL).and_then(Value::as_str).unwrap_or_default()
-    }
-
     /// Describes the first difference from the `origin` of a folder, apart from the build.
     pub(super) fn difference(&self, origin: &Origin) -> Option<String> {
         let (mut own, mut there) = (self.to_json(), origin.to_json().clone());

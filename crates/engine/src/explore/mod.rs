@@ -6,6 +6,7 @@
 
 mod audited;
 mod bounds;
+mod brood;
 mod certify;
 mod checkpoint;
 mod collisions;
@@ -13,6 +14,7 @@ mod collisions;
 mod counter;
 mod counterexample;
 mod counts;
+mod crew;
 mod disk;
 mod erased;
 mod error;
@@ -24,17 +26,20 @@ mod explorer;
 mod fingerprint;
 mod frontier;
 mod identity;
-mod levels;
 mod node;
 mod numbers;
 mod origin;
 mod panics;
+mod paths;
 mod recent;
 mod reduction;
 mod refusals;
+mod routed;
 mod synchronize;
 mod table;
 mod tree;
+mod visited;
+mod wire;
 
 #[doc(hidden)]
 pub use bounds::Used;

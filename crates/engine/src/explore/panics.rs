@@ -1,8 +1,8 @@
 //! Expansion after a panic of the model: state by state, operation by operation.
 
 use crate::explore::expand::{Expanded, Hit, LevelExpander, note};
-use crate::explore::levels::Choice;
 use crate::explore::node::Node;
+use crate::explore::paths::Choice;
 use crate::model::Checked;
 use crate::run::{Pass, Phase, caught, panic_in_offer, panicked};
 use highwater_types::{Findings, Violation};

@@ -3,9 +3,8 @@
 //! Neighbouring states share successors, so most of them occur twice or more within some hundred states. A hit here
 //! saves a slow access to the large table.
 
+use crate::explore::brood::Step;
 use crate::explore::fingerprint::Fingerprint;
-use crate::explore::levels::Choice;
-use crate::explore::table::SEGMENT_BITS;
 
 /// Number of fingerprint bits that select a slot.
 const SLOT_BITS: u32 = 12;
@@ -13,23 +12,13 @@ const SLOT_BITS: u32 = 12;
 /// Number of successors that are looked up together.
 const BATCH: usize = 128;
 
-/// A state that an operation leads to.
-#[derive(Clone, Copy, Debug)]
-pub struct Successor {
-    /// The number of the parent in its level.
-    pub(super) parent: u32,
-    /// The operation.
-    pub(super) choice: Choice,
-    pub(super) fingerprint: Fingerprint,
-}
-
 /// Some of the latest fingerprints. Must be cleared before the first use.
 #[derive(Default)]
 pub(super) struct Recent {
     slots: Vec<Fingerprint>,
     /// Successors that are not yet looked up. A lookup right after each hash would make the processor wait for the
     /// hash, and then often mispredict the result.
-    pub(super) waiting: Vec<Successor>,
+    pub(super) waiting: Vec<(Step, Fingerprint)>,
 }
 
 impl Recent {
@@ -49,21 +38,20 @@ impl Recent {
         self.waiting.len() >= BATCH
     }
 
-    /// Moves the waiting successors to the lists of their segments, in order. Drops those that were met recently.
-    pub(super) fn flush(&mut self, segments: &mut [Vec<Successor>]) {
+    /// Moves the waiting successors to `steps` and `reached`, in order. Drops those that were met recently.
+    pub(super) fn flush(&mut self, steps: &mut Vec<Step>, reached: &mut Vec<Fingerprint>) {
         let (slots, waiting) = (&mut self.slots[..1 << SLOT_BITS], &mut self.waiting[..]);
         // Unlike `retain`, this loop has no branch that depends on a fingerprint.
         let mut kept = 0;
         for place in 0..waiting.len() {
-            let successor = waiting[place];
-            let slot = &mut slots[successor.fingerprint.part_after(SLOT_BITS)];
-            let (old, new) = (slot.words(), successor.fingerprint.words());
-            (*slot, waiting[kept]) = (successor.fingerprint, successor);
+            let (step, fingerprint) = waiting[place];
+            let slot = &mut slots[fingerprint.part_after(SLOT_BITS)];
+            let (old, new) = (slot.words(), fingerprint.words());
+            (*slot, waiting[kept]) = (fingerprint, (step, fingerprint));
             kept += usize::from((old.0 ^ new.0) | (old.1 ^ new.1) != 0);
         }
-        for successor in &waiting[..kept] {
-            segments[successor.fingerprint.part(SEGMENT_BITS)].push(*successor);
-        }
+        steps.extend(waiting[..kept].iter().map(|successor| successor.0));
+        reached.extend(waiting[..kept].iter().map(|successor| successor.1));
         self.waiting.clear();
     }
 }
@@ -76,15 +64,15 @@ mod tests {
     fn only_the_first_of_equal_successors_passes() {
         let mut recent = Recent::default();
         recent.clear();
-        let mut segments = vec![Vec::new(); 1 << SEGMENT_BITS];
         for high in [0, 1, u64::MAX, 1 << 63, 1 << 40, 1 << 30, u64::MAX >> 8] {
             for low in [0, 1] {
                 let fingerprint = Fingerprint::from_words(high, low, 128);
-                let twice = [7, 8].map(|parent| Successor { parent, choice: 0, fingerprint });
-                recent.waiting.extend(twice);
-                recent.flush(&mut segments);
-                let passed = segments[fingerprint.part(SEGMENT_BITS)].drain(..);
-                assert!(passed.map(|one| one.parent).eq([7]), "{fingerprint:?}");
+                recent
+                    .waiting
+                    .extend([7, 8].map(|parent| (Step { parent, choice: 0 }, fingerprint)));
+                let (mut steps, mut reached) = (Vec::new(), Vec::new());
+                recent.flush(&mut steps, &mut reached);
+                assert_eq!((steps[0].parent, reached), (7, vec![fingerprint]));
             }
         }
     }

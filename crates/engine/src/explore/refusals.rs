@@ -5,8 +5,8 @@
 //! refusals undo each other.
 
 use crate::audit::{NOT_REPEATABLE, changed_by_refusal};
-use crate::explore::levels::Choice;
 use crate::explore::node::{Node, Space};
+use crate::explore::paths::Choice;
 use crate::model::{Checked, Identity};
 use highwater_base::panics::caught;
 use std::mem;

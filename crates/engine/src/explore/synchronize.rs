@@ -35,11 +35,12 @@ pub(super) fn agree_on_work(
 }
 
 /// Opens the folders of all workers, so that all resume from the most advanced one. Workers with older, missing or
-/// foreign data receive its tree.
+/// foreign data receive its tree. `initial` is the fingerprint of the first initial state.
 pub(super) fn open_all(
     workers: &mut dyn Team,
     checkpoint: &Checkpoint,
     identity: &Identity,
+    initial: &str,
 ) -> Result<Origin> {
     let is_anywhere = hear_all(workers, &checkpoint.is_there())?.contains(&true);
     let checkpoint = if is_anywhere { checkpoint.or_fresh() } else { checkpoint.clone() };
@@ -74,7 +75,7 @@ pub(super) fn open_all(
     let are_good = all.iter().enumerate().all(fits);
     let progress = match own {
         Some(own) if are_good => given.with_runs_of(own),
-        _ => given.without_runs(share, identity.initial()),
+        _ => given.without_runs(share, initial),
     };
     progress.write(folder, origin.digest())?;
     Ok(origin.clone())

@@ -5,6 +5,8 @@
 //! shared reference, and an insertion owns its segment, so slots need not be atomic; the borrow checker proves that
 //! lookups and insertions never overlap.
 //!
+//! A table has 16 parts. Each is one segment at first, and 16 in a large table.
+//!
 //! A slot can be anywhere in memory, and loading it takes longer than all other work on a successor. So
 //! fingerprints are inserted in batches, and all slots of a batch are prefetched first.
 
@@ -15,19 +17,28 @@ mod shape;
 pub use marks::Marks;
 
 use crate::explore::fingerprint::Fingerprint;
+use crate::explore::routed::Routed;
 use highwater_base::parallel;
 use segment::{BATCH, Number, Place, Segment, fetch};
 use shape::Size;
+use std::ops::Range;
 
-/// Number of fingerprint bits that select a segment.
-pub const SEGMENT_BITS: u32 = 4;
-/// Number of segments, and so the number of threads that can insert at the same time.
-pub const SEGMENTS: usize = 1 << SEGMENT_BITS;
+/// Number of fingerprint bits that select a part. Parts are marked, and read from disk, by one thread each.
+pub const PART_BITS: u32 = 4;
+/// Number of parts.
+pub const PARTS: usize = 1 << PART_BITS;
+
+/// Number of fingerprints from which a table is large.
+const LARGE: usize = 1 << 24;
+/// Number of fingerprint bits that select a segment of a large table. Each can have a thread that inserts.
+const SEGMENT_BITS_MAX: u32 = 8;
 
 /// A set of fingerprints.
 #[derive(Debug)]
 pub struct Table {
     bits: u32,
+    /// Number of fingerprint bits that select a segment.
+    segment_bits: u32,
     segments: Segments,
 }
 
@@ -53,13 +64,13 @@ macro_rules! with_segments {
 impl Table {
     /// An empty table for fingerprints of `bits` bits.
     pub fn new(bits: u32) -> Self {
-        let of_segment = (bits.min(64) - SEGMENT_BITS, bits.saturating_sub(64));
+        let of_segment = (bits.min(64) - PART_BITS, bits.saturating_sub(64));
         let segments = if bits <= 64 {
             Segments::Narrow(empty(of_segment))
         } else {
             Segments::Wide(empty(of_segment))
         };
-        Self { bits, segments }
+        Self { bits, segment_bits: PART_BITS, segments }
     }
 
     /// Bits of a fingerprint.
@@ -92,7 +103,7 @@ impl Table {
     /// Maximum size in bytes while `more` fingerprints are inserted.
     pub fn bytes_with(&self, more: usize) -> usize {
         // Fingerprints are spread evenly, but not exactly.
-        let share = more.div_ceil(SEGMENTS) * 5 / 4 + 16;
+        let share = more.div_ceil(1 << self.segment_bits) * 5 / 4 + 16;
         with_segments!(&self.segments, all => {
             // A segment is copied while it grows, and a few segments can grow at the same time.
             let twice = all.iter().map(Segment::bytes).max().unwrap_or_default() * 2;
@@ -124,11 +135,11 @@ impl Table {
         mut visit: impl FnMut(Fingerprint, usize, Option<usize>),
     ) {
         with_segments!(&self.segments, all => {
-            let segment = |one: &Fingerprint| one.part(SEGMENT_BITS);
             let mut places = [(0, Place::default()); BATCH];
             for batch in fingerprints.chunks(BATCH) {
                 for (place, one) in places.iter_mut().zip(batch) {
-                    *place = (segment(one), all[segment(one)].home(in_segment(*one)));
+                    let (segment, rest) = split(*one, self.segment_bits);
+                    *place = (segment, all[segment].home(rest));
                 }
                 fetch(places[..batch.len()].iter().map(|&(segment, place)| all[segment].look(place)));
                 for (&one, &(segment, place)) in batch.iter().zip(&places) {
@@ -138,37 +149,45 @@ impl Table {
         });
     }
 
-    /// Empty marks for a segment, valid until the next insertion.
-    pub fn no_marks(&self, segment: usize) -> Marks {
-        Marks::none(with_segments!(&self.segments, all => all[segment].slots()))
+    /// The segments of a part.
+    const fn segments_of(&self, part: usize) -> Range<usize> {
+        let more = self.segment_bits - PART_BITS;
+        part << more..(part + 1) << more
     }
 
-    /// Marks each of `fingerprints` that the table contains. All must belong to the segment of `marks`.
+    /// Empty marks for a part (see [`Fingerprint::part`]), valid until the next insertion.
+    pub fn no_marks(&self, part: usize) -> Marks {
+        let part = self.segments_of(part);
+        with_segments!(&self.segments, all => Marks::none(all[part].iter().map(Segment::slots)))
+    }
+
+    /// Marks each of `fingerprints` that the table contains. All must belong to the part of `marks`.
     pub fn mark(&self, fingerprints: &[Fingerprint], marks: &mut Marks) {
-        self.look_up(fingerprints, |_, _, slot| {
+        self.look_up(fingerprints, |_, segment, slot| {
             if let Some(slot) = slot {
-                marks.set(slot);
+                marks.set(segment, slot);
             }
         });
     }
 
-    /// Whether each fingerprint is marked. `marks` has one element for each segment.
+    /// Whether each fingerprint is marked. `marks` has one element for each part.
     pub fn are_marked(&self, fingerprints: &[Fingerprint], marks: &[Marks]) -> Vec<bool> {
         let mut are_marked = Vec::with_capacity(fingerprints.len());
-        self.look_up(fingerprints, |_, segment, slot| {
-            are_marked.push(slot.is_some_and(|slot| marks[segment].is_set(slot)));
+        self.look_up(fingerprints, |one, segment, slot| {
+            let marks = &marks[one.part(PART_BITS)];
+            are_marked.push(slot.is_some_and(|slot| marks.is_set(segment, slot)));
         });
         are_marked
     }
 
     /// Inserts a fingerprint. Returns whether it is new.
     pub fn insert(&mut self, fingerprint: Fingerprint) -> bool {
-        let segment = fingerprint.part(SEGMENT_BITS);
-        with_segments!(&mut self.segments, all => all[segment].insert(in_segment(fingerprint)))
+        let (segment, rest) = split(fingerprint, self.segment_bits);
+        with_segments!(&mut self.segments, all => all[segment].insert(rest))
     }
 
-    /// Inserts `of(item)` for each item. `items` returns lists of the items that belong to a segment (see
-    /// [`Fingerprint::part`]). Returns the new items by segment, without repetitions.
+    /// Inserts `of(item)` for each item. `items` returns lists of the items that belong to a part. Returns the new
+    /// items by part, without repetitions.
     pub fn insert_all<'i, T, I>(
         &mut self,
         items: impl Fn(usize) -> I + Sync,
@@ -178,16 +197,46 @@ impl Table {
         T: Copy + Send + Sync + 'i,
         I: Iterator<Item = &'i [T]>,
     {
-        with_segments!(&mut self.segments, all => {
-            parallel::map_mut(all, |number, segment| {
-                segment.insert_new(items(number), |item| in_segment(of(item)))
-            })
-        })
+        let lists: Vec<_> =
+            (0..PARTS).map(|part| items(part).flatten().map(&of).collect()).collect();
+        let new = self.insert_in_order(&lists).into_iter().enumerate().map(|(part, answers)| {
+            let all = items(part).flatten().zip(answers);
+            all.filter(|&(_, is_new)| is_new).map(|(item, _)| *item).collect()
+        });
+        new.collect()
     }
 
-    /// All fingerprints of a segment, in ascending order.
-    pub fn sorted_of(&self, segment: usize) -> Sorted<'_> {
-        self.sorted_where(segment, |_| true)
+    /// Inserts the fingerprints of all lists in order, on all threads. Returns for each whether it is new.
+    pub(super) fn insert_in_order(&mut self, lists: &[Vec<Fingerprint>]) -> Vec<Vec<bool>> {
+        // A lane is some neighbouring segments, for one thread. There are a few for each, to keep all of them busy.
+        let number: usize = lists.iter().map(Vec::len).sum();
+        let wanted = (4 * parallel::threads()).min(number / (8 * BATCH)).next_power_of_two();
+        let segment_bits = self.segment_bits;
+        let lane_bits = wanted.ilog2().min(segment_bits);
+        let lane_of = |one: Fingerprint| one.part(segment_bits) >> (segment_bits - lane_bits);
+        let routed = Routed::new(lists, 1 << lane_bits, lane_of);
+        let replies = with_segments!(&mut self.segments, all => {
+            let mut lanes: Vec<_> = all.chunks_mut(1 << (segment_bits - lane_bits)).collect();
+            parallel::map_mut(&mut lanes, |lane, segments| insert(segments, segment_bits, routed.of(lane)))
+        });
+        if segment_bits < SEGMENT_BITS_MAX && self.len() >= LARGE {
+            self.refine();
+        }
+        routed.answers(&replies)
+    }
+
+    /// Splits each part into its final number of segments.
+    fn refine(&mut self) {
+        let more = SEGMENT_BITS_MAX - self.segment_bits;
+        self.segment_bits = SEGMENT_BITS_MAX;
+        with_segments!(&mut self.segments, all => {
+            *all = parallel::map_mut(all, |_, part| part.split(more)).into_iter().flatten().collect();
+        });
+    }
+
+    /// All fingerprints of a part, in ascending order.
+    pub fn sorted_of(&self, part: usize) -> Sorted<'_> {
+        self.sorted_where(part, |_, _| true)
     }
 
     /// All unmarked fingerprints, in ascending order.
@@ -195,34 +244,61 @@ impl Table {
         &'t self,
         marks: &'t [Marks],
     ) -> impl Iterator<Item = Fingerprint> + 't {
-        let of_segment = |(segment, marks): (usize, &'t Marks)| {
-            self.sorted_where(segment, move |slot| !marks.is_set(slot))
+        let of_part = |(part, marks): (usize, &'t Marks)| {
+            self.sorted_where(part, move |segment, slot| !marks.is_set(segment, slot))
         };
-        marks.iter().enumerate().flat_map(of_segment)
+        marks.iter().enumerate().flat_map(of_part)
     }
 
     fn sorted_where<'t>(
         &'t self,
-        segment: usize,
-        is_selected: impl Fn(usize) -> bool + Send + 't,
+        part: usize,
+        is_selected: impl Fn(usize, usize) -> bool + Copy + Send + 't,
     ) -> Sorted<'t> {
-        let bits = self.bits;
-        let first = (segment as u64) << (64 - SEGMENT_BITS);
-        let whole =
-            move |(word, rest)| Fingerprint::from_words(first | word >> SEGMENT_BITS, rest, bits);
-        with_segments!(&self.segments, all => Box::new(all[segment].iter_of(is_selected).map(whole)))
+        let Self { bits, segment_bits, .. } = *self;
+        with_segments!(&self.segments, all => Box::new(self.segments_of(part).flat_map(move |segment| {
+            let first = (segment as u64) << (64 - segment_bits);
+            let whole = move |(word, rest)| Fingerprint::from_words(first | word >> segment_bits, rest, bits);
+            all[segment].iter_of(move |slot| is_selected(segment, slot)).map(whole)
+        })))
     }
 }
 
 fn empty<N: Number>(bits: (u32, u32)) -> Vec<Segment<N>> {
-    (0..SEGMENTS).map(|_| Segment::new(Size::SMALLEST, bits)).collect()
+    (0..PARTS).map(|_| Segment::new(Size::SMALLEST, bits)).collect()
 }
 
-/// A fingerprint without the bits that select its segment.
+/// The segment that the first `bits` bits of a fingerprint select, and the fingerprint without them.
 #[inline]
-fn in_segment(fingerprint: Fingerprint) -> (u64, u64) {
+const fn split(fingerprint: Fingerprint, bits: u32) -> (usize, (u64, u64)) {
     let (high, low) = fingerprint.words();
-    (high << SEGMENT_BITS, low)
+    (fingerprint.part(bits), (high << bits, low))
+}
+
+/// Inserts fingerprints into the segments of their lane, in order. Returns for each whether it is new.
+fn insert<'l, N: Number>(
+    lane: &mut [Segment<N>],
+    segment_bits: u32,
+    lists: impl Iterator<Item = &'l [Fingerprint]>,
+) -> Vec<bool> {
+    let (mut answers, last) = (Vec::new(), lane.len() - 1);
+    let mut homes = [(0, Place::default()); BATCH];
+    for batch in lists.flat_map(|list| list.chunks(BATCH)) {
+        for (home, &one) in homes.iter_mut().zip(batch) {
+            let (segment, rest) = split(one, segment_bits);
+            *home = (segment & last, lane[segment & last].home(rest));
+        }
+        fetch(homes[..batch.len()].iter().map(|&(segment, home)| lane[segment].look(home)));
+        // Once a segment has grown, the homes are no longer valid.
+        let mut are_valid = true;
+        for (&one, &(segment, home)) in batch.iter().zip(&homes) {
+            let segment = &mut lane[segment];
+            let is_new = if are_valid { segment.insert_at(home) } else { None };
+            are_valid = is_new.is_some();
+            answers.push(is_new.unwrap_or_else(|| segment.insert(split(one, segment_bits).1)));
+        }
+    }
+    answers
 }
 
 #[cfg(test)]

@@ -1,25 +1,26 @@
-//! The tree of shortest paths: entirely in memory, or on disk, where one part is read at a time.
+//! The tree of shortest paths, which records how each visited state was first reached.
 
+use crate::explore::brood::{Birth, Brood};
 use crate::explore::checkpoint::Result;
 use crate::explore::disk::DiskTree;
-use crate::explore::levels::{Choice, Level};
-use std::borrow::Cow;
+use crate::explore::paths::{Choice, NO_CHOICE, Paths};
 use std::ops::{Range, RangeInclusive};
 
 /// The tree. Its last level grows.
 #[derive(Debug)]
 pub(super) enum Tree {
-    /// The levels, and the bytes of all but the last two, which no longer change.
+    /// The levels, and their size in bytes. Each worker has the children of the states that it has expanded.
     Memory(Vec<Level>, usize),
+    /// Each worker has the whole tree, so that any one folder is enough to resume.
     Disk(DiskTree),
 }
 
-/// The part of the tree that leads to some states of a level.
-#[derive(Debug)]
-pub(super) struct Part<'t> {
-    pub(super) levels: Cow<'t, [Level]>,
-    /// Number of states missing at the start of the last level in `levels`.
-    pub(super) before: usize,
+/// A level in memory.
+#[derive(Default, Debug)]
+pub(super) struct Level {
+    /// Number of states, of all workers.
+    len: usize,
+    broods: Vec<Brood>,
 }
 
 impl Tree {
@@ -33,7 +34,7 @@ impl Tree {
     /// Number of states of a level; 0 if there is no such level.
     pub(super) fn len_of(&self, level: usize) -> usize {
         match self {
-            Self::Memory(levels, _) => levels.get(level).map_or(0, Level::len),
+            Self::Memory(levels, _) => levels.get(level).map_or(0, |level| level.len),
             Self::Disk(disk_tree) => disk_tree.len_of(level),
         }
     }
@@ -41,87 +42,107 @@ impl Tree {
     /// Begins the next level.
     pub(super) fn begin(&mut self) {
         match self {
-            Self::Memory(levels, bytes) => {
-                *bytes += levels.iter().nth_back(1).map_or(0, Level::bytes);
-                levels.push(Level::default());
-            }
+            Self::Memory(levels, _) => levels.push(Level::default()),
             Self::Disk(disk_tree) => disk_tree.begin(),
         }
     }
 
-    /// Adds states to the last level. `children` has the number of children of each of the next parents, and `choices`
-    /// has the operation that leads to each child.
-    pub(super) fn grow(
-        &mut self,
-        children: &[u16],
-        choices: impl Iterator<Item = Choice>,
-    ) -> Result<()> {
+    /// Adds this number of `states` to the last level. `broods` are those of them that this worker stores.
+    pub(super) fn grow(&mut self, states: usize, mut broods: Vec<Brood>) -> Result<()> {
         match self {
-            Self::Memory(levels, _) => {
-                if let [.., level, _] = levels.as_mut_slice() {
-                    for &number in children {
-                        level.note_children(number);
-                    }
-                }
-                if let Some(next) = levels.last_mut() {
-                    choices.for_each(|choice| next.push(choice));
-                }
+            Self::Memory(levels, bytes) => {
+                let level = levels.last_mut().expect("a level was begun");
+                broods.retain(|brood| brood.choices.len() > 0);
+                *bytes += broods.iter().map(Brood::bytes).sum::<usize>();
+                level.len += states;
+                level.broods.append(&mut broods);
                 Ok(())
             }
-            Self::Disk(disk_tree) => disk_tree.grow(children, choices),
+            Self::Disk(disk_tree) => broods.iter().try_for_each(|brood| disk_tree.grow(brood)),
         }
     }
 
-    /// Completes the last level, and the numbers of children in the level before it.
+    /// Completes the last level.
     pub(super) fn finish(&mut self) -> Result<()> {
         match self {
             Self::Memory(levels, _) => {
-                levels.iter_mut().rev().take(2).for_each(Level::finish);
+                levels.last_mut().expect("a level was begun").broods.shrink_to_fit();
                 Ok(())
             }
             Self::Disk(disk_tree) => disk_tree.finish(),
         }
     }
 
-    /// Returns a part with these levels that contains the paths to the states of `range` in the last of them. Unless
-    /// it begins with the initial states, its first level is complete.
-    pub(super) fn part(
-        &self,
-        depths: RangeInclusive<usize>,
-        range: Range<usize>,
-    ) -> Result<Part<'_>> {
-        Ok(match self {
-            Self::Memory(levels, _) => Part { levels: Cow::Borrowed(&levels[depths]), before: 0 },
-            Self::Disk(disk_tree) => {
-                let before = range.start;
-                Part { levels: Cow::Owned(disk_tree.part(depths, range)?), before }
-            }
-        })
+    /// The births of those of these states of a level that this worker stores. The states are in ascending order.
+    pub(super) fn births(&self, level: usize, mut states: &[usize]) -> Result<Vec<Birth>> {
+        let mut broods = match self {
+            Self::Memory(levels, _) => levels[level].broods.as_slice(),
+            Self::Disk(disk_tree) => return disk_tree.births(level, states),
+        };
+        let mut births = Vec::with_capacity(states.len());
+        while let Some(&state) = states.first() {
+            broods = &broods[broods.partition_point(|brood| brood.end() <= state)..];
+            let Some(brood) = broods.first() else { break };
+            births.extend(brood.births(states));
+            states = &states[states.partition_point(|&state| state < brood.end())..];
+        }
+        Ok(births)
     }
 
-    /// The parent of each of these states of a level, and the operation that leads from there. The states are in
-    /// ascending order. Initial states have the parent 0.
-    pub(super) fn origins(&self, level: usize, states: &[usize]) -> Result<Vec<(usize, u32)>> {
-        match self {
-            Self::Memory(levels, _) => {
-                let above = level.checked_sub(1).map(|above| &levels[above]);
-                let origin = |&state: &usize| {
-                    let parent = above.map_or(0, |above| above.parent_of(state as u64).0);
-                    (parent, levels[level].choice(state).into())
+    /// The paths through `levels` to some `states` of the last of them, in blocks of `piece` states. Unless the first
+    /// level is the initial one, a path begins with the number of a state there. This worker must store the paths.
+    pub(super) fn paths(
+        &self,
+        levels: RangeInclusive<usize>,
+        states: Range<usize>,
+        piece: usize,
+    ) -> Result<Vec<Paths>> {
+        // For each level, from the last: the step to each state on the paths, and whether it is the first of siblings.
+        let mut rows: Vec<std::vec::IntoIter<(Choice, bool)>> = Vec::new();
+        let mut members: Vec<_> = states.clone().collect();
+        for level in levels.clone().rev() {
+            let row: Vec<_> = if level == *levels.start() && level > 0 {
+                members.iter().map(|&state| (state as Choice, false)).collect()
+            } else {
+                let births = self.births(level, &members)?;
+                members.clear();
+                let step = |birth: &Birth| {
+                    let is_first = members.last() != Some(&birth.parent);
+                    members.extend(is_first.then_some(birth.parent));
+                    (birth.choice, is_first)
                 };
-                Ok(states.iter().map(origin).collect())
-            }
-            Self::Disk(disk_tree) => disk_tree.origins(level, states),
+                births.iter().map(step).collect()
+            };
+            rows.push(row.into_iter());
         }
+        let mut path = vec![NO_CHOICE; rows.len()];
+        let block = |first: usize| {
+            let mut paths = Paths::new(first, path.len());
+            for _ in first..states.end.min(first + piece) {
+                let mut changed = path.len();
+                for row in &mut rows {
+                    let (choice, is_first) = row.next().expect("each state has a parent");
+                    changed -= 1;
+                    path[changed] = choice;
+                    if !is_first {
+                        break;
+                    }
+                }
+                paths.push(&path, changed);
+            }
+            paths
+        };
+        Ok(states.clone().step_by(piece).map(block).collect())
     }
 
     /// Bytes in memory.
     pub(super) fn bytes(&self) -> usize {
         match self {
-            Self::Memory(levels, bytes) => {
-                bytes + levels.iter().rev().take(2).map(Level::bytes).sum::<usize>()
-            }
+            Self::Memory(_, bytes) => *bytes,
             Self::Disk(disk_tree) => disk_tree.bytes().0,
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

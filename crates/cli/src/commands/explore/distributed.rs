@@ -28,7 +28,8 @@ impl Explore {
         let folders: Vec<_> = (0..here).map(|number| self.checkpoint_of(number)).collect();
         let explored = run_on(workers, move |team| {
             let number = team.index() % here;
-            let mut progress = (number == 0).then(|| Bar::new(started));
+            let mut progress =
+                (number == 0).then(|| Bar::new(started, exploration.fingerprint_bits));
             let is_in_time = || duration.is_none_or(|limit| started.elapsed() < limit);
             let go_on = || !interrupt::is_requested() && is_in_time();
             let explored =

@@ -1,7 +1,7 @@
 //! Progress of an exploration, on stderr.
 
 use crate::report::UNBOUNDED;
-use highwater_engine::explore::Progress;
+use highwater_engine::explore::{Fingerprint, Progress};
 use indicatif::{HumanBytes, HumanCount, HumanDuration, ProgressBar, ProgressStyle};
 use std::time::{Duration, Instant};
 
@@ -11,23 +11,28 @@ const LEVELS_MIN: usize = 6;
 /// The depth at which an exploration hints that the model may be unbounded.
 const SUSPICIOUS_DEPTH: usize = 10_000;
 
+/// A warning appears at this share of the states that the fingerprints suffice for.
+const EARLY: f64 = 0.1;
+
 /// The progress line of an exploration, shown only on a terminal.
 pub(super) struct Bar {
     bar: ProgressBar,
     started: Instant,
     /// The current level, and the numbers of states in the previous level and in this one.
     level: (usize, usize, usize),
+    /// Bits of a fingerprint, until the user was warned that they may be too few.
+    bits: Option<u32>,
 }
 
 impl Bar {
-    pub(super) fn new(started: Instant) -> Self {
+    pub(super) fn new(started: Instant, bits: u32) -> Self {
         let bar = ProgressBar::new_spinner();
         let bar = match ProgressStyle::with_template("{spinner} {elapsed} {msg}") {
             Ok(style) => bar.with_style(style),
             Err(_) => bar,
         };
         bar.enable_steady_tick(Duration::from_millis(200));
-        Self { bar, started, level: (0, 1, 1) }
+        Self { bar, started, level: (0, 1, 1), bits: Some(bits) }
     }
 
     pub(super) fn show(&mut self, done: Progress) {
@@ -38,6 +43,10 @@ impl Bar {
             if done.level == SUSPICIOUS_DEPTH {
                 self.bar.suspend(|| eprintln!("depth {SUSPICIOUS_DEPTH}: {UNBOUNDED}"));
             }
+        }
+        let is_near = |bits: &mut u32| done.distinct as f64 > EARLY * done.conclusive_states(*bits);
+        if let Some(bits) = self.bits.take_if(is_near) {
+            self.bar.suspend(|| eprintln!("{}", too_short(done, bits)));
         }
         let (_, before, _) = self.level;
         let rate = done.distinct as f64 / seconds;
@@ -62,6 +71,16 @@ impl Bar {
     pub(super) fn finish(&self) {
         self.bar.finish_and_clear();
     }
+}
+
+/// The warning that fingerprints of this number of bits may be too short.
+fn too_short(done: Progress, bits: u32) -> String {
+    let millions = (done.conclusive_states(bits) / 1e6).max(1.0);
+    let longer = (bits + 16).min(*Fingerprint::BITS.end());
+    format!(
+        "warning: beyond about {millions:.0} million states, collisions of {bits}-bit fingerprints make a clean result \
+         inconclusive; if you expect so many, start again with --fingerprint-bits {longer}"
+    )
 }
 
 /// Estimates the remaining time once levels shrink, assuming a constant factor between them.

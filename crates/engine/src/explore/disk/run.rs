@@ -4,11 +4,11 @@ use crate::explore::checkpoint::Result;
 use crate::explore::disk::blocks::{Block, BlockFile};
 use crate::explore::disk::packed::{pack, unpack};
 use crate::explore::fingerprint::Fingerprint;
-use crate::explore::table::SEGMENT_BITS;
+use crate::explore::table::PART_BITS;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
-/// Maximum number of fingerprints in a block. A block has fingerprints of one segment only.
+/// Maximum number of fingerprints in a block. A block has fingerprints of one part only.
 const BLOCK: usize = 4096;
 
 /// Properties that all runs of an exploration share.
@@ -63,11 +63,11 @@ impl SortedRun {
         (self.pieces.capacity() * size_of::<Piece>(), self.file.bytes())
     }
 
-    /// The pieces of a segment, each with the high word at which the next piece begins.
-    pub(super) fn pieces_of(&self, segment: usize) -> impl Iterator<Item = (Piece, u64)> {
-        let of = |piece: &Piece| (piece.first >> (64 - SEGMENT_BITS)) as usize;
-        let start = self.pieces.partition_point(|piece| of(piece) < segment);
-        let end = self.pieces.partition_point(|piece| of(piece) <= segment);
+    /// The pieces of a part, each with the high word at which the next piece begins.
+    pub(super) fn pieces_of(&self, part: usize) -> impl Iterator<Item = (Piece, u64)> {
+        let of = |piece: &Piece| (piece.first >> (64 - PART_BITS)) as usize;
+        let start = self.pieces.partition_point(|piece| of(piece) < part);
+        let end = self.pieces.partition_point(|piece| of(piece) <= part);
         let next = |number: usize| self.pieces.get(number + 1).map_or(u64::MAX, |next| next.first);
         (start..end).map(move |number| (self.pieces[number], next(number)))
     }
@@ -84,10 +84,10 @@ impl SortedRun {
         unpack(content, self.bits, fingerprints).ok_or_else(|| self.file.damaged())
     }
 
-    /// The fingerprints of a segment, in ascending order. A read error appears at its position.
-    pub(super) fn sorted(&self, segment: usize) -> impl Iterator<Item = Result<Fingerprint>> {
+    /// The fingerprints of a part, in ascending order. A read error appears at its position.
+    pub(super) fn sorted(&self, part: usize) -> impl Iterator<Item = Result<Fingerprint>> {
         let mut content = Vec::new();
-        self.pieces_of(segment).flat_map(move |(piece, _)| {
+        self.pieces_of(part).flat_map(move |(piece, _)| {
             let mut fingerprints = Vec::new();
             let read = self.read(piece, &mut content, &mut fingerprints);
             fingerprints.into_iter().map(Ok).chain(read.err().map(Err))
@@ -113,7 +113,7 @@ impl RunWriter {
 
     /// Adds the next fingerprint, which must be greater than all before it.
     pub(super) fn push(&mut self, fingerprint: Fingerprint) -> Result<()> {
-        let part = |one: &Fingerprint| one.part(SEGMENT_BITS);
+        let part = |one: &Fingerprint| one.part(PART_BITS);
         let is_full = self.rest.len() == BLOCK;
         if is_full || self.rest.last().is_some_and(|last| part(last) != part(&fingerprint)) {
             self.write()?;

@@ -6,7 +6,7 @@ use crate::explore::disk::merge::merge;
 use crate::explore::disk::run::{Kind, RunWriter, SortedRun};
 use crate::explore::disk::wanted::Wanted;
 use crate::explore::fingerprint::Fingerprint;
-use crate::explore::table::{Marks, SEGMENTS, Table};
+use crate::explore::table::{Marks, PARTS, Table};
 use highwater_base::parallel;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -92,11 +92,11 @@ impl Runs {
         table: &Table,
         wanted: Option<&Wanted>,
     ) -> Result<Vec<Marks>> {
-        let of_segment = |segment| {
-            let mut marks = table.no_marks(segment);
+        let of_part = |part| {
+            let mut marks = table.no_marks(part);
             let (mut content, mut fingerprints) = (Vec::new(), Vec::new());
             for Run { sorted, .. } in &self.runs {
-                for (piece, next) in sorted.pieces_of(segment) {
+                for (piece, next) in sorted.pieces_of(part) {
                     if wanted.is_none_or(|wanted| wanted.any_in(piece.first, next)) {
                         sorted.read(piece, &mut content, &mut fingerprints)?;
                         table.mark(&fingerprints, &mut marks);
@@ -105,7 +105,7 @@ impl Runs {
             }
             Ok(marks)
         };
-        parallel::map(SEGMENTS, of_segment).into_iter().collect()
+        parallel::map(PARTS, of_part).into_iter().collect()
     }
 
     /// Writes the unmarked fingerprints of `table`, so that all of them are on disk.
@@ -141,9 +141,9 @@ impl Runs {
 
     fn merge(&mut self, merges: u32) -> Result<()> {
         let mut writer = self.writer()?;
-        for segment in 0..SEGMENTS {
+        for part in 0..PARTS {
             let merged = self.runs.iter().filter(|run| run.merges == merges);
-            let lists = merged.map(|run| run.sorted.sorted(segment));
+            let lists = merged.map(|run| run.sorted.sorted(part));
             merge(lists.collect(), |fingerprint| writer.1.push(fingerprint))?;
         }
         self.push(writer, merges + 1)?;
@@ -158,12 +158,12 @@ impl Runs {
         Ok(())
     }
 
-    /// For each run, its fingerprints in a segment, in ascending order.
+    /// For each run, its fingerprints in a part, in ascending order.
     pub(in crate::explore) fn sorted(
         &self,
-        segment: usize,
+        part: usize,
     ) -> impl Iterator<Item = impl Iterator<Item = Result<Fingerprint>>> {
-        self.runs.iter().map(move |run| run.sorted.sorted(segment))
+        self.runs.iter().map(move |run| run.sorted.sorted(part))
     }
 
     /// The descriptions of all runs, to be saved.
@@ -195,12 +195,12 @@ mod tests {
 
     fn all(runs: &Runs) -> Vec<Fingerprint> {
         let mut all = Vec::new();
-        for segment in 0..SEGMENTS {
+        for part in 0..PARTS {
             let each = |one| {
                 all.push(one);
                 Ok(())
             };
-            merge(runs.sorted(segment).collect(), each).unwrap();
+            merge(runs.sorted(part).collect(), each).unwrap();
         }
         all
     }
@@ -224,7 +224,7 @@ mod tests {
                     old.extend(known.contains(&one).then_some(one));
                 }
                 let marks = runs.mark(&table, None).unwrap();
-                let in_table: Vec<_> = (0..SEGMENTS).flat_map(|one| table.sorted_of(one)).collect();
+                let in_table: Vec<_> = (0..PARTS).flat_map(|one| table.sorted_of(one)).collect();
                 let are_marked = table.are_marked(&in_table, &marks);
                 let marked = in_table.iter().zip(are_marked).filter(|(_, is_marked)| *is_marked);
                 assert!(marked.map(|(one, _)| one).eq(&old), "round {round}");

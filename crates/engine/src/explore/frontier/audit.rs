@@ -1,11 +1,13 @@
 //! Schedules the [audit](crate::audit) of an exploration, and divides it among workers.
 
 use crate::audit::Sample;
-use crate::explore::checkpoint;
+use crate::explore::brood::Birth;
 use crate::explore::error::Result;
 use crate::explore::explored::Extent;
-use crate::explore::frontier::{Frontier, share_of};
+use crate::explore::frontier::Frontier;
 use highwater_base::{parallel, stop};
+use std::convert::Infallible;
+use std::ops::Range;
 
 /// A long exploration is audited once when it passes this number of encoded states, so that it fails early.
 const EARLY_STATES: u64 = 1 << 24;
@@ -31,23 +33,53 @@ impl Frontier<'_> {
         let is_expanded = self.level < self.plan.limits.depth_max
             && self.expanded == self.tree.len_of(self.level);
         self.audit(self.level + usize::from(is_expanded))?;
-        Ok(if self.agree(!stop::is_requested())? { extent } else { Extent::Interrupted })
+        Ok(if self.crew.agree(!stop::is_requested())? { extent } else { Extent::Interrupted })
     }
 
     /// Audits this number of levels. Workers and threads share the strands.
     fn audit(&mut self, levels: usize) -> Result<()> {
-        let (tree, expander, renamings) = (&self.tree, self.plan.expander, self.plan.renamings);
-        let widths: Vec<_> = (0..levels).map(|level| tree.len_of(level) as u64).collect();
+        let (expander, renamings) = (self.plan.expander, self.plan.renamings);
+        let widths: Vec<_> = (0..levels).map(|level| self.tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
-        let share = share_of(&self.workers, sample.strands());
-        let flaws = parallel::map(share.len(), |number| {
-            let origins = |level, states: &[usize]| tree.origins(level, states);
-            let strand = sample.strand(share.start + number, renamings, origins)?;
-            checkpoint::Result::Ok(expander.audit(&strand))
-        });
-        for flaw in flaws {
-            self.unsound = self.unsound.take().or(flaw?);
+        let mut first_flaw = None;
+        for first in (0..sample.strands()).step_by(self.pieces) {
+            let share = self.crew.share_of(self.pieces.min(sample.strands() - first));
+            let strands = first + share.start..first + share.end;
+            let births = self.births_in(&sample, levels, &strands)?;
+            let origins = |level: usize, states: &[usize]| {
+                let births: &[Birth] = &births[level];
+                let birth = |&state| births[births.partition_point(|birth| birth.state < state)];
+                let origins = states.iter().map(birth).map(|it| (it.parent, it.choice.into()));
+                Ok::<_, Infallible>(origins.collect())
+            };
+            let flaws = parallel::map(strands.len(), |number| {
+                let Ok(strand) = sample.strand(strands.start + number, renamings, origins);
+                expander.audit(&strand)
+            });
+            first_flaw = self.crew.first_of_all(flaws.into_iter().flatten().next())?;
+            if first_flaw.is_some() {
+                break;
+            }
         }
-        self.agree_on_soundness()
+        self.unsound = first_flaw;
+        Ok(())
+    }
+
+    /// For each level, the births of the states in some strands and on the paths to them.
+    fn births_in(
+        &self,
+        sample: &Sample<'_>,
+        levels: usize,
+        strands: &Range<usize>,
+    ) -> Result<Vec<Vec<Birth>>> {
+        let (mut births, mut states) = (vec![Vec::new(); levels], Vec::new());
+        for level in (0..levels).rev() {
+            states.extend(strands.clone().flat_map(|strand| sample.window(level, strand)));
+            states.sort_unstable();
+            states.dedup();
+            births[level] = self.births(level, &states)?;
+            states = births[level].iter().map(|birth| birth.parent).collect();
+        }
+        Ok(births)
     }
 }

@@ -11,12 +11,12 @@ use crate::explore::error::Result;
 use crate::explore::exploration::Limits;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::restore::Notes;
-use crate::explore::levels::{Choice, Level, Place};
 use crate::explore::origin::Origin;
+use crate::explore::paths::{Choice, Place};
 use crate::explore::tree::Tree;
 use highwater_base::panics::caught;
 use std::path::Path;
-use xxhash_rust::xxh3::Xxh3;
+use xxhash_rust::xxh3::xxh3_64;
 
 /// Approximate number of states to visit again.
 const STATES: u64 = 20_000;
@@ -30,102 +30,69 @@ pub(super) fn first_difference(
     let Some(progress) = Progress::read(folder, origin)? else { return Ok(None) };
     let notes = Notes::read(folder, &progress.notes)?;
     let disk_tree = DiskTree::open(folder.join("ways"), origin.digest(), progress.disk_tree)?;
-    with_first_levels(plan, disk_tree.levels(), |frontier, levels| {
-        let is_known = |place: &Place| place.level + 1 >= disk_tree.levels() || notes.has(place);
-        if let Some(place) = frontier.places.iter().find(|place| !is_known(place)) {
-            let (path, operation) = words(frontier, *place);
-            let what = operation.map_or(path.clone(), |operation| format!("{path}, `{operation}`"));
-            return Ok(Some(format!("{what} causes a new violation")));
-        }
-        difference(frontier, levels, &disk_tree)
-    })
+    let saved = Tree::Disk(disk_tree);
+    let frontier = first_levels(plan, saved.levels())?;
+    let is_known = |place: &Place| place.level + 1 >= saved.levels() || notes.has(place);
+    if let Some(place) = frontier.places.iter().find(|place| !is_known(place)) {
+        let (path, operation) = words(&frontier, *place);
+        let what = operation.map_or(path.clone(), |operation| format!("{path}, `{operation}`"));
+        return Ok(Some(format!("{what} causes a new violation")));
+    }
+    difference(&frontier, &saved)
 }
 
 /// A digest of the first levels of a model. Workers of different builds compare it to detect different models.
 pub(super) fn digest_of_first_levels(plan: Plan<'_>) -> String {
-    let digest = with_first_levels(plan, usize::MAX, |frontier, levels| {
-        let mut digest = Xxh3::new();
-        for pair in levels.windows(2) {
-            let mut before = 0;
-            for state in 0..pair[0].parents() {
-                let (children, end) = children_of(&pair[0], &pair[1], state, before);
-                before = end;
-                digest.update(&(children.len() as u32).to_le_bytes());
-                for choice in children {
-                    digest.update(&choice.to_le_bytes());
-                }
-            }
-        }
-        digest.update(format!("{:?}", frontier.places).as_bytes());
-        Ok(format!("{:016x}", digest.digest()))
+    let digest = first_levels(plan, usize::MAX).and_then(|Frontier { tree, places, .. }| {
+        let levels = (0..tree.levels()).map(|level| first_steps(&tree, level, usize::MAX));
+        Ok(xxh3_64(format!("{:?} {places:?}", levels.collect::<Result<Vec<_>>>()?).as_bytes()))
     });
-    digest.unwrap_or_else(|error| unreachable!("only a checkpoint can fail: {error}"))
+    let digest = digest.unwrap_or_else(|error| unreachable!("only a checkpoint can fail: {error}"));
+    format!("{digest:016x}")
 }
 
-/// Explores some thousand states in memory, in at most `levels_max` levels, and passes them to `look`.
-fn with_first_levels<T>(
-    plan: Plan<'_>,
-    levels_max: usize,
-    look: impl FnOnce(&Frontier<'_>, &[Level]) -> Result<T>,
-) -> Result<T> {
+/// Explores some thousand states in memory, in at most `levels_max` levels.
+fn first_levels(plan: Plan<'_>, levels_max: usize) -> Result<Frontier<'_>> {
     let limits = Limits { states_max: STATES, ..Limits::default() };
     let mut frontier = Frontier::new(Plan { limits, ..plan }, None, None)?;
     while frontier.tree.levels() < levels_max
         && frontier.expand_level(&|| true, &mut |_| ())?.is_none()
     {}
-    match &frontier.tree {
-        Tree::Memory(levels, _) => look(&frontier, levels),
-        Tree::Disk(_) => unreachable!("only a checkpoint puts the tree on disk"),
-    }
+    Ok(frontier)
 }
 
-/// The first state whose new successors differ from those in the folder.
-fn difference(
-    frontier: &Frontier<'_>,
-    levels: &[Level],
-    disk_tree: &DiskTree,
-) -> Result<Option<String>> {
-    let initial: Vec<_> = (0..levels[0].len()).map(|state| levels[0].choice(state)).collect();
-    if disk_tree.choices_of(0)? != initial {
-        return Ok(Some("its initial states differ".into()));
-    }
-    for (number, pair) in levels.windows(2).enumerate().take(disk_tree.levels() - 1) {
-        let (level, next) = (&pair[0], &pair[1]);
-        let there = disk_tree.families(number, level.parents())?;
-        let mut before = 0;
-        for (state, there) in there.iter().enumerate() {
-            let (here, end) = children_of(level, next, state, before);
-            before = end;
-            if here != *there {
-                return Ok(Some(in_words(frontier, (number, state), &here, there)));
-            }
+/// The parent and the operation of at most this number of the first states of a level.
+fn first_steps(tree: &Tree, level: usize, number: usize) -> Result<Vec<(usize, Choice)>> {
+    let states: Vec<_> = (0..number.min(tree.len_of(level))).collect();
+    Ok(tree.births(level, &states)?.iter().map(|birth| (birth.parent, birth.choice)).collect())
+}
+
+/// The first operation that leads to a new state either here or in the `saved` tree.
+fn difference(frontier: &Frontier<'_>, saved: &Tree) -> Result<Option<String>> {
+    for level in 0..frontier.tree.levels().min(saved.levels()) {
+        let here = first_steps(&frontier.tree, level, usize::MAX)?;
+        let mut there = first_steps(saved, level, here.len() + 1)?;
+        if level > frontier.level {
+            there.retain(|&(parent, _)| parent < frontier.expanded);
         }
+        let same = here.iter().zip(&there).take_while(|(here, there)| here == there).count();
+        let Some(&step) = [here.get(same), there.get(same)].into_iter().flatten().min() else {
+            continue;
+        };
+        let Some(level) = level.checked_sub(1) else {
+            return Ok(Some("its initial states differ".into()));
+        };
+        let (path, operation) =
+            words(frontier, Place { level, state: step.0, choice: Some(step.1) });
+        let operation =
+            operation.map_or("an operation".into(), |operation| format!("`{operation}`"));
+        return Ok(Some(if here.get(same) == Some(&step) {
+            format!("{path}, {operation} leads to a new state, but did not before")
+        } else {
+            format!("{path}, {operation} led to a new state, but no longer does")
+        }));
     }
     Ok(None)
-}
-
-/// The children of `state` are the states of the `next` level from number `before` on. Returns the operations that lead
-/// to them, and the number after the last child.
-fn children_of(level: &Level, next: &Level, state: usize, before: usize) -> (Vec<Choice>, usize) {
-    let end = before + usize::from(level.children(state));
-    ((before..end).map(|child| next.choice(child)).collect(), end)
-}
-
-fn in_words(
-    frontier: &Frontier<'_>,
-    (level, state): (usize, usize),
-    here: &[Choice],
-    there: &[Choice],
-) -> String {
-    let is_in_both = |choice: &&Choice| here.contains(choice) && there.contains(choice);
-    let choice = here.iter().chain(there).filter(|choice| !is_in_both(choice)).min().copied();
-    let (path, operation) = words(frontier, Place { level, state, choice });
-    let operation = operation.map_or("an operation".into(), |operation| format!("`{operation}`"));
-    if choice.is_some_and(|choice| here.contains(&choice)) {
-        format!("{path}, {operation} leads to a new state, but did not before")
-    } else {
-        format!("{path}, {operation} led to a new state, but no longer does")
-    }
 }
 
 /// Describes the path to a state and the operation there, if there is one.
@@ -147,11 +114,11 @@ fn words(frontier: &Frontier<'_>, place: Place) -> (String, Option<String>) {
 impl Frontier<'_> {
     /// Fails if a worker has found that the model has changed since `folder` was written. All workers fail together.
     pub(super) fn require_unchanged(
-        &mut self,
+        &self,
         folder: &Path,
         difference: Option<String>,
     ) -> Result<()> {
-        match self.first_of_all(difference)? {
+        match self.crew.first_of_all(difference)? {
             None => Ok(()),
             Some(difference) => Err(CheckpointError::changed(folder, &difference).into()),
         }

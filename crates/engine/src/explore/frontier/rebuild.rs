@@ -1,14 +1,20 @@
-//! Rebuilds states from their paths.
+//! Finds the paths to states, and rebuilds the states from them.
 //!
 //! Following each path from its initial state takes time that is quadratic in the depth. So a deep exploration keeps
 //! the states of a recent level, its *anchor*, and follows paths from there.
 
-use crate::explore::checkpoint::Result;
+use crate::explore::brood::Birth;
+use crate::explore::checkpoint;
+use crate::explore::error::Result;
 use crate::explore::expand::{AnyNode, Expanded};
 use crate::explore::expander::{Expand, Task, Work};
 use crate::explore::frontier::Frontier;
+use crate::explore::paths::{Choice, Paths, Place};
 use crate::explore::tree::Tree;
+use crate::explore::wire::{read_all, read_number, write_number};
+use highwater_base::parallel;
 use std::ops::Range;
+use std::sync::Arc;
 
 /// The first level that can be an anchor. Most explorations end before it, and keep no states.
 const DEPTH_MIN: usize = 64;
@@ -18,6 +24,8 @@ const DISTANCE_MIN: usize = 8;
 const STATES_MAX: usize = 1 << 14;
 /// Number of states of an anchor that a thread rebuilds at a time.
 const PIECE: usize = 256;
+/// Number of pieces whose paths are read from the tree together, because they need the same blocks of it.
+const READ_TOGETHER: usize = 4;
 
 /// All states of a level; none while paths are followed from the initial states.
 #[derive(Default)]
@@ -26,47 +34,111 @@ pub(super) struct Anchor {
     states: Vec<AnyNode>,
 }
 
-/// Some states of a level, and a task for them; see [`Work`].
-pub(super) struct Job {
-    pub(super) level: usize,
-    pub(super) states: Range<usize>,
-    pub(super) piece: usize,
-    pub(super) pieces: Range<usize>,
-    pub(super) task: Task,
-    pub(super) may_stop: bool,
+/// Pieces of a level, and a task for their states.
+pub(super) struct Job<'e> {
+    expander: &'e dyn Expand,
+    pieces: Vec<Paths>,
+    anchor: Option<Arc<Anchor>>,
+    task: Task,
 }
 
-impl Job {
-    /// Rebuilds the states, and does the task.
-    pub(super) fn run(
-        self,
-        expander: &dyn Expand,
-        tree: &Tree,
-        anchor: &Anchor,
-    ) -> Result<Vec<Expanded>> {
-        let Self { level, states, piece, pieces, task, may_stop } = self;
-        let anchor = Some(anchor).filter(|anchor| (1..level).contains(&anchor.level));
-        let part = tree.part(anchor.map_or(0, |it| it.level)..=level, states.clone())?;
-        let (levels, before, anchor) = (&*part.levels, part.before, anchor.map(|it| &*it.states));
-        Ok(expander.expand(&Work { levels, anchor, before, states, piece, pieces, task, may_stop }))
+impl Job<'_> {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.pieces.is_empty()
+    }
+
+    /// Rebuilds the states, and does the task. If it `may_stop`, a request to stop ends it early.
+    pub(super) fn run(self, may_stop: bool) -> Vec<Expanded> {
+        let Self { expander, pieces, anchor, task } = self;
+        let anchor = anchor.as_ref().map(|anchor| anchor.states.as_slice());
+        let mut expanded = expander.expand(&Work { pieces: &pieces, anchor, task, may_stop });
+        expanded.iter_mut().zip(pieces).for_each(|(piece, paths)| piece.paths = paths);
+        expanded
     }
 }
 
-impl Frontier<'_> {
+impl<'e> Frontier<'e> {
+    /// Whether each worker has only a part of the tree.
+    pub(super) const fn is_divided(&self) -> bool {
+        self.crew.size > 1 && matches!(self.tree, Tree::Memory(..))
+    }
+
+    /// This worker's share of a task for some `states` of a level, which are cut into pieces of `piece` states.
+    pub(super) fn job(
+        &self,
+        level: usize,
+        states: Range<usize>,
+        piece: usize,
+        task: Task,
+    ) -> Result<Job<'e>> {
+        let anchor = (1..=level).contains(&self.anchor.level).then(|| Arc::clone(&self.anchor));
+        let base = anchor.as_ref().map(|anchor| anchor.level);
+        let pieces = if self.is_divided() && base != Some(level) && !states.is_empty() {
+            self.held.deal(&self.crew, &states, piece)?
+        } else {
+            let (tree, share) = (&self.tree, self.crew.share_of(states.len().div_ceil(piece)));
+            let start_of = |number: usize| states.end.min(states.start + number * piece);
+            let read = parallel::map(share.len().div_ceil(READ_TOGETHER), |group| {
+                let first = share.start + group * READ_TOGETHER;
+                let states = start_of(first)..start_of(share.end.min(first + READ_TOGETHER));
+                tree.paths(base.unwrap_or(0)..=level, states, piece)
+            });
+            let read: checkpoint::Result<Vec<_>> = read.into_iter().collect();
+            read?.into_iter().flatten().collect()
+        };
+        Ok(Job { expander: self.plan.expander, pieces, anchor, task })
+    }
+
     /// Makes a complete level the anchor, if it is deep and narrow enough. Every worker keeps all its states.
     pub(super) fn move_anchor(&mut self, level: usize) -> Result<()> {
         let width = self.tree.len_of(level);
         if level < DEPTH_MIN.max(self.anchor.level + DISTANCE_MIN) || width > STATES_MAX {
             return Ok(());
         }
-        let (states, pieces) = (0..width, 0..width.div_ceil(PIECE));
-        let job = Job { level, states, piece: PIECE, pieces, task: Task::Keep, may_stop: false };
-        let pieces = job.run(self.plan.expander, &self.tree, &self.anchor)?;
-        let states: Vec<_> = pieces.into_iter().flat_map(|piece| piece.kept).collect();
+        let (mut job, mut parcel) = (self.job(level, 0..width, PIECE, Task::Keep)?, Vec::new());
+        job.pieces.iter().for_each(|paths| paths.write(&mut parcel));
+        job.pieces = read_all(&self.crew.broadcast(parcel)?, Paths::read);
+        let states: Vec<_> = job.run(false).into_iter().flat_map(|piece| piece.kept).collect();
         // Otherwise the model is not deterministic, which the next expansion reports.
-        if states.len() == width {
-            self.anchor = Anchor { level, states };
+        if self.crew.agree(states.len() == width)? {
+            self.anchor = Arc::new(Anchor { level, states });
         }
         Ok(())
+    }
+
+    /// The births of some states of a level, which are in ascending order. All workers must ask together.
+    pub(super) fn births(&self, level: usize, states: &[usize]) -> Result<Vec<Birth>> {
+        if !self.is_divided() {
+            return Ok(self.tree.births(level, states)?);
+        }
+        let mut question = Vec::new();
+        states.iter().for_each(|&state| write_number(&mut question, state));
+        let answer = |question: Vec<u8>| {
+            let mut answer = Vec::new();
+            for birth in self.tree.births(level, &read_all(&[question], read_number))? {
+                let numbers = [birth.state, birth.parent, birth.choice.into()];
+                numbers.into_iter().for_each(|number| write_number(&mut answer, number));
+            }
+            Ok(answer)
+        };
+        let answers = self.crew.broadcast(question)?.into_iter().map(answer);
+        let mut births = read_all(&self.crew.exchange(answers.collect::<Result<_>>()?)?, |rest| {
+            let [state, parent, choice] = [(); 3].map(|()| read_number(rest));
+            Birth { state, parent, choice: choice as Choice }
+        });
+        births.sort_unstable();
+        Ok(births)
+    }
+
+    /// The path from an initial state to a violation. All workers must ask together.
+    pub(super) fn path_to(&self, place: Place) -> Result<Vec<Choice>> {
+        let (mut path, mut state) = (Vec::from_iter(place.choice), place.state);
+        for level in (0..=place.level).rev() {
+            let birth = self.births(level, &[state])?[0];
+            path.push(birth.choice);
+            state = birth.parent;
+        }
+        path.reverse();
+        Ok(path)
     }
 }

@@ -1,21 +1,18 @@
-//! Resumes an exploration.
+//! Saves an exploration, and resumes it.
 
 use crate::explore::checkpoint::{self, CheckpointError};
 use crate::explore::counts::Counts;
 use crate::explore::error::Result;
 use crate::explore::expander::Task;
-use crate::explore::fingerprint::Fingerprint;
-use crate::explore::frontier::rebuild::Job;
-use crate::explore::frontier::{Frontier, share_of};
-use crate::explore::levels::Place;
-use crate::explore::table::{SEGMENT_BITS, SEGMENTS};
+use crate::explore::frontier::Frontier;
+use crate::explore::paths::Place;
+use crate::explore::tree::Tree;
 use highwater_base::stop;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use std::path::Path;
 
-/// Number of states rebuilt together; each thread takes a piece.
-const CHUNK: usize = 16 * PIECE;
+/// Number of states that a thread rebuilds at a time.
 const PIECE: usize = 1024;
 
 /// Data of an exploration that is saved beside its states.
@@ -57,25 +54,26 @@ impl Frontier<'_> {
         };
         (self.counts, self.places) = (notes.counts, notes.violations);
         // The fingerprints of the first states are on disk; only later states are rebuilt.
-        let on_disk = self.disk.as_ref().map_or(0, |disk| disk.spilled);
+        let on_disk = self.visited.disk.as_ref().map_or(0, |disk| disk.spilled);
         for level in 0..self.tree.levels() {
-            let states = self.tree.len_of(level);
+            self.move_anchor(level)?;
+            let (states, length) = (self.tree.len_of(level), self.pieces * PIECE);
             let first = on_disk.saturating_sub(self.distinct).min(states as u64) as usize;
-            for start in (first..states).step_by(CHUNK) {
-                if !self.agree(!stop::is_requested())? {
+            self.distinct += first as u64;
+            for start in (first..states).step_by(length) {
+                if !self.crew.agree(!stop::is_requested())? {
                     let why = "interrupted while reading the checkpoint; nothing is lost";
                     return Err(CheckpointError::new(folder, why).into());
                 }
-                let range = start..states.min(start + CHUNK);
-                self.reserve(range.len())?;
+                let range = start..states.min(start + length);
+                self.reserve(range.len().div_ceil(self.crew.size))?;
+                self.distinct += range.len() as u64;
                 if !self.visit_again(level, range)? {
                     return Err(
                         unsound("paths that led to different states lead to the same one").into()
                     );
                 }
             }
-            self.distinct += states as u64;
-            self.move_anchor(level)?;
         }
         for place in self.places.clone() {
             let known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
@@ -89,26 +87,22 @@ impl Frontier<'_> {
 
     /// Rebuilds states and inserts them into the table. Returns whether all of them were new.
     fn visit_again(&mut self, level: usize, range: Range<usize>) -> Result<bool> {
-        let pieces = share_of(&self.workers, range.len().div_ceil(PIECE));
-        let (piece, task, may_stop) = (PIECE, Task::LookUp, false);
-        let job = Job { level, states: range, piece, pieces, task, may_stop };
-        let made = job.run(self.plan.expander, &self.tree, &self.anchor)?;
+        let made = self.job(level, range, PIECE, Task::LookUp)?.run(false);
         // If the model has changed, it may no longer offer these operations.
         let is_made = made.iter().all(|piece| piece.unsound.is_none());
-        let states = made.into_iter().flat_map(|piece| piece.again).collect();
-        let states = self.deliver_fingerprints(states)?;
-        let number = states.len();
-        let mut by_segment = vec![Vec::new(); SEGMENTS];
-        for state in states {
-            by_segment[state.part(SEGMENT_BITS)].push(state);
-        }
-        let of_segment = |segment: usize| std::iter::once(by_segment[segment].as_slice());
-        let new = self.table.insert_all(of_segment, |&state: &Fingerprint| state);
-        self.agree(is_made && new.iter().map(Vec::len).sum::<usize>() == number)
+        let states: Vec<_> = made.into_iter().map(|piece| piece.reached).collect();
+        let answers = self.visited.insert(&self.crew, &states)?;
+        self.visited.forget_waiting();
+        self.crew.agree(is_made && answers.iter().all(|answers| !answers.contains(&false)))
     }
 
-    pub(super) fn notes(&self) -> String {
+    /// Saves the last level as complete, if there is a folder.
+    pub(super) fn save(&mut self) -> Result<()> {
+        let (Some(disk), Tree::Disk(disk_tree)) = (&mut self.visited.disk, &mut self.tree) else {
+            return Ok(());
+        };
         let notes = Notes { counts: self.counts.clone(), violations: self.places.clone() };
-        serde_json::to_string(&notes).expect("notes serialize to JSON")
+        let notes = serde_json::to_string(&notes).expect("notes serialize to JSON");
+        Ok(disk.save(disk_tree, notes)?)
     }
 }

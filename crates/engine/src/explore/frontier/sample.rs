@@ -2,9 +2,7 @@
 
 use crate::explore::error::Result;
 use crate::explore::expander::Task;
-use crate::explore::fingerprint::Fingerprint;
-use crate::explore::frontier::rebuild::Job;
-use crate::explore::frontier::{Frontier, share_of};
+use crate::explore::frontier::Frontier;
 use std::ops::Range;
 
 /// Maximum number of samples, spread evenly over all states.
@@ -23,10 +21,7 @@ impl Frontier<'_> {
         let (mut reached, mut difference) = (Vec::new(), None);
         for start in (0..states).step_by(states.div_ceil(SAMPLES).max(SAMPLE)) {
             let (level, states) = self.range_from(start);
-            let pieces = share_of(&self.workers, states.len().div_ceil(PIECE));
-            let (piece, task, may_stop) = (PIECE, Task::Expand, false);
-            let job = Job { level, states, piece, pieces, task, may_stop };
-            for piece in job.run(self.plan.expander, &self.tree, &self.anchor)? {
+            for piece in self.job(level, states, PIECE, Task::Expand)?.run(false) {
                 let known: Vec<_> = self.counterexamples.iter().map(|one| one.property).collect();
                 let mut hits = piece.of_states.iter().chain(&piece.of_operations);
                 let new = hits.find(|hit| !known.contains(&hit.property)).map(|hit| {
@@ -34,12 +29,14 @@ impl Frontier<'_> {
                     format!("{property} is violated after {level} operations, but was not before")
                 });
                 difference = difference.or(piece.unsound).or(new);
-                reached.extend(piece.again);
-                reached.extend(piece.successors.iter().flatten().map(|one| one.fingerprint));
+                reached.push(piece.reached);
             }
         }
-        let reached = self.deliver_fingerprints(reached)?;
-        if !self.have_been_visited(&reached)? {
+        let mut are_new = self.visited.insert(&self.crew, &reached)?.concat();
+        if self.visited.is_spilled() {
+            are_new = self.visited.settle(&self.crew)?;
+        }
+        if are_new.contains(&true) {
             let why = "some states of its later levels have new successors";
             difference.get_or_insert(why.into());
         }
@@ -54,20 +51,5 @@ impl Frontier<'_> {
             level += 1;
         }
         (level, start..self.tree.len_of(level).min(start + SAMPLE))
-    }
-
-    /// Whether all these states are known, in memory or on disk.
-    fn have_been_visited(&mut self, states: &[Fingerprint]) -> Result<bool> {
-        let missing = self.table.lacking(states);
-        let Some(disk) = self.disk.as_mut().filter(|disk| !disk.runs.is_empty()) else {
-            return Ok(missing.is_empty());
-        };
-        // A lookup on disk marks entries of the table, so the table must contain these fingerprints.
-        for &one in &missing {
-            self.table.insert(one);
-        }
-        disk.waiting.expect(missing);
-        let marks = disk.runs.mark(&self.table, Some(&disk.waiting.wanted()))?;
-        Ok(disk.waiting.settle(&self.table, &marks).1)
     }
 }

@@ -86,7 +86,7 @@ macro_rules! number {
 
 number!(u64 of two u32, u128 of two u64);
 
-/// A part of the table.
+/// The fingerprints that begin with the same bits.
 #[derive(Debug)]
 pub(super) struct Segment<N> {
     shape: Shape,
@@ -140,12 +140,17 @@ impl<N: Number> Segment<N> {
 
     /// Size in bytes after `more` insertions.
     pub(super) fn bytes_with(&self, more: usize) -> usize {
-        let mut size = self.size();
-        while !Self::has_room(size, self.len + more) {
-            size = size.next();
-        }
+        let size = Self::size_for(self.size(), self.len + more);
         let (_, width) = Self::layout(&Shape::new(size, self.bits.0), self.bits.1);
         Self::bytes_of(size, width)
+    }
+
+    /// The first size from `size` on that has room for this number of fingerprints.
+    const fn size_for(mut size: Size, len: usize) -> Size {
+        while !Self::has_room(size, len) {
+            size = size.next();
+        }
+        size
     }
 
     pub(super) const fn size(&self) -> Size {
@@ -205,49 +210,35 @@ impl<N: Number> Segment<N> {
     /// Inserts a fingerprint. Returns whether it is new.
     pub(super) fn insert(&mut self, fingerprint: (u64, u64)) -> bool {
         loop {
-            let Err(place) = self.find(self.home(fingerprint)) else { return false };
-            if self.put_new(place) {
-                return true;
+            match self.insert_at(self.home(fingerprint)) {
+                Some(is_new) => return is_new,
+                None => self.grow(),
             }
-            self.grow();
         }
     }
 
-    /// Inserts many fingerprints in order. Returns the new ones.
-    pub(super) fn insert_new<'i, T: Copy + 'i>(
-        &mut self,
-        lists: impl Iterator<Item = &'i [T]>,
-        of: impl Fn(&T) -> (u64, u64),
-    ) -> Vec<T> {
-        let mut new = Vec::new();
-        let mut places = [Place::default(); BATCH];
-        for batch in lists.flat_map(|items| items.chunks(BATCH)) {
-            for (place, item) in places.iter_mut().zip(batch) {
-                *place = self.home(of(item));
-            }
-            fetch(places[..batch.len()].iter().map(|&place| self.look(place)));
-            let size = self.size();
-            for (item, &place) in batch.iter().zip(&places) {
-                // If the segment has grown, the places are no longer valid.
-                let is_done = self.size() == size
-                    && match self.find(place) {
-                        Ok(_) => continue,
-                        Err(place) => self.put_new(place),
-                    };
-                if is_done || self.insert(of(item)) {
-                    new.push(*item);
-                }
-            }
-        }
-        new
-    }
-
-    /// Inserts a new fingerprint at its place; fails if the segment must grow first.
+    /// Inserts the fingerprint with this home. Returns whether it is new; `None` if the segment must grow first.
     #[inline]
-    fn put_new(&mut self, place: Place<N>) -> bool {
+    pub(super) fn insert_at(&mut self, home: Place<N>) -> Option<bool> {
+        let Err(place) = self.find(home) else { return Some(false) };
         let is_put = Self::has_room(self.size(), self.len + 1) && self.put(place);
         self.len += usize::from(is_put);
-        is_put
+        is_put.then_some(true)
+    }
+
+    /// Moves the fingerprints to 2^`more` segments by their first bits, which are then no longer stored.
+    pub(super) fn split(&mut self, more: u32) -> Vec<Self> {
+        let whole = std::mem::replace(self, Self::new(Size::SMALLEST, self.bits));
+        let mut lens = vec![0; 1 << more];
+        whole.iter().for_each(|(word, _)| lens[(word >> (64 - more)) as usize] += 1);
+        // Fingerprints in ascending order would crowd the first slots of a segment that still grows.
+        let bits = (self.bits.0 - more, self.bits.1);
+        let with_room = |len| Self::new(Self::size_for(Size::SMALLEST, len), bits);
+        let mut parts: Vec<_> = lens.into_iter().map(with_room).collect();
+        for (word, rest) in whole.iter() {
+            parts[(word >> (64 - more)) as usize].insert((word << more, rest));
+        }
+        parts
     }
 
     /// Inserts a fingerprint at its place and moves the following ones; fails if one would be too far from home.

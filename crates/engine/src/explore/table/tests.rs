@@ -8,7 +8,7 @@ fn random(dice: &mut Dice) -> u64 {
 }
 
 fn all(table: &Table) -> Vec<Fingerprint> {
-    (0..SEGMENTS).flat_map(|segment| table.sorted_of(segment)).collect()
+    (0..PARTS).flat_map(|segment| table.sorted_of(segment)).collect()
 }
 
 #[test]
@@ -46,9 +46,9 @@ fn inserting_many_returns_each_new_fingerprint_once() {
         let items: Vec<_> = (0..3_000)
             .map(|number| (number, Fingerprint::from_words(draw(&mut dice), 0, 64)))
             .collect();
-        let lists: Vec<Vec<_>> = (0..SEGMENTS)
+        let lists: Vec<Vec<_>> = (0..PARTS)
             .map(|part| {
-                let is_there = |item: &&(usize, Fingerprint)| item.1.part(SEGMENT_BITS) == part;
+                let is_there = |item: &&(usize, Fingerprint)| item.1.part(PART_BITS) == part;
                 items.iter().filter(is_there).copied().collect()
             })
             .collect();
@@ -78,5 +78,35 @@ fn a_state_takes_few_bytes() {
         assert!((0.62..=0.875).contains(&table.load()), "{}", table.load());
         let expected = f64::from(bytes) * table.len() as f64 / table.load();
         assert!((table.bytes() as f64 / expected - 1.0).abs() < 0.01, "{bits}: {}", table.bytes());
+    }
+}
+
+/// Halfway, the table is split as a large one is.
+#[test]
+fn the_first_of_equal_fingerprints_is_new_on_any_number_of_threads() {
+    for (threads, bits) in [(1, 48), (3, 64), (70, 80), (70, 128)] {
+        let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
+        let mut dice = Dice::new(4, 0);
+        let (mut table, mut known) = (Table::new(bits), BTreeSet::new());
+        for length in [0, 5, 900, 20_000, 1, 20_000, 40] {
+            if length == 1 {
+                table.refine();
+            }
+            let mut draw = || {
+                let word = u64::from(dice.below(150_000)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+                Fingerprint::from_words(word, word, bits)
+            };
+            let lists = [(); 5].map(|()| (0..length).map(|_| draw()).collect::<Vec<_>>());
+            let expected: Vec<_> = lists.iter().flatten().map(|one| known.insert(*one)).collect();
+            assert_eq!(pool.install(|| table.insert_in_order(&lists)).concat(), expected);
+        }
+        let known: Vec<_> = known.into_iter().collect();
+        assert_eq!(all(&table), known);
+        let mut marks: Vec<_> = (0..PARTS).map(|part| table.no_marks(part)).collect();
+        for one in known.iter().step_by(2) {
+            table.mark(&[*one], &mut marks[one.part(PART_BITS)]);
+        }
+        assert!(table.are_marked(&known, &marks).chunks_exact(2).all(|two| two == [true, false]));
+        assert!(table.sorted_without(&marks).eq(known.into_iter().skip(1).step_by(2)));
     }
 }
