@@ -163,10 +163,10 @@ fn print_cores(rounds: usize) {
 
 /// Adds up the time of a state on each machine, as if nothing overlapped.
 fn print_machines(rounds: usize, (parcel, states_of_exchange): (f64, f64)) {
-    let [run] = side_by_side([[4, CORES as usize, ALL, 96]], rounds);
+    let [run] = side_by_side([[2, CORES as usize, ALL, 96]], rounds);
     let [time, serial, memory] = [run.time, run.serial, run.memory].map(|all| all / run.states);
-    // A quarter stays with its worker.
-    let sent = run.sent / run.states * 4.0 / 3.0;
+    // One half stays with its worker.
+    let sent = 2.0 * run.sent / run.states;
     println!(
         "With 96 bits, a state takes {:.0} ns, {:.0} of them serial, {sent:.0} bytes of network and {memory:.0} of \
          memory. A thread expands {states_of_exchange:.0} states for each exchange.\n",

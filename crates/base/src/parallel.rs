@@ -46,13 +46,20 @@ pub fn map_with<T: Send, R: Send>(
     work: impl Fn(&mut T, usize) -> R + Sync,
 ) -> Vec<R> {
     let idle = Mutex::new(Vec::new());
-    map(count, |number| {
+    let results = map(count, |number| {
         let scratch = lock(&idle).pop();
         let mut scratch = scratch.unwrap_or_else(&new);
         let result = work(&mut scratch, number);
         lock(&idle).push(scratch);
         result
-    })
+    });
+    // On many threads, freeing them one after the other would take long.
+    let scratches = lock(&idle).len();
+    map(scratches, |_| {
+        let scratch = lock(&idle).pop();
+        drop(scratch);
+    });
+    results
 }
 
 /// Locks a mutex. Ignores poisoning, since the panic is reported elsewhere.

@@ -7,7 +7,6 @@
 use crate::explore::numbers::Numbers;
 use crate::explore::paths::Choice;
 use crate::explore::wire::{read_bytes, read_number, write_bytes, write_number};
-use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
 /// An operation in one of some consecutive states.
@@ -19,7 +18,7 @@ pub(super) struct Step {
 }
 
 /// How a state was first reached. States have their numbers within their levels; initial states have the parent 0.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Birth {
     pub(super) state: usize,
     pub(super) parent: usize,

@@ -99,7 +99,9 @@ mod tests {
             let distance = all.windows(2).map(|two| two[1].as_number() - two[0].as_number()).min();
             for workers in [1, 2, 3, 10, 1000] {
                 let mut parts = vec![Nearest::default(); workers];
-                all.iter().for_each(|one| parts[one.owner(workers)].add(one.stretched(workers)));
+                for one in &all {
+                    parts[one.owner(workers)].add(one.stretched(workers));
+                }
                 let parts =
                     parts.iter().enumerate().map(|(owner, it)| it.unstretched(owner, workers));
                 assert_eq!(Nearest::of(&parts.collect::<Vec<_>>()).distance, distance);

@@ -39,8 +39,16 @@ impl<'e> Crew<'e> {
         Ok(team.borrow_mut().exchange(parcels)?)
     }
 
-    /// Sends the same parcel to all workers, and returns the received ones.
-    pub(super) fn broadcast(&self, parcel: Vec<u8>) -> Result<Vec<Vec<u8>>> {
+    /// Sends some items to all workers. Returns the parcels of all, for [`read_all`](crate::explore::wire::read_all).
+    pub(super) fn broadcast<T>(
+        &self,
+        items: &[T],
+        write: fn(&T, &mut Vec<u8>),
+    ) -> Result<Vec<Vec<u8>>> {
+        let mut parcel = Vec::new();
+        for item in items {
+            write(item, &mut parcel);
+        }
         self.exchange(vec![parcel; self.size])
     }
 

@@ -118,7 +118,7 @@ impl<'e> Plan<'e> {
 
 /// A model with its concrete type.
 pub(super) struct TypedModel<'e, M: Checked> {
-    exploration: &'e Exploration<'e, M>,
+    pub(super) exploration: &'e Exploration<'e, M>,
     space: Space<'e, M>,
     roots: Vec<Node<M>>,
     /// Findings of checking the initial states.

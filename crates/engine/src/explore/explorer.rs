@@ -5,7 +5,7 @@ use crate::explore::erased::{Plan, TypedModel};
 use crate::explore::error::Trouble;
 use crate::explore::exploration::Exploration;
 use crate::explore::explored::{Explored, Progress};
-use crate::explore::frontier::{Conclusion, Frontier};
+use crate::explore::frontier::Frontier;
 use crate::model::Checked;
 use crate::workers::Team;
 
@@ -50,7 +50,7 @@ impl<M: Checked> Exploration<'_, M> {
         self.drive(checkpoint, Some(workers), &proceed, &mut on_progress)
     }
 
-    /// Erases the type of the model, and runs [`drive`].
+    /// Erases the type of the model, and runs the exploration.
     fn drive(
         &self,
         checkpoint: Option<&Checkpoint>,
@@ -62,41 +62,8 @@ impl<M: Checked> Exploration<'_, M> {
         let plan = Plan::of(self, &typed, &*expander);
         // Shortens the lifetime to that of the plan.
         let workers = workers.map(|workers| -> &mut dyn Team { workers });
-        let ended = drive(plan, checkpoint, workers, proceed, on_progress)?;
-        let Conclusion { extent, counterexamples, levels, unexpanded, counts, unsound, .. } = ended;
-        Ok(Explored {
-            extent,
-            is_reduced: self.reduction.is_some(),
-            counterexamples: counterexamples.iter().map(|one| typed.counterexample(one)).collect(),
-            checked: self.selection,
-            levels,
-            unexpanded,
-            counts,
-            unsound,
-            collisions: ended.collisions,
-            bytes: ended.bytes,
-            bytes_on_disk: ended.bytes_on_disk,
-            load: ended.load,
-        })
-    }
-}
-
-/// Runs the planned exploration.
-fn drive<'e>(
-    plan: Plan<'e>,
-    checkpoint: Option<&'e Checkpoint>,
-    workers: Option<&'e mut (dyn Team + 'e)>,
-    proceed: &dyn Fn() -> bool,
-    on_progress: &mut dyn FnMut(Progress),
-) -> Result<Conclusion, Trouble> {
-    let mut frontier = Frontier::new(plan, checkpoint, workers)?;
-    if let Some(why) = plan.erased.obstacle() {
-        return frontier.give_up(why);
-    }
-    loop {
-        if let Some(extent) = frontier.expand_level(proceed, on_progress)? {
-            let extent = frontier.audit_at_the_end(extent)?;
-            return frontier.conclude(extent);
-        }
+        let mut frontier = Frontier::new(plan, checkpoint, workers)?;
+        let extent = frontier.run(proceed, on_progress)?;
+        frontier.conclude(extent, &typed)
     }
 }

@@ -32,7 +32,6 @@ use crate::explore::paths::Place;
 use crate::explore::tree::Tree;
 use crate::explore::visited::Visited;
 use crate::run::NO_PANIC;
-pub(super) use conclusion::Conclusion;
 use grow::Found;
 use held::Held;
 use rebuild::Anchor;
@@ -67,6 +66,8 @@ pub(super) struct Frontier<'e> {
     visited: Visited,
     /// Round by round, the successors that this worker has found and that may be on disk.
     waiting: Vec<Vec<Found>>,
+    /// Number of these successors.
+    waiting_here: usize,
     /// The level that is expanded, and the number of its states that are done.
     level: usize,
     expanded: usize,
@@ -79,13 +80,13 @@ pub(super) struct Frontier<'e> {
     counterexamples: Vec<CounterexampleId>,
     /// The positions of the counterexamples.
     places: Vec<Place>,
-    /// The reason why no result can be trusted, if there is one.
+    /// The reason why no result can be trusted, if there is one. It is the same for all workers.
     unsound: Option<String>,
 }
 
 impl Frontier<'_> {
     /// Expands the last level. Returns the extent of the exploration if it ends with this level.
-    pub(super) fn expand_level(
+    fn expand_level(
         &mut self,
         proceed: &dyn Fn() -> bool,
         on_progress: &mut dyn FnMut(Progress),
@@ -177,8 +178,7 @@ impl Frontier<'_> {
         self.settle()?;
         self.tree.finish()?;
         self.held.advance();
-        self.note_violations()?;
-        self.agree_on_soundness()
+        self.note_violations()
     }
 
     /// Keeps the first violation of each property. A violation by a state of this level takes precedence over a
@@ -198,20 +198,15 @@ impl Frontier<'_> {
             }
             known.push(hit.property);
             let place = Place { level: self.level, state: hit.state, choice: hit.choice };
-            match self.plan.erased.confirm(&self.path_to(place)?, hit) {
-                Ok(counterexample) => {
+            let confirmed = self.plan.erased.confirm(&self.path_to(place)?, hit);
+            match (self.crew.first_of_all(confirmed.as_ref().err().cloned())?, confirmed) {
+                (None, Ok(counterexample)) => {
                     self.counterexamples.push(counterexample);
                     self.places.push(place);
                 }
-                Err(why) => _ = self.unsound.get_or_insert(why),
+                (why, _) => self.unsound = self.unsound.take().or(why),
             }
         }
-        Ok(())
-    }
-
-    /// Marks the exploration as unsound for all workers if any worker has found it unsound.
-    fn agree_on_soundness(&mut self) -> Result<()> {
-        self.unsound = self.crew.first_of_all(self.unsound.take())?;
         Ok(())
     }
 

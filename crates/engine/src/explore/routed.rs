@@ -35,9 +35,11 @@ impl<'l, P: Fn(Fingerprint) -> usize + Sync> Routed<'l, P> {
         Self { lists, part_of, sorted }
     }
 
-    /// The fingerprints of a part, list by list.
-    pub(super) fn of(&self, part: usize) -> impl Iterator<Item = &[Fingerprint]> {
-        self.sorted.iter().map(move |(sorted, ends)| &sorted[start_of(part, ends)..ends[part]])
+    /// The fingerprints of a part, in order.
+    pub(super) fn of(&self, part: usize) -> Vec<Fingerprint> {
+        let lists =
+            self.sorted.iter().map(|(sorted, ends)| &sorted[start_of(part, ends)..ends[part]]);
+        lists.collect::<Vec<_>>().concat()
     }
 
     /// The answer for each fingerprint of each list. `replies` has the answers of each part, in order.

@@ -7,8 +7,8 @@
 //!
 //! A table has 16 parts. Each is one segment at first, and 16 in a large table.
 //!
-//! A slot can be anywhere in memory, and loading it takes longer than all other work on a successor. So
-//! fingerprints are inserted in batches, and all slots of a batch are prefetched first.
+//! A slot can be anywhere in memory, and loading it takes longer than all other work on a successor. So it is
+//! prefetched a few fingerprints ahead.
 
 mod marks;
 mod segment;
@@ -19,7 +19,7 @@ pub use marks::Marks;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::routed::Routed;
 use highwater_base::parallel;
-use segment::{BATCH, Number, Place, Segment, fetch};
+use segment::{Number, Segment};
 use shape::Size;
 use std::ops::Range;
 
@@ -32,6 +32,11 @@ pub const PARTS: usize = 1 << PART_BITS;
 const LARGE: usize = 1 << 24;
 /// Number of fingerprint bits that select a segment of a large table. Each can have a thread that inserts.
 const SEGMENT_BITS_MAX: u32 = 8;
+
+/// Number of fingerprints between the prefetch of a slot and its use.
+const AHEAD: usize = 12;
+/// Minimum number of fingerprints that are worth a thread.
+const LANE_MIN: usize = 256;
 
 /// A set of fingerprints.
 #[derive(Debug)]
@@ -135,16 +140,13 @@ impl Table {
         mut visit: impl FnMut(Fingerprint, usize, Option<usize>),
     ) {
         with_segments!(&self.segments, all => {
-            let mut places = [(0, Place::default()); BATCH];
-            for batch in fingerprints.chunks(BATCH) {
-                for (place, one) in places.iter_mut().zip(batch) {
-                    let (segment, rest) = split(*one, self.segment_bits);
-                    *place = (segment, all[segment].home(rest));
+            for (number, &one) in fingerprints.iter().enumerate() {
+                if let Some(&later) = fingerprints.get(number + AHEAD) {
+                    let (segment, rest) = split(later, self.segment_bits);
+                    all[segment].prefetch(rest);
                 }
-                fetch(places[..batch.len()].iter().map(|&(segment, place)| all[segment].look(place)));
-                for (&one, &(segment, place)) in batch.iter().zip(&places) {
-                    visit(one, segment, all[segment].find(place).ok());
-                }
+                let (segment, rest) = split(one, self.segment_bits);
+                visit(one, segment, all[segment].slot_of(rest));
             }
         });
     }
@@ -210,14 +212,14 @@ impl Table {
     pub(super) fn insert_in_order(&mut self, lists: &[Vec<Fingerprint>]) -> Vec<Vec<bool>> {
         // A lane is some neighbouring segments, for one thread. There are a few for each, to keep all of them busy.
         let number: usize = lists.iter().map(Vec::len).sum();
-        let wanted = (4 * parallel::threads()).min(number / (8 * BATCH)).next_power_of_two();
+        let wanted = (4 * parallel::threads()).min(number / LANE_MIN).next_power_of_two();
         let segment_bits = self.segment_bits;
         let lane_bits = wanted.ilog2().min(segment_bits);
         let lane_of = |one: Fingerprint| one.part(segment_bits) >> (segment_bits - lane_bits);
         let routed = Routed::new(lists, 1 << lane_bits, lane_of);
         let replies = with_segments!(&mut self.segments, all => {
             let mut lanes: Vec<_> = all.chunks_mut(1 << (segment_bits - lane_bits)).collect();
-            parallel::map_mut(&mut lanes, |lane, segments| insert(segments, segment_bits, routed.of(lane)))
+            parallel::map_mut(&mut lanes, |lane, segments| insert(segments, segment_bits, &routed.of(lane)))
         });
         if segment_bits < SEGMENT_BITS_MAX && self.len() >= LARGE {
             self.refine();
@@ -276,27 +278,15 @@ const fn split(fingerprint: Fingerprint, bits: u32) -> (usize, (u64, u64)) {
 }
 
 /// Inserts fingerprints into the segments of their lane, in order. Returns for each whether it is new.
-fn insert<'l, N: Number>(
-    lane: &mut [Segment<N>],
-    segment_bits: u32,
-    lists: impl Iterator<Item = &'l [Fingerprint]>,
-) -> Vec<bool> {
-    let (mut answers, last) = (Vec::new(), lane.len() - 1);
-    let mut homes = [(0, Place::default()); BATCH];
-    for batch in lists.flat_map(|list| list.chunks(BATCH)) {
-        for (home, &one) in homes.iter_mut().zip(batch) {
-            let (segment, rest) = split(one, segment_bits);
-            *home = (segment & last, lane[segment & last].home(rest));
+fn insert<N: Number>(lane: &mut [Segment<N>], bits: u32, list: &[Fingerprint]) -> Vec<bool> {
+    let (mut answers, last) = (vec![false; list.len()], lane.len() - 1);
+    for (number, (answer, &one)) in answers.iter_mut().zip(list).enumerate() {
+        if let Some(&later) = list.get(number + AHEAD) {
+            let (segment, rest) = split(later, bits);
+            lane[segment & last].prefetch(rest);
         }
-        fetch(homes[..batch.len()].iter().map(|&(segment, home)| lane[segment].look(home)));
-        // Once a segment has grown, the homes are no longer valid.
-        let mut are_valid = true;
-        for (&one, &(segment, home)) in batch.iter().zip(&homes) {
-            let segment = &mut lane[segment];
-            let is_new = if are_valid { segment.insert_at(home) } else { None };
-            are_valid = is_new.is_some();
-            answers.push(is_new.unwrap_or_else(|| segment.insert(split(one, segment_bits).1)));
-        }
+        let (segment, rest) = split(one, bits);
+        *answer = lane[segment & last].insert(rest);
     }
     answers
 }

@@ -28,13 +28,15 @@ pub(super) struct Visited {
     pub(super) disk: Option<Disk>,
     /// Lists of fingerprints that are new in the table but may be on disk, each with the worker that sent it.
     waiting: Vec<(usize, Vec<u8>)>,
+    waiting_bytes: usize,
     /// The owners of the fingerprints for which this worker awaits a second answer; empty if it is alone.
     owners: Vec<u32>,
 }
 
 impl Visited {
     pub(super) fn new(bits: u32) -> Self {
-        Self { table: Table::new(bits), disk: None, waiting: Vec::new(), owners: Vec::new() }
+        let (waiting, waiting_bytes, owners) = Default::default();
+        Self { table: Table::new(bits), disk: None, waiting, waiting_bytes, owners }
     }
 
     /// Whether some states are on disk, so that answers are tentative. It is the same for all workers.
@@ -53,13 +55,8 @@ impl Visited {
             return Ok(self.store(lists, &vec![0; lists.len()]));
         }
         let routed = Routed::new(lists, workers, |one| one.owner(workers));
-        let received = crew.exchange(parallel::map(workers, |owner| {
-            let number: usize = routed.of(owner).map(<[_]>::len).sum();
-            let mut parcel = Vec::with_capacity(number * wire::width(bits));
-            let all = routed.of(owner).flatten();
-            all.for_each(|&one| wire::write_fingerprint(&mut parcel, one, bits));
-            parcel
-        }))?;
+        let parcels = parallel::map(workers, |owner| wire::parcel_of(&routed.of(owner), bits));
+        let received = crew.exchange(parcels)?;
         let (senders, parts): (Vec<_>, Vec<_>) = (received.iter().enumerate())
             .flat_map(|(sender, parcel)| {
                 parcel.chunks(LIST * wire::width(bits)).map(move |part| (sender, part))
@@ -80,20 +77,19 @@ impl Visited {
     fn store(&mut self, lists: &[Vec<Fingerprint>], senders: &[usize]) -> Vec<Vec<bool>> {
         let (answers, bits) = (self.table.insert_in_order(lists), self.table.bits());
         if self.is_spilled() {
-            self.waiting.extend(parallel::map(lists.len(), |number| {
-                let mut bytes = Vec::new();
-                let new = new_of(&lists[number], &answers[number]);
-                new.for_each(|one| wire::write_fingerprint(&mut bytes, one, bits));
-                bytes.shrink_to_fit();
-                (senders[number], bytes)
-            }));
+            let waiting = parallel::map(lists.len(), |number| {
+                let new: Vec<_> = new_of(&lists[number], &answers[number]).collect();
+                (senders[number], wire::parcel_of(&new, bits))
+            });
+            self.waiting_bytes += waiting.iter().map(|(_, list)| list.len()).sum::<usize>();
+            self.waiting.extend(waiting);
         }
         answers
     }
 
     /// Drops the second answers, for fingerprints that cannot be on disk.
     pub(super) fn forget_waiting(&mut self) {
-        (self.waiting, self.owners) = Default::default();
+        (self.waiting, self.waiting_bytes, self.owners) = Default::default();
     }
 
     /// The second answers: for each fingerprint that this worker was told to be new, in order, whether it is.
@@ -118,6 +114,7 @@ impl Visited {
     /// `marks` tells which fingerprints of the table were on disk.
     fn answer_again(&mut self, crew: &Crew<'_>, marks: &[Marks]) -> Result<Vec<bool>> {
         let (senders, lists): (Vec<_>, Vec<_>) = self.waiting.drain(..).unzip();
+        self.waiting_bytes = 0;
         let table = &self.table;
         let answers: Vec<Vec<bool>> = parallel::map(lists.len(), |number| {
             let list: Vec<_> = wire::fingerprints(&lists[number], table.bits()).collect();
@@ -136,9 +133,8 @@ impl Visited {
     pub(super) fn bytes_with(&self, more: Option<usize>) -> usize {
         let table = more.map_or_else(|| self.table.bytes(), |more| self.table.bytes_with(more));
         let more = more.filter(|_| self.is_spilled()).unwrap_or(0) * wire::width(self.table.bits());
-        let waiting: usize = self.waiting.iter().map(|(_, list)| list.len()).sum();
         let runs = self.disk.as_ref().map_or(0, |disk| disk.runs.bytes().0);
-        table + more + waiting + size_of_val(self.owners.as_slice()) + runs
+        table + more + self.waiting_bytes + size_of_val(self.owners.as_slice()) + runs
     }
 
     /// The smallest distances between the fingerprints of all workers, in ascending order of their ranges.

@@ -65,14 +65,16 @@ pub(super) fn width(bits: u32) -> usize {
     bits.max(64).div_ceil(8) as usize
 }
 
-/// Appends a fingerprint of `bits` bits.
-#[inline]
-pub(super) fn write_fingerprint(bytes: &mut Vec<u8>, fingerprint: Fingerprint, bits: u32) {
-    let (high, low) = fingerprint.words();
-    bytes.extend_from_slice(&high.to_be_bytes());
-    if bits > 64 {
-        bytes.extend_from_slice(&low.to_be_bytes()[..width(bits) - 8]);
+/// Encodes fingerprints of `bits` bits.
+pub(super) fn parcel_of(fingerprints: &[Fingerprint], bits: u32) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(fingerprints.len() * width(bits));
+    for (high, low) in fingerprints.iter().map(|one| one.words()) {
+        bytes.extend_from_slice(&high.to_be_bytes());
+        if bits > 64 {
+            bytes.extend_from_slice(&low.to_be_bytes()[..width(bits) - 8]);
+        }
     }
+    bytes
 }
 
 /// Reads fingerprints of `bits` bits.

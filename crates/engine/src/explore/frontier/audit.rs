@@ -24,8 +24,7 @@ impl Frontier<'_> {
     }
 
     /// Audits an exploration that has ended with `extent`. Returns its extent afterwards.
-    pub(in crate::explore) fn audit_at_the_end(&mut self, extent: Extent) -> Result<Extent> {
-        self.agree_on_soundness()?;
+    pub(super) fn audit_at_the_end(&mut self, extent: Extent) -> Result<Extent> {
         if extent == Extent::Interrupted || self.unsound.is_some() {
             return Ok(extent);
         }
@@ -41,7 +40,6 @@ impl Frontier<'_> {
         let (expander, renamings) = (self.plan.expander, self.plan.renamings);
         let widths: Vec<_> = (0..levels).map(|level| self.tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
-        let mut first_flaw = None;
         for first in (0..sample.strands()).step_by(self.pieces) {
             let share = self.crew.share_of(self.pieces.min(sample.strands() - first));
             let strands = first + share.start..first + share.end;
@@ -56,12 +54,11 @@ impl Frontier<'_> {
                 let Ok(strand) = sample.strand(strands.start + number, renamings, origins);
                 expander.audit(&strand)
             });
-            first_flaw = self.crew.first_of_all(flaws.into_iter().flatten().next())?;
-            if first_flaw.is_some() {
+            self.unsound = self.crew.first_of_all(flaws.into_iter().flatten().next())?;
+            if self.unsound.is_some() {
                 break;
             }
         }
-        self.unsound = first_flaw;
         Ok(())
     }
 

@@ -1,67 +1,68 @@
-//! The end of an exploration.
+//! Runs an exploration to its end, and puts its result together.
 
 use crate::explore::collisions::Collisions;
-use crate::explore::counts::Counts;
-use crate::explore::erased::CounterexampleId;
+use crate::explore::erased::{CounterexampleId, TypedModel};
 use crate::explore::error::Result;
-use crate::explore::explored::Extent;
+use crate::explore::explored::{Explored, Extent, Progress};
 use crate::explore::frontier::Frontier;
-
-/// The result of an exploration without its model; see [`Explored`](crate::explore::Explored).
-pub(in crate::explore) struct Conclusion {
-    pub extent: Extent,
-    pub counterexamples: Vec<CounterexampleId>,
-    pub levels: Vec<u64>,
-    pub unexpanded: u64,
-    pub counts: Counts,
-    pub unsound: Option<String>,
-    pub collisions: Collisions,
-    pub bytes: usize,
-    pub bytes_on_disk: u64,
-    pub load: f64,
-}
+use crate::model::Checked;
 
 impl Frontier<'_> {
-    /// Ends before anything is visited.
-    pub(in crate::explore) fn give_up(mut self, why: String) -> Result<Conclusion> {
-        self.unsound = Some(why);
-        self.conclude(Extent::Interrupted)
+    /// Expands level after level, and audits them. Returns the extent.
+    pub(in crate::explore) fn run(
+        &mut self,
+        proceed: &dyn Fn() -> bool,
+        on_progress: &mut dyn FnMut(Progress),
+    ) -> Result<Extent> {
+        self.unsound = self.crew.first_of_all(self.plan.erased.obstacle())?;
+        if self.unsound.is_some() {
+            return Ok(Extent::Interrupted);
+        }
+        loop {
+            if let Some(extent) = self.expand_level(proceed, on_progress)? {
+                self.counterexamples.sort_by_key(CounterexampleId::rank);
+                return self.audit_at_the_end(extent);
+            }
+        }
     }
 
-    /// The result.
-    pub(in crate::explore) fn conclude(mut self, extent: Extent) -> Result<Conclusion> {
+    /// The result of an exploration of `model` that has ended with `extent`.
+    pub(in crate::explore) fn conclude<M: Checked>(
+        self,
+        extent: Extent,
+        model: &TypedModel<'_, M>,
+    ) -> Result<Explored<M>> {
         let levels = (0..self.tree.levels()).map(|level| self.tree.len_of(level) as u64);
-        let mut levels: Vec<_> = levels.collect();
-        while levels.last() == Some(&0) {
-            levels.pop();
-        }
-        self.counterexamples.sort_by_key(CounterexampleId::rank);
-        self.agree_on_soundness()?;
         let (nearest, bits) = (self.visited.nearest(&self.crew)?, self.plan.fingerprint_bits);
-        Ok(Conclusion {
+        Ok(Explored {
             extent,
+            is_reduced: model.exploration.reduction.is_some(),
+            counterexamples: self
+                .counterexamples
+                .iter()
+                .map(|it| model.counterexample(it))
+                .collect(),
+            checked: self.plan.selection,
+            levels: levels.take_while(|&states| states > 0).collect(),
+            unexpanded: self.unexpanded(extent) as u64,
             collisions: Collisions::of(&nearest, bits, self.distinct, self.counts.generated),
             bytes: self.bytes_with(None),
             bytes_on_disk: self.bytes_on_disk(),
             load: self.visited.table.load(),
-            unexpanded: self.unexpanded(extent),
-            counterexamples: self.counterexamples,
-            levels,
             counts: self.counts,
             unsound: self.unsound,
         })
     }
 
     /// States that were visited and not expanded.
-    fn unexpanded(&self, extent: Extent) -> u64 {
+    fn unexpanded(&self, extent: Extent) -> usize {
         let states = self.tree.len_of(self.level);
-        let left = match extent {
+        match extent {
             Extent::Exhausted => 0,
             Extent::Depth => states,
             Extent::AtViolation | Extent::States | Extent::Memory | Extent::Interrupted => {
                 states - self.expanded + self.tree.len_of(self.level + 1)
             }
-        };
-        left as u64
+        }
     }
 }

@@ -44,6 +44,7 @@ impl Frontier<'_> {
         let answers = self.visited.insert(&self.crew, &reached)?;
         parallel::map_mut(&mut found, |piece, found| found.keep(&answers[piece]));
         if self.visited.is_spilled() {
+            self.waiting_here += found.iter().map(|found| found.steps.len()).sum::<usize>();
             self.waiting.push(found);
             return Ok(());
         }
@@ -60,31 +61,28 @@ impl Frontier<'_> {
             })
             .into_iter()
             .unzip();
-        if are_missing.contains(&true) {
+        let own: usize = broods.iter().map(|brood| brood.choices.len()).sum();
+        let all = self.crew.all_gather((own, are_missing.contains(&true)))?;
+        if all.iter().any(|&(_, is_missing)| is_missing) {
             self.unsound.get_or_insert_with(|| NOT_REPEATABLE.into());
         }
-        let states_of = |broods: &[Brood]| broods.iter().map(|one| one.choices.len()).sum();
-        let states = if let Tree::Disk(_) = self.tree {
-            let mut parcel = Vec::new();
-            broods.iter().for_each(|brood| brood.write(&mut parcel));
-            broods = read_all(&self.crew.broadcast(parcel)?, Brood::read);
-            states_of(&broods)
+        let states_of = |workers: &[(usize, bool)]| workers.iter().map(|one| one.0).sum::<usize>();
+        if let Tree::Disk(_) = self.tree {
+            broods = read_all(&self.crew.broadcast(&broods, Brood::write)?, Brood::read);
         } else {
-            let all: Vec<usize> = self.crew.all_gather(states_of(&broods))?;
-            let before: usize = all[..self.crew.index].iter().sum();
-            let mut first = self.tree.len_of(self.tree.levels() - 1) + before;
+            let mut first =
+                self.tree.len_of(self.tree.levels() - 1) + states_of(&all[..self.crew.index]);
             for brood in &mut broods {
                 brood.first = first;
                 first = brood.end();
             }
-            all.iter().sum()
-        };
+        }
         if self.is_divided() {
             let children = |piece: usize| found[piece].parents.extended(&broods[piece]);
             self.held.add(parallel::map(found.len(), children));
         }
-        self.distinct += states as u64;
-        Ok(self.tree.grow(states, broods)?)
+        self.distinct += states_of(&all) as u64;
+        Ok(self.tree.grow(states_of(&all), broods)?)
     }
 
     /// Looks up all waiting states on disk, and adds the new ones to the tree.
@@ -98,6 +96,7 @@ impl Frontier<'_> {
 
     /// Like `settle`, with an answer for each waiting state.
     fn settle_by(&mut self, mut answers: &[bool]) -> Result<()> {
+        self.waiting_here = 0;
         for mut round in take(&mut self.waiting) {
             let own = |found: &Found| answers.split_off(..found.steps.len());
             let own: Vec<_> =
@@ -108,15 +107,10 @@ impl Frontier<'_> {
         Ok(())
     }
 
-    /// Number of successors that this worker has found and that may be on disk.
-    pub(super) fn waiting_here(&self) -> usize {
-        self.waiting.iter().flatten().map(|found| found.steps.len()).sum()
-    }
-
     /// Whether more than this number of states were visited.
     pub(super) fn has_more_than(&mut self, states: u64) -> Result<bool> {
         if states < u64::MAX && !self.waiting.is_empty() {
-            let waiting: usize = self.crew.all_gather(self.waiting_here())?.into_iter().sum();
+            let waiting: usize = self.crew.all_gather(self.waiting_here)?.into_iter().sum();
             if self.distinct + waiting as u64 > states {
                 self.settle()?;
             }
@@ -147,7 +141,7 @@ impl Frontier<'_> {
 
     /// Bytes in memory: now, or at most while `more` states are added.
     pub(super) fn bytes_with(&self, more: Option<usize>) -> usize {
-        let waiting = self.waiting_here() + more.filter(|_| self.visited.is_spilled()).unwrap_or(0);
+        let waiting = self.waiting_here + more.filter(|_| self.visited.is_spilled()).unwrap_or(0);
         let paths = self.tree.bytes() + self.held.bytes() + waiting * size_of::<Step>();
         self.visited.bytes_with(more) + paths
     }

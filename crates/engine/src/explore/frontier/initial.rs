@@ -63,6 +63,7 @@ impl<'e> Frontier<'e> {
             anchor: Arc::default(),
             visited: Visited::new(plan.fingerprint_bits),
             waiting: Vec::new(),
+            waiting_here: 0,
             level: 0,
             expanded: 0,
             of_states: hits,

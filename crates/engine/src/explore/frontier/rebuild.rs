@@ -95,9 +95,8 @@ impl<'e> Frontier<'e> {
         if level < DEPTH_MIN.max(self.anchor.level + DISTANCE_MIN) || width > STATES_MAX {
             return Ok(());
         }
-        let (mut job, mut parcel) = (self.job(level, 0..width, PIECE, Task::Keep)?, Vec::new());
-        job.pieces.iter().for_each(|paths| paths.write(&mut parcel));
-        job.pieces = read_all(&self.crew.broadcast(parcel)?, Paths::read);
+        let mut job = self.job(level, 0..width, PIECE, Task::Keep)?;
+        job.pieces = read_all(&self.crew.broadcast(&job.pieces, Paths::write)?, Paths::read);
         let states: Vec<_> = job.run(false).into_iter().flat_map(|piece| piece.kept).collect();
         // Otherwise the model is not deterministic, which the next expansion reports.
         if self.crew.agree(states.len() == width)? {
@@ -111,18 +110,19 @@ impl<'e> Frontier<'e> {
         if !self.is_divided() {
             return Ok(self.tree.births(level, states)?);
         }
-        let mut question = Vec::new();
-        states.iter().for_each(|&state| write_number(&mut question, state));
+        let questions =
+            self.crew.broadcast(states, |&state, parcel| write_number(parcel, state))?;
         let answer = |question: Vec<u8>| {
             let mut answer = Vec::new();
             for birth in self.tree.births(level, &read_all(&[question], read_number))? {
-                let numbers = [birth.state, birth.parent, birth.choice.into()];
-                numbers.into_iter().for_each(|number| write_number(&mut answer, number));
+                for number in [birth.state, birth.parent, birth.choice.into()] {
+                    write_number(&mut answer, number);
+                }
             }
             Ok(answer)
         };
-        let answers = self.crew.broadcast(question)?.into_iter().map(answer);
-        let mut births = read_all(&self.crew.exchange(answers.collect::<Result<_>>()?)?, |rest| {
+        let answers = questions.into_iter().map(answer).collect::<Result<_>>()?;
+        let mut births = read_all(&self.crew.exchange(answers)?, |rest| {
             let [state, parent, choice] = [(); 3].map(|()| read_number(rest));
             Birth { state, parent, choice: choice as Choice }
         });

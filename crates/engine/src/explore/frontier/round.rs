@@ -17,6 +17,9 @@ pub(super) enum Outcome {
     TooLong,
 }
 
+/// A violation: its state, operation and phase, and the number of its property.
+type WireHit = (usize, Option<Choice>, String, usize);
+
 /// The result of a worker's share of a round, without the successors.
 #[derive(Serialize, Deserialize)]
 struct Summary {
@@ -27,8 +30,8 @@ struct Summary {
     has_room: bool,
     /// Number of earlier successors that may be on disk.
     waiting: u64,
-    /// Violations by states, and by operations: state, operation, phase, and the number of the property.
-    hits: [Vec<(usize, Option<Choice>, String, usize)>; 2],
+    /// Violations by states, and by operations.
+    hits: [Vec<WireHit>; 2],
     counts: Counts,
     unsound: Option<String>,
 }
@@ -84,8 +87,7 @@ impl Frontier<'_> {
         proceed: &dyn Fn() -> bool,
     ) -> (Summary, [Vec<Hit>; 2]) {
         let (mut hits, mut counts) = ([Vec::new(), Vec::new()], self.plan.erased.no_counts());
-        // An error that only this worker has found is sent too.
-        let mut unsound = self.unsound.clone();
+        let mut unsound = None;
         for piece in &mut *pieces {
             note(&mut hits[0], piece.of_states.drain(..));
             note(&mut hits[1], piece.of_operations.drain(..));
@@ -100,7 +102,7 @@ impl Frontier<'_> {
             proceeds: pieces.iter().all(|piece| piece.is_complete) && proceed(),
             reached: reached as u64,
             has_room: self.has_room(reached),
-            waiting: self.waiting_here() as u64,
+            waiting: self.waiting_here as u64,
             hits: hits.each_ref().map(|hits| hits.iter().map(in_short).collect()),
             counts,
             unsound,
@@ -111,12 +113,13 @@ impl Frontier<'_> {
     /// Adds the summaries of all workers. `own` are the violations that this one has found.
     fn add_up(&mut self, all: Vec<Summary>, own: &[Vec<Hit>; 2]) {
         let erased = self.plan.erased;
-        let hit = |(state, choice, phase, number): (_, _, String, _)| {
+        let hit = |(state, choice, phase, number): WireHit| {
             let phase = Phase::from_name(&phase).unwrap_or(Phase::Operations);
             let property = erased.properties().into_iter().find(|one| one.index() == number);
             Hit { state, choice, phase, property: property.unwrap_or(NO_PANIC), violation: None }
         };
-        self.unsound = all.iter().find_map(|one| one.unsound.clone());
+        self.unsound =
+            self.unsound.take().or_else(|| all.iter().find_map(|one| one.unsound.clone()));
         for (worker, summary) in all.into_iter().enumerate() {
             let [of_states, of_operations] = if worker == self.crew.index {
                 own.clone()

@@ -15,7 +15,7 @@ const PIECE: usize = 16;
 impl Frontier<'_> {
     /// Expands some states again. Returns a description of the first difference, such as a successor that was not
     /// visited.
-    pub(in crate::explore) fn sample(&mut self) -> Result<Option<String>> {
+    pub(super) fn sample(&mut self) -> Result<Option<String>> {
         let expanded = self.tree.levels() - 1;
         let states = (0..expanded).map(|level| self.tree.len_of(level)).sum::<usize>();
         let (mut reached, mut difference) = (Vec::new(), None);

@@ -7,8 +7,8 @@
 //! there. The next slot holds the fingerprint, or is the place to insert it.
 
 use crate::explore::table::shape::{Shape, Size};
+use prefetch_index::prefetch_index;
 use std::fmt::Debug;
-use std::hint::black_box;
 use std::ops::{Add, BitAnd, BitOr, Shl, Shr, Sub};
 
 /// Maximum distance of a fingerprint from its home slot. At a load of 7/8, one in 10^7 would be further away; then the
@@ -17,19 +17,9 @@ const FURTHEST: usize = 62;
 /// Bits for the distance plus 1; an empty slot has 0.
 const DISTANCE_BITS: u32 = 6;
 
-/// Number of fingerprints that are looked up together.
-pub(super) const BATCH: usize = 32;
-
-/// Reads slots without using them, so that the processor loads them all at the same time.
-#[inline]
-pub(super) fn fetch<N: Number>(looked_at: impl Iterator<Item = N>) {
-    black_box(looked_at.fold(N::from(0), |all, one| all | one));
-}
-
 /// The number type of a slot.
 pub(super) trait Number:
     Copy
-    + Default
     + Ord
     + Debug
     + Send
@@ -105,8 +95,8 @@ pub(super) struct Segment<N> {
 }
 
 /// Slot and stored number of a fingerprint.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Place<N> {
+#[derive(Clone, Copy, Debug)]
+struct Place<N> {
     slot: usize,
     number: N,
 }
@@ -178,7 +168,7 @@ impl<N: Number> Segment<N> {
 
     /// The home slot of a fingerprint. The argument is its two words, without the bits that select the segment.
     #[inline]
-    pub(super) fn home(&self, (word, rest): (u64, u64)) -> Place<N> {
+    fn home(&self, (word, rest): (u64, u64)) -> Place<N> {
         let (slot, remainder) = self.shape.home(word);
         let mut remainder = N::from(remainder);
         if self.bits.1 > 0 {
@@ -187,17 +177,23 @@ impl<N: Number> Segment<N> {
         Place { slot, number: self.step + self.step - N::from(1) - remainder }
     }
 
-    /// Reads the home slot of a fingerprint, and the slot one cache line later, because the fingerprint may be stored a
-    /// few slots after its home.
+    /// Prefetches the home slot of a fingerprint, and the next cache line, because it may be a few slots from its home.
     #[inline]
-    pub(super) fn look(&self, place: Place<N>) -> N {
-        let line = 64 / self.width;
-        self.get(place.slot) | self.get(place.slot + line)
+    pub(super) fn prefetch(&self, (word, _): (u64, u64)) {
+        let home = self.shape.home(word).0 * self.width;
+        prefetch_index(&self.slots, home);
+        prefetch_index(&self.slots, home + 64);
+    }
+
+    /// The slot of a fingerprint, if it has one.
+    #[inline]
+    pub(super) fn slot_of(&self, fingerprint: (u64, u64)) -> Option<usize> {
+        self.find(self.home(fingerprint)).ok()
     }
 
     /// The slot of a fingerprint, or the place to insert it.
     #[inline]
-    pub(super) fn find(&self, mut place: Place<N>) -> Result<usize, Place<N>> {
+    fn find(&self, mut place: Place<N>) -> Result<usize, Place<N>> {
         loop {
             let there = self.get(place.slot);
             if there <= place.number {
@@ -208,22 +204,16 @@ impl<N: Number> Segment<N> {
     }
 
     /// Inserts a fingerprint. Returns whether it is new.
+    #[inline]
     pub(super) fn insert(&mut self, fingerprint: (u64, u64)) -> bool {
         loop {
-            match self.insert_at(self.home(fingerprint)) {
-                Some(is_new) => return is_new,
-                None => self.grow(),
+            let Err(place) = self.find(self.home(fingerprint)) else { return false };
+            if Self::has_room(self.size(), self.len + 1) && self.put(place) {
+                self.len += 1;
+                return true;
             }
+            self.grow();
         }
-    }
-
-    /// Inserts the fingerprint with this home. Returns whether it is new; `None` if the segment must grow first.
-    #[inline]
-    pub(super) fn insert_at(&mut self, home: Place<N>) -> Option<bool> {
-        let Err(place) = self.find(home) else { return Some(false) };
-        let is_put = Self::has_room(self.size(), self.len + 1) && self.put(place);
-        self.len += usize::from(is_put);
-        is_put.then_some(true)
     }
 
     /// Moves the fingerprints to 2^`more` segments by their first bits, which are then no longer stored.

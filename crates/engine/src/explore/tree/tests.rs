@@ -45,9 +45,11 @@ fn grow(
             brood
         };
         next_blocks.push(block.extended(&brood()));
-        trees.iter_mut().for_each(|tree| tree.grow(steps.len(), vec![brood()]).unwrap());
+        for tree in &mut *trees {
+            tree.grow(steps.len(), vec![brood()]).unwrap();
+        }
     }
-    trees.iter_mut().for_each(|tree| tree.finish().unwrap());
+    trees.iter_mut().try_for_each(Tree::finish).unwrap();
     (next, next_blocks)
 }
 
