@@ -96,8 +96,8 @@ jobs:
           export HIGHWATER_CASES=${SEED}00000..${SEED}30000
           cargo test --release --test own_models differential
           cargo test --release --test all play_mocks::a_harmed
-          cargo test --release -p highwater-validate --test kafka never_clean
-          cargo test --release -p highwater-validate --test history never_clean
+          cargo test --release -p highwater-brokers never_clean
+          cargo test --release -p highwater-history never_clean
           echo "# Highwater nightly: all agree with generated truth, seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 
   parsers:

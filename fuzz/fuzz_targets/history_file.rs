@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use highwater_validate::history::{
+use highwater_history::{
     Isolation, Limits, Model, Question, account_logs, ask, ask_transactions, read,
 };
 use libfuzzer_sys::fuzz_target;

@@ -3,7 +3,7 @@
 #![no_main]
 
 use highwater_engine::run::NO_PANIC;
-use highwater_validate::trace::Trace;
+use highwater_trace::Trace;
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(init: highwater_fuzz::plant("fuzz/seeds/trace_file", None), |bytes: &[u8]| {

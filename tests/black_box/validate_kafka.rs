@@ -1,4 +1,4 @@
-//! The command `validate kafka`: exit codes and refusals. Its findings are tested in `crates/validate/tests/kafka`.
+//! The command `validate kafka`: exit codes and refusals. Its findings are tested in `crates/brokers/tests/brokers`.
 
 use assert_cmd::Command;
 use std::fs;

@@ -1,5 +1,6 @@
 //! Shared utilities: files, text, threads, randomness. They are independent of models, engines and commands.
 
+pub mod account;
 pub mod dice;
 pub mod files;
 pub mod input;

@@ -17,8 +17,6 @@ pub use highwater_cli::lab;
 pub use highwater_cli::strategy;
 #[doc(hidden)]
 pub use highwater_cli::{nightly, report};
-#[doc(hidden)]
-pub use highwater_dynamic as any;
 #[doc(inline)]
 pub use highwater_engine::{
     collections, declare_model, explore, live, machine, model, operations, panel, property, run,
@@ -36,6 +34,8 @@ pub use highwater_nodes as nodes;
 #[doc(hidden)]
 #[cfg(feature = "play")]
 pub use highwater_play as play;
+#[doc(hidden)]
+pub use highwater_registry::any;
 #[doc(inline)]
 pub use highwater_registry::plan;
 #[doc(inline)]
@@ -43,4 +43,4 @@ pub use highwater_render as picture;
 #[doc(hidden)]
 pub use highwater_sim as cluster;
 #[doc(inline)]
-pub use highwater_validate::trace;
+pub use highwater_trace as trace;

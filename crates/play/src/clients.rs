@@ -1,7 +1,7 @@
 //! Requests and answers of clients, as a history for `validate history --model kafka`.
 
+use highwater_base::account::Account;
 use highwater_registry::plan::{Ack, Action};
-use highwater_validate::history::Account;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

@@ -3,9 +3,9 @@
 use crate::logs::Logs;
 use crate::report::{Course, Played, Verdict};
 use highwater_base::text::counted;
+use highwater_brokers::{Filter, Folder, Kind, validate};
+use highwater_history::{Account, ask_logs};
 use highwater_registry::plan::Action;
-use highwater_validate::history::{Account, ask_logs};
-use highwater_validate::kafka::{Filter, Folder, Kind, validate};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

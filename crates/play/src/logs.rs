@@ -4,8 +4,8 @@
 //! leaders, and clients write to them before and after each fault without waiting.
 
 use crate::clients::{Answer, Clients};
+use highwater_base::account::Account;
 use highwater_registry::plan::{Ack, Action};
-use highwater_validate::history::Account;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs::File;

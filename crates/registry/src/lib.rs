@@ -1,12 +1,14 @@
-//! The registration of a model: its metadata and optional capabilities, as commands need them.
+//! Makes any model available to the commands: a [`Registration`] has its metadata and optional capabilities, and
+//! [`any::AnyModel`] erases its type.
 
+pub mod any;
 pub mod plan;
 
 /// The released name of [`Registration`].
 pub use Registration as Guest;
 
+use crate::any::{AnyCodec, AnyModel};
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
-use highwater_dynamic::{self as any, AnyCodec, AnyModel};
 use highwater_engine::explore::{Bounds, Checkpoint};
 use highwater_engine::live::{self, Ended, Hunt, Hunted, LiveReport, Lively};
 use highwater_engine::model::Checked;
@@ -15,10 +17,10 @@ use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_fuzzing::{Codec, FuzzTarget};
 use highwater_golden::{Conformance, GoldenFile, Reference, conform};
-use highwater_types::Selection;
-use highwater_validate::trace::{
+use highwater_trace::{
     ByEvents, ByPictures, Fit, FitLimits, Scribe, Trace, Traced, fit_within, record, written,
 };
+use highwater_types::Selection;
 use std::path::Path;
 use std::sync::Arc;
 

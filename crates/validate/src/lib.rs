@@ -1,8 +1,5 @@
-//! Checks what real systems have recorded: the events of an implementation (`trace`), the answers to clients
-//! (`history`), and Kafka brokers' data folders (`kafka`).
+//! Keeps manifests working that name this package. Depend on the checker that you need instead.
 
+pub use highwater_trace as trace;
 #[cfg(feature = "clusters")]
-pub mod history;
-#[cfg(feature = "clusters")]
-pub mod kafka;
-pub mod trace;
+pub use {highwater_brokers as kafka, highwater_history as history};

@@ -10,7 +10,7 @@ use highwater_invariants::{
     PropertyId, Selection, View, Watch,
 };
 use highwater_sim::losses;
-use highwater_validate::trace::Traced;
+use highwater_trace::Traced;
 
 impl Checked for IsrModel {
     type Ghost = Checker;

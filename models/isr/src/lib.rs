@@ -66,6 +66,6 @@ pub extern crate self as isr;
 /// The model of this crate for a lab. Inline, so that only programs which call it compile its engines.
 #[doc(hidden)]
 #[inline]
-pub fn guests() -> Vec<highwater_registry::Registration<highwater_dynamic::AnyModel>> {
+pub fn guests() -> Vec<highwater_registry::Registration<highwater_registry::any::AnyModel>> {
     vec![guest().into_any()]
 }

@@ -4,8 +4,8 @@ pub mod apache;
 pub mod kip;
 pub mod kraft;
 
-use highwater_dynamic::AnyModel;
 use highwater_registry::Registration;
+use highwater_registry::any::AnyModel;
 
 /// The models of this crate, with their metadata for commands. Inline, so that only programs that call it compile the
 /// engines for these models.

@@ -13,7 +13,7 @@ use highwater_base::files::replace;
 use highwater_base::input;
 use highwater_engine::scenario::{ScenarioError, text_in};
 use highwater_render::{Picture, trace_json, trace_text};
-use highwater_validate::trace::Trace;
+use highwater_trace::Trace;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeSet;

@@ -1,9 +1,9 @@
 //! A registered model, whose type commands do not know.
 
-use highwater_dynamic::AnyModel;
 use highwater_engine::model::{Model, flaw};
 use highwater_engine::scenario::{Heading, ScenarioFile};
 use highwater_registry::Registration;
+use highwater_registry::any::AnyModel;
 use std::ops::Deref;
 
 /// A scenario file of any model.

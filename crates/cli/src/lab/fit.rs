@@ -5,7 +5,7 @@ use crate::lab::{Failed, Lab, memory};
 use bytesize::ByteSize;
 use highwater_engine::model::Model;
 use highwater_engine::scenario::{FORMAT, ScenarioFile};
-use highwater_validate::trace::{Fit, FitLimits, Trace};
+use highwater_trace::{Fit, FitLimits, Trace};
 use serde_json::json;
 
 impl Lab {

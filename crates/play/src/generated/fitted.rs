@@ -2,10 +2,10 @@
 
 use crate::downtime::{Downtime, change_out_of_service};
 use crate::system::lacked_step;
-use highwater_dynamic::AnyModel;
 use highwater_engine::model::{Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use highwater_registry::Registration;
+use highwater_registry::any::AnyModel;
 use highwater_registry::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;

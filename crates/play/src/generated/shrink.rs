@@ -8,10 +8,10 @@ use crate::generated::fitted::{Fitted, Fitter};
 use crate::generated::player::Player;
 use crate::generated::{Found, Hunt};
 use crate::report::{Played, Verdict};
-use highwater_dynamic::AnyModel;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::run::{Scenario, run};
 use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_registry::any::AnyModel;
 use std::collections::BTreeSet;
 use std::time::Instant;
 

@@ -2,9 +2,9 @@
 
 use crate::generated::player::RunResult;
 use crate::report::{Course, Played, Verdict};
+use highwater_base::account::Account;
 use highwater_base::text::{counted, printable};
 use highwater_registry::plan::Action;
-use highwater_validate::history::Account;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 

@@ -3,8 +3,8 @@
 use crate::kip::model::KipModel;
 use crate::kip::rules::Preset;
 use crate::kip::state::KipSettings;
-use highwater_dynamic::AnyModel;
 use highwater_invariants::{InvariantId, Selection};
+use highwater_registry::any::AnyModel;
 
 /// Constants of a specification.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -5,7 +5,7 @@ use crate::kip::model::KipModel;
 use crate::kip::names::ReplicaNames;
 use highwater_engine::model::{Model, Outcome};
 use highwater_invariants::{Event, Names, Observer};
-use highwater_validate::trace::Traced;
+use highwater_trace::Traced;
 
 macro_rules! traced {
     ($($model:ty),*) => {

@@ -12,4 +12,5 @@ mod kafka_command;
 pub mod trace;
 
 pub use command::Validate;
-pub use highwater_validate::{history, kafka};
+#[doc(inline)]
+pub use {highwater_brokers as kafka, highwater_history as history};

@@ -5,7 +5,7 @@ use crate::lab::{Exit, Failed, Lab, Pages, print, print_json, width};
 use bytesize::ByteSize;
 use clap::Args;
 use highwater_base::files::replace;
-use highwater_validate::trace::{Ending, Fit, Found, Line, Trace, TraceError};
+use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 

@@ -5,8 +5,8 @@ use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Run, Scenario};
 use highwater_engine::scenario::ScenarioFile;
 use highwater_render::Picture;
+use highwater_trace::{Across, Trace, TraceError, TraceModel, across};
 use highwater_types::Selection;
-use highwater_validate::trace::{Across, Trace, TraceError, TraceModel, across};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 

@@ -1,0 +1,71 @@
+//! The report as an HTML page.
+
+use crate::metadata::{Life, in_words};
+use crate::report::{PartitionReport, Report};
+use highwater_base::page::{document, escaped};
+
+impl Report {
+    /// A page with every partition that has a finding or a history.
+    pub fn to_html(&self) -> String {
+        let mut body = format!("<p><strong>{}</strong></p>", escaped(self.verdict()));
+        for finding in &self.findings {
+            body.push_str(&format!("<p>{}</p>", escaped(&finding.to_text())));
+        }
+        for (name, partition) in &self.partitions {
+            let life = self.lives.get(&name.to_string());
+            if partition.findings().next().is_none() && life.is_none() {
+                continue;
+            }
+            body.push_str(&format!("<h2>{}</h2>", escaped(&name.to_string())));
+            body.push_str(&partition.to_html());
+            body.push_str(&life.map(Life::to_html).unwrap_or_default());
+        }
+        document("Replicas on disk", &body)
+    }
+}
+
+impl PartitionReport {
+    fn to_html(&self) -> String {
+        let heads = ["broker", "log start", "HW", "end", "batches", "records"];
+        let rows = self.replicas.iter().map(|replica| {
+            let high_watermark = replica.high_watermark.map_or("-".into(), |it| it.to_string());
+            let cells = [
+                escaped(&replica.broker),
+                replica.log_start.to_string(),
+                high_watermark,
+                replica.end.to_string(),
+                replica.batches.to_string(),
+                replica.records.to_string(),
+            ];
+            format!("<tr><td>{}</td></tr>", cells.join("</td><td>"))
+        });
+        let findings =
+            self.findings().map(|finding| format!("<li>{}</li>", escaped(&finding.to_text())));
+        let (heads, rows) = (heads.join("</th><th>"), rows.collect::<String>());
+        format!(
+            "<table><tr><th>{heads}</th></tr>{rows}</table><ul>{}</ul>",
+            findings.collect::<String>()
+        )
+    }
+}
+
+impl Life {
+    /// The history as a table, with a column for each broker.
+    fn to_html(&self) -> String {
+        let brokers = self.brokers();
+        let heads: String = brokers.iter().map(|broker| format!("<th>{broker}</th>")).collect();
+        let rows = self.moments.iter().map(|moment| {
+            let cells: String = brokers
+                .iter()
+                .map(|broker| format!("<td>{}</td>", moment.part_of(*broker)))
+                .collect();
+            let (since, epoch) = (in_words(moment.timestamp_ms), moment.leader_epoch);
+            format!("<tr><td>{since}</td>{cells}<td>{epoch}</td></tr>")
+        });
+        format!(
+            "<table><tr><th>since</th>{heads}<th>epoch</th></tr>{}</table><p>{}</p>",
+            rows.collect::<String>(),
+            Self::LEGEND
+        )
+    }
+}

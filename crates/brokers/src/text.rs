@@ -1,0 +1,109 @@
+//! The report as text.
+
+use crate::finding::{Finding, Kind};
+use crate::report::{FINDINGS_MAX, PartitionReport, Report};
+use highwater_base::text::{counted, printable, table};
+
+impl Report {
+    /// Lists replicas with notable facts, and all findings; if `lives`, also the history of each partition.
+    pub fn to_text(&self, lives: bool) -> String {
+        let mut text = String::new();
+        for (name, life) in self.lives.iter().filter(|_| lives) {
+            text.push_str(&format!("{}\n{}\n", printable(name), life.to_text()));
+        }
+        let (mut equal, mut listed, mut untested, mut empty) = (0, 0, 0, 0);
+        for (name, partition) in &self.partitions {
+            if partition.findings().next().is_some() {
+                text.push_str(&format!(
+                    "{}\n{}\n\n",
+                    printable(&name.to_string()),
+                    partition.to_text()
+                ));
+                listed += 1;
+            } else if partition.replicas.iter().all(|replica| replica.batches == 0) {
+                empty += 1;
+            } else if partition.agreed == 0 {
+                untested += 1;
+            } else {
+                equal += 1;
+            }
+        }
+        for finding in &self.findings {
+            text.push_str(&format!("{}\n\n", finding.to_text()));
+        }
+        if let Some(first) = self.set_aside.first() {
+            let folders = counted(self.set_aside.len() as u64, "folder");
+            let first = printable(&first.display().to_string());
+            text.push_str(&format!(
+                "not compared: {folders} that brokers set aside, such as {first}\n"
+            ));
+        }
+        let agreed: u64 = self.partitions.values().map(|partition| partition.agreed).sum();
+        let (violations, notes): (Vec<_>, Vec<_>) =
+            self.findings().partition(|(_, finding)| finding.kind.is_violation());
+        text.push_str(&format!(
+            "{}: {equal} with equal replicas, {listed} listed above, {untested} not compared, {empty} empty\n\
+             {} the same in every replica that has them\n",
+            counted(self.partitions.len() as u64, "partition"),
+            if agreed == 1 { "1 committed batch is".into() } else { format!("{agreed} committed batches are") }
+        ));
+        text.push_str(&format!("committed records: {}\n", self.records.numbers()));
+        if !notes.is_empty() {
+            text.push_str(&format!("{}\n", counted(notes.len() as u64, "note")));
+        }
+        text.push_str(&match self.verdict() {
+            "violated" => {
+                format!("violated: {}\n", counted(violations.len() as u64, "finding"))
+            }
+            "undecided" => {
+                "undecided: these folders do not say whether records were lost\n".to_owned()
+            }
+            "clean" => "clean: all checks that ran passed\n".to_owned(),
+            _ => "nothing tested: no committed batch is in two of these folders\n".to_owned(),
+        });
+        text
+    }
+}
+
+impl PartitionReport {
+    fn to_text(&self) -> String {
+        let heading = ["broker", "log start", "HW", "end", "batches", "records", "epochs"];
+        let mut rows = vec![heading.map(str::to_owned).to_vec()];
+        for replica in &self.replicas {
+            let high_watermark = replica.high_watermark.map_or("-".into(), |it| it.to_string());
+            let epochs: Vec<_> = replica.epochs.iter().map(ToString::to_string).collect();
+            rows.push(vec![
+                printable(&replica.broker),
+                replica.log_start.to_string(),
+                high_watermark,
+                replica.end.to_string(),
+                replica.batches.to_string(),
+                replica.records.to_string(),
+                epochs.join(" "),
+            ]);
+        }
+        let mut findings: Vec<_> = self.findings().map(Finding::to_text).collect();
+        for replica in &self.replicas {
+            let more = replica.found.iter().filter(|(_, found)| **found > FINDINGS_MAX);
+            findings.extend(more.map(|(kind, found)| {
+                format!(
+                    "{}: {} more of {}",
+                    printable(&replica.broker),
+                    found - FINDINGS_MAX,
+                    kind.name()
+                )
+            }));
+        }
+        format!("{}\n{}", table(&rows), findings.join("\n"))
+    }
+}
+
+impl Finding {
+    pub(super) fn to_text(&self) -> String {
+        let Self { kind, words, places, .. } = self;
+        let heading = if kind.is_violation() { "VIOLATED" } else { "note" };
+        let places: String =
+            places.iter().map(|place| format!("\n    {}", printable(&place.to_string()))).collect();
+        format!("{heading} {}: {}{places}", Kind::name(*kind), printable(words))
+    }
+}

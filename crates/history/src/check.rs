@@ -1,0 +1,203 @@
+//! Reads a history from a file, and checks it.
+
+use crate::decide::decide;
+use crate::error::HistoryError;
+use crate::error::Problem;
+use crate::evidence::{check_shape, why_untested};
+use crate::keys::{Keys, take_apart};
+use crate::object::Model;
+use crate::operation::Operation;
+use crate::operation::Workload;
+use crate::read::{Stop, each_operation};
+use crate::report::{KeyReport, Report};
+use crate::verdict::NO_MEMORY;
+use crate::verdict::{Limits, Verdict};
+use crate::{canonical, edn, elements};
+use highwater_base::account::Account;
+use highwater_base::parallel;
+use serde_json::Value;
+use std::path::Path;
+
+/// Which objects a history uses, and how to check it.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Question {
+    /// The kind of objects that clients use.
+    pub model: Model,
+    /// Whether each value is a pair with a key.
+    pub keys: Keys,
+    /// The initial value of a register, in the form that [`value`] returns; null for none. Other objects start empty.
+    pub initial: Value,
+    /// The limits of the search.
+    pub limits: Limits,
+}
+
+impl Question {
+    /// A question about objects of this kind, which are initially empty.
+    pub fn new(model: Model) -> Self {
+        Self { model, keys: Keys::Seen, initial: Value::Null, limits: Limits::default() }
+    }
+}
+
+/// The result for a history, and how its file was interpreted.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Answer {
+    /// The verdict.
+    pub report: Report,
+    /// Whether values were read as pairs of key and value because a read is called with `[key nil]`.
+    pub has_pairs: bool,
+}
+
+impl Answer {
+    /// The answer as text.
+    pub fn to_text(&self) -> String {
+        let pairs = "a read is called with [key nil], so values are read as [key value] (--no-keys disables this)\n";
+        (if self.has_pairs { pairs } else { "" }).to_owned() + &self.report.to_text()
+    }
+
+    /// The answer as JSON.
+    pub fn to_json(&self) -> Value {
+        let mut json = self.report.to_json();
+        json["pairs_taken_for_keys"] = self.has_pairs.into();
+        json
+    }
+}
+
+/// Reads a history, from standard input if `file` is `-`, and checks it on the current rayon pool.
+///
+/// If memory does not suffice, the answer is [`Verdict::Undecided`].
+///
+/// # Errors
+/// If the file is not a history, or the model lacks an operation.
+pub fn ask(
+    file: &Path,
+    question: &Question,
+    go_on: &(dyn Fn() -> bool + Sync),
+) -> Result<Answer, HistoryError> {
+    Ok(account_objects(file, question, go_on)?.0)
+}
+
+/// Like [`ask`], with an account of the elements of sets, lists and queues if memory suffices.
+#[doc(hidden)]
+pub fn account_objects(
+    file: &Path,
+    question: &Question,
+    go_on: &(dyn Fn() -> bool + Sync),
+) -> Result<(Answer, Option<Account>), HistoryError> {
+    let error = |(line, reason): Problem| HistoryError::new(file, line, reason);
+    let (mut operations, has_memory) = operations(file)?;
+    if !has_memory {
+        let report = without_memory(question.model, operations.len());
+        return Ok((Answer { report, has_pairs: false }, None));
+    }
+    let has_pairs = take_apart(&mut operations, question.keys).map_err(error)?;
+    let (report, account) = decide_all(operations, question, go_on).map_err(error)?;
+    Ok((Answer { report, has_pairs: has_pairs && question.keys == Keys::Seen }, account))
+}
+
+/// Reads a history in any supported format. Pairs of keys and values are not split.
+///
+/// # Errors
+/// If a line is invalid, an operation returns without a call, or a process has two open calls.
+pub fn read(file: &Path) -> Result<Vec<Operation>, HistoryError> {
+    let (operations, has_memory) = operations(file)?;
+    if has_memory { Ok(operations) } else { Err(HistoryError::new(file, 1, NO_MEMORY)) }
+}
+
+/// Checks whether a history is linearizable, for each key separately, on the current rayon pool.
+///
+/// # Errors
+/// If the model lacks an operation: its line, and the reason.
+pub fn check(
+    operations: Vec<Operation>,
+    model: Model,
+    limits: Limits,
+    go_on: &(dyn Fn() -> bool + Sync),
+) -> Result<Report, (usize, String)> {
+    Ok(decide_all(operations, &Question { limits, ..Question::new(model) }, go_on)?.0)
+}
+
+/// Parses a value in the notation of histories: JSON or EDN.
+///
+/// # Errors
+/// If the text is neither.
+pub fn value(text: &str) -> Result<Value, String> {
+    if let Ok(value) = serde_json::from_str(text) {
+        return canonical::of_json(value);
+    }
+    match edn::read(text) {
+        Ok(Some(edn::Read { value, rest, .. })) if rest.trim().is_empty() => Ok(value),
+        _ => Err(format!("{text:?} is not a JSON or EDN value")),
+    }
+}
+
+/// The operations in the order of their calls, and whether memory sufficed for all of them.
+fn operations(file: &Path) -> Result<(Vec<Operation>, bool), HistoryError> {
+    let mut operations = Vec::new();
+    let has_memory = each_operation(file, Workload::Objects, &mut |ended| {
+        operations.try_reserve(1).map_err(|_| Stop::NoMemory)?;
+        operations.push(ended.operation);
+        Ok(())
+    })?;
+    operations.sort_by_key(|operation| operation.called);
+    Ok((operations, has_memory))
+}
+
+/// The report for a history that does not fit into memory.
+fn without_memory(model: Model, operations: usize) -> Report {
+    let verdict = Verdict::Undecided(NO_MEMORY);
+    let all = KeyReport { key: Value::Null, operations, verdict, around: Vec::new() };
+    Report { model, keys: vec![all] }
+}
+
+fn decide_all(
+    operations: Vec<Operation>,
+    question: &Question,
+    go_on: &(dyn Fn() -> bool + Sync),
+) -> Result<(Report, Option<Account>), Problem> {
+    let Question { model, initial, limits, .. } = question;
+    operations.iter().try_for_each(|operation| check_shape(operation, *model))?;
+    let mut operations = operations;
+    if !operations.iter().all(|one| one.key == operations[0].key) {
+        operations.sort_by_cached_key(|one| one.key.to_string());
+    }
+    let by_key: Vec<_> = operations.chunk_by(|one, next| one.key == next.key).collect();
+    let untested = why_untested(&by_key, *model);
+    let keys = parallel::map(by_key.len(), |place| {
+        let operations = by_key[place];
+        let verdict = decide(operations, *model, initial, *limits, go_on)?;
+        let account = elements::account(operations, *model);
+        let verdict = match (verdict, untested.or_else(|| elements::why_undecided(&account))) {
+            (Verdict::Linearizable, Some(why)) => Verdict::Undecided(why),
+            (verdict, _) => verdict,
+        };
+        let around = match &verdict {
+            Verdict::Violated { operation, .. } => around(operations, operation),
+            _ => Vec::new(),
+        };
+        let (key, operations) = (operations[0].key.clone(), operations.len());
+        Ok::<_, Problem>((KeyReport { key, operations, verdict, around }, account))
+    });
+    let (mut report, mut all) = (Report { model: *model, keys: Vec::new() }, Account::default());
+    for key in keys {
+        let (key, account) = key?;
+        report.keys.push(key);
+        all.add(&account);
+    }
+    Ok((report, elements::has_elements(*model).then_some(all)))
+}
+
+/// Number of operations shown around the one that cannot be placed.
+const AROUND_MAX: usize = 60;
+
+/// The last operations called before this one returned, in the order of their calls.
+fn around(operations: &[Operation], one: &Operation) -> Vec<Operation> {
+    let end = one.returned.unwrap_or(usize::MAX);
+    let mut before: Vec<_> = operations.iter().filter(|other| other.called < end).collect();
+    before.sort_by_key(|other| other.called);
+    let mut around = before.split_off(before.len().saturating_sub(AROUND_MAX));
+    // A slow operation may have been called before all of these.
+    if !around.iter().any(|other| other.lines == one.lines) {
+        around.insert(0, one);
+    }
+    around.into_iter().cloned().collect()
+}

@@ -1,0 +1,125 @@
+//! [`Checked`] for [`AnyModel`].
+
+use crate::any::AnyModel;
+use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, answered};
+use highwater_engine::explore::{Expand, Exploration};
+use highwater_engine::model::{Checked, Outcome, Places, RunFacts, Words};
+use highwater_engine::panel::{Notices, Story};
+use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
+
+use crate::any::forward::forward;
+
+forward! {
+    impl Checked for AnyModel {
+        type Ghost = AnyGhost;
+
+        fn expander<'e>(&'e self, exploration: &'e Exploration<'e, Self>) -> Box<dyn Expand + 'e> {
+            self.0.expander(exploration)
+        }
+    }
+
+    trait DynChecked {
+        fn properties(&self) -> Vec<PropertyId> {
+            Checked::properties(self)
+        }
+
+        fn usual(&self) -> Selection {
+            Checked::usual(self)
+        }
+
+        fn usual_of_states(&self) -> Selection {
+            Checked::usual_of_states(self)
+        }
+
+        fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
+            Checked::not_applicable(self)
+        }
+
+        fn must_be_seen(&self) -> Selection {
+            Checked::must_be_seen(self)
+        }
+
+        fn holds_until(&self, state: &AnyState, selection: Selection) -> Places {
+            Checked::holds_until(self, state.of::<M>(), selection)
+        }
+
+        fn watch(&self, state: &AnyState, selection: Selection, findings: &mut Findings) -> AnyGhost {
+            AnyGhost::new::<M>(Checked::watch(self, state.of::<M>(), selection, findings))
+        }
+
+        fn apply_watched(
+            &self,
+            state: &mut AnyState,
+            operation: &AnyOperation,
+            ghost: &mut AnyGhost,
+            findings: &mut Findings,
+        ) -> Outcome<AnyAnswer> {
+            let (state, operation, ghost) =
+                (state.of_mut::<M>(), operation.of::<M>(), ghost.of_mut::<M>());
+            answered::<M>(Checked::apply_watched(self, state, operation, ghost, findings))
+        }
+
+        fn settle(
+            &self,
+            state: &mut AnyState,
+            ghost: &mut AnyGhost,
+            findings: &mut Findings,
+        ) -> Option<&'static str> {
+            Checked::settle(self, state.of_mut::<M>(), ghost.of_mut::<M>(), findings)
+        }
+
+        fn recover(
+            &self,
+            state: &mut AnyState,
+            ghost: &mut AnyGhost,
+            findings: &mut Findings,
+        ) -> Option<&'static str> {
+            Checked::recover(self, state.of_mut::<M>(), ghost.of_mut::<M>(), findings)
+        }
+
+        fn tell_settling(&self, state: &mut AnyState, story: &mut Story) -> Option<&'static str> {
+            Checked::tell_settling(self, state.of_mut::<M>(), story)
+        }
+
+        fn tell_recovery(&self, state: &mut AnyState, story: &mut Story) -> Option<&'static str> {
+            Checked::tell_recovery(self, state.of_mut::<M>(), story)
+        }
+
+        fn explain(&self, evidence: &Evidence) -> String {
+            Checked::explain(self, evidence)
+        }
+
+        fn take_notice(&self, state: &AnyState, ghost: &AnyGhost, notices: &mut Notices) {
+            Checked::take_notice(self, state.of::<M>(), ghost.of::<M>(), notices);
+        }
+
+        fn identify_ghost(&self, ghost: &AnyGhost, words: &mut Words) {
+            Checked::identify_ghost(self, ghost.of::<M>(), words);
+        }
+
+        fn identify_ghost_renamed(&self, ghost: &AnyGhost, renaming: &Renaming, words: &mut Words) {
+            Checked::identify_ghost_renamed(self, ghost.of::<M>(), renaming, words);
+        }
+
+        fn asymmetry(&self, selection: Selection, renaming: &Renaming) -> Option<String> {
+            Checked::asymmetry(self, selection, renaming)
+        }
+
+        fn can_violate(
+            &self,
+            state: &AnyState,
+            ghost: &AnyGhost,
+            property: Option<PropertyId>,
+        ) -> bool {
+            Checked::can_violate(self, state.of::<M>(), ghost.of::<M>(), property)
+        }
+
+        fn count(&self, state: &AnyState, ghost: &AnyGhost, counts: &mut [u64]) {
+            Checked::count(self, state.of::<M>(), ghost.of::<M>(), counts);
+        }
+
+        fn run_facts(&self) -> RunFacts {
+            Checked::run_facts(self)
+        }
+    }
+}

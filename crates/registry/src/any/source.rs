@@ -1,0 +1,37 @@
+//! Sequences of any model. They are drawn and run with the concrete type; only violations are converted to `AnyModel`.
+
+use crate::any::AnyModel;
+use crate::any::values::AnyOperation;
+use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
+use highwater_engine::search::{Batch, Job, Sequences, Source};
+use std::ops::Range;
+use std::sync::Arc;
+
+/// A source of sequences of any model.
+pub struct AnySource<M: Checked>(pub Box<dyn Source<M> + Send>);
+
+impl<M: Checked> Source<AnyModel> for AnySource<M> {
+    fn draw(&self, seed: u64, index: u64, _: Vec<AnyOperation>) -> Scenario<AnyModel> {
+        AnyModel::scenario(self.0.draw(seed, index, Vec::new()))
+    }
+
+    fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<AnyModel> {
+        AnyModel::scenario(self.0.draw_carefully(seed, index))
+    }
+
+    fn run(&self, job: &Job, range: Range<u64>) -> Batch {
+        self.0.run(job, range)
+    }
+
+    fn trial(&self, index: u64) -> Vec<u64> {
+        self.0.trial(index)
+    }
+}
+
+/// Draws sequences of `AnyModel` with the `own` sequences of the concrete model.
+pub fn sequences<M: Checked>(own: Arc<Sequences<M>>) -> Sequences<AnyModel> {
+    Sequences::through(own.profiles, move |model: &AnyModel, options| {
+        Box::new(AnySource(own.source(model.of::<M>(), options)))
+    })
+}

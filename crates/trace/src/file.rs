@@ -1,0 +1,113 @@
+//! Reads and writes trace files.
+
+use crate::line::{Header, Line};
+use crate::mirror::Mirror;
+use crate::model::TraceModel;
+use crate::names::Called;
+use crate::text::{self, Objects};
+use highwater_engine::run::Scenario;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// An error in a file.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{}:{line}: {reason}", file.display())]
+pub struct TraceError {
+    /// The file.
+    pub file: PathBuf,
+    /// The line, from 1.
+    pub line: usize,
+    /// The reason.
+    pub reason: String,
+}
+
+/// A trace, and the origin of each line.
+#[derive(Clone, Debug)]
+pub struct Trace {
+    /// The content of the first line.
+    pub header: Header,
+    /// All other lines, each with the index of its file and its line number, from 1.
+    pub lines: Vec<((usize, usize), Line)>,
+    /// The files.
+    pub files: Vec<PathBuf>,
+}
+
+impl Trace {
+    /// Reads a file, or standard input if `file` is `-`: one object a line, or an array of them, plain or gzip.
+    ///
+    /// # Errors
+    /// If the file is not a trace. The error has the line and the reason.
+    pub fn read(file: &Path) -> Result<Self, TraceError> {
+        let name = highwater_base::input::name(file);
+        let error = |(line, reason)| TraceError { file: name.to_owned(), line, reason };
+        let text = highwater_base::input::read(file).map_err(|why| error((1, why.to_string())))?;
+        let mut objects = Objects::of(&text);
+        let first = objects.next().ok_or_else(|| error((1, "it is empty".into())))?;
+        let (number, fields) = first.map_err(error)?;
+        let header = text::header(fields).map_err(|reason| error((number, reason)))?;
+        let called = Called::new(&header).map_err(|reason| error((number, reason)))?;
+        let read = objects.map(|object| {
+            let (number, fields) = object?;
+            let line = text::line(fields).map_err(|reason| (number, reason))?;
+            called.check(&line).map_err(|reason| (number, reason))?;
+            Ok(((0, number), line))
+        });
+        let lines = read.collect::<Result<Vec<_>, _>>().map_err(error)?;
+        Ok(Self { header, lines, files: vec![name.to_owned()] })
+    }
+
+    /// The origin of the line at index `place`: the file, and the line number in it.
+    pub fn place(&self, place: usize) -> (&Path, usize) {
+        let ((file, number), _) = self.lines[place];
+        (&self.files[file], number)
+    }
+
+    /// Whether the named model must match all lines in order. Otherwise lines of different nodes can match in any
+    /// order, but elections, crashes and lines without a node match only after all lines before them.
+    pub fn is_in_order(&self, model: &str) -> bool {
+        let is_own = self.header.model.as_deref() == Some(model);
+        let names_step = |line: &Line| matches!(line, Line::Step { operation: Some(_) });
+        self.header.tells_steps || is_own && self.lines.iter().any(|(_, line)| names_step(line))
+    }
+
+    /// The trace as a scenario that can be run and drawn.
+    ///
+    /// # Errors
+    /// If the first line names unknown nodes, or there are too many names.
+    pub fn scenario(&self) -> Result<Scenario<TraceModel>, TraceError> {
+        self.clone().into_scenario()
+    }
+
+    /// Like [`scenario`](Self::scenario), but takes the lines instead of copying them.
+    ///
+    /// # Errors
+    /// If the first line names unknown nodes, or there are too many names.
+    pub fn into_scenario(self) -> Result<Scenario<TraceModel>, TraceError> {
+        let Self { header, lines, files } = self;
+        let error = |(file, line): (usize, usize), reason| {
+            let file: &PathBuf = &files[file];
+            TraceError { file: file.clone(), line, reason }
+        };
+        let all = lines.iter().map(|(_, line)| line);
+        let called = Called::all(&header, &all).map_err(|(place, reason)| {
+            error(place.map_or((0, 1), |place| lines[place].0), reason)
+        })?;
+        Mirror::new(&header, &called).map_err(|reason| error((0, 1), reason))?;
+        let model = TraceModel {
+            title: format!("trace of {}", header.nodes.join(", ")),
+            header: Arc::new(header),
+            called: Arc::new(called),
+        };
+        Ok(Scenario::new(model, lines.into_iter().map(|(_, line)| line).collect()))
+    }
+}
+
+/// The text of a trace file.
+///
+/// # Panics
+/// Never: every line is valid JSON.
+pub fn written(header: &Header, lines: &[Line]) -> String {
+    let all = std::iter::once(serde_json::to_string(header))
+        .chain(lines.iter().map(serde_json::to_string));
+    all.map(|line| line.expect("a line is JSON") + "\n").collect()
+}

@@ -1,0 +1,223 @@
+//! A trace as a model: each line is an operation, so the usual checks apply.
+
+use crate::line::{Header, Line};
+use crate::mirror::{Mirror, Misfit};
+use crate::misfit;
+use crate::names::Called;
+use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
+use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_invariants::{
+    Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, InvariantId, Names, NodeSet,
+    Observer, PropertyId, SPECIFIED, Selection, View, Watch,
+};
+use std::sync::Arc;
+
+/// The model of a trace's events.
+#[derive(Clone, Debug)]
+pub struct TraceModel {
+    /// The title of the run.
+    pub title: String,
+    /// The first line of the trace file.
+    pub header: Arc<Header>,
+    /// The names used in the trace.
+    pub called: Arc<Called>,
+}
+
+impl TraceModel {
+    /// Explains why a line contradicts earlier ones. `misfit` is the general reason.
+    pub fn misfit_in_words(&self, mirror: &Mirror, line: &Line, misfit: Misfit) -> String {
+        misfit::in_words(mirror, line, &self.called, misfit)
+    }
+}
+
+/// The only kind of operation. Without this constant, each event would be a kind.
+const ONE_KIND: &[&str] = &["operation"];
+
+/// Traces are replayed but never explored, so states need no identity.
+impl Identity for Mirror {
+    const IS_COMPLETE: bool = false;
+
+    fn identify(&self, words: &mut Words) {
+        for node in self.nodes().iter() {
+            std::hash::Hash::hash(self.log(node), words);
+        }
+    }
+}
+
+const LEGEND: Legend = Legend {
+    group: "ISR",
+    committed: "HW",
+    marks: &[
+        Mark { name: "HW", meaning: "the node's own high watermark", is_usually_the_end: false },
+        Mark {
+            name: "synced",
+            meaning: "the part of the log that survives a power loss",
+            is_usually_the_end: true,
+        },
+    ],
+};
+
+impl Model for TraceModel {
+    type State = Mirror;
+    type Operation = Line;
+    type Answer = ();
+
+    fn name(&self) -> &'static str {
+        "trace"
+    }
+
+    fn title(&self) -> String {
+        self.title.clone()
+    }
+
+    fn initial(&self) -> impl IntoIterator<Item = Mirror> {
+        Mirror::new(&self.header, &self.called)
+    }
+
+    fn operations(&self, _: &Mirror) -> impl IntoIterator<Item = Line> {
+        []
+    }
+
+    fn apply(&self, mirror: &mut Mirror, line: &Line) -> Outcome {
+        match mirror.take(line, &self.called) {
+            Ok(_) => Outcome::Applied(()),
+            Err(misfit) => Outcome::Refused(misfit),
+        }
+    }
+
+    fn facts(&self) -> Facts {
+        Facts::with_kinds::<Self>(ONE_KIND)
+    }
+
+    fn classes() -> &'static [&'static str] {
+        ONE_KIND
+    }
+
+    fn class(_: &Line) -> Class {
+        Class(0)
+    }
+
+    fn operation_in_words(&self, line: &Line) -> String {
+        in_words(line)
+    }
+
+    fn legend() -> Legend {
+        LEGEND
+    }
+
+    fn draw(&self, mirror: &Mirror, panel: &mut Panel) {
+        let called = &*self.called;
+        let all = |nodes: NodeSet| {
+            nodes.iter().map(|node| called.node(node)).collect::<Vec<_>>().join(" ")
+        };
+        let leader = mirror.leader().map_or("nobody".into(), |leader| called.node(leader));
+        panel.facts = vec![
+            ("leader", leader),
+            ("epoch", mirror.leader_epoch().to_string()),
+            ("ISR", all(mirror.isr())),
+        ];
+        panel.committed = Some(mirror.high_watermark().0.into());
+        for node in mirror.nodes().iter() {
+            let actor = panel.actor(node.index());
+            actor.name = called.node(node);
+            actor.looks = Looks::of([
+                (Look::Leads, mirror.leader() == Some(node)),
+                (Look::Member, mirror.isr().contains(node)),
+                (Look::Down, !mirror.alive().contains(node)),
+            ]);
+            actor.marks.clear();
+            actor.marks.push(Some(mirror.applied_high_watermark(node).0.into()));
+            actor.marks.push(mirror.durable(node).map(|durable| durable.len() as u64));
+            let tell = |entry: &Entry| LogEntry {
+                epoch: entry.leader_epoch().0.into(),
+                text: called.record(*entry),
+            };
+            let id = |entry: &Entry| {
+                let mut words = Words::default();
+                std::hash::Hash::hash(entry, &mut words);
+                words.hash()
+            };
+            actor.log.show(mirror.log(node), mirror.log_rewrites(node), id, tell);
+        }
+    }
+}
+
+/// A trace line as text, without quotation marks.
+pub(super) fn in_words(line: &Line) -> String {
+    let json = serde_json::to_value(line).unwrap_or_default();
+    let mut fields = json.as_object().cloned().unwrap_or_default();
+    let kind = fields.shift_remove("event");
+    let node = fields.shift_remove("node");
+    let words = [node, kind].into_iter().flatten().filter(|word| !word.is_null());
+    let mut words: Vec<_> = words.map(|word| plain(&word).replace('_', " ")).collect();
+    if let (Some(key), Some(value)) = (fields.shift_remove("key"), fields.get("value").cloned()) {
+        fields.shift_remove("value");
+        words.push(format!("{}={}", plain(&key), plain(&value)));
+    }
+    let rest =
+        fields.iter().map(|(name, value)| format!("{} {}", name.replace('_', " "), plain(value)));
+    words.extend(rest);
+    words.join(" ")
+}
+
+fn plain(value: &serde_json::Value) -> String {
+    match value {
+        serde_json::Value::String(text) => text.clone(),
+        serde_json::Value::Array(all) => all.iter().map(plain).collect::<Vec<_>>().join(" "),
+        value => value.to_string(),
+    }
+}
+
+impl Checked for TraceModel {
+    type Ghost = Checker;
+
+    /// All properties except those of derived data, which traces do not report.
+    fn properties(&self) -> Vec<PropertyId> {
+        let all = GENERAL.or(SPECIFIED).with(InvariantId::AckedByLeader);
+        let all = all.without(InvariantId::CommittedDataReplay);
+        InvariantId::known().filter(|&known| all.contains(known)).collect()
+    }
+
+    fn usual(&self) -> Selection {
+        let named = &self.header.invariants;
+        let known = self.properties().into_iter();
+        if named.is_empty() {
+            return Selection::of(&known.filter(|&one| GENERAL.contains(one)).collect::<Vec<_>>());
+        }
+        let named = known.filter(|one| named.iter().any(|named| named == one.name()));
+        Selection::of(&named.collect::<Vec<_>>())
+    }
+
+    fn watch(&self, mirror: &Mirror, selection: Selection, _: &mut Findings) -> Checker {
+        Checker::new(selection, mirror)
+    }
+
+    fn apply_watched(
+        &self,
+        mirror: &mut Mirror,
+        line: &Line,
+        checker: &mut Checker,
+        findings: &mut Findings,
+    ) -> Outcome {
+        let events = match mirror.take(line, &self.called) {
+            Ok(events) => events,
+            Err(misfit) => return Outcome::Refused(misfit),
+        };
+        let mut watch = Watch { checker, findings };
+        for event in events {
+            watch.observe(event, mirror);
+        }
+        if !self.header.tells_steps {
+            watch.observe(Event::OperationEnded, mirror);
+        }
+        Outcome::Applied(())
+    }
+
+    fn explain(&self, evidence: &Evidence) -> String {
+        evidence.in_words(&*self.called)
+    }
+
+    fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
+        checker.encode(words);
+    }
+}
