@@ -16,11 +16,33 @@ pub fn threads() -> usize {
     rayon::current_num_threads()
 }
 
+/// Calls `work` with each number below `count`, in parallel. It is not generic, so rayon's code is compiled only once.
+#[inline(never)]
+fn for_each(count: usize, work: &(dyn Fn(usize) + Sync)) {
+    (0..count).into_par_iter().with_max_len(1).for_each(work);
+}
+
 /// Applies `work` to each number below `count` in parallel, and returns the results in order.
 pub fn map<R: Send>(count: usize, work: impl Fn(usize) -> R + Sync) -> Vec<R> {
-    // With `dyn`, rayon's code is instantiated for each type of result, instead of for each model.
-    let work: &(dyn Fn(usize) -> R + Sync) = &work;
-    (0..count).into_par_iter().with_max_len(1).map(work).collect()
+    map_dyn(count, &work)
+}
+
+/// Compiled once for each type of result, instead of once for each model.
+#[inline(never)]
+fn map_dyn<R: Send>(count: usize, work: &(dyn Fn(usize) -> R + Sync)) -> Vec<R> {
+    let mut slots = Vec::with_capacity(count);
+    while slots.len() < count {
+        slots.push(Mutex::new(None));
+    }
+    for_each(count, &|number| {
+        let result = work(number);
+        *lock(&slots[number]) = Some(result);
+    });
+    let mut results = Vec::with_capacity(count);
+    for slot in &slots {
+        results.push(lock(slot).take().expect("each number has a result"));
+    }
+    results
 }
 
 /// Applies `work` to each item and its index in parallel, and returns the results in order.
@@ -28,12 +50,8 @@ pub fn map_mut<T: Send, R: Send>(
     items: &mut [T],
     work: impl Fn(usize, &mut T) -> R + Sync,
 ) -> Vec<R> {
-    items
-        .par_iter_mut()
-        .enumerate()
-        .with_max_len(1)
-        .map(|(index, item)| work(index, item))
-        .collect()
+    let items: Vec<_> = items.iter_mut().map(Mutex::new).collect();
+    map(items.len(), |index| work(index, &mut lock(&items[index])))
 }
 
 /// Like [`map`], but `work` also receives a scratch value. `new` creates these values, and later calls reuse them.
@@ -55,7 +73,7 @@ pub fn map_with<T: Send, R: Send>(
     });
     // On many threads, freeing them one after the other would take long.
     let scratches = lock(&idle).len();
-    map(scratches, |_| {
+    for_each(scratches, &|_| {
         let scratch = lock(&idle).pop();
         drop(scratch);
     });

@@ -1,9 +1,12 @@
 //! The steps from one state, as an engine takes them.
 
+use crate::audit::sample::Member;
 use crate::model::{Identity, Model, Words};
 use crate::run::state_in_short;
 use highwater_base::panics::caught;
+use std::any::Any;
 use std::fmt;
+use std::rc::Rc;
 
 type State<A> = <<A as Audited>::Model as Model>::State;
 type Operation<A> = <<A as Audited>::Model as Model>::Operation;
@@ -15,7 +18,7 @@ const USUAL_STEPS: usize = 16;
 pub(crate) trait Audited {
     type Model: Model;
     /// A state of the model, with the engine's own data about it.
-    type Node: Clone;
+    type Node: Clone + 'static;
 
     fn model(&self) -> &Self::Model;
 
@@ -66,27 +69,12 @@ pub(crate) struct Arrival {
 }
 
 /// A state that was reached.
-pub(super) struct Visited<A: Audited> {
-    pub node: A::Node,
+#[derive(Clone)]
+pub(super) struct Visited {
+    /// An [`Audited::Node`].
+    pub node: Rc<dyn Any>,
     pub arrival: Arrival,
     pub identity: u128,
-}
-
-impl<A: Audited> Clone for Visited<A> {
-    fn clone(&self) -> Self {
-        Self { node: self.node.clone(), ..*self }
-    }
-}
-
-impl<A: Audited> Visited<A> {
-    pub fn new(space: &A, node: A::Node, arrival: Arrival, words: &mut Words) -> Self {
-        Self { identity: space.identity(&node, words), node, arrival }
-    }
-
-    pub fn initial(space: &A, words: &mut Words) -> Vec<Self> {
-        let initial = space.initial().into_iter();
-        initial.map(|(node, arrival)| Self::new(space, node, arrival, words)).collect()
-    }
 }
 
 /// The result of a step without its state: the observations, and the identity if the state is expanded. `None` for a
@@ -94,23 +82,98 @@ impl<A: Audited> Visited<A> {
 pub(super) type Observation = Option<(Arrival, Option<u128>)>;
 
 /// All steps from a state.
-pub(super) struct Expansion<A: Audited> {
-    pub offered: Vec<Operation<A>>,
+pub(super) struct Expansion {
+    /// A `Vec` of the model's operations.
+    offered: Box<dyn Any>,
     /// The index of each operation that is taken, with its result.
     pub steps: Vec<(usize, Observation)>,
     /// The states to continue from.
-    pub successors: Vec<Visited<A>>,
+    pub successors: Vec<Visited>,
     /// Whether some operation has reached a limit.
     pub is_limited: bool,
 }
 
-impl<A: Audited> Expansion<A> {
-    /// Takes all steps from a state.
-    ///
-    /// # Errors
-    /// A refusal has changed the state, or `Eq` misses a change.
-    pub fn of(space: &A, from: &Visited<A>, words: &mut Words) -> Result<Self, String> {
-        let (model, before) = (space.model(), A::state(&from.node));
+/// An [`Audited`] space without its types, so that the rest of the audit is compiled once for all models.
+pub(super) trait Space {
+    /// The initial states, newly made.
+    fn initial(&self, words: &mut Words) -> Vec<Visited>;
+
+    /// Appends the states of these children of `parent` to `level`; `None` for one that reaches a limit.
+    fn follow(
+        &self,
+        parent: &Visited,
+        children: &[Member],
+        level: &mut Vec<Option<Visited>>,
+        words: &mut Words,
+    ) -> Result<(), String>;
+
+    /// Takes all steps from a state. Fails if a refusal has changed the state, or `Eq` misses a change.
+    fn expand(&self, from: &Visited, words: &mut Words) -> Result<Expansion, String>;
+
+    fn offer_the_same(&self, one: &Expansion, other: &Expansion) -> bool;
+
+    fn operation_in_words(&self, expansion: &Expansion, choice: usize) -> Option<String>;
+
+    /// Whether `Eq` tells the states apart.
+    fn are_unequal(&self, one: &Visited, other: &Visited) -> bool;
+
+    fn describe(&self, state: &Visited, text: &mut String);
+
+    fn in_short(&self, state: &Visited) -> String;
+
+    fn cause_of_merges(&self) -> &'static str;
+}
+
+fn typed<T: 'static>(value: &dyn Any) -> &T {
+    value.downcast_ref().expect("an audit has one space")
+}
+
+fn state_of<A: Audited>(visited: &Visited) -> &State<A> {
+    A::state(typed(&*visited.node))
+}
+
+fn visited<A: Audited>(space: &A, node: A::Node, arrival: Arrival, words: &mut Words) -> Visited {
+    Visited { identity: space.identity(&node, words), node: Rc::new(node), arrival }
+}
+
+impl<A: Audited> Space for A {
+    fn initial(&self, words: &mut Words) -> Vec<Visited> {
+        let mut initial = Vec::new();
+        for (node, arrival) in Audited::initial(self) {
+            initial.push(visited(self, node, arrival, words));
+        }
+        initial
+    }
+
+    fn follow(
+        &self,
+        parent: &Visited,
+        children: &[Member],
+        level: &mut Vec<Option<Visited>>,
+        words: &mut Words,
+    ) -> Result<(), String> {
+        let (before, mut offered) = (typed(&*parent.node), Vec::with_capacity(USUAL_STEPS));
+        self.model().offer(A::state(before), &mut offered);
+        for child in children {
+            let operation = offered.get(child.choice as usize);
+            let operation = operation.filter(|one| self.allows(before, one));
+            let operation = operation.ok_or(NOT_REPEATABLE)?;
+            let mut node = before.clone();
+            level.push(match self.apply(before, &mut node, operation) {
+                Effect::Arrived(arrival) => Some(visited(self, node, arrival, words)),
+                Effect::Limited => None,
+                Effect::Refused => {
+                    let operation = self.model().operation_in_words(operation);
+                    return Err(not_deterministic(self, parent, Some(operation)));
+                }
+            });
+        }
+        Ok(())
+    }
+
+    fn expand(&self, from: &Visited, words: &mut Words) -> Result<Expansion, String> {
+        let parent = typed(&*from.node);
+        let (model, before) = (self.model(), A::state(parent));
         let (mut offered, mut steps, mut successors) =
             (Vec::with_capacity(USUAL_STEPS), Vec::with_capacity(USUAL_STEPS), Vec::new());
         if caught(|| model.offer(before, &mut offered)).is_err() {
@@ -119,11 +182,11 @@ impl<A: Audited> Expansion<A> {
         }
         let (mut copy, mut is_limited) = (None, false);
         for (choice, operation) in offered.iter().enumerate() {
-            if !space.allows(&from.node, operation) {
+            if !self.allows(parent, operation) {
                 continue;
             }
-            let mut node = copy.take().unwrap_or_else(|| from.node.clone());
-            match caught(|| space.apply(&from.node, &mut node, operation)) {
+            let mut node = copy.take().unwrap_or_else(|| parent.clone());
+            match caught(|| self.apply(parent, &mut node, operation)) {
                 Err(_) => steps.push((choice, None)),
                 Ok(Effect::Limited) => is_limited = true,
                 Ok(Effect::Refused) => {
@@ -137,8 +200,8 @@ impl<A: Audited> Expansion<A> {
                     copy = Some(node);
                 }
                 Ok(Effect::Arrived(arrival)) => {
-                    let next = Visited::new(space, node, arrival, words);
-                    let after = A::state(&next.node);
+                    let next = visited(self, node, arrival, words);
+                    let after = state_of::<A>(&next);
                     // An exploration drops a successor that is equal to its parent.
                     if next.identity != from.identity
                         && after.equals(before) == Some(true)
@@ -148,29 +211,58 @@ impl<A: Audited> Expansion<A> {
                     }
                     let identity = arrival.continues.then_some(next.identity);
                     steps.push((choice, Some((arrival, identity))));
-                    successors.extend(arrival.continues.then_some(next));
+                    if arrival.continues {
+                        successors.push(next);
+                    }
                 }
             }
         }
-        Ok(Self { offered, steps, successors, is_limited })
+        Ok(Expansion { offered: Box::new(offered), steps, successors, is_limited })
     }
 
-    /// Compares two expansions of one state. Returns the first operation with different results, or `Some(None)` if
-    /// the offered operations differ.
-    #[expect(clippy::option_option, reason = "the three cases are documented above")]
-    pub fn first_difference<'e>(&'e self, other: &'e Self) -> Option<Option<&'e Operation<A>>> {
-        if self.offered != other.offered {
-            return Some(None);
-        }
-        if self.steps == other.steps {
-            return None;
-        }
-        let only = |one: &Self, other: &Self| {
-            one.steps.iter().find(|step| !other.steps.contains(step)).map(|step| step.0)
-        };
-        let choice = only(self, other).or_else(|| only(other, self));
-        Some(choice.and_then(|choice| self.offered.get(choice)))
+    fn offer_the_same(&self, one: &Expansion, other: &Expansion) -> bool {
+        typed::<Vec<Operation<A>>>(&*one.offered) == typed::<Vec<Operation<A>>>(&*other.offered)
     }
+
+    fn operation_in_words(&self, expansion: &Expansion, choice: usize) -> Option<String> {
+        let operation = typed::<Vec<Operation<A>>>(&*expansion.offered).get(choice)?;
+        Some(self.model().operation_in_words(operation))
+    }
+
+    fn are_unequal(&self, one: &Visited, other: &Visited) -> bool {
+        state_of::<A>(one).equals(state_of::<A>(other)) == Some(false)
+    }
+
+    fn describe(&self, state: &Visited, text: &mut String) {
+        // A `Debug` that fails has still written what it has.
+        let _ = A::describe(typed(&*state.node), text);
+    }
+
+    fn in_short(&self, state: &Visited) -> String {
+        state_in_short(state_of::<A>(state))
+    }
+
+    fn cause_of_merges(&self) -> &'static str {
+        Audited::cause_of_merges(self)
+    }
+}
+
+/// The error for a path that cannot be followed a second time.
+pub(crate) const NOT_REPEATABLE: &str = "the same operations led to another state when they were applied again; look for \
+     a `HashMap` or `HashSet`, random numbers, clocks or global variables";
+
+/// The error for a state whose steps differ between two runs, in this operation or in those that are offered.
+#[cold]
+pub(super) fn not_deterministic(space: &dyn Space, state: &Visited, operation: Option<String>) -> String {
+    let what = operation.map_or_else(
+        || "the offered operations or their order differ".into(),
+        |one| format!("\"{one}\" has different results"),
+    );
+    format!(
+        "{what} from one run to the next, in state {}: the model is not deterministic. The usual causes are the \
+         order of a `HashMap` or `HashSet`, random numbers, clocks and global variables",
+        space.in_short(state)
+    )
 }
 
 /// Whether two states of the model have one identity.

@@ -4,10 +4,9 @@
 //! identity omits irrelevant data, or renames nodes. It is sound if both states have the same set of results. The
 //! difference may matter only later, so the successors of a duplicate are compared too.
 
-use crate::audit::expansion::{Audited, Expansion, Observation, Visited};
+use crate::audit::expansion::{Expansion, Observation, Space, Visited};
 use crate::audit::sample::Budget;
-use crate::model::{Identity, Model, Words};
-use crate::run::state_in_short;
+use crate::model::Words;
 use std::cell::OnceCell;
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
@@ -20,8 +19,8 @@ const SAME_TEXT_MAX: usize = 4;
 const BYTES_PER_STEP: usize = 32;
 
 /// The first state that was met with an identity.
-struct Representative<A: Audited> {
-    visited: Visited<A>,
+struct Representative {
+    visited: Visited,
     /// The digest of its text.
     text: OnceCell<u64>,
     /// Its results; `None` if it reaches a limit.
@@ -29,21 +28,21 @@ struct Representative<A: Audited> {
 }
 
 /// A duplicate, after the first state with its identity.
-type Duplicate<A> = (Rc<Representative<A>>, Visited<A>);
+type Duplicate = (Rc<Representative>, Visited);
 
 /// The states of an audit, by identity. The maps are never iterated: their order is random.
-pub(super) struct Merges<'a, A: Audited> {
-    space: &'a A,
+pub(super) struct Merges<'a> {
+    space: &'a dyn Space,
     budget: Budget,
-    representatives: HashMap<u128, Rc<Representative<A>>>,
+    representatives: HashMap<u128, Rc<Representative>>,
     /// Duplicates that are still to be compared, by generation, and then in a pseudo-random order.
-    pending: BTreeMap<(u32, u64), Duplicate<A>>,
+    pending: BTreeMap<(u32, u64), Duplicate>,
     /// Number of duplicates so far.
     duplicates: u64,
     /// The generation of new duplicates: the number of duplicates on the path to them.
     generation: u32,
     /// Compared duplicates, by identity and text.
-    compared: HashMap<(u128, u64), Vec<A::Node>>,
+    compared: HashMap<(u128, u64), Vec<Visited>>,
     /// Whether the next duplicate is of the last generation. Taking turns with the first goes deep, and starves none.
     goes_deep: bool,
     /// Bytes of text, and steps from duplicates, that are left of the budget so far.
@@ -53,8 +52,8 @@ pub(super) struct Merges<'a, A: Audited> {
     text: String,
 }
 
-impl<'a, A: Audited> Merges<'a, A> {
-    pub fn new(space: &'a A, budget: Budget) -> Self {
+impl<'a> Merges<'a> {
+    pub fn new(space: &'a dyn Space, budget: Budget) -> Self {
         Self {
             space,
             budget,
@@ -72,7 +71,7 @@ impl<'a, A: Audited> Merges<'a, A> {
     }
 
     /// Adds a sampled state and its successors. Each one adds to the budget, so that it lasts to the last level.
-    pub fn add(&mut self, state: &Visited<A>, expansion: Expansion<A>) -> Result<(), String> {
+    pub fn add(&mut self, state: &Visited, expansion: Expansion) -> Result<(), String> {
         self.bytes_left += self.budget.bytes_per_state;
         self.steps_left += expansion.steps.len() as isize + 4;
         if !self.representatives.contains_key(&state.identity) {
@@ -90,7 +89,7 @@ impl<'a, A: Audited> Merges<'a, A> {
     }
 
     /// Keeps a state if it is the first with its identity, or a duplicate.
-    pub fn visit(&mut self, state: Visited<A>) -> Result<(), String> {
+    pub fn visit(&mut self, state: Visited) -> Result<(), String> {
         if self.representatives.len() + self.compared.len() > self.budget.states_max {
             self.representatives.clear();
             self.compared.clear();
@@ -103,11 +102,11 @@ impl<'a, A: Audited> Merges<'a, A> {
                 return Ok(());
             }
         };
-        let facts = |one: &Visited<A>| (one.arrival.of_state, one.arrival.continues);
+        let facts = |one: &Visited| (one.arrival.of_state, one.arrival.continues);
         if facts(&first.visited) != facts(&state) {
             return Err(self.wrong_merge(&first.visited, &state, "a property tells them apart"));
         }
-        if state.arrival.continues && self.differs(&first, &state.node) {
+        if state.arrival.continues && self.differs(&first, &state) {
             if self.pending.len() >= self.budget.states_max {
                 self.pending.pop_first();
             }
@@ -118,23 +117,22 @@ impl<'a, A: Audited> Merges<'a, A> {
         Ok(())
     }
 
-    fn differs(&mut self, first: &Representative<A>, node: &A::Node) -> bool {
-        if are_unequal::<A>(&first.visited.node, node) {
+    fn differs(&mut self, first: &Representative, state: &Visited) -> bool {
+        if self.space.are_unequal(&first.visited, state) {
             return true;
         }
         if self.bytes_left <= 0 {
             return false;
         }
-        let text = self.digest(node);
+        let text = self.digest(state);
         self.bytes_left -= self.text.len() as isize;
-        text != *first.text.get_or_init(|| self.digest(&first.visited.node))
+        text != *first.text.get_or_init(|| self.digest(&first.visited))
     }
 
-    /// The digest of a node's text, which is left in `self.text`.
-    fn digest(&mut self, node: &A::Node) -> u64 {
+    /// The digest of a state's text, which is left in `self.text`.
+    fn digest(&mut self, state: &Visited) -> u64 {
         self.text.clear();
-        // A `Debug` that fails has still written what it has.
-        let _ = A::describe(node, &mut self.text);
+        self.space.describe(state, &mut self.text);
         xxh3_64(self.text.as_bytes())
     }
 
@@ -145,12 +143,12 @@ impl<'a, A: Audited> Merges<'a, A> {
             let next = if self.goes_deep { pending.pop_last() } else { pending.pop_first() };
             let Some(((generation, _), (first, duplicate))) = next else { break };
             self.generation = generation + 1;
-            let text = self.digest(&duplicate.node);
+            let text = self.digest(&duplicate);
             self.steps_left -= (self.text.len() / BYTES_PER_STEP) as isize + 1;
             let compared = self.compared.entry((duplicate.identity, text)).or_default();
-            let is_new = compared.iter().all(|one| are_unequal::<A>(one, &duplicate.node));
+            let is_new = compared.iter().all(|one| self.space.are_unequal(one, &duplicate));
             if is_new && compared.len() < SAME_TEXT_MAX {
-                compared.push(duplicate.node.clone());
+                compared.push(duplicate.clone());
                 self.compare(&first, &duplicate)?;
             }
         }
@@ -158,7 +156,7 @@ impl<'a, A: Audited> Merges<'a, A> {
         Ok(())
     }
 
-    fn compare(&mut self, first: &Representative<A>, duplicate: &Visited<A>) -> Result<(), String> {
+    fn compare(&mut self, first: &Representative, duplicate: &Visited) -> Result<(), String> {
         if first.results.get().is_none() {
             let _ = first.results.set(self.results_of(&first.visited)?);
         }
@@ -171,11 +169,9 @@ impl<'a, A: Audited> Merges<'a, A> {
             let Some(only) = own.iter().find(|one| others.binary_search(one).is_err()) else {
                 continue;
             };
-            let Expansion { offered, steps, .. } =
-                Expansion::of(self.space, state, &mut self.words)?;
-            let step = steps.iter().find(|step| step.1 == *only);
-            let operation = step.and_then(|step| offered.get(step.0));
-            let operation = operation.map(|one| self.space.model().operation_in_words(one));
+            let expansion = self.space.expand(state, &mut self.words)?;
+            let step = expansion.steps.iter().find(|step| step.1 == *only);
+            let operation = step.and_then(|step| self.space.operation_in_words(&expansion, step.0));
             let operation = operation.map_or("an operation".into(), |one| format!("\"{one}\""));
             let how = format!("{operation} does not do the same in both");
             return Err(self.wrong_merge(&first.visited, duplicate, &how));
@@ -185,8 +181,8 @@ impl<'a, A: Audited> Merges<'a, A> {
 
     /// Expands a state, and returns the set of its results; `None` if it reaches a limit. The set ignores which
     /// operation has which result, because a renaming changes that.
-    fn results_of(&mut self, state: &Visited<A>) -> Result<Option<Vec<Observation>>, String> {
-        let expansion = Expansion::of(self.space, state, &mut self.words)?;
+    fn results_of(&mut self, state: &Visited) -> Result<Option<Vec<Observation>>, String> {
+        let expansion = self.space.expand(state, &mut self.words)?;
         self.steps_left -= expansion.steps.len() as isize;
         expansion.successors.into_iter().try_for_each(|next| self.visit(next))?;
         let mut results: Vec<_> = expansion.steps.into_iter().map(|step| step.1).collect();
@@ -196,17 +192,13 @@ impl<'a, A: Audited> Merges<'a, A> {
     }
 
     #[cold]
-    fn wrong_merge(&self, one: &Visited<A>, other: &Visited<A>, how: &str) -> String {
-        let [one, other] = [one, other].map(|it| state_in_short(A::state(&it.node)));
+    fn wrong_merge(&self, one: &Visited, other: &Visited, how: &str) -> String {
+        let [one, other] = [one, other].map(|it| self.space.in_short(it));
         format!(
             "two different states count as one, and {how}: {}. The states are {one} and {other}",
             self.space.cause_of_merges()
         )
     }
-}
-
-fn are_unequal<A: Audited>(one: &A::Node, other: &A::Node) -> bool {
-    A::state(one).equals(A::state(other)) == Some(false)
 }
 
 fn into_set(mut results: Vec<Observation>) -> Vec<Observation> {

@@ -9,41 +9,40 @@ mod expansion;
 mod merges;
 mod sample;
 
-pub(crate) use expansion::{Arrival, Audited, Effect, changed_by_refusal, same_identity};
+pub(crate) use expansion::{Arrival, Audited, Effect, NOT_REPEATABLE, changed_by_refusal, same_identity};
 pub(crate) use sample::Sample;
 pub use sample::Strand;
 
-use crate::audit::expansion::{Expansion, Visited};
+use crate::audit::expansion::{Expansion, Space, Visited, not_deterministic};
 use crate::audit::merges::Merges;
 use crate::audit::sample::Member;
-use crate::model::{Model, Words};
-use crate::run::state_in_short;
+use crate::model::Words;
 use highwater_base::panics::caught;
 use highwater_base::stop;
 
-/// The error for a path that cannot be followed a second time.
-pub(crate) const NOT_REPEATABLE: &str = "the same operations led to another state when they were applied again; look for \
-     a `HashMap` or `HashSet`, random numbers, clocks or global variables";
-
 /// Audits a part of a sample. Returns the first broken requirement. A request to stop ends it early.
 pub(crate) fn audit<A: Audited>(space: &A, strand: &Strand) -> Option<String> {
+    first_flaw(space, strand)
+}
+
+fn first_flaw(space: &dyn Space, strand: &Strand) -> Option<String> {
     let audited = caught(|| run(space, strand));
     // Panics of operations are results like any other, so this one comes from `Hash`, `Clone` or the like.
     audited.unwrap_or_else(|why| Err(format!("the model panics when it runs again: {why}"))).err()
 }
 
 /// The states of a level of a strand; `None` where the path has ended.
-type Level<A> = Vec<Option<Visited<A>>>;
+type Level = Vec<Option<Visited>>;
 
-fn run<A: Audited>(space: &A, strand: &Strand) -> Result<(), String> {
+fn run(space: &dyn Space, strand: &Strand) -> Result<(), String> {
     let mut words = Words::default();
     let mut merges = Merges::new(space, strand.budget);
     // Each copy has initial states of its own: clones of a `HashMap` would all have the same order.
-    let mut copies: Vec<Level<A>> = Vec::new();
+    let mut copies: Vec<Level> = Vec::new();
     for _ in 0..strand.budget.copies {
-        copies.push(Visited::initial(space, &mut words).into_iter().map(Some).collect());
+        copies.push(space.initial(&mut words).into_iter().map(Some).collect());
     }
-    let identities = |level: &Level<A>| level.iter().flatten().map(|one| one.identity).collect();
+    let identities = |level: &Level| level.iter().flatten().map(|one| one.identity).collect();
     let identities: Vec<Vec<u128>> = copies.iter().map(identities).collect();
     if identities.iter().any(|one| *one != identities[0]) {
         return Err("the initial states differ from one call to the next".into());
@@ -61,12 +60,10 @@ fn run<A: Audited>(space: &A, strand: &Strand) -> Result<(), String> {
         for (index, _) in members.iter().enumerate().filter(|(_, one)| one.is_sampled) {
             let mut states = copies.iter().map(|copy| copy[index].as_ref());
             let Some(state) = states.next().flatten() else { continue };
-            let first = Expansion::of(space, state, &mut words)?;
+            let first = space.expand(state, &mut words)?;
             for copy in states {
-                let again = Expansion::of(space, copy.ok_or(NOT_REPEATABLE)?, &mut words)?;
-                if let Some(operation) = first.first_difference(&again) {
-                    return Err(not_deterministic(space, state, operation));
-                }
+                let again = space.expand(copy.ok_or(NOT_REPEATABLE)?, &mut words)?;
+                compare(space, state, &first, &again)?;
             }
             merges.add(state, first)?;
         }
@@ -75,35 +72,21 @@ fn run<A: Audited>(space: &A, strand: &Strand) -> Result<(), String> {
 }
 
 /// The states of `members`, from those of the level above. At depth 0, `above` has all initial states.
-fn descend<A: Audited>(
-    space: &A,
-    above: &Level<A>,
+fn descend(
+    space: &dyn Space,
+    above: &Level,
     members: &[Member],
     depth: usize,
     words: &mut Words,
-) -> Result<Level<A>, String> {
-    let (mut level, mut offered) = (Vec::with_capacity(members.len()), Vec::new());
+) -> Result<Level, String> {
+    let mut level = Vec::with_capacity(members.len());
     for siblings in members.chunk_by(|one, other| one.parent == other.parent) {
         if depth == 0 {
             for member in siblings {
                 level.push(above.get(member.choice as usize).ok_or(NOT_REPEATABLE)?.clone());
             }
         } else if let Some(parent) = &above[siblings[0].parent as usize] {
-            offered.clear();
-            space.model().offer(A::state(&parent.node), &mut offered);
-            for member in siblings {
-                let operation = offered.get(member.choice as usize);
-                let operation = operation.filter(|one| space.allows(&parent.node, one));
-                let operation = operation.ok_or(NOT_REPEATABLE)?;
-                let mut node = parent.node.clone();
-                level.push(match space.apply(&parent.node, &mut node, operation) {
-                    Effect::Arrived(arrival) => Some(Visited::new(space, node, arrival, words)),
-                    Effect::Limited => None,
-                    Effect::Refused => {
-                        return Err(not_deterministic(space, parent, Some(operation)));
-                    }
-                });
-            }
+            space.follow(parent, siblings, &mut level, words)?;
         } else {
             level.extend(siblings.iter().map(|_| None));
         }
@@ -114,19 +97,17 @@ fn descend<A: Audited>(
     Ok(level)
 }
 
-#[cold]
-fn not_deterministic<A: Audited>(
-    space: &A,
-    state: &Visited<A>,
-    operation: Option<&<A::Model as Model>::Operation>,
-) -> String {
-    let what = match operation {
-        Some(one) => format!("\"{}\" has different results", space.model().operation_in_words(one)),
-        None => "the offered operations or their order differ".into(),
+/// Fails if two expansions of one state differ.
+fn compare(space: &dyn Space, state: &Visited, one: &Expansion, other: &Expansion) -> Result<(), String> {
+    if !space.offer_the_same(one, other) {
+        return Err(not_deterministic(space, state, None));
+    }
+    if one.steps == other.steps {
+        return Ok(());
+    }
+    let only = |one: &Expansion, other: &Expansion| {
+        one.steps.iter().find(|step| !other.steps.contains(step)).map(|step| step.0)
     };
-    format!(
-        "{what} from one run to the next, in state {}: the model is not deterministic. The usual causes are the \
-         order of a `HashMap` or `HashSet`, random numbers, clocks and global variables",
-        state_in_short(A::state(&state.node))
-    )
+    let choice = only(one, other).or_else(|| only(other, one));
+    Err(not_deterministic(space, state, choice.and_then(|choice| space.operation_in_words(one, choice))))
 }
