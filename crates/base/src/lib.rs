@@ -1,8 +1,9 @@
-//! Shared utilities: files, text, threads, randomness. They are independent of models, engines and commands.
+//! Shared utilities: files, text, graphs, threads, randomness. They are independent of models, engines and commands.
 
 pub mod account;
 pub mod dice;
 pub mod files;
+pub mod graph;
 pub mod input;
 pub mod memory;
 pub mod page;

@@ -6,6 +6,7 @@ use crate::interactive::{Goal, offering_all, run_operations, statements};
 use crate::model::Checked;
 use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
+use highwater_base::graph;
 use highwater_types::{PropertyId, Selection};
 use serde::Serialize;
 use std::collections::HashSet;
@@ -191,17 +192,11 @@ fn path_to<M: Checked>(
     scenario: &Scenario<M>,
     states: &[(usize, usize)],
 ) -> (Vec<usize>, Vec<String>) {
-    let mut numbers = Vec::new();
-    let mut at = states.len() - 1;
-    while at > 0 {
-        let (before, number) = states[at];
-        numbers.push(number);
-        at = before;
-    }
+    let (_, numbers) = graph::path_to(states.len() - 1, |at| (at > 0).then(|| states[at]));
     let model = &scenario.model;
     let all = offering_all(model);
     let mut run = run_operations(scenario, Selection::NONE);
-    let steps = numbers.into_iter().rev().map(|number| {
+    let steps = numbers.into_iter().map(|number| {
         let operation = model.operations(run.state()).into_iter().nth(number);
         let operation = operation.expect("the operation is offered again");
         let place = all.operations(run.state()).into_iter().position(|one| one == operation);

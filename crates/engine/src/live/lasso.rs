@@ -5,6 +5,7 @@
 //! fair operation is never taken, the states in which it is enabled are removed, and the rest is searched again.
 
 use crate::live::graph::{Edge, Graph};
+use highwater_base::graph::{path_to, strong_components};
 use std::collections::{HashMap, VecDeque};
 
 /// Requirements on an infinite behaviour.
@@ -101,9 +102,6 @@ impl Components {
     }
 }
 
-/// Number of states between two checks for an interruption.
-const CHECK_EVERY: u32 = 1 << 18;
-
 /// The strongly connected components of the states whose `part` is `own`.
 fn components(
     graph: &Graph,
@@ -112,58 +110,16 @@ fn components(
     own: u32,
     proceed: &dyn Fn() -> bool,
 ) -> Result<Components, Interrupted> {
-    const NEW: u32 = 0;
-    let mut number = vec![NEW; if states.is_empty() { 0 } else { graph.len() }];
-    let (mut low, mut is_open) = (number.clone(), vec![false; number.len()]);
-    let (mut next, mut open, mut found) = (1, Vec::new(), Components::default());
-    for &root in states {
-        if number[root as usize] != NEW {
-            continue;
-        }
-        // Each state on the path, and its steps still to follow.
-        let mut path = vec![(root, graph.edges(root))];
-        (number[root as usize], low[root as usize], is_open[root as usize]) = (next, next, true);
-        next += 1;
-        open.push(root);
-        while let Some((state, edges)) = path.last_mut() {
-            let state = *state as usize;
-            if let Some(edge) = edges.next() {
-                let to = edge.to as usize;
-                if part[to] != own {
-                    continue;
-                }
-                if number[to] == NEW {
-                    (number[to], low[to], is_open[to]) = (next, next, true);
-                    next += 1;
-                    if next.is_multiple_of(CHECK_EVERY) && !proceed() {
-                        return Err(Interrupted);
-                    }
-                    open.push(edge.to);
-                    path.push((edge.to, graph.edges(edge.to)));
-                } else if is_open[to] {
-                    low[state] = low[state].min(number[to]);
-                }
-                continue;
-            }
-            path.pop();
-            if let Some((before, _)) = path.last() {
-                let before = *before as usize;
-                low[before] = low[before].min(low[state]);
-            }
-            if low[state] == number[state] {
-                let begin = open
-                    .iter()
-                    .rposition(|&one| one as usize == state)
-                    .expect("the root of a component is on the stack");
-                for one in open.drain(begin..) {
-                    is_open[one as usize] = false;
-                    found.states.push(one);
-                }
-                found.ends.push(found.states.len() as u32);
-            }
-        }
-    }
-    Ok(found)
+    let is_inside = |state: &u32| part[*state as usize] == own;
+    let successors = |state| graph.edges(state).map(|edge| edge.to).filter(&is_inside);
+    let mut found = Components::default();
+    let add = |component: &[u32]| {
+        found.states.extend_from_slice(component);
+        found.ends.push(found.states.len() as u32);
+    };
+    let is_complete =
+        strong_components(graph.len(), states.iter().copied(), successors, proceed, add);
+    is_complete.then_some(found).ok_or(Interrupted)
 }
 
 /// A step of a path: the index of the operation, and the next state.
@@ -184,15 +140,10 @@ pub(super) fn shortest_path(
     }
     while let Some(state) = queue.pop_front() {
         if is_end(state) {
-            let (mut steps, mut at) = (Vec::new(), state);
-            while let Some((before, operation)) =
-                parents[at as usize].filter(|&(before, _)| before != at)
-            {
-                steps.push((operation, at));
-                at = before;
-            }
-            steps.reverse();
-            return Some((at, steps));
+            return Some(path_to(state, |at| {
+                let (before, operation) = parents[at as usize]?;
+                (before != at).then_some((before, (operation, at)))
+            }));
         }
         for edge in graph.edges(state).filter(|edge| allowed(edge.to)) {
             if parents[edge.to as usize].is_none() {
@@ -269,16 +220,7 @@ impl CycleBuilder<'_> {
     fn nearest(&self, is_end: &dyn Fn(u32) -> bool, wanted: u64) -> Vec<Edge> {
         // Never iterated: its order is random.
         let mut parents: HashMap<u32, (u32, Edge)> = HashMap::new();
-        let back = |parents: &HashMap<u32, (u32, Edge)>, mut at: u32| {
-            let mut path = Vec::new();
-            while at != self.at {
-                let (before, edge) = parents[&at];
-                path.push(edge);
-                at = before;
-            }
-            path.reverse();
-            path
-        };
+        let back = |parents: &HashMap<_, _>, end| path_to(end, |at| parents.get(&at).copied()).1;
         let mut queue = VecDeque::from([self.at]);
         while let Some(state) = queue.pop_front() {
             if is_end(state) {

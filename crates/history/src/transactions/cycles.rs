@@ -7,6 +7,7 @@ use super::order::Orders;
 use super::report::{Examples, Found};
 use super::transaction::{Fate, Step, Transactions};
 use crate::object::Table;
+use highwater_base::graph::{path_to, strong_components};
 use std::collections::VecDeque;
 
 /// Number of edges to follow in search of a short example.
@@ -94,7 +95,7 @@ fn find_lost_updates(transactions: &Transactions, examples: &mut Examples<'_>) {
 }
 
 /// The edges that must not form a cycle at a level. The search visits states: a state is twice the number of a node,
-/// plus 1 if the level is snapshot isolation and the last edge was [`Why::Rw`].
+/// plus 1 if the level is snapshot isolation and the last edge was [`EdgeKind::Rw`].
 pub(super) struct Rule<'g> {
     pub(super) graph: &'g Graph,
     pub(super) level: Isolation,
@@ -121,57 +122,19 @@ impl Rule<'_> {
         Some(edge.to * 2 + after_rw)
     }
 
-    /// The strongly connected components with more than one state, by Tarjan's algorithm.
+    /// The strongly connected components with more than one state.
     pub(super) fn components(&self) -> Vec<Vec<u32>> {
-        const NEW: u32 = u32::MAX;
-        let states = self.graph.nodes as usize * 2;
-        let (mut found, mut lowest) = (vec![NEW; states], vec![0; states]);
-        let mut is_open = vec![false; states];
-        let (mut open, mut components, mut count) = (Vec::new(), Vec::new(), 0);
-        // The states on the current path, each with the number of its explored edges.
-        let mut way: Vec<(u32, usize)> = Vec::new();
-        for first in 0..self.graph.nodes {
-            if found[first as usize * 2] != NEW {
-                continue;
+        let successors = |state| {
+            let edges = self.graph.from(Self::node(state)).iter();
+            edges.filter_map(move |edge| self.follow(state, edge))
+        };
+        let (nodes, mut components) = (self.graph.nodes, Vec::new());
+        let roots = (0..nodes).map(|node| node * 2);
+        strong_components(nodes as usize * 2, roots, successors, &|| true, |component| {
+            if component.len() > 1 {
+                components.push(component.to_vec());
             }
-            way.push((first * 2, 0));
-            while let Some((state, followed)) = way.last_mut() {
-                let (place, state) = (*state as usize, *state);
-                if *followed == 0 && found[place] == NEW {
-                    (found[place], lowest[place]) = (count, count);
-                    count += 1;
-                    is_open[place] = true;
-                    open.push(state);
-                }
-                if let Some(edge) = self.graph.from(Self::node(state)).get(*followed) {
-                    *followed += 1;
-                    if let Some(next) = self.follow(state, edge) {
-                        let next_place = next as usize;
-                        if found[next_place] == NEW {
-                            way.push((next, 0));
-                        } else if is_open[next_place] {
-                            lowest[place] = lowest[place].min(found[next_place]);
-                        }
-                    }
-                    continue;
-                }
-                way.pop();
-                if let Some((before, _)) = way.last() {
-                    let before = *before as usize;
-                    lowest[before] = lowest[before].min(lowest[place]);
-                }
-                if lowest[place] == found[place] {
-                    let start = open.iter().rposition(|one| *one == state).unwrap_or(0);
-                    let component = open.split_off(start);
-                    for one in &component {
-                        is_open[*one as usize] = false;
-                    }
-                    if component.len() > 1 {
-                        components.push(component);
-                    }
-                }
-            }
-        }
+        });
         components
     }
 
@@ -210,14 +173,8 @@ impl Rule<'_> {
                 *work = work.saturating_sub(1);
                 let Some(to) = self.follow(state, edge) else { continue };
                 if to == start {
-                    let mut cycle = vec![*edge];
-                    let mut at = state;
-                    while at != start {
-                        let (before, edge) = from[&at];
-                        cycle.push(edge);
-                        at = before;
-                    }
-                    cycle.reverse();
+                    let (_, mut cycle) = path_to(state, |at| from.get(&at).copied());
+                    cycle.push(*edge);
                     return Some(cycle);
                 }
                 if is_done.get(&to) == Some(&false) {
