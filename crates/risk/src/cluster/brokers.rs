@@ -1,7 +1,6 @@
 //! The brokers of the cluster, their racks, and those that the operator is about to stop.
 
-use crate::cluster::Cluster;
-use crate::command::Given;
+use crate::cluster::{Cluster, Given};
 use crate::input::Facts;
 use highwater_base::text::{expected, printable};
 use std::collections::BTreeSet;

@@ -2,11 +2,14 @@
 
 mod brokers;
 mod defaults;
+mod given;
 mod notes;
 mod release;
 
+pub(crate) use given::Given;
+pub(crate) use notes::some_of;
+
 use crate::analysis::{Observed, Situation};
-use crate::command::Given;
 use crate::input::{Durability, Facts, Origin, PartitionLine};
 use highwater_kafka::apache::{Acks, REPLICAS_MAX, Replicas, Settings, Version};
 use std::collections::{BTreeMap, BTreeSet};

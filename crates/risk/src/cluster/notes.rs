@@ -2,7 +2,6 @@
 
 use crate::cluster::Cluster;
 use crate::input::{Durability, Facts};
-use crate::output::some_of;
 use highwater_kafka::apache::REPLICAS_MAX;
 use std::collections::BTreeMap;
 
@@ -51,5 +50,14 @@ impl Cluster {
             self.notes
                 .push(format!("NOT CHECKED, with more than {REPLICAS_MAX} replicas: {names}."));
         }
+    }
+}
+
+/// The first few names, and the number of the others.
+pub(crate) fn some_of(names: &[String]) -> String {
+    const SHOWN: usize = 4;
+    match names.len().saturating_sub(SHOWN) {
+        0 | 1 => names.join(", "),
+        others => format!("{} and {others} more", names[..SHOWN].join(", ")),
     }
 }

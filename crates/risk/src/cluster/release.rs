@@ -1,7 +1,6 @@
 //! The version of the cluster, and whether it has eligible leader replicas. In doubt, the weaker protection is assumed.
 
-use crate::cluster::Cluster;
-use crate::command::Given;
+use crate::cluster::{Cluster, Given};
 use crate::input::Facts;
 use highwater_base::text::printable;
 use highwater_kafka::apache::Version;

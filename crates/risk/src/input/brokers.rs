@@ -1,7 +1,7 @@
 //! Lists of brokers with their racks: `kafka-cluster.sh list-endpoints`, and before 4.0 `kafka-broker-api-versions.sh`.
 
 use crate::input::Reader;
-use crate::input::topics::number;
+use crate::input::fields::number;
 
 impl Reader<'_> {
     /// Whether the line belongs to a list of brokers.

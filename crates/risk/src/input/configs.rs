@@ -1,7 +1,7 @@
 //! Settings: properties files, and the output of `kafka-configs.sh --describe`.
 
 use crate::input::Reader;
-use crate::input::topics::number;
+use crate::input::fields::number;
 use highwater_base::text::printable;
 use highwater_kafka::apache::Acks;
 

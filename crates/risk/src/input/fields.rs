@@ -1,5 +1,7 @@
 //! Splits lines of the form `Key: value  Other: value`, whatever the white space between them.
 
+use highwater_base::text::printable;
+
 /// The trimmed value of each key. The keys must be in the order of the line; any may be missing.
 pub(super) fn split<'l, const N: usize>(line: &'l str, keys: [&str; N]) -> [Option<&'l str>; N] {
     let mut values = [None; N];
@@ -21,4 +23,11 @@ pub(super) fn split<'l, const N: usize>(line: &'l str, keys: [&str; N]) -> [Opti
         values[last] = Some(line[start..].trim());
     }
     values
+}
+
+/// Reads the value of the field `name` as a number.
+pub(super) fn number(name: &str, text: &str) -> Result<u32, String> {
+    let wrong =
+        || format!("{name} has `{}`, expected a number; is the line cut off?", printable(text));
+    text.parse().map_err(|_| wrong())
 }

@@ -1,7 +1,8 @@
 //! The output of `kafka-topics.sh --describe`: a line for each topic, then one for each of its partitions.
 
+use crate::input::Reader;
 use crate::input::configs::Durability;
-use crate::input::{Reader, fields};
+use crate::input::fields::{self, number};
 use highwater_base::text::printable;
 use std::collections::btree_map::{BTreeMap, Entry};
 
@@ -177,12 +178,6 @@ fn brokers(column: &str, text: &str) -> Result<Vec<u32>, String> {
         }
         None => Ok(ids),
     }
-}
-
-pub(super) fn number(name: &str, text: &str) -> Result<u32, String> {
-    let wrong =
-        || format!("{name} has `{}`, expected a number; is the line cut off?", printable(text));
-    text.parse().map_err(|_| wrong())
 }
 
 fn cut_off(column: &str) -> String {

@@ -10,4 +10,3 @@ pub(crate) use html::html;
 pub(crate) use json::json;
 pub(crate) use scenarios::Scenarios;
 pub(crate) use text::text;
-pub(crate) use words::some_of;

@@ -1,7 +1,7 @@
 //! The sentences that the text and the page share.
 
 use crate::analysis::{Change, Failure, Failures, Loss, Remedy, Way};
-use crate::cluster::{Cluster, Partition};
+use crate::cluster::{Cluster, Partition, some_of};
 use crate::report::{Group, Report, Requirement};
 use highwater_base::text::{counted, printable};
 use highwater_kafka::apache::{Acks, Replicas, Step};
@@ -9,15 +9,6 @@ use std::collections::BTreeSet;
 
 pub(super) const NOT_MODELLED: &str = "the loss of the controllers' quorum, compaction, transactions, tiered storage, \
     and ZooKeeper's differences";
-
-/// The first few names, and the number of the others.
-pub(crate) fn some_of(names: &[String]) -> String {
-    const SHOWN: usize = 4;
-    match names.len().saturating_sub(SHOWN) {
-        0 | 1 => names.join(", "),
-        others => format!("{} and {others} more", names[..SHOWN].join(", ")),
-    }
-}
 
 fn list(ids: impl IntoIterator<Item = u32>) -> String {
     ids.into_iter().map(|id| id.to_string()).collect::<Vec<_>>().join(",")
