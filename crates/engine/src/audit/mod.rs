@@ -10,8 +10,8 @@ mod merges;
 mod sample;
 
 pub(crate) use expansion::{Arrival, Audited, Effect, changed_by_refusal, same_identity};
+pub use sample::Batch;
 pub(crate) use sample::Sample;
-pub use sample::Strand;
 
 use crate::audit::expansion::{Expansion, Visited};
 use crate::audit::merges::Merges;
@@ -26,21 +26,21 @@ pub(crate) const NOT_REPEATABLE: &str = "the same operations led to another stat
      a `HashMap` or `HashSet`, random numbers, clocks or global variables";
 
 /// Audits a part of a sample. Returns the first broken requirement. A request to stop ends it early.
-pub(crate) fn audit<A: Audited>(space: &A, strand: &Strand) -> Option<String> {
-    let audited = caught(|| run(space, strand));
+pub(crate) fn audit<A: Audited>(space: &A, batch: &Batch) -> Option<String> {
+    let audited = caught(|| run(space, batch));
     // Panics of operations are results like any other, so this one comes from `Hash`, `Clone` or the like.
     audited.unwrap_or_else(|why| Err(format!("the model panics when it runs again: {why}"))).err()
 }
 
-/// The states of a level of a strand; `None` where the path has ended.
+/// The states of a level of a batch; `None` where the path has ended.
 type Level<A> = Vec<Option<Visited<A>>>;
 
-fn run<A: Audited>(space: &A, strand: &Strand) -> Result<(), String> {
+fn run<A: Audited>(space: &A, batch: &Batch) -> Result<(), String> {
     let mut words = Words::default();
-    let mut merges = Merges::new(space, strand.budget);
+    let mut merges = Merges::new(space, batch.budget);
     // Each copy has initial states of its own: clones of a `HashMap` would all have the same order.
     let mut copies: Vec<Level<A>> = Vec::new();
-    for _ in 0..strand.budget.copies {
+    for _ in 0..batch.budget.copies {
         copies.push(Visited::initial(space, &mut words).into_iter().map(Some).collect());
     }
     let identities = |level: &Level<A>| level.iter().flatten().map(|one| one.identity).collect();
@@ -51,7 +51,7 @@ fn run<A: Audited>(space: &A, strand: &Strand) -> Result<(), String> {
     for initial in copies[0].iter().flatten() {
         merges.visit(initial.clone())?;
     }
-    for (depth, members) in strand.levels.iter().enumerate() {
+    for (depth, members) in batch.levels.iter().enumerate() {
         if stop::is_requested() {
             return Ok(());
         }

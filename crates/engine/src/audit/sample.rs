@@ -19,7 +19,7 @@ const COPIES_MAX: u64 = 32;
 const BYTES: u64 = 2 << 20;
 const BYTES_PER_STATE_MIN: u64 = 256;
 
-/// The limits of the audit of a strand.
+/// The limits of the audit of a batch.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Budget {
     /// How often each step is taken.
@@ -32,10 +32,10 @@ pub(super) struct Budget {
     pub states_max: usize,
 }
 
-/// A state of a strand.
+/// A state of a batch.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Member {
-    /// The index of its parent in the strand's level above.
+    /// The index of its parent in the batch's level above.
     pub parent: u32,
     /// The index of the operation that leads to it, or of an initial state.
     pub choice: u32,
@@ -45,7 +45,7 @@ pub(super) struct Member {
 
 /// A part of a sample that is audited on its own: at most one window of each level, and the paths to them.
 #[derive(Debug)]
-pub struct Strand {
+pub struct Batch {
     pub(super) levels: Vec<Vec<Member>>,
     pub(super) budget: Budget,
 }
@@ -76,8 +76,8 @@ impl<'s> Sample<'s> {
         self.widths.iter().map(|&width| self.states_of(width)).sum()
     }
 
-    /// Number of strands.
-    pub fn strands(&self) -> usize {
+    /// Number of batches.
+    pub fn batches(&self) -> usize {
         self.widths.iter().map(|&width| self.windows_of(width)).max().unwrap_or(0) as usize
     }
 
@@ -90,33 +90,33 @@ impl<'s> Sample<'s> {
         if states == width { width.min(1) } else { states.div_ceil(WINDOW) }
     }
 
-    /// The states of a level that belong to a strand. The windows lie in equal parts of the level, each at a
+    /// The states of a level that belong to a batch. The windows lie in equal parts of the level, each at a
     /// pseudo-random position.
-    pub fn window(&self, level: usize, strand: usize) -> Range<usize> {
+    pub fn window(&self, level: usize, batch: usize) -> Range<usize> {
         let width = self.widths[level];
-        let (windows, strand) = (self.windows_of(width), strand as u64);
-        if strand >= windows {
+        let (windows, batch) = (self.windows_of(width), batch as u64);
+        if batch >= windows {
             return 0..0;
         }
         let part = |all: u64, number: u64| {
             (u128::from(all) * u128::from(number) / u128::from(windows)) as u64
         };
-        let length = |all: u64| part(all, strand + 1) - part(all, strand);
+        let length = |all: u64| part(all, batch + 1) - part(all, batch);
         let (states, span) = (length(self.states_of(width)).min(length(width)), length(width));
-        let offset = Dice::new(level as u64, strand).below((span - states + 1) as u32);
-        let start = (part(width, strand) + u64::from(offset)) as usize;
+        let offset = Dice::new(level as u64, batch).below((span - states + 1) as u32);
+        let start = (part(width, batch) + u64::from(offset)) as usize;
         start..start + states as usize
     }
 
-    /// The strand with this number. `origins` receives a level and some of its states in ascending order, and returns
+    /// The batch with this number. `origins` receives a level and some of its states in ascending order, and returns
     /// the parent of each and the index of its operation. `renamings` is the number of encodings in each identity,
     /// which multiplies the time of a step.
-    pub fn strand<E>(
+    pub fn batch<E>(
         &self,
         number: usize,
         renamings: usize,
         origins: impl Fn(usize, &[usize]) -> Result<Vec<(usize, u32)>, E>,
-    ) -> Result<Strand, E> {
+    ) -> Result<Batch, E> {
         let mut levels: Vec<Vec<Member>> = Vec::new();
         // The parent of each member of the level below.
         let mut parents: Vec<usize> = Vec::new();
@@ -141,7 +141,7 @@ impl<'s> Sample<'s> {
             parents = origins.iter().map(|origin| origin.0).collect();
         }
         levels.reverse();
-        Ok(Strand { levels, budget: self.budget(renamings.max(1) as u64) })
+        Ok(Batch { levels, budget: self.budget(renamings.max(1) as u64) })
     }
 
     fn budget(&self, renamings: u64) -> Budget {
@@ -149,7 +149,7 @@ impl<'s> Sample<'s> {
         Budget {
             copies: (REPEATED_STEPS / steps).clamp(2, COPIES_MAX) as usize,
             bytes_per_state: BYTES_PER_STATE_MIN.max(BYTES / self.states().max(1)) as isize,
-            steps_at_end: (STEPS_MAX / renamings / self.strands().max(1) as u64) as isize,
+            steps_at_end: (STEPS_MAX / renamings / self.batches().max(1) as u64) as isize,
             states_max: if self.level_min.is_none() { 4 * STEPS_MAX as usize } else { 1 << 14 },
         }
     }
@@ -173,7 +173,7 @@ mod tests {
     fn sampled(widths: &[u64], steps: u64) -> Vec<BTreeSet<u32>> {
         let sample = Sample::of(widths, steps);
         let mut sampled = vec![BTreeSet::new(); widths.len()];
-        for number in 0..sample.strands() {
+        for number in 0..sample.batches() {
             let origins = |_, states: &[usize]| {
                 Ok::<_, Infallible>(
                     states.iter().map(|state| (state / 4, *state as u32 % 4)).collect(),
@@ -181,7 +181,7 @@ mod tests {
             };
             let mut above = vec![0];
             for (level, members) in
-                sample.strand(number, 1, origins).unwrap().levels.iter().enumerate()
+                sample.batch(number, 1, origins).unwrap().levels.iter().enumerate()
             {
                 above =
                     members.iter().map(|one| above[one.parent as usize] * 4 + one.choice).collect();

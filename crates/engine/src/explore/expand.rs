@@ -1,7 +1,7 @@
 //! Expands some states of a level: computes their successors, and checks them.
 
-use crate::explore::brood::Step;
 use crate::explore::counts::Counts;
+use crate::explore::edges::Step;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::node::{Node, Space};
 use crate::explore::paths::{Choice, NO_CHOICE, Paths};

@@ -1,7 +1,7 @@
 //! The part of an exploration that depends on the type of the model. All else is compiled once for all models. Each
 //! call receives many states, so dynamic dispatch costs little.
 
-use crate::audit::{NOT_REPEATABLE, Strand, audit};
+use crate::audit::{Batch, NOT_REPEATABLE, audit};
 use crate::explore::audited::Explorable;
 use crate::explore::counts::Counts;
 use crate::explore::expand::{AnyNode, Expanded, LevelExpander};
@@ -47,7 +47,7 @@ pub trait Expand: Sync {
 
     /// Audits some states. Returns the first requirement that the model breaks.
     #[doc(hidden)]
-    fn audit(&self, strand: &Strand) -> Option<String>;
+    fn audit(&self, batch: &Batch) -> Option<String>;
 }
 
 /// Expands states of the model `M`.
@@ -118,9 +118,9 @@ impl<M: Checked> Expand for Expander<'_, M> {
         parallel::map_with(pieces.len(), || expander.buffers(), expand)
     }
 
-    fn audit(&self, strand: &Strand) -> Option<String> {
+    fn audit(&self, batch: &Batch) -> Option<String> {
         // Such a model is known to merge different states, and is never called clean.
         let is_audited = self.space.model.overlooks().is_none();
-        is_audited.then(|| audit(&Explorable::new(&self.space, self.selection), strand))?
+        is_audited.then(|| audit(&Explorable::new(&self.space, self.selection), batch))?
     }
 }

@@ -14,15 +14,14 @@ mod audit;
 mod changed;
 mod conclusion;
 mod grow;
-mod held;
 mod initial;
+mod local_paths;
 mod rebuild;
 mod restore;
 mod round;
 mod sample;
 
 use crate::explore::counts::Counts;
-use crate::explore::crew::Crew;
 use crate::explore::erased::{CounterexampleId, Plan};
 use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit, first};
@@ -31,9 +30,10 @@ use crate::explore::explored::{Extent, Progress};
 use crate::explore::paths::Place;
 use crate::explore::tree::Tree;
 use crate::explore::visited::Visited;
+use crate::explore::worker_group::WorkerGroup;
 use crate::run::NO_PANIC;
-use grow::Found;
-use held::Held;
+use grow::Successors;
+use local_paths::LocalPaths;
 use rebuild::Anchor;
 use round::Outcome;
 use std::sync::Arc;
@@ -57,15 +57,15 @@ fn piece_of(level: usize) -> usize {
 /// An exploration in progress: the tree so far, and how far it was expanded.
 pub(super) struct Frontier<'e> {
     plan: Plan<'e>,
-    crew: Crew<'e>,
+    workers: WorkerGroup<'e>,
     /// Number of pieces in a round.
     pieces: usize,
     tree: Tree,
-    held: Held,
+    local_paths: LocalPaths,
     anchor: Arc<Anchor>,
     visited: Visited,
     /// Round by round, the successors that this worker has found and that may be on disk.
-    waiting: Vec<Vec<Found>>,
+    waiting: Vec<Vec<Successors>>,
     /// Number of these successors.
     waiting_here: usize,
     /// The level that is expanded, and the number of its states that are done.
@@ -164,7 +164,7 @@ impl Frontier<'_> {
                 }
             }
             self.expanded = round.end;
-            self.held.forget(round.end);
+            self.local_paths.forget(round.end);
             on_progress(self.progress());
             if round.end < number && self.has_more_than(self.plan.limits.states_max)? {
                 return Ok(Some(Extent::States));
@@ -177,7 +177,7 @@ impl Frontier<'_> {
     fn finish_level(&mut self) -> Result<()> {
         self.settle()?;
         self.tree.finish()?;
-        self.held.advance();
+        self.local_paths.advance();
         self.note_violations()
     }
 
@@ -199,7 +199,7 @@ impl Frontier<'_> {
             known.push(hit.property);
             let place = Place { level: self.level, state: hit.state, choice: hit.choice };
             let confirmed = self.plan.erased.confirm(&self.path_to(place)?, hit);
-            match (self.crew.first_of_all(confirmed.as_ref().err().cloned())?, confirmed) {
+            match (self.workers.first_of_all(confirmed.as_ref().err().cloned())?, confirmed) {
                 (None, Ok(counterexample)) => {
                     self.counterexamples.push(counterexample);
                     self.places.push(place);

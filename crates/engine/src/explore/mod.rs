@@ -6,7 +6,6 @@
 
 mod audited;
 mod bounds;
-mod brood;
 mod certify;
 mod checkpoint;
 mod collisions;
@@ -14,8 +13,8 @@ mod collisions;
 mod counter;
 mod counterexample;
 mod counts;
-mod crew;
 mod disk;
+mod edges;
 mod erased;
 mod error;
 mod expand;
@@ -40,6 +39,7 @@ mod table;
 mod tree;
 mod visited;
 mod wire;
+mod worker_group;
 
 #[doc(hidden)]
 pub use bounds::Used;

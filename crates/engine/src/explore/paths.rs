@@ -3,7 +3,7 @@
 //! The states of a level are in the order of their paths. So a path shares all but its last few steps with the one
 //! before it, and only these are stored: about four bytes a state.
 
-use crate::explore::brood::Brood;
+use crate::explore::edges::EdgeBlock;
 use crate::explore::wire::{read_bytes, read_number, write_bytes, write_number};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
@@ -86,14 +86,14 @@ impl Paths {
     }
 
     /// The paths to the children of these states.
-    pub(super) fn extended(&self, brood: &Brood) -> Self {
-        let (mut cursor, mut next) = (self.cursor(), Self::new(brood.first, self.depth + 1));
+    pub(super) fn extended(&self, edges: &EdgeBlock) -> Self {
+        let (mut cursor, mut next) = (self.cursor(), Self::new(edges.first, self.depth + 1));
         let (mut path, mut changed) = (vec![NO_CHOICE; next.depth], 0);
         for parent in 0..self.states.len() {
             changed = changed.min(cursor.advance());
-            for _ in 0..brood.children.get(parent) {
+            for _ in 0..edges.children.get(parent) {
                 path[changed..self.depth].copy_from_slice(&cursor.path[changed..]);
-                path[self.depth] = brood.choices.get(next.states.len());
+                path[self.depth] = edges.choices.get(next.states.len());
                 next.push(&path, changed);
                 changed = self.depth;
             }

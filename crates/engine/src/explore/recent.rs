@@ -3,7 +3,7 @@
 //! Neighbouring states share successors, so most of them occur twice or more within some hundred states. A hit here
 //! saves a slow access to the large table.
 
-use crate::explore::brood::Step;
+use crate::explore::edges::Step;
 use crate::explore::fingerprint::Fingerprint;
 
 /// Number of fingerprint bits that select a slot.

@@ -1,8 +1,8 @@
 //! The tree of shortest paths, which records how each visited state was first reached.
 
-use crate::explore::brood::{Birth, Brood};
 use crate::explore::checkpoint::Result;
 use crate::explore::disk::DiskTree;
+use crate::explore::edges::{EdgeBlock, TreeEdge};
 use crate::explore::paths::{Choice, NO_CHOICE, Paths};
 use std::ops::{Range, RangeInclusive};
 
@@ -20,7 +20,7 @@ pub(super) enum Tree {
 pub(super) struct Level {
     /// Number of states, of all workers.
     len: usize,
-    broods: Vec<Brood>,
+    blocks: Vec<EdgeBlock>,
 }
 
 impl Tree {
@@ -47,18 +47,18 @@ impl Tree {
         }
     }
 
-    /// Adds this number of `states` to the last level. `broods` are those of them that this worker stores.
-    pub(super) fn grow(&mut self, states: usize, mut broods: Vec<Brood>) -> Result<()> {
+    /// Adds this number of `states` to the last level. `blocks` are those of them that this worker stores.
+    pub(super) fn grow(&mut self, states: usize, mut blocks: Vec<EdgeBlock>) -> Result<()> {
         match self {
             Self::Memory(levels, bytes) => {
                 let level = levels.last_mut().expect("a level was begun");
-                broods.retain(|brood| brood.choices.len() > 0);
-                *bytes += broods.iter().map(Brood::bytes).sum::<usize>();
+                blocks.retain(|block| block.choices.len() > 0);
+                *bytes += blocks.iter().map(EdgeBlock::bytes).sum::<usize>();
                 level.len += states;
-                level.broods.append(&mut broods);
+                level.blocks.append(&mut blocks);
                 Ok(())
             }
-            Self::Disk(disk_tree) => broods.iter().try_for_each(|brood| disk_tree.grow(brood)),
+            Self::Disk(disk_tree) => blocks.iter().try_for_each(|block| disk_tree.grow(block)),
         }
     }
 
@@ -66,27 +66,27 @@ impl Tree {
     pub(super) fn finish(&mut self) -> Result<()> {
         match self {
             Self::Memory(levels, _) => {
-                levels.last_mut().expect("a level was begun").broods.shrink_to_fit();
+                levels.last_mut().expect("a level was begun").blocks.shrink_to_fit();
                 Ok(())
             }
             Self::Disk(disk_tree) => disk_tree.finish(),
         }
     }
 
-    /// The births of those of these states of a level that this worker stores. The states are in ascending order.
-    pub(super) fn births(&self, level: usize, mut states: &[usize]) -> Result<Vec<Birth>> {
-        let mut broods = match self {
-            Self::Memory(levels, _) => levels[level].broods.as_slice(),
-            Self::Disk(disk_tree) => return disk_tree.births(level, states),
+    /// The edges to those of these states of a level that this worker stores. The states are in ascending order.
+    pub(super) fn edges_to(&self, level: usize, mut states: &[usize]) -> Result<Vec<TreeEdge>> {
+        let mut blocks = match self {
+            Self::Memory(levels, _) => levels[level].blocks.as_slice(),
+            Self::Disk(disk_tree) => return disk_tree.edges_to(level, states),
         };
-        let mut births = Vec::with_capacity(states.len());
+        let mut edges = Vec::with_capacity(states.len());
         while let Some(&state) = states.first() {
-            broods = &broods[broods.partition_point(|brood| brood.end() <= state)..];
-            let Some(brood) = broods.first() else { break };
-            births.extend(brood.births(states));
-            states = &states[states.partition_point(|&state| state < brood.end())..];
+            blocks = &blocks[blocks.partition_point(|block| block.end() <= state)..];
+            let Some(block) = blocks.first() else { break };
+            edges.extend(block.edges_to(states));
+            states = &states[states.partition_point(|&state| state < block.end())..];
         }
-        Ok(births)
+        Ok(edges)
     }
 
     /// The paths through `levels` to some `states` of the last of them, in blocks of `piece` states. Unless the first
@@ -104,14 +104,14 @@ impl Tree {
             let row: Vec<_> = if level == *levels.start() && level > 0 {
                 members.iter().map(|&state| (state as Choice, false)).collect()
             } else {
-                let births = self.births(level, &members)?;
+                let edges = self.edges_to(level, &members)?;
                 members.clear();
-                let step = |birth: &Birth| {
-                    let is_first = members.last() != Some(&birth.parent);
-                    members.extend(is_first.then_some(birth.parent));
-                    (birth.choice, is_first)
+                let step = |edge: &TreeEdge| {
+                    let is_first = members.last() != Some(&edge.parent);
+                    members.extend(is_first.then_some(edge.parent));
+                    (edge.choice, is_first)
                 };
-                births.iter().map(step).collect()
+                edges.iter().map(step).collect()
             };
             rows.push(row.into_iter());
         }

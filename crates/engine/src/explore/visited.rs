@@ -6,13 +6,13 @@
 
 use crate::explore::checkpoint;
 use crate::explore::collisions::Nearest;
-use crate::explore::crew::Crew;
 use crate::explore::disk::{Disk, Wanted, merge};
 use crate::explore::error::Result;
 use crate::explore::fingerprint::Fingerprint;
 use crate::explore::routed::Routed;
 use crate::explore::table::{Marks, PARTS, Table};
 use crate::explore::wire;
+use crate::explore::worker_group::WorkerGroup;
 use highwater_base::parallel;
 
 /// Number of received fingerprints that a thread takes at a time.
@@ -47,28 +47,28 @@ impl Visited {
     /// Inserts the fingerprints of all workers, in the order of workers and lists. Returns for each whether it is new.
     pub(super) fn insert(
         &mut self,
-        crew: &Crew<'_>,
+        workers: &WorkerGroup<'_>,
         lists: &[Vec<Fingerprint>],
     ) -> Result<Vec<Vec<bool>>> {
-        let (workers, bits) = (crew.size, self.table.bits());
-        if workers == 1 {
+        let (size, bits) = (workers.size, self.table.bits());
+        if size == 1 {
             return Ok(self.store(lists, &vec![0; lists.len()]));
         }
-        let routed = Routed::new(lists, workers, |one| one.owner(workers));
-        let parcels = parallel::map(workers, |owner| wire::parcel_of(&routed.of(owner), bits));
-        let received = crew.exchange(parcels)?;
+        let routed = Routed::new(lists, size, |one| one.owner(size));
+        let parcels = parallel::map(size, |owner| wire::parcel_of(&routed.of(owner), bits));
+        let received = workers.exchange(parcels)?;
         let (senders, parts): (Vec<_>, Vec<_>) = (received.iter().enumerate())
             .flat_map(|(sender, parcel)| {
                 parcel.chunks(LIST * wire::width(bits)).map(move |part| (sender, part))
             })
             .unzip();
         let own = parallel::map(parts.len(), |part| {
-            wire::fingerprints(parts[part], bits).map(|one| one.stretched(workers)).collect()
+            wire::fingerprints(parts[part], bits).map(|one| one.stretched(size)).collect()
         });
-        let answers = routed.answers(&reply(crew, &senders, &self.store(&own, &senders))?);
+        let answers = routed.answers(&reply(workers, &senders, &self.store(&own, &senders))?);
         if self.is_spilled() {
             let new = lists.iter().zip(&answers).flat_map(|(list, answers)| new_of(list, answers));
-            self.owners.extend(new.map(|one| one.owner(workers) as u32));
+            self.owners.extend(new.map(|one| one.owner(size) as u32));
         }
         Ok(answers)
     }
@@ -93,26 +93,26 @@ impl Visited {
     }
 
     /// The second answers: for each fingerprint that this worker was told to be new, in order, whether it is.
-    pub(super) fn settle(&mut self, crew: &Crew<'_>) -> Result<Vec<bool>> {
+    pub(super) fn settle(&mut self, workers: &WorkerGroup<'_>) -> Result<Vec<bool>> {
         let Some(disk) = &self.disk else { return Ok(Vec::new()) };
         let bits = self.table.bits();
         let waiting = self.waiting.iter().flat_map(|(_, list)| wire::fingerprints(list, bits));
         let marks = disk.runs.mark(&self.table, Some(&Wanted::new(waiting)))?;
-        self.answer_again(crew, &marks)
+        self.answer_again(workers, &marks)
     }
 
     /// Like [`Visited::settle`], but also writes the table to disk, and begins with an empty one.
-    pub(super) fn spill(&mut self, crew: &Crew<'_>) -> Result<Vec<bool>> {
+    pub(super) fn spill(&mut self, workers: &WorkerGroup<'_>) -> Result<Vec<bool>> {
         let Some(disk) = &mut self.disk else { return Ok(Vec::new()) };
         let marks = disk.runs.mark(&self.table, None)?;
         disk.runs.add(&self.table, &marks)?;
-        let answers = self.answer_again(crew, &marks);
+        let answers = self.answer_again(workers, &marks);
         self.table = Table::new(self.table.bits());
         answers
     }
 
     /// `marks` tells which fingerprints of the table were on disk.
-    fn answer_again(&mut self, crew: &Crew<'_>, marks: &[Marks]) -> Result<Vec<bool>> {
+    fn answer_again(&mut self, workers: &WorkerGroup<'_>, marks: &[Marks]) -> Result<Vec<bool>> {
         let (senders, lists): (Vec<_>, Vec<_>) = self.waiting.drain(..).unzip();
         self.waiting_bytes = 0;
         let table = &self.table;
@@ -120,11 +120,11 @@ impl Visited {
             let list: Vec<_> = wire::fingerprints(&lists[number], table.bits()).collect();
             table.are_marked(&list, marks).into_iter().map(|is_on_disk| !is_on_disk).collect()
         });
-        if crew.size == 1 {
+        if workers.size == 1 {
             return Ok(answers.concat());
         }
         let mut replies: Vec<_> =
-            reply(crew, &senders, &answers)?.into_iter().map(Vec::into_iter).collect();
+            reply(workers, &senders, &answers)?.into_iter().map(Vec::into_iter).collect();
         let answer = |owner: u32| replies[owner as usize].next().expect("an owner answers all");
         Ok(std::mem::take(&mut self.owners).into_iter().map(answer).collect())
     }
@@ -138,7 +138,7 @@ impl Visited {
     }
 
     /// The smallest distances between the fingerprints of all workers, in ascending order of their ranges.
-    pub(super) fn nearest(&self, crew: &Crew<'_>) -> Result<Vec<Nearest>> {
+    pub(super) fn nearest(&self, workers: &WorkerGroup<'_>) -> Result<Vec<Nearest>> {
         let runs = self.disk.as_ref().map(|disk| &disk.runs).filter(|runs| !runs.is_empty());
         let table = &self.table;
         let of_part = |part| {
@@ -156,7 +156,7 @@ impl Visited {
             Ok(nearest)
         };
         let parts: checkpoint::Result<Vec<_>> = parallel::map(PARTS, of_part).into_iter().collect();
-        crew.all_gather(Nearest::of(&parts?).unstretched(crew.index, crew.size))
+        workers.all_gather(Nearest::of(&parts?).unstretched(workers.index, workers.size))
     }
 }
 
@@ -166,11 +166,15 @@ fn new_of(list: &[Fingerprint], answers: &[bool]) -> impl Iterator<Item = Finger
 }
 
 /// Sends lists of answers to their `senders`. Returns the answers of each owner.
-fn reply(crew: &Crew<'_>, senders: &[usize], answers: &[Vec<bool>]) -> Result<Vec<Vec<bool>>> {
-    let mut replies = vec![Vec::new(); crew.size];
+fn reply(
+    workers: &WorkerGroup<'_>,
+    senders: &[usize],
+    answers: &[Vec<bool>],
+) -> Result<Vec<Vec<bool>>> {
+    let mut replies = vec![Vec::new(); workers.size];
     for (&sender, answers) in senders.iter().zip(answers) {
         replies[sender].extend_from_slice(answers);
     }
-    let received = crew.exchange(replies.iter().map(|reply| wire::pack(reply)).collect())?;
+    let received = workers.exchange(replies.iter().map(|reply| wire::pack(reply)).collect())?;
     Ok(received.iter().map(|reply| wire::unpack(reply)).collect())
 }

@@ -26,9 +26,9 @@ impl<M: Lively> Steps<'_, M> {
             };
             Ok::<_, Infallible>(origins.map(within_level).collect())
         };
-        let flaws = parallel::map(sample.strands(), |number| {
-            let Ok(strand) = sample.strand(number, 1, origins);
-            audit(self, &strand)
+        let flaws = parallel::map(sample.batches(), |number| {
+            let Ok(batch) = sample.batch(number, 1, origins);
+            audit(self, &batch)
         });
         flaws.into_iter().flatten().next()
     }

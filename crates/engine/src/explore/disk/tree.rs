@@ -3,9 +3,9 @@
 //! To expand some states of a level, only the paths to them are read. So the memory needed depends on the number of
 //! these states, not on the size of the tree.
 
-use crate::explore::brood::{Birth, Brood};
 use crate::explore::checkpoint::Result;
 use crate::explore::disk::blocks::{Block, BlockFile};
+use crate::explore::edges::{EdgeBlock, TreeEdge};
 use crate::explore::numbers::Numbers;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -15,7 +15,7 @@ const BLOCK: usize = 4096;
 
 /// A block with the numbers of children of consecutive states.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct Children {
+struct ChildCounts {
     /// Total children of all earlier states of the level.
     before: u64,
     block: Block,
@@ -25,13 +25,13 @@ struct Children {
 struct Stored {
     states: usize,
     choices: Vec<Block>,
-    children: Vec<Children>,
+    children: Vec<ChildCounts>,
 }
 
 impl Stored {
     fn bytes(&self) -> usize {
         self.choices.capacity() * size_of::<Block>()
-            + self.children.capacity() * size_of::<Children>()
+            + self.children.capacity() * size_of::<ChildCounts>()
             + size_of::<Self>()
     }
 }
@@ -44,7 +44,7 @@ struct Index {
     states: usize,
     choices: Vec<Block>,
     /// Numbers of children in the previous level.
-    children: Vec<Children>,
+    children: Vec<ChildCounts>,
 }
 
 /// The tree. Its last level grows.
@@ -111,11 +111,11 @@ impl DiskTree {
     }
 
     /// Adds the children of the next parents to the last level.
-    pub(in crate::explore) fn grow(&mut self, brood: &Brood) -> Result<()> {
+    pub(in crate::explore) fn grow(&mut self, edges: &EdgeBlock) -> Result<()> {
         if self.levels.len() > 1 {
-            brood.children.append_to(&mut self.children);
+            edges.children.append_to(&mut self.children);
         }
-        brood.choices.append_to(&mut self.choices);
+        edges.choices.append_to(&mut self.choices);
         self.write(BLOCK)
     }
 
@@ -133,7 +133,7 @@ impl DiskTree {
         };
         while let Some(numbers) = next_block(&mut self.children) {
             let block = self.file.append(numbers.bytes())?;
-            self.levels[last - 1].children.push(Children { before: self.all_children, block });
+            self.levels[last - 1].children.push(ChildCounts { before: self.all_children, block });
             self.all_children += numbers.sum(0..numbers.len()) as u64;
         }
         while let Some(numbers) = next_block(&mut self.choices) {
@@ -160,26 +160,30 @@ impl DiskTree {
         Ok(block)
     }
 
-    /// The births of some states of a level, which are in ascending order.
-    pub(in crate::explore) fn births(&self, level: usize, states: &[usize]) -> Result<Vec<Birth>> {
-        let mut births = Vec::with_capacity(states.len());
+    /// The edges to some states of a level, which are in ascending order.
+    pub(in crate::explore) fn edges_to(
+        &self,
+        level: usize,
+        states: &[usize],
+    ) -> Result<Vec<TreeEdge>> {
+        let mut edges = Vec::with_capacity(states.len());
         for together in states.chunk_by(|one, other| one / BLOCK == other / BLOCK) {
             let number = together[0] / BLOCK;
             let choices = self.read(level, number, self.levels[level].choices[number])?;
-            let birth = |&state| Birth { state, parent: 0, choice: choices.get(state % BLOCK) };
-            births.extend(together.iter().map(birth));
+            let edge = |&state| TreeEdge { state, parent: 0, choice: choices.get(state % BLOCK) };
+            edges.extend(together.iter().map(edge));
         }
-        let Some(above) = level.checked_sub(1) else { return Ok(births) };
+        let Some(above) = level.checked_sub(1) else { return Ok(edges) };
         let (blocks, mut done) = (&self.levels[above].children, 0);
         while let Some(&first) = states.get(done) {
             let number = blocks.partition_point(|one| one.before <= first as u64) - 1;
             let children = self.read(above, number, blocks[number].block)?;
             for parent in children.parents_of(&states[done..], blocks[number].before as usize) {
-                births[done].parent = number * BLOCK + parent;
+                edges[done].parent = number * BLOCK + parent;
                 done += 1;
             }
         }
-        Ok(births)
+        Ok(edges)
     }
 
     /// Reads the block of a level that has this number.

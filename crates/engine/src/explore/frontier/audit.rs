@@ -1,7 +1,7 @@
 //! Schedules the [audit](crate::audit) of an exploration, and divides it among workers.
 
 use crate::audit::Sample;
-use crate::explore::brood::Birth;
+use crate::explore::edges::TreeEdge;
 use crate::explore::error::Result;
 use crate::explore::explored::Extent;
 use crate::explore::frontier::Frontier;
@@ -32,29 +32,29 @@ impl Frontier<'_> {
         let is_expanded = self.level < self.plan.limits.depth_max
             && self.expanded == self.tree.len_of(self.level);
         self.audit(self.level + usize::from(is_expanded))?;
-        Ok(if self.crew.agree(!stop::is_requested())? { extent } else { Extent::Interrupted })
+        Ok(if self.workers.agree(!stop::is_requested())? { extent } else { Extent::Interrupted })
     }
 
-    /// Audits this number of levels. Workers and threads share the strands.
+    /// Audits this number of levels. Workers and threads share the batches.
     fn audit(&mut self, levels: usize) -> Result<()> {
         let (expander, renamings) = (self.plan.expander, self.plan.renamings);
         let widths: Vec<_> = (0..levels).map(|level| self.tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
-        for first in (0..sample.strands()).step_by(self.pieces) {
-            let share = self.crew.share_of(self.pieces.min(sample.strands() - first));
-            let strands = first + share.start..first + share.end;
-            let births = self.births_in(&sample, levels, &strands)?;
+        for first in (0..sample.batches()).step_by(self.pieces) {
+            let share = self.workers.share_of(self.pieces.min(sample.batches() - first));
+            let batches = first + share.start..first + share.end;
+            let edges = self.edges_in(&sample, levels, &batches)?;
             let origins = |level: usize, states: &[usize]| {
-                let births: &[Birth] = &births[level];
-                let birth = |&state| births[births.partition_point(|birth| birth.state < state)];
-                let origins = states.iter().map(birth).map(|it| (it.parent, it.choice.into()));
+                let edges: &[TreeEdge] = &edges[level];
+                let edge = |&state| edges[edges.partition_point(|edge| edge.state < state)];
+                let origins = states.iter().map(edge).map(|it| (it.parent, it.choice.into()));
                 Ok::<_, Infallible>(origins.collect())
             };
-            let flaws = parallel::map(strands.len(), |number| {
-                let Ok(strand) = sample.strand(strands.start + number, renamings, origins);
-                expander.audit(&strand)
+            let flaws = parallel::map(batches.len(), |number| {
+                let Ok(batch) = sample.batch(batches.start + number, renamings, origins);
+                expander.audit(&batch)
             });
-            self.unsound = self.crew.first_of_all(flaws.into_iter().flatten().next())?;
+            self.unsound = self.workers.first_of_all(flaws.into_iter().flatten().next())?;
             if self.unsound.is_some() {
                 break;
             }
@@ -62,21 +62,21 @@ impl Frontier<'_> {
         Ok(())
     }
 
-    /// For each level, the births of the states in some strands and on the paths to them.
-    fn births_in(
+    /// For each level, the edges to the states in some batches and on the paths to them.
+    fn edges_in(
         &self,
         sample: &Sample<'_>,
         levels: usize,
-        strands: &Range<usize>,
-    ) -> Result<Vec<Vec<Birth>>> {
-        let (mut births, mut states) = (vec![Vec::new(); levels], Vec::new());
+        batches: &Range<usize>,
+    ) -> Result<Vec<Vec<TreeEdge>>> {
+        let (mut edges, mut states) = (vec![Vec::new(); levels], Vec::new());
         for level in (0..levels).rev() {
-            states.extend(strands.clone().flat_map(|strand| sample.window(level, strand)));
+            states.extend(batches.clone().flat_map(|batch| sample.window(level, batch)));
             states.sort_unstable();
             states.dedup();
-            births[level] = self.births(level, &states)?;
-            states = births[level].iter().map(|birth| birth.parent).collect();
+            edges[level] = self.edges_to(level, &states)?;
+            states = edges[level].iter().map(|edge| edge.parent).collect();
         }
-        Ok(births)
+        Ok(edges)
     }
 }

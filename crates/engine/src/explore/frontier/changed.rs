@@ -64,7 +64,7 @@ fn first_levels(plan: Plan<'_>, levels_max: usize) -> Result<Frontier<'_>> {
 /// The parent and the operation of at most this number of the first states of a level.
 fn first_steps(tree: &Tree, level: usize, number: usize) -> Result<Vec<(usize, Choice)>> {
     let states: Vec<_> = (0..number.min(tree.len_of(level))).collect();
-    Ok(tree.births(level, &states)?.iter().map(|birth| (birth.parent, birth.choice)).collect())
+    Ok(tree.edges_to(level, &states)?.iter().map(|edge| (edge.parent, edge.choice)).collect())
 }
 
 /// The first operation that leads to a new state either here or in the `saved` tree.
@@ -118,7 +118,7 @@ impl Frontier<'_> {
         folder: &Path,
         difference: Option<String>,
     ) -> Result<()> {
-        match self.crew.first_of_all(difference)? {
+        match self.workers.first_of_all(difference)? {
             None => Ok(()),
             Some(difference) => Err(CheckpointError::changed(folder, &difference).into()),
         }

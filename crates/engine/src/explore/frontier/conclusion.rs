@@ -14,7 +14,7 @@ impl Frontier<'_> {
         proceed: &dyn Fn() -> bool,
         on_progress: &mut dyn FnMut(Progress),
     ) -> Result<Extent> {
-        self.unsound = self.crew.first_of_all(self.plan.erased.obstacle())?;
+        self.unsound = self.workers.first_of_all(self.plan.erased.obstacle())?;
         if self.unsound.is_some() {
             return Ok(Extent::Interrupted);
         }
@@ -33,7 +33,7 @@ impl Frontier<'_> {
         model: &TypedModel<'_, M>,
     ) -> Result<Explored<M>> {
         let levels = (0..self.tree.levels()).map(|level| self.tree.len_of(level) as u64);
-        let (nearest, bits) = (self.visited.nearest(&self.crew)?, self.plan.fingerprint_bits);
+        let (nearest, bits) = (self.visited.nearest(&self.workers)?, self.plan.fingerprint_bits);
         Ok(Explored {
             extent,
             is_reduced: model.exploration.reduction.is_some(),

@@ -1,20 +1,20 @@
 //! Starts an exploration with its initial states, or resumes one.
 
-use crate::explore::brood::Step;
 use crate::explore::checkpoint::{Checkpoint, CheckpointError};
-use crate::explore::crew::Crew;
 use crate::explore::disk::Disk;
+use crate::explore::edges::Step;
 use crate::explore::erased::{InitialLevel, Plan};
 use crate::explore::error::Result;
 use crate::explore::frontier::changed::{digest_of_first_levels, first_difference};
-use crate::explore::frontier::grow::Found;
-use crate::explore::frontier::held::Held;
+use crate::explore::frontier::grow::Successors;
+use crate::explore::frontier::local_paths::LocalPaths;
 use crate::explore::frontier::{Frontier, pieces_for};
 use crate::explore::origin::Origin;
 use crate::explore::paths::Paths;
 use crate::explore::synchronize::{agree_on_work, open_all};
 use crate::explore::tree::Tree;
 use crate::explore::visited::Visited;
+use crate::explore::worker_group::WorkerGroup;
 use crate::workers::{Team, who_has_changed};
 use highwater_base::parallel;
 use std::path::Path;
@@ -52,14 +52,14 @@ impl<'e> Frontier<'e> {
                 opened = Some((checkpoint.folder(), origin, first));
             }
         }
-        let crew = Crew::of(workers);
-        let threads: usize = crew.all_gather(parallel::threads())?.into_iter().sum();
+        let workers = WorkerGroup::of(workers);
+        let threads: usize = workers.all_gather(parallel::threads())?.into_iter().sum();
         let mut frontier = Self {
             plan,
-            pieces: pieces_for(threads, crew.size),
-            crew,
+            pieces: pieces_for(threads, workers.size),
+            workers,
             tree: Tree::Memory(Vec::new(), 0),
-            held: Held::default(),
+            local_paths: LocalPaths::default(),
             anchor: Arc::default(),
             visited: Visited::new(plan.fingerprint_bits),
             waiting: Vec::new(),
@@ -80,16 +80,16 @@ impl<'e> Frontier<'e> {
             return Ok(frontier);
         }
         // The first worker finds the initial states.
-        if frontier.crew.index > 0 {
+        if frontier.workers.index > 0 {
             initial.clear();
         }
         let step = |(choice, fingerprint)| (Step { parent: 0, choice }, fingerprint);
         let (steps, reached) = initial.into_iter().map(step).unzip();
-        frontier.visited.insert(&frontier.crew, &[reached])?;
+        frontier.visited.insert(&frontier.workers, &[reached])?;
         frontier.tree.begin();
-        frontier.grow(vec![Found { parents: Paths::root(), steps }])?;
+        frontier.grow(vec![Successors { parents: Paths::root(), steps }])?;
         frontier.tree.finish()?;
-        frontier.held.advance();
+        frontier.local_paths.advance();
         frontier.save()?;
         Ok(frontier)
     }
@@ -97,9 +97,9 @@ impl<'e> Frontier<'e> {
     /// Resumes the exploration in a folder, or begins a new one there. Returns whether it was resumed. `initial` is the
     /// fingerprint of the first initial state.
     fn resume_in(&mut self, folder: &Path, origin: &Origin, initial: &str) -> Result<bool> {
-        let (bits, share) = (self.plan.fingerprint_bits, (self.crew.index, self.crew.size));
+        let (bits, share) = (self.plan.fingerprint_bits, (self.workers.index, self.workers.size));
         // If the folder of any worker is from another build, all workers check whether the model has changed.
-        let is_same_program = self.crew.agree(origin.is_of_this_program())?;
+        let is_same_program = self.workers.agree(origin.is_of_this_program())?;
         if !is_same_program {
             let difference = first_difference(self.plan, folder, origin)?;
             self.require_unchanged(folder, difference)?;

@@ -3,8 +3,8 @@
 //! Following each path from its initial state takes time that is quadratic in the depth. So a deep exploration keeps
 //! the states of a recent level, its *anchor*, and follows paths from there.
 
-use crate::explore::brood::Birth;
 use crate::explore::checkpoint;
+use crate::explore::edges::TreeEdge;
 use crate::explore::error::Result;
 use crate::explore::expand::{AnyNode, Expanded};
 use crate::explore::expander::{Expand, Task, Work};
@@ -60,7 +60,7 @@ impl Job<'_> {
 impl<'e> Frontier<'e> {
     /// Whether each worker has only a part of the tree.
     pub(super) const fn is_divided(&self) -> bool {
-        self.crew.size > 1 && matches!(self.tree, Tree::Memory(..))
+        self.workers.size > 1 && matches!(self.tree, Tree::Memory(..))
     }
 
     /// This worker's share of a task for some `states` of a level, which are cut into pieces of `piece` states.
@@ -74,9 +74,9 @@ impl<'e> Frontier<'e> {
         let anchor = (1..=level).contains(&self.anchor.level).then(|| Arc::clone(&self.anchor));
         let base = anchor.as_ref().map(|anchor| anchor.level);
         let pieces = if self.is_divided() && base != Some(level) && !states.is_empty() {
-            self.held.deal(&self.crew, &states, piece)?
+            self.local_paths.deal(&self.workers, &states, piece)?
         } else {
-            let (tree, share) = (&self.tree, self.crew.share_of(states.len().div_ceil(piece)));
+            let (tree, share) = (&self.tree, self.workers.share_of(states.len().div_ceil(piece)));
             let start_of = |number: usize| states.end.min(states.start + number * piece);
             let read = parallel::map(share.len().div_ceil(READ_TOGETHER), |group| {
                 let first = share.start + group * READ_TOGETHER;
@@ -96,47 +96,47 @@ impl<'e> Frontier<'e> {
             return Ok(());
         }
         let mut job = self.job(level, 0..width, PIECE, Task::Keep)?;
-        job.pieces = read_all(&self.crew.broadcast(&job.pieces, Paths::write)?, Paths::read);
+        job.pieces = read_all(&self.workers.broadcast(&job.pieces, Paths::write)?, Paths::read);
         let states: Vec<_> = job.run(false).into_iter().flat_map(|piece| piece.kept).collect();
         // Otherwise the model is not deterministic, which the next expansion reports.
-        if self.crew.agree(states.len() == width)? {
+        if self.workers.agree(states.len() == width)? {
             self.anchor = Arc::new(Anchor { level, states });
         }
         Ok(())
     }
 
-    /// The births of some states of a level, which are in ascending order. All workers must ask together.
-    pub(super) fn births(&self, level: usize, states: &[usize]) -> Result<Vec<Birth>> {
+    /// The edges to some states of a level, which are in ascending order. All workers must ask together.
+    pub(super) fn edges_to(&self, level: usize, states: &[usize]) -> Result<Vec<TreeEdge>> {
         if !self.is_divided() {
-            return Ok(self.tree.births(level, states)?);
+            return Ok(self.tree.edges_to(level, states)?);
         }
         let questions =
-            self.crew.broadcast(states, |&state, parcel| write_number(parcel, state))?;
+            self.workers.broadcast(states, |&state, parcel| write_number(parcel, state))?;
         let answer = |question: Vec<u8>| {
             let mut answer = Vec::new();
-            for birth in self.tree.births(level, &read_all(&[question], read_number))? {
-                for number in [birth.state, birth.parent, birth.choice.into()] {
+            for edge in self.tree.edges_to(level, &read_all(&[question], read_number))? {
+                for number in [edge.state, edge.parent, edge.choice.into()] {
                     write_number(&mut answer, number);
                 }
             }
             Ok(answer)
         };
         let answers = questions.into_iter().map(answer).collect::<Result<_>>()?;
-        let mut births = read_all(&self.crew.exchange(answers)?, |rest| {
+        let mut edges = read_all(&self.workers.exchange(answers)?, |rest| {
             let [state, parent, choice] = [(); 3].map(|()| read_number(rest));
-            Birth { state, parent, choice: choice as Choice }
+            TreeEdge { state, parent, choice: choice as Choice }
         });
-        births.sort_unstable();
-        Ok(births)
+        edges.sort_unstable();
+        Ok(edges)
     }
 
     /// The path from an initial state to a violation. All workers must ask together.
     pub(super) fn path_to(&self, place: Place) -> Result<Vec<Choice>> {
         let (mut path, mut state) = (Vec::from_iter(place.choice), place.state);
         for level in (0..=place.level).rev() {
-            let birth = self.births(level, &[state])?[0];
-            path.push(birth.choice);
-            state = birth.parent;
+            let edge = self.edges_to(level, &[state])?[0];
+            path.push(edge.choice);
+            state = edge.parent;
         }
         path.reverse();
         Ok(path)

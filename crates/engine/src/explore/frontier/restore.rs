@@ -61,12 +61,12 @@ impl Frontier<'_> {
             let first = on_disk.saturating_sub(self.distinct).min(states as u64) as usize;
             self.distinct += first as u64;
             for start in (first..states).step_by(length) {
-                if !self.crew.agree(!stop::is_requested())? {
+                if !self.workers.agree(!stop::is_requested())? {
                     let why = "interrupted while reading the checkpoint; nothing is lost";
                     return Err(CheckpointError::new(folder, why).into());
                 }
                 let range = start..states.min(start + length);
-                self.reserve(range.len().div_ceil(self.crew.size))?;
+                self.reserve(range.len().div_ceil(self.workers.size))?;
                 self.distinct += range.len() as u64;
                 if !self.visit_again(level, range)? {
                     return Err(
@@ -91,9 +91,9 @@ impl Frontier<'_> {
         // If the model has changed, it may no longer offer these operations.
         let is_made = made.iter().all(|piece| piece.unsound.is_none());
         let states: Vec<_> = made.into_iter().map(|piece| piece.reached).collect();
-        let answers = self.visited.insert(&self.crew, &states)?;
+        let answers = self.visited.insert(&self.workers, &states)?;
         self.visited.forget_waiting();
-        self.crew.agree(is_made && answers.iter().all(|answers| !answers.contains(&false)))
+        self.workers.agree(is_made && answers.iter().all(|answers| !answers.contains(&false)))
     }
 
     /// Saves the last level as complete, if there is a folder.

@@ -46,7 +46,7 @@ impl Frontier<'_> {
         proceed: &dyn Fn() -> bool,
     ) -> Result<Outcome> {
         let (own, own_hits) = self.summary(&mut pieces, proceed);
-        let all = self.crew.all_gather(own)?;
+        let all = self.workers.all_gather(own)?;
         let sum = |of: fn(&Summary) -> u64| all.iter().map(of).sum::<u64>();
         let mut reached = sum(|one| one.reached);
         if all.iter().any(|one| !one.proceeds) {
@@ -71,9 +71,9 @@ impl Frontier<'_> {
                 piece.drop_successors();
             }
             let own: u64 = pieces.iter().map(|piece| piece.steps.len() as u64).sum();
-            reached = self.crew.all_gather(own)?.into_iter().sum();
+            reached = self.workers.all_gather(own)?.into_iter().sum();
         }
-        if !has_room && !self.reserve((reached as usize).div_ceil(self.crew.size))? {
+        if !has_room && !self.reserve((reached as usize).div_ceil(self.workers.size))? {
             return Ok(Outcome::Stopped(Extent::Memory));
         }
         self.take(pieces)?;
@@ -121,7 +121,7 @@ impl Frontier<'_> {
         self.unsound =
             self.unsound.take().or_else(|| all.iter().find_map(|one| one.unsound.clone()));
         for (worker, summary) in all.into_iter().enumerate() {
-            let [of_states, of_operations] = if worker == self.crew.index {
+            let [of_states, of_operations] = if worker == self.workers.index {
                 own.clone()
             } else {
                 summary.hits.map(|hits| hits.into_iter().map(hit).collect())

@@ -32,9 +32,9 @@ impl Frontier<'_> {
                 reached.push(piece.reached);
             }
         }
-        let mut are_new = self.visited.insert(&self.crew, &reached)?.concat();
+        let mut are_new = self.visited.insert(&self.workers, &reached)?.concat();
         if self.visited.is_spilled() {
-            are_new = self.visited.settle(&self.crew)?;
+            are_new = self.visited.settle(&self.workers)?;
         }
         if are_new.contains(&true) {
             let why = "some states of its later levels have new successors";

@@ -1,5 +1,5 @@
 use super::*;
-use crate::explore::brood::Step;
+use crate::explore::edges::Step;
 use highwater_base::dice::Dice;
 
 type Path = Vec<Choice>;
@@ -37,16 +37,16 @@ fn grow(
                 next.push([path.as_slice(), &[choice * factor]].concat());
             }
         }
-        let brood = || {
+        let edges = || {
             let mut parcel = Vec::new();
-            Brood::of(block.states.clone(), &steps).write(&mut parcel);
-            let mut brood = Brood::read(&mut parcel.as_slice());
-            brood.first = first;
-            brood
+            EdgeBlock::of(block.states.clone(), &steps).write(&mut parcel);
+            let mut edges = EdgeBlock::read(&mut parcel.as_slice());
+            edges.first = first;
+            edges
         };
-        next_blocks.push(block.extended(&brood()));
+        next_blocks.push(block.extended(&edges()));
         for tree in &mut *trees {
-            tree.grow(steps.len(), vec![brood()]).unwrap();
+            tree.grow(steps.len(), vec![edges()]).unwrap();
         }
     }
     trees.iter_mut().try_for_each(Tree::finish).unwrap();
@@ -89,17 +89,17 @@ fn memory_disk_and_blocks_have_the_same_paths() {
 #[test]
 fn the_number_of_a_state_is_not_limited_to_32_bits() {
     let (parent, first) = (5 << 32, 7 << 32);
-    let mut brood = Brood::of(parent..parent + 2, &[Step { parent: 1, choice: 3 }]);
-    brood.first = first;
+    let mut edges = EdgeBlock::of(parent..parent + 2, &[Step { parent: 1, choice: 3 }]);
+    edges.first = first;
     let mut block = Paths::new(parent, 1);
     (0..2).for_each(|choice| block.push(&[choice], 0));
     let mut parcel = Vec::new();
-    block.extended(&brood).write(&mut parcel);
+    block.extended(&edges).write(&mut parcel);
     let block = Paths::read(&mut parcel.as_slice());
     assert_eq!((block.states.clone(), listed(&[block])), (first..first + 1, vec![vec![1, 3]]));
     let mut tree = Tree::Memory(Vec::new(), 0);
     tree.begin();
-    tree.grow(8 << 32, vec![brood]).unwrap();
-    let births = tree.births(0, &[0, first - 1, first, first + 1]).unwrap();
-    assert_eq!(births, [Birth { state: first, parent: parent + 1, choice: 3 }]);
+    tree.grow(8 << 32, vec![edges]).unwrap();
+    let edges = tree.edges_to(0, &[0, first - 1, first, first + 1]).unwrap();
+    assert_eq!(edges, [TreeEdge { state: first, parent: parent + 1, choice: 3 }]);
 }

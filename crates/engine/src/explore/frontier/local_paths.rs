@@ -2,24 +2,24 @@
 //!
 //! A worker holds the paths to the states that it has found. It sends each of them once, to the worker that expands it.
 
-use crate::explore::crew::Crew;
 use crate::explore::error::Result;
 use crate::explore::paths::Paths;
 use crate::explore::wire::read_all;
+use crate::explore::worker_group::WorkerGroup;
 use highwater_base::parallel;
 use std::collections::VecDeque;
 use std::ops::Range;
 
 /// This worker's blocks of paths, in the order of their states.
 #[derive(Default)]
-pub(super) struct Held {
+pub(super) struct LocalPaths {
     /// Those of the level that is expanded, as far as they are still needed.
     level: VecDeque<Paths>,
     next: VecDeque<Paths>,
     bytes: usize,
 }
 
-impl Held {
+impl LocalPaths {
     /// Adds blocks to the next level.
     pub(super) fn add(&mut self, blocks: Vec<Paths>) {
         for block in blocks.into_iter().filter(|block| !block.states.is_empty()) {
@@ -47,7 +47,7 @@ impl Held {
     /// Cuts the paths to `states` into pieces, and deals them out to the workers. Returns this worker's share.
     pub(super) fn deal(
         &self,
-        crew: &Crew<'_>,
+        workers: &WorkerGroup<'_>,
         states: &Range<usize>,
         piece: usize,
     ) -> Result<Vec<Paths>> {
@@ -65,11 +65,11 @@ impl Held {
             let start = states.start + number * piece;
             block.cut(&(start..states.end.min(start + piece)))
         });
-        let mut parcels = vec![Vec::new(); crew.size];
+        let mut parcels = vec![Vec::new(); workers.size];
         for (part, (_, number)) in parts.iter().zip(cuts) {
-            part.write(&mut parcels[crew.worker_of(number, pieces)]);
+            part.write(&mut parcels[workers.worker_of(number, pieces)]);
         }
-        let mut parts = read_all(&crew.exchange(parcels)?, Paths::read);
+        let mut parts = read_all(&workers.exchange(parcels)?, Paths::read);
         parts.sort_by_key(|part| part.states.start);
         let mut share: Vec<Paths> = Vec::new();
         for part in parts {
@@ -79,7 +79,7 @@ impl Held {
             }
         }
         // A missing path would leave a state unchecked.
-        let own = crew.share_of(pieces);
+        let own = workers.share_of(pieces);
         let expected = states.len().min(own.end * piece) - states.len().min(own.start * piece);
         assert_eq!(share.iter().map(|paths| paths.states.len()).sum::<usize>(), expected);
         Ok(share)

@@ -1,4 +1,4 @@
-//! The children of consecutive states: a part of the tree of shortest paths.
+//! The edges of the tree of shortest paths, in blocks of consecutive parents.
 //!
 //! States are numbered within their level in the order in which they were found: by parent, then by the index of the
 //! operation. So the tree needs only the operation that led to each state, and the number of children of each. That is
@@ -17,20 +17,20 @@ pub(super) struct Step {
     pub(super) choice: Choice,
 }
 
-/// How a state was first reached. States have their numbers within their levels; initial states have the parent 0.
+/// The edge by which a state was first reached. States have their numbers within their levels; initial states have the parent 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Birth {
+pub(super) struct TreeEdge {
     pub(super) state: usize,
     pub(super) parent: usize,
     pub(super) choice: Choice,
 }
 
-/// The children of consecutive states.
+/// The edges from consecutive states to their children.
 #[derive(Debug)]
-pub(super) struct Brood {
+pub(super) struct EdgeBlock {
     /// The number of the first parent.
     parent: usize,
-    /// The number of the first child, once the broods before this one are counted.
+    /// The number of the first child, once the blocks before this one are counted.
     pub(super) first: usize,
     /// Number of children of each parent.
     pub(super) children: Numbers,
@@ -38,7 +38,7 @@ pub(super) struct Brood {
     pub(super) choices: Numbers,
 }
 
-impl Brood {
+impl EdgeBlock {
     /// The children that `steps` lead to, which are in the order of parents and operations.
     pub(super) fn of(parents: Range<usize>, steps: &[Step]) -> Self {
         let mut children = vec![0; parents.len()];
@@ -55,10 +55,10 @@ impl Brood {
         self.first + self.choices.len()
     }
 
-    /// The births of those of `states` that are among the children. The states are in ascending order.
-    pub(super) fn births(&self, states: &[usize]) -> impl Iterator<Item = Birth> {
+    /// The edges to those of `states` that are among the children. The states are in ascending order.
+    pub(super) fn edges_to(&self, states: &[usize]) -> impl Iterator<Item = TreeEdge> {
         let states = &states[states.partition_point(|&state| state < self.first)..];
-        self.children.parents_of(states, self.first).zip(states).map(|(parent, &state)| Birth {
+        self.children.parents_of(states, self.first).zip(states).map(|(parent, &state)| TreeEdge {
             state,
             parent: self.parent + parent,
             choice: self.choices.get(state - self.first),

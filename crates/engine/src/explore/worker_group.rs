@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use std::ops::Range;
 
 /// This worker and the others. All must call the same methods in the same order.
-pub(super) struct Crew<'e> {
+pub(super) struct WorkerGroup<'e> {
     /// The number of this worker.
     pub(super) index: usize,
     /// Number of workers.
@@ -17,7 +17,7 @@ pub(super) struct Crew<'e> {
     team: Option<RefCell<&'e mut dyn Team>>,
 }
 
-impl<'e> Crew<'e> {
+impl<'e> WorkerGroup<'e> {
     pub(super) fn of(team: Option<&'e mut dyn Team>) -> Self {
         let (index, size) = team.as_ref().map_or((0, 1), |team| (team.index(), team.size()));
         Self { index, size, team: team.filter(|_| size > 1).map(RefCell::new) }
@@ -28,7 +28,7 @@ impl<'e> Crew<'e> {
         self.team.as_ref().map_or(0..items, |team| workers::share_of(&**team.borrow(), items))
     }
 
-    /// The worker whose [share](Crew::share_of) contains `item`.
+    /// The worker whose [share](WorkerGroup::share_of) contains `item`.
     pub(super) const fn worker_of(&self, item: usize, items: usize) -> usize {
         ((item + 1) * self.size - 1) / items
     }
