@@ -3,7 +3,7 @@
 use crate::{Bug, Fuzzed};
 use highwater_base::text::{call_program, typed};
 use highwater_engine::model::{Checked, Scope, rules_off};
-use highwater_engine::run::{Room, Scenario, run_within};
+use highwater_engine::run::{RunBuffers, Scenario, run_within};
 use highwater_engine::scenario::ScenarioFile;
 use highwater_render::{Picture, TEXT_WIDTH};
 
@@ -29,7 +29,7 @@ pub fn check<M: Checked>(model: &M, bytes: &[u8]) {
 /// # Errors
 /// A violation, or a limit of the model.
 pub fn fuzz<M: Checked>(scenario: Scenario<M>) -> Result<Fuzzed, Bug> {
-    fuzz_within(scenario, &mut Room::default())
+    fuzz_within(scenario, &mut RunBuffers::default())
 }
 
 /// Like [`fuzz`], but reuses the memory of the previous run.
@@ -38,7 +38,7 @@ pub fn fuzz<M: Checked>(scenario: Scenario<M>) -> Result<Fuzzed, Bug> {
 /// A violation, or a limit of the model.
 pub fn fuzz_within<M: Checked>(
     scenario: Scenario<M>,
-    buffers: &mut Room<M>,
+    buffers: &mut RunBuffers<M>,
 ) -> Result<Fuzzed, Bug> {
     let verdict = run_within(&scenario, scenario.model.usual(), buffers);
     if verdict.failures.is_empty() && verdict.halted.is_none() {

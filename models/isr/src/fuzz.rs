@@ -2,7 +2,7 @@
 
 use crate::fuzz_input::{decode, encode};
 use crate::{IsrModel, Rules};
-use highwater_engine::run::{Room, Scenario};
+use highwater_engine::run::{RunBuffers, Scenario};
 use highwater_fuzzing::{self as fuzz, Bug, Codec, Fuzzed, MODEL_VARIABLE};
 use highwater_sim::Variant;
 use std::cell::RefCell;
@@ -45,7 +45,7 @@ pub fn rules_from_environment() -> Result<Rules, String> {
 #[inline]
 pub fn fuzz(bytes: &[u8], rules: Rules) -> Result<Fuzzed, Bug> {
     thread_local! {
-        static BUFFERS: RefCell<Room<IsrModel>> = RefCell::default();
+        static BUFFERS: RefCell<RunBuffers<IsrModel>> = RefCell::default();
     }
     let Ok(mut scenario) = decode(bytes) else { return Ok(Fuzzed::NotAnInput) };
     scenario.model.settings.rules = rules;

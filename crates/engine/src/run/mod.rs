@@ -11,7 +11,10 @@ mod panics;
 mod remedy;
 mod verdict;
 
-pub use buffers::Room;
+pub use buffers::RunBuffers;
+/// The former name of [`RunBuffers`].
+#[doc(hidden)]
+pub use buffers::RunBuffers as Room;
 pub use contract::{Breach, Promise, first_breach};
 #[doc(hidden)]
 pub use difference::difference_of_runs;
@@ -334,14 +337,14 @@ fn add_failures(failures: &mut Vec<Failure>, findings: &Findings, operation: usi
 
 /// Runs a scenario, with quiescence and recovery.
 pub fn run<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Verdict {
-    run_within(scenario, selection, &mut Room::default())
+    run_within(scenario, selection, &mut RunBuffers::default())
 }
 
 /// Like [`run`], but reuses the memory of the previous run.
 pub fn run_within<M: Checked>(
     scenario: &Scenario<M>,
     selection: Selection,
-    buffers: &mut Room<M>,
+    buffers: &mut RunBuffers<M>,
 ) -> Verdict {
     careful_if_it_panics(|is_careful| {
         let mut run = Run::of(scenario, selection).within(buffers);

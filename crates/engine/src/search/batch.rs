@@ -1,7 +1,7 @@
 //! Sources of sequences, and a batch of sequences on one thread.
 
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
-use crate::run::{Breach, Room, Run, Scenario, careful_if_it_panics, caught, first_breach};
+use crate::run::{Breach, Run, RunBuffers, Scenario, careful_if_it_panics, caught, first_breach};
 use crate::search::groups::Groups;
 use crate::search::unseen::Recorder;
 use crate::search::{Answered, Tally, trial};
@@ -162,7 +162,7 @@ impl Job {
 pub(super) struct Runner<M: Checked> {
     job: Job,
     pub(super) batch: Batch,
-    buffer: Room<M>,
+    buffer: RunBuffers<M>,
     recorder: Recorder,
     /// Number of operations of this sequence that the tally has. A run that is repeated after a panic skips them.
     counted: usize,
