@@ -145,10 +145,10 @@ macro_rules! group_model {
             Rules::rules_of(|it: &mut Self| &mut it.settings.rules)
         }
 
-        fn mended(&self) -> Vec<Self> {
-            let mut mended = *self;
-            mended.settings.rules = Rules::of(Variant::Hardened);
-            vec![mended]
+        fn corrected_variants(&self) -> Vec<Self> {
+            let mut corrected = *self;
+            corrected.settings.rules = Rules::of(Variant::Hardened);
+            vec![corrected]
         }
 
         fn answer_in_words(&self, answer: &Self::Answer) -> String {

@@ -96,7 +96,7 @@ impl Model for IsrModel {
         parameters::complete(self)
     }
 
-    fn mended(&self) -> Vec<Self> {
+    fn corrected_variants(&self) -> Vec<Self> {
         let guards = highwater_sim::Rules::of(Variant::Hardened);
         let rules = Rules { guards, ..self.settings.rules };
         vec![self.with(Settings { rules, ..self.settings })]

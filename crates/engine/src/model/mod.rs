@@ -147,14 +147,20 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     /// Corrected variants of this model, closest first, with the same states and operations. They show which rules
     /// would have prevented a violation. The default is the model with all rules made by [`Rule::new`] enabled; other
     /// rules cannot be enabled automatically.
-    fn mended(&self) -> Vec<Self> {
-        let mut mended = self.clone();
+    fn corrected_variants(&self) -> Vec<Self> {
+        let mut corrected = self.clone();
         for rule in Self::rules() {
             if rule.is_on(self) == Some(false) {
-                mended = rule.enabled_in(mended);
+                corrected = rule.enabled_in(corrected);
             }
         }
-        vec![mended]
+        vec![corrected]
+    }
+
+    /// The former name of [`Model::corrected_variants`]. Engines call this one, so a model may override either.
+    #[doc(hidden)]
+    fn mended(&self) -> Vec<Self> {
+        self.corrected_variants()
     }
 
     /// Adapts a state that was reached under other rules. Needed only if states contain rules.

@@ -81,7 +81,8 @@ forward! {
             Model::name(self)
         }
 
-        fn mended(&self) -> Vec<AnyModel> {
+        fn corrected_variants(&self) -> Vec<AnyModel> {
+            // The model may override the former name.
             Model::mended(self).into_iter().map(AnyModel::new).collect()
         }
 

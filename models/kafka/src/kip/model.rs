@@ -96,7 +96,7 @@ impl Model for KipModel {
     }
 
     /// This and all later specifications, with all their rules.
-    fn mended(&self) -> Vec<Self> {
+    fn corrected_variants(&self) -> Vec<Self> {
         let presets =
             Preset::ALL.into_iter().filter(|&preset| preset >= self.settings.rules.preset);
         let under = |preset: Preset| KipSettings { rules: preset.rules(), ..self.settings };

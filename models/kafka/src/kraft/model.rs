@@ -66,7 +66,7 @@ impl Model for KraftModel {
     }
 
     /// This published model and the later one, each with all its rules.
-    fn mended(&self) -> Vec<Self> {
+    fn corrected_variants(&self) -> Vec<Self> {
         let presets = Preset::ALL.into_iter().filter(|&preset| preset >= self.settings.preset);
         let under = |preset: Preset| {
             let rules = Rules::of(preset).with_clients(self.settings.rules.has_clients());

@@ -77,7 +77,7 @@ impl Model for AsyncIsrModel {
         Some(5..=40)
     }
 
-    fn mended(&self) -> Vec<Self> {
+    fn corrected_variants(&self) -> Vec<Self> {
         let settings = AsyncIsrSettings { hw_over: HwOver::Both, ..self.settings };
         vec![Self { settings }]
     }
