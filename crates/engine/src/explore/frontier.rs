@@ -103,12 +103,15 @@ impl Frontier<'_> {
         self.tree.begin();
         self.expanded = 0;
         let task = if expands { Task::Expand } else { Task::Check };
+        let distinct_before = self.distinct;
         let stopped = self.expand_rounds(task, proceed, on_progress)?;
         // After a stop, findings are kept, but a shorter counterexample may exist.
         self.finish_level()?;
+        self.assert_none_is_lost(self.distinct - distinct_before);
         if stopped.is_some() {
             return Ok(stopped);
         }
+        assert_eq!(self.expanded, self.tree.len_of(self.level), "the whole level is expanded");
         let is_over = !self.counterexamples.is_empty() && !self.plan.keep_going;
         if !is_over && self.unsound.is_none() {
             self.audit_early()?;
@@ -181,6 +184,18 @@ impl Frontier<'_> {
         self.note_violations()
     }
 
+    /// Asserts that the `new` states of a finished level are in the tree. A state that is only in the table would count
+    /// as visited, and never be expanded.
+    fn assert_none_is_lost(&self, new: u64) {
+        assert!(self.visited.is_settled(), "no state waits for the disk after its level");
+        assert_eq!(self.tree.len_of(self.level + 1) as u64, new, "each new state is in the tree");
+        // A nondeterministic model rebuilds states that were never reached. After a spill, the table is only a part.
+        if self.unsound.is_none() && !self.visited.is_spilled() {
+            let stored = self.visited.table.len() as u64;
+            assert!(stored <= self.distinct, "each fingerprint belongs to a state in the tree");
+        }
+    }
+
     /// Keeps the first violation of each property. A violation by a state of this level takes precedence over a
     /// violation by an operation, because the operation leads to the next level.
     fn note_violations(&mut self) -> Result<()> {
@@ -207,6 +222,9 @@ impl Frontier<'_> {
                 (why, _) => self.unsound = self.unsound.take().or(why),
             }
         }
+        let is_violated = !of_states.is_empty() || !of_operations.is_empty();
+        let is_reported = !self.counterexamples.is_empty() || self.unsound.is_some();
+        assert!(is_reported || !is_violated, "a violation rules out a clean verdict");
         Ok(())
     }
 

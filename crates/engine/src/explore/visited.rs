@@ -87,6 +87,11 @@ impl Visited {
         answers
     }
 
+    /// Whether no fingerprint awaits a second answer.
+    pub(super) const fn is_settled(&self) -> bool {
+        self.waiting.is_empty() && self.owners.is_empty()
+    }
+
     /// Drops the second answers, for fingerprints that cannot be on disk.
     pub(super) fn forget_waiting(&mut self) {
         (self.waiting, self.waiting_bytes, self.owners) = Default::default();

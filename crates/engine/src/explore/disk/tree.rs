@@ -121,7 +121,12 @@ impl DiskTree {
 
     /// Completes the last level, and the numbers of children in the level before it.
     pub(in crate::explore) fn finish(&mut self) -> Result<()> {
-        self.write(1)
+        self.write(1)?;
+        // Parents are found by these sums.
+        if let [_, .., last] = self.levels.as_slice() {
+            assert_eq!(self.all_children, last.states as u64, "each state has one parent");
+        }
+        Ok(())
     }
 
     /// Writes blocks until fewer than `least` numbers of each kind are left.

@@ -75,6 +75,7 @@ impl Frontier<'_> {
             states.sort_unstable();
             states.dedup();
             edges[level] = self.edges_to(level, &states)?;
+            assert_eq!(edges[level].len(), states.len(), "each state has one edge to it");
             states = edges[level].iter().map(|edge| edge.parent).collect();
         }
         Ok(edges)

@@ -33,6 +33,7 @@ impl Frontier<'_> {
         model: &TypedModel<'_, M>,
     ) -> Result<Explored<M>> {
         let levels = (0..self.tree.levels()).map(|level| self.tree.len_of(level) as u64);
+        assert_eq!(levels.clone().sum::<u64>(), self.distinct, "each state is in one level");
         let (nearest, bits) = (self.visited.nearest(&self.workers)?, self.plan.fingerprint_bits);
         Ok(Explored {
             extent,

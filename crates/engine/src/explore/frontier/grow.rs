@@ -21,6 +21,7 @@ pub(super) struct Successors {
 impl Successors {
     /// Keeps the steps whose answer is that they lead to a new state.
     fn keep(&mut self, answers: &[bool]) {
+        assert_eq!(answers.len(), self.steps.len(), "each successor is looked up");
         // Unlike `retain`, this loop has no branch that depends on an answer.
         let mut kept = 0;
         for (place, &is_new) in answers.iter().enumerate() {
@@ -35,6 +36,10 @@ impl Successors {
 impl Frontier<'_> {
     /// Inserts the successors of a round. Adds the new ones to the tree, or lets them wait if they may be on disk.
     pub(super) fn take(&mut self, pieces: Vec<Expanded>) -> Result<()> {
+        assert!(
+            pieces.iter().all(|piece| piece.is_complete),
+            "an interrupted round adds no states"
+        );
         let is_divided = self.is_divided();
         let split = |Expanded { paths, steps, reached, .. }| {
             let parents = if is_divided { paths } else { paths.without_steps() };
@@ -104,6 +109,7 @@ impl Frontier<'_> {
             parallel::map_mut(&mut round, |piece, found| found.keep(own[piece]));
             self.grow(round)?;
         }
+        assert!(answers.is_empty(), "each answer belongs to a waiting state");
         Ok(())
     }
 

@@ -78,10 +78,6 @@ impl LocalPaths {
                 _ => share.push(part),
             }
         }
-        // A missing path would leave a state unchecked.
-        let own = workers.share_of(pieces);
-        let expected = states.len().min(own.end * piece) - states.len().min(own.start * piece);
-        assert_eq!(share.iter().map(|paths| paths.states.len()).sum::<usize>(), expected);
         Ok(share)
     }
 }

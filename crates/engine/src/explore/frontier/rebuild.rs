@@ -52,6 +52,7 @@ impl Job<'_> {
         let Self { expander, pieces, anchor, task } = self;
         let anchor = anchor.as_ref().map(|anchor| anchor.states.as_slice());
         let mut expanded = expander.expand(&Work { pieces: &pieces, anchor, task, may_stop });
+        assert_eq!(expanded.len(), pieces.len(), "each piece has a result");
         expanded.iter_mut().zip(pieces).for_each(|(piece, paths)| piece.paths = paths);
         expanded
     }
@@ -73,11 +74,12 @@ impl<'e> Frontier<'e> {
     ) -> Result<Job<'e>> {
         let anchor = (1..=level).contains(&self.anchor.level).then(|| Arc::clone(&self.anchor));
         let base = anchor.as_ref().map(|anchor| anchor.level);
+        let share = self.workers.share_of(states.len().div_ceil(piece));
+        let start_of = |number: usize| states.end.min(states.start + number * piece);
         let pieces = if self.is_divided() && base != Some(level) && !states.is_empty() {
             self.local_paths.deal(&self.workers, &states, piece)?
         } else {
-            let (tree, share) = (&self.tree, self.workers.share_of(states.len().div_ceil(piece)));
-            let start_of = |number: usize| states.end.min(states.start + number * piece);
+            let tree = &self.tree;
             let read = parallel::map(share.len().div_ceil(READ_TOGETHER), |group| {
                 let first = share.start + group * READ_TOGETHER;
                 let states = start_of(first)..start_of(share.end.min(first + READ_TOGETHER));
@@ -86,6 +88,12 @@ impl<'e> Frontier<'e> {
             let read: checkpoint::Result<Vec<_>> = read.into_iter().collect();
             read?.into_iter().flatten().collect()
         };
+        // A missing path would leave a state unchecked.
+        let expected = share.map(|number| start_of(number)..start_of(number + 1));
+        assert!(
+            pieces.iter().map(|paths| paths.states.clone()).eq(expected),
+            "the pieces are exactly this worker's share of the states"
+        );
         Ok(Job { expander: self.plan.expander, pieces, anchor, task })
     }
 

@@ -101,6 +101,7 @@ impl Frontier<'_> {
         let (Some(disk), Tree::Disk(disk_tree)) = (&mut self.visited.disk, &mut self.tree) else {
             return Ok(());
         };
+        assert_eq!(self.places.len(), self.counterexamples.len(), "each violation is saved");
         let notes = Notes { counts: self.counts.clone(), violations: self.places.clone() };
         let notes = serde_json::to_string(&notes).expect("notes serialize to JSON");
         Ok(disk.save(disk_tree, notes)?)
