@@ -8,6 +8,7 @@ mod initial_states;
 mod new_operation;
 mod nodes;
 mod nondeterminism;
+mod own_expander;
 mod panics;
 mod pictures;
 mod properties;

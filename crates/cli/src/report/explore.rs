@@ -237,12 +237,16 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         text
     }
 
+    /// Whether the verdict relies on an audit.
+    fn needs_audit(&self) -> bool {
+        let Explored { extent, unsound, .. } = self.explored;
+        *extent == Extent::Exhausted && unsound.is_none() && self.overlooks().is_none()
+    }
+
     /// Number of audited states, if all were visited and the audit has passed.
     fn audited(&self) -> Option<u64> {
-        let Explored { extent, unsound, .. } = self.explored;
-        let is_audited =
-            *extent == Extent::Exhausted && unsound.is_none() && self.overlooks().is_none();
-        is_audited.then(|| self.explored.audited())
+        let has_audit = || self.exploration.model.expander(self.exploration).has_audit();
+        (self.needs_audit() && has_audit()).then(|| self.explored.audited())
     }
 
     /// A line on how far the model was audited, or on why it was not exhausted; may be empty.
@@ -252,6 +256,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         match self.audited() {
             Some(states) if states == self.explored.distinct() => format!("{what}: every state\n"),
             Some(states) => format!("{what}: {states} states, from every depth\n"),
+            None if self.needs_audit() => format!("not {what}: the expander has no audit\n"),
             None if *extent != Extent::Exhausted
                 && unsound.is_none()
                 && counts.beyond == 0

@@ -45,9 +45,18 @@ pub trait Expand: Sync {
     /// Expands all pieces on all threads, and returns their results in order.
     fn expand(&self, work: &Work<'_>) -> Vec<Expanded>;
 
-    /// Audits some states. Returns the first requirement that the model breaks.
+    /// Audits some states. Returns the first requirement that the model breaks. By default nothing is audited.
     #[doc(hidden)]
-    fn audit(&self, batch: &Batch) -> Option<String>;
+    fn audit(&self, batch: &Batch) -> Option<String> {
+        let _ = batch;
+        None
+    }
+
+    /// Whether [`Expand::audit`] is implemented. If not, the report says that there was no audit.
+    #[doc(hidden)]
+    fn has_audit(&self) -> bool {
+        false
+    }
 }
 
 /// Expands states of the model `M`.
@@ -122,5 +131,9 @@ impl<M: Checked> Expand for Expander<'_, M> {
         // Such a model is known to merge different states, and is never called clean.
         let is_audited = self.space.model.overlooks().is_none();
         is_audited.then(|| audit(&Explorable::new(&self.space, self.selection), batch))?
+    }
+
+    fn has_audit(&self) -> bool {
+        true
     }
 }

@@ -73,7 +73,8 @@ impl<M: Checked> Explored<M> {
     }
 
     /// Number of states that an exhausted exploration has audited: it has repeated their steps, and compared the states
-    /// that count as one among their successors.
+    /// that count as one among their successors. It does not apply to a model with an expander of its own, which has no
+    /// audit.
     pub fn audited(&self) -> u64 {
         Sample::of(&self.levels, self.generated()).states()
     }

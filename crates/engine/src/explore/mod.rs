@@ -52,7 +52,9 @@ pub use counts::Counts;
 pub(crate) use disk::Journal;
 pub use error::Trouble;
 #[doc(hidden)]
-pub use expander::{Expand, Expander};
+pub use expand::Expanded;
+#[doc(hidden)]
+pub use expander::{Expand, Expander, Work};
 #[doc(hidden)]
 pub use exploration::obstacle;
 pub use exploration::{Exploration, Limits};
