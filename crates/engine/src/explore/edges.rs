@@ -17,7 +17,7 @@ pub(super) struct Step {
     pub(super) choice: Choice,
 }
 
-/// The edge by which a state was first reached. States have their numbers within their levels; initial states have the parent 0.
+/// The edge that first reached a state. States are numbered within their levels; initial states have the parent 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct TreeEdge {
     pub(super) state: usize,
