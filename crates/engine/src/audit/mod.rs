@@ -11,7 +11,7 @@ mod sample;
 
 pub(crate) use expansion::{Arrival, Audited, Effect, NOT_REPEATABLE, changed_by_refusal, same_identity};
 pub(crate) use sample::Sample;
-pub use sample::Strand;
+pub use sample::Batch;
 
 use crate::audit::expansion::{Expansion, Space, Visited, not_deterministic};
 use crate::audit::merges::Merges;
@@ -21,25 +21,25 @@ use highwater_base::panics::caught;
 use highwater_base::stop;
 
 /// Audits a part of a sample. Returns the first broken requirement. A request to stop ends it early.
-pub(crate) fn audit<A: Audited>(space: &A, strand: &Strand) -> Option<String> {
-    first_flaw(space, strand)
+pub(crate) fn audit<A: Audited>(space: &A, batch: &Batch) -> Option<String> {
+    first_flaw(space, batch)
 }
 
-fn first_flaw(space: &dyn Space, strand: &Strand) -> Option<String> {
-    let audited = caught(|| run(space, strand));
+fn first_flaw(space: &dyn Space, batch: &Batch) -> Option<String> {
+    let audited = caught(|| run(space, batch));
     // Panics of operations are results like any other, so this one comes from `Hash`, `Clone` or the like.
     audited.unwrap_or_else(|why| Err(format!("the model panics when it runs again: {why}"))).err()
 }
 
-/// The states of a level of a strand; `None` where the path has ended.
+/// The states of a level of a batch; `None` where the path has ended.
 type Level = Vec<Option<Visited>>;
 
-fn run(space: &dyn Space, strand: &Strand) -> Result<(), String> {
+fn run(space: &dyn Space, batch: &Batch) -> Result<(), String> {
     let mut words = Words::default();
-    let mut merges = Merges::new(space, strand.budget);
+    let mut merges = Merges::new(space, batch.budget);
     // Each copy has initial states of its own: clones of a `HashMap` would all have the same order.
     let mut copies: Vec<Level> = Vec::new();
-    for _ in 0..strand.budget.copies {
+    for _ in 0..batch.budget.copies {
         copies.push(space.initial(&mut words).into_iter().map(Some).collect());
     }
     let identities = |level: &Level| level.iter().flatten().map(|one| one.identity).collect();
@@ -50,7 +50,7 @@ fn run(space: &dyn Space, strand: &Strand) -> Result<(), String> {
     for initial in copies[0].iter().flatten() {
         merges.visit(initial.clone())?;
     }
-    for (depth, members) in strand.levels.iter().enumerate() {
+    for (depth, members) in batch.levels.iter().enumerate() {
         if stop::is_requested() {
             return Ok(());
         }

@@ -14,15 +14,14 @@ mod audit;
 mod changed;
 mod conclusion;
 mod grow;
-mod held;
 mod initial;
+mod local_paths;
 mod rebuild;
 mod restore;
 mod round;
 mod sample;
 
 use crate::explore::counts::Counts;
-use crate::explore::crew::Crew;
 use crate::explore::erased::{CounterexampleId, Plan};
 use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit, first};
@@ -31,9 +30,10 @@ use crate::explore::explored::{Extent, Progress};
 use crate::explore::paths::Place;
 use crate::explore::tree::Tree;
 use crate::explore::visited::Visited;
+use crate::explore::worker_group::WorkerGroup;
 use crate::run::NO_PANIC;
-use grow::Found;
-use held::Held;
+use grow::Successors;
+use local_paths::LocalPaths;
 use rebuild::Anchor;
 use round::Outcome;
 use std::sync::Arc;
@@ -57,15 +57,15 @@ fn piece_of(level: usize) -> usize {
 /// An exploration in progress: the tree so far, and how far it was expanded.
 pub(super) struct Frontier<'e> {
     plan: Plan<'e>,
-    crew: Crew<'e>,
+    workers: WorkerGroup<'e>,
     /// Number of pieces in a round.
     pieces: usize,
     tree: Tree,
-    held: Held,
+    local_paths: LocalPaths,
     anchor: Arc<Anchor>,
     visited: Visited,
     /// Round by round, the successors that this worker has found and that may be on disk.
-    waiting: Vec<Vec<Found>>,
+    waiting: Vec<Vec<Successors>>,
     /// Number of these successors.
     waiting_here: usize,
     /// The level that is expanded, and the number of its states that are done.
@@ -103,12 +103,15 @@ impl Frontier<'_> {
         self.tree.begin();
         self.expanded = 0;
         let task = if expands { Task::Expand } else { Task::Check };
+        let distinct_before = self.distinct;
         let stopped = self.expand_rounds(task, proceed, on_progress)?;
         // After a stop, findings are kept, but a shorter counterexample may exist.
         self.finish_level()?;
+        self.assert_none_is_lost(self.distinct - distinct_before);
         if stopped.is_some() {
             return Ok(stopped);
         }
+        assert_eq!(self.expanded, self.tree.len_of(self.level), "the whole level is expanded");
         let is_over = !self.counterexamples.is_empty() && !self.plan.keep_going;
         if !is_over && self.unsound.is_none() {
             self.audit_early()?;
@@ -164,7 +167,7 @@ impl Frontier<'_> {
                 }
             }
             self.expanded = round.end;
-            self.held.forget(round.end);
+            self.local_paths.forget(round.end);
             on_progress(self.progress());
             if round.end < number && self.has_more_than(self.plan.limits.states_max)? {
                 return Ok(Some(Extent::States));
@@ -177,8 +180,20 @@ impl Frontier<'_> {
     fn finish_level(&mut self) -> Result<()> {
         self.settle()?;
         self.tree.finish()?;
-        self.held.advance();
+        self.local_paths.advance();
         self.note_violations()
+    }
+
+    /// Asserts that the `new` states of a finished level are in the tree. A state that is only in the table would count
+    /// as visited, and never be expanded.
+    fn assert_none_is_lost(&self, new: u64) {
+        assert!(self.visited.is_settled(), "no state waits for the disk after its level");
+        assert_eq!(self.tree.len_of(self.level + 1) as u64, new, "each new state is in the tree");
+        // A nondeterministic model rebuilds states that were never reached. After a spill, the table is only a part.
+        if self.unsound.is_none() && !self.visited.is_spilled() {
+            let stored = self.visited.table.len() as u64;
+            assert!(stored <= self.distinct, "each fingerprint belongs to a state in the tree");
+        }
     }
 
     /// Keeps the first violation of each property. A violation by a state of this level takes precedence over a
@@ -199,7 +214,7 @@ impl Frontier<'_> {
             known.push(hit.property);
             let place = Place { level: self.level, state: hit.state, choice: hit.choice };
             let confirmed = self.plan.erased.confirm(&self.path_to(place)?, hit);
-            match (self.crew.first_of_all(confirmed.as_ref().err().cloned())?, confirmed) {
+            match (self.workers.first_of_all(confirmed.as_ref().err().cloned())?, confirmed) {
                 (None, Ok(counterexample)) => {
                     self.counterexamples.push(counterexample);
                     self.places.push(place);
@@ -207,6 +222,9 @@ impl Frontier<'_> {
                 (why, _) => self.unsound = self.unsound.take().or(why),
             }
         }
+        let is_violated = !of_states.is_empty() || !of_operations.is_empty();
+        let is_reported = !self.counterexamples.is_empty() || self.unsound.is_some();
+        assert!(is_reported || !is_violated, "a violation rules out a clean verdict");
         Ok(())
     }
 
