@@ -1,14 +1,13 @@
 //! Compares the replicas of one partition.
 
 use crate::align::{Committed, Outcome, align};
-use crate::compacted::{self, UNKNOWN_POLICY};
 use crate::finding::{Finding, Kind};
-use crate::folder::{Folder, PartitionName};
-use crate::metadata::{METADATA_LOG, Registry};
+use crate::folder::{Folder, METADATA_LOG, PartitionName};
+use crate::metadata::{Registry, UNKNOWN_POLICY};
 use crate::replica::Replica;
 use crate::report::PartitionReport;
 use crate::topics::{one_topic, topics};
-use crate::{account, aside, holes, loss};
+use crate::{account, aside, compacted, holes, loss};
 use highwater_base::account::Account;
 
 /// Reads the replicas of a partition in these folders and compares them.

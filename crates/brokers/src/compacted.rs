@@ -6,6 +6,7 @@ use crate::batch::Batch;
 use crate::finding::{Finding, Kind};
 use crate::keys::{Keys, name_key};
 use crate::log::{Log, Read};
+use crate::metadata::Policy;
 use crate::record::{Record, records};
 use crate::replica::Replica;
 use crate::report::ReplicaReport;
@@ -13,19 +14,6 @@ use highwater_base::text::counted;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
-
-/// The cleanup policy of a topic.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Policy {
-    /// `None` if nothing says whether it is compacted.
-    pub(super) is_compacted: Option<bool>,
-    /// The time for which tombstones are kept, in milliseconds.
-    pub(super) delete_retention_ms: i64,
-}
-
-/// The policy if the settings are unknown: by default, Kafka keeps tombstones for a day.
-pub(super) const UNKNOWN_POLICY: Policy =
-    Policy { is_compacted: None, delete_retention_ms: 24 * 60 * 60 * 1000 };
 
 /// What compaction can explain in these logs.
 struct Cleaning {

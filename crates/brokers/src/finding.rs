@@ -152,3 +152,8 @@ impl Finding {
         })
     }
 }
+
+/// Formats a range of offsets; `to` is exclusive.
+pub(super) fn offsets(from: i64, to: i64) -> String {
+    if to - from == 1 { format!("offset {from}") } else { format!("offsets {from} to {}", to - 1) }
+}

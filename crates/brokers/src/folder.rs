@@ -1,12 +1,13 @@
 //! The data folder of a broker.
 
-use crate::aside::Aside;
 use crate::checkpoint;
 use crate::finding::Finding;
-use crate::metadata::METADATA_LOG;
 use std::collections::HashMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
+
+/// The folder of the controller's log.
+pub(super) const METADATA_LOG: &str = "__cluster_metadata-0";
 
 const RECOVERY_POINTS: &str = "recovery-point-offset-checkpoint";
 
@@ -33,6 +34,25 @@ impl PartitionName {
             !partition.is_empty() && partition.bytes().all(|digit| digit.is_ascii_digit());
         let partition = is_number.then(|| partition.parse().ok()).flatten()?;
         (!topic.is_empty()).then(|| Self { topic: topic.to_owned(), partition })
+    }
+}
+
+/// A folder such as `orders-0.<id>-stray`: a replica that is no longer assigned to the broker (`-stray`), is being
+/// deleted (`-delete`), or is being moved to this disk (`-future`).
+#[derive(Clone, Debug)]
+pub(super) struct Aside {
+    pub(super) partition: PartitionName,
+    pub(super) path: PathBuf,
+    pub(super) is_being_deleted: bool,
+}
+
+impl Aside {
+    fn of_folder(parent: &Path, name: &str) -> Option<Self> {
+        let (name_and_id, why @ ("stray" | "delete" | "future")) = name.rsplit_once('-')? else {
+            return None;
+        };
+        let partition = PartitionName::of_folder(name_and_id.rsplit_once('.')?.0)?;
+        Some(Self { partition, path: parent.join(name), is_being_deleted: why == "delete" })
     }
 }
 
@@ -195,4 +215,11 @@ impl Folder {
             None => self.path.display().to_string(),
         }
     }
+}
+
+/// The id of the topic in a partition's folder.
+pub(super) fn topic_id(folder: &Path) -> Option<String> {
+    let text = std::fs::read_to_string(folder.join("partition.metadata")).ok()?;
+    let line = text.lines().find_map(|line| line.strip_prefix("topic_id:"))?;
+    Some(line.trim().to_owned())
 }

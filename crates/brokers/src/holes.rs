@@ -1,16 +1,7 @@
 //! Finds committed offsets that a log skips. Comparing logs misses them if all logs skip them.
 
-use crate::finding::{Finding, Kind};
-use crate::loss::offsets;
+use crate::finding::{Finding, Kind, offsets};
 use crate::replica::Replica;
-
-/// Offsets that a log skips; `to` is exclusive.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Hole {
-    pub(super) from: i64,
-    pub(super) to: i64,
-    pub(super) is_between_segments: bool,
-}
 
 /// Reports the first hole in these logs, which were read to their ends. Only compaction makes holes.
 pub(super) fn check(replicas: &[Replica<'_>], is_compacted: Option<bool>) -> Option<Finding> {

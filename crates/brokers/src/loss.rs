@@ -1,7 +1,7 @@
 //! Finds lost committed records. A broker that lost the end of its log fetches the missing records from another
 //! replica, if one has them.
 
-use crate::finding::{Finding, Kind};
+use crate::finding::{Finding, Kind, offsets};
 use crate::folder::{Folder, PartitionName};
 use crate::metadata::Registry;
 use crate::replica::Replica;
@@ -49,11 +49,6 @@ pub(super) fn check(
     }
     let kind = if are_all_here { Kind::CommittedKept } else { Kind::NotHere };
     Some(Finding::new(kind, words).at(end, []))
-}
-
-/// Formats a range of offsets; `to` is exclusive.
-pub(super) fn offsets(from: i64, to: i64) -> String {
-    if to - from == 1 { format!("offset {from}") } else { format!("offsets {from} to {}", to - 1) }
 }
 
 /// If no replica is in sync after a crash, the controller elects the last leader (since Kafka 4.0). If that broker lost

@@ -4,10 +4,9 @@ use crate::align::{Entry, Side};
 use crate::batch::Batch;
 use crate::checkpoint;
 use crate::finding::{Finding, Kind, Place};
-use crate::folder::{Folder, PartitionName};
-use crate::holes::Hole;
+use crate::folder::{Folder, METADATA_LOG, PartitionName, topic_id};
 use crate::log::{Log, Read, last_batch};
-use crate::metadata::{METADATA_LOG, snapshots};
+use crate::metadata::snapshots;
 use crate::report::ReplicaReport;
 use std::path::{Path, PathBuf};
 
@@ -40,6 +39,14 @@ pub(super) struct Replica<'f> {
     /// Ranges of damaged offsets that are followed by valid data, ends exclusive.
     damaged: Vec<(i64, i64)>,
     on_bytes: &'f (dyn Fn(u64) + Sync),
+}
+
+/// Offsets that a log skips; `to` is exclusive.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Hole {
+    pub(super) from: i64,
+    pub(super) to: i64,
+    pub(super) is_between_segments: bool,
 }
 
 struct Damage {
@@ -329,11 +336,4 @@ impl Side for Replica<'_> {
 fn snapshot(name: &str, path: &Path) -> Option<i64> {
     let snapshots = (name == METADATA_LOG).then(|| snapshots(path).unwrap_or_default())?;
     snapshots.last().map(|snapshot| snapshot.end)
-}
-
-/// The id of the topic in a partition's folder.
-pub(super) fn topic_id(folder: &Path) -> Option<String> {
-    let text = std::fs::read_to_string(folder.join("partition.metadata")).ok()?;
-    let line = text.lines().find_map(|line| line.strip_prefix("topic_id:"))?;
-    Some(line.trim().to_owned())
 }

@@ -1,8 +1,7 @@
 //! Selects the best copy of the controller's log, and the snapshot from which to read it.
 
-use super::METADATA_LOG;
 use super::registry::Registry;
-use crate::folder::Folder;
+use crate::folder::{Folder, METADATA_LOG};
 use crate::log::{Log, last_batch};
 use serde_json::Value;
 use std::cmp::Reverse;

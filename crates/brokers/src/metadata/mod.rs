@@ -4,6 +4,7 @@ mod bytes;
 mod copies;
 mod life;
 mod partition;
+mod policy;
 mod records;
 mod registry;
 mod types;
@@ -12,8 +13,6 @@ pub(super) use bytes::Bytes;
 pub(super) use copies::{read, snapshots};
 pub(super) use life::in_words;
 pub use life::{Life, Moment};
+pub(super) use policy::{Policy, UNKNOWN_POLICY};
 pub(super) use registry::Registry;
 pub use types::{RECORD_TYPES, RecordType};
-
-/// The folder of the controller's log.
-pub(super) const METADATA_LOG: &str = "__cluster_metadata-0";

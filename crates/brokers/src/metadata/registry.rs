@@ -1,14 +1,13 @@
 //! Applies the records of the controller's log, and checks its invariants.
 
-use super::METADATA_LOG;
 use super::bytes::Uuid;
 use super::life::{Life, Moment, in_words};
 use super::partition::Partition;
+use super::policy::{Policy, UNKNOWN_POLICY};
 use super::records::{Record, values};
 use crate::base64::decode;
-use crate::compacted::{Policy, UNKNOWN_POLICY};
 use crate::finding::{Finding, Kind};
-use crate::folder::PartitionName;
+use crate::folder::{METADATA_LOG, PartitionName};
 use crate::log::{Log, Read};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
