@@ -3,8 +3,8 @@
 use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
-use crate::world::Effects;
-use crate::{Cluster, Node, Nodes, Step, generate, picture, recovery};
+use crate::world::{Effects, tell};
+use crate::{Cluster, Node, Nodes, Step, generate, recovery};
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Outcome, Words};
 use highwater_engine::panel::{Notices, Story};
@@ -172,13 +172,13 @@ impl<N: Node> Checked for Nodes<N> {
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             steps += 1;
             if steps <= told {
-                picture::tell_cause(&self.setup, step, story);
+                tell::cause(&self.setup, step, story);
             }
             cluster.apply(self, step, effects, (steps <= told).then_some(story))
         };
         let recovered = recovery::recover(self.simulator(), &mut (cluster, apply));
         if steps > told {
-            picture::tell_omitted(steps - told, story);
+            tell::omitted(steps - told, story);
         }
         recovered.err()
     }

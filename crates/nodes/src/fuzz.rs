@@ -109,7 +109,7 @@ impl<N: Node> Codec<Nodes<N>> for StepBytes {
             if outcome.as_ref().is_ok_and(Outcome::is_refused) {
                 continue;
             }
-            let step = step.clone().into_taken(effects);
+            let step = effects.into_offered(step.clone());
             let index = steps
                 .iter()
                 .position(|offered| *offered == step)

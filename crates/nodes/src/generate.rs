@@ -4,9 +4,8 @@
 //! the kind of its next step first, and then a step of that kind. Each run has its own weights (swarm testing), and its
 //! own priorities among links, which change a few times (as in PCT).
 
-use crate::setup::Simulator;
 use crate::step::{self, KINDS};
-use crate::world::{InFlight, World};
+use crate::world::{InFlight, Simulator, World};
 use crate::{Cluster, Id, Node, Nodes, Step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
@@ -144,7 +143,7 @@ impl<'m> Schedule<'m> {
             self.draw(world)
         })?;
         self.active = step.node().unwrap_or(self.active);
-        Some(step.drawn(&self.simulator, &mut self.dice))
+        Some(self.simulator.draw_choice(step, &mut self.dice))
     }
 
     /// Makes one node slow, or some links. Their messages wait, and arrive when they are stale.

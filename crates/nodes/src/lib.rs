@@ -39,6 +39,7 @@
 //! highwater::strategy::check(&Nodes::<Server>::new(1, Register { sync: true }).linearizable(), 1..=20);
 //! ```
 
+mod action;
 mod checked;
 mod checks;
 mod clients;
@@ -46,6 +47,7 @@ mod cluster;
 mod faults;
 mod fuzz;
 mod generate;
+mod in_memory;
 mod io;
 mod liveness;
 mod log_view;
@@ -54,23 +56,27 @@ mod node;
 mod nodes;
 mod picture;
 mod recovery;
+mod replayed;
 mod setup;
 mod simplify;
 mod simulation;
 mod step;
 mod world;
 
+pub use action::Action;
 pub use clients::{Answer, Read, Request};
 pub use cluster::Cluster;
 pub use faults::{Fault, Limit};
 pub use fuzz::mutate;
 #[doc(inline)]
 pub use highwater_engine::symmetry::{Id, Unordered, Value};
+#[doc(hidden)]
+pub use in_memory::Plain;
 pub use io::Io;
 pub use log_view::LogView;
-pub use node::{Action, LogNode, Node};
+pub use node::{LogNode, Node};
 pub use nodes::Nodes;
 pub use simulation::{Simulated, Simulation};
 pub use step::{MessageName, Step, TimerName};
 #[doc(hidden)]
-pub use world::{Disk, Loss, Plain};
+pub use world::{Disk, Loss};

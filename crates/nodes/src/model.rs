@@ -1,7 +1,6 @@
 //! [`Nodes`] as a model: its steps, parameters and pictures.
 
 use crate::faults::Faults;
-use crate::setup::Setup;
 use crate::step::{self, KINDS};
 use crate::world::Effects;
 use crate::{Cluster, Node, Nodes, Step, generate, liveness, picture, recovery, simplify};
@@ -112,7 +111,7 @@ impl<N: Node> Model for Nodes<N> {
         if kind == step::WRITE && !setup.has_writes || kind == step::READ && !setup.has_reads {
             return Some(format!("the clients of {} make no {name}", self.name()));
         }
-        if kind == step::TICK && setup.simulation.is_none()
+        if kind == step::TICK && self.factories.simulation.is_none()
             || kind == step::ACT && setup.ids().all(|id| setup.role(id).actions.is_empty())
         {
             return Some(format!("{} has no such steps as {name}", self.name()));
@@ -189,10 +188,9 @@ impl<N: Node> Model for Nodes<N> {
     /// A counterexample has a size that the user has asked for: with fewer nodes, most protocols fail for duller reasons.
     fn simpler(&self, simpler: &mut Vec<Self>) {
         for nodes in self.setup.fewest.unwrap_or(usize::MAX)..self.setup.nodes {
-            simpler.push(Self {
-                config: Arc::clone(&self.config),
-                setup: Setup { nodes, ..self.setup.clone() },
-            });
+            let mut model = self.clone();
+            model.setup.nodes = nodes;
+            simpler.push(model);
         }
     }
 

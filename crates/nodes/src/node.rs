@@ -1,6 +1,6 @@
 //! The traits that a user implements.
 
-use crate::{Cluster, Id, Io, LogView, Nodes, Request};
+use crate::{Action, Cluster, Id, Io, LogView, Nodes, Request};
 use highwater_engine::live::{Promise, leads_to};
 use highwater_engine::machine::Declared;
 use highwater_engine::property::Property;
@@ -68,23 +68,6 @@ pub trait Node: Sized + 'static {
     /// The text in the node's lane, beside its log or in place of its `Debug` text.
     fn summary(&self) -> Option<String> {
         None
-    }
-}
-
-/// A command of an operator. Unlike a timer, it is never needed for recovery.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum Action {
-    /// It concerns one node, such as "snapshot".
-    Alone(&'static str),
-    /// It names any node, also the acting one, such as "remove". A search mostly asks the leader.
-    WithPeer(&'static str),
-}
-
-impl Action {
-    pub(crate) const fn name(self) -> &'static str {
-        let (Self::Alone(name) | Self::WithPeer(name)) = self;
-        name
     }
 }
 

@@ -1,8 +1,10 @@
 //! The model of a protocol's nodes, as a user sets it up.
 
 use crate::faults::Faults;
-use crate::setup::{LogAccess, Role, Setup, Simulator};
-use crate::world::{InMemory, Plain, Replayed};
+use crate::in_memory::{InMemory, Plain};
+use crate::replayed::Replayed;
+use crate::setup::{LogAccess, Role, Setup};
+use crate::world::{Factories, Process, Simulator};
 use crate::{Fault, Limit, LogNode, Node, checks};
 use highwater_invariants::MAX_NODES;
 use std::fmt;
@@ -13,17 +15,18 @@ use std::sync::Arc;
 pub struct Nodes<N: Node> {
     pub(crate) config: Arc<N::Config>,
     pub(crate) setup: Setup,
+    pub(crate) factories: Factories,
 }
 
 impl<N: Node> Clone for Nodes<N> {
     fn clone(&self) -> Self {
-        Self { config: self.config.clone(), setup: self.setup.clone() }
+        Self { config: self.config.clone(), setup: self.setup.clone(), factories: self.factories }
     }
 }
 
 impl<N: Node> fmt::Debug for Nodes<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { config, setup } = self;
+        let Self { config, setup, .. } = self;
         f.debug_struct("Nodes")
             .field("nodes", &setup.nodes)
             .field("config", config)
@@ -31,13 +34,8 @@ impl<N: Node> fmt::Debug for Nodes<N> {
     }
 }
 
-fn role<N: Plain>() -> Role {
-    Role {
-        process: InMemory::<N>::down,
-        chooses: N::CHOOSES,
-        is_replayed: false,
-        actions: N::ACTIONS,
-    }
+fn role<N: Node>() -> Role {
+    Role { chooses: N::CHOOSES, is_replayed: false, actions: N::ACTIONS }
 }
 
 impl<N: Node> Nodes<N> {
@@ -49,7 +47,7 @@ impl<N: Node> Nodes<N> {
     where
         N: Plain,
     {
-        Self::of(nodes, config, role::<N>())
+        Self::of(nodes, config, role::<N>(), InMemory::<N>::down)
     }
 
     /// Like [`Nodes::new`], for nodes that wrap real code: they need not be `Clone`, `Hash`, `Debug` or `Send`. The
@@ -58,16 +56,15 @@ impl<N: Node> Nodes<N> {
     /// # Panics
     /// Unless there are 1 to 8 nodes.
     pub fn replayed(nodes: usize, config: N::Config) -> Self {
-        let role = Role {
-            process: Replayed::<N>::down,
-            chooses: N::CHOOSES,
-            is_replayed: true,
-            actions: N::ACTIONS,
-        };
-        Self::of(nodes, config, role)
+        Self::of(nodes, config, Role { is_replayed: true, ..role::<N>() }, Replayed::<N>::down)
     }
 
-    pub(crate) fn of(nodes: usize, config: N::Config, replica: Role) -> Self {
+    pub(crate) fn of(
+        nodes: usize,
+        config: N::Config,
+        replica: Role,
+        process: fn() -> Box<dyn Process>,
+    ) -> Self {
         assert!(
             (1..=MAX_NODES).contains(&nodes),
             "{nodes} nodes are out of range 1 to {MAX_NODES}"
@@ -89,9 +86,9 @@ impl<N: Node> Nodes<N> {
             offered: u32::MAX,
             fewest: None,
             seed: 0,
-            simulation: None,
         };
-        Self { config: Arc::new(config), setup }
+        let factories = Factories { replica: process, controller: None, simulation: None };
+        Self { config: Arc::new(config), setup, factories }
     }
 
     /// Lets a search draw the size of each cluster, from `fewest` up to the number of nodes. Shrinking tries the smaller
@@ -110,6 +107,7 @@ impl<N: Node> Nodes<N> {
         C: Node<Config = N::Config, Message = N::Message> + Plain,
     {
         self.setup.controller = Some(role::<C>());
+        self.factories.controller = Some(InMemory::<C>::down);
         self
     }
 
@@ -211,6 +209,6 @@ impl<N: Node> Nodes<N> {
 
     #[inline]
     pub(crate) fn simulator(&self) -> Simulator<'_> {
-        Simulator { setup: &self.setup, config: &self.config }
+        Simulator { setup: &self.setup, config: &self.config, factories: &self.factories }
     }
 }

@@ -2,8 +2,7 @@
 //!
 //! It consists of ordinary steps, so a violation in it can be written out and shrunk.
 
-use crate::setup::Simulator;
-use crate::world::{Effects, World};
+use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Request, Step};
 use highwater_base::dice::Dice;
 use highwater_engine::model::Outcome;
@@ -151,7 +150,7 @@ impl Recovery<'_> {
 
     /// Delivers the messages in flight, and fires the timers that are due. Skips idle time, up to `latest`.
     fn tick(&mut self, latest: u64) -> Result<(), Halted> {
-        if self.simulator.simulation.is_some() {
+        if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick).map(drop);
         }
         let (setup, in_flight) = (self.simulator.setup, self.stage.world().shared.wire.len());
@@ -187,7 +186,7 @@ impl Recovery<'_> {
     }
 
     fn take(&mut self, step: Step) -> Result<Effects, Halted> {
-        let step = step.drawn(&self.simulator, &mut self.dice);
+        let step = self.simulator.draw_choice(step, &mut self.dice);
         let mut effects = Effects::default();
         if let Outcome::Halted(limit) = self.stage.apply(&step, &mut effects) {
             return Err(limit);

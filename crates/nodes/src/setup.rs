@@ -1,9 +1,9 @@
 //! The description of a cluster, without the types of its nodes. So the simulator is compiled once for all protocols.
 
 use crate::faults::Faults;
-use crate::simulation::AnySimulation;
-use crate::world::{Process, View};
-use crate::{Action, Id, MessageName};
+use crate::step::OUTCOMES_MAX;
+use crate::{Action, Id, LogView, MessageName, Step};
+use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_invariants::PropertyId;
 use std::any::Any;
@@ -33,20 +33,19 @@ pub(crate) struct Setup {
     pub fewest: Option<usize>,
     /// The seed of real code.
     pub seed: u32,
-    /// Makes the simulation that runs all nodes, if there is one.
-    pub simulation: Option<fn() -> Box<dyn AnySimulation>>,
 }
 
 /// A type of nodes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Role {
-    /// Makes a process that has not started.
-    pub process: fn() -> Box<dyn Process>,
     pub chooses: bool,
     /// Whether it is real code, whose states have no complete identity.
     pub is_replayed: bool,
     pub actions: &'static [Action],
 }
+
+/// [`LogNode::log`](crate::LogNode::log) for a node of any type.
+pub(crate) type View = fn(&dyn Any) -> Option<LogView>;
 
 /// The functions of a [`LogNode`](crate::LogNode).
 #[derive(Clone, Copy, Debug)]
@@ -94,23 +93,18 @@ impl Setup {
         self.controller.as_ref().filter(|_| id == Id::CONTROLLER).unwrap_or(&self.replica)
     }
 
+    /// Draws the choice of a step, if its node makes any.
+    #[inline]
+    pub fn draw_choice(&self, mut step: Step, dice: &mut Dice) -> Step {
+        if step.node().is_some_and(|node| self.role(node).chooses)
+            && let Some(choice) = step.choice_mut()
+        {
+            *choice = dice.below(OUTCOMES_MAX as u32) as u8;
+        }
+        step
+    }
+
     pub fn excepts(&self, invariant: PropertyId) -> bool {
         self.excepted.iter().any(|(excepted, _)| excepted.index() == invariant.index())
-    }
-}
-
-/// A setup with the protocol's configuration.
-#[derive(Clone, Copy)]
-pub(crate) struct Simulator<'m> {
-    pub setup: &'m Setup,
-    pub config: &'m dyn Any,
-}
-
-impl std::ops::Deref for Simulator<'_> {
-    type Target = Setup;
-
-    #[inline]
-    fn deref(&self) -> &Setup {
-        self.setup
     }
 }

@@ -1,8 +1,7 @@
 //! Simpler steps, for shrinking.
 
 use crate::clients::Clients;
-use crate::setup::Simulator;
-use crate::world::{Effects, World};
+use crate::world::{Effects, Simulator, World};
 use crate::{Read, Step, Value};
 use highwater_base::panics::caught;
 use highwater_engine::model::{Operation, Outcome};
@@ -35,7 +34,7 @@ pub(crate) fn renumbered(simulator: Simulator<'_>, steps: &[Step]) -> Option<Vec
             continue;
         }
         let (mut same, Clients { writes, reads, .. }) =
-            (step.clone().into_taken(effects), &new.shared.clients);
+            (effects.into_offered(step.clone()), &new.shared.clients);
         match &mut same {
             Step::Write { value, .. } => *value = Value::new((*writes).into()),
             Step::Read { read, .. } => *read = Read(reads + 1),

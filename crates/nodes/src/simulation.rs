@@ -1,14 +1,11 @@
 //! A cluster that another simulator runs as a whole, with the faults, clients, checks and pictures of nodes.
 
 use crate::setup::{Role, Setup};
-use crate::world::{Context, Effects, Input, Loss, Process, Timers, View, World};
+use crate::world::{AnySimulation, Output, Shown};
 use crate::{Answer, Fault, Id, Io, LogNode, LogView, Node, Nodes, Request, Step};
 use highwater_engine::machine::Declared;
-use highwater_engine::panel::Story;
-use highwater_engine::symmetry::digest;
 use highwater_engine::system::History;
 use std::any::Any;
-use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
@@ -68,39 +65,11 @@ impl<S: Simulation> Nodes<Simulated<S>> {
     /// # Panics
     /// Unless there are 1 to 8 nodes.
     pub fn simulated(nodes: usize, config: S::Config) -> Self {
-        let replica = Role {
-            process: || Box::<Shown>::default(),
-            chooses: false,
-            is_replayed: true,
-            actions: &[],
-        };
-        let mut model = Self::of(nodes, config, replica).without_faults([
-            Fault::Drop,
-            Fault::Duplicate,
-            Fault::Reorder,
-        ]);
-        model.setup.simulation = Some(|| Box::new(Running::<S>(History::default())));
+        let replica = Role { chooses: false, is_replayed: true, actions: &[] };
+        let mut model = Self::of(nodes, config, replica, || Box::<Shown>::default())
+            .without_faults([Fault::Drop, Fault::Duplicate, Fault::Reorder]);
+        model.factories.simulation = Some(|| Box::new(Running::<S>(History::default())));
         model
-    }
-}
-
-/// A [`Simulation`] of any type.
-pub(crate) trait AnySimulation: Send + Sync {
-    /// Applies a step; the first call has none, and starts the simulation.
-    fn apply(&mut self, setup: &Setup, config: &dyn Any, step: Option<&Step>) -> &Output;
-
-    fn boxed(&self) -> Box<dyn AnySimulation>;
-}
-
-impl Clone for Box<dyn AnySimulation> {
-    fn clone(&self) -> Self {
-        self.boxed()
-    }
-}
-
-impl fmt::Debug for dyn AnySimulation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Simulation")
     }
 }
 
@@ -108,12 +77,6 @@ impl fmt::Debug for dyn AnySimulation {
 enum Cause<C> {
     Start { config: Arc<C>, nodes: usize, seed: u32 },
     Step(Step),
-}
-
-#[derive(PartialEq, Debug)]
-pub(crate) struct Output {
-    answers: Vec<(Id, Request, Answer)>,
-    nodes: Vec<Shown>,
 }
 
 struct Running<S: Simulation>(History<Cause<S::Config>, Output>);
@@ -145,84 +108,5 @@ impl<S: Simulation> AnySimulation for Running<S> {
 
     fn boxed(&self) -> Box<dyn AnySimulation> {
         Box::new(Self(self.0.clone()))
-    }
-}
-
-impl World {
-    /// Hands a step that the cluster has allowed to its simulation, if it has one.
-    pub(crate) fn simulate(
-        &mut self,
-        setup: &Setup,
-        config: &dyn Any,
-        step: Option<&Step>,
-        effects: &mut Effects,
-        mut story: Option<&mut Story>,
-    ) {
-        let Some(simulation) = &mut self.simulation else { return };
-        let Output { answers, nodes } = simulation.apply(setup, config, step);
-        for (host, shown) in self.hosts.iter_mut().zip(nodes) {
-            assert!(
-                setup.log.is_none() || shown.log.is_some(),
-                "the invariants of a log need the simulation's `log`"
-            );
-            host.process.copy(shown);
-        }
-        for (id, request, answer) in answers {
-            let (timers, shared, story) =
-                (&mut Timers::default(), &mut self.shared, story.as_deref_mut());
-            Context { id: *id, choice: 0, setup, timers, shared, effects, story }
-                .answer(*request, answer.clone());
-        }
-    }
-}
-
-/// A node of a simulation, as far as it shows itself.
-#[derive(Clone, PartialEq, Debug, Default)]
-struct Shown {
-    log: Option<LogView>,
-    unsynced: usize,
-}
-
-impl Process for Shown {
-    fn handle(&mut self, _input: Input<'_>, _config: &dyn Any, _context: Context<'_>) {}
-
-    fn stop(&mut self, _loss: Loss) {}
-
-    fn unsynced(&self) -> usize {
-        self.unsynced
-    }
-
-    fn node(&self) -> Option<&dyn Any> {
-        None
-    }
-
-    fn inspect(&self, _look: &mut dyn FnMut(&dyn Any)) {}
-
-    fn log(&self, _view: View) -> Option<LogView> {
-        self.log.clone()
-    }
-
-    fn summary(&self) -> Option<String> {
-        None
-    }
-
-    fn in_words(&self) -> String {
-        if self.unsynced == 0 {
-            String::new()
-        } else {
-            format!("unsynced writes: {}", self.unsynced)
-        }
-    }
-
-    fn digest(&self, _beside: &Timers) -> u128 {
-        digest(&format!("{self:?}"))
-    }
-
-    fn boxed(&self) -> Box<dyn Process> {
-        Box::new(self.clone())
-    }
-
-    fn copy(&mut self, other: &dyn Process) -> bool {
-        (other as &dyn Any).downcast_ref().map(|other| self.clone_from(other)).is_some()
     }
 }

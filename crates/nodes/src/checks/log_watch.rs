@@ -3,8 +3,7 @@
 use crate::checks::logs::Logs;
 use crate::checks::stated::LEADER_BEFORE_COMMIT;
 use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
-use crate::setup::Simulator;
-use crate::world::{Effects, World};
+use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Request, Step, Value};
 use highwater_engine::model::Words;
 use highwater_invariants::{

@@ -8,8 +8,7 @@ mod stated;
 pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
 use crate::recovery::Recovered;
-use crate::setup::Simulator;
-use crate::world::{Effects, World};
+use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Request, Step};
 use highwater_engine::model::Words;
 use highwater_invariants::{

@@ -5,10 +5,7 @@ mod spelling;
 
 pub use names::{MessageName, TimerName};
 
-use crate::setup::Setup;
-use crate::world::Effects;
 use crate::{Fault, Id, Read, Value};
-use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
 use highwater_engine::operations;
@@ -106,28 +103,6 @@ impl Step {
             Self::Partition { nodes } => nodes.first(),
             Self::Tick | Self::Heal => None,
         }
-    }
-
-    /// Draws the choice, if the step's node makes any.
-    #[inline]
-    pub(crate) fn drawn(mut self, setup: &Setup, dice: &mut Dice) -> Self {
-        if self.node().is_some_and(|node| setup.role(node).chooses)
-            && let Some(choice) = self.choice_mut()
-        {
-            *choice = dice.below(OUTCOMES_MAX as u32) as u8;
-        }
-        self
-    }
-
-    /// The step as it is offered, after it has had these effects: with its actual message, and the smallest such choice.
-    pub(crate) fn into_taken(mut self, effects: Effects) -> Self {
-        if let Some(choice) = self.choice_mut() {
-            *choice = (usize::from(*choice) % effects.outcomes) as u8;
-        }
-        if let (Some((_, _, message)), Some(taken)) = (self.message_mut(), effects.message) {
-            *message = taken;
-        }
-        self
     }
 
     /// The sender, the receiver and the message, if the step has one.

@@ -1,9 +1,9 @@
 //! The effect of each step.
 
-use crate::setup::{Setup, Simulator};
+use crate::setup::Setup;
 use crate::world::wire::InFlight;
-use crate::world::{Effects, Input, Loss, World};
-use crate::{Action, Fault, Id, MessageName, Request, Step, picture};
+use crate::world::{Effects, Input, Loss, Simulator, World, tell};
+use crate::{Action, Fault, Id, MessageName, Request, Step};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Outcome;
 use highwater_engine::panel::Story;
@@ -30,7 +30,7 @@ impl World {
     ) -> Outcome {
         let tried = self.try_step(simulator, step, effects, story.as_deref_mut());
         if tried.is_ok() && self.simulation.is_some() {
-            self.simulate(&simulator, simulator.config, Some(step), effects, story);
+            self.simulate(simulator, Some(step), effects, story);
         }
         match tried {
             Err(why) => Outcome::Refused(why),
@@ -58,7 +58,7 @@ impl World {
                 let found = self.find(from, to, message, among)?;
                 let message = self.shared.wire.take(found);
                 if let Some(story) = &mut story {
-                    picture::tell_delivery(setup, found, &message, story);
+                    tell::delivery(setup, found, &message, story);
                 }
                 self.handle(simulator, to, Input::Message(from, &message), choice, effects, story);
                 effects.message = Some(message);
@@ -107,13 +107,13 @@ impl World {
             _ => {
                 let message = self.suffer(setup, step, effects)?;
                 if let Some(story) = story {
-                    picture::tell_fault(setup, step, message.map(|it| it.id), story);
+                    tell::fault(setup, step, message.map(|it| it.id), story);
                 }
                 return Ok(());
             }
         };
         if let Some(story) = &mut story {
-            picture::tell_input(setup.place(node), input, story);
+            tell::input(setup.place(node), input, story);
         }
         self.handle(simulator, node, input, choice, effects, story);
         Ok(())

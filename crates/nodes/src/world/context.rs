@@ -1,9 +1,10 @@
 //! The part of [`Io`](crate::Io) that is the same for all types of nodes.
 
-use crate::picture;
 use crate::setup::Setup;
-use crate::world::{Shared, Timers};
-use crate::{Answer, Fault, Id, MessageName, Request};
+use crate::world::shared::Shared;
+use crate::world::tell;
+use crate::world::timers::Timers;
+use crate::{Answer, Fault, Id, MessageName, Request, Step};
 use highwater_engine::panel::Story;
 use smallvec::SmallVec;
 
@@ -38,6 +39,19 @@ impl Default for Effects {
     }
 }
 
+impl Effects {
+    /// The step that has had these effects, as it is offered: with its actual message, and the smallest such choice.
+    pub fn into_offered(self, mut step: Step) -> Step {
+        if let Some(choice) = step.choice_mut() {
+            *choice = (usize::from(*choice) % self.outcomes) as u8;
+        }
+        if let (Some((_, _, message)), Some(taken)) = (step.message_mut(), self.message) {
+            *message = taken;
+        }
+        step
+    }
+}
+
 impl Context<'_> {
     #[track_caller]
     pub fn send(&mut self, to: Id, message: MessageName) {
@@ -58,7 +72,7 @@ impl Context<'_> {
             None
         };
         if let Some(story) = story {
-            picture::tell_send(setup, wire.next_id(), (from, to), &message, lost, story);
+            tell::send(setup, wire.next_id(), (from, to), &message, lost, story);
         }
         if lost.is_none() {
             wire.send(from, to, message);
@@ -78,7 +92,7 @@ impl Context<'_> {
         );
         if self.shared.clients.close(request) {
             if let Some(story) = &mut self.story {
-                picture::tell_answer(self.setup.place(self.id), request, &answer, story);
+                tell::answer(self.setup.place(self.id), request, &answer, story);
             }
             self.effects.answers.push((id, request, answer));
         }

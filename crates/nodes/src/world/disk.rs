@@ -1,7 +1,7 @@
 //! A disk with synced and unsynced writes.
 
-use crate::picture;
 use highwater_invariants::clone_in_place;
+use std::any::type_name;
 use std::fmt::Debug;
 
 /// A node's disk. Each write replaces its whole content.
@@ -53,7 +53,7 @@ impl<D> Disk<D> {
     where
         D: Debug,
     {
-        self.read().map_or("empty".into(), picture::fields_of)
+        self.read().map_or("empty".into(), fields_of)
     }
 
     pub fn suffer(&mut self, loss: Loss) {
@@ -67,4 +67,12 @@ impl<D> Disk<D> {
             Loss::Everything => *self = Self::EMPTY,
         }
     }
+}
+
+/// The text of a struct without the name of its type, which is the same in every step.
+pub(crate) fn fields_of<T: Debug>(value: &T) -> String {
+    let (text, path) = (format!("{value:?}"), type_name::<T>());
+    let name = path.split('<').next().and_then(|path| path.rsplit("::").next()).unwrap_or(path);
+    let inside = |open, close| text.strip_prefix(name)?.strip_prefix(open)?.strip_suffix(close);
+    inside(" { ", " }").or_else(|| inside("(", ")")).unwrap_or(&text).to_owned()
 }

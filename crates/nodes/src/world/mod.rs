@@ -1,33 +1,35 @@
-//! The state of a cluster, and the effect of each step on it.
+//! The state of a cluster, and the effect of each step on it. It knows no type of node.
 
 mod apply;
 mod context;
 mod disk;
 mod identity;
+mod input;
 mod offers;
 mod process;
-mod replayed;
+mod shared;
+mod simulation;
+mod simulator;
+pub(crate) mod tell;
 mod timers;
 mod wire;
 
 pub(crate) use context::{Context, Effects};
+pub(crate) use disk::fields_of;
 pub use disk::{Disk, Loss};
-pub use process::Plain;
-pub(crate) use process::{InMemory, Input, Process, View};
-pub(crate) use replayed::Replayed;
+pub(crate) use input::Input;
+pub(crate) use process::Process;
+pub(crate) use shared::Shared;
+pub(crate) use simulation::{AnySimulation, Output, Shown};
+pub(crate) use simulator::{Factories, Simulator};
 pub(crate) use timers::Timers;
 pub(crate) use wire::InFlight;
 
-use crate::clients::Clients;
-use crate::setup::Simulator;
-use crate::simulation::AnySimulation;
 use crate::step::OUTCOMES_MAX;
-use crate::{Id, LogView};
+use crate::{Id, LogView, Step};
 use highwater_base::panics::caught;
-use highwater_engine::collections::Set;
 use highwater_engine::panel::Story;
 use highwater_invariants::{Stamped, clone_in_place};
-use wire::Wire;
 
 /// The state of a cluster.
 #[derive(Debug)]
@@ -52,29 +54,6 @@ pub(crate) struct Host {
 
 clone_in_place!(Host: copied {} cloned { process, timers });
 
-/// Everything between the nodes.
-#[derive(Debug, Default)]
-pub(crate) struct Shared {
-    pub wire: Wire,
-    pub clients: Clients,
-    pub down: Set<Id>,
-    pub paused: Set<Id>,
-    /// The nodes that have lost power, and those that have lost a disk, if there is a limit to their number.
-    pub without_power: Set<Id>,
-    pub without_disk: Set<Id>,
-    /// The time, for schedulers only: it limits no step, and is no part of the identity.
-    pub now: u64,
-}
-
-clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now } copied {} cloned { wire, clients });
-
-impl Shared {
-    /// The surroundings for a step whose effects are discarded.
-    pub fn aside() -> Self {
-        Self { clients: Clients::all_served(), ..Self::default() }
-    }
-}
-
 impl World {
     /// Initial state number `start`. Its digits are the choices of the nodes that choose when they start.
     pub fn start(
@@ -82,12 +61,16 @@ impl World {
         mut start: usize,
         mut story: Option<&mut Story>,
     ) -> Option<Self> {
-        let host = |id| Host { process: (simulator.role(id).process)(), timers: Timers::default() };
+        let Factories { replica, controller, simulation } = *simulator.factories;
+        let host = |id| {
+            let new = controller.filter(|_| id == Id::CONTROLLER).unwrap_or(replica);
+            Host { process: new(), timers: Timers::default() }
+        };
         let hosts = simulator.ids().map(host).map(Stamped::new).collect();
-        let simulation = simulator.simulation.map(|new| new());
+        let simulation = simulation.map(|new| new());
         let mut world =
             Self { hosts, replicas: simulator.nodes, shared: Shared::default(), simulation };
-        world.simulate(&simulator, simulator.config, None, &mut Effects::default(), None);
+        world.simulate(simulator, None, &mut Effects::default(), None);
         for id in simulator.ids() {
             let mut outcomes = 1;
             if simulator.role(id).chooses {
@@ -142,6 +125,31 @@ impl World {
         let (setup, shared) = (simulator.setup, &mut self.shared);
         let context = Context { id, choice, setup, timers, shared, effects, story };
         process.handle(input, simulator.config, context);
+    }
+
+    /// Hands a step that the cluster has allowed to its simulation, if it has one.
+    fn simulate(
+        &mut self,
+        Simulator { setup, config, .. }: Simulator<'_>,
+        step: Option<&Step>,
+        effects: &mut Effects,
+        mut story: Option<&mut Story>,
+    ) {
+        let Some(simulation) = &mut self.simulation else { return };
+        let Output { answers, nodes } = simulation.apply(setup, config, step);
+        for (host, shown) in self.hosts.iter_mut().zip(nodes) {
+            assert!(
+                setup.log.is_none() || shown.log.is_some(),
+                "the invariants of a log need the simulation's `log`"
+            );
+            host.process.copy(shown);
+        }
+        for (id, request, answer) in answers {
+            let (timers, shared, story) =
+                (&mut Timers::default(), &mut self.shared, story.as_deref_mut());
+            Context { id: *id, choice: 0, setup, timers, shared, effects, story }
+                .answer(*request, answer.clone());
+        }
     }
 
     /// The log of a replica; for one that is down, the log that it would start with. `None` if the model has no logs.

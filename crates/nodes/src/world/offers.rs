@@ -1,9 +1,9 @@
 //! The steps that are possible in a state.
 
-use crate::setup::{Setup, Simulator};
+use crate::setup::Setup;
 use crate::step::{self, KINDS};
-use crate::world::World;
 use crate::world::wire::InFlight;
+use crate::world::{Simulator, World};
 use crate::{Action, Fault, Id, Step, TimerName};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;

@@ -1,7 +1,7 @@
 //! The process of a node that cannot be copied or compared: real code.
 
-use crate::setup::Setup;
-use crate::world::{Context, Disk, Effects, Input, Loss, Process, Shared, Timers, View};
+use crate::setup::{Setup, View};
+use crate::world::{Context, Disk, Effects, Input, Loss, Process, Shared, Timers};
 use crate::{Id, Io, LogView, MessageName, Node, Request};
 use highwater_engine::symmetry::digest;
 use highwater_engine::system::History;

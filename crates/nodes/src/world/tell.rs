@@ -1,0 +1,111 @@
+//! Reports the events of each step, for pictures.
+
+use crate::setup::Setup;
+use crate::world::input::Input;
+use crate::world::wire::InFlight;
+use crate::{Answer, Id, MessageName, Request, Step};
+use highwater_engine::panel::{EventKind, Look, Story, Tone, event_kinds};
+use highwater_engine::sim::MessageId;
+use highwater_sim::{CRASHES, RESTARTS};
+
+static CRASHED: EventKind = EventKind { name: "node_crashed", words: "crashes", ..CRASHES };
+static LOST_POWER: EventKind = EventKind {
+    name: "node_lost_power",
+    words: "loses power",
+    labels: &["✖ power loss", "✖ power"],
+    ..CRASHES
+};
+static LOST_DISK: EventKind = EventKind {
+    name: "node_lost_disk",
+    words: "loses its disk",
+    labels: &["✖ disk lost", "✖ disk"],
+    ..CRASHES
+};
+static RESTARTED: EventKind = EventKind { name: "node_restarted", words: "starts", ..RESTARTS };
+
+event_kinds! {
+    PAUSED = "node_paused", "pauses" { labels: &["‖ pause"], tone: Tone::Notable, turns: &[(Look::Slow, true)] };
+    RESUMED = "node_resumed", "continues" { labels: &["▶ resume"], tone: Tone::Good, turns: &[(Look::Slow, false)] };
+    CAUSE = "step_of_recovery", "{}" { labels: &["{0}"] };
+    ANSWERED = "request_answered", "{}" { labels: &["✓ {0}"], tone: Tone::Good };
+    REFUSED = "request_refused", "{}" { labels: &["{0}"], tone: Tone::Notable };
+    OMITTED = "steps_omitted", "and so on, for {} more steps" { is_of_all: true };
+}
+
+/// Reports a message, and why it is lost at once, if it is.
+pub(crate) fn send(
+    setup: &Setup,
+    id: MessageId,
+    (from, to): (Id, Id),
+    message: &MessageName,
+    lost: Option<&str>,
+    story: &mut Story,
+) {
+    story.send(id.0, setup.place(from), setup.place(to), format!("{message:?}"));
+    if let Some(why) = lost {
+        story.lose(id.0, kind_of(message).into(), to.to_string(), why);
+    }
+}
+
+pub(crate) fn delivery(setup: &Setup, it: InFlight, message: &MessageName, story: &mut Story) {
+    if story.follows(it.id.0) {
+        story.deliver(it.id.0);
+    } else {
+        story.happen(
+            &CAUSE,
+            Some(setup.place(it.to)),
+            [format!("receives {message:?} from {}", it.from).into()],
+        );
+    }
+}
+
+/// The first word of a message.
+fn kind_of(message: &MessageName) -> String {
+    let text = format!("{message:?}");
+    text.split([' ', '(']).next().filter(|word| !word.is_empty()).unwrap_or(&text).to_owned()
+}
+
+pub(crate) fn answer(actor: usize, request: Request, answer: &Answer, story: &mut Story) {
+    let kind = if *answer == Answer::Refused { &REFUSED } else { &ANSWERED };
+    story.happen(kind, Some(actor), [format!("{request:?} {}", answer.in_words()).into()]);
+}
+
+pub(crate) fn input(actor: usize, input: Input<'_>, story: &mut Story) {
+    match input {
+        Input::Start => story.happen(&RESTARTED, Some(actor), []),
+        _ => story.act(actor),
+    }
+}
+
+/// Reports a step that runs no code of a node. `id` is the number of its message.
+pub(crate) fn fault(setup: &Setup, step: &Step, id: Option<MessageId>, story: &mut Story) {
+    let (actor, id) = (step.node().map(|node| setup.place(node)), id.unwrap_or_default().0);
+    let kind = match step {
+        Step::Drop { to, message, .. } => {
+            return story.lose(id, kind_of(message).into(), to.to_string(), "the network lost it");
+        }
+        Step::Duplicate { .. } => return story.duplicate(id),
+        Step::Pause { .. } => &PAUSED,
+        Step::Resume { .. } => &RESUMED,
+        Step::Crash { .. } => &CRASHED,
+        Step::PowerLoss { .. } => &LOST_POWER,
+        Step::LoseDisk { .. } => &LOST_DISK,
+        _ => &EventKind::STEP,
+    };
+    story.happen(kind, actor, []);
+}
+
+/// Reports the cause of a step of the recovery phase, where steps have no text of their own.
+pub(crate) fn cause(setup: &Setup, step: &Step, story: &mut Story) {
+    let words = match step {
+        Step::Timeout { timer, .. } => format!("timeout {timer:?}"),
+        Step::Write { value, .. } => format!("write {value}"),
+        Step::Read { read, .. } => format!("read {read:?}"),
+        _ => return,
+    };
+    story.happen(&CAUSE, step.node().map(|node| setup.place(node)), [words.into()]);
+}
+
+pub(crate) fn omitted(steps: usize, story: &mut Story) {
+    story.happen(&OMITTED, None, [steps.into()]);
+}
