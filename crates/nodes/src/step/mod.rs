@@ -53,13 +53,21 @@ operations! {
     }
 }
 
+/// The kind with this name in [`Step::NAMES`], in any case. A constant with another name does not compile.
+const fn kind_named(name: &str) -> Kind {
+    let mut number = 0;
+    while !Step::NAMES[number].eq_ignore_ascii_case(name) {
+        number += 1;
+    }
+    Kind(number)
+}
+
 macro_rules! kinds {
-    ($($number:literal $name:ident)*) => { $(pub(crate) const $name: Kind = Kind($number);)* };
+    ($($name:ident)*) => { $(pub(crate) const $name: Kind = kind_named(stringify!($name));)* };
 }
 
 kinds! {
-    0 DELIVER 1 TIMEOUT 2 TICK 3 WRITE 4 READ 5 ACT 6 DROP 7 DUPLICATE 8 CUT 9 PARTITION 10 PAUSE 11 CRASH 12 POWER_LOSS
-    13 LOSE_DISK 14 HEAL 15 RESUME 16 RESTART
+    DELIVER TIMEOUT TICK WRITE READ ACT DROP DUPLICATE CUT PARTITION PAUSE CRASH POWER_LOSS LOSE_DISK HEAL RESUME RESTART
 }
 
 /// Maximum number of outcomes of a step: its choice is a byte.
