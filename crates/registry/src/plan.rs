@@ -3,6 +3,7 @@
 //! A scenario names every step of a model, including steps that a real system takes on its own. A [`Plan`] lists the
 //! external actions, such as a write or a power loss, and the state that the system must reach before the next one.
 
+use crate::any::is_unit;
 use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -359,7 +360,7 @@ pub fn answers<M: Checked>(scenario: &Scenario<M>) -> Vec<Option<String>> {
             return None;
         };
         match outcome {
-            Some(Outcome::Applied(answer)) if format!("{answer:?}") != "()" => {
+            Some(Outcome::Applied(answer)) if !is_unit(&answer) => {
                 Some(model.answer_in_words(&answer))
             }
             _ => None,

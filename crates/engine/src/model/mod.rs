@@ -433,8 +433,8 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
 
     /// An answer as text, on one line.
     fn answer_in_words(&self, answer: &Self::Answer) -> String {
-        let words = format!("{answer:?}");
-        if words == "()" { Self::answer_in_short(answer).into() } else { words }
+        let is_unit = (answer as &dyn std::any::Any).is::<()>();
+        if is_unit { Self::answer_in_short(answer).into() } else { format!("{answer:?}") }
     }
 
     /// Older file formats of this model, from before the common one.

@@ -231,6 +231,7 @@ trait AnswerObject: Any {
     fn debug(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
     fn is(&self, other: &dyn AnswerObject) -> bool;
     fn in_short(&self) -> &'static str;
+    fn is_unit(&self) -> bool;
 }
 
 struct AnswerOf<M: Model>(M::Answer);
@@ -251,6 +252,15 @@ impl<M: Model> AnswerObject for AnswerOf<M> {
     fn in_short(&self) -> &'static str {
         M::answer_in_short(&self.0)
     }
+
+    fn is_unit(&self) -> bool {
+        is_unit(&self.0)
+    }
+}
+
+/// Whether an answer is `()`, or an [`AnyAnswer`] that contains it.
+pub(crate) fn is_unit(answer: &dyn Any) -> bool {
+    answer.is::<()>() || answer.downcast_ref::<AnyAnswer>().is_some_and(|any| any.0.is_unit())
 }
 
 impl AnyAnswer {
