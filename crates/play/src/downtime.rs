@@ -3,9 +3,27 @@
 //! A model treats the three alike: the node does nothing, and keeps its log. Real systems run other code for each.
 
 use crate::report::Stage;
-use highwater_registry::plan::{Action, ClusterView, Plan};
-use serde_json::json;
+use highwater_registry::plan::{Action, ClusterView, NodeAction, Plan};
 use std::collections::BTreeSet;
+
+/// A way to take a node out of service.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Outage {
+    Kill,
+    Stop,
+    Pause,
+}
+
+impl Outage {
+    /// The name of the step that begins it.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Kill => "kill",
+            Self::Stop => "stop",
+            Self::Pause => NodeAction::Pause.name(),
+        }
+    }
+}
 
 /// The nodes that are not killed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -17,14 +35,14 @@ pub struct Downtime {
 }
 
 impl Downtime {
-    /// Chooses for each node one of these steps: `kill`, `stop` or `pause`.
-    pub(super) fn choose(nodes: &[String], steps: &[&str], mut random: u64) -> Self {
+    /// Chooses for each node one of these outages.
+    pub(super) fn choose(nodes: &[String], outages: &[Outage], mut random: u64) -> Self {
         let mut downtime = Self::default();
-        let number = steps.len().max(1) as u64;
+        let number = outages.len().max(1) as u64;
         for node in nodes {
-            match steps.get((random % number) as usize) {
-                Some(&"stop") => drop(downtime.stopped.insert(node.clone())),
-                Some(&"pause") => drop(downtime.paused.insert(node.clone())),
+            match outages.get((random % number) as usize) {
+                Some(Outage::Stop) => drop(downtime.stopped.insert(node.clone())),
+                Some(Outage::Pause) => drop(downtime.paused.insert(node.clone())),
                 _ => {}
             }
             random /= number;
@@ -34,14 +52,16 @@ impl Downtime {
 
     /// The choice that leads to these stages.
     pub fn of(stages: &[Stage]) -> Self {
-        let nodes = |op: &str| -> BTreeSet<_> {
-            stages
-                .iter()
-                .flat_map(|stage| &stage.actions)
-                .filter_map(|it| node_of(it, op))
-                .collect()
-        };
-        Self { stopped: &nodes("stop") - &nodes("kill"), paused: nodes("pause") }
+        let (mut downtime, mut killed) = (Self::default(), BTreeSet::new());
+        for action in stages.iter().flat_map(|stage| &stage.actions) {
+            match action {
+                Action::Kill { node } => drop(killed.insert(node)),
+                Action::Stop { node } => drop(downtime.stopped.insert(node.clone())),
+                _ => downtime.paused.extend(NodeAction::Pause.node_of(action).map(str::to_owned)),
+            }
+        }
+        downtime.stopped.retain(|node| !killed.contains(node));
+        downtime
     }
 
     /// Replaces the kills of these nodes. From the first one on, only leaders and acknowledgements are compared.
@@ -55,9 +75,9 @@ impl Downtime {
                     }
                     Action::Kill { node } if self.paused.contains(node) => {
                         paused.insert(node.clone());
-                        step("pause", node)
+                        NodeAction::Pause.on(node)
                     }
-                    Action::Start { node } if paused.remove(node) => step("resume", node),
+                    Action::Start { node } if paused.remove(node) => NodeAction::Resume.on(node),
                     _ => continue,
                 };
                 stage.words = format!("{}, played as {}", stage.words, action.name());
@@ -72,22 +92,11 @@ impl Downtime {
     }
 }
 
-/// A step on a node, which [`Action`] has no variant for.
-pub(super) fn step(op: &str, node: &str) -> Action {
-    Action::Own(json!({"op": op, "node": node}))
-}
-
-/// The node of an action, if the action has this name.
-pub(super) fn node_of(action: &Action, op: &str) -> Option<String> {
-    let json = action.to_json();
-    json["node"].as_str().filter(|_| json["op"] == op).map(str::to_owned)
-}
-
 /// Updates the set of nodes that are down or paused.
 pub(super) fn change_out_of_service(action: &Action, nodes: &mut BTreeSet<String>) {
     action.change_down(nodes);
-    if matches!(action, Action::Own(_)) {
-        nodes.extend(node_of(action, "pause"));
-        node_of(action, "resume").map(|node| nodes.remove(&node));
+    nodes.extend(NodeAction::Pause.node_of(action).map(str::to_owned));
+    if let Some(node) = NodeAction::Resume.node_of(action) {
+        nodes.remove(node);
     }
 }

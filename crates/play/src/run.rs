@@ -1,7 +1,6 @@
 //! Plays the stages of a plan, as long as the system follows the model. Then it ends all faults, and makes a last write
 //! and a last read, which show the remaining data.
 
-use crate::downtime::node_of;
 use crate::driver::{Driver, Trouble};
 use crate::judge::judge;
 use crate::logs::Logs;
@@ -10,7 +9,7 @@ use crate::report::{Course, Played, Stage, Verdict};
 use crate::roles::Roles;
 use crate::system::{StepResult, System, lacked_step};
 use highwater_base::account::Account;
-use highwater_registry::plan::{Action, ClusterView, Plan};
+use highwater_registry::plan::{Action, ClusterView, NodeAction, Plan};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
@@ -256,8 +255,9 @@ impl<'r> Run<'r> {
         let differences = expected.compare(&self.system.seen).differences;
         if differences.is_empty() {
             // An election is a separate step in the model, so a system that elects by itself needs time for it.
-            let is_out =
-                |action: &Action| action.stops_a_node() || node_of(action, "pause").is_some();
+            let is_out = |action: &Action| {
+                action.stops_a_node() || NodeAction::Pause.node_of(action).is_some()
+            };
             if self.manner.all_steps && stage.actions.iter().any(is_out) {
                 self.system.settle_if_known()?;
             }

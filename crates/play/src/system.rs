@@ -1,13 +1,12 @@
 //! A system controlled by its driver: actions and observations.
 
 use crate::clients::{Answer, Clients};
-use crate::downtime::{node_of, step};
 use crate::driver::{Driver, Trouble};
 use crate::idle::IdleDetector;
 use crate::logs::Logs;
 use crate::roles::Roles;
 use highwater_base::text::printable;
-use highwater_registry::plan::{Action, ClusterView, Plan};
+use highwater_registry::plan::{Action, ClusterView, NodeAction, Plan};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -172,8 +171,9 @@ impl<'r> System<'r> {
             }
             _ => self.held.retain(|held| held != action),
         }
-        if self.steps.as_ref().is_some_and(|steps| steps.contains("resume")) {
-            self.held.extend(node_of(action, "pause").map(|node| step("resume", &node)));
+        if self.steps.as_ref().is_some_and(|steps| steps.contains(NodeAction::Resume.name())) {
+            self.held
+                .extend(NodeAction::Pause.node_of(action).map(|node| NodeAction::Resume.on(node)));
         }
         Ok(StepResult::Yes)
     }

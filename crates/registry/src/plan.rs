@@ -118,7 +118,7 @@ pub enum Action {
     Release { kind: String, from: String, to: String },
     /// Move the partition to these replicas, as an administrator does.
     Reassign { replicas: Vec<String> },
-    /// Any other operation, in the format of its model's scenario files.
+    /// A [`NodeAction`], or any other operation in the format of its model's scenario files.
     #[serde(untagged)]
     Own(Value),
 }
@@ -172,6 +172,48 @@ impl Action {
                 down.remove(node);
             }
             _ => {}
+        }
+    }
+}
+
+/// An action on a node that drivers know, but that has no variant in [`Action`]. Programs match that enum exhaustively,
+/// so these are an [`Action::Own`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum NodeAction {
+    /// Suspend the process of a node.
+    Pause,
+    /// Let a paused node continue.
+    Resume,
+    /// Give a node that is down a new, empty disk.
+    ReplaceDisk,
+}
+
+impl NodeAction {
+    /// The name in the driver protocol.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Pause => "pause",
+            Self::Resume => "resume",
+            Self::ReplaceDisk => "replace-disk",
+        }
+    }
+
+    /// This action on a node.
+    pub fn on(self, node: &str) -> Action {
+        Action::Own(json!({"op": self.name(), "node": node}))
+    }
+
+    /// Whether `action` is of this kind.
+    pub fn matches(self, action: &Action) -> bool {
+        matches!(action, Action::Own(json) if json["op"] == self.name())
+    }
+
+    /// The node of `action`, if it is of this kind and names one.
+    pub fn node_of(self, action: &Action) -> Option<&str> {
+        match action {
+            Action::Own(json) if self.matches(action) => json["node"].as_str(),
+            _ => None,
         }
     }
 }

@@ -2,11 +2,11 @@
 //!
 //! A situation is the set of faults in effect, not the state of the system.
 
-use crate::downtime::{Downtime, node_of};
+use crate::downtime::Downtime;
 use crate::generated::Hunt;
 use crate::generated::fitted::{Fitted, Fitter};
 use highwater_engine::run::Scenario;
-use highwater_registry::plan::{Action, Plan};
+use highwater_registry::plan::{Action, NodeAction, Plan};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
@@ -54,7 +54,7 @@ impl<'h> Choice<'h> {
 
     fn draw(&mut self) {
         let Some(source) = &self.hunt.source else { return };
-        let (nodes, steps) = (self.hunt.nodes(), self.fitter.downtime_steps());
+        let (nodes, outages) = (self.hunt.nodes(), self.fitter.outages());
         let mut idle = 0;
         while self.candidates.len() < CANDIDATES && idle < IDLE_MAX && (self.hunt.go_on)() {
             if idle == IDLE_AT_FIRST_MAX && self.known.is_empty() && !nodes.is_empty() {
@@ -63,7 +63,7 @@ impl<'h> Choice<'h> {
             let drawn = source.draw_carefully(self.hunt.seed, self.index);
             let random = xxh3_64_with_seed(&self.index.to_le_bytes(), self.hunt.seed);
             let fitter = Fitter {
-                downtime: Downtime::choose(&nodes, &steps, random),
+                downtime: Downtime::choose(&nodes, &outages, random),
                 ..self.fitter.clone()
             };
             self.index += 1;
@@ -90,11 +90,12 @@ fn situations(plan: &Plan) -> BTreeSet<Vec<String>> {
             Action::Stop { node } => down.push((node.clone(), "is shut down")),
             Action::LosePower { node } => down.push((node.clone(), "has lost its disk")),
             Action::Start { node } => down.retain(|(one, _)| one != node),
-            Action::Own(_)
-                if !plan.nodes.is_empty() && ["pause", "resume"].contains(&&*action.name()) =>
-            {
-                down.extend(node_of(action, "pause").map(|node| (node, "is paused")));
-                down.retain(|(one, _)| Some(one) != node_of(action, "resume").as_ref());
+            _ if !plan.nodes.is_empty() && NodeAction::Pause.matches(action) => {
+                let node = NodeAction::Pause.node_of(action);
+                down.extend(node.map(|node| (node.to_owned(), "is paused")));
+            }
+            _ if !plan.nodes.is_empty() && NodeAction::Resume.matches(action) => {
+                down.retain(|(one, _)| Some(one.as_str()) != NodeAction::Resume.node_of(action));
             }
             Action::Cut { from, to } => drop(links.insert(("cut", from, to))),
             Action::Heal { from, to } => drop(links.remove(&("cut", from, to))),

@@ -1,12 +1,12 @@
 //! Adapts generated scenarios to a driver: impossible steps are removed or simplified before the run.
 
-use crate::downtime::{Downtime, change_out_of_service};
+use crate::downtime::{Downtime, Outage, change_out_of_service};
 use crate::system::lacked_step;
 use highwater_engine::model::{Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use highwater_registry::Registration;
 use highwater_registry::any::AnyModel;
-use highwater_registry::plan::{Ack, Action, ClusterView, Plan, Stage, Unplayable};
+use highwater_registry::plan::{Ack, Action, ClusterView, NodeAction, Plan, Stage, Unplayable};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -92,15 +92,18 @@ impl Fitter<'_> {
         }
     }
 
-    /// The steps that can take a node out of service while it keeps its log.
-    pub(super) fn downtime_steps(&self) -> Vec<&'static str> {
-        let has = |step: &str| self.steps.as_ref().map_or(step == "kill", |it| it.contains(step));
-        let can = |step: &&str| {
-            has(step)
-                && (*step != "pause" || has("resume"))
-                && !self.left_out.iter().any(|out| out == step)
+    /// The outages that the driver supports, and the user has not excluded.
+    pub(super) fn outages(&self) -> Vec<Outage> {
+        let has = |step: &str| self.steps.as_ref().is_some_and(|steps| steps.contains(step));
+        let can = |&outage: &Outage| {
+            let is_supported = match outage {
+                Outage::Kill => self.steps.is_none() || has(outage.name()),
+                Outage::Stop => has(outage.name()),
+                Outage::Pause => has(outage.name()) && has(NodeAction::Resume.name()),
+            };
+            is_supported && !self.left_out.iter().any(|out| out == outage.name())
         };
-        ["kill", "stop", "pause"].into_iter().filter(can).collect()
+        [Outage::Kill, Outage::Stop, Outage::Pause].into_iter().filter(can).collect()
     }
 
     fn plan(&self, scenario: &Scenario<AnyModel>) -> Result<Plan, Unplayable> {
