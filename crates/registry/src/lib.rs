@@ -4,6 +4,9 @@
 pub mod any;
 pub mod plan;
 
+/// The released name of [`LivenessChecks`].
+#[doc(hidden)]
+pub use LivenessChecks as Living;
 /// The released name of [`Registration`].
 pub use Registration as Guest;
 
@@ -18,7 +21,7 @@ use highwater_engine::search::{SequenceOptions, Sequences};
 use highwater_fuzzing::{Codec, FuzzTarget};
 use highwater_golden::{Conformance, GoldenFile, Reference, conform};
 use highwater_trace::{
-    ByEvents, ByPictures, Fit, FitLimits, Scribe, Trace, Traced, fit_within, record, written,
+    ByEvents, ByPictures, Fit, FitLimits, Trace, Traced, Tracer, fit_within, record, written,
 };
 use highwater_types::Selection;
 use std::path::Path;
@@ -28,16 +31,16 @@ use std::sync::Arc;
 pub type Conform = fn(&Path, &GoldenFile, &(dyn Fn() + Sync)) -> Result<Conformance, ScenarioError>;
 
 /// Returns the names of the fairness conditions.
-type Names<M> = dyn Fn(&M) -> Vec<String> + Send + Sync;
+type FairnessNames<M> = dyn Fn(&M) -> Vec<String> + Send + Sync;
 
 /// Writes the trace of a run.
-type Records<M> = dyn Fn(&Scenario<M>, Selection) -> String + Send + Sync;
+type RecordTrace<M> = dyn Fn(&Scenario<M>, Selection) -> String + Send + Sync;
 
 /// Searches for a run that produces a trace.
-type Fits<M> = dyn Fn(&M, &Trace, FitLimits) -> Result<Fit, String> + Send + Sync;
+type FitTrace<M> = dyn Fn(&M, &Trace, FitLimits) -> Result<Fit, String> + Send + Sync;
 
 /// Checks all liveness properties, under the selected fairness conditions, until told to stop.
-type Reports<M> = dyn Fn(
+type ExhaustiveCheck<M> = dyn Fn(
         Option<&Checkpoint>,
         &M,
         &Bounds,
@@ -48,7 +51,7 @@ type Reports<M> = dyn Fn(
     + Sync;
 
 /// Searches at random for violated liveness properties, under the selected fairness conditions, until told to stop.
-type Hunts<M> = dyn Fn(
+type RandomCheck<M> = dyn Fn(
         &M,
         &Sequences<M>,
         Hunt,
@@ -59,28 +62,28 @@ type Hunts<M> = dyn Fn(
     + Sync;
 
 /// Translates a scenario into actions on a real system.
-type Plans<M> = dyn Fn(&Scenario<M>) -> Result<Plan, Unplayable> + Send + Sync;
+type MakePlan<M> = dyn Fn(&Scenario<M>) -> Result<Plan, Unplayable> + Send + Sync;
 
 /// The liveness checks of a model.
-pub struct Living<M: Checked> {
+pub struct LivenessChecks<M: Checked> {
     /// Returns the names of the fairness conditions.
-    pub fairness: Box<Names<M>>,
+    pub fairness: Box<FairnessNames<M>>,
     /// Checks all liveness properties.
-    pub report: Box<Reports<M>>,
+    pub report: Box<ExhaustiveCheck<M>>,
     /// Searches for a violation at random.
-    pub hunt: Box<Hunts<M>>,
+    pub hunt: Box<RandomCheck<M>>,
 }
 
 /// Writes traces of a model, and checks traces against it.
 pub struct Tracing<M: Checked> {
     /// Writes the trace of a run in which these properties are checked.
-    pub record: Box<Records<M>>,
+    pub record: Box<RecordTrace<M>>,
     /// Searches for a run that produces a trace, within limits.
-    pub fit: Box<Fits<M>>,
+    pub fit: Box<FitTrace<M>>,
 }
 
 impl<M: Checked> Tracing<M> {
-    fn by<S: Scribe<M> + Default>(_: S) -> Self {
+    fn by<S: Tracer<M> + Default>(_: S) -> Self {
         Self {
             record: Box::new(|scenario, selection| {
                 let (header, lines) = record(S::default(), scenario, selection);
@@ -116,11 +119,11 @@ pub struct Registration<M: Checked> {
     /// The model's targets in the fuzz crate.
     pub targets: &'static [FuzzTarget],
     /// The liveness checks, for a model with liveness properties.
-    pub living: Option<Living<M>>,
+    pub living: Option<LivenessChecks<M>>,
     /// Writes and checks the model's traces.
     pub tracing: Option<Tracing<M>>,
     /// Translates scenarios into actions on a real system.
-    pub plan: Option<Box<Plans<M>>>,
+    pub plan: Option<Box<MakePlan<M>>>,
     /// The format of the model's golden runs, and the comparison with them.
     pub golden: Option<(&'static str, Conform)>,
 }
@@ -146,19 +149,19 @@ impl<M: Checked> Registration<M> {
 
     /// Sets the description, in one sentence.
     #[must_use]
-    pub fn says(self, statement: impl Into<String>) -> Self {
+    pub fn with_description(self, statement: impl Into<String>) -> Self {
         Self { statement: statement.into(), ..self }
     }
 
     /// Sets the name of the group of models that share its options, as in `the models paxos:...`.
     #[must_use]
-    pub fn of(self, family: &'static str) -> Self {
+    pub fn with_family(self, family: &'static str) -> Self {
         Self { family, ..self }
     }
 
     /// Sets the strictest variant, which `ablate` and `nightly` check.
     #[must_use]
-    pub fn strictly(self, strict: M) -> Self {
+    pub fn with_strict_variant(self, strict: M) -> Self {
         Self { strict, ..self }
     }
 
@@ -192,7 +195,7 @@ impl<M: Checked> Registration<M> {
     where
         M: Lively,
     {
-        let living = Living {
+        let checks = LivenessChecks {
             fairness: Box::new(|model: &M| live::names_of(&model.fairness())),
             report: Box::new(live::report_with::<M>),
             hunt: Box::new(|model: &M, sequences: &Sequences<M>, hunt, is_fair, proceed| {
@@ -201,7 +204,7 @@ impl<M: Checked> Registration<M> {
                 live::hunt(model, &*source, hunt, is_fair, proceed)
             }),
         };
-        Self { living: Some(living), ..self }
+        Self { living: Some(checks), ..self }
     }
 
     /// Enables traces that include answers to clients, and that all general invariants can check.
@@ -224,7 +227,7 @@ impl<M: Checked> Registration<M> {
 
     /// Enables `conform`, for a model that imitates a reference with golden runs.
     #[must_use]
-    pub fn like<R: Reference>(self) -> Self {
+    pub fn with_reference<R: Reference>(self) -> Self {
         Self { golden: Some((R::FORMAT, conform::<R>)), ..self }
     }
 
@@ -238,16 +241,17 @@ impl<M: Checked> Registration<M> {
     pub fn into_any(self) -> Registration<AnyModel> {
         let Self { model, strict, sequences, codec, living, tracing, plan, .. } = self;
         let sequences = Arc::new(sequences);
-        let of_living = Arc::clone(&sequences);
-        let living = living.map(|Living { fairness, report, hunt }| Living::<AnyModel> {
-            fairness: Box::new(move |model| fairness(model.of::<M>())),
-            report: Box::new(move |checkpoint, model, bounds, is_fair, proceed| {
-                report(checkpoint, model.of::<M>(), bounds, is_fair, proceed)
-            }),
-            hunt: Box::new(move |model, _, options, is_fair, proceed| {
-                hunt(model.of::<M>(), &of_living, options, is_fair, proceed)
-            }),
-        });
+        let typed_sequences = Arc::clone(&sequences);
+        let living =
+            living.map(|LivenessChecks { fairness, report, hunt }| LivenessChecks::<AnyModel> {
+                fairness: Box::new(move |model| fairness(model.of::<M>())),
+                report: Box::new(move |checkpoint, model, bounds, is_fair, proceed| {
+                    report(checkpoint, model.of::<M>(), bounds, is_fair, proceed)
+                }),
+                hunt: Box::new(move |model, _, options, is_fair, proceed| {
+                    hunt(model.of::<M>(), &typed_sequences, options, is_fair, proceed)
+                }),
+            });
         // All models show states; only some report events.
         let tracing = tracing.map_or_else(by_pictures, |tracing| {
             let Tracing { record, fit } = tracing;
@@ -272,10 +276,34 @@ impl<M: Checked> Registration<M> {
             plan: plan.map(|plan| {
                 Box::new(move |scenario: &Scenario<AnyModel>| {
                     plan(&AnyModel::scenario_of::<M>(scenario))
-                }) as Box<Plans<AnyModel>>
+                }) as Box<MakePlan<AnyModel>>
             }),
             golden: self.golden,
         }
+    }
+}
+
+/// Released names.
+#[doc(hidden)]
+impl<M: Checked> Registration<M> {
+    #[must_use]
+    pub fn says(self, statement: impl Into<String>) -> Self {
+        self.with_description(statement)
+    }
+
+    #[must_use]
+    pub fn of(self, family: &'static str) -> Self {
+        self.with_family(family)
+    }
+
+    #[must_use]
+    pub fn strictly(self, strict: M) -> Self {
+        self.with_strict_variant(strict)
+    }
+
+    #[must_use]
+    pub fn like<R: Reference>(self) -> Self {
+        self.with_reference::<R>()
     }
 }
 

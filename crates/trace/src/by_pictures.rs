@@ -1,7 +1,7 @@
 //! Records a model that reports no events: every change in its picture becomes a line.
 
 use crate::line::{Header, Line};
-use crate::traced::Scribe;
+use crate::traced::Tracer;
 use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::panel::{Actor, LogEntry, Look, Looks, Panel};
 
@@ -24,7 +24,7 @@ fn epoch(epoch: Option<i64>) -> u32 {
     epoch.and_then(|epoch| epoch.try_into().ok()).unwrap_or_default()
 }
 
-impl<M: Checked> Scribe<M> for ByPictures {
+impl<M: Checked> Tracer<M> for ByPictures {
     fn kinds(model: &M) -> Option<Vec<&'static str>> {
         let legend = model.facts().legend;
         let [committed, durable] = marks(model);

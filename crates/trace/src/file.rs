@@ -3,7 +3,7 @@
 use crate::line::{Header, Line};
 use crate::mirror::Mirror;
 use crate::model::TraceModel;
-use crate::names::Called;
+use crate::names::TraceNames;
 use crate::text::{self, Objects};
 use highwater_engine::run::Scenario;
 use std::path::{Path, PathBuf};
@@ -45,7 +45,7 @@ impl Trace {
         let first = objects.next().ok_or_else(|| error((1, "it is empty".into())))?;
         let (number, fields) = first.map_err(error)?;
         let header = text::header(fields).map_err(|reason| error((number, reason)))?;
-        let called = Called::new(&header).map_err(|reason| error((number, reason)))?;
+        let called = TraceNames::new(&header).map_err(|reason| error((number, reason)))?;
         let read = objects.map(|object| {
             let (number, fields) = object?;
             let line = text::line(fields).map_err(|reason| (number, reason))?;
@@ -89,7 +89,7 @@ impl Trace {
             TraceError { file: file.clone(), line, reason }
         };
         let all = lines.iter().map(|(_, line)| line);
-        let called = Called::all(&header, &all).map_err(|(place, reason)| {
+        let called = TraceNames::all(&header, &all).map_err(|(place, reason)| {
             error(place.map_or((0, 1), |place| lines[place].0), reason)
         })?;
         Mirror::new(&header, &called).map_err(|reason| error((0, 1), reason))?;

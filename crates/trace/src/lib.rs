@@ -1,6 +1,6 @@
 //! Traces: the events of a cluster, line by line, in a format that any implementation can write.
 //!
-//! [`record`] writes a run of a model, using a [`Scribe`]. A [`Trace`] that was read becomes a scenario of
+//! [`record`] writes a run of a model, using a [`Tracer`]. A [`Trace`] that was read becomes a scenario of
 //! [`TraceModel`], so the same checks and pictures apply to it; several files are compared by [`across`]. [`fit`]
 //! decides whether a model can produce a trace.
 
@@ -33,8 +33,15 @@ pub use file::{Trace, TraceError, written};
 pub use line::{FORMAT, Header, Line};
 pub use mirror::{Events, Mirror, Misfit};
 pub use model::TraceModel;
-pub use names::Called;
+pub use names::TraceNames;
 pub use record::record;
 pub use recorder::Recorder;
 pub use search::{fit, fit_within};
-pub use traced::{ByEvents, Scribe, Traced};
+pub use traced::{ByEvents, Traced, Tracer};
+
+/// The released name of [`TraceNames`].
+#[doc(hidden)]
+pub use TraceNames as Called;
+/// The released name of [`Tracer`].
+#[doc(hidden)]
+pub use Tracer as Scribe;

@@ -9,7 +9,7 @@
 use crate::file::{Trace, TraceError};
 use crate::line::Line;
 use crate::mirror::Mirror;
-use crate::names::Called;
+use crate::names::TraceNames;
 use highwater_invariants::{LeaderEpoch, NodeId, Offset, View};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +43,7 @@ impl Trace {
             reason,
         };
         let lines = all.iter().flatten().map(|(_, line)| line);
-        let called = Called::all(&first.header, &lines).map_err(|(place, reason)| {
+        let called = TraceNames::all(&first.header, &lines).map_err(|(place, reason)| {
             let files = all.iter().enumerate();
             let mut numbers = files
                 .flat_map(|(file, lines)| lines.iter().map(move |((_, line), _)| (file, *line)));
@@ -58,7 +58,7 @@ impl Trace {
 /// The files during the merge.
 struct Merge<'t> {
     mirror: Mirror,
-    called: &'t Called,
+    called: &'t TraceNames,
     files: Vec<Reading<'t>>,
     /// The known leader of each epoch.
     leaders: BTreeMap<u32, NodeId>,
@@ -77,7 +77,7 @@ struct Reading<'t> {
 }
 
 impl<'t> Merge<'t> {
-    fn new(mirror: Mirror, called: &'t Called, all: &'t [Vec<((usize, usize), Line)>]) -> Self {
+    fn new(mirror: Mirror, called: &'t TraceNames, all: &'t [Vec<((usize, usize), Line)>]) -> Self {
         let epoch = mirror.leader_epoch().0;
         let writes = all.iter().flatten().filter_map(|(_, line)| match line {
             Line::Write { write, .. } => Some(*write),

@@ -1,7 +1,7 @@
 //! The state of a partition, reconstructed from a trace.
 
 use crate::line::{Header, Line};
-use crate::names::Called;
+use crate::names::TraceNames;
 use arrayvec::ArrayVec;
 use highwater_invariants::{
     AckLevel, Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, Table,
@@ -75,7 +75,7 @@ impl Mirror {
     ///
     /// # Errors
     /// If the header names an unknown node.
-    pub fn new(header: &Header, called: &Called) -> Result<Self, String> {
+    pub fn new(header: &Header, called: &TraceNames) -> Result<Self, String> {
         let all = NodeSet::first(called.nodes());
         let leader = header.leader.as_deref().map(|leader| called.node_of(leader)).transpose()?;
         let isr = header.isr.as_deref().map_or(Ok(all), |isr| called.nodes_of(isr))?;
@@ -101,7 +101,7 @@ impl Mirror {
     ///
     /// # Errors
     /// If the line contradicts earlier ones. Then nothing has changed.
-    pub fn take(&mut self, line: &Line, called: &Called) -> Result<Events, Misfit> {
+    pub fn take(&mut self, line: &Line, called: &TraceNames) -> Result<Events, Misfit> {
         let node_of = |name: &String| called.node_of(name).map_err(|_| "there is no such node");
         let nodes_of =
             |names: &[String]| called.nodes_of(names).map_err(|_| "there is no such node");
@@ -206,7 +206,7 @@ impl Mirror {
     }
 
     /// Handles a client's request or answer.
-    fn take_client(&mut self, line: &Line, called: &Called) -> Result<Option<Event>, Misfit> {
+    fn take_client(&mut self, line: &Line, called: &TraceNames) -> Result<Option<Event>, Misfit> {
         let value_of = |value: &String| called.value_of(value).ok_or(UNKNOWN);
         Ok(Some(match line {
             Line::Write { write, key, value, ack } => {
@@ -289,7 +289,7 @@ impl Mirror {
 }
 
 /// Handles a line that changes no state.
-fn said(line: &Line, called: &Called) -> Result<Event, Misfit> {
+fn said(line: &Line, called: &TraceNames) -> Result<Event, Misfit> {
     let node_of = |name: &String| called.node_of(name).map_err(|_| "there is no such node");
     Ok(match line {
         Line::Fetch { node, from, leader, epoch, handled } => {

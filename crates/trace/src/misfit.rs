@@ -2,11 +2,16 @@
 
 use crate::line::Line;
 use crate::mirror::{Mirror, Misfit};
-use crate::names::Called;
+use crate::names::TraceNames;
 use highwater_invariants::{Offset, View};
 
 /// Explains why `line` contradicts `mirror`. `misfit` is the general reason.
-pub(super) fn in_words(mirror: &Mirror, line: &Line, called: &Called, misfit: Misfit) -> String {
+pub(super) fn in_words(
+    mirror: &Mirror,
+    line: &Line,
+    called: &TraceNames,
+    misfit: Misfit,
+) -> String {
     let end_of =
         |node: &str| called.node_of(node).map_or(Offset::ZERO, |node| mirror.log_end_offset(node));
     match line {

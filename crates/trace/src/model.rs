@@ -3,7 +3,7 @@
 use crate::line::{Header, Line};
 use crate::mirror::{Mirror, Misfit};
 use crate::misfit;
-use crate::names::Called;
+use crate::names::TraceNames;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_invariants::{
@@ -20,7 +20,7 @@ pub struct TraceModel {
     /// The first line of the trace file.
     pub header: Arc<Header>,
     /// The names used in the trace.
-    pub called: Arc<Called>,
+    pub called: Arc<TraceNames>,
 }
 
 impl TraceModel {

@@ -9,7 +9,7 @@ use std::collections::HashMap;
 
 /// Names of nodes, keys and values.
 #[derive(Clone, Debug, Default)]
-pub struct Called {
+pub struct TraceNames {
     nodes: Vec<String>,
     written: Written,
 }
@@ -72,7 +72,7 @@ impl Pairs {
     }
 }
 
-impl Called {
+impl TraceNames {
     /// The names of a trace's nodes, without keys and values.
     ///
     /// # Errors
@@ -227,7 +227,7 @@ impl Called {
 }
 
 /// Uses the names in the trace.
-impl Names for Called {
+impl Names for TraceNames {
     fn node(&self, node: NodeId) -> String {
         self.nodes.get(node.index()).cloned().unwrap_or_default()
     }

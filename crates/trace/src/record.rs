@@ -1,7 +1,7 @@
 //! Records runs as traces.
 
 use crate::line::{Header, Line};
-use crate::traced::Scribe;
+use crate::traced::Tracer;
 use highwater_engine::model::{Checked, rules_off};
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::parameters_json;
@@ -11,7 +11,7 @@ use highwater_invariants::Selection;
 ///
 /// # Panics
 /// If the model lacks the scenario's initial state.
-pub fn record<M: Checked, S: Scribe<M>>(
+pub fn record<M: Checked, S: Tracer<M>>(
     _: S,
     scenario: &Scenario<M>,
     selection: Selection,

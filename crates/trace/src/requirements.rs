@@ -5,7 +5,7 @@ use crate::concurrent::Lanes;
 use crate::file::Trace;
 use crate::line::Line;
 use crate::position::{Miss, Position};
-use crate::traced::Scribe;
+use crate::traced::Tracer;
 use highwater_engine::model::Checked;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -38,7 +38,7 @@ const NEVER: [&str; 3] = ["rest", "faults_stop", "recovered"];
 impl Requirements {
     /// The requirements of `trace` for `model`. Operations named by the trace are used only if this model recorded the
     /// trace.
-    pub fn of<M: Checked, S: Scribe<M>>(model: &M, trace: &Trace) -> Self {
+    pub fn of<M: Checked, S: Tracer<M>>(model: &M, trace: &Trace) -> Self {
         Self::of_kinds(model.name(), S::kinds(model).as_deref(), trace)
     }
 

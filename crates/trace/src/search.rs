@@ -13,7 +13,7 @@ use crate::model::in_words as line_in_words;
 use crate::position::{Miss, Position};
 use crate::queue::{Queue, Reached};
 use crate::requirements::{Named, Requirements};
-use crate::traced::Scribe;
+use crate::traced::Tracer;
 use highwater_base::memory;
 use highwater_engine::explore::{Bounds, Used};
 use highwater_engine::model::{Checked, Model, Words};
@@ -34,20 +34,20 @@ const MEMORY_STEP: usize = 64;
 ///
 /// # Errors
 /// If the trace has another number of nodes than the model, or names steps that the model lacks.
-pub fn fit<M: Checked, S: Scribe<M>>(
-    scribe: S,
+pub fn fit<M: Checked, S: Tracer<M>>(
+    tracer: S,
     model: &M,
     trace: &Trace,
     states_max: usize,
 ) -> Result<Fit, String> {
-    fit_within(scribe, model, trace, FitLimits { states: states_max, memory: u64::MAX })
+    fit_within(tracer, model, trace, FitLimits { states: states_max, memory: u64::MAX })
 }
 
 /// Searches for a run of `model` that matches `trace`, within `limits`.
 ///
 /// # Errors
 /// If the trace has another number of nodes than the model, or names steps that the model lacks.
-pub fn fit_within<M: Checked, S: Scribe<M>>(
+pub fn fit_within<M: Checked, S: Tracer<M>>(
     _: S,
     model: &M,
     trace: &Trace,
@@ -105,10 +105,10 @@ pub(super) struct Search<'a, M: Checked, S> {
     steps: Named<M::Operation>,
     nodes: &'a [String],
     usual: Option<Bounds>,
-    scribe: PhantomData<S>,
+    tracer: PhantomData<S>,
 }
 
-impl<'a, M: Checked, S: Scribe<M>> Search<'a, M, S> {
+impl<'a, M: Checked, S: Tracer<M>> Search<'a, M, S> {
     pub fn new(
         model: &'a M,
         told: Requirements,
@@ -116,7 +116,7 @@ impl<'a, M: Checked, S: Scribe<M>> Search<'a, M, S> {
         nodes: &'a [String],
     ) -> Self {
         let usual = Bounds::parse_of(model.facts().classes, model.facts().usual_bounds).ok();
-        Self { model, told, steps, nodes, usual, scribe: PhantomData }
+        Self { model, told, steps, nodes, usual, tracer: PhantomData }
     }
 
     /// The possible initial states.

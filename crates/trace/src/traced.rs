@@ -32,7 +32,7 @@ pub trait Traced: Checked<State: View> {
 }
 
 /// Converts the steps of a model to trace lines. `nodes` has the names of the nodes.
-pub trait Scribe<M: Checked> {
+pub trait Tracer<M: Checked> {
     /// The kinds of lines that it writes; `None` if it can write all.
     fn kinds(model: &M) -> Option<Vec<&'static str>>;
 
@@ -97,7 +97,7 @@ impl Names for TraceNodeNames<'_> {
     }
 }
 
-impl<M: Traced> Scribe<M> for ByEvents {
+impl<M: Traced> Tracer<M> for ByEvents {
     fn kinds(_: &M) -> Option<Vec<&'static str>> {
         None
     }

@@ -139,11 +139,11 @@ const VARIANTS: &[(&str, &str)] = &[
 pub fn guest() -> Registration<AsyncPrimaryModel> {
     let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
     Registration::new(AsyncPrimaryModel::default())
-        .says("a primary that acknowledges at once, and replicas that follow it (models/async-primary/src/PROTOCOL.md)")
-        .strictly(AsyncPrimaryModel::of(hardened))
+        .with_description("a primary that acknowledges at once, and replicas that follow it (models/async-primary/src/PROTOCOL.md)")
+        .with_strict_variant(AsyncPrimaryModel::of(hardened))
         .variants(VARIANTS)
         .drawn_by(sequences())
-        .like::<GoldenAsyncPrimary>()
+        .with_reference::<GoldenAsyncPrimary>()
 }
 
 /// Number of nodes, backlog size and message delay of successive walks.

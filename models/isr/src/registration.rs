@@ -43,14 +43,14 @@ pub fn guest() -> Registration<IsrModel> {
         })
     });
     Registration::new(IsrModel::default())
-        .says(
+        .with_description(
             "one Kafka-style partition: leader, followers, controller (models/isr/src/PROTOCOL.md)",
         )
-        .strictly(IsrModel::of(hardened))
+        .with_strict_variant(IsrModel::of(hardened))
         .variants(VARIANTS)
         .drawn_by(sequences)
         .fuzzed(IsrBytes, TARGETS)
-        .like::<GoldenGroup>()
+        .with_reference::<GoldenGroup>()
         .traced()
         .lively()
         .playable()

@@ -112,11 +112,11 @@ pub fn guest() -> Registration<RaftModel> {
         ..Settings::DEFAULTS
     };
     Registration::new(RaftModel::default())
-        .says("a Raft group: elected leader, log replicated to a majority (models/raft/src/PROTOCOL.md)")
-        .strictly(RaftModel { settings, ..RaftModel::default() })
+        .with_description("a Raft group: elected leader, log replicated to a majority (models/raft/src/PROTOCOL.md)")
+        .with_strict_variant(RaftModel { settings, ..RaftModel::default() })
         .variants(VARIANTS)
         .drawn_by(sequences())
-        .like::<GoldenRaft>()
+        .with_reference::<GoldenRaft>()
 }
 
 const PROFILES: &[Profile] = profiles! {

@@ -122,9 +122,9 @@ const PROFILES: &[Profile] = profiles! {
 #[inline]
 pub fn guest() -> Registration<WalModel> {
     Registration::new(WalModel::default())
-        .says("log shipping with synchronous standbys, and promotion by hand (models/wal/src/PROTOCOL.md)")
-        .strictly(WalModel::of(Variant::Hardened))
+        .with_description("log shipping with synchronous standbys, and promotion by hand (models/wal/src/PROTOCOL.md)")
+        .with_strict_variant(WalModel::of(Variant::Hardened))
         .variants(VARIANTS)
         .drawn_by(Sequences::walks(PROFILES))
-        .like::<GoldenWal>()
+        .with_reference::<GoldenWal>()
 }

@@ -13,7 +13,7 @@ use highwater_base::text::expected;
 use highwater_engine::explore::{Origin, obstacle};
 use highwater_engine::live::{Ended, Hunt, Kept};
 use highwater_engine::model::Checked;
-use highwater_registry::{Living, Registration};
+use highwater_registry::{LivenessChecks, Registration};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -128,7 +128,7 @@ impl Live {
     fn visit<M: Checked>(
         &self,
         registered: &Registration<M>,
-        living: &Living<M>,
+        living: &LivenessChecks<M>,
         given: &ModelArguments,
         progress: &ProgressBar,
     ) -> Result<Verdicts, Failed> {
@@ -192,7 +192,7 @@ impl Live {
     fn search_lassos<M: Checked>(
         &self,
         registered: &Registration<M>,
-        living: &Living<M>,
+        living: &LivenessChecks<M>,
         given: &ModelArguments,
         progress: &ProgressBar,
     ) -> Result<Verdicts, Failed> {

@@ -33,8 +33,10 @@ pub struct State {
 #[inline]
 pub fn registration() -> Registration<Kafka> {
     Registration::new(Kafka::default())
-        .strictly(Kafka { failures: 2, ..Kafka::default() })
-        .says("Apache Kafka as released, with its defaults: failures, flushing and elections")
+        .with_strict_variant(Kafka { failures: 2, ..Kafka::default() })
+        .with_description(
+            "Apache Kafka as released, with its defaults: failures, flushing and elections",
+        )
         .playable()
 }
 

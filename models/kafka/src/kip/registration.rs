@@ -7,13 +7,16 @@ use highwater_registry::Registration;
 #[inline]
 pub fn guest(preset: Preset) -> Registration<KipModel> {
     let statement = format!("{} ({})", preset.statement(), preset.module());
-    Registration::new(KipModel::of(preset)).says(statement).of("the models kip:...").traced()
+    Registration::new(KipModel::of(preset))
+        .with_description(statement)
+        .with_family("the models kip:...")
+        .traced()
 }
 
 /// The model `kip:async-isr`.
 #[inline]
 pub fn async_isr() -> Registration<AsyncIsrModel> {
     Registration::new(AsyncIsrModel::default())
-        .says("the leader proposes ISR changes and does not wait (AsyncIsr)")
+        .with_description("the leader proposes ISR changes and does not wait (AsyncIsr)")
         .traced()
 }

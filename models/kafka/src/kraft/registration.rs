@@ -10,9 +10,9 @@ pub fn guest(preset: Preset) -> Registration<KraftModel> {
     // With fewer kinds of faults, random runs reach the situations that some rules protect from.
     let settings = KraftSettings { no_data_loss_shutdowns: 0, leader_shrinks: 0, ..model.settings };
     Registration::new(model)
-        .strictly(KraftModel { settings })
-        .says(preset.statement())
-        .of("the models kraft:...")
+        .with_strict_variant(KraftModel { settings })
+        .with_description(preset.statement())
+        .with_family("the models kraft:...")
         .lively()
         .playable()
 }
