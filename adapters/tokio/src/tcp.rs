@@ -96,7 +96,7 @@ impl<S: Server> Turmoil<S> {
         self.sim.crash(node.to_string());
         let machine = &mut self.machines[node.index()];
         machine.server.take();
-        machine.stored.suffer(loss);
+        machine.stored.lose(loss);
         machine.disk = Disk::with(machine.stored.read().cloned().unwrap_or_default());
     }
 

@@ -56,7 +56,7 @@ impl<N: Plain> Process for InMemory<N> {
 
     fn stop(&mut self, loss: Loss) {
         self.node = None;
-        self.disk.suffer(loss);
+        self.disk.lose(loss);
     }
 
     fn unsynced(&self) -> usize {

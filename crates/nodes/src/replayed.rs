@@ -146,7 +146,7 @@ impl<N: Node> Process for Replayed<N> {
 
     fn stop(&mut self, loss: Loss) {
         self.history = History::default();
-        self.disk.suffer(loss);
+        self.disk.lose(loss);
     }
 
     fn unsynced(&self) -> usize {

@@ -23,7 +23,7 @@ const FAREWELL: Duration = Duration::from_secs(5);
 
 /// Why there is no answer.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Trouble {
+pub enum DriverError {
     /// The user has interrupted the run.
     Interrupted,
     /// The driver cannot be started.
@@ -32,7 +32,7 @@ pub enum Trouble {
     Failed(String),
 }
 
-impl fmt::Display for Trouble {
+impl fmt::Display for DriverError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Interrupted => "stopped",
@@ -64,13 +64,13 @@ impl<'g> Driver<'g> {
         mut command: Command,
         log: PathBuf,
         go_on: &'g dyn Fn() -> bool,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, DriverError> {
         let file = File::create(&log)
-            .map_err(|error| Trouble::NotStarted(format!("{}: {error}", log.display())))?;
+            .map_err(|error| DriverError::NotStarted(format!("{}: {error}", log.display())))?;
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(file);
         let mut group = Group::start(&mut command).map_err(|error| {
             let program = Path::new(command.get_program()).display();
-            Trouble::NotStarted(format!("the driver {program} cannot be started: {error}"))
+            DriverError::NotStarted(format!("the driver {program} cannot be started: {error}"))
         })?;
         let requests = group.program().stdin.take();
         let (say, answers) = channel();
@@ -85,7 +85,7 @@ impl<'g> Driver<'g> {
         &mut self,
         request: &Value,
         limit: Duration,
-    ) -> Result<Map<String, Value>, Trouble> {
+    ) -> Result<Map<String, Value>, DriverError> {
         let what = request["do"].as_str().unwrap_or_default();
         let line = format!("{request}\n");
         // Write errors are ignored: a driver that has exited may have left an answer with the reason.
@@ -93,7 +93,7 @@ impl<'g> Driver<'g> {
         let end = Instant::now() + limit;
         let line = loop {
             if !(self.go_on)() {
-                return Err(Trouble::Interrupted);
+                return Err(DriverError::Interrupted);
             }
             let left = end.saturating_duration_since(Instant::now());
             match self.answers.recv_timeout(left.min(GLANCE)) {
@@ -126,10 +126,10 @@ impl<'g> Driver<'g> {
     }
 
     /// The error of a failed driver, with its last output.
-    pub(super) fn failed(&self, why: &str) -> Trouble {
+    pub(super) fn failed(&self, why: &str) -> DriverError {
         let log = self.log.display();
         let last = last_lines(&self.log);
-        Trouble::Failed(if last.is_empty() {
+        DriverError::Failed(if last.is_empty() {
             format!("the driver failed: {why}")
         } else {
             format!("the driver failed: {why}\nits last lines, of {log}:\n{last}")
@@ -137,7 +137,7 @@ impl<'g> Driver<'g> {
     }
 
     /// Stops the system and the driver. Returns the driver's last answer.
-    pub(super) fn stop(mut self, limit: Duration) -> Result<Map<String, Value>, Trouble> {
+    pub(super) fn stop(mut self, limit: Duration) -> Result<Map<String, Value>, DriverError> {
         let answer = self.ask(&json!({"do": "stop"}), limit)?;
         self.requests = None;
         let end = Instant::now() + FAREWELL;

@@ -11,7 +11,7 @@ mod generated;
 mod idle;
 mod judge;
 mod logs;
-mod manner;
+mod options;
 mod page;
 mod process_group;
 mod report;
@@ -21,10 +21,16 @@ mod system;
 
 #[doc(hidden)]
 pub use downtime::Downtime;
-pub use driver::Trouble;
-pub use generated::{Difference, Found, Hunt, Hunted, Tally};
-pub use manner::Manner;
+pub use driver::DriverError;
+pub use generated::{Campaign, CampaignResult, Difference, Found, Tally};
+pub use options::PlayOptions;
 pub use report::{Played, Stage, Verdict};
 #[doc(hidden)]
 pub use run::play_with_account;
 pub use run::{Request, play, play_in};
+
+// Released names.
+#[doc(hidden)]
+pub use {
+    Campaign as Hunt, CampaignResult as Hunted, DriverError as Trouble, PlayOptions as Manner,
+};

@@ -1,10 +1,10 @@
 //! Plays the stages of a plan, as long as the system follows the model. Then it ends all faults, and makes a last write
 //! and a last read, which show the remaining data.
 
-use crate::driver::{Driver, Trouble};
+use crate::driver::{Driver, DriverError};
 use crate::judge::judge;
 use crate::logs::Logs;
-use crate::manner::{Manner, StepAnswers, is_answer};
+use crate::options::{PlayOptions, StepAnswers, is_answer};
 use crate::report::{Course, Played, Stage, Verdict};
 use crate::roles::Roles;
 use crate::system::{StepResult, System, lacked_step};
@@ -38,49 +38,49 @@ pub struct Request<'r> {
 /// # Errors
 /// If the driver cannot be started, or the user stops the run. A driver that fails later makes the verdict
 /// inconclusive.
-pub fn play(request: Request<'_>) -> Result<Played, Trouble> {
-    play_in(&Manner::default(), request)
+pub fn play(request: Request<'_>) -> Result<Played, DriverError> {
+    play_in(&PlayOptions::default(), request)
 }
 
 /// Plays a scenario with further options.
 ///
 /// # Errors
 /// As [`play`].
-pub fn play_in(manner: &Manner, request: Request<'_>) -> Result<Played, Trouble> {
-    play_with_account(manner, request).map(|(played, _)| played)
+pub fn play_in(options: &PlayOptions, request: Request<'_>) -> Result<Played, DriverError> {
+    play_with_account(options, request).map(|(played, _)| played)
 }
 
 /// As [`play_in`], with the numbers that the report has in words.
 pub fn play_with_account(
-    manner: &Manner,
+    options: &PlayOptions,
     request: Request<'_>,
-) -> Result<(Played, Account), Trouble> {
+) -> Result<(Played, Account), DriverError> {
     let mut played = Played::default();
-    match play_to_end(manner, request, &mut played) {
+    match play_to_end(options, request, &mut played) {
         Ok(account) => Ok((played, account)),
-        Err(Trouble::Failed(reason)) => {
+        Err(DriverError::Failed(reason)) => {
             Ok((Played { verdict: Verdict::Undecided, reason, ..played }, Account::default()))
         }
-        Err(trouble) => Err(trouble),
+        Err(error) => Err(error),
     }
 }
 
 /// Plays a scenario until its end, or until the driver fails.
 pub(super) fn play_to_end(
-    manner: &Manner,
+    options: &PlayOptions,
     request: Request<'_>,
     played: &mut Played,
-) -> Result<Account, Trouble> {
+) -> Result<Account, DriverError> {
     let Request { plan, violated, driver, folder, limit, go_on, tell } = request;
     let history = folder.join("history.jsonl");
     let driver = Driver::start(driver, folder.join("driver.log"), go_on)?;
-    let mut run = Run::new(manner, driver, folder, limit, tell)?;
+    let mut run = Run::new(options, driver, folder, limit, tell)?;
     run.go(plan, folder, played)?;
     (run.tell)("stopping the system");
     let (folders, logs) = run.system.end()?;
     (run.tell)("checking the client history and the disks");
     played.folders = folders;
-    manner.judge(played, run.told, |played| judge(played, &logs, &history, violated));
+    options.judge(played, run.told, |played| judge(played, &logs, &history, violated));
     Ok(logs.account())
 }
 
@@ -88,7 +88,7 @@ pub(super) fn play_to_end(
 pub(super) struct Run<'r> {
     pub(super) system: System<'r>,
     limit: Duration,
-    pub(super) manner: &'r Manner,
+    pub(super) options: &'r PlayOptions,
     pub(super) told: StepAnswers,
     pub(super) tell: &'r dyn Fn(&str),
 }
@@ -96,21 +96,21 @@ pub(super) struct Run<'r> {
 impl<'r> Run<'r> {
     /// A run that has not started; its history goes to `folder`.
     pub(super) fn new(
-        manner: &'r Manner,
+        options: &'r PlayOptions,
         driver: Driver<'r>,
         folder: &Path,
         limit: Duration,
         tell: &'r dyn Fn(&str),
-    ) -> Result<Self, Trouble> {
-        let unwritable = |error| Trouble::NotStarted(format!("{}: {error}", folder.display()));
+    ) -> Result<Self, DriverError> {
+        let unwritable = |error| DriverError::NotStarted(format!("{}: {error}", folder.display()));
         let logs = Logs::new(&folder.join("history.jsonl"), 1).map_err(unwritable)?;
         let mut system = System::new(driver, logs, limit);
-        system.patience = manner.patience.unwrap_or(limit);
-        Ok(Self { system, limit, manner, told: StepAnswers::default(), tell })
+        system.patience = options.patience.unwrap_or(limit);
+        Ok(Self { system, limit, options, told: StepAnswers::default(), tell })
     }
 
     /// Starts the system, and executes the plan.
-    fn go(&mut self, plan: &Plan, folder: &Path, played: &mut Played) -> Result<(), Trouble> {
+    fn go(&mut self, plan: &Plan, folder: &Path, played: &mut Played) -> Result<(), DriverError> {
         (self.tell)("starting the system");
         played.system = self.system.greet(plan, folder)?;
         if let Some(why) = lacked_step(self.system.steps(), plan) {
@@ -122,9 +122,9 @@ impl<'r> Run<'r> {
     }
 
     /// Executes a plan on a running system.
-    pub(super) fn follow(&mut self, plan: &Plan, played: &mut Played) -> Result<(), Trouble> {
+    pub(super) fn follow(&mut self, plan: &Plan, played: &mut Played) -> Result<(), DriverError> {
         played.notes.extend(self.system.roles.as_ref().map(Roles::in_words));
-        self.system.down_max = self.manner.all_steps.then(|| most_down(plan));
+        self.system.down_max = self.options.all_steps.then(|| most_down(plan));
         for (number, stage) in plan.stages.iter().enumerate() {
             let (number_of, words) = (plan.stages.len() - 1, &stage.words);
             (self.tell)(&if number == 0 {
@@ -140,7 +140,7 @@ impl<'r> Run<'r> {
             let (way, answers) = self.with_answer(stage, way);
             let compared = stage.expected.compare(&self.system.seen).compared + answers;
             // With `all_steps`, a step that could not be forced does not count as a difference.
-            let is_left = self.manner.all_steps && matches!(way, Course::NotForced(_));
+            let is_left = self.options.all_steps && matches!(way, Course::NotForced(_));
             played.stages.push(Stage {
                 operations: stage.operations.clone(),
                 words: words.clone(),
@@ -152,7 +152,7 @@ impl<'r> Run<'r> {
             });
             if way != Course::AsModel {
                 played.way = way;
-                if !self.manner.all_steps {
+                if !self.options.all_steps {
                     break;
                 }
             }
@@ -179,7 +179,7 @@ impl<'r> Run<'r> {
         way: Course,
     ) -> (Course, usize) {
         let answer = self.system.answer.take().filter(|_| way == Course::AsModel);
-        let Some((answer, expected)) = answer.zip(self.manner.answer_to(stage)) else {
+        let Some((answer, expected)) = answer.zip(self.options.answer_to(stage)) else {
             return (way, 0);
         };
         self.told.compared += 1;
@@ -196,7 +196,7 @@ impl<'r> Run<'r> {
         &mut self,
         stage: &highwater_registry::plan::Stage,
         number: usize,
-    ) -> Result<Stage, Trouble> {
+    ) -> Result<Stage, DriverError> {
         let mut differs = None;
         for action in &stage.actions {
             if let StepResult::Refused(why) | StepResult::Cannot(why) = self.act(action, number)? {
@@ -216,7 +216,7 @@ impl<'r> Run<'r> {
     }
 
     /// Performs an action of the stage with this number, and remembers the first one that the driver cannot do.
-    fn act(&mut self, action: &Action, number: usize) -> Result<StepResult, Trouble> {
+    fn act(&mut self, action: &Action, number: usize) -> Result<StepResult, DriverError> {
         let done = self.system.act(action)?;
         if let StepResult::Cannot(why) = &done {
             self.told
@@ -231,7 +231,7 @@ impl<'r> Run<'r> {
         &mut self,
         stage: &highwater_registry::plan::Stage,
         number: usize,
-    ) -> Result<Course, Trouble> {
+    ) -> Result<Course, DriverError> {
         for action in &stage.actions {
             let is_auxiliary = stage.actions.len() > 1
                 && matches!(action, Action::Hold { .. } | Action::Release { .. });
@@ -258,7 +258,7 @@ impl<'r> Run<'r> {
             let is_out = |action: &Action| {
                 action.stops_a_node() || NodeAction::Pause.node_of(action).is_some()
             };
-            if self.manner.all_steps && stage.actions.iter().any(is_out) {
+            if self.options.all_steps && stage.actions.iter().any(is_out) {
                 self.system.settle_if_known()?;
             }
             let wrong = stage.wrong.clone().filter(|_| expected.is_known(&self.system.seen));
@@ -290,7 +290,7 @@ impl<'r> Run<'r> {
 
     /// Ends all faults: releases messages and starts all nodes. Returns whether a write is then acknowledged, and can
     /// be read together with all earlier ones.
-    fn end_faults_and_read(&mut self) -> Result<bool, Trouble> {
+    fn end_faults_and_read(&mut self) -> Result<bool, DriverError> {
         if !self.system.can("write") || !self.system.can("read") {
             return Ok(false);
         }

@@ -1,7 +1,7 @@
 //! A system controlled by its driver: actions and observations.
 
 use crate::clients::{Answer, Clients};
-use crate::driver::{Driver, Trouble};
+use crate::driver::{Driver, DriverError};
 use crate::idle::IdleDetector;
 use crate::logs::Logs;
 use crate::roles::Roles;
@@ -86,11 +86,11 @@ impl<'r> System<'r> {
     }
 
     /// Sends the configuration to the driver, and receives the system's name.
-    pub(super) fn greet(&mut self, plan: &Plan, folder: &Path) -> Result<String, Trouble> {
+    pub(super) fn greet(&mut self, plan: &Plan, folder: &Path) -> Result<String, DriverError> {
         let files = folder.join("system");
         let made = std::fs::create_dir_all(&files).and_then(|()| files.canonicalize());
         let files =
-            made.map_err(|error| Trouble::NotStarted(format!("{}: {error}", files.display())))?;
+            made.map_err(|error| DriverError::NotStarted(format!("{}: {error}", files.display())))?;
         let hello = json!({
             "do": "hello",
             "format": FORMAT,
@@ -100,7 +100,7 @@ impl<'r> System<'r> {
         });
         let mut hello = self.driver.ask(&hello, self.limit)?;
         if let Some(why) = self.take::<String>(&mut hello, "hello", "refused")? {
-            return Err(Trouble::NotStarted(format!(
+            return Err(DriverError::NotStarted(format!(
                 "the driver refuses to run: {}",
                 printable(&why)
             )));
@@ -111,7 +111,7 @@ impl<'r> System<'r> {
     }
 
     /// Starts the system; with `logs`, it starts again with these, which are empty.
-    pub(super) fn start(&mut self, plan: &Plan, logs: Option<Logs>) -> Result<(), Trouble> {
+    pub(super) fn start(&mut self, plan: &Plan, logs: Option<Logs>) -> Result<(), DriverError> {
         let mut start = json!({"do": "start"});
         if let Some(logs) = logs {
             start["logs"] = logs.iter().len().into();
@@ -126,7 +126,7 @@ impl<'r> System<'r> {
     }
 
     /// Lets the system's leader play the plan's.
-    fn give_roles(&mut self, plan: &Plan) -> Result<(), Trouble> {
+    fn give_roles(&mut self, plan: &Plan) -> Result<(), DriverError> {
         let planned = plan.stages.first().and_then(|stage| stage.expected.leader.clone().flatten());
         let (Some(planned), Some(seen)) = (planned, &self.seen.leader) else { return Ok(()) };
         if seen.as_ref() == Some(&planned) {
@@ -142,7 +142,7 @@ impl<'r> System<'r> {
         Ok(())
     }
 
-    pub(super) fn act(&mut self, action: &Action) -> Result<StepResult, Trouble> {
+    pub(super) fn act(&mut self, action: &Action) -> Result<StepResult, DriverError> {
         if let Action::Kill { node } | Action::Stop { node } | Action::LosePower { node } = action {
             self.wait_for_others(node)?;
         }
@@ -178,7 +178,7 @@ impl<'r> System<'r> {
         Ok(StepResult::Yes)
     }
 
-    fn take_step(&mut self, mut step: Value) -> Result<Map<String, Value>, Trouble> {
+    fn take_step(&mut self, mut step: Value) -> Result<Map<String, Value>, DriverError> {
         if let Some(roles) = &self.roles {
             roles.translate(&mut step);
         }
@@ -189,14 +189,14 @@ impl<'r> System<'r> {
     fn take_steps(
         &mut self,
         steps: impl FnOnce(&mut Logs) -> io::Result<Vec<Value>>,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), DriverError> {
         let steps = steps(&mut self.logs).map_err(|error| unwritable(&error))?;
         steps.into_iter().try_for_each(|step| self.take_step(step).map(drop))
     }
 
     /// Writes to each log until it accepts a write and returns it to a reader. Returns whether all logs did so in
     /// time. The others are read all the same, because they may show a loss.
-    pub(super) fn close(&mut self) -> Result<bool, Trouble> {
+    pub(super) fn close(&mut self) -> Result<bool, DriverError> {
         let end = Instant::now() + self.limit;
         loop {
             // A write that is refused on the way to rest may succeed the next time.
@@ -218,7 +218,7 @@ impl<'r> System<'r> {
     }
 
     /// Polls until `condition` holds, the system is idle, or `patience` has elapsed.
-    pub(super) fn until(&mut self, condition: impl Fn(&Self) -> bool) -> Result<(), Trouble> {
+    pub(super) fn until(&mut self, condition: impl Fn(&Self) -> bool) -> Result<(), DriverError> {
         self.until_within(self.patience, condition)
     }
 
@@ -226,7 +226,7 @@ impl<'r> System<'r> {
         &mut self,
         limit: Duration,
         condition: impl Fn(&Self) -> bool,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), DriverError> {
         let end = Instant::now() + limit;
         let [mut pause, longest] = LOOK;
         loop {
@@ -240,7 +240,7 @@ impl<'r> System<'r> {
     }
 
     /// Waits until the system is idle, or until all started nodes are up and the observed state has stopped changing.
-    pub(super) fn settle(&mut self) -> Result<(), Trouble> {
+    pub(super) fn settle(&mut self) -> Result<(), DriverError> {
         let idle = IdleDetector::default();
         self.until(|system| {
             idle.is_idle(&system.seen, system.knows_rest) && system.not_up() <= system.down.len()
@@ -248,7 +248,7 @@ impl<'r> System<'r> {
     }
 
     /// Waits until another node may be stopped: real nodes take longer to start than the model's.
-    fn wait_for_others(&mut self, node: &str) -> Result<(), Trouble> {
+    fn wait_for_others(&mut self, node: &str) -> Result<(), DriverError> {
         let Some(most) = self.down_max.filter(|_| !self.down.contains(node)) else { return Ok(()) };
         let idle = IdleDetector::default();
         self.until_within(self.limit, |system| {
@@ -262,12 +262,12 @@ impl<'r> System<'r> {
     }
 
     /// Waits until the system is idle, if its driver can tell.
-    pub(super) fn settle_if_known(&mut self) -> Result<(), Trouble> {
+    pub(super) fn settle_if_known(&mut self) -> Result<(), DriverError> {
         if self.knows_rest { self.settle() } else { Ok(()) }
     }
 
     /// Observes the cluster. Log ends are relative to the start.
-    fn observe(&mut self) -> Result<ClusterView, Trouble> {
+    fn observe(&mut self) -> Result<ClusterView, DriverError> {
         let mut answer = self.driver.ask(&json!({"do": "observe"}), self.limit)?;
         let answers: Option<Vec<Answer>> = self.take(&mut answer, "observe", "answers")?;
         answer.remove("note");
@@ -309,7 +309,7 @@ impl<'r> System<'r> {
         answer: &mut Map<String, Value>,
         what: &str,
         field: &str,
-    ) -> Result<Option<T>, Trouble> {
+    ) -> Result<Option<T>, DriverError> {
         let Some(value) = answer.remove(field) else { return Ok(None) };
         let shown = value.to_string();
         T::deserialize(value).map(Some).map_err(|why| {
@@ -318,7 +318,7 @@ impl<'r> System<'r> {
         })
     }
 
-    fn not_as_expected(&self, what: &str, why: &str) -> Trouble {
+    fn not_as_expected(&self, what: &str, why: &str) -> DriverError {
         self.driver.failed(&format!("its answer to `{what}` is not as expected: {why}"))
     }
 
@@ -344,7 +344,7 @@ impl<'r> System<'r> {
     }
 
     /// Stops the system and the driver. Returns copies of the nodes' folders, in the order of copying, and the clients.
-    pub(super) fn end(self) -> Result<(Vec<PathBuf>, Logs), Trouble> {
+    pub(super) fn end(self) -> Result<(Vec<PathBuf>, Logs), DriverError> {
         let answer = self.driver.stop(self.limit)?;
         let folders = answer.get("folders").and_then(Value::as_array).into_iter().flatten();
         let folders = folders.filter_map(Value::as_str).map(PathBuf::from);
@@ -361,8 +361,8 @@ pub(super) fn lacked_step(steps: Option<&BTreeSet<String>>, plan: &Plan) -> Opti
     })
 }
 
-fn unwritable(error: &io::Error) -> Trouble {
-    Trouble::Failed(format!("the history cannot be written: {error}"))
+fn unwritable(error: &io::Error) -> DriverError {
+    DriverError::Failed(format!("the history cannot be written: {error}"))
 }
 
 fn ends(view: &ClusterView) -> BTreeMap<String, i64> {

@@ -14,7 +14,9 @@ use highwater_base::account::Account;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::run::run;
 use highwater_engine::scenario::{ScenarioError, ScenarioFile};
-use highwater_play::{Downtime, Manner, Played, Request, Trouble, Verdict, play_with_account};
+use highwater_play::{
+    Downtime, DriverError, PlayOptions, Played, Request, Verdict, play_with_account,
+};
 use highwater_registry::plan::{Action, Plan, Unplayable, answers};
 use progress::Progress;
 use std::ffi::OsString;
@@ -146,7 +148,7 @@ impl Play {
             return self.play_all_steps(registered, &scenario, downtime, &chosen, &folder);
         }
         let progress = Progress::start();
-        let manner = Manner { answers: answers(&scenario), ..Manner::default() };
+        let manner = PlayOptions { answers: answers(&scenario), ..PlayOptions::default() };
         let played = play_with_account(
             &manner,
             Request {
@@ -278,11 +280,11 @@ impl Play {
 }
 
 /// The exit code and message of a run without a result.
-fn failed(trouble: Trouble) -> Failed {
+fn failed(trouble: DriverError) -> Failed {
     match trouble {
-        Trouble::NotStarted(why) => Failed::from(why),
-        Trouble::Failed(why) => Failed(why, Exit::Undecided),
-        Trouble::Interrupted => Failed("stopped".into(), Exit::Interrupted),
+        DriverError::NotStarted(why) => Failed::from(why),
+        DriverError::Failed(why) => Failed(why, Exit::Undecided),
+        DriverError::Interrupted => Failed("stopped".into(), Exit::Interrupted),
     }
 }
 

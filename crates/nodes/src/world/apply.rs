@@ -105,7 +105,7 @@ impl World {
                 (node, Input::Start, choice)
             }
             _ => {
-                let message = self.suffer(setup, step, effects)?;
+                let message = self.inject(setup, step, effects)?;
                 if let Some(story) = story {
                     tell::fault(setup, step, message.map(|it| it.id), story);
                 }
@@ -137,7 +137,7 @@ impl World {
     }
 
     /// Applies a step that runs no code of a node. Returns its message, if it has one.
-    fn suffer(
+    fn inject(
         &mut self,
         setup: &Setup,
         step: &Step,
@@ -155,28 +155,28 @@ impl World {
                 claimed(Fault::Duplicate)?;
                 let found = self.find(from, to, message, usize::MAX)?;
                 effects.message = Some(self.shared.wire.content(found).clone());
-                self.shared.wire.suffer(NetworkFault::Duplicate(found.place));
+                self.shared.wire.inject(NetworkFault::Duplicate(found.place));
                 return Ok(Some(found));
             }
             Step::Cut { from, to } => {
                 claimed(Fault::Cut)?;
                 require(setup.has(from) && from != to, "there is no such link")?;
                 require(!self.shared.wire.is_cut(from, to), "the link is cut")?;
-                self.shared.wire.suffer(NetworkFault::Cut(from.into(), to.into()));
+                self.shared.wire.inject(NetworkFault::Cut(from.into(), to.into()));
             }
             Step::Partition { nodes } => {
                 claimed(Fault::Cut)?;
                 require(nodes.is_subset(&setup.all()), "there is no such node")?;
                 require(self.would_cut(setup, nodes), "it cuts no link")?;
                 for (from, to) in links_around(setup, nodes) {
-                    self.shared.wire.suffer(NetworkFault::Cut(from.into(), to.into()));
+                    self.shared.wire.inject(NetworkFault::Cut(from.into(), to.into()));
                 }
             }
             Step::Heal => {
                 require(self.has_cut_link(setup), "no link is cut")?;
                 for from in setup.ids() {
                     for to in self.shared.wire.cut_from(from) {
-                        self.shared.wire.suffer(NetworkFault::Mend(from.into(), to.into()));
+                        self.shared.wire.inject(NetworkFault::Mend(from.into(), to.into()));
                     }
                 }
             }

@@ -110,13 +110,13 @@ impl Wire {
     }
 
     pub fn take(&mut self, message: InFlight) -> MessageName {
-        self.suffer(NetworkFault::Drop(message.place));
+        self.inject(NetworkFault::Drop(message.place));
         self.contents.release(message.slot);
         self.contents.get_mut(message.slot).take().expect("a slot in use has a message")
     }
 
     /// Applies a fault that names an existing message, or a link.
-    pub fn suffer(&mut self, fault: NetworkFault) {
+    pub fn inject(&mut self, fault: NetworkFault) {
         let Self { network, contents } = self;
         let suffered = network.suffer::<(), _>(fault, |slot| contents.copy(slot), &mut Untraced);
         debug_assert!(suffered.is_ok());

@@ -3,7 +3,7 @@
 //! A situation is the set of faults in effect, not the state of the system.
 
 use crate::downtime::Downtime;
-use crate::generated::Hunt;
+use crate::generated::Campaign;
 use crate::generated::fitted::{Fitted, Fitter};
 use highwater_engine::run::Scenario;
 use highwater_registry::plan::{Action, NodeAction, Plan};
@@ -19,7 +19,7 @@ const IDLE_AT_FIRST_MAX: u32 = 1_000;
 
 /// Draws and selects scenarios.
 pub(super) struct Choice<'h> {
-    hunt: &'h Hunt<'h>,
+    campaign: &'h Campaign<'h>,
     fitter: &'h Fitter<'h>,
     /// The next sequence of the seed.
     index: u64,
@@ -31,9 +31,9 @@ pub(super) struct Choice<'h> {
 }
 
 impl<'h> Choice<'h> {
-    pub(super) fn new(hunt: &'h Hunt<'h>, fitter: &'h Fitter<'h>) -> Self {
+    pub(super) fn new(campaign: &'h Campaign<'h>, fitter: &'h Fitter<'h>) -> Self {
         let (known, been) = (BTreeSet::new(), BTreeSet::new());
-        Self { hunt, fitter, index: 0, candidates: Vec::new(), known, been }
+        Self { campaign, fitter, index: 0, candidates: Vec::new(), known, been }
     }
 
     /// The scenario with the most new situations for its length; ties go to the first. `None` if there is no further
@@ -53,15 +53,15 @@ impl<'h> Choice<'h> {
     }
 
     fn draw(&mut self) {
-        let Some(source) = &self.hunt.source else { return };
-        let (nodes, outages) = (self.hunt.nodes(), self.fitter.outages());
+        let Some(source) = &self.campaign.source else { return };
+        let (nodes, outages) = (self.campaign.nodes(), self.fitter.outages());
         let mut idle = 0;
-        while self.candidates.len() < CANDIDATES && idle < IDLE_MAX && (self.hunt.go_on)() {
+        while self.candidates.len() < CANDIDATES && idle < IDLE_MAX && (self.campaign.go_on)() {
             if idle == IDLE_AT_FIRST_MAX && self.known.is_empty() && !nodes.is_empty() {
                 return;
             }
-            let drawn = source.draw_carefully(self.hunt.seed, self.index);
-            let random = xxh3_64_with_seed(&self.index.to_le_bytes(), self.hunt.seed);
+            let drawn = source.draw_carefully(self.campaign.seed, self.index);
+            let random = xxh3_64_with_seed(&self.index.to_le_bytes(), self.campaign.seed);
             let fitter = Fitter {
                 downtime: Downtime::choose(&nodes, &outages, random),
                 ..self.fitter.clone()
@@ -69,7 +69,7 @@ impl<'h> Choice<'h> {
             self.index += 1;
             idle += 1;
             // Some generators draw a configuration too, but the system's configuration is fixed.
-            let fitted = fitter.fit(&Scenario { model: self.hunt.model.clone(), ..drawn });
+            let fitted = fitter.fit(&Scenario { model: self.campaign.model.clone(), ..drawn });
             if let Some(fitted) = fitted.filter(|one| self.known.insert(one.digest())) {
                 self.candidates.push(fitted);
                 idle = 0;

@@ -21,7 +21,7 @@ pub(super) struct Fitted {
 /// Adapts scenarios to a driver.
 #[derive(Clone)]
 pub(super) struct Fitter<'g> {
-    pub(super) guest: &'g Registration<AnyModel>,
+    pub(super) registration: &'g Registration<AnyModel>,
     /// The supported actions; `None` if the driver does not list them.
     pub(super) steps: Option<BTreeSet<String>>,
     /// Steps that the user has excluded.
@@ -107,7 +107,7 @@ impl Fitter<'_> {
     }
 
     fn plan(&self, scenario: &Scenario<AnyModel>) -> Result<Plan, Unplayable> {
-        let mut plan = without_holds(self.guest.plan(scenario)?);
+        let mut plan = without_holds(self.registration.plan(scenario)?);
         self.downtime.apply(&mut plan);
         Ok(plan)
     }

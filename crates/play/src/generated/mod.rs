@@ -13,7 +13,7 @@ mod tally;
 pub use tally::{Difference, Tally};
 
 use crate::downtime::Downtime;
-use crate::driver::Trouble;
+use crate::driver::DriverError;
 use crate::report::{Played, Verdict};
 use choice::Choice;
 use fitted::{Fitted, Fitter};
@@ -36,7 +36,7 @@ use std::time::Duration;
 const FAILURES_MAX: u64 = 3;
 
 /// The configuration of generated runs.
-pub struct Hunt<'r> {
+pub struct Campaign<'r> {
     /// The model with its mapping to real systems.
     pub guest: &'r Registration<AnyModel>,
     /// The configured model.
@@ -82,7 +82,7 @@ pub struct Found {
 }
 
 /// The result of generated runs.
-pub struct Hunted {
+pub struct CampaignResult {
     /// The driver's name for the system.
     pub system: String,
     /// The statistics.
@@ -90,15 +90,15 @@ pub struct Hunted {
     /// The first violation.
     pub found: Option<Found>,
     /// The error that ended the runs early, if there was one.
-    pub ended: Option<Trouble>,
+    pub ended: Option<DriverError>,
 }
 
-impl Hunt<'_> {
+impl Campaign<'_> {
     /// Plays generated scenarios until clients lose something, or until the time is over.
     ///
     /// # Errors
     /// If the driver cannot be started, or supports no step of the model.
-    pub fn run(&self) -> Result<Hunted, Trouble> {
+    pub fn run(&self) -> Result<CampaignResult, DriverError> {
         self.run_with_down(None)
     }
 
@@ -106,65 +106,66 @@ impl Hunt<'_> {
     ///
     /// # Errors
     /// As [`run`](Self::run).
-    pub fn run_with_down(&self, down_max: Option<usize>) -> Result<Hunted, Trouble> {
-        let hunted = Stage::new(self).with(self, |player| self.run_with(player, down_max))?;
+    pub fn run_with_down(&self, down_max: Option<usize>) -> Result<CampaignResult, DriverError> {
+        let result = Stage::new(self).with(self, |player| self.run_with(player, down_max))?;
         // After a failure of the driver, its log is kept.
-        if !matches!(hunted.ended, Some(Trouble::Failed(_))) {
+        if !matches!(result.ended, Some(DriverError::Failed(_))) {
             player::clean(self.folder);
         }
-        Ok(hunted)
+        Ok(result)
     }
 
     fn run_with(
         &self,
         player: &mut Player<'_>,
         down_max: Option<usize>,
-    ) -> Result<Hunted, Trouble> {
+    ) -> Result<CampaignResult, DriverError> {
         let (system, steps) = player.greet()?;
         self.check_steps(steps.as_ref())?;
-        let (guest, left_out, downtime) = (self.guest, self.left_out, Downtime::default());
-        let fitter = Fitter { guest, steps, left_out, down_max, downtime };
-        let mut hunted = Hunted { system, tally: Tally::default(), found: None, ended: None };
+        let (registration, left_out, downtime) = (self.guest, self.left_out, Downtime::default());
+        let fitter = Fitter { registration, steps, left_out, down_max, downtime };
+        let mut result =
+            CampaignResult { system, tally: Tally::default(), found: None, ended: None };
         let mut choice = Choice::new(self, &fitter);
         let mut failures = 0;
-        while (self.may_begin)(hunted.tally.runs) && (self.go_on)() {
+        while (self.may_begin)(result.tally.runs) && (self.go_on)() {
             let Some(fitted) = choice.next() else {
-                let is_idle = hunted.tally.runs == 0 && (self.go_on)();
-                return if is_idle { Err(self.nothing_to_play()) } else { Ok(hunted) };
+                let is_idle = result.tally.runs == 0 && (self.go_on)();
+                return if is_idle { Err(self.nothing_to_play()) } else { Ok(result) };
             };
-            let number = hunted.tally.runs + 1;
-            let so_far = hunted.tally.in_short();
+            let number = result.tally.runs + 1;
+            let so_far = result.tally.in_short();
             let done = match player.play(&fitted, &format!("{so_far}; run {number}: ")) {
                 Ok(done) => done,
-                Err(Trouble::Failed(why)) if failures + 1 < FAILURES_MAX => {
+                Err(DriverError::Failed(why)) if failures + 1 < FAILURES_MAX => {
                     failures += 1;
-                    hunted.tally.count_failure(player::keep_failure(self.folder, number, &why));
+                    result.tally.count_failure(player::keep_failure(self.folder, number, &why));
                     continue;
                 }
-                Err(trouble) => {
-                    hunted.ended = Some(trouble);
+                Err(error) => {
+                    result.ended = Some(error);
                     break;
                 }
             };
             failures = 0;
-            if let Some(difference) = hunted.tally.count(&done) {
+            if let Some(difference) = result.tally.count(&done) {
                 self.save(&format!("differs-{difference}.json"), &fitted)?;
             }
             if done.played.verdict == Verdict::Violated {
-                hunted.found = Some(self.shrink(player, &fitter, number, fitted, done.played));
+                result.found = Some(self.shrink(player, &fitter, number, fitted, done.played));
                 break;
             }
         }
-        Ok(hunted)
+        Ok(result)
     }
 
     /// Refuses a driver without the steps that every run needs, and excluded steps that do not exist.
-    fn check_steps(&self, steps: Option<&BTreeSet<String>>) -> Result<(), Trouble> {
+    fn check_steps(&self, steps: Option<&BTreeSet<String>>) -> Result<(), DriverError> {
         let lacks = |step: &&str| steps.is_some_and(|steps| !steps.contains(*step));
         if !self.nodes().is_empty()
             && let Some(step) = ["write", "read"].iter().find(|step| lacks(step))
         {
-            return Err(Trouble::NotStarted(format!(
+            return Err(DriverError::NotStarted(format!(
                 "the driver has no step `{step}`: its answer to `hello` must name `write`, `read` and a fault, such as \
                  `kill` with `start`"
             )));
@@ -177,7 +178,7 @@ impl Hunt<'_> {
         };
         match self.left_out.iter().find(|name| !is_known(name)) {
             None => Ok(()),
-            Some(name) => Err(Trouble::NotStarted(format!(
+            Some(name) => Err(DriverError::NotStarted(format!(
                 "--leave-out: unknown step {name}; known are {}, and the operations of the model: {}",
                 Action::NAMES.join(", "),
                 kinds.join(", ")
@@ -191,14 +192,14 @@ impl Hunt<'_> {
         self.guest.plan(&nothing).map(|plan| plan.nodes).unwrap_or_default()
     }
 
-    fn nothing_to_play(&self) -> Trouble {
+    fn nothing_to_play(&self) -> DriverError {
         let model = self.model.name();
         let steps = if self.nodes().is_empty() {
             format!("operations of the model; see highwater list operations --model {model}")
         } else {
             "a fault, such as `kill` with `start`".to_owned()
         };
-        Trouble::NotStarted(format!(
+        DriverError::NotStarted(format!(
             "no sequence of the model {model} can be played: the driver's answer to `hello` must name {steps}"
         ))
     }
@@ -207,7 +208,7 @@ impl Hunt<'_> {
     ///
     /// # Errors
     /// If the driver fails or cannot be started, or lacks a step.
-    pub fn again(&self, scenario: &Scenario<AnyModel>) -> Result<Played, Trouble> {
+    pub fn again(&self, scenario: &Scenario<AnyModel>) -> Result<Played, DriverError> {
         self.again_with(scenario, Downtime::default()).map(|(played, _)| played)
     }
 
@@ -217,25 +218,25 @@ impl Hunt<'_> {
         &self,
         scenario: &Scenario<AnyModel>,
         downtime: Downtime,
-    ) -> Result<(Played, Account), Trouble> {
+    ) -> Result<(Played, Account), DriverError> {
         Stage::new(self).with(self, |player| {
             let (_, steps) = player.greet()?;
-            let (guest, left_out) = (self.guest, self.left_out);
-            let fitter = Fitter { guest, steps, left_out, down_max: None, downtime };
+            let (registration, left_out) = (self.guest, self.left_out);
+            let fitter = Fitter { registration, steps, left_out, down_max: None, downtime };
             let fitted = if left_out.is_empty() {
-                fitter.whole(scenario).map_err(Trouble::Failed)?
+                fitter.whole(scenario).map_err(DriverError::Failed)?
             } else {
                 let nothing = "the driver supports no step of this scenario";
-                fitter.fit(scenario).ok_or_else(|| Trouble::NotStarted(nothing.into()))?
+                fitter.fit(scenario).ok_or_else(|| DriverError::NotStarted(nothing.into()))?
             };
             player.play(&fitted, "").map(|done| (done.played, done.account))
         })
     }
 
-    fn save(&self, name: &str, fitted: &Fitted) -> Result<(), Trouble> {
+    fn save(&self, name: &str, fitted: &Fitted) -> Result<(), DriverError> {
         let file = self.folder.join(name);
         let json = ScenarioFile::new(fitted.scenario.clone()).to_json();
         fs::write(&file, json)
-            .map_err(|error| Trouble::NotStarted(format!("{}: {error}", file.display())))
+            .map_err(|error| DriverError::NotStarted(format!("{}: {error}", file.display())))
     }
 }

@@ -1,11 +1,11 @@
 //! Provides a system for each run: a new one, or the same one if its driver can start again with empty logs.
 
-use crate::driver::{Driver, Trouble};
-use crate::generated::Hunt;
+use crate::driver::{Driver, DriverError};
+use crate::generated::Campaign;
 use crate::generated::fitted::Fitted;
 use crate::judge::judge;
 use crate::logs::Logs;
-use crate::manner::Manner;
+use crate::options::PlayOptions;
 use crate::report::{Played, Verdict};
 use crate::run::{Request, Run, play_to_end};
 use highwater_base::account::Account;
@@ -37,13 +37,13 @@ pub(super) struct RunResult {
 /// The data that a player borrows: its settings, and the prefix of its progress messages.
 pub(super) struct Stage {
     what: RefCell<String>,
-    manner: Manner,
+    options: PlayOptions,
 }
 
 /// Plays scenarios, one after the other.
 pub(super) struct Player<'p> {
-    hunt: &'p Hunt<'p>,
-    manner: &'p Manner,
+    campaign: &'p Campaign<'p>,
+    options: &'p PlayOptions,
     what: &'p RefCell<String>,
     tell: &'p dyn Fn(&str),
     /// Whether the driver can start again with empty logs.
@@ -64,18 +64,23 @@ struct Reused<'p> {
 }
 
 impl Stage {
-    pub(super) fn new(hunt: &Hunt<'_>) -> Self {
-        let manner = Manner { all_steps: true, patience: Some(hunt.patience), answers: Vec::new() };
-        Self { what: RefCell::default(), manner }
+    pub(super) fn new(campaign: &Campaign<'_>) -> Self {
+        let options =
+            PlayOptions { all_steps: true, patience: Some(campaign.patience), answers: Vec::new() };
+        Self { what: RefCell::default(), options }
     }
 
     /// Creates a player, and passes it to `work`.
-    pub(super) fn with<T>(&self, hunt: &Hunt<'_>, work: impl FnOnce(&mut Player<'_>) -> T) -> T {
-        let tell = |words: &str| (hunt.tell)(&format!("{}{words}", self.what.borrow()));
-        let (manner, what) = (&self.manner, &self.what);
+    pub(super) fn with<T>(
+        &self,
+        campaign: &Campaign<'_>,
+        work: impl FnOnce(&mut Player<'_>) -> T,
+    ) -> T {
+        let tell = |words: &str| (campaign.tell)(&format!("{}{words}", self.what.borrow()));
+        let (options, what) = (&self.options, &self.what);
         work(&mut Player {
-            hunt,
-            manner,
+            campaign,
+            options,
             what,
             tell: &tell,
             can_keep: false,
@@ -88,10 +93,10 @@ impl Stage {
 
 impl<'p> Player<'p> {
     /// The system's name, and the supported steps.
-    pub(super) fn greet(&mut self) -> Result<(String, Option<BTreeSet<String>>), Trouble> {
-        let nothing = Scenario::new(self.hunt.model.clone(), Vec::new());
-        let plan = self.hunt.guest.plan(&nothing).map_err(|unplayable| {
-            Trouble::NotStarted(format!("the model cannot be played: {}", unplayable.why))
+    pub(super) fn greet(&mut self) -> Result<(String, Option<BTreeSet<String>>), DriverError> {
+        let nothing = Scenario::new(self.campaign.model.clone(), Vec::new());
+        let plan = self.campaign.guest.plan(&nothing).map_err(|unplayable| {
+            DriverError::NotStarted(format!("the model cannot be played: {}", unplayable.why))
         })?;
         let (name, run) = self.start(&plan)?;
         let steps = run.system.steps().cloned();
@@ -104,23 +109,23 @@ impl<'p> Player<'p> {
         Ok((name, steps))
     }
 
-    fn start(&self, plan: &Plan) -> Result<(String, Run<'p>), Trouble> {
+    fn start(&self, plan: &Plan) -> Result<(String, Run<'p>), DriverError> {
         let folder = self.empty_folder()?;
-        let Hunt { driver, limit, go_on, .. } = self.hunt;
-        let driver = driver(&folder).map_err(Trouble::NotStarted)?;
+        let Campaign { driver, limit, go_on, .. } = self.campaign;
+        let driver = driver(&folder).map_err(DriverError::NotStarted)?;
         let driver = Driver::start(driver, folder.join("driver.log"), *go_on)?;
-        let mut run = Run::new(self.manner, driver, &folder, *limit, self.tell)?;
+        let mut run = Run::new(self.options, driver, &folder, *limit, self.tell)?;
         let name = run.system.greet(plan, &folder)?;
         Ok((name, run))
     }
 
     /// Plays a scenario to its last step, and keeps the files of a violation.
-    pub(super) fn play(&mut self, fitted: &Fitted, what: &str) -> Result<RunResult, Trouble> {
-        self.play_keeping(fitted, what, Some(&self.hunt.folder.join(EVIDENCE)))
+    pub(super) fn play(&mut self, fitted: &Fitted, what: &str) -> Result<RunResult, DriverError> {
+        self.play_keeping(fitted, what, Some(&self.campaign.folder.join(EVIDENCE)))
     }
 
     /// Whether a scenario fails again. The files of the run that is reported stay.
-    pub(super) fn fails_again(&mut self, fitted: &Fitted, what: &str) -> Result<bool, Trouble> {
+    pub(super) fn fails_again(&mut self, fitted: &Fitted, what: &str) -> Result<bool, DriverError> {
         Ok(self.play_keeping(fitted, what, None)?.played.verdict == Verdict::Violated)
     }
 
@@ -129,7 +134,7 @@ impl<'p> Player<'p> {
         fitted: &Fitted,
         what: &str,
         evidence: Option<&Path>,
-    ) -> Result<RunResult, Trouble> {
+    ) -> Result<RunResult, DriverError> {
         what.clone_into(&mut self.what.borrow_mut());
         self.runs += 1;
         if self.can_keep {
@@ -140,15 +145,19 @@ impl<'p> Player<'p> {
     }
 
     /// Plays with a new system.
-    fn play_alone(&self, fitted: &Fitted, evidence: Option<&Path>) -> Result<RunResult, Trouble> {
+    fn play_alone(
+        &self,
+        fitted: &Fitted,
+        evidence: Option<&Path>,
+    ) -> Result<RunResult, DriverError> {
         let folder = self.empty_folder()?;
-        let manner = Manner { answers: answers(&fitted.scenario), ..self.manner.clone() };
+        let options = PlayOptions { answers: answers(&fitted.scenario), ..self.options.clone() };
         let mut played = Played::default();
-        let Hunt { limit, go_on, driver, .. } = *self.hunt;
-        let driver = driver(&folder).map_err(Trouble::NotStarted)?;
+        let Campaign { limit, go_on, driver, .. } = *self.campaign;
+        let driver = driver(&folder).map_err(DriverError::NotStarted)?;
         let (plan, folder, tell) = (&fitted.plan, &*folder, self.tell);
         let request = Request { plan, violated: None, driver, folder, limit, go_on, tell };
-        let account = play_to_end(&manner, request, &mut played)?;
+        let account = play_to_end(&options, request, &mut played)?;
         if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
             remove(evidence)
                 .and_then(|()| fs::rename(folder, evidence))
@@ -163,7 +172,7 @@ impl<'p> Player<'p> {
     }
 
     /// Plays with the existing system if it is still usable, on as many logs as it supports.
-    fn play_on(&mut self, plan: &Plan, evidence: Option<&Path>) -> Result<RunResult, Trouble> {
+    fn play_on(&mut self, plan: &Plan, evidence: Option<&Path>) -> Result<RunResult, DriverError> {
         let is_usable = |kept: &Reused<'_>| {
             kept.is_served
                 && kept.nodes == plan.nodes
@@ -176,7 +185,7 @@ impl<'p> Player<'p> {
             Reused { run: self.start(plan)?.1, nodes, settings, is_served: true }
         };
         let run = &mut kept.run;
-        let history = self.hunt.folder.join(RUN).join(format!("history-{}.jsonl", self.runs));
+        let history = self.campaign.folder.join(RUN).join(format!("history-{}.jsonl", self.runs));
         let logs = Logs::new(&history, run.system.logs_max.min(LOGS_MAX));
         let logs = logs.map_err(|error| unwritable(&history, &error))?;
         (self.tell)("waiting for the system, with empty logs");
@@ -185,9 +194,9 @@ impl<'p> Player<'p> {
         run.follow(plan, &mut played)?;
         (self.tell)("judging what clients were told");
         let (logs, told) = (&run.system.logs, std::mem::take(&mut run.told));
-        self.manner.judge(&mut played, told, |played| judge(played, logs, &history, None));
+        self.options.judge(&mut played, told, |played| judge(played, logs, &history, None));
         if let Some(evidence) = evidence.filter(|_| played.verdict == Verdict::Violated) {
-            copy_evidence(&history, &self.hunt.folder.join(RUN), evidence)
+            copy_evidence(&history, &self.campaign.folder.join(RUN), evidence)
                 .map_err(|error| unwritable(evidence, &error))?;
         }
         fs::remove_file(&history).map_err(|error| unwritable(&history, &error))?;
@@ -200,8 +209,8 @@ impl<'p> Player<'p> {
     }
 
     /// Deletes the files of the last run, and creates an empty folder for the next one.
-    fn empty_folder(&self) -> Result<PathBuf, Trouble> {
-        let folder = self.hunt.folder.join(RUN);
+    fn empty_folder(&self) -> Result<PathBuf, DriverError> {
+        let folder = self.campaign.folder.join(RUN);
         let made = remove(&folder).and_then(|()| fs::create_dir(&folder));
         made.map_err(|error| unwritable(&folder, &error))?;
         Ok(folder)
@@ -251,8 +260,8 @@ fn is_same_setup(one: &Value, other: &Value) -> bool {
     without_order(one) == without_order(other)
 }
 
-fn unwritable(place: &Path, error: &io::Error) -> Trouble {
-    Trouble::NotStarted(format!("{}: {error}", place.display()))
+fn unwritable(place: &Path, error: &io::Error) -> DriverError {
+    DriverError::NotStarted(format!("{}: {error}", place.display()))
 }
 
 /// Deletes a folder if it exists.

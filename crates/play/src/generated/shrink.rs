@@ -3,10 +3,10 @@
 //! A run takes seconds, and can differ each time. So only few candidates are tried, the largest removals first. If the
 //! first scenario does not always fail, each candidate is played more than once.
 
-use crate::driver::Trouble;
+use crate::driver::DriverError;
 use crate::generated::fitted::{Fitted, Fitter};
 use crate::generated::player::Player;
-use crate::generated::{Found, Hunt};
+use crate::generated::{Campaign, Found};
 use crate::report::{Played, Verdict};
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::run::{Scenario, run};
@@ -32,7 +32,7 @@ struct Shrinking<'h, 'p> {
     harmless: BTreeSet<String>,
 }
 
-impl Hunt<'_> {
+impl Campaign<'_> {
     /// Repeats a failing run, and shrinks it within the time limit.
     pub(super) fn shrink(
         &self,
@@ -65,7 +65,7 @@ impl Hunt<'_> {
             harmless,
         };
         // If the driver fails, the result is the best scenario so far.
-        let _: Result<(), Trouble> = shrinking.go();
+        let _: Result<(), DriverError> = shrinking.go();
         let Shrinking { best, played, .. } = shrinking;
         let may_get_shorter = !may_shrink();
         Found { run, scenario: best.scenario, played, may_get_shorter, steps_before, repeated }
@@ -73,7 +73,7 @@ impl Hunt<'_> {
 }
 
 impl Shrinking<'_, '_> {
-    fn go(&mut self) -> Result<(), Trouble> {
+    fn go(&mut self) -> Result<(), DriverError> {
         self.by_model()?;
         if self.attempts > 1 {
             // Simpler operations wait for their result, so failures depend less on timing.
@@ -92,7 +92,7 @@ impl Shrinking<'_, '_> {
 
     /// If the model fails too, shrinks the scenario with the model alone, which is fast. The result counts only if the
     /// system fails in it.
-    fn by_model(&mut self) -> Result<(), Trouble> {
+    fn by_model(&mut self) -> Result<(), DriverError> {
         let scenario = self.best.scenario.clone();
         let verdict = run(&scenario, scenario.model.usual());
         for failure in &verdict.failures {
@@ -107,7 +107,7 @@ impl Shrinking<'_, '_> {
     }
 
     /// Removes groups of `length` consecutive steps without which the scenario still fails, starting at the end.
-    fn leave_out(&mut self, length: usize) -> Result<(), Trouble> {
+    fn leave_out(&mut self, length: usize) -> Result<(), DriverError> {
         let mut end = self.best.steps();
         while end > 0 && (self.may_shrink)() {
             let start = end.saturating_sub(length);
@@ -124,7 +124,7 @@ impl Shrinking<'_, '_> {
     }
 
     /// Replaces operations by simpler ones.
-    fn simplify(&mut self) -> Result<(), Trouble> {
+    fn simplify(&mut self) -> Result<(), DriverError> {
         for place in 0..self.best.scenario.operations.len() {
             let mut simpler = Vec::new();
             // A simpler scenario may be shorter.
@@ -145,7 +145,7 @@ impl Shrinking<'_, '_> {
     }
 
     /// Whether the system fails in this shorter or simpler scenario, which then becomes the best one.
-    fn fails(&mut self, scenario: &Scenario<AnyModel>) -> Result<bool, Trouble> {
+    fn fails(&mut self, scenario: &Scenario<AnyModel>) -> Result<bool, DriverError> {
         let Some(fitted) = self.fitter.fit(scenario) else { return Ok(false) };
         let digest = fitted.digest();
         if digest == self.best.digest() {

@@ -11,7 +11,7 @@ use clap::{ArgMatches, Args};
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioFile;
-use highwater_play::{Downtime, Found, Hunt, Hunted, Played, Trouble};
+use highwater_play::{Campaign, CampaignResult, Downtime, DriverError, Found, Played};
 use highwater_registry::Registration;
 use highwater_registry::any::AnyModel;
 use serde_json::{Value, json};
@@ -106,12 +106,16 @@ impl Play {
             limit.is_none_or(|limit| started.elapsed() < limit)
                 && options.runs.is_none_or(|most| runs < most)
         };
-        let hunted = self.hunt(registered, model, chosen, &folder, |hunt| {
-            let hunt =
-                Hunt { source: Some(source), seed: options.seed, may_begin: &may_begin, ..hunt };
-            hunt.run_with_down(options.max_down)
+        let result = self.campaign(registered, model, chosen, &folder, |campaign| {
+            let campaign = Campaign {
+                source: Some(source),
+                seed: options.seed,
+                may_begin: &may_begin,
+                ..campaign
+            };
+            campaign.run_with_down(options.max_down)
         })?;
-        self.show_hunted(&hunted, chosen, &folder)
+        self.show_hunted(&result, chosen, &folder)
     }
 
     /// Plays all steps of one scenario, like a generated run.
@@ -124,22 +128,23 @@ impl Play {
         folder: &Path,
     ) -> Result<Exit, Failed> {
         let model = scenario.model.clone();
-        let played = self
-            .hunt(registered, model, chosen, folder, |hunt| hunt.again_with(scenario, downtime))?;
+        let played = self.campaign(registered, model, chosen, folder, |campaign| {
+            campaign.again_with(scenario, downtime)
+        })?;
         self.show(&played, folder)
     }
 
     /// Prepares the runs, and passes them to `work`.
-    fn hunt<T>(
+    fn campaign<T>(
         &self,
         registered: &Registration<AnyModel>,
         model: AnyModel,
         chosen: &DriverChoice,
         folder: &Path,
-        work: impl FnOnce(Hunt<'_>) -> Result<T, Trouble>,
+        work: impl FnOnce(Campaign<'_>) -> Result<T, DriverError>,
     ) -> Result<T, Failed> {
         let progress = Progress::start();
-        let done = work(Hunt {
+        let done = work(Campaign {
             guest: registered,
             model,
             source: None,
@@ -160,42 +165,42 @@ impl Play {
 
     fn show_hunted(
         &self,
-        hunted: &Hunted,
+        result: &CampaignResult,
         chosen: &DriverChoice,
         folder: &Path,
     ) -> Result<Exit, Failed> {
         let failed = |error| Failed::from(format!("{}: {error}", folder.display()));
-        if let Some(found) = &hunted.found {
+        if let Some(found) = &result.found {
             let scenario = ScenarioFile::new(found.scenario.clone()).to_json();
             fs::write(folder.join("scenario.json"), scenario).map_err(failed)?;
             let again = self.again(chosen, folder, Some(&Downtime::of(&found.played.stages)));
             fs::write(folder.join("again.sh"), again).map_err(failed)?;
         }
-        if let (Some(out), Some(found)) = (&self.html, &hunted.found) {
+        if let (Some(out), Some(found)) = (&self.html, &result.found) {
             let mut pages = Pages::default();
             pages.add(out.clone(), &found.played.to_html("generated runs"))?;
             pages.write()?;
         }
-        let (exit, verdict) = verdict(hunted);
+        let (exit, verdict) = verdict(result);
         let mut json = json!({
             "format": "highwater-play-runs/1",
-            "system": hunted.system,
+            "system": result.system,
             "verdict": verdict,
-            "runs": hunted.tally,
-            "violation": hunted.found.as_ref().map(found_json),
+            "runs": result.tally,
+            "violation": result.found.as_ref().map(found_json),
             "folder": folder,
         });
-        if let Some(trouble) = &hunted.ended {
+        if let Some(trouble) = &result.ended {
             json["ended"] = trouble.to_string().into();
         }
         fs::write(folder.join("runs.json"), format!("{json:#}\n")).map_err(failed)?;
         if self.json {
             print_json(&json)?;
         } else {
-            let mut text = format!("{}\n{}", printable(&hunted.system), hunted.tally.to_text());
-            if let Some(found) = &hunted.found {
+            let mut text = format!("{}\n{}", printable(&result.system), result.tally.to_text());
+            if let Some(found) = &result.found {
                 text.push_str(&found_text(found));
-            } else if let Some(trouble) = &hunted.ended {
+            } else if let Some(trouble) = &result.ended {
                 text.push_str(&format!("{verdict}: {trouble}\n"));
             } else {
                 text.push_str(&format!("{verdict}\n"));
@@ -208,12 +213,12 @@ impl Play {
 }
 
 /// The exit code, and the verdict in words.
-fn verdict(hunted: &Hunted) -> (Exit, &'static str) {
-    match (&hunted.found, &hunted.ended) {
+fn verdict(result: &CampaignResult) -> (Exit, &'static str) {
+    match (&result.found, &result.ended) {
         (Some(_), _) => (Exit::Violated, "violated"),
-        (None, Some(Trouble::Interrupted)) => (Exit::Interrupted, "interrupted"),
+        (None, Some(DriverError::Interrupted)) => (Exit::Interrupted, "interrupted"),
         (None, Some(_)) => (Exit::Undecided, "undecided"),
-        (None, None) if hunted.tally.judged == 0 || !hunted.tally.stuck.is_empty() => {
+        (None, None) if result.tally.judged == 0 || !result.tally.stuck.is_empty() => {
             (Exit::Undecided, "undecided")
         }
         (None, None) => (Exit::Clean, "nothing is lost"),

@@ -18,7 +18,7 @@ pub(super) struct StepAnswers {
 
 /// Options for playing a plan.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Manner {
+pub struct PlayOptions {
     /// Whether to continue after a difference between system and model.
     pub all_steps: bool,
     /// The model's answer to each operation, in words; see [`answers`](plan::answers).
@@ -27,7 +27,7 @@ pub struct Manner {
     pub patience: Option<Duration>,
 }
 
-impl Manner {
+impl PlayOptions {
     /// The model's answer to a step.
     pub(super) fn answer_to(&self, stage: &plan::Stage) -> Option<&str> {
         let first = stage.operations.first()?.checked_sub(1)?;
