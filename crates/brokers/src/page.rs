@@ -1,7 +1,7 @@
 //! The report as an HTML page.
 
 use crate::metadata::{Life, in_words};
-use crate::report::{PartitionReport, Report};
+use crate::report::{PartitionReport, ReplicaReport, Report};
 use highwater_base::page::{document, escaped};
 
 impl Report {
@@ -26,22 +26,11 @@ impl Report {
 
 impl PartitionReport {
     fn to_html(&self) -> String {
-        let heads = ["broker", "log start", "HW", "end", "batches", "records"];
-        let rows = self.replicas.iter().map(|replica| {
-            let high_watermark = replica.high_watermark.map_or("-".into(), |it| it.to_string());
-            let cells = [
-                escaped(&replica.broker),
-                replica.log_start.to_string(),
-                high_watermark,
-                replica.end.to_string(),
-                replica.batches.to_string(),
-                replica.records.to_string(),
-            ];
-            format!("<tr><td>{}</td></tr>", cells.join("</td><td>"))
-        });
+        let cells = self.replicas.iter().map(|replica| replica.cells(escaped).join("</td><td>"));
+        let rows: String = cells.map(|cells| format!("<tr><td>{cells}</td></tr>")).collect();
         let findings =
             self.findings().map(|finding| format!("<li>{}</li>", escaped(&finding.to_text())));
-        let (heads, rows) = (heads.join("</th><th>"), rows.collect::<String>());
+        let heads = ReplicaReport::HEADINGS.join("</th><th>");
         format!(
             "<table><tr><th>{heads}</th></tr>{rows}</table><ul>{}</ul>",
             findings.collect::<String>()

@@ -43,10 +43,7 @@ fn decode<T>(
 
 /// The next record, and its key.
 fn record<'b>(batch: &Batch, bytes: &mut Bytes<'b>) -> Option<(Record, Option<&'b [u8]>)> {
-    let length = usize::try_from(bytes.signed()?).ok()?;
-    let mut record = Bytes(bytes.take(length)?);
-    let _attributes = record.i8()?;
-    let (_timestamp, delta) = (record.signed()?, record.signed()?);
+    let (_timestamp, delta, mut record) = bytes.record()?;
     let content = xxh3_64(record.0);
     let mut field = || {
         let length = record.signed()?;

@@ -88,6 +88,22 @@ impl ReplicaReport {
         self.epoch_file[..begun].last().map(|(epoch, _)| *epoch)
     }
 
+    /// The headings of [`ReplicaReport::cells`].
+    pub(super) const HEADINGS: [&str; 6] =
+        ["broker", "log start", "HW", "end", "batches", "records"];
+
+    /// The replica's row in a table. `escape` makes the broker's name safe to show.
+    pub(super) fn cells(&self, escape: fn(&str) -> String) -> [String; 6] {
+        [
+            escape(&self.broker),
+            self.log_start.to_string(),
+            self.high_watermark.map_or("-".into(), |it| it.to_string()),
+            self.end.to_string(),
+            self.batches.to_string(),
+            self.records.to_string(),
+        ]
+    }
+
     pub(super) fn find(&mut self, kind: Kind, words: String) {
         self.note(Finding::new(kind, words));
     }

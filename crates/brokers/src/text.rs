@@ -1,7 +1,7 @@
 //! The report as text.
 
 use crate::finding::{Finding, Kind};
-use crate::report::{FINDINGS_MAX, PartitionReport, Report};
+use crate::report::{FINDINGS_MAX, PartitionReport, ReplicaReport, Report};
 use highwater_base::text::{counted, printable, table};
 
 impl Report {
@@ -67,20 +67,11 @@ impl Report {
 
 impl PartitionReport {
     fn to_text(&self) -> String {
-        let heading = ["broker", "log start", "HW", "end", "batches", "records", "epochs"];
-        let mut rows = vec![heading.map(str::to_owned).to_vec()];
+        let heading = ReplicaReport::HEADINGS.into_iter().chain(["epochs"]);
+        let mut rows: Vec<Vec<_>> = vec![heading.map(str::to_owned).collect()];
         for replica in &self.replicas {
-            let high_watermark = replica.high_watermark.map_or("-".into(), |it| it.to_string());
             let epochs: Vec<_> = replica.epochs.iter().map(ToString::to_string).collect();
-            rows.push(vec![
-                printable(&replica.broker),
-                replica.log_start.to_string(),
-                high_watermark,
-                replica.end.to_string(),
-                replica.batches.to_string(),
-                replica.records.to_string(),
-                epochs.join(" "),
-            ]);
+            rows.push(replica.cells(printable).into_iter().chain([epochs.join(" ")]).collect());
         }
         let mut findings: Vec<_> = self.findings().map(Finding::to_text).collect();
         for replica in &self.replicas {

@@ -41,6 +41,11 @@ impl fmt::Display for DriverError {
     }
 }
 
+/// The error for a file or folder of a run that cannot be written.
+pub(super) fn unwritable(place: &Path, error: &std::io::Error) -> DriverError {
+    DriverError::NotStarted(format!("{}: {error}", place.display()))
+}
+
 /// Output of a driver.
 enum Output {
     Line(Vec<u8>),
@@ -65,8 +70,7 @@ impl<'g> Driver<'g> {
         log: PathBuf,
         go_on: &'g dyn Fn() -> bool,
     ) -> Result<Self, DriverError> {
-        let file = File::create(&log)
-            .map_err(|error| DriverError::NotStarted(format!("{}: {error}", log.display())))?;
+        let file = File::create(&log).map_err(|error| unwritable(&log, &error))?;
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(file);
         let mut group = Group::start(&mut command).map_err(|error| {
             let program = Path::new(command.get_program()).display();

@@ -1,7 +1,7 @@
 //! Plays the stages of a plan, as long as the system follows the model. Then it ends all faults, and makes a last write
 //! and a last read, which show the remaining data.
 
-use crate::driver::{Driver, DriverError};
+use crate::driver::{Driver, DriverError, unwritable};
 use crate::judge::judge;
 use crate::logs::Logs;
 use crate::options::{PlayOptions, StepAnswers, is_answer};
@@ -102,8 +102,8 @@ impl<'r> Run<'r> {
         limit: Duration,
         tell: &'r dyn Fn(&str),
     ) -> Result<Self, DriverError> {
-        let unwritable = |error| DriverError::NotStarted(format!("{}: {error}", folder.display()));
-        let logs = Logs::new(&folder.join("history.jsonl"), 1).map_err(unwritable)?;
+        let logs = Logs::new(&folder.join("history.jsonl"), 1);
+        let logs = logs.map_err(|error| unwritable(folder, &error))?;
         let mut system = System::new(driver, logs, limit);
         system.patience = options.patience.unwrap_or(limit);
         Ok(Self { system, limit, options, told: StepAnswers::default(), tell })

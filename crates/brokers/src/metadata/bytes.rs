@@ -54,6 +54,15 @@ impl<'b> Bytes<'b> {
         Some((number >> 1) as i64 ^ -((number & 1) as i64))
     }
 
+    /// The next record of a batch: its timestamp and offset, relative to the first record, and its key, value and
+    /// headers.
+    pub(crate) fn record(&mut self) -> Option<(i64, i64, Self)> {
+        let length = usize::try_from(self.signed()?).ok()?;
+        let mut record = Self(self.take(length)?);
+        let _attributes = record.i8()?;
+        Some((record.signed()?, record.signed()?, record))
+    }
+
     /// A length encoded as one more than its value; 0 encodes null, which is treated as empty.
     fn length(&mut self) -> Option<usize> {
         Some(self.unsigned()?.saturating_sub(1) as usize)

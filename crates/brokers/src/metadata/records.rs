@@ -193,10 +193,7 @@ pub(super) fn values(
 }
 
 fn value<'b>(bytes: &mut Bytes<'b>) -> Option<(i64, i64, &'b [u8])> {
-    let length = usize::try_from(bytes.signed()?).ok()?;
-    let mut record = Bytes(bytes.take(length)?);
-    let _attributes = record.i8()?;
-    let (timestamp, offset) = (record.signed()?, record.signed()?);
+    let (timestamp, offset, mut record) = bytes.record()?;
     let key = record.signed()?;
     record.take(usize::try_from(key.max(0)).ok()?)?;
     let value = record.signed()?;

@@ -190,10 +190,8 @@ impl Play {
     /// Prints the result in the requested form.
     fn show(&self, (played, account): &(Played, Account), folder: &Path) -> Result<Exit, Failed> {
         if let Some(out) = &self.html {
-            let mut pages = Pages::default();
             let title = self.file.as_deref().unwrap_or(folder).display().to_string();
-            pages.add(out.clone(), &played.to_html(&title))?;
-            pages.write()?;
+            Pages::write_one(out, &played.to_html(&title))?;
         }
         if self.json {
             let mut json = played.to_json();

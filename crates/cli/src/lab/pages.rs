@@ -28,6 +28,13 @@ impl Pages {
         added.map_err(|error| Failed::from(format!("{shown}: cannot be written: {error}")))
     }
 
+    /// Writes a single page, as [`Pages::add`] and [`Pages::write`] do.
+    pub(crate) fn write_one(file: &Path, html: &str) -> Result<(), Failed> {
+        let mut pages = Self::default();
+        pages.add(file.to_owned(), html)?;
+        pages.write().map(drop)
+    }
+
     /// Adds a page for a scenario, in `folder`, named after the scenario's `file`.
     pub(crate) fn add_of(
         &mut self,

@@ -1,6 +1,6 @@
 //! Provides a system for each run: a new one, or the same one if its driver can start again with empty logs.
 
-use crate::driver::{Driver, DriverError};
+use crate::driver::{Driver, DriverError, unwritable};
 use crate::generated::Campaign;
 use crate::generated::fitted::Fitted;
 use crate::judge::judge;
@@ -258,10 +258,6 @@ fn is_same_setup(one: &Value, other: &Value) -> bool {
         settings
     };
     without_order(one) == without_order(other)
-}
-
-fn unwritable(place: &Path, error: &io::Error) -> DriverError {
-    DriverError::NotStarted(format!("{}: {error}", place.display()))
 }
 
 /// Deletes a folder if it exists.

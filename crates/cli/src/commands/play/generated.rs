@@ -177,9 +177,7 @@ impl Play {
             fs::write(folder.join("again.sh"), again).map_err(failed)?;
         }
         if let (Some(out), Some(found)) = (&self.html, &result.found) {
-            let mut pages = Pages::default();
-            pages.add(out.clone(), &found.played.to_html("generated runs"))?;
-            pages.write()?;
+            Pages::write_one(out, &found.played.to_html("generated runs"))?;
         }
         let (exit, verdict) = verdict(result);
         let mut json = json!({

@@ -170,9 +170,7 @@ impl History {
         let answer = pool.install(|| account_objects(&self.file, &question, &go_on));
         let (answer, account) = answer.map_err(|error| Failed::from(error.to_string()))?;
         if let Some(out) = &self.html {
-            let mut pages = Pages::default();
-            pages.add(out.clone(), &answer.report.to_html())?;
-            pages.write()?;
+            Pages::write_one(out, &answer.report.to_html())?;
         }
         Ok(with(account, (answer.to_text(), answer.to_json(), answer.report.verdict())))
     }

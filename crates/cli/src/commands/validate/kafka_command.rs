@@ -58,9 +58,7 @@ impl Kafka {
             return Err(Failed::from("there is no such partition in these folders"));
         }
         if let Some(file) = &self.html {
-            let mut pages = Pages::default();
-            pages.add(file.clone(), &report.to_html())?;
-            pages.write()?;
+            Pages::write_one(file, &report.to_html())?;
         }
         if self.json {
             print_json(&report.to_json())?;

@@ -63,9 +63,7 @@ impl TraceCommand {
         });
         let report = TraceReport::new(traces).map_err(failed)?;
         if let Some(out) = &self.html {
-            let mut pages = Pages::default();
-            pages.add(out.clone(), &report.picture().html())?;
-            pages.write()?;
+            Pages::write_one(out, &report.picture().html())?;
         }
         if self.json {
             let mut json = report.to_json();
