@@ -148,9 +148,9 @@ impl Play {
             return self.play_all_steps(registered, &scenario, downtime, &chosen, &folder);
         }
         let progress = Progress::start();
-        let manner = PlayOptions { answers: answers(&scenario), ..PlayOptions::default() };
+        let play_options = PlayOptions { answers: answers(&scenario), ..PlayOptions::default() };
         let played = play_with_account(
-            &manner,
+            &play_options,
             Request {
                 plan: &plan,
                 violated: violated.as_deref(),
@@ -278,8 +278,8 @@ impl Play {
 }
 
 /// The exit code and message of a run without a result.
-fn failed(trouble: DriverError) -> Failed {
-    match trouble {
+fn failed(error: DriverError) -> Failed {
+    match error {
         DriverError::NotStarted(why) => Failed::from(why),
         DriverError::Failed(why) => Failed(why, Exit::Undecided),
         DriverError::Interrupted => Failed("stopped".into(), Exit::Interrupted),

@@ -115,7 +115,7 @@ impl Play {
             };
             campaign.run_with_down(options.max_down)
         })?;
-        self.show_hunted(&result, chosen, &folder)
+        self.show_campaign(&result, chosen, &folder)
     }
 
     /// Plays all steps of one scenario, like a generated run.
@@ -163,7 +163,7 @@ impl Play {
         done.map_err(failed)
     }
 
-    fn show_hunted(
+    fn show_campaign(
         &self,
         result: &CampaignResult,
         chosen: &DriverChoice,
@@ -188,8 +188,8 @@ impl Play {
             "violation": result.found.as_ref().map(found_json),
             "folder": folder,
         });
-        if let Some(trouble) = &result.ended {
-            json["ended"] = trouble.to_string().into();
+        if let Some(error) = &result.ended {
+            json["ended"] = error.to_string().into();
         }
         fs::write(folder.join("runs.json"), format!("{json:#}\n")).map_err(failed)?;
         if self.json {
@@ -198,8 +198,8 @@ impl Play {
             let mut text = format!("{}\n{}", printable(&result.system), result.tally.to_text());
             if let Some(found) = &result.found {
                 text.push_str(&found_text(found));
-            } else if let Some(trouble) = &result.ended {
-                text.push_str(&format!("{verdict}: {trouble}\n"));
+            } else if let Some(error) = &result.ended {
+                text.push_str(&format!("{verdict}: {error}\n"));
             } else {
                 text.push_str(&format!("{verdict}\n"));
             }
