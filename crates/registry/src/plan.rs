@@ -3,6 +3,7 @@
 //! A scenario names every step of a model, including steps that a real system takes on its own. A [`Plan`] lists the
 //! external actions, such as a write or a power loss, and the state that the system must reach before the next one.
 
+use crate::any::is_unit;
 use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -117,7 +118,7 @@ pub enum Action {
     Release { kind: String, from: String, to: String },
     /// Move the partition to these replicas, as an administrator does.
     Reassign { replicas: Vec<String> },
-    /// Any other operation, in the format of its model's scenario files.
+    /// A [`NodeAction`], or any other operation in the format of its model's scenario files.
     #[serde(untagged)]
     Own(Value),
 }
@@ -171,6 +172,48 @@ impl Action {
                 down.remove(node);
             }
             _ => {}
+        }
+    }
+}
+
+/// An action on a node that drivers know, but that has no variant in [`Action`]. Programs match that enum exhaustively,
+/// so these are an [`Action::Own`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum NodeAction {
+    /// Suspend the process of a node.
+    Pause,
+    /// Let a paused node continue.
+    Resume,
+    /// Give a node that is down a new, empty disk.
+    ReplaceDisk,
+}
+
+impl NodeAction {
+    /// The name in the driver protocol.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Pause => "pause",
+            Self::Resume => "resume",
+            Self::ReplaceDisk => "replace-disk",
+        }
+    }
+
+    /// This action on a node.
+    pub fn on(self, node: &str) -> Action {
+        Action::Own(json!({"op": self.name(), "node": node}))
+    }
+
+    /// Whether `action` is of this kind.
+    pub fn matches(self, action: &Action) -> bool {
+        matches!(action, Action::Own(json) if json["op"] == self.name())
+    }
+
+    /// The node of `action`, if it is of this kind and names one.
+    pub fn node_of(self, action: &Action) -> Option<&str> {
+        match action {
+            Action::Own(json) if self.matches(action) => json["node"].as_str(),
+            _ => None,
         }
     }
 }
@@ -359,7 +402,7 @@ pub fn answers<M: Checked>(scenario: &Scenario<M>) -> Vec<Option<String>> {
             return None;
         };
         match outcome {
-            Some(Outcome::Applied(answer)) if format!("{answer:?}") != "()" => {
+            Some(Outcome::Applied(answer)) if !is_unit(&answer) => {
                 Some(model.answer_in_words(&answer))
             }
             _ => None,

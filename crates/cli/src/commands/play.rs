@@ -14,7 +14,9 @@ use highwater_base::account::Account;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::run::run;
 use highwater_engine::scenario::{ScenarioError, ScenarioFile};
-use highwater_play::{Downtime, Manner, Played, Request, Trouble, Verdict, play_with_account};
+use highwater_play::{
+    Downtime, DriverError, PlayOptions, Played, Request, Verdict, play_with_account,
+};
 use highwater_registry::plan::{Action, Plan, Unplayable, answers};
 use progress::Progress;
 use std::ffi::OsString;
@@ -146,9 +148,9 @@ impl Play {
             return self.play_all_steps(registered, &scenario, downtime, &chosen, &folder);
         }
         let progress = Progress::start();
-        let manner = Manner { answers: answers(&scenario), ..Manner::default() };
+        let play_options = PlayOptions { answers: answers(&scenario), ..PlayOptions::default() };
         let played = play_with_account(
-            &manner,
+            &play_options,
             Request {
                 plan: &plan,
                 violated: violated.as_deref(),
@@ -188,10 +190,8 @@ impl Play {
     /// Prints the result in the requested form.
     fn show(&self, (played, account): &(Played, Account), folder: &Path) -> Result<Exit, Failed> {
         if let Some(out) = &self.html {
-            let mut pages = Pages::default();
             let title = self.file.as_deref().unwrap_or(folder).display().to_string();
-            pages.add(out.clone(), &played.to_html(&title))?;
-            pages.write()?;
+            Pages::write_one(out, &played.to_html(&title))?;
         }
         if self.json {
             let mut json = played.to_json();
@@ -278,11 +278,11 @@ impl Play {
 }
 
 /// The exit code and message of a run without a result.
-fn failed(trouble: Trouble) -> Failed {
-    match trouble {
-        Trouble::NotStarted(why) => Failed::from(why),
-        Trouble::Failed(why) => Failed(why, Exit::Undecided),
-        Trouble::Interrupted => Failed("stopped".into(), Exit::Interrupted),
+fn failed(error: DriverError) -> Failed {
+    match error {
+        DriverError::NotStarted(why) => Failed::from(why),
+        DriverError::Failed(why) => Failed(why, Exit::Undecided),
+        DriverError::Interrupted => Failed("stopped".into(), Exit::Interrupted),
     }
 }
 

@@ -5,10 +5,7 @@ mod spelling;
 
 pub use names::{MessageName, TimerName};
 
-use crate::setup::Setup;
-use crate::world::Effects;
 use crate::{Fault, Id, Read, Value};
-use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
 use highwater_engine::operations;
@@ -56,13 +53,21 @@ operations! {
     }
 }
 
+/// The kind with this name in [`Step::NAMES`], in any case. A constant with another name does not compile.
+const fn kind_named(name: &str) -> Kind {
+    let mut number = 0;
+    while !Step::NAMES[number].eq_ignore_ascii_case(name) {
+        number += 1;
+    }
+    Kind(number)
+}
+
 macro_rules! kinds {
-    ($($number:literal $name:ident)*) => { $(pub(crate) const $name: Kind = Kind($number);)* };
+    ($($name:ident)*) => { $(pub(crate) const $name: Kind = kind_named(stringify!($name));)* };
 }
 
 kinds! {
-    0 DELIVER 1 TIMEOUT 2 TICK 3 WRITE 4 READ 5 ACT 6 DROP 7 DUPLICATE 8 CUT 9 PARTITION 10 PAUSE 11 CRASH 12 POWER_LOSS
-    13 LOSE_DISK 14 HEAL 15 RESUME 16 RESTART
+    DELIVER TIMEOUT TICK WRITE READ ACT DROP DUPLICATE CUT PARTITION PAUSE CRASH POWER_LOSS LOSE_DISK HEAL RESUME RESTART
 }
 
 /// Maximum number of outcomes of a step: its choice is a byte.
@@ -106,28 +111,6 @@ impl Step {
             Self::Partition { nodes } => nodes.first(),
             Self::Tick | Self::Heal => None,
         }
-    }
-
-    /// Draws the choice, if the step's node makes any.
-    #[inline]
-    pub(crate) fn drawn(mut self, setup: &Setup, dice: &mut Dice) -> Self {
-        if self.node().is_some_and(|node| setup.role(node).chooses)
-            && let Some(choice) = self.choice_mut()
-        {
-            *choice = dice.below(OUTCOMES_MAX as u32) as u8;
-        }
-        self
-    }
-
-    /// The step as it is offered, after it has had these effects: with its actual message, and the smallest such choice.
-    pub(crate) fn into_taken(mut self, effects: Effects) -> Self {
-        if let Some(choice) = self.choice_mut() {
-            *choice = (usize::from(*choice) % effects.outcomes) as u8;
-        }
-        if let (Some((_, _, message)), Some(taken)) = (self.message_mut(), effects.message) {
-            *message = taken;
-        }
-        self
     }
 
     /// The sender, the receiver and the message, if the step has one.

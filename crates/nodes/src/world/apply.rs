@@ -1,9 +1,9 @@
 //! The effect of each step.
 
-use crate::setup::{Setup, Simulator};
+use crate::setup::Setup;
 use crate::world::wire::InFlight;
-use crate::world::{Effects, Input, Loss, World};
-use crate::{Action, Fault, Id, MessageName, Request, Step, picture};
+use crate::world::{Effects, Input, Loss, Simulator, World, tell};
+use crate::{Action, Fault, Id, MessageName, Request, Step};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Outcome;
 use highwater_engine::panel::Story;
@@ -30,7 +30,7 @@ impl World {
     ) -> Outcome {
         let tried = self.try_step(simulator, step, effects, story.as_deref_mut());
         if tried.is_ok() && self.simulation.is_some() {
-            self.simulate(&simulator, simulator.config, Some(step), effects, story);
+            self.simulate(simulator, Some(step), effects, story);
         }
         match tried {
             Err(why) => Outcome::Refused(why),
@@ -58,7 +58,7 @@ impl World {
                 let found = self.find(from, to, message, among)?;
                 let message = self.shared.wire.take(found);
                 if let Some(story) = &mut story {
-                    picture::tell_delivery(setup, found, &message, story);
+                    tell::delivery(setup, found, &message, story);
                 }
                 self.handle(simulator, to, Input::Message(from, &message), choice, effects, story);
                 effects.message = Some(message);
@@ -105,15 +105,15 @@ impl World {
                 (node, Input::Start, choice)
             }
             _ => {
-                let message = self.suffer(setup, step, effects)?;
+                let message = self.inject(setup, step, effects)?;
                 if let Some(story) = story {
-                    picture::tell_fault(setup, step, message.map(|it| it.id), story);
+                    tell::fault(setup, step, message.map(|it| it.id), story);
                 }
                 return Ok(());
             }
         };
         if let Some(story) = &mut story {
-            picture::tell_input(setup.place(node), input, story);
+            tell::input(setup.place(node), input, story);
         }
         self.handle(simulator, node, input, choice, effects, story);
         Ok(())
@@ -137,7 +137,7 @@ impl World {
     }
 
     /// Applies a step that runs no code of a node. Returns its message, if it has one.
-    fn suffer(
+    fn inject(
         &mut self,
         setup: &Setup,
         step: &Step,
@@ -155,28 +155,28 @@ impl World {
                 claimed(Fault::Duplicate)?;
                 let found = self.find(from, to, message, usize::MAX)?;
                 effects.message = Some(self.shared.wire.content(found).clone());
-                self.shared.wire.suffer(NetworkFault::Duplicate(found.place));
+                self.shared.wire.inject(NetworkFault::Duplicate(found.place));
                 return Ok(Some(found));
             }
             Step::Cut { from, to } => {
                 claimed(Fault::Cut)?;
                 require(setup.has(from) && from != to, "there is no such link")?;
                 require(!self.shared.wire.is_cut(from, to), "the link is cut")?;
-                self.shared.wire.suffer(NetworkFault::Cut(from.into(), to.into()));
+                self.shared.wire.inject(NetworkFault::Cut(from.into(), to.into()));
             }
             Step::Partition { nodes } => {
                 claimed(Fault::Cut)?;
                 require(nodes.is_subset(&setup.all()), "there is no such node")?;
                 require(self.would_cut(setup, nodes), "it cuts no link")?;
                 for (from, to) in links_around(setup, nodes) {
-                    self.shared.wire.suffer(NetworkFault::Cut(from.into(), to.into()));
+                    self.shared.wire.inject(NetworkFault::Cut(from.into(), to.into()));
                 }
             }
             Step::Heal => {
                 require(self.has_cut_link(setup), "no link is cut")?;
                 for from in setup.ids() {
                     for to in self.shared.wire.cut_from(from) {
-                        self.shared.wire.suffer(NetworkFault::Mend(from.into(), to.into()));
+                        self.shared.wire.inject(NetworkFault::Mend(from.into(), to.into()));
                     }
                 }
             }
