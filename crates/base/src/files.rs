@@ -1,6 +1,7 @@
 //! Lists files in a fixed order, and saves files safely: each is written under a temporary name, then renamed, and
 //! never replaces other content by accident.
 
+use crate::sort;
 use std::fs::File;
 use std::io::{BufReader, ErrorKind, Result, Write};
 use std::path::{Path, PathBuf};
@@ -16,7 +17,7 @@ pub fn files_in(folder: &Path) -> Result<Vec<PathBuf>> {
     let paths = std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
     let mut files = paths.collect::<Result<Vec<_>>>()?;
     files.retain(|file| file.is_file());
-    files.sort();
+    sort::ascending(&mut files);
     Ok(files)
 }
 

@@ -9,5 +9,6 @@ pub mod memory;
 pub mod page;
 pub mod panics;
 pub mod parallel;
+pub mod sort;
 pub mod stop;
 pub mod text;

@@ -60,8 +60,11 @@ pub fn counted(number: impl Into<u64>, noun: &str) -> String {
 
 /// Suggests alternatives to the unknown `name`: the nearest known one, and the whole list.
 pub fn expected<'k>(name: &str, known: impl IntoIterator<Item = &'k str>) -> String {
-    let known: Vec<_> = known.into_iter().collect();
-    match known.as_slice() {
+    expected_among(name, &known.into_iter().collect::<Vec<_>>())
+}
+
+fn expected_among(name: &str, known: &[&str]) -> String {
+    match known {
         [] => "there are none".into(),
         [one] => format!("expected {one}"),
         all => {

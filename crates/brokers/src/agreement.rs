@@ -9,6 +9,7 @@ use crate::report::PartitionReport;
 use crate::topics::{one_topic, topics};
 use crate::{account, aside, compacted, holes, loss};
 use highwater_base::account::Account;
+use highwater_base::sort;
 
 /// Reads the replicas of a partition in these folders and compares them.
 ///
@@ -82,7 +83,7 @@ fn compare(
     let quorum = is_metadata.then(|| replicas.len() / 2 + 1);
     let committed = Committed { below: committed, quorum };
     let mut starts: Vec<_> = replicas.iter().map(|replica| replica.report.log_start).collect();
-    starts.sort_unstable();
+    sort::ascending(&mut starts);
     if let [_, second, ..] = starts[..] {
         report.compared.get_or_insert((second, committed.below));
     }

@@ -2,6 +2,7 @@
 
 use crate::checkpoint;
 use crate::finding::Finding;
+use highwater_base::sort;
 use std::collections::HashMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -108,10 +109,10 @@ impl Folder {
         let folders = entries.iter().filter(|entry| entry.path().is_dir());
         let names = folders.filter_map(|entry| entry.file_name().into_string().ok());
         let mut names: Vec<_> = names.collect();
-        names.sort();
+        sort::ascending(&mut names);
         let mut partitions: Vec<_> =
             names.iter().filter_map(|name| PartitionName::of_folder(name)).collect();
-        partitions.sort();
+        sort::ascending(&mut partitions);
         let meta = std::fs::read_to_string(path.join("meta.properties")).ok();
         if meta.is_none() && partitions.is_empty() {
             let reason = "not a broker's data folder: expected a file meta.properties, or a partition's folder such \

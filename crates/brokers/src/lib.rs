@@ -34,6 +34,7 @@ pub use metadata::{Life, Moment, RECORD_TYPES, RecordType};
 pub use report::{PartitionReport, ReplicaReport, Report};
 
 use highwater_base::parallel;
+use highwater_base::sort;
 
 /// Selects partitions.
 #[derive(Clone, Debug, Default)]
@@ -61,7 +62,7 @@ impl Filter {
 pub fn validate(folders: &[Folder], filter: &Filter, on_bytes: &(dyn Fn(u64) + Sync)) -> Report {
     let names = folders.iter().flat_map(Folder::partitions);
     let mut names: Vec<_> = names.filter(|name| filter.allows(name)).collect();
-    names.sort();
+    sort::ascending(&mut names);
     names.dedup();
     let (registry, mut findings) = match metadata::read(folders) {
         Ok(registry) => (registry, Vec::new()),

@@ -2,6 +2,7 @@
 
 use crate::batch::{Batch, Next, read_batch};
 use crate::finding::Place;
+use highwater_base::sort;
 use std::fs::File;
 use std::io::{self, BufReader};
 use std::path::Path;
@@ -56,7 +57,7 @@ impl Log {
             segments.retain(|(replaced, _)| !(base..=last).contains(replaced));
             segments.push((base, swap));
         }
-        segments.sort();
+        sort::ascending(&mut segments);
         Ok(Self {
             segments,
             broker: broker.into(),

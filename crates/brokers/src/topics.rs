@@ -2,6 +2,7 @@
 
 use crate::finding::{Finding, Kind};
 use crate::replica::Replica;
+use highwater_base::sort;
 
 /// The replicas of each topic that had the name. The current topic comes first. If the current topic is unknown, the
 /// topic with the most replicas comes first. Replicas without an id, which brokers before Kafka 2.8 write, are added to
@@ -20,8 +21,9 @@ pub(super) fn topics(
         }
     }
     // The sort is stable, so equal topics keep their order.
-    topics
-        .sort_by_key(|topic| std::cmp::Reverse((id(topic).is_some_and(&is_current), topic.len())));
+    sort::by_key(&mut topics, |topic| {
+        std::cmp::Reverse((id(topic).is_some_and(&is_current), topic.len()))
+    });
     match topics.first_mut() {
         Some(first) => first.extend(without),
         None => topics.push(without),

@@ -2,6 +2,7 @@
 
 use crate::{Codec, Coverage, Feature};
 use highwater_base::parallel;
+use highwater_base::sort;
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +17,7 @@ pub fn minimize<M: Checked>(
     let mut candidates: Vec<_> =
         parallel::map(inputs.len(), |number| (covered(&inputs[number]), inputs[number].clone()));
     // Shorter inputs come first, ties are broken by their bytes. Inputs that are too long to be encoded come last.
-    candidates.sort_by_cached_key(|(_, input)| {
+    sort::by_key(&mut candidates, |(_, input)| {
         let bytes = codec.encode(input).ok();
         (bytes.is_none(), bytes.as_ref().map(Vec::len), bytes)
     });

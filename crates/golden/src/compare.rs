@@ -1,5 +1,6 @@
 //! Finds the first difference between two JSON values.
 
+use highwater_base::sort;
 use serde_json::Value;
 use std::fmt;
 
@@ -36,7 +37,7 @@ pub(super) fn first_difference(
     let inner = match (expected, got) {
         (Value::Object(expected), Value::Object(got)) => {
             let mut names: Vec<_> = expected.keys().chain(got.keys()).collect();
-            names.sort();
+            sort::ascending(&mut names);
             names.into_iter().find_map(|name| {
                 let field = format!("{field}.{name}");
                 let (expected, got) = (expected.get(name), got.get(name));

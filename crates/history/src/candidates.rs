@@ -3,6 +3,7 @@
 use crate::error::Problem;
 use crate::object::{Call, Model, Objects, Returned, Table};
 use crate::operation::Operation;
+use highwater_base::sort;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ pub(super) fn asked<'h>(
             asked.push(Candidate { operation, act, number, slot: 0 });
         }
     }
-    asked.sort_by_key(|one: &Candidate<'_>| one.operation.called);
+    sort::by_number(&mut asked, |one: &Candidate<'_>| one.operation.called);
     let is_unknown = |one: &Candidate<'_>| one.operation.returned.is_none();
     if asked.iter().any(is_unknown) {
         let seen = Seen::of(&asked);

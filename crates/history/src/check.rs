@@ -15,6 +15,7 @@ use crate::verdict::{Limits, Verdict};
 use crate::{canonical, edn, elements};
 use highwater_base::account::Account;
 use highwater_base::parallel;
+use highwater_base::sort;
 use serde_json::Value;
 use std::path::Path;
 
@@ -138,7 +139,7 @@ fn operations(file: &Path) -> Result<(Vec<Operation>, bool), HistoryError> {
         operations.push(ended.operation);
         Ok(())
     })?;
-    operations.sort_by_key(|operation| operation.called);
+    sort::by_number(&mut operations, |operation| operation.called);
     Ok((operations, has_memory))
 }
 
@@ -158,7 +159,7 @@ fn decide_all(
     operations.iter().try_for_each(|operation| check_shape(operation, *model))?;
     let mut operations = operations;
     if !operations.iter().all(|one| one.key == operations[0].key) {
-        operations.sort_by_cached_key(|one| one.key.to_string());
+        sort::by_key(&mut operations, |one| one.key.to_string());
     }
     let by_key: Vec<_> = operations.chunk_by(|one, next| one.key == next.key).collect();
     let untested = why_untested(&by_key, *model);
@@ -193,7 +194,7 @@ const AROUND_MAX: usize = 60;
 fn around(operations: &[Operation], one: &Operation) -> Vec<Operation> {
     let end = one.returned.unwrap_or(usize::MAX);
     let mut before: Vec<_> = operations.iter().filter(|other| other.called < end).collect();
-    before.sort_by_key(|other| other.called);
+    sort::by_number(&mut before, |other| other.called);
     let mut around = before.split_off(before.len().saturating_sub(AROUND_MAX));
     // A slow operation may have been called before all of these.
     if !around.iter().any(|other| other.lines == one.lines) {

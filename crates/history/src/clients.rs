@@ -7,6 +7,7 @@ use crate::log_report::{AccountedLogs, Logs};
 use crate::operation::{Ended, Operation};
 use crate::producers::{Outcome, Sender, on_cycle};
 use highwater_base::account::Account;
+use highwater_base::sort;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -183,7 +184,7 @@ impl Clients {
     pub(super) fn judge(self) -> AccountedLogs {
         let Self { logs, mut senders, .. } = self;
         let mut logs: Vec<_> = logs.into_iter().collect();
-        logs.sort_by(|one, other| one.0.cmp(&other.0));
+        sort::by(&mut logs, |one, other| one.0.cmp(&other.0));
         let mut dependencies = Vec::new();
         for ((_, log), number) in logs.iter_mut().zip(0..) {
             log.prove_commits(&mut senders);
@@ -197,7 +198,7 @@ impl Clients {
             report.wrong.extend(log.judge(&name, &senders, cycle.filter(|it| it.log == number)));
         }
         report.acknowledged = account.acknowledged();
-        report.wrong.sort_by(|one, other| {
+        sort::by(&mut report.wrong, |one, other| {
             (&one.log, one.offset, one.what).cmp(&(&other.log, other.offset, other.what))
         });
         AccountedLogs { logs: report, account }

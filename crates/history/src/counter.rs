@@ -10,6 +10,7 @@ use crate::error::Problem;
 use crate::object::{Call, Model, Objects, Returned};
 use crate::operation::Operation;
 use crate::verdict::Verdict;
+use highwater_base::sort;
 use std::cmp::{Reverse, max, min};
 use std::collections::BinaryHeap;
 
@@ -118,7 +119,7 @@ fn is_linearizable(spans: &[Span], end: usize, instead: Option<(usize, usize)>) 
     for step in (1..windows.len()).rev() {
         windows[step - 1].1 = min(windows[step - 1].1, windows[step].1);
     }
-    adds.sort_by_key(|span| span.called);
+    sort::by_number(&mut adds, |span| span.called);
     let mut adds = adds.into_iter().peekable();
     let mut open = BinaryHeap::new();
     for &(start, last) in &windows[1..=steps] {

@@ -3,6 +3,7 @@
 use crate::object::Model;
 use crate::operation::Operation;
 use highwater_base::account::Account;
+use highwater_base::sort;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -47,7 +48,7 @@ fn answered<'h>(
 /// The acknowledged writes, in the order of their returns. Of equal values, the earliest counts as seen first.
 fn writes<'h>(operations: &'h [Operation], read: &'h str) -> Vec<&'h Operation> {
     let mut writes: Vec<_> = answered(operations, read, false).collect();
-    writes.sort_by_key(|one| one.returned);
+    sort::by_key(&mut writes, |one| one.returned);
     writes
 }
 

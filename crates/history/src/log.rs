@@ -7,6 +7,7 @@ use crate::object::Table;
 use crate::operation::Operation;
 use crate::producers::{Dependency, Outcome, Sender};
 use highwater_base::account::Account;
+use highwater_base::sort;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -336,7 +337,7 @@ impl Log {
             while let Some(((_, value), record)) = records.next_if(|((it, _), _)| *it == offset) {
                 here.push((record.line(), value, record));
             }
-            here.sort_by_key(|(line, ..)| *line);
+            sort::by_number(&mut here, |(line, ..)| *line);
             if let [(line, value, record), (other_line, other, _), ..] = here[..] {
                 findings.add_gone(*offset, true, record.acknowledged > 0, || {
                     format!("offset {offset} holds {value} in line {line} and {other} in line {other_line}")

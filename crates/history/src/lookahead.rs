@@ -3,6 +3,7 @@
 
 use crate::candidates::Candidate;
 use crate::object::{Call, Returned, Table};
+use highwater_base::sort;
 use std::collections::BTreeSet;
 
 /// Reads that have not returned yet.
@@ -38,7 +39,7 @@ impl Lookahead {
         let returned = |place: &usize| asked[*place].operation.returned;
         let finds = (0..asked.len()).filter(|place| matches!(asked[*place].act, Call::Find(_)));
         let mut finds: Vec<_> = finds.filter(|place| returned(place).is_some()).collect();
-        finds.sort_by_key(|place| std::cmp::Reverse(returned(place)));
+        sort::by_key(&mut finds, |place| std::cmp::Reverse(returned(place)));
         Some(Self { finds, around: Table::default() })
     }
 
@@ -85,7 +86,7 @@ impl Lookahead {
                 }
             }
             let returned = |place: &usize| asked[*place].operation.returned.unwrap_or(usize::MAX);
-            beginnings.sort_by_key(|place| std::cmp::Reverse(returned(place)));
+            sort::by_key(&mut beginnings, |place| std::cmp::Reverse(returned(place)));
             Around { beginnings, others }
         });
         let is_over =

@@ -1,6 +1,7 @@
 //! An operation: a call with its outcome.
 
 use crate::error::Problem;
+use highwater_base::sort;
 use serde_json::Value;
 use std::collections::HashMap;
 
@@ -158,7 +159,7 @@ impl Pairs {
     /// Operations that never returned, by process.
     pub(super) fn never_returned(self) -> impl Iterator<Item = Ended> {
         let mut left: Vec<_> = self.open.into_values().collect();
-        left.sort_by(|one, other| one.process.cmp(&other.process));
+        sort::by(&mut left, |one, other| one.process.cmp(&other.process));
         left.into_iter().map(Ended::of)
     }
 }

@@ -4,6 +4,7 @@ use crate::operation::Operation;
 use crate::report::{KeyReport, Report, shortened};
 use crate::verdict::Verdict;
 use highwater_base::page::{document, escaped};
+use highwater_base::sort;
 use serde_json::Value;
 
 /// Width of the chart in pixels for few events, height of a row, and the left margin.
@@ -64,7 +65,7 @@ impl Shown<'_> {
 fn lanes(number: usize, around: &[Shown<'_>]) -> String {
     let operations = || around.iter().map(|one| one.operation);
     let mut processes: Vec<_> = operations().map(|one| one.process.as_str()).collect();
-    processes.sort_unstable();
+    sort::ascending(&mut processes);
     processes.dedup();
     let first = operations().map(|one| one.called).min().unwrap_or(0);
     let ends = operations().map(|one| one.returned.unwrap_or(one.called) + 1);

@@ -1,5 +1,7 @@
 //! The operations that send to logs. The sends of one operation are a transaction: all take effect, or none.
 
+use highwater_base::sort;
+
 /// The outcome of an operation that sends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
@@ -31,7 +33,7 @@ pub(super) struct Dependency {
 
 /// Finds a dependency on a cycle, in which some transaction must have polled an uncommitted value.
 pub(super) fn on_cycle(mut all: Vec<Dependency>, senders: usize) -> Option<Dependency> {
-    all.sort_by_key(|one| one.writer);
+    sort::by_number(&mut all, |one| one.writer as usize);
     let mut waiting = vec![0_usize; senders];
     for one in &all {
         waiting[one.reader as usize] += 1;
@@ -48,7 +50,7 @@ pub(super) fn on_cycle(mut all: Vec<Dependency>, senders: usize) -> Option<Depen
     }
     // Each remaining transaction waits for a remaining one, so a walk backwards ends in a cycle.
     all.retain(|one| waiting[one.writer as usize] > 0);
-    all.sort_by_key(|one| one.reader);
+    sort::by_number(&mut all, |one| one.reader as usize);
     let mut at = *all.first()?;
     while std::mem::take(&mut waiting[at.reader as usize]) > 0 {
         at = *all.get(all.partition_point(|one| one.reader < at.writer))?;

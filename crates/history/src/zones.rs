@@ -10,6 +10,7 @@ use crate::error::Problem;
 use crate::object::{Call, Model, Objects, Returned};
 use crate::operation::Operation;
 use crate::verdict::Verdict;
+use highwater_base::sort;
 use serde_json::Value;
 use std::cmp::{max, min};
 
@@ -133,7 +134,7 @@ impl Register {
     fn is_linearizable_before(&self, end: usize) -> bool {
         let Some(zones) = self.zones(end) else { return false };
         let (mut lasting, others): (Vec<_>, Vec<_>) = zones.iter().partition(|it| it.is_forward());
-        lasting.sort_by_key(|zone: &Zone| zone.first_return);
+        sort::by_number(&mut lasting, |zone: &Zone| zone.first_return);
         let overlap = lasting.windows(2).any(|pair| pair[1].first_return < pair[0].last_call);
         let is_within = |zone: &Zone| {
             let later = lasting.partition_point(|it| it.first_return < zone.last_call);
@@ -175,7 +176,7 @@ impl Register {
     fn last_values(&self, end: usize) -> Vec<u32> {
         let zones = self.zones(end).unwrap_or_default();
         let mut calls: Vec<_> = zones.iter().map(|zone| zone.last_call).collect();
-        calls.sort_by(|one, other| other.cmp(one));
+        sort::by(&mut calls, |one, other| other.cmp(one));
         let last = zones.iter().filter(|zone| {
             let is_own = calls.first() == Some(&zone.last_call);
             let others = calls.get(usize::from(is_own));
@@ -190,7 +191,7 @@ impl Register {
     /// An order of all operations that returned before a moment, and of the writes whose values they read.
     fn order(&self, end: usize) -> Vec<usize> {
         let mut zones = self.zones(end).unwrap_or_default();
-        zones.sort_by_key(Zone::start);
+        sort::by_number(&mut zones, Zone::start);
         let mut starts = vec![usize::MAX; self.is_read.len()];
         for zone in &zones {
             starts[zone.value as usize] = zone.start();

@@ -5,6 +5,7 @@
 //! length, and its size is computed before any of it is written.
 
 use crate::{ActorState, LogId, Picture, State, Step};
+use highwater_base::sort;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
 use thiserror::Error;
@@ -88,7 +89,7 @@ impl Picture {
         besides.extend(end.checked_sub(1));
         besides.extend(self.first_of_loop());
         besides.retain(|&step| step < end && !step.is_multiple_of(stride.get()));
-        besides.sort_unstable();
+        sort::ascending(&mut besides);
         besides.dedup();
         let regular = (0..end).step_by(stride.get());
         merged(regular, besides.into_iter())

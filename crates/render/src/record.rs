@@ -5,6 +5,7 @@ use crate::LogId;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
+use highwater_base::sort;
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
@@ -63,13 +64,14 @@ fn record<M: Checked>(
     is_careful: bool,
 ) -> (Picture, Verdict) {
     let scenario = &file.scenario;
-    let mut model = &scenario.model;
-    let mut recorder = Recorder::new(model);
+    let first = &scenario.model;
+    let mut model = first;
+    let mut recorder = Recorder::default();
     let mut run = Run::of(scenario, selection);
     run.watch_for_panics(is_careful);
     let mut traced = model.tell_start(scenario.start, &mut recorder.story);
     let beginning = Step { number: Some(0), words: "the beginning".into(), ..Step::default() };
-    recorder.add(beginning, &run, Phase::Operations);
+    recorder.add(first, beginning, &run, Phase::Operations);
     for (operation, number) in scenario.operations.iter().zip(1..) {
         if run.is_halted() {
             break;
@@ -95,7 +97,7 @@ fn record<M: Checked>(
             refused: outcome.is_refused(),
             ..Step::default()
         };
-        recorder.add(step, &run, Phase::Operations);
+        recorder.add(first, step, &run, Phase::Operations);
     }
     let phases = model.run_facts();
     if phases.has_second_phase && shown.has_ended {
@@ -117,7 +119,7 @@ fn record<M: Checked>(
                 }
             }
             let step = Step { phase: Some(phase.name()), words: words.into(), ..Step::default() };
-            recorder.add(step, &run, phase);
+            recorder.add(first, step, &run, phase);
         }
     }
     let verdict = run.verdict();
@@ -130,8 +132,8 @@ fn raw(operation: &serde_json::Value) -> Option<Box<RawValue>> {
 }
 
 /// The recording of a run so far.
-struct Recorder<'m, M> {
-    model: &'m M,
+#[derive(Default)]
+struct Recorder {
     panel: Panel,
     story: Story,
     logs: Logs,
@@ -147,25 +149,9 @@ struct Recorder<'m, M> {
     noticed_at: Option<u64>,
 }
 
-impl<'m, M: Checked> Recorder<'m, M> {
-    fn new(model: &'m M) -> Self {
-        Self {
-            model,
-            panel: Panel::default(),
-            story: Story::default(),
-            logs: Logs::default(),
-            ends: Vec::new(),
-            last: State::default(),
-            steps: Vec::new(),
-            kinds: Vec::new(),
-            notices: Notices::default(),
-            noticed: Vec::new(),
-            noticed_at: None,
-        }
-    }
-
+impl Recorder {
     /// The answer of an operation as text. A detailed answer from the model's events replaces the general one.
-    fn answer(&mut self, model: &M, outcome: &Outcome<M::Answer>) -> String {
+    fn answer<M: Model>(&mut self, model: &M, outcome: &Outcome<M::Answer>) -> String {
         self.story.take_answer().unwrap_or_else(|| match outcome {
             Outcome::Applied(answer) => model.answer_in_words(answer),
             Outcome::Refused(why) => format!("refused: {why}"),
@@ -174,15 +160,19 @@ impl<'m, M: Checked> Recorder<'m, M> {
     }
 
     /// Adds a step, with the changes from the previous state to the current state of `run`.
-    fn add(&mut self, step: Step, run: &Run<'_, M>, phase: Phase) {
+    fn add<M: Checked>(&mut self, model: &M, step: Step, run: &Run<'_, M>, phase: Phase) {
+        model.draw(run.state(), &mut self.panel);
+        model.take_notice(run.state(), run.ghost(), &mut self.notices);
+        self.add_drawn(step, phase);
+    }
+
+    fn add_drawn(&mut self, step: Step, phase: Phase) {
         let clock = self.last.tick;
-        self.model.draw(run.state(), &mut self.panel);
         let state = self.snapshot();
         let change = Change::between(&self.last, &state);
         let differences = self.panel.differences();
         self.last = state;
         let events = self.events(clock);
-        self.model.take_notice(run.state(), run.ghost(), &mut self.notices);
         if self.notices.revision() != self.noticed_at {
             self.noticed_at = self.notices.revision();
             self.note(phase);
@@ -256,14 +246,15 @@ impl<'m, M: Checked> Recorder<'m, M> {
         events
     }
 
-    fn record(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
-        let Self { model, panel, story, logs, steps, kinds, noticed, .. } = self;
+    fn record<M: Checked>(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
+        let model = &file.scenario.model;
+        let Self { panel, story, logs, steps, kinds, noticed, .. } = self;
         let expected = match file.expectation {
             Some(Expectation::Violated { property, .. }) => Some(property),
             Some(Expectation::Clean) | None => None,
         };
         let mut failures: Vec<_> = verdict.failures.iter().collect();
-        failures.sort_by_key(|failure| Some(failure.property()) != expected);
+        sort::by_key(&mut failures, |failure| Some(failure.property()) != expected);
         let notice = |(notice, step, phase): (Notice, usize, Phase)| NoticePicture {
             heading: notice.heading.into(),
             words: notice.words,
@@ -297,7 +288,13 @@ impl<'m, M: Checked> Recorder<'m, M> {
                 .filter(|_| matches!(caught(|| file.comes_back()), Ok(Some(true)))),
             violations: failures
                 .into_iter()
-                .map(|failure| violation_picture(model, failure, verdict.operations))
+                .map(|failure| {
+                    violation_picture(
+                        model.explain(&failure.violation.evidence),
+                        failure,
+                        verdict.operations,
+                    )
+                })
                 .collect(),
             not_checked,
             undecided: names(&|property| verdict.undecided.contains(property), model.properties()),
@@ -322,8 +319,8 @@ pub(crate) fn configuration_in_words<M: Model>(model: &M) -> Vec<(String, String
 }
 
 /// The picture of a failure. `operations` is the length of the run.
-fn violation_picture<M: Checked>(
-    model: &M,
+fn violation_picture(
+    explanation: String,
     failure: &Failure,
     operations: usize,
 ) -> ViolationPicture {
@@ -337,13 +334,13 @@ fn violation_picture<M: Checked>(
             _ => {}
         }
     }
-    actors.sort_unstable();
+    sort::ascending(&mut actors);
     actors.dedup();
     ViolationPicture {
         invariant: failure.property().name().into(),
         statement: failure.property().statement().into(),
         kind: evidence.kind().into(),
-        evidence: model.explain(evidence),
+        evidence: explanation,
         actors,
         offset,
         operation: failure.operation,

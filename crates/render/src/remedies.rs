@@ -1,6 +1,7 @@
 //! Finds rules that would have prevented a violation, the step where they matter, and their effect there.
 
 use crate::{Picture, RemedyPicture, State};
+use highwater_base::sort;
 use highwater_engine::model::{Checked, notable_answer};
 use highwater_engine::panel::{Difference, EventKind};
 use highwater_engine::run::{Remedy, Verdict, caught, remedies};
@@ -43,7 +44,7 @@ impl Picture {
         let failure = verdict.failures.iter().find(|one| one.property().name() == first.invariant);
         let found = failure.map_or(Vec::new(), |failure| remedies(&file.scenario, failure));
         let mut remedies: Vec<_> = found.iter().map(|one| self.remedy(file, one)).collect();
-        remedies.sort_by_key(|remedy| remedy.step.unwrap_or(usize::MAX));
+        sort::by_key(&mut remedies, |remedy| remedy.step.unwrap_or(usize::MAX));
         self.remedies = remedies;
         self
     }

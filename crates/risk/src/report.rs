@@ -2,8 +2,9 @@
 
 use crate::analysis::{Analysis, Failures, Remedies, Situation};
 use crate::cluster::{Cluster, Partition};
+use highwater_base::parallel;
+use highwater_base::sort;
 use highwater_kafka::apache::{Replicas, Settings};
-use rayon::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) struct Report<'c> {
@@ -52,9 +53,10 @@ impl<'c> Report<'c> {
             alike.entry((&partition.situation, partition.has_racks)).or_default().push(partition);
         }
         let mut alike: Vec<_> = alike.into_values().collect();
-        alike.sort_by_key(|partitions| place(partitions[0]));
+        sort::by_key(&mut alike, |partitions| place(partitions[0]));
         let remedies = Remedies::default();
-        let analysed = |partitions: Vec<&'c Partition>| {
+        let analysed = parallel::map(alike.len(), |number| {
+            let partitions: Vec<&'c Partition> = alike[number].clone();
             let situation = &partitions[0].situation;
             let bound = bound.unwrap_or(usual_bound(situation.settings)).max(required);
             let analysis = Analysis::of(situation, bound, &remedies).ok_or_else(|| {
@@ -63,10 +65,8 @@ impl<'c> Report<'c> {
                     "the model cannot reach the described state of {name}; describe the topic again"
                 )
             })?;
-            Ok(Group { partitions, analysis })
-        };
-        let analysed: Vec<Result<Group<'c>, String>> =
-            alike.into_par_iter().with_max_len(1).map(analysed).collect();
+            Ok::<_, String>(Group { partitions, analysis })
+        });
 
         let mut merged = BTreeMap::new();
         for group in analysed {
@@ -79,9 +79,9 @@ impl<'c> Report<'c> {
         }
         let mut groups: Vec<_> = merged.into_values().collect();
         for group in &mut groups {
-            group.partitions.sort_by_key(|it| place(it));
+            sort::by_key(&mut group.partitions, |it| place(it));
         }
-        groups.sort_by_cached_key(|group| (group.severity(), place(group.example())));
+        sort::by_key(&mut groups, |group| (group.severity(), place(group.example())));
         Ok(Self { cluster, groups, requirements })
     }
 

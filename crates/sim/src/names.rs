@@ -1,6 +1,7 @@
 //! Names for the ids inside a cluster.
 
 use crate::{Bytes, Fault, FaultKind, Interner, InternerFull};
+use highwater_base::sort;
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, NodeSet, Table, ValueId};
 use serde_json::{Map, Value, json};
 
@@ -56,7 +57,7 @@ pub trait TraceNames {
     /// Nodes as a list sorted by name.
     fn node_set(&self, nodes: NodeSet) -> Value {
         let mut names: Vec<_> = nodes.iter().map(|node| self.node(node)).collect();
-        names.sort();
+        sort::ascending(&mut names);
         json!(names)
     }
 

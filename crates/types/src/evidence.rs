@@ -134,6 +134,11 @@ impl Evidence {
 
     /// The evidence as text.
     pub fn in_words(&self, names: &impl Names) -> String {
+        self.named_by(names)
+    }
+
+    /// Not generic, so that it is compiled only once.
+    fn named_by(&self, names: &dyn Names) -> String {
         if let Some(told) = &self.told {
             return told.to_string();
         }
@@ -167,7 +172,7 @@ impl Fact {
         words
     }
 
-    fn write(&self, out: &mut String, names: &impl Names, shows_writes: bool) {
+    fn write(&self, out: &mut String, names: &dyn Names, shows_writes: bool) {
         // Writing to a String cannot fail.
         let _ = match *self {
             Self::Node(node) => write!(out, "{}", names.node(node)),

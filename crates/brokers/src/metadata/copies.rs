@@ -3,6 +3,7 @@
 use super::registry::Registry;
 use crate::folder::{Folder, METADATA_LOG};
 use crate::log::{Log, last_batch};
+use highwater_base::sort;
 use serde_json::Value;
 use std::cmp::Reverse;
 use std::io;
@@ -85,7 +86,7 @@ pub(crate) fn snapshots(folder: &Path) -> io::Result<Vec<Snapshot>> {
     };
     let files = std::fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
     let mut snapshots: Vec<_> = files.iter().filter_map(|file| snapshot(file.path())).collect();
-    snapshots.sort();
+    sort::ascending(&mut snapshots);
     Ok(snapshots)
 }
 

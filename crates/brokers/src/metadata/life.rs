@@ -1,5 +1,6 @@
 //! The history of a partition: its leaders and its ISR.
 
+use highwater_base::sort;
 use serde_json::{Value, json};
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -52,7 +53,7 @@ impl Life {
         let all = self.moments.iter();
         let all = all.flat_map(|it| it.isr.iter().chain(&it.leader).chain(&it.eligible));
         let mut brokers: Vec<_> = all.copied().collect();
-        brokers.sort_unstable();
+        sort::ascending(&mut brokers);
         brokers.dedup();
         brokers
     }

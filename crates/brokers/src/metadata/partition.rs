@@ -1,5 +1,7 @@
 //! The state of a partition in the controller's log, and the effect of changes.
 
+use highwater_base::sort;
+
 /// The state of a partition after a record.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Partition {
@@ -71,8 +73,8 @@ impl Partition {
         let stay = before.replicas.iter().filter(|replica| !before.removing.contains(replica));
         let mut stay: Vec<_> = stay.copied().collect();
         let mut replicas = self.replicas.clone();
-        stay.sort_unstable();
-        replicas.sort_unstable();
+        sort::ascending(&mut stay);
+        sort::ascending(&mut replicas);
         was_on
             && self.adding.is_empty()
             && self.removing.is_empty()

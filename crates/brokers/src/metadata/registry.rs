@@ -9,6 +9,7 @@ use crate::base64::decode;
 use crate::finding::{Finding, Kind};
 use crate::folder::{METADATA_LOG, PartitionName};
 use crate::log::{Log, Read};
+use highwater_base::sort;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 
@@ -225,7 +226,7 @@ impl Registry {
         let partitions = self.partitions.iter();
         let cleared = partitions.filter(|((of, _), is)| is_meant(of) && !is.eligible.is_empty());
         let mut cleared: Vec<_> = cleared.map(|(key, is)| (*key, is.clone())).collect();
-        cleared.sort_by_key(|(key, _)| *key);
+        sort::by_key(&mut cleared, |(key, _)| *key);
         for (key, before) in cleared {
             let mut is = before.clone();
             is.eligible.clear();
@@ -338,7 +339,7 @@ impl Registry {
     /// All partitions at the end of the log, each with the brokers of its replicas.
     pub(crate) fn partitions(&self) -> impl Iterator<Item = (PartitionName, &[i32])> {
         let mut all: Vec<_> = self.partitions.iter().collect();
-        all.sort_by_key(|(key, _)| **key);
+        sort::by_key(&mut all, |(key, _)| **key);
         all.into_iter().filter_map(|((topic, number), is)| {
             let (topic, partition) =
                 (self.topics.get(topic)?.clone(), u32::try_from(*number).ok()?);

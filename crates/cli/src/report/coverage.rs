@@ -1,15 +1,27 @@
 //! Coverage of a search: generated and refused operations, tested premises, and reached branches of the protocol.
 
 use highwater_base::text::counted;
-use highwater_engine::model::{Checked, Kind};
+use highwater_engine::model::{Checked, Facts, Kind};
 use highwater_engine::search::{Answered, Tally};
-use highwater_types::Selection;
+use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 
 /// Counts operations, reached branches, and how often each default or selected property was tested. All counts can be
 /// summed over shards.
 pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Value {
-    let operations = model.facts().kinds.iter().enumerate().map(|(kind, name)| {
+    let selected: Vec<_> = model.usual().or(selection).among(&model.properties()).collect();
+    let (reasons, counted) = (not_applicable_json(model), model.run_facts().counted);
+    counts_json(&model.facts(), tally, &selected, reasons, counted)
+}
+
+fn counts_json(
+    facts: &Facts,
+    tally: &Tally,
+    selected: &[PropertyId],
+    not_applicable: Option<Value>,
+    counted: &[&str],
+) -> Value {
+    let operations = facts.kinds.iter().enumerate().map(|(kind, name)| {
         let answers = tally.answers.of(Kind(kind));
         let sum = |is_refused| {
             let counts = answers.iter().filter(|(way, _)| way.is_refused() == is_refused);
@@ -35,8 +47,7 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
         });
         ((*name).to_owned(), counts)
     });
-    let known = model.properties();
-    let properties = model.usual().or(selection).among(&known).map(|property| {
+    let properties = selected.iter().map(|property| {
         let index = property.index();
         let counts = json!({
             "tested": tally.tested[index],
@@ -45,7 +56,7 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
         });
         (property.name().to_owned(), counts)
     });
-    let branches = model.facts().branches.iter().zip(tally.branches);
+    let branches = facts.branches.iter().zip(tally.branches);
     let branches = branches.map(|(name, count)| ((*name).to_owned(), json!(count)));
     let mut coverage = json!({
         "operations": operations.collect::<Map<_, _>>(),
@@ -53,10 +64,10 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
         "branches": branches.collect::<Map<_, _>>(),
         "halted_sequences": tally.halted,
     });
-    if let Some(reasons) = not_applicable_json(model) {
+    if let Some(reasons) = not_applicable {
         coverage[NOT_APPLICABLE] = reasons;
     }
-    for (number, path) in model.run_facts().counted.iter().enumerate() {
+    for (number, path) in counted.iter().enumerate() {
         let count = tally.counted.get(number).copied().unwrap_or_default();
         let place = path.split('.').fold(&mut coverage, |place, name| &mut place[name]);
         *place = count.into();

@@ -2,6 +2,7 @@
 
 use crate::report::coverage::NOT_APPLICABLE;
 use crate::report::search::{GroupResult, SearchResult};
+use highwater_base::sort;
 use highwater_engine::run::Phase;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::CANDIDATES_MAX;
@@ -28,7 +29,7 @@ pub fn merge(
             return Err(format!("{file}: at {place}: {reason}"));
         }
     }
-    shards.sort_by_key(|(_, shard)| shard.ranges.first().copied());
+    sort::by_key(&mut shards, |(_, shard)| shard.ranges.first().copied());
     let mut shards = shards.into_iter();
     let Some((first, mut whole)) = shards.next() else {
         return Err("there is nothing to merge".into());
@@ -133,7 +134,7 @@ fn merge_groups(
                 there.count = there.count.saturating_add(group.count);
                 there.first_sequence = there.first_sequence.min(group.first_sequence);
                 there.candidates.extend(group.candidates);
-                there.candidates.sort_by_key(|one| (one.operation, one.sequence));
+                sort::by_key(&mut there.candidates, |one| (one.operation, one.sequence));
                 there.candidates.truncate(CANDIDATES_MAX);
             }
         }

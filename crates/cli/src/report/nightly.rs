@@ -2,6 +2,7 @@
 
 use crate::report::coverage::{coverage_nonsense, coverage_text, not_covered, undecided_in};
 use crate::report::{Confidence, Finding, NightlyVerdict, Searched};
+use highwater_base::sort;
 use highwater_base::text::{counted, typed};
 use highwater_engine::model::Checked;
 use highwater_render::{Picture, TEXT_WIDTH};
@@ -235,7 +236,7 @@ impl NightlyResult {
     /// Invariants that some shard's searches did not test, or gave up on.
     pub fn not_covered(&self) -> Vec<String> {
         let mut open: Vec<_> = self.coverage.iter().flat_map(not_covered).collect();
-        open.sort();
+        sort::ascending(&mut open);
         open.dedup();
         open
     }

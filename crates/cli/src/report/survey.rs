@@ -1,6 +1,7 @@
 //! Pages about coverage, made from the JSON output of commands.
 
 use crate::report::coverage::fields;
+use highwater_base::sort;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
 use serde_json::Value;
@@ -36,7 +37,7 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
         let mut reasons: Vec<_> = fields(&counts["refusals"])
             .map(|(why, count)| (count.as_u64().unwrap_or(0), why))
             .collect();
-        reasons.sort_by(|one, other| other.cmp(one));
+        sort::by(&mut reasons, |one, other| other.cmp(one));
         let reasons: Vec<_> =
             reasons.iter().map(|(count, why)| format!("{count}× {why}")).collect();
         let words = if refused == 0 {
@@ -146,7 +147,7 @@ pub fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String
             columns.push(property.clone());
         }
     }
-    columns.sort();
+    sort::ascending(&mut columns);
     let rows = rules.iter().map(|rule| {
         let name = words(&rule["name"]);
         let page = pages.iter().find(|page| page.name == name).map(|page| page.page.clone());

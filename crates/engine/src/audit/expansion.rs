@@ -253,7 +253,11 @@ pub(crate) const NOT_REPEATABLE: &str = "the same operations led to another stat
 
 /// The error for a state whose steps differ between two runs, in this operation or in those that are offered.
 #[cold]
-pub(super) fn not_deterministic(space: &dyn Space, state: &Visited, operation: Option<String>) -> String {
+pub(super) fn not_deterministic(
+    space: &dyn Space,
+    state: &Visited,
+    operation: Option<String>,
+) -> String {
     let what = operation.map_or_else(
         || "the offered operations or their order differ".into(),
         |one| format!("\"{one}\" has different results"),

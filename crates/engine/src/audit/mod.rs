@@ -9,9 +9,11 @@ mod expansion;
 mod merges;
 mod sample;
 
-pub(crate) use expansion::{Arrival, Audited, Effect, NOT_REPEATABLE, changed_by_refusal, same_identity};
-pub(crate) use sample::Sample;
+pub(crate) use expansion::{
+    Arrival, Audited, Effect, NOT_REPEATABLE, changed_by_refusal, same_identity,
+};
 pub use sample::Batch;
+pub(crate) use sample::Sample;
 
 use crate::audit::expansion::{Expansion, Space, Visited, not_deterministic};
 use crate::audit::merges::Merges;
@@ -98,7 +100,12 @@ fn descend(
 }
 
 /// Fails if two expansions of one state differ.
-fn compare(space: &dyn Space, state: &Visited, one: &Expansion, other: &Expansion) -> Result<(), String> {
+fn compare(
+    space: &dyn Space,
+    state: &Visited,
+    one: &Expansion,
+    other: &Expansion,
+) -> Result<(), String> {
     if !space.offer_the_same(one, other) {
         return Err(not_deterministic(space, state, None));
     }
@@ -109,5 +116,9 @@ fn compare(space: &dyn Space, state: &Visited, one: &Expansion, other: &Expansio
         one.steps.iter().find(|step| !other.steps.contains(step)).map(|step| step.0)
     };
     let choice = only(one, other).or_else(|| only(other, one));
-    Err(not_deterministic(space, state, choice.and_then(|choice| space.operation_in_words(one, choice))))
+    Err(not_deterministic(
+        space,
+        state,
+        choice.and_then(|choice| space.operation_in_words(one, choice)),
+    ))
 }

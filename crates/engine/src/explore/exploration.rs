@@ -102,7 +102,7 @@ impl<'m, M: Checked> Exploration<'m, M> {
             ("fingerprint_bits", self.fingerprint_bits.into()),
             (INITIAL, format!("{:032x}", initial.as_number()).into()),
         ];
-        let identity = Identity::new("highwater-checkpoint/7", self.model, &self.bounds, others);
+        let identity = Identity::new("highwater-checkpoint/7", self.model, &self.bounds, &others);
         identity.rebuilding_states()
     }
 }

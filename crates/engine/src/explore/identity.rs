@@ -2,7 +2,7 @@
 
 use crate::explore::bounds::Bounds;
 use crate::explore::origin::{INITIAL, Origin};
-use crate::model::{Model, rules_off};
+use crate::model::{Model, Rule, rules_off};
 use highwater_base::files::program_digest;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -22,6 +22,16 @@ pub(crate) struct Identity {
     rebuilds_states: bool,
 }
 
+/// The configuration of a model, without its type.
+struct Described {
+    name: &'static str,
+    title: String,
+    /// The name and value of each parameter, and whether that is its default.
+    parameters: Vec<(&'static str, Value, bool)>,
+    rules: Vec<&'static str>,
+    without: Vec<&'static str>,
+}
+
 impl Identity {
     /// The identity of any computation over the states of a model within bounds. `others` are further fields that the
     /// result depends on.
@@ -29,24 +39,37 @@ impl Identity {
         format: &str,
         model: &M,
         bounds: &Bounds,
-        others: impl IntoIterator<Item = (&'static str, Value)>,
+        others: &[(&str, Value)],
     ) -> Self {
+        let mut parameters = Vec::new();
+        for one in &model.own_parameters() {
+            parameters.push((one.name(), one.get(model), one.is_usual(model)));
+        }
+        let rules = model.own_rules().iter().map(Rule::name).collect();
+        let (name, title, without) = (model.name(), model.title(), rules_off(model));
+        Self::of(format, Described { name, title, parameters, rules, without }, bounds, others)
+    }
+
+    fn of(format: &str, model: Described, bounds: &Bounds, others: &[(&str, Value)]) -> Self {
+        // The title names the disabled rules.
+        let all = model.parameters.iter().map(|(name, value, _)| (*name, value.to_string()));
+        let mut parameters = BTreeMap::new();
+        parameters.extend(all.chain([("title", model.title)]));
         let common = [
             ("format", format.into()),
             ("highwater", env!("CARGO_PKG_VERSION").into()),
             // Another build may have changed the model, so the behaviour is compared as well.
             ("program", program_digest().into()),
-            ("model", model.name().into()),
-            ("parameters", json!(parameters(model))),
-            ("without", json!(rules_off(model))),
+            ("model", model.name.into()),
+            ("parameters", json!(parameters)),
+            ("without", json!(model.without)),
             ("bounds", bounds.to_string().into()),
         ];
-        let fields = common.into_iter().chain(others);
-        let fields = fields.map(|(name, value)| (name.to_owned(), value)).collect();
-        let rules = model.own_rules().into_iter().map(|rule| rule.name()).collect();
-        let usual = model.own_parameters().into_iter().filter(|one| one.is_usual(model));
-        let usual = usual.map(|one| one.name()).collect();
-        Self { fields, rules, usual, rebuilds_states: false }
+        let fields = common.iter().chain(others);
+        let fields = fields.map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
+        let usual = model.parameters.iter().filter(|(.., is_usual)| *is_usual);
+        let usual = usual.map(|(name, ..)| *name).collect();
+        Self { fields, rules: model.rules, usual, rebuilds_states: false }
     }
 
     /// The identity for folders that store paths to states. A build that encodes states differently can resume them.
@@ -110,11 +133,4 @@ fn remove(fields: &mut Value, name: &str) {
     if let Value::Object(fields) = fields {
         fields.shift_remove(name);
     }
-}
-
-/// The model's parameters, and its title, which names the disabled rules.
-fn parameters<M: Model>(model: &M) -> BTreeMap<String, String> {
-    let all = model.own_parameters().into_iter();
-    let all = all.map(|one| (one.name().to_owned(), one.get(model).to_string()));
-    all.chain([("title".to_owned(), model.title())]).collect()
 }

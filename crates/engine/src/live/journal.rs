@@ -24,5 +24,5 @@ pub(super) fn open<M: Lively>(
         // Saved identities are valid only for the same encoding of states.
         (INITIAL, format!("{:032x}", initial.wide_hash()).into()),
     ];
-    Journal::open(checkpoint, &Identity::new("highwater-live/1", model, bounds, others))
+    Journal::open(checkpoint, &Identity::new("highwater-live/1", model, bounds, &others))
 }

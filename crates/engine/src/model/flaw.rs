@@ -1,6 +1,6 @@
 //! Checks a model's definition once, before engines use it.
 
-use crate::model::{Checked, Parameter, Rule};
+use crate::model::{Checked, Facts, Parameter, Rule};
 use highwater_base::panics::caught;
 use highwater_types::{Findings, PROPERTIES_MAX, PropertyId};
 use std::collections::BTreeSet;
@@ -14,32 +14,10 @@ pub fn flaw<M: Checked>(model: &M) -> Option<String> {
         Ok(properties) => properties,
         Err(why) => return Some(format!("its properties cannot be listed: {why}")),
     };
-    // The last number is reserved for the property that the model does not panic.
-    let number = properties.iter().map(|property| property.index() + 1).max().unwrap_or(0);
-    if number >= PROPERTIES_MAX {
-        return Some(format!(
-            "it has {number} properties, but the maximum is {}",
-            PROPERTIES_MAX - 1
-        ));
-    }
-    let facts = model.facts();
-    let branches = facts.branches.len();
-    if branches > BRANCHES_MAX {
-        return Some(format!("it has {branches} branches, but the maximum is {BRANCHES_MAX}"));
-    }
-    let (parameters, rules) = (model.own_parameters(), model.own_rules());
-    let named: [(&str, Vec<&str>); 5] = [
-        ("properties", properties.iter().map(PropertyId::name).collect()),
-        ("operations", facts.kinds.to_vec()),
-        ("classes of operations", facts.classes.to_vec()),
-        ("parameters", parameters.iter().map(Parameter::name).collect()),
-        ("rules", rules.iter().map(Rule::name).collect()),
-    ];
-    for (what, names) in named {
-        let mut known = BTreeSet::new();
-        if let Some(twice) = names.into_iter().find(|name| !known.insert(*name)) {
-            return Some(format!("two of its {what} are called {twice:?}"));
-        }
+    let parameters: Vec<_> = model.own_parameters().iter().map(Parameter::name).collect();
+    let rules: Vec<_> = model.own_rules().iter().map(Rule::name).collect();
+    if let Some(flaw) = flaw_in_lists(&properties, &model.facts(), parameters, rules) {
+        return Some(flaw);
     }
     let has_none = caught(|| {
         let initial: Vec<_> = model.initial().into_iter().collect();
@@ -53,4 +31,38 @@ pub fn flaw<M: Checked>(model: &M) -> Option<String> {
         Ok(false) => None,
         Err(why) => Some(format!("its initial states cannot be made and checked: {why}")),
     }
+}
+
+fn flaw_in_lists(
+    properties: &[PropertyId],
+    facts: &Facts,
+    parameters: Vec<&str>,
+    rules: Vec<&str>,
+) -> Option<String> {
+    // The last number is reserved for the property that the model does not panic.
+    let number = properties.iter().map(|property| property.index() + 1).max().unwrap_or(0);
+    if number >= PROPERTIES_MAX {
+        return Some(format!(
+            "it has {number} properties, but the maximum is {}",
+            PROPERTIES_MAX - 1
+        ));
+    }
+    let branches = facts.branches.len();
+    if branches > BRANCHES_MAX {
+        return Some(format!("it has {branches} branches, but the maximum is {BRANCHES_MAX}"));
+    }
+    let named: [(&str, Vec<&str>); 5] = [
+        ("properties", properties.iter().map(PropertyId::name).collect()),
+        ("operations", facts.kinds.to_vec()),
+        ("classes of operations", facts.classes.to_vec()),
+        ("parameters", parameters),
+        ("rules", rules),
+    ];
+    for (what, names) in named {
+        let mut known = BTreeSet::new();
+        if let Some(twice) = names.into_iter().find(|name| !known.insert(*name)) {
+            return Some(format!("two of its {what} are called {twice:?}"));
+        }
+    }
+    None
 }

@@ -156,7 +156,7 @@ impl<M: Checked> ScenarioFile<M> {
 
     /// The content of the file, as a value.
     pub fn to_value(&self) -> Value {
-        let parsed = serde_json::from_str(&self.to_json());
+        let parsed = self.to_json().parse::<Value>();
         parsed.unwrap_or_else(|error| unreachable!("a scenario is written as JSON: {error}"))
     }
 }

@@ -48,13 +48,17 @@ impl<M: Checked> ScenarioFile<M> {
     /// # Errors
     /// As [`ScenarioFile::read`].
     pub fn parse(model: &M, file: &path::Path, bytes: &[u8]) -> Result<Self, ScenarioError> {
-        let text = text_of(file, bytes)?;
-        let Unambiguous(json) = parse_json(file, text)?;
+        let (text, json) = json_of(file, bytes)?;
         let resolved = Fields::of(json, model.facts().former_formats)
             .and_then(|fields| resolve(model.clone(), fields));
         resolved
             .map_err(|(path, reason)| ScenarioError::new(file, Place::in_json(text, &path), reason))
     }
+}
+
+fn json_of<'b>(file: &path::Path, bytes: &'b [u8]) -> Result<(&'b str, Value), ScenarioError> {
+    let text = text_of(file, bytes)?;
+    parse_json(file, text).map(|Unambiguous(json)| (text, json))
 }
 
 /// The fields of a file, by their current names.
@@ -168,8 +172,9 @@ fn resolve<M: Checked>(mut model: M, mut fields: Fields) -> Result<ScenarioFile<
     };
     let operations = operations.iter().enumerate().map(read).collect::<Result<Vec<_>, _>>()?;
     let expectation = fields.object("expect")?;
-    let expectation =
-        expectation.map(|expected| expectation_of(&model, expected, operations.len()));
+    let expectation = expectation.map(|expected| {
+        expectation_of(model.name(), &model.properties(), expected, operations.len())
+    });
     let found = fields.object("found")?.map(found_of).transpose()?;
     let cycle_from = fields.take("cycle_from").map(|from| {
         let number = number(&from, operations.len() as u64 + 1).and_then(|number| match number {
@@ -257,8 +262,9 @@ fn refuse_more(fields: &Map<String, Value>, path: &Path, known: &str) -> Result<
 }
 
 /// Reads the expectation of a scenario with this number of operations.
-fn expectation_of<M: Checked>(
-    model: &M,
+fn expectation_of(
+    model: &str,
+    properties: &[PropertyId],
     mut expected: Map<String, Value>,
     operations: usize,
 ) -> Result<Expectation, Problem> {
@@ -288,8 +294,8 @@ fn expectation_of<M: Checked>(
     }
     let Some(name) = name else { return at("", "missing field \"invariant\"".into()) };
     let Some(operation) = operation else { return at("", "missing field \"operation\"".into()) };
-    let Some(property) = property_named(model, &name) else {
-        let reason = format!("{} has no invariant {name:?}; see `list invariants`", model.name());
+    let Some(property) = find_property(properties, &name) else {
+        let reason = format!("{model} has no invariant {name:?}; see `list invariants`");
         return at("invariant", reason);
     };
     let operation = match number(&operation, operations as u64) {
@@ -306,6 +312,9 @@ fn expectation_of<M: Checked>(
 
 /// The model's property with this name, if there is one.
 pub fn property_named<M: Checked>(model: &M, name: &str) -> Option<PropertyId> {
-    let all = model.properties().into_iter().chain([NO_PANIC]);
-    all.into_iter().find(|property| property.name() == name)
+    find_property(&model.properties(), name)
+}
+
+fn find_property(properties: &[PropertyId], name: &str) -> Option<PropertyId> {
+    properties.iter().copied().chain([NO_PANIC]).find(|property| property.name() == name)
 }

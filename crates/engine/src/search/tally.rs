@@ -4,6 +4,7 @@ use crate::model::{BRANCHES_MAX, Checked, Kind, Model, Operation, Outcome};
 use crate::run::Verdict;
 use crate::search::answered::Answered;
 use crate::search::unseen::Seen;
+use highwater_base::sort;
 use highwater_types::PROPERTIES_MAX;
 
 /// Counts over many sequences.
@@ -95,7 +96,7 @@ impl Answers {
         let mut counts: Vec<_> =
             distinct.map(|(answer, counts)| (answer, counts[kind.0])).collect();
         counts.retain(|&(_, count)| count > 0);
-        counts.sort();
+        sort::ascending(&mut counts);
         counts
     }
 

@@ -4,6 +4,7 @@ use crate::workers::dataflow::Worker;
 use crate::workers::health::Health;
 use crate::workers::transport::Workers;
 use crate::workers::{Lost, Team};
+use highwater_base::sort;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, mpsc};
 use timely::communication::{Allocator, initialize_from};
@@ -54,6 +55,6 @@ where
         let result = result.unwrap_or_else(|panic| resume_unwind(panic));
         results.push((index, result?));
     }
-    results.sort_by_key(|&(index, _)| index);
+    sort::by_key(&mut results, |&(index, _)| index);
     Ok(results.into_iter().map(|(_, result)| result).collect())
 }

@@ -3,6 +3,7 @@
 use crate::family::generate::{Ask, KEYS, LEVELS, Trouble};
 use crate::family::golden_model::picture;
 use crate::family::protocol::{Protocol, Setup, Variant};
+use highwater_base::sort;
 use highwater_render::Picture;
 use highwater_sim::{Cluster, Fault, ack_level, read_level};
 use serde_json::{Value, json};
@@ -234,7 +235,7 @@ impl Observer {
     fn recover(&mut self) -> Option<u64> {
         let leader = self.cluster.leader();
         let mut nodes = self.nodes.clone();
-        nodes.sort_by_key(|node| Some(*node) != leader.as_deref());
+        sort::by_key(&mut nodes, |node| Some(*node) != leader.as_deref());
         for node in &nodes {
             self.at("restart", node, |cluster| cluster.restart(node));
         }

@@ -2,6 +2,7 @@
 
 use super::order::{Orders, reads};
 use super::transaction::{Fate, Transactions};
+use highwater_base::sort;
 
 /// Why one transaction precedes another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -55,7 +56,7 @@ impl Graph {
     }
 
     fn new(nodes: u32, transactions: u32, mut edges: Vec<Edge>) -> Self {
-        edges.sort_by_key(|edge| edge.from);
+        sort::by_number(&mut edges, |edge| edge.from as usize);
         let mut starts = vec![0; nodes as usize + 1];
         for edge in &edges {
             starts[edge.from as usize + 1] += 1;

@@ -22,6 +22,7 @@ use crate::operation::Workload;
 use crate::read::each_operation;
 use crate::verdict::NO_MEMORY;
 use highwater_base::account::Account;
+use highwater_base::sort;
 use order::Orders;
 use std::path::Path;
 use transaction::Transactions;
@@ -81,6 +82,6 @@ pub fn account_transactions(
     {
         report.undecided = Some(NOT_READ);
     }
-    report.found.sort_by_key(|found| found.anomaly);
+    sort::by_key(&mut report.found, |found| found.anomaly);
     Ok((report, Some(account)))
 }

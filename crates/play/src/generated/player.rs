@@ -9,6 +9,7 @@ use crate::options::PlayOptions;
 use crate::report::{Played, Verdict};
 use crate::run::{Request, Run, play_to_end};
 use highwater_base::account::Account;
+use highwater_base::sort;
 use highwater_engine::run::Scenario;
 use highwater_registry::plan::{Plan, answers};
 use serde_json::Value;
@@ -253,7 +254,7 @@ fn is_same_setup(one: &Value, other: &Value) -> bool {
     let without_order = |settings: &Value| {
         let mut settings = settings.clone();
         if let Some(replicas) = settings.get_mut("replicas").and_then(Value::as_array_mut) {
-            replicas.sort_by_key(ToString::to_string);
+            sort::by_key(replicas, ToString::to_string);
         }
         settings
     };

@@ -4,6 +4,7 @@ use crate::analysis::failures::{Failure, Failures};
 use crate::analysis::search::{Harm, Way, smallest_ways};
 use crate::analysis::situation::{Situation, replayed};
 use foldhash::HashMap;
+use highwater_base::sort;
 use highwater_kafka::apache::{Acks, REPLICAS_MAX, Settings, Version};
 use std::sync::{Mutex, PoisonError};
 
@@ -123,7 +124,7 @@ impl Remedies {
 /// All remedies with the fewest changes. Another replica is tried only if nothing else helps.
 pub(super) fn smallest(situation: &Situation, way: &Way, remedies: &Remedies) -> Vec<Remedy> {
     let mut candidates = combinations(situation, way.failures);
-    candidates.sort_by_key(|remedy| remedy.0.len());
+    sort::by_key(&mut candidates, |remedy| remedy.0.len());
     let count = situation.settings.replication_factor + 1;
     let may_grow = count <= REPLICAS_MAX && situation.observed.leader.is_some();
     let grown = candidates.iter().filter(|_| may_grow);
@@ -141,7 +142,7 @@ pub(super) fn smallest(situation: &Situation, way: &Way, remedies: &Remedies) ->
             }
         }
         if !found.is_empty() {
-            found.sort();
+            sort::ascending(&mut found);
             return found;
         }
     }

@@ -3,6 +3,7 @@
 use crate::input::Reader;
 use crate::input::configs::Durability;
 use crate::input::fields::{self, number};
+use highwater_base::sort;
 use highwater_base::text::printable;
 use std::collections::btree_map::{BTreeMap, Entry};
 
@@ -171,7 +172,7 @@ fn brokers(column: &str, text: &str) -> Result<Vec<u32>, String> {
     let ids = list.split(',').filter(|_| !list.is_empty()).map(|id| number(column, id.trim()));
     let ids: Vec<u32> = ids.collect::<Result<_, _>>()?;
     let mut sorted = ids.clone();
-    sorted.sort_unstable();
+    sort::ascending(&mut sorted);
     match sorted.windows(2).find(|pair| pair[0] == pair[1]) {
         Some(twice) => {
             Err(format!("{column} has broker {} twice; describe the topic again", twice[0]))

@@ -6,6 +6,7 @@ use crate::explore::error::Result;
 use crate::explore::explored::{Explored, Extent, Progress};
 use crate::explore::frontier::Frontier;
 use crate::model::Checked;
+use highwater_base::sort;
 
 impl Frontier<'_> {
     /// Expands level after level, and audits them. Returns the extent.
@@ -20,7 +21,7 @@ impl Frontier<'_> {
         }
         loop {
             if let Some(extent) = self.expand_level(proceed, on_progress)? {
-                self.counterexamples.sort_by_key(CounterexampleId::rank);
+                sort::by_key(&mut self.counterexamples, CounterexampleId::rank);
                 return self.audit_at_the_end(extent);
             }
         }

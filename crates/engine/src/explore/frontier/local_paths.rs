@@ -7,6 +7,7 @@ use crate::explore::paths::Paths;
 use crate::explore::wire::read_all;
 use crate::explore::worker_group::WorkerGroup;
 use highwater_base::parallel;
+use highwater_base::sort;
 use std::collections::VecDeque;
 use std::ops::Range;
 
@@ -70,7 +71,7 @@ impl LocalPaths {
             part.write(&mut parcels[workers.worker_of(number, pieces)]);
         }
         let mut parts = read_all(&workers.exchange(parcels)?, Paths::read);
-        parts.sort_by_key(|part| part.states.start);
+        sort::by_number(&mut parts, |part| part.states.start);
         let mut share: Vec<Paths> = Vec::new();
         for part in parts {
             match share.last_mut() {

@@ -21,18 +21,24 @@ pub struct ToJson<N> {
 impl<N> ToJson<N> {
     /// An operation of this kind, without fields yet.
     pub fn new(kind: &str, names: N) -> Self {
-        Self { json: Map::from_iter([(KIND.to_owned(), kind.into())]), names }
+        let mut json = Map::new();
+        insert(&mut json, KIND, kind.into());
+        Self { json, names }
     }
 
     /// Adds a field.
     pub fn put(&mut self, field: &str, value: impl Into<Value>) {
-        self.json.insert(field.to_owned(), value.into());
+        insert(&mut self.json, field, value.into());
     }
 
     /// The complete JSON.
     pub fn finish(self) -> Value {
         Value::Object(self.json)
     }
+}
+
+fn insert(json: &mut Map<String, Value>, field: &str, value: Value) {
+    json.insert(field.to_owned(), value);
 }
 
 impl<T: Serialize, N> Visits<T, Plain> for ToJson<N> {
@@ -45,10 +51,7 @@ impl<T: Serialize, N> Visits<T, Plain> for ToJson<N> {
 /// Reads the fields of an operation.
 #[derive(Debug)]
 pub struct FromJson<N> {
-    kind: &'static str,
-    /// The fields that have not been taken yet.
-    left: Map<String, Value>,
-    requested: Vec<&'static str>,
+    fields: Fields,
     /// Spells the names of nodes.
     pub names: N,
 }
@@ -59,7 +62,42 @@ impl<N> FromJson<N> {
     /// # Errors
     /// The JSON is not an operation of type `O`.
     pub fn of<O: Operation>(json: &Value, names: N) -> Result<(Kind, Self), BadOperation> {
-        let kinds = O::kinds();
+        Fields::of(json, O::kinds()).map(|(kind, fields)| (kind, Self { fields, names }))
+    }
+
+    /// Takes the value of a field, if present.
+    pub fn take(&mut self, field: &'static str) -> Option<Value> {
+        self.fields.take(field)
+    }
+
+    /// Takes the value of a required field.
+    ///
+    /// # Errors
+    /// The field is missing.
+    pub fn require(&mut self, field: &'static str) -> Result<Value, BadOperation> {
+        self.take(field).ok_or_else(|| missing(field))
+    }
+
+    /// Checks that no fields are left.
+    ///
+    /// # Errors
+    /// The first field that this operation does not have.
+    pub fn finish(self) -> Result<(), BadOperation> {
+        self.fields.finish()
+    }
+}
+
+/// The part of [`FromJson`] that is compiled once for all models.
+#[derive(Debug)]
+struct Fields {
+    kind: &'static str,
+    /// The fields that have not been taken yet.
+    left: Map<String, Value>,
+    requested: Vec<&'static str>,
+}
+
+impl Fields {
+    fn of(json: &Value, kinds: &[&'static str]) -> Result<(Kind, Self), BadOperation> {
         let Value::Object(json) = json else {
             let reason = "an operation is an object, as in {\"op\": \"tick\"}";
             return Err(BadOperation::new("", reason));
@@ -77,28 +115,15 @@ impl<N> FromJson<N> {
         })?;
         let mut left = json.clone();
         left.shift_remove(KIND);
-        Ok((Kind(kind), Self { kind: kinds[kind], left, requested: Vec::new(), names }))
+        Ok((Kind(kind), Self { kind: kinds[kind], left, requested: Vec::new() }))
     }
 
-    /// Takes the value of a field, if present.
-    pub fn take(&mut self, field: &'static str) -> Option<Value> {
+    fn take(&mut self, field: &'static str) -> Option<Value> {
         self.requested.push(field);
         self.left.remove(field)
     }
 
-    /// Takes the value of a required field.
-    ///
-    /// # Errors
-    /// The field is missing.
-    pub fn require(&mut self, field: &'static str) -> Result<Value, BadOperation> {
-        self.take(field).ok_or_else(|| missing(field))
-    }
-
-    /// Checks that no fields are left.
-    ///
-    /// # Errors
-    /// The first field that this operation does not have.
-    pub fn finish(self) -> Result<(), BadOperation> {
+    fn finish(self) -> Result<(), BadOperation> {
         let Some(foreign) = self.left.keys().next() else { return Ok(()) };
         let takes = match self.requested.as_slice() {
             [] => "it takes none".into(),

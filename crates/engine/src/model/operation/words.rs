@@ -26,35 +26,38 @@ impl<N> ToWords<N> {
 
     /// The complete text, with fields in place of `{field}` and `{field:?}`. Other braces stay.
     pub fn finish(self) -> String {
-        let Self { kind, template, fields, .. } = self;
-        if template.is_empty() {
-            let fields = fields.iter().map(|(field, value)| format!(", {field} {value}"));
-            return format!("{kind}{}", fields.collect::<String>()).replace('_', " ");
-        }
-        let (mut words, mut rest) = (String::new(), template);
-        while let Some(place) = rest.find(['{', '}']) {
-            words.push_str(&rest[..place]);
-            let brace = &rest[place..=place];
-            rest = &rest[place + 1..];
-            // As in `format!`, a double brace is a brace.
-            if let Some(after) = rest.strip_prefix(brace) {
-                words.push_str(brace);
-                rest = after;
-                continue;
-            }
-            let (inside, after) = rest.split_once('}').unwrap_or((rest, ""));
-            let name = inside.split_once(':').map_or(inside, |(name, _)| name).trim();
-            match fields.iter().find(|(field, _)| brace == "{" && *field == name) {
-                Some((_, value)) => {
-                    words.push_str(value);
-                    rest = after;
-                }
-                // An unknown name stays as typed.
-                None => words.push_str(brace),
-            }
-        }
-        words + rest
+        filled(self.kind, self.template, &self.fields)
     }
+}
+
+fn filled(kind: &str, template: &str, fields: &[(&str, String)]) -> String {
+    if template.is_empty() {
+        let fields = fields.iter().map(|(field, value)| format!(", {field} {value}"));
+        return format!("{kind}{}", fields.collect::<String>()).replace('_', " ");
+    }
+    let (mut words, mut rest) = (String::new(), template);
+    while let Some(place) = rest.find(['{', '}']) {
+        words.push_str(&rest[..place]);
+        let brace = &rest[place..=place];
+        rest = &rest[place + 1..];
+        // As in `format!`, a double brace is a brace.
+        if let Some(after) = rest.strip_prefix(brace) {
+            words.push_str(brace);
+            rest = after;
+            continue;
+        }
+        let (inside, after) = rest.split_once('}').unwrap_or((rest, ""));
+        let name = inside.split_once(':').map_or(inside, |(name, _)| name).trim();
+        match fields.iter().find(|(field, _)| brace == "{" && *field == name) {
+            Some((_, value)) => {
+                words.push_str(value);
+                rest = after;
+            }
+            // An unknown name stays as typed.
+            None => words.push_str(brace),
+        }
+    }
+    words + rest
 }
 
 impl<T: Debug, N> Visits<T, Plain> for ToWords<N> {
