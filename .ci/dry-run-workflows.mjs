@@ -21,8 +21,10 @@ const STAND_INS = {
     "run --release -- "*) shift 3; exec "$HIGHWATER" "$@";;
     "install cargo-fuzz --locked") ;;
     "test --release --test own_models differential" | "test --release --test all play_mocks::a_harmed" | \\
-    "test --release -p highwater-validate --test "*" never_clean")
+    "test --release -p highwater-brokers never_clean" | "test --release -p highwater-history never_clean" | \\
+    "test --release -p highwater-nodes --lib linearizability" | "test --release --test own_models nodes::log_invariants")
       [ "\${HIGHWATER_CASES%..*}" -lt "\${HIGHWATER_CASES#*..}" ];;
+    "test --release") ;;
     "pkgid --package highwater") echo 'path+file:///highwater#0.1.0';;
     "build --profile dist --locked --bin highwater --target "*)
       case "$8" in *-windows-*) exe=.exe;; *) exe=;; esac

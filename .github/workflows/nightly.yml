@@ -100,6 +100,34 @@ jobs:
           cargo test --release -p highwater-history never_clean
           echo "# Highwater nightly: all agree with generated truth, seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 
+      # The second test gets fewer seeds: each is a run of 200 steps for every rule of two protocols.
+      - name: Test the checkers of nodes against naive ones, with new seeds
+        env:
+          SEED: ${{ github.run_id }}
+        run: |
+          export HIGHWATER_CASES=${SEED}00000..${SEED}99999
+          cargo test --release -p highwater-nodes --lib linearizability
+          echo "- linearizability of nodes: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
+          export HIGHWATER_CASES=${SEED}00000..${SEED}05000
+          cargo test --release --test own_models nodes::log_invariants
+          echo "- log invariants of nodes: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
+
+  full-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+
+      - name: Install stable Rust
+        run: |
+          rustup toolchain install stable --profile minimal
+          rustup default stable
+
+      - name: Run all tests at full size
+        run: |
+          HIGHWATER_FULL=1 cargo test --release
+          echo "# Highwater nightly: all tests pass at full size" >>"$GITHUB_STEP_SUMMARY"
+
   parsers:
     runs-on: ubuntu-latest
     timeout-minutes: 180
