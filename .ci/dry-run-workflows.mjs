@@ -119,8 +119,9 @@ function act(uses, given, folder, artifacts) {
       return;
     case "actions/download-artifact": {
       const prefix = given.pattern.replace(/\*$/, "");
-      for (const name of fs.readdirSync(artifacts).filter((one) => one.startsWith(prefix))) {
-        const own = given["merge-multiple"] === "true" ? "" : name;
+      const names = fs.readdirSync(artifacts).filter((one) => one.startsWith(prefix));
+      for (const name of names) {
+        const own = given["merge-multiple"] === "true" || names.length === 1 ? "" : name;
         fs.cpSync(path.join(artifacts, name), path.join(place, own), { recursive: true });
       }
       return;
@@ -251,6 +252,23 @@ function plant(artifacts) {
   fs.writeFileSync(file, JSON.stringify(result));
 }
 
+/** Fails unless the nightly merge reports a single shard, and fails without any. */
+function requireMergeOfFewShards(workflow, artifacts) {
+  const few = fs.mkdtempSync(path.join(scratch, "artifacts-"));
+  let withoutShards = "it passes";
+  try {
+    runJob("no-shard-on-purpose", workflow.jobs.issues, workflow, {}, few);
+  } catch ({ message }) {
+    withoutShards = message;
+  }
+  if (!withoutShards.endsWith("exit code 2")) fail(`the merge of no shard must exit with 2: ${withoutShards}`);
+  fs.cpSync(path.join(artifacts, "nightly-1"), path.join(few, "nightly-1"), { recursive: true });
+  const { summary } = runJob("one-shard", workflow.jobs.issues, workflow, {}, few);
+  for (const part of ["shard 1/4.", "its summary is missing", "dry-run"]) {
+    if (!summary.includes(part)) fail(`the merge of one shard lacks ${JSON.stringify(part)}:\n${summary}`);
+  }
+}
+
 /** Fails unless the job summary of the action shows a violation, with its diagram. */
 function requireDiagram(summary) {
   for (const part of ["## Highwater: violated", "VIOLATED ", "```mermaid\nsequenceDiagram", "All that was printed"]) {
@@ -291,6 +309,7 @@ for (const file of files) {
   if (isNightly && !fs.readFileSync(ghLog, "utf8").includes("--title Nightly: dry-run ")) {
     fail(`${file}: no issue was opened for what was found`);
   }
+  if (isNightly) requireMergeOfFewShards(workflow, artifacts);
 }
 if (files.length === 0) fail("no workflow file is given");
 console.log(`${files.length} workflow files, every step runs`);

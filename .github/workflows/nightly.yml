@@ -230,5 +230,12 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          cargo run --release -- report nightly shards/*/summary.json --open-issues \
+          # download-artifact makes a folder for each artifact, but none if there is only one.
+          shopt -s globstar nullglob
+          summaries=(shards/**/summary.json)
+          if [ "${#summaries[@]}" -eq 0 ]; then
+            echo 'FAILED: no shard uploaded a summary; see the logs of the job search' | tee -a "$GITHUB_STEP_SUMMARY" >&2
+            exit 2
+          fi
+          cargo run --release -- report nightly "${summaries[@]}" --open-issues \
             | tee -a "$GITHUB_STEP_SUMMARY"
