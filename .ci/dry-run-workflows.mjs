@@ -18,6 +18,12 @@ const exitCodes = (run) => (/cargo run --release --|action-run/.test(run) ? [0, 
 
 const STAND_INS = {
   cargo: `case "$*" in
+    # A second is too short for a verdict on Kafka. The real command must accept its options and get an answer from
+    # the driver; the stand-in then gives the verdict of a long run.
+    "run --release -- play --kafka "*" --for 1s "*)
+      shift 3; printed=$("$HIGHWATER" "$@"); code=$?; echo "$printed"
+      [ $code -eq 0 ] || echo "$printed" | grep -qx undecided || { echo "$printed" >&2; exit $code; }
+      case "$*" in *" producer.acks=1") exit 1;; esac;;
     "run --release -- "*) shift 3; exec "$HIGHWATER" "$@";;
     "install cargo-fuzz --locked") ;;
     "test --release --test own_models differential" | "test --release --test all play_mocks::a_harmed" | \\
@@ -262,10 +268,42 @@ function requireMergeOfFewShards(workflow, artifacts) {
     withoutShards = message;
   }
   if (!withoutShards.endsWith("exit code 2")) fail(`the merge of no shard must exit with 2: ${withoutShards}`);
+  console.log(`${withoutShards}, as expected`);
   fs.cpSync(path.join(artifacts, "nightly-1"), path.join(few, "nightly-1"), { recursive: true });
   const { summary } = runJob("one-shard", workflow.jobs.issues, workflow, {}, few);
   for (const part of ["shard 1/4.", "its summary is missing", "dry-run"]) {
     if (!summary.includes(part)) fail(`the merge of one shard lacks ${JSON.stringify(part)}:\n${summary}`);
+  }
+}
+
+/** Fails unless the scripts that play on Kafka fail, with the reason, when they have no verdict. Starts no Kafka. */
+function requireFailureWithoutVerdict() {
+  const which = (name) => execFileSync("sh", ["-c", `command -v ${name}`], { encoding: "utf8" }).trim();
+  const kafka = [".ci/play-kafka", "1s", "1"];
+  // A script, its tools, the exit codes of its calls of play, its own exit code, and its message.
+  for (const [script, tools, plays, code, message] of [
+    [kafka, ["javac", "mvn"], [3], 3, "no verdict in the check that losses are detected"],
+    [kafka, ["javac", "mvn"], [0], 1, "exit code 0 instead of 1"],
+    [kafka, ["javac", "mvn"], [1, 3, 0], 3, "no verdict with --leave-out=lose-power:"],
+    [kafka, ["javac", "mvn"], [1, 0, 3], 3, "no verdict with --max-down=1:"],
+    [kafka, ["javac", "mvn"], [1, 3, 1], 1, ""],
+    [kafka, ["mvn"], [], 2, "there is no javac"],
+    [kafka, ["javac"], [], 2, "there is no mvn"],
+    [[".ci/play-risk"], ["mvn"], [], 2, "there is no javac"],
+    [[".ci/play-risk"], ["javac"], [], 2, "there is no mvn"],
+  ]) {
+    const folder = fs.mkdtempSync(path.join(scratch, "no-verdict-"));
+    const file = (name) => path.join(folder, name);
+    for (const name of ["bash", "dirname", "mkdir", "mktemp", "tee"]) fs.symlinkSync(which(name), file(name));
+    for (const name of tools) fs.writeFileSync(file(name), "#!/bin/sh\n", { mode: 0o755 });
+    fs.writeFileSync(file("plays"), plays.join(" "));
+    const cargo = `read -r code rest <"$TMPDIR/plays"; echo "$rest" >"$TMPDIR/plays"; exit "$code"`;
+    fs.writeFileSync(file("cargo"), `#!/bin/sh\n${cargo}\n`, { mode: 0o755 });
+    const env = { PATH: folder, TMPDIR: folder };
+    const { status, stderr } = spawnSync("bash", [...script, file("out")], { env, encoding: "utf8" });
+    if (status !== code || !stderr.includes(message)) {
+      fail(`${script[0]} with ${tools}, plays [${plays}]: exit code ${status}, expected ${code} and "${message}":\n${stderr}`);
+    }
   }
 }
 
@@ -310,6 +348,7 @@ for (const file of files) {
     fail(`${file}: no issue was opened for what was found`);
   }
   if (isNightly) requireMergeOfFewShards(workflow, artifacts);
+  if (isNightly) requireFailureWithoutVerdict();
 }
 if (files.length === 0) fail("no workflow file is given");
 console.log(`${files.length} workflow files, every step runs`);
