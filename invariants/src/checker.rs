@@ -1,7 +1,7 @@
 //! Checks all invariants as a model runs.
 
 use crate::ledger::Ledger;
-use crate::properties::{GENERAL, Ghosts, InvariantId, OPTIONAL, SPECIFIED};
+use crate::properties::{GENERAL, Ghosts, InvariantId, OF_EVENTS, OF_STATES, OPTIONAL, SPECIFIED};
 use crate::vocabulary::{Event, Evidence, Observer, Renaming, View};
 use highwater_types::canonical::{Canonical, Sink};
 use highwater_types::property::{Findings, Selection, Violation};
@@ -111,7 +111,7 @@ impl Checker {
     #[inline(always)]
     pub fn observe<V: View>(&mut self, event: Event, view: &V, findings: &mut Findings) {
         if event.is_state_check() && !self.active.and(SPECIFIED).is_empty() {
-            Ghosts::check_specified(&self.ledger, view, &mut self.active, findings);
+            self.check_specified(view, findings);
         }
         // The ledger keeps recording losses even after every invariant was violated.
         if !self.keeps_ledger || event.is_arrival_from_the_leader(view) {
@@ -130,17 +130,30 @@ impl Checker {
     #[inline(never)]
     fn check_event<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
         let Self { ledger, ghosts, active, .. } = self;
-        ghosts.check_general::<V, false>(ledger, *event, view, active, findings);
+        ghosts.check::<V, OF_EVENTS>(ledger, *event, view, active, findings);
         if self.has_optional {
-            ghosts.check_optional(ledger, *event, view, active, findings);
+            self.check_optional(event, view, findings);
         }
+    }
+
+    #[inline(never)]
+    fn check_optional<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
+        let Self { ledger, ghosts, active, .. } = self;
+        ghosts.check::<V, { OPTIONAL.bits() }>(ledger, *event, view, active, findings);
+    }
+
+    /// The invariants of specifications check only states, so any such event serves.
+    #[inline(never)]
+    fn check_specified<V: View>(&mut self, view: &V, findings: &mut Findings) {
+        let (Self { ledger, ghosts, active, .. }, event) = (self, Event::OperationEnded);
+        ghosts.check::<V, { SPECIFIED.bits() }>(ledger, event, view, active, findings);
     }
 
     #[inline(never)]
     fn check_state<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
         let Self { ledger, ghosts, active, .. } = self;
         ledger.record(*event, view);
-        ghosts.check_general::<V, true>(ledger, *event, view, active, findings);
+        ghosts.check::<V, OF_STATES>(ledger, *event, view, active, findings);
         if self.has_optional || !event.is_routine() {
             self.check_event(event, view, findings);
         }
@@ -179,9 +192,9 @@ impl Checker {
         if self.encodes_leader_acks {
             self.ledger.encode_accepted_by_leader(sink);
         }
-        self.ghosts.encode(sink);
+        self.ghosts.encode::<{ GENERAL.bits() }>(sink);
         if self.has_optional {
-            self.ghosts.encode_optional(sink);
+            self.ghosts.encode::<{ OPTIONAL.bits() }>(sink);
         }
     }
 }

@@ -11,6 +11,9 @@
 // result.
 #![allow(clippy::result_large_err, clippy::large_enum_variant)]
 
+// The README's example has the same imports as a file of this crate and as a test.
+extern crate self as highwater_invariants;
+
 pub mod checker;
 mod digest;
 pub mod ledger;
@@ -24,10 +27,15 @@ pub use checker::{Checker, Watch};
 #[doc(inline)]
 pub use highwater_types::{Stamped, canonical, clone_in_place, property};
 pub use ledger::Ledger;
-pub use properties::{GENERAL, INVARIANT_COUNT, InvariantId, OPTIONAL, SPECIFIED};
+pub use properties::{GENERAL, INVARIANT_COUNT, INVARIANTS, InvariantId, OPTIONAL, SPECIFIED};
 pub use property::{Findings, PROPERTIES_MAX, PropertyId, Selection, Violation};
 pub use vocabulary::{
     AckLevel, Belief, Entry, Event, Evidence, Fact, KeyId, LeaderEpoch, Log, MAX_NODE_IDS,
     MAX_NODES, Names, NodeId, NodeSet, Numbered, Observer, Offset, Packet, ReadLevel, Renaming,
     Settled, Table, Unobserved, ValueId, View, WriteId, first_difference,
 };
+
+/// The README's invariant, as a test.
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+struct Readme;

@@ -7,8 +7,8 @@ use crate::names::Called;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_invariants::{
-    Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, InvariantId, Names, NodeSet,
-    Observer, PropertyId, SPECIFIED, Selection, View, Watch,
+    Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, INVARIANTS, InvariantId, Names,
+    NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
 };
 use std::sync::Arc;
 
@@ -175,7 +175,7 @@ impl Checked for TraceModel {
     fn properties(&self) -> Vec<PropertyId> {
         let all = GENERAL.or(SPECIFIED).with(InvariantId::AckedByLeader);
         let all = all.without(InvariantId::CommittedDataReplay);
-        InvariantId::known().filter(|&known| all.contains(known)).collect()
+        all.among(&INVARIANTS).collect()
     }
 
     fn usual(&self) -> Selection {

@@ -1,5 +1,5 @@
 use super::*;
-use crate::properties::INVARIANT_COUNT;
+use crate::properties::{INVARIANT_COUNT, INVARIANTS};
 use crate::testing::{Dice, Partition, Run, entry, node, nodes, value};
 use crate::vocabulary::{
     AckLevel, KeyId, LeaderEpoch, NodeId, Offset, Packet, ReadLevel, Settled, WriteId,
@@ -262,4 +262,13 @@ fn every_invariant_is_found_by_its_name() {
         assert!(!invariant.statement().is_empty());
     }
     assert_eq!(InvariantId::from_name("no-such-invariant"), None);
+}
+
+#[test]
+fn released_invariants_keep_their_numbers_and_kinds() {
+    assert!(INVARIANTS.starts_with(&InvariantId::known().collect::<Vec<_>>()));
+    let listed = |kind: Selection| kind.among(&INVARIANTS).collect::<Vec<_>>();
+    assert!(listed(GENERAL).starts_with(&InvariantId::GENERAL));
+    assert!(listed(SPECIFIED).starts_with(&InvariantId::SPECIFIED));
+    assert!(listed(OPTIONAL).starts_with(&InvariantId::OPTIONAL));
 }

@@ -1,8 +1,5 @@
-//! The invariants, one file each. To add one, write its file, add it to the list at the end of this file, and give its
-//! name and statement in `crates/types/src/property/known.rs`.
-//!
-//! General invariants apply to any replicated partition. Invariants of published specifications apply only to their
-//! models, and need no ledger. Optional invariants are not guaranteed by replication, and are checked only if named.
+//! The invariants, one file each. To add one, write its file and append its line to the list below; the crate's README
+//! has an example.
 
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -37,65 +34,72 @@ pub trait Invariant {
 /// Names an invariant of a replicated partition.
 pub type InvariantId = PropertyId;
 
-/// All general invariants.
-pub const GENERAL: Selection = Selection::of(&InvariantId::GENERAL);
-/// The invariants of published specifications.
-pub const SPECIFIED: Selection = Selection::of(&InvariantId::SPECIFIED);
-/// The invariants that are checked only if named.
-pub const OPTIONAL: Selection = Selection::of(&InvariantId::OPTIONAL);
-
-/// Checks an invariant if it is in `$checked`.
-macro_rules! check {
-    ($name:ident in $checked:ident, $ghost:expr, $ledger:ident, $event:ident, $view:ident, $active:ident, $findings:ident) => {
-        let number = const { InvariantId::$name.index() };
-        if $checked.contains_index(number)
-            && let Err(finding) =
-                $name::check($ghost, $ledger, $event, $view, &mut $findings.tested[number])
-        {
-            finding.record(InvariantId::$name, $active, $findings);
-        }
-    };
+/// The models that an invariant applies to.
+#[derive(Clone, Copy)]
+enum Kind {
+    /// Holds for any replicated partition.
+    General,
+    /// Belongs to a published specification, and applies only to its models. Has no ledger and no ghost state.
+    Specified,
+    /// Not guaranteed by replication, and checked only if named.
+    Optional,
 }
 
+/// All general invariants.
+pub const GENERAL: Selection = of_kind(Kind::General);
+/// The invariants of published specifications.
+pub const SPECIFIED: Selection = of_kind(Kind::Specified);
+/// The invariants that are checked only if named.
+pub const OPTIONAL: Selection = of_kind(Kind::Optional);
+
+/// The bits of the general invariants that check states.
+pub(crate) const OF_STATES: u64 = GENERAL.bits() & CHECKING_STATES;
+/// The bits of the general invariants that check events.
+pub(crate) const OF_EVENTS: u64 = GENERAL.bits() & !CHECKING_STATES;
+
 macro_rules! invariants {
-    (
-        general { $($module:ident :: $name:ident),* $(,)? }
-        specified { $($specified_module:ident :: $specified:ident),* $(,)? }
-        optional { $($optional_module:ident :: $optional:ident),* $(,)? }
-    ) => {
-        $(mod $module; pub use $module::$name;)*
-        $(mod $specified_module; pub use $specified_module::$specified;)*
-        $(mod $optional_module; pub use $optional_module::$optional;)*
+    ($($module:ident :: $name:ident: $kind:ident,)*) => {
+        enum Number { $($name),* }
+
+        $(
+            mod $module;
+            pub use $module::$name;
+
+            impl $name {
+                /// Selects this invariant, and names it in results.
+                pub const ID: InvariantId = InvariantId::new(Number::$name as usize, Self::NAME, Self::STATEMENT);
+            }
+
+            const _: () = assert!(
+                !SPECIFIED.contains($name::ID) || size_of::<<$name as Invariant>::Ghost>() == 0,
+                "a checker without a ledger neither copies nor encodes ghost state"
+            );
+        )*
 
         /// Number of invariants of all kinds.
-        pub const INVARIANT_COUNT: usize =
-            [$(stringify!($name),)* $(stringify!($specified),)* $(stringify!($optional)),*].len();
+        pub const INVARIANT_COUNT: usize = [$(Number::$name),*].len();
+        /// All invariants, by number.
+        pub const INVARIANTS: [InvariantId; INVARIANT_COUNT] = [$($name::ID),*];
 
-        const _: () = assert!(
-            INVARIANT_COUNT == InvariantId::GENERAL.len() + InvariantId::SPECIFIED.len() + InvariantId::OPTIONAL.len(),
-            "every named invariant must have a check"
-        );
+        const CHECKING_STATES: u64 = $(($name::CHECKS_STATES as u64) << $name::ID.index())|*;
+
+        const fn of_kind(kind: Kind) -> Selection {
+            Selection::from_bits($(((Kind::$kind as u8 == kind as u8) as u64) << $name::ID.index())|*)
+        }
 
         /// The ghost state of every invariant.
         #[derive(Debug, Default)]
         pub(crate) struct Ghosts {
             $($module: <$name as Invariant>::Ghost,)*
-            $($optional_module: <$optional as Invariant>::Ghost,)*
         }
 
-        highwater_types::clone_in_place!(Ghosts:
-            copied {} cloned { $($module,)* $($optional_module),* });
+        highwater_types::clone_in_place!(Ghosts: copied {} cloned { $($module),* });
 
         impl Ghosts {
-            /// Whether `event` ends the handling of a packet of the current leader. General invariants skip it.
+            /// Checks the `active` invariants among the bits `AMONG`. These are constant, so that the others cost
+            /// nothing.
             #[inline]
-            pub(crate) fn ignore(&self, event: Event) -> bool {
-                matches!(event, Event::PacketHandled(_)) && !self.stale_epoch_rejection.is_watching()
-            }
-
-            /// Checks the general invariants of states, or else those of events.
-            #[inline]
-            pub(crate) fn check_general<V: View, const OF_STATES: bool>(
+            pub(crate) fn check<V: View, const AMONG: u64>(
                 &mut self,
                 ledger: &Ledger,
                 event: Event,
@@ -104,80 +108,57 @@ macro_rules! invariants {
                 findings: &mut Findings,
             ) {
                 let checked = *active;
-                $(if const { $name::CHECKS_STATES == OF_STATES } {
-                    check!($name in checked, &mut self.$module, ledger, event, view, active, findings);
+                $(if const { Selection::from_bits(AMONG).contains($name::ID) } {
+                    let number = const { $name::ID.index() };
+                    if checked.contains_index(number)
+                        && let Err(finding) =
+                            $name::check(&mut self.$module, ledger, event, view, &mut findings.tested[number])
+                    {
+                        finding.record($name::ID, active, findings);
+                    }
                 })*
             }
 
-            /// Checks the optional invariants.
-            #[inline(never)]
-            pub(crate) fn check_optional<V: View>(
-                &mut self,
-                ledger: &Ledger,
-                event: Event,
-                view: &V,
-                active: &mut Selection,
-                findings: &mut Findings,
-            ) {
-                $(check!($optional in active, &mut self.$optional_module, ledger, event, view, active, findings);)*
-            }
-
-            /// Checks the invariants of specifications, which check only states.
-            #[inline(never)]
-            pub(crate) fn check_specified<V: View>(
-                ledger: &Ledger,
-                view: &V,
-                active: &mut Selection,
-                findings: &mut Findings,
-            ) {
-                let event = Event::OperationEnded;
-                $(check!($specified in active, &mut (), ledger, event, view, active, findings);)*
-            }
-        }
-
-        impl Ghosts {
-            /// Encodes the memory of optional invariants. It is empty unless one of them is checked.
-            pub(crate) fn encode_optional(&self, sink: &mut impl Sink) {
-                $(self.$optional_module.encode(sink);)*
-            }
-        }
-
-        impl Canonical for Ghosts {
-            /// Encodes the memory of the general invariants.
-            fn encode(&self, sink: &mut impl Sink) {
-                $(self.$module.encode(sink);)*
+            /// Encodes the ghost state of the invariants among the bits `AMONG`.
+            pub(crate) fn encode<const AMONG: u64>(&self, sink: &mut impl Sink) {
+                $(if const { Selection::from_bits(AMONG).contains($name::ID) } {
+                    self.$module.encode(sink);
+                })*
             }
         }
     };
 }
 
+impl Ghosts {
+    /// Whether `event` ends the handling of a packet of the current leader. General invariants skip it.
+    #[inline]
+    pub(crate) fn ignore(&self, event: Event) -> bool {
+        matches!(event, Event::PacketHandled(_)) && !self.stale_epoch_rejection.is_watching()
+    }
+}
+
+// An invariant's number is its position, and programs rely on it: append new lines at the end.
 invariants! {
-    general {
-        hw_monotonicity::HwMonotonicity,
-        committed_prefix_agreement::CommittedPrefixAgreement,
-        stale_epoch_rejection::StaleEpochRejection,
-        min_insync_admission::MinInsyncAdmission,
-        linearizable_read_below_hw::LinearizableReadBelowHw,
-        acked_durability::AckedDurability,
-        hw_within_isr::HwWithinIsr,
-        committed_data_replay::CommittedDataReplay,
-        epoch_order::EpochOrder,
-        durable_prefix::DurablePrefix,
-        committed_on_min_insync::CommittedOnMinInsync,
-        client_linearizability::ClientLinearizability,
-        quiescence::Quiescence,
-        recovery::Recovery,
-    }
-    specified {
-        weak_isr::WeakIsr,
-        strong_isr::StrongIsr,
-        leader_in_isr::LeaderInIsr,
-        valid_high_watermark::ValidHighWatermark,
-    }
-    optional {
-        acked_by_leader::AckedByLeader,
-        own_hw_monotonicity::OwnHwMonotonicity,
-        repeatable_reads::RepeatableReads,
-        truncation_above_own_hw::TruncationAboveOwnHw,
-    }
+    hw_monotonicity::HwMonotonicity: General,
+    committed_prefix_agreement::CommittedPrefixAgreement: General,
+    stale_epoch_rejection::StaleEpochRejection: General,
+    min_insync_admission::MinInsyncAdmission: General,
+    linearizable_read_below_hw::LinearizableReadBelowHw: General,
+    acked_durability::AckedDurability: General,
+    hw_within_isr::HwWithinIsr: General,
+    committed_data_replay::CommittedDataReplay: General,
+    epoch_order::EpochOrder: General,
+    durable_prefix::DurablePrefix: General,
+    committed_on_min_insync::CommittedOnMinInsync: General,
+    client_linearizability::ClientLinearizability: General,
+    quiescence::Quiescence: General,
+    recovery::Recovery: General,
+    weak_isr::WeakIsr: Specified,
+    strong_isr::StrongIsr: Specified,
+    leader_in_isr::LeaderInIsr: Specified,
+    valid_high_watermark::ValidHighWatermark: Specified,
+    acked_by_leader::AckedByLeader: Optional,
+    own_hw_monotonicity::OwnHwMonotonicity: Optional,
+    repeatable_reads::RepeatableReads: Optional,
+    truncation_above_own_hw::TruncationAboveOwnHw: Optional,
 }

@@ -6,8 +6,8 @@ use highwater_engine::model;
 use highwater_engine::model::{Checked, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_invariants::{
-    Canonical, Checker, Event, Evidence, Findings, GENERAL, InvariantId, Names, Observer,
-    PropertyId, Selection, View, Watch,
+    Canonical, Checker, Event, Evidence, Findings, GENERAL, INVARIANTS, InvariantId, Names,
+    Observer, PropertyId, Selection, View, Watch,
 };
 use highwater_sim::losses;
 use highwater_trace::Traced;
@@ -16,8 +16,7 @@ impl Checked for IsrModel {
     type Ghost = Checker;
 
     fn properties(&self) -> Vec<PropertyId> {
-        let applicable = GENERAL.with(InvariantId::AckedByLeader);
-        InvariantId::known().filter(|&known| applicable.contains(known)).collect()
+        GENERAL.with(InvariantId::AckedByLeader).among(&INVARIANTS).collect()
     }
 
     fn usual(&self) -> Selection {

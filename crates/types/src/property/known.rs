@@ -1,5 +1,6 @@
-//! The names and statements of the invariants of a replicated log. The crate `highwater-invariants` checks them, each
-//! in a file with its name. They are listed here, because only this crate can give [`PropertyId`] constants.
+//! The invariants that were released as constants of [`PropertyId`], which only this crate can define.
+//!
+//! This list is closed. A new invariant has its name and statement in its own file in `highwater-invariants`.
 
 use crate::property::PropertyId;
 
@@ -24,12 +25,12 @@ macro_rules! known {
 }
 
 impl PropertyId {
-    /// All invariants of a replicated log: general, specified, optional.
+    /// The invariants that have a constant here: general, specified, optional. `invariants::INVARIANTS` lists all.
     pub fn known() -> impl Iterator<Item = Self> {
         Self::GENERAL.into_iter().chain(Self::SPECIFIED).chain(Self::OPTIONAL)
     }
 
-    /// The invariant of a replicated log with this name.
+    /// The [known](Self::known) invariant with this name.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::known().find(|invariant| invariant.name() == name)
     }

@@ -2,12 +2,12 @@
 
 use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::{
-    Canonical, Checker, Event, Findings, InvariantId, PropertyId, Renaming, Selection, View,
+    Canonical, Checker, Event, Findings, INVARIANTS, PropertyId, Renaming, Selection, View,
 };
 
 /// The invariants of a selection.
 pub(super) fn properties(applicable: Selection) -> Vec<PropertyId> {
-    InvariantId::known().filter(|&known| applicable.contains(known)).collect()
+    applicable.among(&INVARIANTS).collect()
 }
 
 /// Starts the checker for a run.
