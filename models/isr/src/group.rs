@@ -1,6 +1,7 @@
 //! The API for callers, with names, byte strings and typed errors.
 
 use crate::error::Granted;
+use crate::protocol::client::Submission;
 use crate::{GroupBuilder, IsrError, Operation, Partition, Recorder, Settings, Trace, WriteReason};
 use highwater_engine::sim::Untraced;
 use highwater_invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId};
@@ -86,9 +87,6 @@ pub struct WriteTicket {
     pub(super) write: WriteId,
     pub(super) offset: Offset,
 }
-
-/// The answer to a submitted write, or a ticket to wait for it.
-pub type Submission = Result<WriteResult, WriteTicket>;
 
 impl IsrGroup {
     /// Returns a builder for a group.
@@ -183,10 +181,14 @@ impl<R: Recorder> IsrGroup<R> {
         key: impl AsRef<[u8]>,
         value: impl AsRef<[u8]>,
         ack: AckLevel,
-    ) -> Result<Submission, IsrError> {
+    ) -> Result<Result<WriteResult, WriteTicket>, IsrError> {
         let (key, value) = (self.key(key.as_ref())?, self.value(value.as_ref())?);
         let submission = self.partition.submit(key, value, ack, &mut self.recorder);
-        self.named(submission)
+        // Programs match on this released form.
+        Ok(match self.named(submission)? {
+            Submission::Answered(answer) => Ok(answer),
+            Submission::Pending(ticket) => Err(ticket),
+        })
     }
 
     /// Returns the answer to a submitted write, once. `None` while the write is pending.

@@ -1,7 +1,8 @@
 //! The operations of a scenario, one per row, and their answers.
 
 use crate::error::Granted;
-use crate::{IsrError, Partition, Recorder, WriteReason, WriteResult, WriteTicket};
+use crate::protocol::client::Submission;
+use crate::{IsrError, Partition, Recorder, WriteReason, WriteResult};
 use highwater_engine::sim::NetworkFault;
 use highwater_engine::{model, operations};
 use highwater_invariants::{AckLevel, KeyId, Names, NodeId, Offset, ReadLevel, ValueId, View};
@@ -184,9 +185,10 @@ impl Partition {
                 return self.write(key, value, ack, out).map(Outcome::Written);
             }
             Operation::Submit { key, value, ack } => {
-                let submission = self.submit(key, value, ack, out)?;
-                let waits = |ticket: WriteTicket| Outcome::Submitted(ticket.offset);
-                return Ok(submission.map_or_else(waits, Outcome::Written));
+                return Ok(match self.submit(key, value, ack, out)? {
+                    Submission::Answered(answer) => Outcome::Written(answer),
+                    Submission::Pending(ticket) => Outcome::Submitted(ticket.offset),
+                });
             }
             Operation::Read { key, level, node } => {
                 return self.read(key, level, node, out).map(Outcome::Read);

@@ -1,7 +1,6 @@
 //! Client reads and writes (PROTOCOL.md section 5).
 
 use crate::error::Granted;
-use crate::group::Submission;
 use crate::protocol::pending::PendingWrite;
 use crate::{
     Branch, CatchUpMode, Guard, IsrError, IsrEvent, Partition, Recorder, WriteReason, WriteResult,
@@ -11,6 +10,15 @@ use highwater_invariants::{
     AckLevel, Entry, Event, KeyId, NodeId, Offset, ReadLevel, ValueId, View,
 };
 use highwater_sim::ReadAnswer;
+
+/// The state of a write directly after its submission.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Submission {
+    /// Accepted or refused at once.
+    Answered(WriteResult),
+    /// Appended, and waiting for the ISR. A later tick answers it.
+    Pending(WriteTicket),
+}
 
 impl Partition {
     /// Submits a write, and ticks until it is answered.
@@ -22,8 +30,8 @@ impl Partition {
         out: &mut impl Recorder,
     ) -> Granted<WriteResult> {
         let ticket = match self.submit(key, value, ack, out)? {
-            Ok(answer) => return Ok(answer),
-            Err(ticket) => ticket,
+            Submission::Answered(answer) => return Ok(answer),
+            Submission::Pending(ticket) => ticket,
         };
         loop {
             self.tick(out);
@@ -36,7 +44,7 @@ impl Partition {
         }
     }
 
-    /// Submits a write. If it is not answered at once, a later tick answers it.
+    /// Submits a write without waiting.
     pub(crate) fn submit(
         &mut self,
         key: KeyId,
@@ -53,7 +61,8 @@ impl Partition {
         self.refresh(out);
         if ack == AckLevel::AllIsr && !self.has_min_insync() {
             out.observe(Event::WriteRefused { write }, self);
-            return Ok(Ok(WriteReason::BelowMinInsync.at(self.log_end_offset(leader))));
+            let answer = WriteReason::BelowMinInsync.at(self.log_end_offset(leader));
+            return Ok(Submission::Answered(answer));
         }
         let entry = Entry::new(self.leader_epoch(), key, value).of_write(write);
         let offset = self.append_to_leader(entry, out);
@@ -65,12 +74,17 @@ impl Partition {
         let polls_left = self.settings.ack_timeout_ticks;
         let mut pending = PendingWrite { ticket, entry, polls_left };
         if ack == AckLevel::Leader {
-            return Ok(Ok(self.answer(pending, WriteReason::LeaderAppended, out)));
+            return Ok(Submission::Answered(self.answer(
+                pending,
+                WriteReason::LeaderAppended,
+                out,
+            )));
         }
-        Ok(self.poll_write(&mut pending, out).ok_or_else(|| {
-            self.pending.waiting.push(pending);
-            ticket
-        }))
+        if let Some(answer) = self.poll_write(&mut pending, out) {
+            return Ok(Submission::Answered(answer));
+        }
+        self.pending.waiting.push(pending);
+        Ok(Submission::Pending(ticket))
     }
 
     fn append_to_leader(&mut self, entry: Entry, out: &mut impl Recorder) -> Offset {
