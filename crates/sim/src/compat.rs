@@ -2,11 +2,11 @@
 #![allow(deprecated, missing_docs, clippy::trivially_copy_pass_by_ref)]
 
 use crate::{
-    Carried, Fault, Group, GroupCluster, News, ProtocolRule, Rules, Told, Trace, TraceEvent,
-    TraceNames, TraceRecord, VARIANTS, Variant,
+    Carried, Fault, Granted, Group, GroupCluster, Hosts, News, ProtocolRule, Rules, Told, Trace,
+    TraceEvent, TraceNames, TraceRecord, VARIANTS, Variant,
 };
 use highwater_engine::panel::Story;
-use highwater_engine::sim::{KernelEvent, KernelTrace, Tick};
+use highwater_engine::sim::{KernelEvent, KernelTrace, NetworkFault, Tick};
 use highwater_invariants::{KeyId, NodeId, ValueId};
 use serde_json::{Value, json};
 use std::marker::PhantomData;
@@ -151,6 +151,20 @@ impl<G: Group> GroupCluster<G> {
     #[deprecated(note = "use `group().hosts().trace`")]
     pub fn trace(&self) -> &Trace<G::Shown, G::Event> {
         &self.group().hosts().trace
+    }
+}
+
+#[doc(hidden)]
+impl<P: Copy, S, E> Hosts<P, S, E> {
+    pub fn suffer(&mut self, fault: NetworkFault) -> Granted<()> {
+        self.inject(fault)
+    }
+}
+
+#[doc(hidden)]
+impl<R: ProtocolRule> Rules<R> {
+    pub fn taken_away(self) -> impl Iterator<Item = R> {
+        self.disabled()
     }
 }
 

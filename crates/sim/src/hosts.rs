@@ -115,9 +115,9 @@ impl<P: Copy, S, E> Hosts<P, S, E> {
 
     /// Applies a fault of the network. Refused if it names a message that does not exist.
     #[inline]
-    pub fn suffer(&mut self, fault: NetworkFault) -> Granted<()> {
-        let suffered = self.network.suffer(fault, |payload| payload, &mut self.trace);
-        suffered.map(|_| ()).map_err(|_| Refusal::NoSuchMessage)
+    pub fn inject(&mut self, fault: NetworkFault) -> Granted<()> {
+        let result = self.network.suffer(fault, |payload| payload, &mut self.trace);
+        result.map(|_| ()).map_err(|_| Refusal::NoSuchMessage)
     }
 
     /// Takes `node` down, and cuts it off.

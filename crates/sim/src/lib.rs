@@ -13,7 +13,6 @@ mod golden;
 mod group;
 mod history;
 mod hosts;
-mod in_turn;
 mod interner;
 mod levels;
 pub mod losses;
@@ -26,6 +25,7 @@ mod offers;
 #[doc(hidden)]
 pub mod prelude;
 mod requests;
+mod round_robin;
 mod rules;
 mod scenario_names;
 mod story;
@@ -44,13 +44,12 @@ pub use golden::{apply_golden, number};
 pub use group::{GoldenCluster, Group, GroupCluster, ReadAnswer};
 pub use history::{EntryId, History, InLog, Index};
 pub use hosts::{Hosts, PerNode};
-pub use in_turn::InTurn;
 pub use interner::{Interner, InternerFull, PROBE_VALUE};
 pub use levels::{ack_level, ack_level_named, read_level, read_level_named};
 pub use named::{Lossy, NUMBER_MAX, Named, Renamer, Slow};
 pub use names::{
-    ClusterNames, Numbered, TraceNames, count_nodes, field_name, has_twins, joined, node_in_words,
-    node_name, value_name,
+    ClusterNames, Numbered, TraceNames, count_nodes, field_name, has_duplicates, joined,
+    node_in_words, node_name, value_name,
 };
 pub use news::News;
 pub use nodes::{
@@ -58,10 +57,13 @@ pub use nodes::{
     renamed, without_node,
 };
 pub use offers::{OF_NETWORK, Offers};
+pub use round_robin::RoundRobin;
 pub use rules::{Parameter, ProtocolRule, Rules, VARIANTS, Variant};
 pub use scenario_names::ScenarioNames;
 pub use story::{CRASHES, DELIVERY, IS_CUT_OFF, IS_REACHABLE, LINKS, RESTARTS, SYNCED, draw_links};
 pub use trace::{Carried, Told, Trace, TraceEvent, TraceRecord};
+#[doc(hidden)]
+pub use {names::has_duplicates as has_twins, round_robin::RoundRobin as InTurn};
 
 use highwater_invariants::{AckLevel, ReadLevel};
 

@@ -75,7 +75,7 @@ pub fn field_name(key: &[u8]) -> String {
 
 /// The number of nodes with these names. An error if names repeat, or if there are too many.
 pub fn count_nodes(names: &[String]) -> Result<usize, Fault> {
-    if has_twins(names) {
+    if has_duplicates(names) {
         return Err(FaultKind::Nonsense.says("node IDs must be unique"));
     }
     if names.len() > MAX_NODES {
@@ -187,7 +187,7 @@ pub fn joined(words: impl Iterator<Item = String>, between: &str, none: &str) ->
 }
 
 /// Whether a name occurs twice.
-pub fn has_twins(names: &[String]) -> bool {
+pub fn has_duplicates(names: &[String]) -> bool {
     (1..names.len()).any(|later| names[..later].contains(&names[later]))
 }
 

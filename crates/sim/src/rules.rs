@@ -98,7 +98,7 @@ impl<R: ProtocolRule> Rules<R> {
     }
 
     /// The rules of the variant that are disabled.
-    pub fn taken_away(self) -> impl Iterator<Item = R> {
+    pub fn disabled(self) -> impl Iterator<Item = R> {
         let whole = Self::of(self.variant);
         let all = R::ALL.iter().map(|&(rule, ..)| rule);
         all.filter(move |&rule| whole.has(rule) && !self.has(rule))
@@ -106,7 +106,7 @@ impl<R: ProtocolRule> Rules<R> {
 
     /// The name of the variant, then `without` and the name of each disabled rule.
     pub fn joined(self, without: &str) -> String {
-        self.taken_away()
+        self.disabled()
             .fold(self.variant.to_string(), |all, rule| all + without + R::ALL[rule.number()].1)
     }
 

@@ -107,10 +107,10 @@ impl Shadow {
     pub(super) fn observe<V: View>(&mut self, view: &V, node: NodeId) {
         self.revision = view.node_revision(node);
         self.changed = true;
-        self.look_closely(view, node);
+        self.compare_with_view(view, node);
     }
 
-    fn look_closely<V: View>(&mut self, view: &V, node: NodeId) {
+    fn compare_with_view<V: View>(&mut self, view: &V, node: NodeId) {
         let now = view.log(node);
         let rewrites = view.log_rewrites(node);
         let has_only_grown = rewrites.is_some() && rewrites == self.rewrites;

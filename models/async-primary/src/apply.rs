@@ -60,17 +60,17 @@ impl State {
             Op::Heal { node } => return back(node, self.heal(node)),
             Op::Promote { node } => self.checking_write_loss(|it| it.promote(node))?,
             Op::DropMessage { node, message } => {
-                self.hosts.suffer(Drop(self.place(node, message.into())?))?;
+                self.hosts.inject(Drop(self.place(node, message.into())?))?;
             }
             Op::DuplicateMessage { node, message } => {
-                self.hosts.suffer(Duplicate(self.place(node, message.into())?))?;
+                self.hosts.inject(Duplicate(self.place(node, message.into())?))?;
             }
             Op::DelayMessage { node, message, ticks } => {
-                self.hosts.suffer(Delay(self.place(node, message.into())?, ticks.into()))?;
+                self.hosts.inject(Delay(self.place(node, message.into())?, ticks.into()))?;
             }
             Op::ReorderMessage { node, message } => self.reorder(node, message.into())?,
-            Op::CutLink { node, peer } => self.hosts.suffer(Cut(node, peer))?,
-            Op::HealLink { node, peer } => self.hosts.suffer(Mend(node, peer))?,
+            Op::CutLink { node, peer } => self.hosts.inject(Cut(node, peer))?,
+            Op::HealLink { node, peer } => self.hosts.inject(Mend(node, peer))?,
         }
         Ok(Answer::Done)
     }
@@ -108,7 +108,7 @@ impl State {
         let behind = self.place(node, nth + 1)?;
         // This also reorders messages to other nodes, which has no effect.
         (self.place(node, nth)?..behind)
-            .try_for_each(|place| self.hosts.suffer(NetworkFault::Reorder(place)))
+            .try_for_each(|place| self.hosts.inject(NetworkFault::Reorder(place)))
     }
 
     /// The index, among all messages in flight, of message `nth` to `node`.

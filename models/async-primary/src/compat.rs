@@ -183,7 +183,7 @@ impl State {
         nth: usize,
         out: &mut impl Recorder,
     ) -> Result<()> {
-        recorded(self, out, |it| it.hosts.suffer(NetworkFault::Drop(it.place(node, nth)?)))
+        recorded(self, out, |it| it.hosts.inject(NetworkFault::Drop(it.place(node, nth)?)))
     }
     pub fn duplicate_message(
         &mut self,
@@ -191,7 +191,7 @@ impl State {
         nth: usize,
         out: &mut impl Recorder,
     ) -> Result<()> {
-        recorded(self, out, |it| it.hosts.suffer(NetworkFault::Duplicate(it.place(node, nth)?)))
+        recorded(self, out, |it| it.hosts.inject(NetworkFault::Duplicate(it.place(node, nth)?)))
     }
     pub fn delay_message(
         &mut self,
@@ -200,7 +200,7 @@ impl State {
         ticks: u64,
         out: &mut impl Recorder,
     ) -> Result<()> {
-        recorded(self, out, |it| it.hosts.suffer(NetworkFault::Delay(it.place(node, nth)?, ticks)))
+        recorded(self, out, |it| it.hosts.inject(NetworkFault::Delay(it.place(node, nth)?, ticks)))
     }
     pub fn reorder_message(
         &mut self,
@@ -212,11 +212,11 @@ impl State {
     }
     pub fn cut_link(&mut self, node: NodeId, peer: NodeId, out: &mut impl Recorder) -> Result<()> {
         require_link(node, peer)?;
-        recorded(self, out, |it| it.hosts.suffer(NetworkFault::Cut(node, peer)))
+        recorded(self, out, |it| it.hosts.inject(NetworkFault::Cut(node, peer)))
     }
     pub fn heal_link(&mut self, node: NodeId, peer: NodeId, out: &mut impl Recorder) -> Result<()> {
         require_link(node, peer)?;
-        recorded(self, out, |it| it.hosts.suffer(NetworkFault::Mend(node, peer)))
+        recorded(self, out, |it| it.hosts.inject(NetworkFault::Mend(node, peer)))
     }
 }
 

@@ -177,6 +177,6 @@ fn sequences() -> Sequences<AsyncPrimaryModel> {
                 (AsyncPrimaryModel { settings, ..*model }, profile)
             })
         });
-        InTurn::walks(walks, options)
+        RoundRobin::walks(walks, options)
     })
 }

@@ -238,10 +238,10 @@ impl Partition {
         self.try_to_apply(Operation::ControllerElect { node }, out).map(drop)
     }
     pub fn drop_message(&mut self, nth: usize, out: &mut impl Recorder) -> Granted<()> {
-        self.suffer(NetworkFault::Drop(nth), out)
+        self.inject(NetworkFault::Drop(nth), out)
     }
     pub fn duplicate_message(&mut self, nth: usize, out: &mut impl Recorder) -> Granted<()> {
-        self.suffer(NetworkFault::Duplicate(nth), out)
+        self.inject(NetworkFault::Duplicate(nth), out)
     }
     pub fn delay_message(
         &mut self,
@@ -249,13 +249,13 @@ impl Partition {
         ticks: u64,
         out: &mut impl Recorder,
     ) -> Granted<()> {
-        self.suffer(NetworkFault::Delay(nth, ticks), out)
+        self.inject(NetworkFault::Delay(nth, ticks), out)
     }
     pub fn reorder_message(&mut self, nth: usize, out: &mut impl Recorder) -> Granted<()> {
-        self.suffer(NetworkFault::Reorder(nth), out)
+        self.inject(NetworkFault::Reorder(nth), out)
     }
     pub fn cut_link(&mut self, node: NodeId, peer: NodeId, out: &mut impl Recorder) -> Granted<()> {
-        self.suffer(NetworkFault::Cut(node, peer), out)
+        self.inject(NetworkFault::Cut(node, peer), out)
     }
     pub fn heal_link(
         &mut self,
@@ -263,7 +263,7 @@ impl Partition {
         peer: NodeId,
         out: &mut impl Recorder,
     ) -> Granted<()> {
-        self.suffer(NetworkFault::Mend(node, peer), out)
+        self.inject(NetworkFault::Mend(node, peer), out)
     }
 }
 

@@ -205,14 +205,14 @@ impl Partition {
             Operation::Isolate { node } => self.isolate(node, out),
             Operation::Heal { node } => self.heal(node, out)?,
             Operation::ControllerElect { node } => self.begin_epoch(node, out)?,
-            Operation::DropMessage { message } => self.suffer(Drop(message), out)?,
-            Operation::DuplicateMessage { message } => self.suffer(Duplicate(message), out)?,
+            Operation::DropMessage { message } => self.inject(Drop(message), out)?,
+            Operation::DuplicateMessage { message } => self.inject(Duplicate(message), out)?,
             Operation::DelayMessage { message, ticks } => {
-                self.suffer(Delay(message, ticks), out)?;
+                self.inject(Delay(message, ticks), out)?;
             }
-            Operation::ReorderMessage { message } => self.suffer(Reorder(message), out)?,
-            Operation::CutLink { node, peer } => self.suffer(Cut(node, peer), out)?,
-            Operation::HealLink { node, peer } => self.suffer(Mend(node, peer), out)?,
+            Operation::ReorderMessage { message } => self.inject(Reorder(message), out)?,
+            Operation::CutLink { node, peer } => self.inject(Cut(node, peer), out)?,
+            Operation::HealLink { node, peer } => self.inject(Mend(node, peer), out)?,
         }
         Ok(Outcome::Done)
     }

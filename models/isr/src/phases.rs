@@ -51,7 +51,7 @@ impl Partition {
                 write_accepted |= answer.is_ok_and(|answer| answer.accepted);
                 next_write = self.now().after(pause);
             }
-            if write_accepted && self.is_whole() {
+            if write_accepted && self.is_fully_replicated() {
                 break;
             }
             self.tick(out);
@@ -82,7 +82,7 @@ impl Partition {
         self.check_message_budget(out);
     }
 
-    fn is_whole(&self) -> bool {
+    fn is_fully_replicated(&self) -> bool {
         let (nodes, leader) = (self.nodes(), self.current_leader());
         self.isr() == nodes
             && self.alive() == nodes

@@ -3,7 +3,7 @@
 use crate::{IsrGroup, Recorder, Rules, Trace};
 use highwater_engine::sim::Untraced;
 use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
-use highwater_sim::{ClusterNames, Variant, has_twins, number, settings};
+use highwater_sim::{ClusterNames, Variant, has_duplicates, number, settings};
 use serde::Deserialize;
 
 settings! {
@@ -115,7 +115,7 @@ pub enum ConfigurationError {
 impl ConfigurationError {
     /// Checks the names of nodes.
     pub(super) fn of_nodes(nodes: &[String]) -> Result<(), Self> {
-        if nodes.len() < 2 || has_twins(nodes) {
+        if nodes.len() < 2 || has_duplicates(nodes) {
             return Err(Self::Nodes);
         }
         if nodes.len() > MAX_NODES { Err(Self::TooManyNodes(nodes.len())) } else { Ok(()) }

@@ -129,14 +129,14 @@ impl RaftGroup {
             Op::Restart { node } => self.restart(node)?,
             Op::Isolate { node } => self.isolate(node)?,
             Op::Heal { node } => self.heal(node)?,
-            Op::DropMessage { nth } => self.hosts.suffer(Drop(nth.into()))?,
-            Op::DuplicateMessage { nth } => self.hosts.suffer(Duplicate(nth.into()))?,
+            Op::DropMessage { nth } => self.hosts.inject(Drop(nth.into()))?,
+            Op::DuplicateMessage { nth } => self.hosts.inject(Duplicate(nth.into()))?,
             Op::DelayMessage { nth, ticks } => {
-                self.hosts.suffer(Delay(nth.into(), ticks.into()))?;
+                self.hosts.inject(Delay(nth.into(), ticks.into()))?;
             }
-            Op::ReorderMessage { nth } => self.hosts.suffer(Reorder(nth.into()))?,
-            Op::CutLink { node, peer } => self.hosts.suffer(Cut(node, peer))?,
-            Op::HealLink { node, peer } => self.hosts.suffer(Mend(node, peer))?,
+            Op::ReorderMessage { nth } => self.hosts.inject(Reorder(nth.into()))?,
+            Op::CutLink { node, peer } => self.hosts.inject(Cut(node, peer))?,
+            Op::HealLink { node, peer } => self.hosts.inject(Mend(node, peer))?,
         }
         Ok(Answered::default())
     }

@@ -57,7 +57,7 @@ impl RaftConfiguration {
     pub fn check(&self) -> Result<Settings, Fault> {
         let (low, high) = self.election_timeout_ticks;
         let (heartbeat, delay) = (self.heartbeat_interval_ticks, self.network_delay_ticks);
-        let refused = if self.nodes.len() < 3 || has_twins(&self.nodes) {
+        let refused = if self.nodes.len() < 3 || has_duplicates(&self.nodes) {
             "Raft requires at least three unique node IDs"
         } else if self.nodes.len() > MAX_NODE_IDS {
             "a group has more nodes than there is room for"

@@ -145,6 +145,6 @@ const PROFILES: &[Profile] = profiles! {
 pub const fn sequences() -> Sequences<RaftModel> {
     Sequences::drawn_by(PROFILES, |model, options| {
         let profiles = options.profile.map_or(PROFILES.to_vec(), |profile| vec![profile]);
-        InTurn::walks(profiles.into_iter().map(|profile| (*model, Some(profile))), options)
+        RoundRobin::walks(profiles.into_iter().map(|profile| (*model, Some(profile))), options)
     })
 }

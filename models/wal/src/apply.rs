@@ -75,13 +75,13 @@ impl WalGroup {
             Op::Restart { node } => return back(node, self.restart(node)),
             Op::Isolate { node } => self.isolate(node)?,
             Op::Heal { node } => return back(node, self.heal(node)),
-            Op::DropMessage { nth } => self.suffer(Drop(nth.into()))?,
-            Op::DuplicateMessage { nth } => self.suffer(Duplicate(nth.into()))?,
-            Op::DelayMessage { nth, ticks } => self.suffer(Delay(nth.into(), ticks.into()))?,
-            Op::ReorderMessage { nth } => self.suffer(Reorder(nth.into()))?,
-            Op::CutLink { node, peer } => self.suffer(Cut(node, peer))?,
+            Op::DropMessage { nth } => self.inject(Drop(nth.into()))?,
+            Op::DuplicateMessage { nth } => self.inject(Duplicate(nth.into()))?,
+            Op::DelayMessage { nth, ticks } => self.inject(Delay(nth.into(), ticks.into()))?,
+            Op::ReorderMessage { nth } => self.inject(Reorder(nth.into()))?,
+            Op::CutLink { node, peer } => self.inject(Cut(node, peer))?,
             Op::HealLink { node, peer } => {
-                self.suffer(Mend(node, peer))?;
+                self.inject(Mend(node, peer))?;
                 // The protocol does not detect messages lost on that link.
                 self.promises.missed.insert(peer);
             }
@@ -106,14 +106,14 @@ impl WalGroup {
     }
 
     /// Applies a fault of a single message or of a one-way link, and records which node misses a message.
-    fn suffer(&mut self, fault: NetworkFault) -> Granted<()> {
+    fn inject(&mut self, fault: NetworkFault) -> Granted<()> {
         if let NetworkFault::Drop(nth) = fault
             && let Some((_, lost)) = self.hosts.network.messages().nth(nth)
             && !matches!(lost.payload.content, Content::FlushAck { .. })
         {
             self.promises.missed.insert(lost.destination);
         }
-        self.hosts.suffer(fault)
+        self.hosts.inject(fault)
     }
 
     /// Whether an answer can arrive before the writer's timeout.

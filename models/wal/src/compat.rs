@@ -119,7 +119,7 @@ fn inject(group: &mut WalGroup, fault: NetworkFault, out: &mut impl WalRecorder)
         NetworkFault::Cut(node, peer) | NetworkFault::Mend(node, peer) if node == peer => {
             Err(WalError::NoLinkToItself)
         }
-        _ => recorded(group, out, |group| group.hosts.suffer(fault)),
+        _ => recorded(group, out, |group| group.hosts.inject(fault)),
     }
 }
 

@@ -19,8 +19,8 @@
 //!
 //! Each event updates the bits so that these numbers stay right.
 
-use highwater_types::canonical::{Canonical, Sink};
 use crate::vocabulary::{KeyId, ValueId, WriteId};
+use highwater_types::canonical::{Canonical, Sink};
 
 /// The waiting writes, in the order of submission.
 #[derive(Debug, Default)]
@@ -77,18 +77,18 @@ impl WaitingWrites {
     /// Removes a refused write. Also returns whether the reads can be explained without it.
     pub(super) fn refuse(&mut self, write: WriteId) -> Option<(WaitingWrite, bool)> {
         let (index, refused) = self.remove(write)?;
-        self.hand_back_taken(index, refused);
+        self.move_taken_earlier(index, refused);
         let WaitingWrite { key, value, dispensable, .. } = refused;
-        let can_be = dispensable
-            || self.move_last(index, key, value, |write| &mut write.dispensable, false);
+        let can_be =
+            dispensable || self.move_last(index, key, value, |write| &mut write.dispensable, false);
         Some((refused, can_be))
     }
 
     /// Removes a write whose outcome will never be known. Also returns whether no read needs it.
     pub(super) fn unresolve(&mut self, write: WriteId) -> Option<(WaitingWrite, bool)> {
         let (index, unresolved) = self.remove(write)?;
-        self.hand_back_taken(index, unresolved);
-        Some((unresolved, self.hand_on_dispensable(index, unresolved)))
+        self.move_taken_earlier(index, unresolved);
+        Some((unresolved, self.move_dispensable_later(index, unresolved)))
     }
 
     /// Removes an accepted write.
@@ -100,7 +100,7 @@ impl WaitingWrites {
         let was_read =
             accepted.taken || self.move_first(index, key, value, |write| &mut write.taken, false);
         if was_read {
-            let frees_unresolved = self.hand_on_dispensable(index, accepted);
+            let frees_unresolved = self.move_dispensable_later(index, accepted);
             return Some((accepted, Accepted::WasRead { frees_unresolved }));
         }
         debug_assert!(accepted.dispensable, "a write that no read used can be refused");
@@ -126,7 +126,7 @@ impl WaitingWrites {
 
     /// Removes a write from those that can have been used. If it had the bit `taken`, the nearest earlier write without
     /// this bit gets it.
-    fn hand_back_taken(&mut self, index: usize, gone: WaitingWrite) {
+    fn move_taken_earlier(&mut self, index: usize, gone: WaitingWrite) {
         if gone.taken {
             self.move_last(index, gone.key, gone.value, |write| &mut write.taken, true);
         }
@@ -134,7 +134,7 @@ impl WaitingWrites {
 
     /// Removes a write from those that can be refused. If it had the bit `dispensable`, the nearest later write without
     /// this bit gets it; returns true if there is none.
-    fn hand_on_dispensable(&mut self, index: usize, gone: WaitingWrite) -> bool {
+    fn move_dispensable_later(&mut self, index: usize, gone: WaitingWrite) -> bool {
         let WaitingWrite { key, value, dispensable, .. } = gone;
         dispensable && !self.move_first(index, key, value, |write| &mut write.dispensable, true)
     }

@@ -247,7 +247,7 @@ fn header(settings: &Settings) -> Result<[u8; HEADER], String> {
     if let Some((field, _)) = unusual.into_iter().find(|(_, is_so)| *is_so) {
         return Err(format!("{field}: a fuzz input can encode only the default"));
     }
-    let off = guards.taken_away().fold(0_u32, |off, guard| off | 1 << guard as u32);
+    let off = guards.disabled().fold(0_u32, |off, guard| off | 1 << guard as u32);
     let [low, middle, high, _] = off.to_le_bytes();
     Ok([
         FUZZ_INPUT_VERSION,

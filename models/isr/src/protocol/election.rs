@@ -38,7 +38,7 @@ impl Partition {
             return None;
         }
         let mut members_first = self.live_isr().iter().chain(alive.iter());
-        members_first.find(|&node| self.has_all_that_is_committed(node))
+        members_first.find(|&node| self.has_committed_prefix(node))
     }
 
     /// Starts a new epoch with `node` as leader. Truncates its log to the high watermark, unless nodes learn high

@@ -101,7 +101,7 @@ impl Partition {
     }
 
     /// Applies a fault to a message in flight or to one direction of a link.
-    pub(crate) fn suffer(&mut self, fault: NetworkFault, out: &mut impl Recorder) -> Granted<()> {
+    pub(crate) fn inject(&mut self, fault: NetworkFault, out: &mut impl Recorder) -> Granted<()> {
         use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend, Reorder};
         let (nth, branch) = match fault {
             Drop(nth) => (nth, Some(Branch::MessageLost)),

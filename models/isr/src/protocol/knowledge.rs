@@ -73,7 +73,7 @@ impl Partition {
     }
 
     /// Whether `node` has all committed entries.
-    pub(crate) fn has_all_that_is_committed(&self, node: NodeId) -> bool {
+    pub(crate) fn has_committed_prefix(&self, node: NodeId) -> bool {
         let end = self.high_watermark().entries();
         end == 0 || epoch_at(self.log(node), end) == Some(self.committed_epoch)
     }

@@ -138,7 +138,7 @@ impl Partition {
     pub fn tick(&mut self, out: &mut impl Recorder) {
         self.network.advance_clock();
         self.is_reacting = true;
-        self.deliver_what_is_due(out);
+        self.deliver_due_messages(out);
         self.replace_fenced_leader(out);
         self.refresh(out);
         self.retry_catch_up(out);

@@ -95,7 +95,7 @@ impl Partition {
         self.send(follower, Content::Snapshot(slot), out);
     }
 
-    pub(crate) fn deliver_what_is_due(&mut self, out: &mut impl Recorder) {
+    pub(crate) fn deliver_due_messages(&mut self, out: &mut impl Recorder) {
         while let Some(arrival) = self.network.arrive(|it| it.shown(&self.snapshots), out) {
             let (Arrival::Dropped(message) | Arrival::Delivered(message)) = arrival;
             if let Arrival::Delivered(_) = arrival {

@@ -5,9 +5,9 @@ use highwater_engine::run::Scenario;
 use highwater_engine::search::{Profile, SequenceOptions, Sequences, Source};
 
 /// Sources in rotation: each draws one sequence, then the next source follows.
-pub struct InTurn<M: Model>(Vec<Box<dyn Source<M> + Send>>);
+pub struct RoundRobin<M: Model>(Vec<Box<dyn Source<M> + Send>>);
 
-impl<M: Model> InTurn<M> {
+impl<M: Model> RoundRobin<M> {
     /// Random walks through these models, each with the weights of a profile.
     pub fn walks(
         of: impl IntoIterator<Item = (M, Option<Profile>)>,
@@ -24,9 +24,9 @@ impl<M: Model> InTurn<M> {
     }
 }
 
-impl<M: Model> Source<M> for InTurn<M> {
-    fn draw(&self, seed: u64, index: u64, room: Vec<M::Operation>) -> Scenario<M> {
-        self.turn(index).draw(seed, index, room)
+impl<M: Model> Source<M> for RoundRobin<M> {
+    fn draw(&self, seed: u64, index: u64, buffer: Vec<M::Operation>) -> Scenario<M> {
+        self.turn(index).draw(seed, index, buffer)
     }
 
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {
