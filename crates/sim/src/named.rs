@@ -20,7 +20,8 @@ pub struct Slow;
 pub struct Lossy;
 
 /// One type of field per row: its default if it is optional, its text, and its value from JSON or an error.
-/// Every field of every operation calls these functions, so they are not inlined.
+/// Every field of every operation calls these functions, so they are not inlined. The orphan rule forbids generic
+/// impls here.
 macro_rules! spelled {
     ($($type:ty as $domain:ident $(, else $default:expr)?;
         $it:ident, $names:ident => $words:expr; $json:ident, $new_names:ident => $read:expr;)*) => {$(
@@ -126,25 +127,43 @@ impl<N: FnMut(NodeId) -> Option<NodeId>, K, V> Renamer<N, K, V> {
     }
 }
 
-macro_rules! renames {
-    ($($type:ty as $domain:ty $(: $it:ident, $by:ident => $new:expr)?;)*) => {$(
-        impl<N, K, V> Changes<$type, $domain> for Renamer<N, K, V>
-        where
-            N: FnMut(NodeId) -> Option<NodeId>,
-            K: FnOnce(KeyId) -> KeyId,
-            V: FnOnce(ValueId) -> ValueId,
-        {
-            fn change(&mut self, _name: &'static str, _field: &mut $type) {
-                $(let ($it, $by) = (*_field, self); *_field = $new;)?
-            }
-        }
-    )*};
+impl<N: FnMut(NodeId) -> Option<NodeId>, K, V> Changes<NodeId, Named> for Renamer<N, K, V> {
+    fn change(&mut self, _name: &'static str, node: &mut NodeId) {
+        *node = self.rename(*node);
+    }
 }
 
-renames! {
-    NodeId as Named: node, by => by.rename(node);
-    Option<NodeId> as Named: node, by => node.map(|node| by.rename(node));
-    KeyId as Named: key, by => by.key.take().map_or(key, |rename| rename(key));
-    ValueId as Named: value, by => by.value.take().map_or(value, |rename| rename(value));
-    AckLevel as Named; ReadLevel as Named; bool as Slow; bool as Lossy; usize as Named; u64 as Named;
+impl<N: FnMut(NodeId) -> Option<NodeId>, K, V> Changes<Option<NodeId>, Named> for Renamer<N, K, V> {
+    fn change(&mut self, _name: &'static str, node: &mut Option<NodeId>) {
+        *node = node.map(|node| self.rename(node));
+    }
+}
+
+impl<N, K: FnOnce(KeyId) -> KeyId, V> Changes<KeyId, Named> for Renamer<N, K, V> {
+    fn change(&mut self, _name: &'static str, key: &mut KeyId) {
+        *key = self.key.take().map_or(*key, |rename| rename(*key));
+    }
+}
+
+impl<N, K, V: FnOnce(ValueId) -> ValueId> Changes<ValueId, Named> for Renamer<N, K, V> {
+    fn change(&mut self, _name: &'static str, value: &mut ValueId) {
+        *value = self.value.take().map_or(*value, |rename| rename(*value));
+    }
+}
+
+/// A field that has no id to rename.
+trait WithoutId {}
+
+impl WithoutId for (AckLevel, Named) {}
+impl WithoutId for (ReadLevel, Named) {}
+impl WithoutId for (usize, Named) {}
+impl WithoutId for (u64, Named) {}
+impl WithoutId for (bool, Slow) {}
+impl WithoutId for (bool, Lossy) {}
+
+impl<T, Domain, N, K, V> Changes<T, Domain> for Renamer<N, K, V>
+where
+    (T, Domain): WithoutId,
+{
+    fn change(&mut self, _name: &'static str, _field: &mut T) {}
 }

@@ -49,23 +49,32 @@ impl Field for NodeId {
     }
 }
 
-macro_rules! are_numbers {
-    ($($type:ty: $it:ident => $number:expr;)*) => {
-        $(impl Field for $type {
-            #[inline]
-            fn number(&self) -> u64 {
-                let $it = *self;
-                $number.into()
-            }
-        })*
-    };
+impl Field for bool {
+    #[inline]
+    fn number(&self) -> u64 {
+        (*self).into()
+    }
 }
 
-are_numbers! {
-    bool: it => it;
-    u8: it => it;
-    u16: it => it;
-    KeyId: it => it.0;
+impl Field for u8 {
+    #[inline]
+    fn number(&self) -> u64 {
+        (*self).into()
+    }
+}
+
+impl Field for u16 {
+    #[inline]
+    fn number(&self) -> u64 {
+        (*self).into()
+    }
+}
+
+impl Field for KeyId {
+    #[inline]
+    fn number(&self) -> u64 {
+        self.0.into()
+    }
 }
 
 /// Calls a function with the name and value of each field of an operation.
@@ -78,7 +87,7 @@ impl<T: Field> Changes<T> for FieldVisitor<'_> {
     }
 }
 
-/// Defines how fields are written to JSON and text, and read from JSON.
+/// Defines how fields are written to JSON and text, and read from JSON. The orphan rule forbids generic impls here.
 macro_rules! spelled {
     ($($type:ty as $domain:ty: $it:ident => $json:expr, $words:literal, $read:expr;)*) => {
         $(
