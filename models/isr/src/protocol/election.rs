@@ -21,8 +21,7 @@ impl Partition {
     pub(crate) fn replace_fenced_leader(&mut self, out: &mut impl Recorder) {
         if let Some(node) = self.replacement_leader() {
             self.reach(Branch::LeaderReplaced);
-            // Cannot fail: all nodes involved are up.
-            let _ = self.begin_epoch(node, out);
+            self.begin_epoch(node, out).expect("a new leader catches up only live followers");
         }
     }
 
@@ -44,6 +43,7 @@ impl Partition {
     /// Starts a new epoch with `node` as leader. Truncates its log to the high watermark, unless nodes learn high
     /// watermarks only from packets. Applies no entries and does not refresh.
     pub(crate) fn begin_epoch(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+        self.assert_electable(node);
         let old_leader = self.current_leader();
         let controller = self.controller.changed();
         controller.leader = node;
@@ -74,6 +74,21 @@ impl Partition {
             self.synchronize(follower, out)?;
         }
         Ok(())
+    }
+
+    /// Asserts facts that no rule guards, so that they hold with every rule disabled.
+    fn assert_electable(&self, node: NodeId) {
+        let Controller { leader_epoch, controller_epoch, .. } = self.controller;
+        assert!(self.alive().contains(node), "only a live node is elected");
+        // A state's identity omits the controller epoch.
+        assert!(controller_epoch == leader_epoch.0, "both epochs count the elections");
+        // Logs are compared by epochs, so the new one must be unused.
+        let last = self.log(node).last();
+        assert!(
+            last.is_none_or(|last| last.leader_epoch() <= leader_epoch),
+            "no entry has a future epoch"
+        );
+        self.assert_compared(node);
     }
 
     /// Steps of a new leader beyond the published protocol.

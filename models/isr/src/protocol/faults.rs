@@ -64,6 +64,9 @@ impl Partition {
 
     /// Restarts a node that is down, and catches it up. If catch-up fails, returns the error, but the node stays up.
     pub(crate) fn restart(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+        assert!(!self.alive().contains(node), "only a crashed node restarts");
+        assert!(!self.isr().contains(node), "a node is outside the ISR while it is down");
+        self.assert_compared(node);
         self.controller.changed().alive.insert(node);
         self.reconnect(node, out);
         self.trace(out, || IsrEvent::NodeRestarted { node });

@@ -39,6 +39,16 @@ fn epoch_at(log: &[Entry], offset: usize) -> Option<LeaderEpoch> {
     entry.map(|entry| entry.leader_epoch())
 }
 
+/// The last offset at which both logs have an entry of the same epoch; 0 if there is none.
+#[inline]
+fn matching_entries(log: &[Entry], leader: &[Entry]) -> usize {
+    let mut end = log.len().min(leader.len());
+    while end > 0 && log[end - 1].leader_epoch() != leader[end - 1].leader_epoch() {
+        end -= 1;
+    }
+    end
+}
+
 impl Partition {
     /// Compares the logs of `nodes` with the leader's. Must be called after one of these logs has changed.
     pub(crate) fn compare_logs(&mut self, nodes: NodeSet) {
@@ -46,15 +56,18 @@ impl Partition {
         self.equal_to_leader = self.equal_to_leader.without(nodes);
         for node in nodes.iter() {
             let log = &self.replicas[node.index()].log;
-            let mut end = log.len().min(leader.len());
-            while end > 0 && log[end - 1].leader_epoch() != leader[end - 1].leader_epoch() {
-                end -= 1;
-            }
+            let end = matching_entries(log, leader);
             self.matching_ends[node.index()] = Offset(end as u32);
             if end == log.len() && end == leader.len() {
                 self.equal_to_leader.insert(node);
             }
         }
+    }
+
+    /// Asserts that the last comparison of `node` is current. A state's identity omits it, as a function of the logs.
+    pub(crate) fn assert_compared(&self, node: NodeId) {
+        let end = matching_entries(self.log(node), self.log(self.current_leader()));
+        assert!(self.matching_end(node).entries() == end, "logs are compared after each change");
     }
 
     /// The end of the prefix that `node` shares with the leader.

@@ -68,9 +68,13 @@ state! {
 
 impl Partition {
     /// Creates a partition in its initial state.
+    ///
+    /// # Panics
+    /// If the leader is not one of the nodes.
     pub fn new(settings: Settings, out: &mut impl Recorder) -> Self {
         let Settings { leader, min_insync_replicas, seed, .. } = settings;
         let isr = NodeSet::first(settings.nodes);
+        assert!(isr.contains(leader), "the first leader is one of the nodes");
         let partition = Self::initial(settings, isr);
         partition.trace(out, || IsrEvent::NetworkCreated { seed });
         let leader_epoch = partition.leader_epoch();

@@ -142,8 +142,7 @@ impl Partition {
             let had_time = || self.ticks_behind(follower) > self.settings.replication_delay_ticks;
             if had_time() && !self.is_catching_up(follower) {
                 self.reach(Branch::CatchUpRetried);
-                // Cannot fail: both are up, and the leader serves.
-                let _ = self.synchronize(follower, out);
+                self.synchronize(follower, out).expect("both are up, and the leader serves");
             }
         }
     }

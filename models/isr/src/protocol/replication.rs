@@ -169,8 +169,7 @@ impl Partition {
         }
         self.reach(if offset > next { Branch::GapDetected } else { Branch::DuplicateDetected });
         if !(self.has(Guard::OneCatchUp) && self.is_catching_up(receiver)) {
-            // Cannot fail: both are up, and the sender is the leader.
-            let _ = self.synchronize(receiver, out);
+            self.synchronize(receiver, out).expect("both are up, and the sender is the leader");
         }
         false
     }

@@ -95,6 +95,7 @@ impl Replica {
 
     /// Truncates the log to `end` and rebuilds the data. Committed data and the durable image stay as they are.
     pub fn truncate(&mut self, end: Offset) {
+        assert!(self.applied_high_watermark <= end, "a truncation keeps all applied entries");
         if self.log.len() > end.entries() {
             self.revision += 1;
             self.rewrites += 1;
