@@ -1,6 +1,7 @@
 //! The ISR protocol, its invariants and its generators.
 
 mod ablation;
+mod added_properties;
 mod allocation;
 mod authoritative_reads;
 mod equal_values;

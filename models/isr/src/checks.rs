@@ -12,6 +12,7 @@ use highwater_invariants::{
 use highwater_sim::losses;
 use highwater_trace::Traced;
 
+// `Extended` forwards each of these methods.
 impl Checked for IsrModel {
     type Ghost = Checker;
 

@@ -32,7 +32,7 @@ impl Partition {
         prefix.unwrap_or_default().min(high_watermark.entries())
     }
 
-    /// Number of the leader's entries after the [past](Self::past).
+    /// Number of the leader's entries after the [past](Self::prefix).
     pub(super) fn backlog(&self, has_losses: bool) -> usize {
         self.log(self.current_leader()).len() - self.prefix(has_losses)
     }
@@ -46,7 +46,7 @@ impl Identity for Partition {
     }
 }
 
-/// Encodes everything after the [past](Partition::past) of `state`, and the part of the past that still matters. The
+/// Encodes everything after the [past](Partition::prefix) of `state`, and the part of the past that still matters. The
 /// number of sent messages is omitted, since only a limit of the engine uses it.
 pub(super) fn encode_future(state: &Partition, has_losses: bool, sink: &mut impl Sink) {
     let prefix = CommonPrefix(state.prefix(has_losses));

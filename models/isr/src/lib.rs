@@ -14,6 +14,7 @@ mod compat;
 mod encode;
 mod error;
 mod events;
+mod extended;
 pub mod fuzz;
 pub mod fuzz_input;
 pub mod generate;
@@ -42,6 +43,7 @@ pub use compat::{
 };
 pub use error::IsrError;
 pub use events::{IsrEvent, Observed, Recorder, RejectReason, Trace, TraceEvent};
+pub use extended::{Extended, IsrProperties};
 pub use generate::{Generator, Profile};
 pub use group::{IsrGroup, ReadResult, WriteResult, WriteTicket};
 pub use highwater_invariants::{AckLevel, ReadLevel};

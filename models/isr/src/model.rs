@@ -68,6 +68,7 @@ impl IsrModel {
     }
 }
 
+// `Extended` forwards each of these methods.
 impl Model for IsrModel {
     type State = Partition;
     type Operation = Operation;

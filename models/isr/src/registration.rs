@@ -2,13 +2,14 @@
 
 use crate::fuzz::IsrBytes;
 use crate::{Generator, GoldenGroup, IsrModel, Rules, Settings, generate};
-use highwater_engine::search::{Profile, Sequences};
+use highwater_engine::model::Checked;
+use highwater_engine::search::{Profile, SequenceOptions, Sequences};
 use highwater_fuzzing::FuzzTarget;
 use highwater_registry::Registration;
 use highwater_sim::{VARIANTS, Variant, profiles};
 
 /// In the order of [`generate::Profile::ALL`].
-const PROFILES: &[Profile] = profiles! {
+pub(super) const PROFILES: &[Profile] = profiles! {
     "calm", "clients, slow followers and syncs: no node fails, no link is cut";
     "partitions", "nodes are cut off and come back";
     "elections", "leaders change often";
@@ -28,26 +29,35 @@ pub const TARGETS: &[FuzzTarget] = &[
     },
 ];
 
-/// The model `isr`, with its variants, profiles and fuzz targets.
-#[inline]
-pub fn guest() -> Registration<IsrModel> {
-    let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
-    let sequences = Sequences::drawn_by(PROFILES, |model: &IsrModel, options| {
-        let place = PROFILES.iter().position(|&profile| Some(profile) == options.profile);
-        Box::new(Generator {
-            profile: place.map(|place| generate::Profile::ALL[place]),
-            overrides: options.weights.clone(),
-            rules: model.settings.rules,
-            operations: options.operations.clone(),
-            ..Generator::default()
-        })
-    });
-    Registration::new(IsrModel::default())
+/// The generator for the options of a search.
+pub(super) fn generator(model: &IsrModel, options: &SequenceOptions) -> Generator {
+    let place = PROFILES.iter().position(|&profile| Some(profile) == options.profile);
+    Generator {
+        profile: place.map(|place| generate::Profile::ALL[place]),
+        overrides: options.weights.clone(),
+        rules: model.settings.rules,
+        operations: options.operations.clone(),
+        ..Generator::default()
+    }
+}
+
+/// Registers `model` as an `M`, with its description and variants.
+pub(super) fn described<M: Checked>(model: IsrModel, wrap: fn(IsrModel) -> M) -> Registration<M> {
+    let hardened = model.with(Settings { rules: Rules::of(Variant::Hardened), ..model.settings });
+    Registration::new(wrap(model))
         .says(
             "one Kafka-style partition: leader, followers, controller (models/isr/src/PROTOCOL.md)",
         )
-        .strictly(IsrModel::of(hardened))
+        .strictly(wrap(hardened))
         .variants(VARIANTS)
+}
+
+/// The model `isr`, with its variants, profiles and fuzz targets.
+#[inline]
+pub fn guest() -> Registration<IsrModel> {
+    let sequences =
+        Sequences::drawn_by(PROFILES, |model, options| Box::new(generator(model, options)));
+    described(IsrModel::default(), |model| model)
         .drawn_by(sequences)
         .fuzzed(IsrBytes, TARGETS)
         .like::<GoldenGroup>()
