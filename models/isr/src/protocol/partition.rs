@@ -68,9 +68,13 @@ state! {
 
 impl Partition {
     /// Creates a partition in its initial state.
+    ///
+    /// # Panics
+    /// If the leader is not one of the nodes.
     pub fn new(settings: Settings, out: &mut impl Recorder) -> Self {
         let Settings { leader, min_insync_replicas, seed, .. } = settings;
         let isr = NodeSet::first(settings.nodes);
+        assert!(isr.contains(leader), "the first leader is one of the nodes");
         let partition = Self::initial(settings, isr);
         partition.trace(out, || IsrEvent::NetworkCreated { seed });
         let leader_epoch = partition.leader_epoch();
@@ -138,7 +142,7 @@ impl Partition {
     pub fn tick(&mut self, out: &mut impl Recorder) {
         self.network.advance_clock();
         self.is_reacting = true;
-        self.deliver_what_is_due(out);
+        self.deliver_due_messages(out);
         self.replace_fenced_leader(out);
         self.refresh(out);
         self.retry_catch_up(out);
