@@ -321,7 +321,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             ),
             Extent::Exhausted if !explored.collisions.are_improbable() => format!(
                 "undecided: a fingerprint collision may have hidden a state, {title}; use longer fingerprints, as \
-                 with --fingerprint-bits 96"
+                 with --fingerprint-bits 80"
             ),
             Extent::Exhausted if !self.not_seen().is_empty() => format!(
                 "undecided: {} was not seen, and may be beyond the bounds of the model, {title}",
