@@ -3,8 +3,8 @@
 //!
 //! # Your own model
 //!
-//! The guide, `docs/your-own-model.md`, builds one step by step. Depend on this crate with `default-features = false`,
-//! or the first build includes the built-in protocols.
+//! The guide, `docs/your-own-model.md`, builds one step by step. It depends on `highwater-light`, which has the same
+//! paths without the built-in protocols, and builds faster.
 //!
 //! * [`prelude`]: everything that a model needs, in one import.
 //! * [`nodes`]: a protocol as its nodes, with generated faults, clients, the invariants of a log, and pictures.

@@ -16,8 +16,20 @@ env:
 
 jobs:
   checks:
-    runs-on: ubuntu-latest
+    name: ${{ matrix.job }} on ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { job: lints, system: ubuntu-latest, command: bash .ci/run lints }
+          - { job: tests, system: ubuntu-latest, command: bash .ci/run tests }
+          - { job: fuzz, system: ubuntu-latest, command: bash .ci/run fuzz }
+          - { job: real-code, system: ubuntu-latest, command: bash .ci/run real-code }
+          - { job: kafka, system: ubuntu-latest, command: bash .ci/run kafka }
+          # The other stages of the job `tests` need tools of Linux.
+          - { job: tests, system: macos-latest, command: cargo test --release }
     steps:
       - uses: actions/checkout@v7
 
@@ -25,8 +37,8 @@ jobs:
         run: |
           rustup toolchain install stable --profile minimal --component rustfmt,clippy
           rustup default stable
-          rustc --version | tee "$RUNNER_TEMP/rustc-version"
-          echo "RUSTC_KEY=$(sha256sum "$RUNNER_TEMP/rustc-version" | cut -c 1-16)" >> "$GITHUB_ENV"
+          rustc --version
+          echo "RUSTC_KEY=$(rustc --version | git hash-object --stdin | cut -c 1-16)" >> "$GITHUB_ENV"
 
       - uses: actions/cache@v5
         with:
@@ -35,9 +47,9 @@ jobs:
             ~/.cargo/registry/cache
             ~/.cargo/git/db
             target
-          key: cargo-${{ runner.os }}-${{ env.RUSTC_KEY }}-${{ hashFiles('Cargo.lock') }}
+          key: cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-${{ hashFiles('Cargo.lock') }}
           restore-keys: |
-            cargo-${{ runner.os }}-${{ env.RUSTC_KEY }}-
+            cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-
 
-      - name: All checks
-        run: bash .ci/run
+      - name: Run the checks
+        run: ${{ matrix.command }}

@@ -14,10 +14,13 @@ const GUIDES: [(&str, &str, Commands); 2] = [
     ("docs/nodes.md", "fixed_leader", OF_NODES),
 ];
 
+/// `.ci/light` builds a crate with this dependency.
+const ADD: &str = "cargo add highwater-light --rename highwater --path ../highwater/crates/light --no-default-features --features web";
+
 const OF_NODES: Commands = &[
     (Elsewhere, "cargo new fixed-leader"),
     (Elsewhere, "cd fixed-leader"),
-    (Elsewhere, "cargo add highwater --path ../highwater --no-default-features"),
+    (Elsewhere, ADD),
     (With(0), "cargo run --release -- search --sequences 20000"),
     (Excerpt(1), "cargo run --release -- search --without sync-before-send --html pages"),
     (With(0), "cargo run --release -- replay findings/*.json"),
@@ -34,7 +37,7 @@ const OF_NODES: Commands = &[
 const COMMANDS: Commands = &[
     (Elsewhere, "cargo new primary-backup"),
     (Elsewhere, "cd primary-backup"),
-    (Elsewhere, "cargo add highwater --path ../highwater --no-default-features"),
+    (Elsewhere, ADD),
     (Excerpt(0), "cargo run --release -- explore"),
     (Excerpt(1), "cargo run --release -- search --without wait-for-backup --certify --html pages"),
     (With(0), "cargo run --release -- replay findings/*.json"),
@@ -45,7 +48,7 @@ const COMMANDS: Commands = &[
     (Elsewhere, "cargo +nightly fuzz init"),
     (
         Elsewhere,
-        "cargo add highwater --path ../highwater --no-default-features --manifest-path fuzz/Cargo.toml",
+        "cargo add highwater-light --rename highwater --path ../highwater/crates/light --no-default-features --manifest-path fuzz/Cargo.toml",
     ),
     (Elsewhere, "cargo +nightly fuzz run fuzz_target_1"),
 ];
