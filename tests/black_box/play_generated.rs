@@ -3,16 +3,18 @@
 
 use crate::support::command::command;
 use crate::support::play::{json, ops, play_log};
+use highwater_base::test_size::sized;
 use std::path::Path;
 use tempfile::TempDir;
 
 #[test]
 fn a_careful_log_loses_nothing() {
     let folder = TempDir::new().unwrap();
-    let (told, exit) = play_log(&folder, "--nodes 2 --runs 8", &["careful"]);
+    let runs_max = sized(3, 8);
+    let (told, exit) = play_log(&folder, &format!("--nodes 2 --runs {runs_max}"), &["careful"]);
     assert_eq!((exit, &told["verdict"]), (0, &"nothing is lost".into()), "{told:#}");
     let runs = &told["runs"];
-    assert_eq!(runs["runs"], 8, "{told:#}");
+    assert_eq!(runs["runs"], runs_max, "{told:#}");
     assert!(runs["judged"].as_u64() > Some(0), "{told:#}");
     assert!(runs["steps"]["lose-power"].as_u64() > Some(0), "{told:#}");
     assert!(runs["acknowledged"].as_u64() > Some(0), "{told:#}");

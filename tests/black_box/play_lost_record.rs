@@ -3,12 +3,15 @@
 
 use crate::support::command::limited;
 use crate::support::play::{json, ops, play_log};
+use highwater_base::test_size::sized;
 use tempfile::TempDir;
 
 #[test]
 fn a_lost_record_is_found_shrunk_and_reproduced() {
     let folder = TempDir::new().unwrap();
-    let (found, exit) = play_log(&folder, "--nodes 2 --runs 60", &[]);
+    // The first run of seed 1 loses a record.
+    let options = format!("--nodes 2 --runs 60 --seed {}", sized(1, 0));
+    let (found, exit) = play_log(&folder, &options, &[]);
     let played = &found["violation"];
     assert_eq!((exit, &found["verdict"]), (1, &"violated".into()), "{found:#}");
     assert!(played["reason"].as_str().unwrap().ends_with(" and 2, and is gone"), "{found:#}");

@@ -3,6 +3,7 @@
 use crate::support::command::{command, limited};
 use crate::support::play::{json, ops};
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
@@ -90,7 +91,8 @@ fn a_harmed_record_is_never_clean_and_a_correct_system_never_violated() {
     const HARMS: [&str; 6] = ["none", "unpromised", "everything", "tail", "reorders", "duplicates"];
     let mut covered = BTreeSet::new();
     // Each case starts processes, so there are fewer than for other tests.
-    for seed in seeds(48).take(2000) {
+    let usual = sized(12, 48);
+    for seed in seeds(usual).take(2000) {
         let mut dice = Dice::new(seed, 0);
         let harm = HARMS[(seed % 6) as usize];
         let refuses: &[_] = if ["everything", "tail"].contains(&harm) && dice.chance(1, 2) {
@@ -127,7 +129,10 @@ fn a_harmed_record_is_never_clean_and_a_correct_system_never_violated() {
         covered.insert((harm, exit));
     }
     let expected = HARMS.into_iter().zip([0, 0, 1, 1, 1, 1]);
-    assert!(seeds(48).count() < 48 || covered.is_superset(&expected.collect()), "{covered:?}");
+    assert!(
+        seeds(usual).count() < usual as usize || covered.is_superset(&expected.collect()),
+        "{covered:?}"
+    );
 }
 
 #[test]

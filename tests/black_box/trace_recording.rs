@@ -10,6 +10,7 @@ use highwater::scenario::ScenarioFile;
 use highwater::search::{SequenceOptions, Sequences, Source};
 use highwater::trace::{ByEvents, ByPictures, Header, Line, Trace, Traced, record, written};
 use highwater::validate::trace::TraceReport;
+use highwater_base::test_size::sized;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -116,7 +117,7 @@ fn files_of_several_nodes_are_compared_without_an_order() {
         let settings = Settings { rules: Rules::of(variant), ..Settings::DEFAULTS };
         let source = Generator { rules: settings.rules, ..Generator::default() };
         let (mut found, mut tested) = (BTreeSet::new(), 0);
-        for index in 0..1000 {
+        for index in 0..sized(300, 1000) {
             let report = across_files(&Source::draw(&source, 7, index, Vec::new()));
             if variant == Variant::Hardened {
                 assert_eq!(report.violations, [], "{index}");
@@ -124,7 +125,7 @@ fn files_of_several_nodes_are_compared_without_an_order() {
             found.extend(report.violations.iter().filter_map(|remark| remark.property));
             tested += report.tested.iter().map(|(_, times)| times).sum::<u64>();
         }
-        assert!(tested > 10_000);
+        assert!(tested > sized(3_000, 10_000));
         found
     };
     assert_eq!(found(Variant::Hardened), BTreeSet::new());

@@ -3,6 +3,7 @@
 use crate::support::command::highwater;
 use crate::support::files::regressions;
 use assert_cmd::assert::Assert;
+use highwater_base::test_size::sized;
 use predicates::prelude::*;
 use predicates::str::contains;
 use rayon::prelude::*;
@@ -35,7 +36,7 @@ fn a_trace_fits_only_its_own_model() {
 fn models_reproduce_violations_from_traces() {
     let folder = tempfile::tempdir().unwrap();
     let files = regressions();
-    files.par_iter().for_each(|file| {
+    files.par_iter().step_by(sized(7, 1)).for_each(|file| {
         let json: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
         let trace = folder.path().join(file.file_stem().unwrap()).to_str().unwrap().to_owned();
         let file = file.to_str().unwrap();
@@ -183,7 +184,8 @@ fn concurrent_lines_fit_raft() {
 #[test]
 fn traces_of_ten_nodes_fit_raft() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/traces");
-    for name in ["raft-ten-nodes.jsonl.gz", "raft-ten-nodes-that-crash.jsonl.gz"] {
+    let names = ["raft-ten-nodes-that-crash.jsonl.gz", "raft-ten-nodes.jsonl.gz"];
+    for name in &names[..sized(1, 2)] {
         let file = folder.join(name).to_str().unwrap().to_owned();
         let against = ["validate", "trace", &file, "--against", "raft", "--max-states"];
         let compared = "Compared: the lines of each node in their order";

@@ -4,6 +4,7 @@ use crate::support::command::{command, until};
 use assert_cmd::Command;
 use highwater::isr::IsrModel;
 use highwater::scenario::ScenarioFile;
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde_json::Value;
@@ -153,7 +154,10 @@ fn delays_of_messages_are_reported_as_bounds() {
 #[test]
 fn a_killed_exploration_can_be_resumed() {
     let folder = tempfile::tempdir().unwrap();
-    let bounds = "submit=2,controller_elect=1,crash_losing=1,restart,isolate=1,heal=1,tick";
+    let (bounds, states) = sized(
+        ("submit=2,controller_elect=1,crash_losing=1,restart,isolate=1,tick", 94_257),
+        ("submit=2,controller_elect=1,crash_losing=1,restart,isolate=1,heal=1,tick", 673_935),
+    );
     let arguments = ["explore", "--variant", "hardened", "--no-second-phase", "--json"];
     let explore = |more: &[&str]| {
         let mut command = highwater(folder.path(), &arguments);
@@ -186,7 +190,7 @@ fn a_killed_exploration_can_be_resumed() {
     resumed["bytes"] = whole["bytes"].clone();
     resumed["bytes_on_disk"] = whole["bytes_on_disk"].clone();
     assert_eq!(resumed, whole);
-    assert_eq!(whole["distinct"], 673_935);
+    assert_eq!(whole["distinct"], states);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use highwater::isr::IsrModel;
 use highwater::isr::fuzz_input::encode;
 use highwater::report::{NightlyResult, NightlyVerdict};
 use highwater::scenario::{Expectation, ScenarioFile};
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::os::unix::fs::PermissionsExt;
@@ -28,9 +29,15 @@ impl Place {
         }
         std::fs::write(place.path("fuzz/Cargo.toml"), "").unwrap();
         let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus");
-        for (folder, number) in [("regressions", 1000), ("isr_ops", 5)] {
+        // Scenarios of the other models take longer to explain.
+        for (folder, prefix, number) in
+            [("regressions", sized("published-", ""), 1000), ("isr_ops", "", 5)]
+        {
             let files = std::fs::read_dir(corpus.join(folder)).unwrap();
-            for file in files.map(|file| file.unwrap()).take(number) {
+            let files = files.map(|file| file.unwrap());
+            for file in
+                files.filter(|it| it.file_name().to_string_lossy().starts_with(prefix)).take(number)
+            {
                 let to = place.path("corpus").join(folder).join(file.file_name());
                 std::fs::copy(file.path(), to).unwrap();
             }
@@ -56,7 +63,8 @@ impl Place {
     }
 
     fn nightly(&self, arguments: &[&str]) -> Command {
-        let mut command = self.highwater(&["nightly", "--out", "out", "--for", "2s"]);
+        let mut command =
+            self.highwater(&["nightly", "--out", "out", "--for", sized("200ms", "2s")]);
         command.args(["--seed", "1"]).args(arguments);
         command
     }
@@ -116,7 +124,7 @@ fn a_clean_night_reports_its_stages() {
     let out = place.complete_nightly("out", "1", &[]).code(0).stderr("");
     let markdown = String::from_utf8(out.get_output().stdout.clone()).unwrap();
     assert_eq!(markdown, std::fs::read_to_string(place.path("out/summary.md")).unwrap());
-    let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions");
+    let corpus = place.path("corpus/regressions");
     let files = std::fs::read_dir(corpus).unwrap().map(|entry| entry.unwrap().path());
     let scenarios = files.filter(|file| file.extension().is_some_and(|it| it == "json")).count();
     for part in [

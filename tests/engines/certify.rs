@@ -6,6 +6,7 @@ use highwater::isr::{Guard, IsrModel, Operation};
 use highwater::model::{Checked, Model};
 use highwater::run::{Failure, Scenario, run};
 use highwater::scenario::{Expectation, ScenarioFile};
+use highwater_base::test_size::{is_full, sized};
 use std::path::Path;
 
 /// The regression scenario of a guard, with a model that offers its operations.
@@ -29,7 +30,8 @@ fn certificate(
 #[test]
 fn scenarios_of_guards_are_certified_as_shortest() {
     let mut unknown = Vec::new();
-    for &guard in Guard::ALL {
+    // The certificate of this rule is unknown, which takes longest.
+    for &guard in Guard::ALL.iter().filter(|guard| is_full() || guard.name() != "one-catch-up") {
         let ScenarioFile { scenario, expectation, .. } = regression(guard);
         let Some(Expectation::Violated { property, .. }) = expectation else {
             panic!("{guard}: a violation is expected")
@@ -43,7 +45,7 @@ fn scenarios_of_guards_are_certified_as_shortest() {
         }
     }
     // This regression has 14 operations of five kinds: too many states to visit.
-    assert_eq!(unknown, ["one-catch-up"]);
+    assert_eq!(unknown, sized(vec![], vec!["one-catch-up"]));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 
 use crate::support::command::limited;
 use crate::support::example;
+use highwater_base::test_size::{is_full, sized};
 use serde_json::Value;
 
 pub(super) fn run(name: &str, arguments: &str) -> (Value, i32) {
@@ -28,8 +29,10 @@ fn states_are_those_of_the_published_specifications() {
         assert_eq!(counts("transaction_commit"), [94, 34, 7]);
     }
     // The large ones run once. The next test runs one of them on one thread.
-    assert_eq!(counts("lamport_mutex", "--threads 2"), [2_729_079, 724_274, 61]);
-    assert_eq!(counts("paxos_commit", "--threads 2"), [16_959_159, 1_321_761, 28]);
+    if is_full() {
+        assert_eq!(counts("lamport_mutex", "--threads 2"), [2_729_079, 724_274, 61]);
+        assert_eq!(counts("paxos_commit", "--threads 2"), [16_959_159, 1_321_761, 28]);
+    }
     assert_eq!(counts("viewstamped_replication", "--threads 2"), [106_794, 42_753, 24]);
     // With a second value, a replica can miss one and ask for the log. TLC has as many states up to this depth.
     let (json, _) = run("viewstamped_replication", "explore --values 2 --max-depth 12");
@@ -40,11 +43,15 @@ fn states_are_those_of_the_published_specifications() {
 fn an_interrupted_exploration_ends_with_the_same_counts() {
     let folder = tempfile::tempdir().unwrap();
     let levels = folder.path().join("levels");
+    let (name, expected) = sized(
+        ("viewstamped_replication", [106_794, 42_753, 24]),
+        ("lamport_mutex", [2_729_079, 724_274, 61]),
+    );
     let (json, exit) =
-        run("lamport_mutex", &format!("explore --max-depth 20 --checkpoint {}", levels.display()));
+        run(name, &format!("explore --max-depth 20 --checkpoint {}", levels.display()));
     assert_eq!((exit, &json["verdict"]), (3, &"budget reached".into()));
-    let counts = counts("lamport_mutex", &format!("--threads 1 --resume {}", levels.display()));
-    assert_eq!(counts, [2_729_079, 724_274, 61]);
+    let counts = counts(name, &format!("--threads 1 --resume {}", levels.display()));
+    assert_eq!(counts, expected);
 }
 
 #[test]

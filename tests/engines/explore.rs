@@ -5,6 +5,7 @@ use highwater::invariants::{AckLevel, GENERAL, InvariantId, KeyId, NodeId, Selec
 use highwater::isr::{Guard, IsrModel, Offers, Operation, Rules, Settings, Variant};
 use highwater::model::Model;
 use highwater::run::Run;
+use highwater_base::test_size::{is_full, sized};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -126,21 +127,31 @@ fn published_breaks_within_3_operations_and_no_fewer_do() {
     assert_eq!((shorter.extent, shorter.counterexamples.len()), (Extent::Depth, 0));
 }
 
+/// Bounds for tests that explore several times.
+fn usual_bounds() -> &'static str {
+    sized(
+        "submit=1,controller_elect=1,crash_losing=1,restart,tick",
+        "submit=1,write=1,controller_elect=1,crash_losing=1,restart,tick",
+    )
+}
+
 #[test]
 fn hardened_is_exhausted_and_clean_and_its_states_are_counted() {
     // Two writes that may wait during faults, two elections, a lossy crash with its restart, an isolation with its
     // heal.
     let bounds = "submit=2,controller_elect=2,crash_losing=1,restart,isolate=1,heal=1,tick";
-    let explored = explore(&exploration(&small(HARDENED), bounds));
-    assert!(explored.is_clean(), "{:?}", explored.extent);
-    assert_eq!((explored.distinct(), explored.generated()), (2_541_954, 15_323_099));
-    assert_eq!(
-        explored.levels,
-        [
-            1, 14, 134, 963, 5_739, 27_452, 100_538, 270_918, 521_938, 674_027, 577_216, 276_324,
-            72_566, 12_365, 1_670, 89
-        ]
-    );
+    let levels = [
+        1, 14, 134, 963, 5_739, 27_452, 100_538, 270_918, 521_938, 674_027, 577_216, 276_324,
+        72_566, 12_365, 1_670, 89,
+    ];
+    let limits = Limits { depth_max: sized(6, usize::MAX), ..Limits::default() };
+    let explored = explore(&Exploration { limits, ..exploration(&small(HARDENED), bounds) });
+    assert_eq!(explored.levels, levels[..sized(7, 16)]);
+    assert!(explored.counterexamples.is_empty());
+    if is_full() {
+        assert!(explored.is_clean(), "{:?}", explored.extent);
+        assert_eq!((explored.distinct(), explored.generated()), (2_541_954, 15_323_099));
+    }
 }
 
 #[test]
@@ -173,7 +184,7 @@ fn the_recovery_phase_is_checked_from_every_state() {
 
 #[test]
 fn threads_and_checkpoints_change_nothing() {
-    let bounds = "submit=1,write=1,controller_elect=1,crash_losing=1,restart,tick";
+    let bounds = usual_bounds();
     for (rules, keep_going) in [(HARDENED, false), (PUBLISHED, false), (PUBLISHED, true)] {
         let model = small(rules);
         let exploration =
@@ -207,7 +218,7 @@ fn same(one: &Explored<IsrModel>, other: &Explored<IsrModel>) {
 
 #[test]
 fn a_resumed_exploration_has_the_same_result() {
-    let bounds = "submit=1,write=1,controller_elect=1,crash_losing=1,restart,tick";
+    let bounds = usual_bounds();
     for (rules, keep_going) in [(HARDENED, false), (PUBLISHED, true)] {
         let model = small(rules);
         let exploration = Exploration { keep_going, ..exploration(&model, bounds) };
@@ -297,7 +308,7 @@ fn a_damaged_or_foreign_checkpoint_is_refused_with_a_reason() {
 
 #[test]
 fn fingerprints_of_any_length_visit_the_same_states() {
-    let bounds = "submit=1,write=1,controller_elect=1,crash_losing=1,restart,tick";
+    let bounds = usual_bounds();
     let model = small(HARDENED);
     let narrow = explore(&exploration(&model, bounds));
     let wide = explore(&Exploration { fingerprint_bits: 128, ..exploration(&model, bounds) });
@@ -401,7 +412,7 @@ fn an_exploration_without_checks_is_not_clean() {
 fn too_many_operations_are_not_clean() {
     let offers = Offers { left_out: 0, delay_ticks_max: 70_000, ..Offers::FRESH };
     let model = small(HARDENED).offering(offers);
-    let limits = Limits { depth_max: 2, ..Limits::default() };
+    let limits = Limits { depth_max: sized(1, 2), ..Limits::default() };
     let explored =
         explore(&Exploration { limits, ..exploration(&model, "submit=1,delay_message=1") });
     assert!(explored.counts.halted > 0 && !explored.is_clean());

@@ -4,6 +4,7 @@
 use crate::support::command::until;
 use crate::support::explore_output::{all_protocols, printed, said};
 use assert_cmd::cargo::cargo_bin;
+use highwater_base::test_size::sized;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -112,7 +113,7 @@ fn by_processes(program: &Path, number: usize, arguments: &str) -> Printed {
 #[test]
 fn the_output_does_not_depend_on_the_number_of_workers() {
     let mut written = 0;
-    for (program, arguments) in all_protocols() {
+    for (program, arguments) in all_protocols().into_iter().skip(sized(1, 0)).step_by(sized(6, 1)) {
         let alone = printed(&program, arguments);
         let tenth = alone.0["bytes"].as_u64().unwrap() / 10;
         written += alone.1.len();
@@ -128,7 +129,7 @@ fn the_output_does_not_depend_on_the_number_of_workers() {
         let on_disk = format!("{arguments} --memory {tenth} --disk states");
         assert_eq!(but_for_room(by_processes(&program, 2, &on_disk)), alone, "{on_disk}");
     }
-    assert!(written > 5, "{written}");
+    assert!(written > sized(3, 5), "{written}");
 }
 
 const LARGE: &str = "--model kip:320 --log-size 3 --max-records 3 --max-leader-epoch 2";
@@ -147,8 +148,8 @@ fn a_limit_on_states_stops_all_workers_at_the_same_state() {
 
 #[test]
 fn twice_the_workers_need_half_the_memory_each() {
-    let bytes = [8, 16, 32].map(|workers| {
-        let arguments = format!("{LARGE} --max-depth 13 --workers {workers}");
+    let bytes = sized([2, 4, 8], [8, 16, 32]).map(|workers| {
+        let arguments = format!("{LARGE} --max-depth {} --workers {workers}", sized(11, 13));
         printed(&cargo_bin("highwater"), &arguments).0["bytes"].as_f64().unwrap()
     });
     assert!(bytes.windows(2).all(|two| (1.7..2.3).contains(&(two[0] / two[1]))), "{bytes:?}");

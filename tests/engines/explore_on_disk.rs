@@ -10,6 +10,7 @@ use highwater::isr::{IsrModel, Offers, Rules, Settings, Variant};
 use highwater::kip::{KipModel, KipSettings, Preset};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde_json::Value;
@@ -47,7 +48,7 @@ fn runs_in(folder: &Path) -> Vec<PathBuf> {
 /// Explores with a tenth of the memory that it takes, on one thread and on three.
 fn a_tenth_is_enough<M: Checked>(exploration: &Exploration<'_, M>) -> Explored<M> {
     let whole = exploration.run(|| true, |_| ());
-    for threads in [1, 3] {
+    for threads in sized(vec![3], vec![1, 3]) {
         let folder = tempfile::tempdir().unwrap();
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
         let small = within(exploration, whole.bytes / 10);
@@ -90,11 +91,12 @@ fn a_partition_is_explored_with_a_tenth_of_the_memory() {
 #[test]
 fn each_step_of_kafkas_history_is_explored_with_a_tenth_of_the_memory() {
     let mut violated = 0;
-    for preset in Preset::ALL {
+    let presets = Preset::ALL.into_iter().step_by(sized(4, 1));
+    for preset in presets.clone() {
         let explored = a_tenth_is_enough(&Exploration::of(&of_kafka(preset)));
         violated += usize::from(explored.extent == Extent::AtViolation);
     }
-    assert!((1..Preset::ALL.len()).contains(&violated), "{violated}");
+    assert!((1..presets.len()).contains(&violated), "{violated}");
 }
 
 #[test]
@@ -116,7 +118,9 @@ fn no_more_memory_is_used_than_is_allowed() {
 #[test]
 fn a_tenth_of_the_memory_gives_the_same_output() {
     let mut written = 0;
-    for (program, arguments) in explore_output::all_protocols() {
+    for (program, arguments) in
+        explore_output::all_protocols().into_iter().skip(sized(1, 0)).step_by(sized(3, 1))
+    {
         let (mut whole, files) = printed(&program, arguments);
         let tenth = whole["bytes"].as_u64().unwrap() / 10;
         let folder = tempfile::tempdir().unwrap();
@@ -130,7 +134,7 @@ fn a_tenth_of_the_memory_gives_the_same_output() {
         assert!(part["bytes_on_disk"].as_u64() > Some(0));
         written += files.len();
     }
-    assert!(written > 5, "{written}");
+    assert!(written > sized(3, 5), "{written}");
 }
 
 /// Copies the folder after each chunk of states, as a kill would leave it, and resumes every copy.
@@ -144,7 +148,7 @@ fn kill_anywhere<M: Checked>(exploration: &Exploration<'_, M>) {
     assert_eq!(said(&small.run_with(Some(&checkpoint), || true, kill).unwrap()), said(&whole));
     let killed = killed.into_inner();
     assert!(killed.len() > 6 && killed.iter().any(|one| runs_in(one.path()).len() > 2));
-    for (number, killed) in killed.iter().enumerate() {
+    for (number, killed) in killed.iter().enumerate().step_by(sized(5, 1)) {
         // With as much memory as before, or with more.
         let exploration = if number % 3 == 0 { exploration } else { &small };
         let resumed = Checkpoint::resume(killed.path());

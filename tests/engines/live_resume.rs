@@ -8,6 +8,7 @@ use highwater::explore::{Bounds, Checkpoint};
 use highwater::isr::{IsrModel, Rules, Settings, Variant};
 use highwater::live::{Ended, LiveReport, Lively, report, report_with};
 use highwater::model::{Checked, Model, without};
+use highwater_base::test_size::sized;
 use predicates::str::contains;
 use std::cell::{Cell, RefCell};
 use std::path::Path;
@@ -61,9 +62,9 @@ fn interruptions_and_threads_do_not_change_the_report() {
     let mut verdicts = Vec::new();
     for model in [&hardened, &stuck] {
         let whole = report(model, &bounds, &|_| true, &|_| true).unwrap();
-        for threads in [1, 2] {
+        for threads in sized(2, 1)..=2 {
             let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
-            for asked_max in [1, 2, 7] {
+            for asked_max in sized(vec![2], vec![1, 2, 7]) {
                 let (goes, report) = pool.install(|| in_several_goes((model, &bounds), asked_max));
                 assert!(goes > 1, "{goes}");
                 assert_eq!(report, whole, "{threads} threads, {goes} goes");

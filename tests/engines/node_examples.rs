@@ -3,6 +3,7 @@
 use super::examples::run;
 use crate::support::command::limited;
 use crate::support::example;
+use highwater_base::test_size::sized;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -10,8 +11,9 @@ use std::collections::BTreeSet;
 fn each_rule_is_needed_and_each_main_invariant_is_violated() {
     let folder = tempfile::tempdir().unwrap();
     let violated = |name, rules| {
+        let sequences = sized(2000, 30_000);
         let (json, exit) =
-            run(name, &format!("ablate --sequences 30000 --out {}", folder.path().display()));
+            run(name, &format!("ablate --sequences {sequences} --out {}", folder.path().display()));
         let guards = json["guards"].as_array().unwrap();
         assert_eq!((exit, guards.len()), (0, rules), "{name}: {json}");
         for guard in guards {
@@ -50,7 +52,8 @@ fn correct_protocols_are_clean_on_any_number_of_threads() {
             let (json, exit) = run(
                 name,
                 &format!(
-                    "search --sequences 2000 --require-coverage --threads {threads} {options}"
+                    "search --sequences {} --require-coverage --threads {threads} {options}",
+                    sized(400, 2000)
                 ),
             );
             assert_eq!(exit, 0, "{name}: {json}");
@@ -58,7 +61,11 @@ fn correct_protocols_are_clean_on_any_number_of_threads() {
         });
         assert_eq!(coverage[0], coverage[1]);
         assert_eq!(
-            run(name, &format!("search --sequences 200 --check-determinism {options}")).1,
+            run(
+                name,
+                &format!("search --sequences {} --check-determinism {options}", sized(50, 200))
+            )
+            .1,
             0
         );
     }
@@ -74,7 +81,7 @@ fn small_explorations_are_exhausted() {
         ),
         ("isr", "--nodes 2 --operations deliver,write=1,timeout=1"),
     ];
-    for (name, options) in cases {
+    for (name, options) in cases.into_iter().skip(sized(1, 0)) {
         let (json, exit) = run(name, &format!("explore {options}"));
         assert_eq!((exit, &json["verdict"]), (0, &"exhausted".into()), "{name}");
     }
@@ -90,7 +97,7 @@ fn symmetry_keeps_the_shortest_counterexample() {
             "sync-before-reply --nodes 2 --operations deliver,write=2,timeout=2,power_loss=1,restart --no-second-phase",
         ),
     ];
-    for (name, options) in cases {
+    for (name, options) in cases.into_iter().skip(sized(1, 0)) {
         let [plain, reduced] = ["", "--symmetry"].map(|symmetry| {
             let (json, exit) = run(
                 name,

@@ -1,6 +1,7 @@
 //! Merged shards have the same result as one search, on any number of threads.
 
 use crate::support::command::command as highwater;
+use highwater_base::test_size::sized;
 use predicates::str::contains;
 use serde_json::Value;
 use std::path::Path;
@@ -9,7 +10,7 @@ use std::path::Path;
 fn keep_going(folder: &Path, arguments: &[&str]) -> Value {
     let output = highwater()
         .current_dir(folder)
-        .args(["search", "--keep-going", "--sequences", "20000", "--json"])
+        .args(["search", "--keep-going", "--sequences", sized("2000", "20000"), "--json"])
         .args(arguments)
         .output()
         .unwrap();
@@ -42,7 +43,10 @@ fn merged_shards_equal_one_search() {
     let twice = highwater().args(["report", "merge"]).args([&files[0], &files[0]]).assert().code(2);
     let name = |file: &Path| file.display().to_string();
     let first = name(&files[0]);
-    twice.stderr(contains(format!("{first}: sequences 0 to 6666 are in {first} too")));
+    twice.stderr(contains(format!(
+        "{first}: sequences 0 to {} are in {first} too",
+        sized(666, 6666)
+    )));
     let other = folder.path().join("other.json");
     std::fs::write(&other, keep_going(folder.path(), &["--seed", "9"]).to_string()).unwrap();
     let mixed = highwater().args(["report", "merge"]).args([&files[0], &other]).assert().code(2);

@@ -3,6 +3,7 @@
 use highwater::invariants::GENERAL;
 use highwater::isr::{Generator, Guard, IsrModel, Rules, Variant};
 use highwater::search::{Ablation, ablate};
+use highwater_base::test_size::sized;
 
 fn without(guard: Guard) -> Ablation<IsrModel> {
     let rules = Rules::of(Variant::Hardened).without(guard);
@@ -42,7 +43,8 @@ const MATRIX: [(&str, &str, usize, usize); 23] = [
 #[test]
 fn the_ablation_matrix_is_unchanged() {
     let mut found = Vec::new();
-    for &guard in Guard::ALL {
+    let step = sized(6, 1);
+    for &guard in Guard::ALL.iter().step_by(step) {
         let ablation = without(guard);
         let (invariant, shrunk) =
             ablation.caught_by().unwrap_or_else(|| panic!("{guard:?} is not missed"));
@@ -60,7 +62,7 @@ fn the_ablation_matrix_is_unchanged() {
         );
         found.push(row);
     }
-    assert_eq!(found, MATRIX);
+    assert_eq!(found, Vec::from_iter(MATRIX.into_iter().step_by(step)));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use highwater::live::{future, report, what_differs};
 use highwater::model::{Words, without};
 use highwater::prelude::*;
 use highwater::scenario::ScenarioFile;
+use highwater_base::test_size::sized;
 use std::collections::HashMap;
 use std::path::Path;
 
@@ -91,7 +92,7 @@ fn the_common_prefix_can_be_omitted() {
         let bounds = Bounds::parse::<IsrModel>(operations).unwrap();
         let model = model.offering_classes(&|class| bounds.offers(class));
         let mut known = HashMap::new();
-        for walk in 0..100 {
+        for walk in 0..sized(25, 100) {
             for state in walked(&model, walk) {
                 let Some(other) = known.insert(future(&model, &state), state.clone()) else {
                     continue;
@@ -103,7 +104,7 @@ fn the_common_prefix_can_be_omitted() {
             }
         }
     }
-    assert!(left_out > 1000, "{left_out}");
+    assert!(left_out > sized(100, 1000), "{left_out}");
 }
 
 fn whole(model: &IsrModel, state: &<IsrModel as Model>::State) -> Vec<u64> {

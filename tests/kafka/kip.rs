@@ -8,6 +8,7 @@ use highwater::kip::{
     AsyncIsrModel, AsyncIsrSettings, HwOver, KipModel, KipSettings, KipState, Preset,
 };
 use highwater::model::{Checked, Identity, Model, Outcome, Words, rules_on};
+use highwater_base::test_size::{is_full, sized};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -87,6 +88,12 @@ fn every_row_of_tlc_is_reproduced() {
             .collect();
         let trace = row["trace_states"].as_u64();
         reproduced += 1;
+        if !is_full()
+            && reproduced % 4 != 0
+            && row["distinct"].as_u64().is_none_or(|states| states > 5_000)
+        {
+            continue;
+        }
         match names[..] {
             // The published invariant fails in the initial state.
             ["LeaderInIsr"] => {
@@ -212,7 +219,7 @@ fn replicas_are_symmetric() {
 #[test]
 fn switching_off_any_rule_of_kip_320_is_caught() {
     let model = model(Preset::Kip320, 3, [2, 2, 2]);
-    let caught = rules_on(&model).into_iter().map(|rule| {
+    let caught = rules_on(&model).into_iter().take(sized(2, usize::MAX)).map(|rule| {
         let without = rule.taken_from(&model);
         let limits = Limits { states_max: 3_000_000, ..Limits::default() };
         let explored =
@@ -230,7 +237,7 @@ fn switching_off_any_rule_of_kip_320_is_caught() {
         ("expand-in-current-epoch", "strong-isr", 11),
     ];
     let expected = expected.map(|(name, invariant, steps)| (name, Some((invariant, steps))));
-    assert_eq!(caught.collect::<Vec<_>>(), expected);
+    assert_eq!(caught.collect::<Vec<_>>(), expected[..sized(2, 6)]);
 }
 
 /// The number of operations after which each specification violates a property that only `kip:320` has; see
@@ -245,7 +252,10 @@ fn only_kip_320_protects_consumers() {
         ("truncation-above-own-hw", small, [None, Some(12), Some(11), Some(13), None]),
         ("own-hw-monotonicity", small, [None, Some(11), Some(11), Some(13), None]),
         ("repeatable-reads", larger, [Some(14), Some(17), Some(17), None, None]),
-    ] {
+    ]
+    .into_iter()
+    .take(sized(1, 3))
+    {
         let steps = |(preset, (replicas, records))| {
             support::shortest::shortest(&model(preset, replicas, [records, records, 2]), invariant)
         };

@@ -9,6 +9,7 @@ use highwater::scenario::ScenarioFile;
 use highwater::search::shrink::{Shrinker, Target};
 use highwater::search::{Source, Walk};
 use highwater::strategy;
+use highwater_base::test_size::{is_full, sized};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use proptest::prelude::*;
@@ -32,7 +33,8 @@ fn search_finds_what_replay_confirms_and_shrink_cannot_shorten() {
     let folder = tempfile::tempdir().unwrap();
     let search = |model: &str, code: i32| {
         let mut command = highwater();
-        let size = ["--replicas", "2", "--max-leader-epoch", "2", "--sequences", "300000"];
+        let sequences = sized(if code == 0 { "20000" } else { "300000" }, "300000");
+        let size = ["--replicas", "2", "--max-leader-epoch", "2", "--sequences", sequences];
         command.args(["search", "--model", model]).args(size).arg("--out").arg(folder.path());
         command.assert().code(code)
     };
@@ -145,9 +147,12 @@ fn every_rule_is_needed() {
         if model != "kip:async-isr" {
             command.args(["--max-leader-epoch", "2"]);
         }
+        if model == "kip:320" && !is_full() {
+            command.args(["--rule", "truncation,expand-in-current-epoch"]);
+        }
         command.assert().code(code)
     };
-    ablate("kip:320", 0).stdout(contains("6 of 6 rules caught"));
+    ablate("kip:320", 0).stdout(contains(sized("2 of 2 rules caught", "6 of 6 rules caught")));
     ablate("kip:async-isr", 0).stdout(contains("2 of 2 rules caught"));
     ablate("kip:101", 2).stderr(contains("kip:101 itself violates"));
 }

@@ -5,6 +5,7 @@ use highwater::explore::{Exploration, Explored, Extent};
 use highwater::invariants::Selection;
 use highwater::kraft::{KraftModel, KraftSettings, KraftState, Preset, Protection, Rules, View};
 use highwater::model::{Checked, Model, Outcome, Rule, Words, rules_on, without};
+use highwater_base::test_size::{is_full, sized};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -86,11 +87,15 @@ fn explore(model: &KraftModel, selection: Selection) -> Explored<KraftModel> {
 fn every_row_of_tlc_is_reproduced() {
     let mut verdicts = BTreeMap::new();
     for row in rows() {
+        let verdict = row["verdict"].as_str().unwrap().to_owned();
+        *verdicts.entry(verdict.clone()).or_insert(0) += 1;
+        if row["distinct"].as_u64() > Some(sized(7_000, u64::MAX)) {
+            continue;
+        }
         let model = model_of(&row);
         let names: Vec<_> =
             row["invariants"].as_array().unwrap().iter().filter_map(invariant).collect();
         let explored = explore(&model, select(&model, &names));
-        let verdict = row["verdict"].as_str().unwrap().to_owned();
         match verdict.as_str() {
             "holds" => {
                 assert_eq!(explored.extent, Extent::Exhausted, "{row}");
@@ -106,7 +111,6 @@ fn every_row_of_tlc_is_reproduced() {
             "evaluation error" => assert!(explored.counts.halted > 0 && !explored.is_clean()),
             _ => panic!("{row}"),
         }
-        *verdicts.entry(verdict).or_insert(0) += 1;
     }
     let verdicts: Vec<_> =
         verdicts.iter().map(|(verdict, rows)| (verdict.as_str(), *rows)).collect();
@@ -210,7 +214,10 @@ fn every_rule_is_needed() {
         let mut model = small(Preset::Kip966);
         change(&mut model.settings);
         let selection = select(&model, &[invariant]);
-        assert!(explore(&model, selection).is_clean(), "{invariant} holds with all rules");
+        assert!(
+            !is_full() || explore(&model, selection).is_clean(),
+            "{invariant} holds with all rules"
+        );
         let explored = explore(&without(&model, rule).unwrap(), selection);
         let first = explored.counterexamples.first();
         let found = first.map_or(0, |one| one.scenario.operations.len());
@@ -244,7 +251,7 @@ fn last_replica_standing_loses_acknowledged_records() {
 #[test]
 fn exploration_does_not_depend_on_threads() {
     let mut model = small(Preset::Kip966);
-    model.settings.fencings = 1;
+    model.settings.fencings = sized(0, 1);
     let on = |threads| {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
         let explored = pool.install(|| explore(&model, model.usual()));

@@ -6,6 +6,7 @@ use highwater::explore::{Bounds, Exploration, Explored, Extent};
 use highwater::invariants::Selection;
 use highwater::kraft::{KraftModel, KraftSettings, Preset};
 use highwater::model::{Checked, Model, Rule, rules_on, without};
+use highwater_base::test_size::{is_full, sized};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::collections::BTreeSet;
@@ -33,7 +34,7 @@ fn all_guarantees_to_clients_hold() {
     let lossy: Change = |it| it.data_loss_shutdowns = 1;
     let fence: Change = |it| (it.fencings, it.values) = (1, 2);
     let states = [(Preset::V35, lossy), (Preset::Kip966, lossy), (Preset::Kip966, fence)];
-    for (preset, change) in states {
+    for (preset, change) in states.into_iter().skip(sized(2, 0)) {
         let mut model = with_clients(preset);
         change(&mut model.settings);
         let explored = explore(&model, model.usual(), &Bounds::none::<KraftModel>());
@@ -68,11 +69,14 @@ fn each_rule_for_clients_is_needed() {
         ("fail-waiting-writes", "leader-completeness", fence_twice, &writes, 21),
     ];
     let (mut caught, mut wanted) = (Vec::new(), Vec::new());
-    for (rule, invariant, change, bounds, steps) in expected {
+    for (rule, invariant, change, bounds, steps) in expected.into_iter().take(sized(4, 5)) {
         let mut model = with_clients(Preset::Kip966);
         change(&mut model.settings);
         let selection = select(&model, invariant);
-        assert!(explore(&model, selection, bounds).counterexamples.is_empty(), "{invariant}");
+        assert!(
+            !is_full() || explore(&model, selection, bounds).counterexamples.is_empty(),
+            "{invariant}"
+        );
         let explored = explore(&without(&model, rule).unwrap(), selection, bounds);
         let first = explored.counterexamples.first();
         caught.push((rule, invariant, first.map_or(0, |one| one.scenario.operations.len())));
@@ -107,7 +111,15 @@ fn rules_for_clients_need_clients() {
     highwater(&and(&["--clients", "many"]), 2).stderr(contains("off, on"));
     let rules = highwater(&["list", "rules", "--model", "kraft:kip-966"], 0);
     rules.stdout(contains("(KIP-207) [only with --clients on]"));
-    let ablate = ["ablate", "--model", "kraft:kip-966", "--clients", "on"];
+    let ablate = [
+        "ablate",
+        "--model",
+        "kraft:kip-966",
+        "--clients",
+        "on",
+        "--sequences",
+        sized("4000", "1000000"),
+    ];
     let rules = ["--rule", "reads-below-hw,cut-before-hw,end-from-epoch-start"];
     highwater(&[&ablate[..], &rules].concat(), 0).stdout(contains("3 of 3 rules caught"));
 }

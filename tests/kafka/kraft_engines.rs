@@ -7,6 +7,7 @@ use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Outcome, without};
 use highwater::run::Scenario;
 use highwater::strategy;
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use proptest::prelude::*;
@@ -38,7 +39,9 @@ fn every_rule_is_needed() {
     for (model, caught) in
         [("kraft:3.5", "7 of 7 rules caught"), ("kraft:kip-966", "10 of 10 rules caught")]
     {
-        highwater(&["ablate", "--model", model], 0).stdout(contains(caught));
+        let (rules, caught) =
+            sized((&["--rule", "maximal-isr"][..], "1 of 1 rules caught"), (&[], caught));
+        highwater(&[&["ablate", "--model", model], rules].concat(), 0).stdout(contains(caught));
     }
 }
 

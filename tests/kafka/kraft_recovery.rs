@@ -5,6 +5,7 @@ use crate::support::shortest::shortest;
 use highwater::explore::{Exploration, Extent};
 use highwater::kraft::{KraftModel, Preset, Recovery};
 use highwater::model::{Model, without};
+use highwater_base::test_size::{is_full, sized};
 use predicates::str::contains;
 
 /// Two brokers, with the maximum numbers of shutdowns that keep the log and that lose it.
@@ -22,8 +23,10 @@ fn only_balanced_recovery_loses_nothing() {
     assert_eq!(shortest(Recovery::LastLeader, [1, 1]), Some(14));
     assert_eq!(shortest(Recovery::Aggressive, [1, 1]), Some(12));
     // If no log is lost, no record is.
-    assert_eq!(shortest(Recovery::LastLeader, [2, 0]), None);
-    for downs in [[1, 1], [2, 0]] {
+    if is_full() {
+        assert_eq!(shortest(Recovery::LastLeader, [2, 0]), None);
+    }
+    for downs in [[1, 1], [2, 0]].into_iter().take(sized(1, 2)) {
         let balanced = recovering(Recovery::Balanced, downs);
         let explored = Exploration::of(&balanced).run(|| true, |_| ());
         assert!(explored.extent == Extent::Exhausted && explored.is_clean(), "{downs:?}");
@@ -37,9 +40,19 @@ fn only_balanced_recovery_loses_nothing() {
 fn eligible_replicas_are_kept_after_a_recovery() {
     let model = recovering(Recovery::Balanced, [2, 1]);
     let forgetful = without(&model, "remember-after-recovery").unwrap();
-    assert_eq!(shortest(&forgetful, "leader-completeness"), Some(20));
+    if is_full() {
+        assert_eq!(shortest(&forgetful, "leader-completeness"), Some(20));
+    }
     assert_eq!(shortest(&forgetful, "min-isr-recovery-quorum"), Some(12));
-    let ablate = ["ablate", "--model", "kraft:kip-966", "--recovery", "balanced"];
+    let ablate = [
+        "ablate",
+        "--model",
+        "kraft:kip-966",
+        "--recovery",
+        "balanced",
+        "--sequences",
+        sized("6000", "1000000"),
+    ];
     let rule = ["--no-data-loss-shutdowns", "2", "--rule", "remember-after-recovery"];
     highwater(&[&ablate[..], &rule].concat(), 0).stdout(contains("1 of 1 rules caught"));
 }

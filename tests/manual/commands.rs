@@ -3,12 +3,13 @@
 //! Each page has a table of all its commands, in order. A new command needs a new line here.
 
 use crate::support::command::{BUDGETS, command, limited};
-use crate::support::page::Ends::{self, AsShown, Elsewhere, Excerpt, With};
+use crate::support::page::Ends::{self, AsShown, Elsewhere, Excerpt, Slow, With};
 use crate::support::{example, page};
 use assert_cmd::cargo::cargo_bin;
 use highwater::isr::IsrModel;
 use highwater::isr::fuzz_input::encode;
 use highwater::scenario::ScenarioFile;
+use highwater_base::test_size::is_full;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
@@ -34,7 +35,7 @@ const COMMANDS: &[(Ends, &str)] = &[
         With(0),
         "highwater explore --variant hardened --operations submit=3,controller_elect=2,tick --max-states 5000000",
     ),
-    (With(0), "highwater explore --variant hardened --memory 512MiB --disk states"),
+    (Slow(0), "highwater explore --variant hardened --memory 512MiB --disk states"),
     (With(0), "highwater explore --model kip:320 --symmetry"),
     (AsShown(1), "highwater live --operations write+submit=1,isolate=1,heal=1,tick"),
     (With(1), "cargo run --release --example raft_election -- live --without timeouts-apart"),
@@ -55,7 +56,7 @@ const COMMANDS: &[(Ends, &str)] = &[
         "highwater validate kafka corpus/brokers/1 corpus/brokers/2 corpus/brokers/3 --lives",
     ),
     (With(0), "highwater lab 7 --protocol raft"),
-    (With(0), "highwater ladder"),
+    (Slow(0), "highwater ladder"),
     (AsShown(0), "highwater conform corpus/reference/minidist-isr.jsonl.gz"),
     (With(0), "highwater list rules --model isr"),
 ];
@@ -137,7 +138,7 @@ const EXPLORER: &[(Ends, &str)] =
 fn check(name: &str, table: &[(Ends, &str)]) {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    symlink(Path::new(ROOT).join("corpus"), folder.join("corpus")).unwrap();
+    link_corpus(folder, table);
     fs::write(folder.join("long.json"), long_scenario()).unwrap();
     for (place, content) in [("artifacts/isr_ops/crash-1", crash()), ("corpus/isr_ops/1", seed())] {
         let file = folder.join("fuzz").join(place);
@@ -145,6 +146,22 @@ fn check(name: &str, table: &[(Ends, &str)]) {
         fs::write(file, content).unwrap();
     }
     page::check(name, table, |command| run(command, folder));
+}
+
+/// Links the corpus into `folder`. Below full size, of its regressions only some, and those that the commands name.
+fn link_corpus(folder: &Path, table: &[(Ends, &str)]) {
+    fs::create_dir_all(folder.join("corpus/regressions")).unwrap();
+    for part in ["corpus", "corpus/regressions"] {
+        for entry in fs::read_dir(Path::new(ROOT).join(part)).unwrap() {
+            let name = format!("{part}/{}", entry.unwrap().file_name().display());
+            let is_named = table.iter().any(|(_, command)| command.contains(&name));
+            let is_needed =
+                part == "corpus" || is_full() || is_named || name.contains("/published-");
+            if is_needed && name != "corpus/regressions" {
+                symlink(Path::new(ROOT).join(&name), folder.join(&name)).unwrap();
+            }
+        }
+    }
 }
 
 /// Runs a command in `folder`, as far as a test can: without building, and not for long.

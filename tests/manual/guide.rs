@@ -2,7 +2,7 @@
 //! show.
 
 use crate::support::command::limited;
-use crate::support::page::Ends::{self, Elsewhere, Excerpt, With};
+use crate::support::page::Ends::{self, Elsewhere, Excerpt, Slow, With};
 use crate::support::{example, page};
 use std::path::Path;
 
@@ -24,12 +24,12 @@ const OF_NODES: Commands = &[
     (With(0), "cargo run --release -- search --sequences 20000"),
     (Excerpt(1), "cargo run --release -- search --without sync-before-send --html pages"),
     (With(0), "cargo run --release -- replay findings/*.json"),
-    (With(0), "cargo run --release -- ablate"),
+    (Slow(0), "cargo run --release -- ablate"),
     (With(0), "cargo run --release -- explore"),
     (With(0), "cargo run --release -- live"),
     (Elsewhere, "cargo run --release -- ui"),
     (
-        With(0),
+        Slow(0),
         "cargo run --release -- explore --operations deliver,write=2,drop+duplicate=1,power_loss=1,restart",
     ),
 ];

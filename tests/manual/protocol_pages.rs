@@ -2,7 +2,7 @@
 //! prevents the described failure.
 
 use crate::support::page;
-use crate::support::page::Ends::{self, Elsewhere, With};
+use crate::support::page::Ends::{self, Elsewhere, Slow, With};
 use highwater::isr::Guard;
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Rule};
@@ -17,7 +17,7 @@ const KAFKA: &str = "docs/kafka.md";
 const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
     (With(0), "highwater list rules --model wal"),
     (With(1), "highwater search --model wal"),
-    (With(0), "highwater ablate --model async"),
+    (Slow(0), "highwater ablate --model async"),
     (With(0), "highwater lab 7 --protocol raft"),
     (With(0), "highwater lab compare"),
     (With(0), "highwater list invariants --model isr"),
@@ -37,7 +37,7 @@ const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
 const COMMANDS_OF_KAFKA: &[(Ends, &str)] = &[
     (With(0), "highwater replay corpus/regressions/kraft-kip-966-without-broker-epochs.json"),
     (With(1), "highwater explore --model kraft:kip-966 --without broker-epochs"),
-    (With(0), "highwater ablate --model kraft:kip-966"),
+    (Slow(0), "highwater ablate --model kraft:kip-966"),
     (
         With(1),
         "highwater explore --model kraft:kip-966 --recovery last-leader --no-data-loss-shutdowns 1",

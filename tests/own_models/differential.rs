@@ -13,6 +13,7 @@ use highwater::model::Checked;
 use highwater::run::run;
 use highwater::search::{Campaign, Dice, Stop, Walk};
 use highwater_base::dice::seeds;
+use highwater_base::test_size::sized;
 use model::{Flaw, Table};
 use options::Options;
 use reference::Truth;
@@ -50,7 +51,7 @@ fn explorations_agree_with_the_reference() {
         "flaw found",
         "flaw harmless",
     ];
-    for_each_seed(250, &expected, |dice| {
+    for_each_seed(sized(70, 250), &expected, |dice| {
         let table = Table::random(dice);
         let options = Options::random(&table, dice);
         let truth = reference::explore(&table, options.selection, options.limit);

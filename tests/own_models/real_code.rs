@@ -7,6 +7,7 @@ use crate::user_mistakes::{expect, expect_with};
 use highwater::model::{Checked, Model};
 use highwater::search::{Campaign, SequenceOptions, Stop};
 use highwater::system::Real;
+use highwater_base::test_size::sized;
 use real::{Call, EXECUTED, Running, SOUND};
 
 #[test]
@@ -53,7 +54,11 @@ fn nodes_that_cannot_be_cloned_suffer_the_faults() {
     assert!(!real::one_copy().facts().identity_is_complete);
     expect("search --model one-copy --sequences 500", 0, &["500 sequences"]);
     expect("search --model one-copy --without synced", 1, &["power loss at node-1"]);
-    expect("ablate --model one-copy", 0, &["client-linearizability"]);
+    expect(
+        sized("ablate --model one-copy --sequences 1000", "ablate --model one-copy"),
+        0,
+        &["client-linearizability"],
+    );
     expect("explore --model one-copy", 2, &["cannot be explored"]);
 }
 

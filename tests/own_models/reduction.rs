@@ -9,6 +9,7 @@ use highwater::isr::IsrModel;
 use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Footprint, Model, Outcome, Places, Words};
 use highwater::prelude::*;
+use highwater_base::test_size::sized;
 use proptest::collection::vec;
 use proptest::prelude::{Just, Strategy, prop_assert, prop_assert_eq, prop_oneof};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
@@ -153,7 +154,8 @@ fn compare_random_models(seed: u8) {
     let counts = [const { Cell::new(0) }; 3];
     let count = |one: usize, happens: bool| counts[one].set(counts[one].get() + u32::from(happens));
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
-    let config = Config { cases: 1_000, failure_persistence: None, ..Config::default() };
+    let config =
+        Config { cases: sized(100, 1_000), failure_persistence: None, ..Config::default() };
     let result = TestRunner::new_with_rng(config, rng).run(
         &(variables(), proptest::option::of(1..=8)),
         |(model, bound)| {
@@ -175,7 +177,7 @@ fn compare_random_models(seed: u8) {
     );
     result.unwrap_or_else(|error| panic!("{error}"));
     let counts = counts.map(Cell::into_inner);
-    assert!(counts.iter().all(|&count| count > 150), "{counts:?}");
+    assert!(counts.iter().all(|&count| count > sized(10, 150)), "{counts:?}");
 }
 
 /// Four interchangeable posts. Each is manned in two steps, and has two other steps.

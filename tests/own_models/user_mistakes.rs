@@ -8,6 +8,7 @@ mod register;
 use assert_cmd::Command;
 use highwater::prelude::*;
 use highwater::run::caught;
+use highwater_base::test_size::sized;
 use mistakes::{Counter, Tasks, Token};
 use register::Register;
 use serde_json::{Value, json};
@@ -55,7 +56,8 @@ fn a_sound_model_is_clean_and_reports_its_audit() {
 #[test]
 fn an_incomplete_hash_is_found_at_any_depth() {
     for mistake in ["hash-omits", "hash-omits-early", "hash-and-eq-omit"] {
-        for size in ["--at 3", "--at 1100", "--at 20000", "--at 300 --width 20"] {
+        let sizes = ["--at 3", "--at 1100", "--at 20000", "--at 300 --width 20"];
+        for size in &sizes[..sized(2, 4)] {
             for command in ["explore", "live"] {
                 expect(
                     &format!("{command} --mistake {mistake} {size}"),
@@ -72,14 +74,18 @@ fn an_incomplete_hash_is_found_at_any_depth() {
 fn an_audit_has_one_result_on_any_threads_and_workers() {
     let flaw = |options| {
         let printed = expect(
-            &format!("explore --json --mistake hash-omits --at 300 --width 20 {options}"),
+            &format!(
+                "explore --json --mistake hash-omits --at {} --width 20 {options}",
+                sized(100, 300)
+            ),
             4,
             &[],
         );
         serde_json::from_str::<Value>(&printed).unwrap()["flaw"].as_str().unwrap().to_owned()
     };
+    let expected = flaw("--threads 1");
     for options in ["--threads 5", "--workers 3", "--disk states --memory 100KiB"] {
-        assert_eq!(flaw(options), flaw("--threads 1"), "{options}");
+        assert_eq!(flaw(options), expected, "{options}");
     }
 }
 

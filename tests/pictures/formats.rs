@@ -11,6 +11,7 @@ use highwater::picture::{Index, Picture, Splice};
 use highwater::raft::RaftModel;
 use highwater::scenario::{Heading, ScenarioFile};
 use highwater::wal::WalModel;
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde::Deserialize;
@@ -28,7 +29,7 @@ fn regressions() -> Vec<PathBuf> {
     let mut files: Vec<_> = files.map(|entry| entry.unwrap().path()).collect();
     files.retain(|file| file.extension().is_some_and(|extension| extension == "json"));
     files.sort();
-    files
+    files.into_iter().step_by(sized(5, 1)).collect()
 }
 
 /// The picture of a scenario file, whichever its model is.
@@ -61,7 +62,7 @@ fn hostile() -> Picture {
 
 fn all() -> Vec<Picture> {
     let pictures: Vec<_> = regressions().iter().map(|file| picture(file)).collect();
-    assert!(pictures.len() >= 55);
+    assert!(pictures.len() >= sized(20, 55));
     pictures.into_iter().chain([hostile(), for_ever()]).collect()
 }
 

@@ -1,6 +1,7 @@
 //! A command writes all its pages or none, and overwrites only pages and empty files.
 
 use crate::support::command::command as highwater;
+use highwater_base::test_size::sized;
 use predicates::str::contains;
 use std::path::{Path, PathBuf};
 
@@ -72,7 +73,7 @@ fn coverage_pages_link_to_findings() {
     let commands: [(&str, &[&str], &[&str]); 3] = [
         (
             "search",
-            &["search", "--keep-going", "--sequences", "300"],
+            &["search", "--keep-going", "--sequences", sized("40", "300")],
             &["hw-monotonicity", "controller_elect", "follower joins the ISR", "never reached"],
         ),
         (

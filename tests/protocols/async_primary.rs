@@ -11,6 +11,7 @@ use highwater::conform::{GoldenFile, conform};
 use highwater::invariants::{AckLevel, Findings, NodeId, ReadLevel, Renaming, Selection};
 use highwater::model::{Checked, Model, Outcome, Words};
 use highwater::search::{Source, Walk};
+use highwater_base::test_size::sized;
 use predicates::str::contains;
 use std::collections::HashMap;
 use std::path::Path;
@@ -170,7 +171,7 @@ fn equal_identities_have_equal_futures() {
     for rules in all_rules() {
         let model = model(rules, 3);
         let identity = |state: &State| identity(&model, state);
-        let met = twins(&model, 400, identity, |one, other| {
+        let met = twins(&model, sized(100, 400), identity, |one, other| {
             let offered: Vec<_> = model.operations(one).into_iter().collect();
             assert!(offered.iter().copied().eq(model.operations(other)), "{one:?}\n{other:?}");
             for operation in offered {
@@ -178,7 +179,7 @@ fn equal_identities_have_equal_futures() {
                 assert_eq!(futures[0], futures[1], "{operation:?}\n{one:?}\n{other:?}");
             }
         });
-        assert!(met > 500, "{met} twins under {rules:?}");
+        assert!(met > sized(100, 500), "{met} twins under {rules:?}");
     }
 }
 
@@ -236,7 +237,8 @@ fn renamed_states_have_renamed_futures() {
 
 #[test]
 fn only_hardened_keeps_the_apparent_guarantees() {
-    let search = ["search", "--model", "async", "--sequences", "40000", "--keep-going"];
+    let search =
+        ["search", "--model", "async", "--sequences", sized("5000", "40000"), "--keep-going"];
     let broken = ["one-history", "no-write-left-out", "never-back", "convergence"];
     let found = highwater(&search, 1);
     broken.iter().fold(found, |found, name| found.stdout(contains(format!("found {name}-"))));
@@ -245,7 +247,7 @@ fn only_hardened_keeps_the_apparent_guarantees() {
 
 #[test]
 fn every_rule_is_needed() {
-    let ablate = ["ablate", "--model", "async", "--sequences", "100000"];
+    let ablate = ["ablate", "--model", "async", "--sequences", sized("2000", "100000")];
     highwater(&ablate, 0).stdout(contains("9 of 9 rules caught"));
 }
 

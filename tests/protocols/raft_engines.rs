@@ -7,6 +7,7 @@ use highwater::model::{Checked, Identity, Model, Outcome, Words, without};
 use highwater::raft::{self, RaftModel, RaftSettings, RaftState, RaftVariant, Rules};
 use highwater::run::Scenario;
 use highwater::search::{SequenceOptions, Sequences};
+use highwater_base::test_size::sized;
 use predicates::str::contains;
 use std::collections::HashMap;
 
@@ -48,7 +49,7 @@ const PLANTED: [(&str, &str, &str, usize); 7] = [
 
 #[test]
 fn each_guarantee_fails_without_its_rule() {
-    for (promise, rule, bounds, operations) in PLANTED {
+    for (promise, rule, bounds, operations) in PLANTED.into_iter().take(sized(5, 7)) {
         let explore = |model: &RaftModel| {
             let exploration = Exploration {
                 bounds: Bounds::parse::<RaftModel>(bounds).unwrap(),
@@ -60,7 +61,7 @@ fn each_guarantee_fails_without_its_rule() {
         let broken = explore(&without(&hardened(), rule).unwrap());
         let found = broken.counterexamples.first().map(|one| one.scenario.operations.len());
         assert_eq!(found, Some(operations), "{promise} without {rule}");
-        if operations < 10 {
+        if operations < sized(5, 10) {
             let kept = explore(&hardened());
             assert!(kept.counterexamples.is_empty() && kept.extent == Extent::Exhausted);
         }
@@ -90,7 +91,7 @@ fn search_finds_a_violation_of_each_invariant() {
         let search = ["search", "--model", "raft", "--without", rule, "--invariant", promise];
         highwater(&[&search[..], &strict].concat(), 1).stdout(contains("VIOLATED"));
     }
-    let clean = ["search", "--model", "raft", "--sequences", "20000"];
+    let clean = ["search", "--model", "raft", "--sequences", sized("3000", "20000")];
     highwater(&clean, 0);
     highwater(&[&clean[..], &strict].concat(), 0);
     // The published protocol is safe only because a leader always sends its whole log.
@@ -132,7 +133,7 @@ fn equal_identities_have_equal_futures() {
         };
         let source = Sequences::source(&sequences, &model, &wishes);
         let (mut known, mut merged) = (HashMap::<_, RaftState>::new(), 0);
-        for index in 0..4_000 {
+        for index in 0..sized(500, 4_000) {
             let Scenario { operations, .. } = source.draw(1, index, Vec::new());
             let mut state = model.start(0).unwrap();
             for operation in &operations {
@@ -148,6 +149,6 @@ fn equal_identities_have_equal_futures() {
                 }
             }
         }
-        assert!(merged > 1_000, "{merged} of profile {profile}");
+        assert!(merged > sized(100, 1_000), "{merged} of profile {profile}");
     }
 }

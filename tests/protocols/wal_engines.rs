@@ -3,6 +3,7 @@
 use crate::support::command::highwater;
 use highwater::model::{Model, Outcome, Words};
 use highwater::wal::{Offers, WalGroup, WalModel, WalVariant};
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::collections::HashMap;
@@ -61,7 +62,10 @@ fn equal_identities_have_equal_futures() {
 fn nothing_within_bounds_violates_hardened() {
     let explore = ["explore", "--model", "wal", "--variant", "hardened"];
     highwater(&explore, 0).stdout(contains("exhausted: clean"));
-    let bounds = "write=2,promote=2,drop_message=1,heal=1,crash=1,restart=1,tick";
+    let bounds = sized(
+        "write=1,promote=2,drop_message=1,heal=1,crash=1,restart=1,tick",
+        "write=2,promote=2,drop_message=1,heal=1,crash=1,restart=1,tick",
+    );
     let of_network = [&explore[..], &["--operations", bounds]].concat();
     highwater(&of_network, 0).stdout(contains("exhausted: clean"));
 }
@@ -69,7 +73,15 @@ fn nothing_within_bounds_violates_hardened() {
 #[test]
 fn only_hardened_is_clean_in_every_profile() {
     for profile in ["nodes", "promotions", "power-loss", "network"] {
-        let search = ["search", "--model", "wal", "--sequences", "20000", "--profile", profile];
+        let search = [
+            "search",
+            "--model",
+            "wal",
+            "--sequences",
+            sized("4000", "20000"),
+            "--profile",
+            profile,
+        ];
         highwater(&[&search[..], &["--variant", "hardened"]].concat(), 0).stdout(contains("clean"));
         highwater(&search, 1).stdout(contains("VIOLATED"));
     }
@@ -77,7 +89,8 @@ fn only_hardened_is_clean_in_every_profile() {
 
 #[test]
 fn every_rule_is_needed() {
-    highwater(&["ablate", "--model", "wal"], 0).stdout(contains("12 of 12 rules caught"));
+    highwater(&["ablate", "--model", "wal", "--sequences", sized("6000", "1000000")], 0)
+        .stdout(contains("12 of 12 rules caught"));
 }
 
 /// An entry that was accepted and then abandoned comes back, and one accepted after it is lost.

@@ -5,12 +5,15 @@ use crate::risk::Folder;
 use crate::support::shortest::shortest;
 use highwater::kraft::{KraftModel, Preset, Recovery};
 use highwater::model::{Model, without};
+use highwater_base::test_size::{is_full, sized};
 
 /// Compares all sets of up to two fencings, crashes and lost logs on two brokers. Returns those that lose a record.
 fn losing_sets(model: &KraftModel, options: &str) -> Vec<String> {
     let kinds = ["cut-off", "crash", "disk-loss"];
     let pairs = (0..3).flat_map(|one| (one..3).map(move |two| vec![one, two]));
     let mut losing = Vec::new();
+    // Two failures that lose nothing take longest, because all states are visited.
+    let pairs = pairs.filter(|pair| is_full() || pair[0] > 0 && pair[1] == 2);
     for set in (0..3).map(|one| vec![one]).chain(pairs) {
         let count = |kind| set.iter().filter(|&&it| it == kind).count() as u8;
         let mut model = *model;
@@ -33,12 +36,12 @@ fn losses_with_eligible_replicas_match_kip_966() {
     model.settings.recovery = Recovery::LastLeader;
     assert_eq!(losing_sets(&model, ""), ["crash+disk-loss", "disk-loss+disk-loss"]);
     model.settings.recovery = Recovery::Aggressive;
-    assert_eq!(losing_sets(&model, "--unclean-elections on").len(), 3);
+    assert_eq!(losing_sets(&model, "--unclean-elections on").len(), sized(2, 3));
 }
 
 #[test]
 fn losses_without_eligible_replicas_match_kafka_3_5() {
     let model = KraftModel::of(Preset::V35).for_exploration();
     let model = without(&model, "avoid-last-replica-standing").unwrap();
-    assert_eq!(losing_sets(&model, "--kafka-version 3.5").len(), 3);
+    assert_eq!(losing_sets(&model, "--kafka-version 3.5").len(), sized(2, 3));
 }

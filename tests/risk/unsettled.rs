@@ -2,7 +2,8 @@
 //! fetch, change of the ISR and acknowledgement is a step, and any valid replica can be elected.
 
 use crate::risk::{Folder, sets};
-use rayon::prelude::*;
+use highwater_base::parallel;
+use highwater_base::test_size::sized;
 use std::collections::{BTreeSet, HashSet};
 
 const KINDS: [&str; 7] =
@@ -311,7 +312,7 @@ fn smallest_losses(config: Config, bound: usize) -> BTreeSet<String> {
 #[test]
 fn settling_hides_no_smaller_set_of_failures() {
     let mut configs = Vec::new();
-    for (replicas, records) in [(1, 2), (2, 2), (3, 1)] {
+    for (replicas, records) in sized(vec![(1, 2), (2, 1)], vec![(1, 2), (2, 2), (3, 1)]) {
         for (min_isr, bits) in (1..=replicas).flat_map(|min| (0..16).map(move |bits| (min, bits))) {
             let [waits_for_isr, unclean, flush, elr] = [1, 2, 4, 8].map(|bit| bits & bit != 0);
             let has_broker_epochs = true;
@@ -329,7 +330,8 @@ fn settling_hides_no_smaller_set_of_failures() {
             configs.extend((bits == 1).then_some(Config { has_broker_epochs: false, ..config }));
         }
     }
-    configs.into_par_iter().for_each(|config| {
+    parallel::map(configs.len(), |number| {
+        let config = configs[number];
         let switch = |is_on| if is_on { "on" } else { "off" };
         let options = format!(
             "--replication-factor {} --min-insync-replicas {} --acks {} --unclean-elections {} --flush {} \

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 pub const LIMIT: Duration = Duration::from_secs(600);
 
 /// Time budgets for `nightly`, which has no other limit. A test takes the next one if a run was too short.
-pub const BUDGETS: [&str; 5] = ["1s", "4s", "16s", "64s", "256s"];
+pub const BUDGETS: [&str; 6] = ["250ms", "1s", "4s", "16s", "64s", "256s"];
 
 /// `highwater`, which is killed after the limit: then it has no exit code.
 pub fn command() -> Command {

@@ -1,6 +1,7 @@
 //! Pages whose commands run, and print what the page shows.
 
-use Ends::{AsShown, Elsewhere, Excerpt, With};
+use Ends::{AsShown, Elsewhere, Excerpt, Slow, With};
+use highwater_base::test_size::is_full;
 use std::path::Path;
 
 /// How a command of a page ends.
@@ -12,6 +13,8 @@ pub enum Ends {
     AsShown(i32),
     /// Exits with this code; the page shows parts of the output, with a line `...` for each omission.
     Excerpt(i32),
+    /// With this exit code, after seconds. Below full size, only its options are checked.
+    Slow(i32),
     /// This test does not run the command, which takes too long or needs more than the test has. Another test may run
     /// it.
     Elsewhere,
@@ -28,10 +31,14 @@ pub fn check(page: &str, table: &[(Ends, &str)], run: impl Fn(&str) -> (String, 
     assert_eq!(of_page, of_table);
     let mut differing = Vec::new();
     for ((command, shown), (ends, _)) in commands.into_iter().zip(table) {
-        let (With(expected) | AsShown(expected) | Excerpt(expected)) = *ends else { continue };
+        let (command, expected) = match *ends {
+            Elsewhere => continue,
+            Slow(_) if !is_full() => (format!("{command} --help"), 0),
+            With(code) | AsShown(code) | Excerpt(code) | Slow(code) => (command, code),
+        };
         let (text, code) = run(&command);
         assert_eq!(code, expected, "the exit code of {command}");
-        let is_shown = !matches!(ends, With(_));
+        let is_shown = !matches!(ends, With(_) | Slow(_));
         assert_eq!(!shown.is_empty(), is_shown, "whether the page shows what {command} prints");
         let shown = shown.join("\n");
         match ends {
@@ -45,7 +52,7 @@ pub fn check(page: &str, table: &[(Ends, &str)], run: impl Fn(&str) -> (String, 
                 page = page.replace(&shown, text.trim_matches('\n'));
                 differing.extend((comparable(&text) != comparable(&shown)).then_some(command));
             }
-            With(_) | Elsewhere => {}
+            With(_) | Slow(_) | Elsewhere => {}
         }
     }
     if std::env::var_os("HIGHWATER_UPDATE").is_some() {

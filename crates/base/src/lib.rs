@@ -11,4 +11,6 @@ pub mod panics;
 pub mod parallel;
 pub mod sort;
 pub mod stop;
+#[doc(hidden)]
+pub mod test_size;
 pub mod text;

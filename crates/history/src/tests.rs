@@ -4,6 +4,7 @@ use crate::decide::decide;
 use crate::object::{Call, Model, Objects};
 use crate::operation::Operation;
 use crate::verdict::{Limits, Verdict};
+use highwater_base::test_size::sized;
 use serde_json::{Value, json};
 
 /// Random numbers, the same in every run.
@@ -204,11 +205,14 @@ fn decisions_agree_with_exhaustive_search() {
     for model in models {
         let mut dice = Dice(7);
         let mut verdicts = [0, 0];
-        for _ in 0..10_000 {
+        for _ in 0..sized(2_000, 10_000) {
             let history = history(model, &mut dice);
             verdicts[usize::from(compare(model, &history))] += 1;
         }
-        assert!(verdicts.iter().all(|number| *number > 1000), "{model:?}: {verdicts:?}");
+        assert!(
+            verdicts.iter().all(|number| *number > sized(200, 1000)),
+            "{model:?}: {verdicts:?}"
+        );
     }
 }
 

@@ -6,6 +6,7 @@ use highwater::run::{Phase, Scenario};
 use highwater::search::SequenceOptions;
 use highwater::search::shrink::{Shrinker, Target};
 use highwater::{live, nodes::*, prelude::*};
+use highwater_base::test_size::sized;
 use std::collections::BTreeSet;
 
 model! {
@@ -137,7 +138,7 @@ fn plain() -> Nodes<Server> {
 
 fn runs(model: &Nodes<Server>) -> impl Iterator<Item = Scenario<Nodes<Server>>> + use<> {
     let source = Nodes::<Server>::usual_sequences().source(model, &SequenceOptions::default());
-    (0..500).map(move |index| source.draw(0, index, Vec::new()))
+    (0..sized(150, 500)).map(move |index| source.draw(0, index, Vec::new()))
 }
 
 /// The kinds of violations in random runs.

@@ -7,6 +7,7 @@ use highwater::panel::{Look, Panel, Story};
 use highwater::run::{Phase, Scenario};
 use highwater::search::SequenceOptions;
 use highwater_base::dice::seeds;
+use highwater_base::test_size::sized;
 use std::collections::{BTreeMap, BTreeSet};
 
 type Entry = (i64, String);
@@ -153,7 +154,7 @@ fn violated_without_each_rule<N: Node>(model: &Nodes<N>) -> BTreeSet<&'static st
             &model,
             &SequenceOptions { operations: 200..=200, ..SequenceOptions::default() },
         );
-        seeds(400).flat_map(move |seed| compare(&source.draw(seed, 0, Vec::new())))
+        seeds(sized(60, 400)).flat_map(move |seed| compare(&source.draw(seed, 0, Vec::new())))
     };
     broken.chain([model.clone(), forgetful]).flat_map(of_model).collect()
 }

@@ -3,6 +3,7 @@
 use highwater::explore::{Bounds, Exploration};
 use highwater::invariants::Renaming;
 use highwater::{nodes::*, prelude::*};
+use highwater_base::test_size::sized;
 use std::collections::{BTreeMap, BTreeSet};
 
 model! { pub struct Gossip; }
@@ -217,8 +218,10 @@ fn states_are_those_of_a_naive_simulator() {
         (3, "deliver,timeout=1,crash=2,power_loss=1,lose_disk=2,restart"),
         (2, "deliver,timeout=3,duplicate=1,power_loss=1,crash=1,restart,partition=1,heal"),
     ];
-    for ((nodes, bounds), (reorders, copies)) in
-        cases.into_iter().flat_map(|case| [(case, (true, 2)), (case, (false, 1))])
+    for ((nodes, bounds), (reorders, copies)) in cases
+        .into_iter()
+        .flat_map(|case| [(case, (true, 2)), (case, (false, 1))])
+        .step_by(sized(3, 1))
     {
         let model = Nodes::<Peer>::new(nodes, Gossip)
             .symmetric()

@@ -4,6 +4,7 @@ use crate::cluster::{CONTROLLER_LOG, Cluster, log};
 use crate::metadata::{self, Partition, TOPIC};
 use crate::records::{Header, batch, record};
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use highwater_brokers::Kind;
 
 /// A segment: its first offset and its batches.
@@ -61,7 +62,7 @@ fn damage(segments: &mut Vec<Segment>, dice: &mut Dice) -> String {
 
 #[test]
 fn random_damage_after_a_clean_shutdown_is_never_clean() {
-    for seed in seeds(600) {
+    for seed in seeds(sized(150, 600)) {
         let mut dice = Dice::new(seed, 0);
         let (whole, epochs, end) = healthy(&mut dice);
         let brokers = dice.within(&(2..=3));

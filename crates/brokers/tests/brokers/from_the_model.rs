@@ -4,6 +4,7 @@ use crate::cluster::{CONTROLLER_LOG, Cluster};
 use crate::metadata::{self, Change, Partition, TOPIC};
 use crate::records::batch;
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use highwater_engine::model::{Model, Operation, Outcome, without};
 use highwater_engine::panel::{LogEntry, Look, Panel};
 use highwater_kafka::kraft::{KraftModel, Preset, Rules};
@@ -154,7 +155,8 @@ fn run(model: &KraftModel, dice: &mut Dice) -> Vec<World> {
 #[test]
 fn a_healthy_state_is_never_violated_and_a_shown_loss_is_never_clean() {
     let (mut diverged, mut losses) = (0, 0);
-    for seed in seeds(2000) {
+    let usual = sized(500, 2000);
+    for seed in seeds(usual) {
         let mut dice = Dice::new(seed, 0);
         let model = model(&mut dice);
         let has_all_rules = model.settings.rules == Rules::of(model.settings.preset);
@@ -197,5 +199,5 @@ fn a_healthy_state_is_never_violated_and_a_shown_loss_is_never_clean() {
         }
     }
     println!("{diverged} healthy states with logs that differ, {losses} losses");
-    assert!(diverged > 0 && losses > 0 || seeds(2000).count() < 2000);
+    assert!(diverged > 0 && losses > 0 || seeds(usual).count() < usual as usize);
 }

@@ -3,6 +3,7 @@
 use crate::brute_force::Outcome;
 use crate::checked::file;
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use highwater_history::{AccountedLogs, Wrong, account_logs};
 use serde_json::{Value, json};
 
@@ -189,7 +190,8 @@ fn inject(anomaly: Anomaly, history: &mut Vec<Transaction>, dice: &mut Dice) -> 
 #[test]
 fn logs_are_never_clean_with_an_anomaly_and_clean_without() {
     let mut injected = [0; ANOMALIES.len()];
-    for seed in seeds(300) {
+    let seeds = seeds(sized(80, 300));
+    for seed in seeds.clone() {
         let dice = &mut Dice::new(seed, 0);
         let correct = simulated(dice);
         let (logs, case) = check(&correct);
@@ -215,5 +217,5 @@ fn logs_are_never_clean_with_an_anomaly_and_clean_without() {
             }
         }
     }
-    assert!(injected.iter().all(|times| *times >= seeds(300).count() / 10), "{injected:?}");
+    assert!(injected.iter().all(|times| *times >= seeds.clone().count() / 10), "{injected:?}");
 }

@@ -4,6 +4,7 @@ use crate::brute_force::{Call, Outcome, assert_both_occur, final_span, has_order
 use crate::checked::file;
 use Model::{Append, CasRegister, Counter, Kv, Queue, Register, Set, StrictCasRegister};
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use highwater_history::{Model, Question, account_objects};
 use serde_json::{Value, json};
 
@@ -134,7 +135,7 @@ fn corrupt(model: Model, calls: &mut [Call], dice: &mut Dice) {
 fn objects_are_never_clean_or_violated_against_brute_force() {
     for model in [Register, CasRegister, StrictCasRegister, Kv, Append, Queue, Set, Counter] {
         let mut verdicts = Vec::new();
-        for seed in seeds(1_500) {
+        for seed in seeds(sized(250, 1_500)) {
             let dice = &mut Dice::new(seed, model as u64);
             let (is_read_out, faults) = (dice.chance(2, 3), dice.below(4));
             let mut calls = correct(model, is_read_out, dice);

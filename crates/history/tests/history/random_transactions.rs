@@ -3,6 +3,7 @@
 use crate::brute_force::{Call, Outcome, assert_both_occur, final_span, has_order, span, written};
 use crate::checked::file;
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use highwater_history::{Isolation, account_transactions};
 use serde_json::{Value, json};
 
@@ -108,7 +109,7 @@ fn corrupt(calls: &mut [Call], dice: &mut Dice) {
 #[test]
 fn transactions_are_never_clean_or_violated_against_brute_force() {
     let mut verdicts = Isolation::ALL.map(|_| Vec::new());
-    for seed in seeds(3_000) {
+    for seed in seeds(sized(600, 3_000)) {
         let dice = &mut Dice::new(seed, 0);
         let mut calls = drawn(dice);
         (0..dice.pick(&[0, 0, 1, 2])).for_each(|_| corrupt(&mut calls, dice));
