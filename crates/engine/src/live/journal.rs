@@ -1,6 +1,7 @@
 //! Saves visited states and the results of promises in a folder, so that a killed run can be resumed.
 
 use crate::explore::{Bounds, Checkpoint, CheckpointError, INITIAL, Identity};
+use crate::live::observation::Piece;
 use crate::live::outcome::{Kept, names_of};
 use crate::live::{Fairness, Lively};
 use crate::model::Words;
@@ -24,5 +25,25 @@ pub(super) fn open<M: Lively>(
         // Saved identities are valid only for the same encoding of states.
         (INITIAL, format!("{:032x}", initial.wide_hash()).into()),
     ];
-    Journal::open(checkpoint, &Identity::new("highwater-live/1", model, bounds, &others))
+    open_as(checkpoint, &Identity::new("highwater-live/1", model, bounds, &others))
+}
+
+// These are not generic, so that the journal's JSON is compiled only once.
+
+fn open_as(checkpoint: &Checkpoint, identity: &Identity) -> Result<Journal, CheckpointError> {
+    Journal::open(checkpoint, identity)
+}
+
+/// Appends states durably.
+pub(super) fn add(journal: &mut Journal, pieces: &[Piece]) -> Result<(), CheckpointError> {
+    let mut content = Vec::new();
+    for piece in pieces {
+        piece.write(&mut content);
+    }
+    journal.add(&content)
+}
+
+/// Notes the result of the next promise durably.
+pub(super) fn note(journal: &mut Journal, kept: &Kept) -> Result<(), CheckpointError> {
+    journal.note(|all| all.push(kept.clone()))
 }

@@ -79,7 +79,7 @@ pub fn report_with<M: Lively + Checked>(
             Judged::Broken(lasso) => Kept::broken(model, promise, lasso),
         };
         if let Some(journal) = &mut journal {
-            journal.note(|all| all.push(kept.clone()))?;
+            journal::note(journal, &kept)?;
         }
         promises.push(kept);
     }

@@ -3,7 +3,7 @@
 use crate::explore::{Bounds, CheckpointError};
 use crate::live::fair::{Fairness, Strength};
 use crate::live::graph::{Edge, Graph};
-use crate::live::journal::Journal;
+use crate::live::journal::{self, Journal};
 use crate::live::lasso::Asked;
 use crate::live::observation::{Piece, StateRecord, StepRecord};
 use crate::live::promise::{Lively, first_object, has_step_property};
@@ -141,11 +141,7 @@ impl<M: Lively> StateGraph<M> {
                 self.add(piece, &mut store);
             }
             if let Some(journal) = &mut journal {
-                let mut content = Vec::new();
-                for piece in &pieces {
-                    piece.write(&mut content);
-                }
-                journal.add(&content)?;
+                journal::add(journal, &pieces)?;
             }
         }
         let flaw = steps.audit(&store, self.graph.steps());

@@ -5,6 +5,7 @@ use crate::workers::health::Health;
 use crate::workers::transport::Workers;
 use crate::workers::{Lost, Team};
 use highwater_base::sort;
+use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, mpsc};
 use timely::communication::{Allocator, initialize_from};
@@ -21,6 +22,22 @@ where
     T: Send + 'static,
     E: From<Lost> + Send + 'static,
 {
+    fn erased(value: impl Any + Send) -> Erased {
+        Box::new(value)
+    }
+    fn typed<T: 'static>(value: Erased) -> T {
+        *value.downcast().expect("it was erased from this type")
+    }
+    let work = move |team: &mut dyn Team| work(team).map(erased).map_err(erased);
+    let results = run_erased(workers, Box::new(work))?.map_err(typed::<E>)?;
+    Ok(results.into_iter().map(typed).collect())
+}
+
+type Erased = Box<dyn Any + Send>;
+type Work = dyn Fn(&mut dyn Team) -> Result<Erased, Erased> + Send + Sync;
+
+/// Not generic, so that timely's threads and channels are compiled only once.
+fn run_erased(workers: Workers, work: Box<Work>) -> Result<Result<Vec<Erased>, Erased>, Lost> {
     let Workers { threads, timeout, ref addresses, ref connections, .. } = workers;
     let sockets =
         connections.iter().flatten().filter_map(|connection| connection.try_clone().ok()).collect();
@@ -52,9 +69,11 @@ where
     std::mem::forget(guards);
     let mut results: Vec<_> = Vec::with_capacity(threads);
     for (index, result) in ended.iter().take(threads) {
-        let result = result.unwrap_or_else(|panic| resume_unwind(panic));
-        results.push((index, result?));
+        match result.unwrap_or_else(|panic| resume_unwind(panic)) {
+            Ok(result) => results.push((index, result)),
+            Err(error) => return Ok(Err(error)),
+        }
     }
     sort::by_key(&mut results, |&(index, _)| index);
-    Ok(results.into_iter().map(|(_, result)| result).collect())
+    Ok(Ok(results.into_iter().map(|(_, result)| result).collect()))
 }
