@@ -1,21 +1,18 @@
 //! Every test file is run, and `docs/architecture.md` draws the true dependencies of the crates.
 
+use crate::support::files::{files, project};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-fn entries(folder: &Path) -> Vec<PathBuf> {
-    fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect()
-}
-
 /// Asserts that `root` declares each Rust file and folder beside it as a module, except for `others`.
 fn assert_declared(root: &Path, others: &[&str]) {
     let modules = fs::read_to_string(root).unwrap();
-    for path in entries(root.parent().unwrap()) {
+    for path in files(root.parent().unwrap()) {
         let name = path.file_stem().unwrap().to_str().unwrap();
         let is_rust = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "rs");
         let has_code =
-            if path.is_dir() { entries(&path).iter().any(is_rust) } else { is_rust(&path) };
+            if path.is_dir() { files(&path).iter().any(is_rust) } else { is_rust(&path) };
         if path == root || !has_code || others.contains(&name) {
             continue;
         }
@@ -28,7 +25,7 @@ fn assert_declared(root: &Path, others: &[&str]) {
 
 #[test]
 fn every_test_file_is_run() {
-    let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests");
+    let tests = project("tests");
     // The exceptions are programs of their own.
     assert_declared(&tests.join("all.rs"), &["generated", "own_lab", "own_models", "released"]);
     assert_declared(&tests.join("own_models/main.rs"), &["program"]);
@@ -36,10 +33,9 @@ fn every_test_file_is_run() {
 
 /// The dependencies of each crate, without the common prefix.
 fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let crates = ["crates", "models"].into_iter().flat_map(|folder| entries(&root.join(folder)));
+    let crates = ["crates", "models"].into_iter().flat_map(|folder| files(project(folder)));
     let crates = crates.filter(|folder| folder.is_dir());
-    let manifests = crates.chain([root.to_owned(), root.join("invariants")]);
+    let manifests = crates.chain([".", "invariants"].map(project));
     let of_manifest = |folder: PathBuf| {
         let text = fs::read_to_string(folder.join("Cargo.toml")).unwrap();
         let name = text.split("\nname = \"").nth(1).unwrap().split('"').next().unwrap().to_owned();
@@ -68,8 +64,7 @@ fn the_picture_of_the_crates_is_true() {
         arrows
             .extend(named.iter().filter(|to| !by_another(to)).map(|to| format!("{from} --> {to}")));
     }
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/architecture.md");
-    let page = fs::read_to_string(page).unwrap();
+    let page = fs::read_to_string(project("docs/architecture.md")).unwrap();
     let drawn = page.lines().map(str::trim).filter(|line| line.contains(" --> "));
     assert_eq!(arrows, drawn.map(str::to_owned).collect());
 }

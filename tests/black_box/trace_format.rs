@@ -1,20 +1,21 @@
 //! `validate trace` reads every form of a trace file, and refuses bad ones.
 
-use crate::support::command::command;
-use crate::support::command::highwater;
+use crate::support::command::Folder;
+use assert_cmd::assert::Assert;
 use highwater::trace::Trace;
 use highwater::validate::trace::TraceReport;
 use predicates::prelude::*;
 use predicates::str::contains;
 
+/// Validates `trace.jsonl` with this content.
+fn validate(content: impl AsRef<[u8]>, options: &str, code: i32) -> Assert {
+    let folder = Folder::new();
+    folder.write("trace.jsonl", content);
+    folder.run(&format!("validate trace trace.jsonl {options}"), code)
+}
+
 #[test]
 fn bad_traces_are_refused_with_the_line_and_the_reason() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = |name: &str, text: &str| {
-        let file = folder.path().join(name);
-        std::fs::write(&file, text).unwrap();
-        file.to_str().unwrap().to_owned()
-    };
     let header = "{\"format\": \"highwater-trace/1\", \"nodes\": [\"a\", \"b\"]}\n";
     for (text, line, reason) in [
         ("", 1, "it is empty"),
@@ -42,42 +43,38 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
         (&format!("{header}{{\"node\": \"a\", \"end\": 1}}"), 2, "missing field `event`"),
         (&format!("{header}\n\n{{\"event\": \"hw\", \"no"), 4, "the line is truncated"),
     ] {
-        let bad = file("bad.jsonl", text);
-        let place = format!("bad.jsonl:{line}: ");
-        highwater(&["validate", "trace", &bad], 2).stderr(contains(place).and(contains(reason)));
+        let place = format!("trace.jsonl:{line}: ");
+        validate(text, "", 2).stderr(contains(place).and(contains(reason)));
     }
     // A trace with a line that does not fit is inconclusive.
     let gap =
         "{\"event\": \"append\", \"node\": \"a\", \"offset\": 3, \"epoch\": 0, \"value\": \"v\"}";
-    let gap = file("gap.jsonl", &format!("{header}{gap}\n"));
-    let misfit = "gap.jsonl:2: DOES NOT FIT: `offset` is 3, but the log of a ends at 0";
-    highwater(&["validate", "trace", &gap], 3).stdout(contains(misfit));
+    let misfit = "trace.jsonl:2: DOES NOT FIT: `offset` is 3, but the log of a ends at 0";
+    validate(format!("{header}{gap}\n"), "", 3).stdout(contains(misfit));
     let nodes: Vec<_> = (1..=17).map(|node| node.to_string()).collect();
     let many = format!("{{\"format\": \"highwater-trace/1\", \"nodes\": {nodes:?}}}");
-    highwater(&["validate", "trace", &file("many.jsonl", &many)], 2)
-        .stderr(contains("many.jsonl:1: `nodes` has 17 names, but a trace can have 1 to 16"));
+    validate(many, "", 2)
+        .stderr(contains("trace.jsonl:1: `nodes` has 17 names, but a trace can have 1 to 16"));
     // Files of two clusters, and two files of one node.
-    let other = file("other.jsonl", &header.replace('b', "c"));
-    let own = file("own.jsonl", header);
-    highwater(&["validate", "trace", &own, &other], 2).stderr(contains("other nodes"));
+    let both = |one: &str, other: &str| {
+        let folder = Folder::new();
+        folder.write("one.jsonl", one);
+        folder.write("other.jsonl", other);
+        folder.run("validate trace one.jsonl other.jsonl", 2)
+    };
+    both(header, &header.replace('b', "c")).stderr(contains("other nodes"));
     let append =
         "{\"event\": \"append\", \"node\": \"a\", \"offset\": 0, \"epoch\": 0, \"value\": \"v\"}\n";
-    let both = [
-        file("one.jsonl", &format!("{header}{append}")),
-        file("two.jsonl", &format!("{header}{append}")),
-    ];
-    highwater(&["validate", "trace", &both[0], &both[1]], 2)
-        .stderr(contains("expected one file per node"));
-    highwater(&["validate", "trace", &own, "--against", "paxos"], 2)
-        .stderr(contains("unknown model"));
-    highwater(&["validate", "trace", &own, "--against", "kip:320"], 2)
-        .stderr(contains("the trace has 2 nodes"));
+    let of_one_node = format!("{header}{append}");
+    both(&of_one_node, &of_one_node).stderr(contains("expected one file per node"));
+    validate(header, "--against paxos", 2).stderr(contains("unknown model"));
+    validate(header, "--against kip:320", 2).stderr(contains("the trace has 2 nodes"));
 }
 
 /// A file can begin in the middle of a log: its records are compared by their offsets only.
 #[test]
 fn files_may_begin_at_different_offsets() {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = Folder::new();
     let header =
         "{\"format\": \"highwater-trace/1\", \"nodes\": [\"a\", \"b\"], \"leader\": \"a\"}\n";
     let file = |node: &str, offsets: std::ops::Range<u32>, odd: u32| {
@@ -89,9 +86,8 @@ fn files_may_begin_at_different_offsets() {
         });
         let committed =
             format!("{{\"event\": \"hw\", \"node\": \"{node}\", \"end\": {}}}\n", offsets.end);
-        let file = folder.path().join(format!("{node}.jsonl"));
-        std::fs::write(&file, [header, &records.collect::<String>(), &committed].concat()).unwrap();
-        Trace::read(&file).unwrap()
+        let text = [header, &records.collect::<String>(), &committed].concat();
+        Trace::read(&folder.write(&format!("{node}.jsonl"), text)).unwrap()
     };
     let violated = |odd| {
         let report =
@@ -104,8 +100,6 @@ fn files_may_begin_at_different_offsets() {
 
 #[test]
 fn followers_may_omit_numbers_of_writes() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("trace.jsonl");
     // As Windows saves it, with a byte-order mark.
     let lines = "\u{feff}\
         {\"format\":\"highwater-trace/1\",\"nodes\":[\"a\",\"b\"],\"min_insync_replicas\":2,\"leader\":\"a\"}\r\n\
@@ -115,16 +109,13 @@ fn followers_may_omit_numbers_of_writes() {
         {\"event\":\"hw\",\"node\":\"a\",\"end\":1}\r\n\
         {\"event\":\"ack\",\"write\":0,\"accepted\":true}\r\n";
     for (copied, code) in [("v0", 0), ("other", 1)] {
-        std::fs::write(&file, lines.replace("VALUE", copied)).unwrap();
-        highwater(&["validate", "trace", file.to_str().unwrap()], code);
+        validate(lines.replace("VALUE", copied), "", code);
     }
 }
 
 /// Messages count offsets and writes from 0, as the trace does.
 #[test]
 fn messages_use_the_traces_numbers() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("trace.jsonl");
     let lines = "\
         {\"format\":\"highwater-trace/1\",\"nodes\":[\"a\",\"b\"],\"min_insync_replicas\":2,\"leader\":\"a\"}\n\
         {\"event\":\"write\",\"write\":4,\"value\":\"v\",\"ack\":\"ALL_ISR\"}\n\
@@ -140,8 +131,8 @@ fn messages_use_the_traces_numbers() {
             "b has v of epoch 0 (write 5) at offset 0, where the same epoch already wrote v of epoch 0 (write 4)",
         ),
     ] {
-        std::fs::write(&file, lines.replace("COPY", copy).replace("NUMBER", number)).unwrap();
-        highwater(&["validate", "trace", file.to_str().unwrap()], 1).stdout(contains(words));
+        validate(lines.replace("COPY", copy).replace("NUMBER", number), "", 1)
+            .stdout(contains(words));
     }
 }
 
@@ -162,8 +153,6 @@ fn traces_are_read_in_every_form() {
         std::io::Write::write_all(&mut gzip, plain.as_bytes()).unwrap();
         gzip.finish().unwrap()
     };
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("trace");
     let forms = [
         (plain.clone().into_bytes(), 3),
         (plain.replace('\n', "\r\n\r\n").into_bytes(), 5),
@@ -173,21 +162,16 @@ fn traces_are_read_in_every_form() {
         (packed, 3),
     ];
     for (form, line) in forms {
-        std::fs::write(&file, &form).unwrap();
         let words = "2 has 8 of epoch 0 at offset 0";
         let place = |name: &str| contains(format!("{name}:{line}: VIOLATED epoch-order: {words}"));
-        let name = file.to_str().unwrap();
-        highwater(&["validate", "trace", name], 1).stdout(place(name));
-        let mut piped = command();
-        let piped = piped.args(["validate", "trace", "-"]).write_stdin(form).assert().code(1);
+        validate(&form, "", 1).stdout(place("trace.jsonl"));
+        let piped = Folder::new().command("validate trace -").write_stdin(form).assert().code(1);
         piped.stdout(place("standard input"));
     }
 }
 
 #[test]
 fn sixteen_nodes_can_have_a_replica() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("trace.jsonl");
     let nodes: Vec<_> = (1..=16).map(|node| node.to_string()).collect();
     let mut lines =
         vec![format!("{{\"format\":\"highwater-trace/1\",\"nodes\":{nodes:?},\"leader\":\"16\"}}")];
@@ -197,10 +181,7 @@ fn sixteen_nodes_can_have_a_replica() {
         )
     }));
     lines.push("{\"event\":\"hw\",\"node\":\"16\",\"end\":1}".into());
-    std::fs::write(&file, lines.join("\n")).unwrap();
-    let file = file.to_str().unwrap();
-    highwater(&["validate", "trace", file, "--lanes"], 0).stdout(contains("clean: 17 lines"));
+    validate(lines.join("\n"), "--lanes", 0).stdout(contains("clean: 17 lines"));
     // A model with fewer nodes refuses the trace at once.
-    highwater(&["validate", "trace", file, "--against", "kip:320"], 2)
-        .stderr(contains("the trace has 16 nodes"));
+    validate(lines.join("\n"), "--against kip:320", 2).stderr(contains("the trace has 16 nodes"));
 }

@@ -1,7 +1,9 @@
 //! Traces of simulated runs have the violations of those runs.
 
-use crate::support::files::regressions;
-use highwater::isr::{Generator, IsrModel, Rules, Settings, Variant};
+use crate::support::command::Folder;
+use crate::support::files::{regression, regressions};
+use crate::support::isr::generator;
+use highwater::isr::{IsrModel, Variant};
 use highwater::kip::{AsyncIsrModel, KipModel, Preset};
 use highwater::model::{Checked, Model};
 use highwater::raft::{self, RaftModel, RaftSettings, RaftVariant};
@@ -14,6 +16,11 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+/// A trace after it was written to a file and read again.
+fn by_file(header: &Header, lines: &[Line]) -> Trace {
+    Trace::read(&Folder::new().write("run.jsonl", written(header, lines))).unwrap()
+}
+
 /// The properties that a scenario violates, and those that its trace violates.
 fn violated<M: Traced>(model: &M, file: &Path) -> Option<[BTreeSet<String>; 2]> {
     let scenario = ScenarioFile::parse(model, file, &std::fs::read(file).unwrap()).ok()?;
@@ -21,10 +28,7 @@ fn violated<M: Traced>(model: &M, file: &Path) -> Option<[BTreeSet<String>; 2]> 
     let by_run = run(&scenario.scenario, selection).failures.into_iter();
     let by_run = by_run.map(|failure| failure.property().name().to_owned()).collect();
     let (header, lines) = record(ByEvents, &scenario.scenario, selection);
-    let folder = tempfile::tempdir().unwrap();
-    let trace = folder.path().join("run.jsonl");
-    std::fs::write(&trace, written(&header, &lines)).unwrap();
-    let report = TraceReport::new(vec![Trace::read(&trace).unwrap()]).unwrap();
+    let report = TraceReport::new(vec![by_file(&header, &lines)]).unwrap();
     assert_eq!(report.misfits, [], "{}", file.display());
     let by_trace = report.violations.iter().map(|remark| remark.property.unwrap().to_owned());
     Some([by_run, by_trace.collect()])
@@ -99,22 +103,18 @@ fn by_node(header: &Header, lines: Vec<Line>) -> Vec<(Header, Vec<Line>)> {
 
 /// Checks a trace that is split into a file for each node.
 fn across_files(scenario: &Scenario<IsrModel>) -> TraceReport {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = Folder::new();
     let (header, lines) = record(ByEvents, scenario, scenario.model.usual());
-    let traces =
-        by_node(&header, lines).into_iter().enumerate().map(|(number, (header, lines))| {
-            let file = folder.path().join(format!("{number}.jsonl"));
-            std::fs::write(&file, written(&header, &lines)).unwrap();
-            Trace::read(&file).unwrap()
-        });
+    let traces = by_node(&header, lines).into_iter().zip(0..).map(|((header, lines), number)| {
+        Trace::read(&folder.write(&format!("{number}.jsonl"), written(&header, &lines))).unwrap()
+    });
     TraceReport::new(traces.collect()).unwrap()
 }
 
 #[test]
 fn files_of_several_nodes_are_compared_without_an_order() {
     let found = |variant| {
-        let settings = Settings { rules: Rules::of(variant), ..Settings::DEFAULTS };
-        let source = Generator { rules: settings.rules, ..Generator::default() };
+        let source = generator(variant);
         let (mut found, mut tested) = (BTreeSet::new(), 0);
         for index in 0..1000 {
             let report = across_files(&Source::draw(&source, 7, index, Vec::new()));
@@ -138,14 +138,11 @@ fn majority_logs_are_checked_by_general_invariants() {
     let rules = raft::Rules::of(RaftVariant::Hardened);
     let settings = RaftSettings { append_entries_max: 1, rules, ..RaftSettings::DEFAULTS };
     let hardened = RaftModel { settings, ..RaftModel::default() };
-    let folder = tempfile::tempdir().unwrap();
-    let trace = folder.path().join("run.jsonl");
     let report = |scenario: &Scenario<RaftModel>| {
         let (header, lines) = record(ByPictures, scenario, scenario.model.usual());
         let header = Header { invariants: Vec::new(), min_insync_replicas: 0, ..header };
         assert_eq!(header.isr, Some(Vec::new()));
-        std::fs::write(&trace, written(&header, &lines)).unwrap();
-        TraceReport::new(vec![Trace::read(&trace).unwrap()]).unwrap()
+        TraceReport::new(vec![by_file(&header, &lines)]).unwrap()
     };
     let source = Sequences::source(&raft::sequences(), &hardened, &SequenceOptions::default());
     let mut tested = 0;
@@ -155,9 +152,8 @@ fn majority_logs_are_checked_by_general_invariants() {
         tested += report.tested.iter().map(|(_, times)| times).sum::<u64>();
     }
     assert!(tested > 50_000, "{tested}");
-    let regression = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("corpus/regressions/raft-without-commit-matched.json");
-    let scenario = ScenarioFile::read(&hardened, &regression).unwrap().scenario;
+    let file = regression("raft-without-commit-matched.json");
+    let scenario = ScenarioFile::read(&hardened, &file).unwrap().scenario;
     let violations = report(&scenario).violations;
     assert_eq!(violations[0].property, Some("committed-prefix-agreement"));
 }

@@ -1,7 +1,7 @@
 //! `validate trace --against`: whether a model allows a trace.
 
-use crate::support::command::highwater;
-use crate::support::files::regressions;
+use crate::support::command::{Folder, Printed, highwater};
+use crate::support::files::{project, regression, regressions};
 use assert_cmd::assert::Assert;
 use predicates::prelude::*;
 use predicates::str::contains;
@@ -9,51 +9,47 @@ use rayon::prelude::*;
 use serde_json::Value;
 use std::path::Path;
 
-/// Writes the trace of a regression. Returns its folder, which is deleted when dropped, and its path.
-fn traced(regression: &str) -> (tempfile::TempDir, String) {
-    let folder = tempfile::tempdir().unwrap();
-    let trace = folder.path().join("run.jsonl").to_str().unwrap().to_owned();
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions").join(regression);
-    highwater(&["replay", file.to_str().unwrap(), "--trace-out", &trace], 0);
-    (folder, trace)
+/// A folder with the trace of a scenario file, `trace.jsonl`.
+fn traced(file: &Path) -> Folder {
+    let folder = Folder::new();
+    folder.command("replay --trace-out trace.jsonl").arg(file).assert().code(0);
+    folder
+}
+
+/// Validates `trace.jsonl` against a model. Options may follow its name.
+fn against(folder: &Folder, model: &str, code: i32) -> Assert {
+    folder.run(&format!("validate trace trace.jsonl --against {model}"), code)
 }
 
 #[test]
 fn a_trace_fits_only_its_own_model() {
-    let (_folder, trace) = traced("kip-279-strong-isr.json");
-    let against = |model| highwater(&["validate", "trace", &trace, "--against", model], 1);
-    against("kip:279").stdout(contains("kip:279 allows this trace"));
+    let folder = traced(&regression("kip-279-strong-isr.json"));
+    against(&folder, "kip:279", 1).stdout(contains("kip:279 allows this trace"));
     // With KIP-320, a replica follows a leader only once the leader knows of its own election.
     let stops = "kip:320 does not allow line 20 ";
-    against("kip:320").stdout(contains(stops).and(contains("the leader of epoch 1 learns")));
-    let few = ["validate", "trace", &trace, "--against", "kip:320", "--max-states", "2", "--json"];
-    highwater(&few, 1).stdout(contains("\"fits\": null"));
+    against(&folder, "kip:320", 1)
+        .stdout(contains(stops).and(contains("the leader of epoch 1 learns")));
+    against(&folder, "kip:320 --max-states 2 --json", 1).stdout(contains("\"fits\": null"));
 }
 
 /// For every regression, a model that follows the trace violates the same property as the original.
 #[test]
 fn models_reproduce_violations_from_traces() {
-    let folder = tempfile::tempdir().unwrap();
     let files = regressions();
     files.par_iter().for_each(|file| {
         let json: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
-        let trace = folder.path().join(file.file_stem().unwrap()).to_str().unwrap().to_owned();
-        let file = file.to_str().unwrap();
-        highwater(&["replay", file, "--trace-out", &trace], 0);
-        let against = ["--against", json["model"].as_str().unwrap(), "--json"];
-        let validated = highwater(&[&["validate", "trace", &trace], &against[..]].concat(), 1);
-        let found: Value = serde_json::from_slice(&validated.get_output().stdout).unwrap();
+        let model = json["model"].as_str().unwrap();
+        let found = against(&traced(file), &format!("{model} --json"), 1).json();
         let violations = found["against"]["violations"].as_array().unwrap();
         let names: Vec<_> = violations.iter().map(|one| &one["property"]).collect();
         let expected = &json["expect"]["invariant"];
-        assert!(expected.is_string() && names.contains(&expected), "{file}: {names:?}");
+        assert!(expected.is_string() && names.contains(&expected), "{}: {names:?}", file.display());
     });
     assert!(files.len() > 120);
 }
 
 /// A trace as another program would write it: other names for nodes and values, and no names of steps.
-fn written_by_others(trace: &str) -> String {
-    let text = std::fs::read_to_string(trace).unwrap();
+fn written_by_others(text: &str) -> String {
     let lines = text.lines().filter(|line| !line.contains("\"event\":\"step\""));
     let text = lines.collect::<Vec<_>>().join("\n");
     text.replace("node ", "host-").replace("v1", "cafe").replace("no-op", "")
@@ -61,7 +57,7 @@ fn written_by_others(trace: &str) -> String {
 
 #[test]
 fn foreign_traces_fit_their_model() {
-    for (regression, model, violated) in [
+    for (file, model, violated) in [
         ("raft-without-match-before-append.json", "raft", "log-matching"),
         ("wal-published-accepted-on-standbys.json", "wal", "one-history-per-timeline"),
         ("async-published-one-history.json", "async", "one-history"),
@@ -71,21 +67,19 @@ fn foreign_traces_fit_their_model() {
             "leader-candidate-completeness",
         ),
     ] {
-        let (folder, trace) = traced(regression);
-        std::fs::write(&trace, written_by_others(&trace)).unwrap();
-        let out = folder.path().join("found.json").to_str().unwrap().to_owned();
-        let against = ["validate", "trace", &trace, "--against", model, "--scenario-out", &out];
-        highwater(&against, 1).stdout(contains("VIOLATED ".to_owned() + violated));
-        highwater(&["replay", &out], 0);
+        let folder = traced(&regression(file));
+        folder.write("trace.jsonl", written_by_others(&folder.read("trace.jsonl")));
+        let model = format!("{model} --scenario-out found.json");
+        against(&folder, &model, 1).stdout(contains("VIOLATED ".to_owned() + violated));
+        folder.run("replay found.json", 0);
         // An existing file is not replaced.
-        highwater(&against, 2).stderr(contains("already exists"));
+        against(&folder, &model, 2).stderr(contains("already exists"));
     }
 }
 
 /// A trace may have any number of keys and values, and may write a value repeatedly.
 #[test]
 fn models_offer_the_values_of_a_trace() {
-    let folder = tempfile::tempdir().unwrap();
     let write = |key: &str, value: &str| {
         format!("{{\"op\":\"write\",\"key\":\"{key}\",\"value\":\"{value}\",\"ack\":\"ALL_ISR\"}}")
     };
@@ -96,34 +90,29 @@ fn models_offer_the_values_of_a_trace() {
         "{{\"format\":\"highwater-scenario/2\",\"model\":\"isr\",\"parameters\":{{\"variant\":\"hardened\"}},\
          \"operations\":[{writes},{read}]}}"
     );
-    let file = folder.path().join("run.json").to_str().unwrap().to_owned();
-    std::fs::write(&file, scenario).unwrap();
-    let trace = folder.path().join("run.jsonl").to_str().unwrap().to_owned();
-    highwater(&["replay", &file, "--trace-out", &trace], 0);
-    let text = std::fs::read_to_string(&trace).unwrap();
+    let folder = traced(&Folder::new().write("run.json", scenario));
+    let text = folder.read("trace.jsonl");
     // The model has no steps for the lines after the last operation.
     let end = text.rfind("{\"event\":\"step\"").unwrap();
     let lines = text[..end].lines().filter(|line| !line.contains("\"event\":\"step\""));
-    std::fs::write(&trace, lines.collect::<Vec<_>>().join("\n")).unwrap();
-    highwater(&["validate", "trace", &trace, "--against", "isr"], 0)
-        .stdout(contains("allows this trace"));
+    folder.write("trace.jsonl", lines.collect::<Vec<_>>().join("\n"));
+    against(&folder, "isr", 0).stdout(contains("allows this trace"));
 }
 
 /// The first line names the disabled rules. With all rules enabled, the model stops at the first forbidden line.
 #[test]
 fn disabled_rules_of_a_trace_matter() {
-    for (regression, model, rule) in [
+    for (file, model, rule) in [
         ("hardened-without-epoch-check.json", "isr", "epoch-check"),
         ("raft-without-vote-once.json", "raft", "vote-once"),
     ] {
-        let (_folder, trace) = traced(regression);
-        let against = ["validate", "trace", &trace, "--against", model];
-        highwater(&against, 1).stdout(contains("allows this trace"));
-        let text = std::fs::read_to_string(&trace).unwrap();
+        let folder = traced(&regression(file));
+        against(&folder, model, 1).stdout(contains("allows this trace"));
+        let text = folder.read("trace.jsonl");
         let all = text.replace(&format!("\"without\":[\"{rule}\"],"), "");
         assert!(all.len() < text.len(), "{text}");
-        std::fs::write(&trace, all).unwrap();
-        highwater(&against, 1).stdout(contains("does not allow line"));
+        folder.write("trace.jsonl", all);
+        against(&folder, model, 1).stdout(contains("does not allow line"));
     }
 }
 
@@ -156,12 +145,10 @@ fn raft_says(nodes: &str, words: &str) -> String {
 /// down, and a leader commits a record of an earlier term only together with one of its own.
 #[test]
 fn concurrent_lines_fit_raft() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("trace.jsonl").to_str().unwrap().to_owned();
+    let folder = Folder::new();
     let against = |nodes: &str, words: &str, states: &str, code: i32| {
-        std::fs::write(&file, raft_says(nodes, words)).unwrap();
-        let against = ["--against", "raft", "--max-states", states, "--max-memory", "1GiB"];
-        highwater(&[&["validate", "trace", &file], &against[..]].concat(), code)
+        folder.write("trace.jsonl", raft_says(nodes, words));
+        against(&folder, &format!("raft --max-states {states} --max-memory 1GiB"), code)
     };
     let can = || contains("raft allows this trace");
     // The election may be written before the first append, as etcd does, or after it.
@@ -182,7 +169,7 @@ fn concurrent_lines_fit_raft() {
 /// sent before earlier ones were answered, and an end in the middle of a step.
 #[test]
 fn traces_of_ten_nodes_fit_raft() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/traces");
+    let folder = project("corpus/traces");
     for name in ["raft-ten-nodes.jsonl.gz", "raft-ten-nodes-that-crash.jsonl.gz"] {
         let file = folder.join(name).to_str().unwrap().to_owned();
         let against = ["validate", "trace", &file, "--against", "raft", "--max-states"];
@@ -200,11 +187,10 @@ fn traces_of_ten_nodes_fit_raft() {
 
 /// Checks these lines after a header, against the model `isr`.
 fn against_isr(lines: &[String], code: i32) -> Assert {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("trace.jsonl");
+    let folder = Folder::new();
     let header = r#"{"format": "highwater-trace/1", "nodes": ["a", "b", "c"], "min_insync_replicas": 2, "leader": "a", "epoch": 1}"#;
-    std::fs::write(&file, format!("{header}\n{}\n", lines.join("\n"))).unwrap();
-    highwater(&["validate", "trace", file.to_str().unwrap(), "--against", "isr"], code)
+    folder.write("trace.jsonl", format!("{header}\n{}\n", lines.join("\n")));
+    against(&folder, "isr", code)
 }
 
 #[test]

@@ -1,19 +1,15 @@
 //! Histories of clients are read in every supported form, and judged.
 
-use crate::support::command::command;
+use crate::support::command::{Folder, Printed};
+use assert_cmd::assert::Assert;
+use predicates::str::contains;
 use std::fs;
-use tempfile::TempDir;
 
-/// Checks this history in a file. Returns the exit code, the output and the error.
-fn decide(name: &str, text: &str, model: &str) -> (i32, String, String) {
-    let folder = TempDir::new().unwrap();
-    let file = folder.path().join(name);
-    fs::write(&file, text).unwrap();
-    let mut command = command();
-    let output =
-        command.args(["validate", "history", "--model", model]).arg(&file).output().unwrap();
-    let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
-    (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
+/// Checks this history in the file `h`, and makes sure of the exit code. Options may follow the model's name.
+fn decide(text: &str, model: &str, code: i32) -> Assert {
+    let folder = Folder::new();
+    folder.write("h", text);
+    folder.run(&format!("validate history h --model {model}"), code)
 }
 
 /// A write that returned, and a read that does not see it.
@@ -45,8 +41,7 @@ INFO  jepsen.util - 1\t:ok\t:read\tnil
     for (text, lines) in
         [(STALE, "5 to 6"), (&one_vector, "5 to 6"), (log, "4 to 5"), (json, "4 to 5")]
     {
-        let (code, out, err) = decide("history", text, "register");
-        assert_eq!(code, 1, "{out}{err}");
+        let out = decide(text, "register", 1).text();
         let expected = format!(
             "VIOLATED read() of process 1, which returned null (lines {lines}), fits into no order"
         );
@@ -65,13 +60,13 @@ fn concurrent_and_unknown_operations_are_flexible() {
     };
     let unknown = format!("{write}{{:process 0, :type :info, :f :write, :value :timed-out}}\n");
     for before in [write, &unknown] {
-        assert_eq!(decide("h", &format!("{before}{}", read("nil")), "register").0, 0);
-        assert_eq!(decide("h", &format!("{before}{}{}", read("nil"), read("1")), "register").0, 0);
-        assert_eq!(decide("h", &format!("{before}{}{}", read("1"), read("nil")), "register").0, 1);
+        decide(&format!("{before}{}", read("nil")), "register", 0);
+        decide(&format!("{before}{}{}", read("nil"), read("1")), "register", 0);
+        decide(&format!("{before}{}{}", read("1"), read("nil")), "register", 1);
     }
     // A failed write did not happen.
     let failed = format!("{write}{{:process 0, :type :fail, :f :write, :value 1}}\n{}", read("1"));
-    assert_eq!(decide("h", &failed, "register").0, 1);
+    decide(&failed, "register", 1);
 }
 
 #[test]
@@ -84,8 +79,7 @@ fn keys_are_checked_separately() {
 {:process 2, :type :invoke, :f :read, :value #jepsen.independent/tuple [:x nil]}
 {:process 2, :type :ok, :f :read, :value #jepsen.independent/tuple [:x nil]}
 ";
-    let (code, out, _) = decide("h", text, "register");
-    assert_eq!(code, 1);
+    let out = decide(text, "register", 1).text();
     assert!(out.contains("key \"x\": read()") && out.contains("2 objects"), "{out}");
 }
 
@@ -110,15 +104,13 @@ fn invalid_histories_are_refused_with_their_line() {
         (call.replace(":write", ":increment"), "h:1: the model has no operation \"increment\""),
     ];
     for (text, words) in cases {
-        let (code, out, err) = decide("h", &text, "register");
-        assert_eq!(code, 2, "{out}{err}");
-        assert!(err.contains(words), "{err}");
+        decide(&text, "register", 2).stderr(contains(words));
     }
-    assert_eq!(decide("h", call, "set").0, 2);
+    decide(call, "set", 2);
 }
 
 /// A history of one log: sends that were acknowledged at these offsets, and the result of one poll.
-fn of_log(sends: &[(i64, &str)], polled: &[(i64, &str)]) -> (i32, String, String) {
+fn of_log(sends: &[(i64, &str)], polled: &[(i64, &str)], code: i32) -> Assert {
     let mut text = String::new();
     for (offset, value) in sends {
         text.push_str(&format!(
@@ -132,17 +124,17 @@ fn of_log(sends: &[(i64, &str)], polled: &[(i64, &str)]) -> (i32, String, String
         "{{:process 1, :type :invoke, :f :poll, :value [[:poll]]}}\n\
          {{:process 1, :type :ok, :f :poll, :value [[:poll {{:x [{polled}]}}]]}}\n"
     ));
-    decide("h", &text, "kafka")
+    decide(&text, "kafka", code)
 }
 
 #[test]
 fn all_kinds_of_log_errors_are_found() {
     let sends = [(0, "10"), (1, "11"), (4, "12")];
     // The missing offsets may belong to markers.
-    assert_eq!(of_log(&sends, &sends).0, 0);
+    of_log(&sends, &sends, 0);
     // The last record may be lost, or not yet polled.
-    assert_eq!(of_log(&sends, &sends[..2]).0, 3);
-    assert_eq!(of_log(&sends, &[]).0, 3);
+    of_log(&sends, &sends[..2], 3);
+    of_log(&sends, &[], 3);
     let cases: [(&[(i64, &str)], &str); 5] = [
         (&[(0, "10"), (4, "12")], "lost in x: 11 was acknowledged at offset 1 in line 4"),
         (&[(0, "10"), (1, "11"), (2, "11")], "duplicated in x: 11 is at offset 1"),
@@ -154,8 +146,7 @@ fn all_kinds_of_log_errors_are_found() {
         ),
     ];
     for (polled, words) in cases {
-        let (code, out, err) = of_log(&sends, polled);
-        assert!(code == 1 && out.contains(words), "{out}{err}");
+        of_log(&sends, polled, 1).stdout(contains(words));
     }
 }
 
@@ -167,22 +158,15 @@ fn refused_values_must_not_be_read() {
 {:process 1, :type :invoke, :f :poll, :value nil}
 {:process 1, :type :ok, :f :poll, :value {:x [[0 7]]}}
 ";
-    let (code, out, err) = decide("h", text, "kafka");
-    assert!(code == 1 && out.contains("refused-but-read in x: 7"), "{out}{err}");
+    decide(text, "kafka", 1).stdout(contains("refused-but-read in x: 7"));
 }
 
 #[test]
 fn a_page_shows_the_impossible_operation() {
-    let folder = TempDir::new().unwrap();
-    let (file, page) = (folder.path().join("history.edn"), folder.path().join("page.html"));
-    fs::write(&file, STALE).unwrap();
-    let validate = |model: &str| {
-        let mut command = command();
-        command.args(["validate", "history", "--model", model, "--html"]).arg(&page).arg(&file);
-        command.output().unwrap().status.code()
-    };
-    assert_eq!(validate("register"), Some(1));
-    let html = fs::read_to_string(&page).unwrap();
+    let folder = Folder::new();
+    folder.write("history.edn", STALE);
+    folder.run("validate history --model register --html page.html history.edn", 1);
+    let (page, html) = (folder.path("page.html"), folder.read("page.html"));
     // Both the read and the write before it link to their rows.
     for part in
         ["<a class=\"bad\" href=\"#o0-1\">", "<tr id=\"o0-1\">", "href=\"#o0-0\"", "write(1)"]
@@ -190,61 +174,51 @@ fn a_page_shows_the_impossible_operation() {
         assert!(html.contains(part), "{part} is not in {html}");
     }
     fs::remove_file(&page).unwrap();
-    assert_eq!(validate("kafka"), Some(2));
+    folder.run("validate history --model kafka --html page.html history.edn", 2);
     assert!(!page.exists());
 }
 
 #[test]
 fn options_resolve_ambiguous_histories() {
-    let validate = |history: &str, options: &[&str]| {
-        let mut command = command();
-        command.args(["validate", "history", "-"]).args(options).write_stdin(history);
-        command.output().unwrap().status.code()
+    let validate = |history: &str, options: &str, code: i32| {
+        let line = format!("validate history - {options}");
+        Folder::new().command(&line).write_stdin(history).assert().code(code);
     };
     let read = "0 :invoke :read nil\n0 :ok :read 0\n";
-    assert_eq!(validate(read, &["--model", "register"]), Some(1));
-    assert_eq!(validate(read, &["--model", "register", "--initial", "0"]), Some(0));
-    assert_eq!(validate(read, &["--model", "counter", "--initial", "0"]), Some(2));
+    validate(read, "--model register", 1);
+    validate(read, "--model register --initial 0", 0);
+    validate(read, "--model counter --initial 0", 2);
     let pairs = "0 :invoke :read [:x nil]\n0 :ok :read [:x nil]\n";
-    assert_eq!(validate(pairs, &["--model", "register"]), Some(0));
-    assert_eq!(validate(pairs, &["--model", "register", "--no-keys"]), Some(1));
-    assert_eq!(validate(read, &["--model", "register", "--keys"]), Some(2));
+    validate(pairs, "--model register", 0);
+    validate(pairs, "--model register --no-keys", 1);
+    validate(read, "--model register --keys", 2);
 }
 
 #[test]
 fn a_log_from_a_pipe_may_quote_latin1() {
-    let mut command = command();
-    command.args(["validate", "history", "-", "--model", "register"]);
+    let folder = Folder::new();
+    let mut command = folder.command("validate history - --model register");
     command.write_stdin(*b"caf\xe9\n0 :invoke :read nil\n0 :ok :read 7\n").assert().code(1);
 }
 
 #[test]
 fn workloads_without_a_model_are_refused_by_name() {
     for name in ["rw-register", "bank", "broadcast"] {
-        let (code, _, err) = decide("h", STALE, name);
-        assert!(code == 2 && err.contains(&format!("workload {name} is not supported")), "{err}");
+        decide(STALE, name, 2).stderr(contains(format!("workload {name} is not supported")));
     }
 }
 
 #[test]
 fn transactions_are_checked_at_the_given_isolation_level() {
-    let folder = TempDir::new().unwrap();
-    let file = folder.path().join("history.edn");
     let skew = "\
 {:process 0, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}
 {:process 1, :type :invoke, :f :txn, :value [[:r :y nil] [:append :x 1]]}
 {:process 0, :type :ok, :f :txn, :value [[:r :x []] [:append :y 1]]}
 {:process 1, :type :ok, :f :txn, :value [[:r :y []] [:append :x 1]]}
 ";
-    fs::write(&file, skew).unwrap();
-    let validate = |arguments: &[&str]| {
-        let mut command = command();
-        command.args(["validate", "history"]).arg(&file).args(arguments).assert()
-    };
-    let printed = validate(&["--model", "list-append"]).code(1);
-    let printed = String::from_utf8_lossy(&printed.get_output().stdout).into_owned();
+    let printed = decide(skew, "list-append", 1).text();
     assert!(printed.starts_with("VIOLATED serializable: G2-item"), "{printed}");
-    validate(&["--model", "list-append", "--isolation", "snapshot-isolation"]).code(0);
-    validate(&["--model", "list-append", "--initial", "1"]).code(2);
-    validate(&["--model", "kafka", "--isolation", "serializable"]).code(2);
+    decide(skew, "list-append --isolation snapshot-isolation", 0);
+    decide(skew, "list-append --initial 1", 2);
+    decide(skew, "kafka --isolation serializable", 2);
 }

@@ -1,6 +1,7 @@
 //! The command `validate kafka`: exit codes and refusals. Its findings are tested in `crates/brokers/tests/brokers`.
 
 use assert_cmd::Command;
+use predicates::str::contains;
 use std::fs;
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
@@ -32,15 +33,12 @@ fn exit_codes_distinguish_the_verdicts() {
     let (_place, twin) = twin("node.id=4\ncluster.id=sample\n");
     command(&[corpus(2), twin]).assert().code(0);
     command(&[corpus(2)]).assert().code(3);
-    let output = command(&[corpus(2), corpus(3)]).assert().code(1);
-    let text = String::from_utf8(output.get_output().stdout.clone()).unwrap();
-    assert!(text.contains("VIOLATED committed-batch-agreement: "), "{text}");
+    let violated = command(&[corpus(2), corpus(3)]).assert().code(1);
+    violated.stdout(contains("VIOLATED committed-batch-agreement: "));
 }
 
 fn says(command: &mut Command, words: &str) {
-    let output = command.assert().code(2);
-    let text = String::from_utf8(output.get_output().stderr.clone()).unwrap();
-    assert!(text.contains(words), "{text}");
+    command.assert().code(2).stderr(contains(words));
 }
 
 #[test]

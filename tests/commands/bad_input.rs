@@ -1,31 +1,28 @@
 //! Bad input gets exit code 2 and one clear error, which names the file, the place and the reason. No file is
 //! overwritten.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{Folder, Printed, command, run};
+use crate::support::files::{files, project};
+use assert_cmd::assert::Assert;
 use predicates::prelude::*;
 use predicates::str::contains;
 use std::io::Write;
-use std::path::{Path, PathBuf};
-
-fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().unwrap()
-}
-
-fn file(folder: &Path, name: &str, content: &[u8]) -> PathBuf {
-    let path = folder.join(name);
-    std::fs::write(&path, content).unwrap();
-    path
-}
 
 const GOOD: &str = r#"{"format": "highwater-scenario/2", "model": "isr",
 "parameters": {"nodes": ["a", "b", "c"]}, "operations": [{"op": "tick"}]}"#;
 
+/// Replays a file with this content.
+fn replay(content: impl AsRef<[u8]>, code: i32) -> Assert {
+    let folder = Folder::new();
+    folder.write("input.json", content);
+    folder.run("replay input.json", code)
+}
+
 /// Replays `content` and expects one error line that names the file and says all of `parts`.
 fn refused(content: &[u8], parts: &[&str]) {
-    let folder = folder();
-    let path = file(folder.path(), "bad.json", content);
-    let assert = highwater().arg("replay").arg(&path).assert().code(2).stdout("");
-    let output = String::from_utf8(assert.get_output().stderr.clone()).unwrap();
+    let folder = Folder::new();
+    let path = folder.write("bad.json", content);
+    let output = command().arg("replay").arg(&path).assert().code(2).stdout("").errors();
     assert_eq!(output.lines().count(), 1, "one error: {output}");
     for part in parts.iter().copied().chain([path.to_str().unwrap()]) {
         assert!(output.contains(part), "{part:?} is missing in: {output}");
@@ -38,11 +35,19 @@ fn refused_change(from: &str, to: &str, parts: &[&str]) {
     refused(GOOD.replacen(from, to, 1).as_bytes(), parts);
 }
 
+/// The same with other text after `"op":`.
+fn refused_operation(operation: &str, parts: &[&str]) {
+    refused_change("\"tick\"", operation, parts);
+}
+
+/// The same with one more parameter.
+fn refused_parameter(name: &str, value: &str, parts: &[&str]) {
+    refused_change("\"c\"]", &format!("\"c\"], \"{name}\": {value}"), parts);
+}
+
 #[test]
 fn the_unchanged_scenario_is_accepted() {
-    let folder = folder();
-    let path = file(folder.path(), "good.json", GOOD.as_bytes());
-    highwater().arg("replay").arg(path).assert().code(0).stdout(contains("clean"));
+    replay(GOOD, 0).stdout(contains("clean"));
 }
 
 #[test]
@@ -87,23 +92,18 @@ fn a_scenario_with_anything_unknown_is_refused_with_its_place() {
 
 #[test]
 fn an_unknown_operation_is_refused_with_the_known_ones() {
-    refused_change("\"tick\"", "\"tock\"", &["operations[0].op", "tock", "run_until_idle"]);
-    refused_change(
-        "\"tick\"",
-        "\"crash\", \"node\": \"d\"",
-        &["operations[0].node", "\"d\"", "a, b, c"],
-    );
-    refused_change("\"tick\"", "\"fsync\"", &["operations[0]: missing field \"node\""]);
+    refused_operation("\"tock\"", &["operations[0].op", "tock", "run_until_idle"]);
+    refused_operation("\"crash\", \"node\": \"d\"", &["operations[0].node", "\"d\"", "a, b, c"]);
+    refused_operation("\"fsync\"", &["operations[0]: missing field \"node\""]);
     let write = r#""write", "key": "k", "value": "v", "ack": "SOME""#;
-    refused_change("\"tick\"", write, &["operations[0].ack", "SOME", "ALL_ISR"]);
+    refused_operation(write, &["operations[0].ack", "SOME", "ALL_ISR"]);
     let read = r#""read", "key": "k", "level": "GLOBAL""#;
-    refused_change("\"tick\"", read, &["operations[0].level", "GLOBAL", "LOCAL"]);
+    refused_operation(read, &["operations[0].level", "GLOBAL", "LOCAL"]);
 }
 
 #[test]
 fn an_unknown_field_is_refused_with_the_known_ones() {
-    refused_change(
-        "\"tick\"",
+    refused_operation(
         "\"tick\", \"node\": \"a\"",
         &["at operations[0].node: \"tick\" takes no field \"node\"; it takes none\n"],
     );
@@ -114,13 +114,12 @@ fn an_unknown_field_is_refused_with_the_known_ones() {
             "at operations[0].colour: \"write\" takes no field \"colour\"; it takes ack, key, value\n",
         ],
     );
-    refused_change(
-        "\"tick\"",
+    refused_operation(
         "\"lease_read\", \"key\": \"k\", \"node\": \"a\", \"level\": \"LOCAL\"",
         &["at operations[0].level: \"lease_read\" takes no field \"level\"; it takes node, key\n"],
     );
     let twice = "\"tick\", \"op\": \"tick\"";
-    refused_change("\"tick\"", twice, &["at operations[0]: duplicate field `op`\n"]);
+    refused_operation(twice, &["at operations[0]: duplicate field `op`\n"]);
     refused_change("\"op\"", "\"node\"", &["at operations[0]: missing field \"op\"\n"]);
 }
 
@@ -154,31 +153,25 @@ fn an_invalid_expectation_is_refused_with_its_place() {
 #[test]
 fn errors_name_the_range_of_a_number() {
     for number in ["-1", "1.5", "4294967296", "\"one\"", "1e+99"] {
-        refused_change(
-            "\"tick\"",
+        refused_operation(
             &format!("\"drop_message\", \"message\": {number}"),
             &[&format!(
                 "at operations[0].message: {number} is not a whole number from 0 to 4294967295\n"
             )],
         );
     }
-    refused_change(
-        "\"tick\"",
+    refused_operation(
         "\"delay_message\", \"message\": 0, \"ticks\": 100001",
         &["at operations[0].ticks: 100001 is not a whole number from 0 to 100000\n"],
     );
     for number in ["\"soon\"", "\"7\"", "1.5", "null"] {
-        refused_change(
-            "\"nodes\"",
-            &format!("\"ack_timeout\": {number}, \"nodes\""),
-            &[&format!(
-                "at parameters.ack_timeout: {number} is not a whole number from 0 to 100000\n"
-            )],
-        );
+        let why =
+            format!("at parameters.ack_timeout: {number} is not a whole number from 0 to 100000\n");
+        refused_parameter("ack_timeout", number, &[&why]);
     }
-    refused_change(
-        "\"nodes\"",
-        "\"seed\": -1, \"nodes\"",
+    refused_parameter(
+        "seed",
+        "-1",
         &["at parameters.seed: -1 is out of range 0 to 18446744073709551615\n"],
     );
     refused_change("[{\"op\": \"tick\"}]", "{}", &["at operations: expected a list\n"]);
@@ -195,13 +188,9 @@ fn a_node_without_a_name_is_refused() {
 
 #[test]
 fn a_byte_order_mark_is_ignored() {
-    let folder = folder();
-    let marked = format!("\u{feff}{GOOD}");
-    let path = file(folder.path(), "marked.json", marked.as_bytes());
-    highwater().arg("replay").arg(path).assert().code(0).stdout(contains("clean"));
+    replay(format!("\u{feff}{GOOD}"), 0).stdout(contains("clean"));
     let kip = include_str!("../../corpus/regressions/kip-101-weak-isr.json");
-    let path = file(folder.path(), "kip.json", format!("\u{feff}{kip}").as_bytes());
-    highwater().arg("replay").arg(path).assert().code(0);
+    replay(format!("\u{feff}{kip}"), 0);
     refused("\u{feff}".as_bytes(), &["empty"]);
 }
 
@@ -209,10 +198,7 @@ fn a_byte_order_mark_is_ignored() {
 fn a_truncated_file_is_reported_as_such() {
     for end in ["{\"op\": \"tick\"}", "{\"op\": ", "\"operations\": [", "\"parameters\""] {
         let content = &GOOD[..GOOD.find(end).unwrap() + end.len()];
-        let folder = folder();
-        let path = file(folder.path(), "short.json", content.as_bytes());
-        let assert = highwater().arg("replay").arg(&path).assert().code(2).stdout("");
-        let error = String::from_utf8(assert.get_output().stderr.clone()).unwrap();
+        let error = replay(content, 2).stdout("").errors();
         assert!(error.ends_with("the file ends too soon: it is not complete JSON\n"), "{error}");
         assert!(error.contains("column "), "{error}");
         assert!(!error.contains('?'), "{error}");
@@ -221,7 +207,6 @@ fn a_truncated_file_is_reported_as_such() {
 
 #[test]
 fn a_configuration_out_of_range_is_refused_with_its_place() {
-    let config = |fields: &str| format!("\"nodes\": [\"a\", \"b\", \"c\"], {fields}");
     let nodes = "\"nodes\": [\"a\", \"b\", \"c\"]";
     refused_change(nodes, "\"nodes\": [\"a\"]", &["parameters.nodes", "at least two"]);
     refused_change(nodes, "\"nodes\": [\"a\", \"a\"]", &["parameters.nodes", "unique"]);
@@ -231,24 +216,12 @@ fn a_configuration_out_of_range_is_refused_with_its_place() {
         &format!("\"nodes\": [{}]", many.join(",")),
         &["parameters.nodes", "17", "8"],
     );
-    refused_change(nodes, &config("\"leader\": \"d\""), &["parameters.leader", "member"]);
-    refused_change(
-        nodes,
-        &config("\"min_insync_replicas\": 4"),
-        &["parameters.min_insync_replicas", "fit"],
-    );
-    refused_change(
-        nodes,
-        &config("\"replication_delay\": 0"),
-        &["parameters.replication_delay", "positive"],
-    );
-    refused_change(
-        nodes,
-        &config("\"ack_timeout\": -1"),
-        &["parameters.ack_timeout", "-1", "out of range"],
-    );
-    refused_change(nodes, &config("\"ack_timeout\": 1e99"), &["parameters.ack_timeout"]);
-    refused_change(nodes, &config("\"seed\": -1"), &["parameters.seed"]);
+    refused_parameter("leader", "\"d\"", &["parameters.leader", "member"]);
+    refused_parameter("min_insync_replicas", "4", &["parameters.min_insync_replicas", "fit"]);
+    refused_parameter("replication_delay", "0", &["parameters.replication_delay", "positive"]);
+    refused_parameter("ack_timeout", "-1", &["parameters.ack_timeout", "-1", "out of range"]);
+    refused_parameter("ack_timeout", "1e99", &["parameters.ack_timeout"]);
+    refused_parameter("seed", "-1", &["parameters.seed"]);
 }
 
 #[test]
@@ -278,52 +251,29 @@ fn a_scenario_is_refused_at_the_first_excess_operation() {
 
 #[test]
 fn a_missing_file_and_a_folder_are_refused() {
-    highwater()
-        .args(["replay", "no/such/file.json"])
-        .assert()
-        .code(2)
-        .stderr(contains("no/such/file.json: cannot be read"));
-    highwater()
-        .args(["shrink", "no/such/file.json"])
-        .assert()
-        .code(2)
-        .stderr(contains("no/such/file.json: cannot be read"));
-    let folder = folder();
-    highwater()
-        .arg("replay")
-        .arg(folder.path())
-        .assert()
-        .code(2)
-        .stderr(contains("cannot be read"));
+    for line in ["replay no/such/file.json", "shrink no/such/file.json"] {
+        run(line, 2).stderr(contains("no/such/file.json: cannot be read"));
+    }
+    run("replay .", 2).stderr(contains("cannot be read"));
 }
 
 #[test]
 fn a_bad_file_is_found_before_any_run() {
-    let folder = folder();
-    let good = file(folder.path(), "good.json", GOOD.as_bytes());
-    let bad = file(folder.path(), "bad.json", b"{");
-    highwater()
-        .arg("replay")
-        .args([good, bad])
-        .assert()
-        .code(2)
-        .stdout("")
-        .stderr(contains("bad.json"));
+    let folder = Folder::new();
+    folder.write("good.json", GOOD);
+    folder.write("bad.json", "{");
+    folder.run("replay good.json bad.json", 2).stdout("").stderr(contains("bad.json"));
 }
 
 #[test]
 fn a_file_that_holds_no_golden_runs_is_refused() {
-    let folder = folder();
+    let folder = Folder::new();
     let conform = |name: &str, content: &[u8], part: &str| {
-        let path = file(folder.path(), name, content);
-        let assert = highwater().arg("conform").arg(&path).assert().code(2).stdout("");
+        let path = folder.write(name, content);
+        let assert = command().arg("conform").arg(&path).assert().code(2).stdout("");
         assert.stderr(contains(path.to_str().unwrap()).and(contains(part)));
     };
-    let reference = std::fs::read(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/corpus/reference/minidist-isr.jsonl.gz"
-    ))
-    .unwrap();
+    let reference = std::fs::read(project("corpus/reference/minidist-isr.jsonl.gz")).unwrap();
     conform("empty.jsonl", b"", "empty");
     let all = "expected one of isr-scenario/1, async-scenario/1, wal-scenario/1, raft-scenario/1";
     conform("other.jsonl", b"{\"format\": \"raft-scenario/9\"}\n", all);
@@ -339,59 +289,45 @@ fn a_file_that_holds_no_golden_runs_is_refused() {
     let twice = [&steps[..], steps].concat();
     conform("steps.jsonl", steps, "0 steps for 1 operations");
     conform("twice.jsonl", &twice, "unexpected text follows the end of the run");
-    highwater()
-        .args(["conform", "no.jsonl"])
-        .assert()
-        .code(2)
-        .stderr(contains("no.jsonl: cannot be read"));
+    run("conform no.jsonl", 2).stderr(contains("no.jsonl: cannot be read"));
 }
 
 #[test]
 fn an_unwritable_output_folder_is_refused_first() {
-    let folder = folder();
-    let in_the_way = file(folder.path(), "file", b"precious");
+    let folder = Folder::new();
+    let in_the_way = folder.write("file", b"precious");
     for out in [in_the_way.clone(), in_the_way.join("below")] {
-        highwater()
-            .args(["search", "--out"])
-            .arg(&out)
-            .assert()
-            .code(2)
-            .stdout("")
-            .stderr(contains(out.to_str().unwrap()));
+        let search = folder.command("search --out").arg(&out).assert().code(2);
+        search.stdout("").stderr(contains(out.to_str().unwrap()));
     }
     assert_eq!(std::fs::read(in_the_way).unwrap(), b"precious");
 }
 
 #[test]
 fn bad_options_are_refused_with_valid_ones() {
-    let cases: [(&[&str], &str); 11] = [
-        (&["search", "--variant", "perfect"], "published"),
-        (&["search", "--model", "paxos"], "isr"),
-        (&["search", "--invariant", "nonsense"], "hw-monotonicity"),
-        (&["search", "--ops", "9..3"], "MIN at most MAX"),
-        (&["search", "--ops", "5"], "5..40"),
-        (&["search", "--sequences", "0"], "nothing to run"),
-        (&["search", "--threads", "0"], "1..=1024"),
-        (&["search", "--for", "soon"], "soon"),
-        (&["search", "--seed", "-1"], "or `random`"),
-        (&["list", "nonsense"], "invariants"),
-        (&["list"], "expected one of models, variants, rules, invariants, operations, profiles"),
-    ];
-    let folder = folder();
-    for (arguments, part) in cases {
-        highwater().current_dir(&folder).args(arguments).assert().code(2).stderr(contains(part));
+    for (line, part) in [
+        ("search --variant perfect", "published"),
+        ("search --model paxos", "isr"),
+        ("search --invariant nonsense", "hw-monotonicity"),
+        ("search --ops 9..3", "MIN at most MAX"),
+        ("search --ops 5", "5..40"),
+        ("search --sequences 0", "nothing to run"),
+        ("search --threads 0", "1..=1024"),
+        ("search --for soon", "soon"),
+        ("search --seed -1", "or `random`"),
+        ("list nonsense", "invariants"),
+        ("list", "expected one of models, variants, rules, invariants, operations, profiles"),
+    ] {
+        run(line, 2).stderr(contains(part));
     }
 }
 
 #[test]
 fn a_finding_never_overwrites_a_file() {
-    let folder = folder();
+    let folder = Folder::new();
     let search = || {
-        let mut command = highwater();
-        command.args(["search", "--seed", "1", "--json", "--out"]).arg(folder.path());
-        let output = command.assert().code(1).get_output().stdout.clone();
-        let json: serde_json::Value = serde_json::from_slice(&output).unwrap();
-        PathBuf::from(json["findings"][0]["file"].as_str().unwrap())
+        let json = folder.run("search --seed 1 --json --out found", 1).json();
+        folder.path(json["findings"][0]["file"].as_str().unwrap())
     };
     let first = search();
     assert_eq!(search(), first, "the same finding is the same file");
@@ -402,5 +338,5 @@ fn a_finding_never_overwrites_a_file() {
     assert_ne!(second, first);
     assert_eq!(std::fs::read(&first).unwrap(), edited, "what was there is still there");
     assert_eq!(std::fs::read(&second).unwrap(), found);
-    assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 2, "no half-written file is left");
+    assert_eq!(files(folder.path("found")).len(), 2, "no half-written file is left");
 }

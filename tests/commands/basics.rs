@@ -1,45 +1,31 @@
 //! The commands, as a user types them.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{Folder, Printed, command, highwater, run};
+use crate::support::files::{files, operations};
 use predicates::str::contains;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Runs a search that writes into a new folder. Returns the folder and the only file in it.
-fn search(arguments: &[&str]) -> (tempfile::TempDir, PathBuf) {
-    let folder = tempfile::tempdir().unwrap();
-    highwater().arg("search").args(arguments).arg("--out").arg(folder.path()).assert().code(1);
-    let files: Vec<_> =
-        std::fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert_eq!(files.len(), 1);
-    (folder, files.into_iter().next().unwrap())
-}
-
-fn operations(file: &Path) -> usize {
-    let json: serde_json::Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
-    json["operations"].as_array().unwrap().len()
+fn search(options: &str) -> (Folder, PathBuf) {
+    let folder = Folder::new();
+    folder.run(&format!("search {options} --out found"), 1);
+    let [file] = files(folder.path("found")).try_into().unwrap();
+    (folder, file)
 }
 
 #[test]
 fn a_default_search_finds_a_short_confirmed_violation() {
-    let (_folder, file) = search(&[]);
+    let (_folder, file) = search("");
     assert!(operations(&file) <= 6);
-    highwater().arg("replay").arg(&file).assert().code(0).stdout(contains("as expected"));
-}
-
-#[test]
-fn a_default_search_shows_a_lost_or_differing_record() {
-    let folder = tempfile::tempdir().unwrap();
-    let search = highwater().current_dir(&folder).arg("search").assert().code(1);
-    let text = String::from_utf8_lossy(&search.get_output().stdout);
-    let is_shown = |invariant| text.starts_with(&format!("VIOLATED {invariant} "));
-    assert!(is_shown("acked-durability") || is_shown("committed-prefix-agreement"), "{text}");
+    command().arg("replay").arg(&file).assert().code(0).stdout(contains("as expected"));
 }
 
 #[test]
 fn the_violation_comes_first_and_the_file_last() {
-    let folder = tempfile::tempdir().unwrap();
-    let search = highwater().current_dir(&folder).arg("search").assert().code(1);
-    let text = String::from_utf8(search.get_output().stdout.clone()).unwrap();
+    let text = run("search", 1).text();
+    // A default search shows a lost or differing record.
+    let is_shown = |invariant| text.starts_with(&format!("VIOLATED {invariant} "));
+    assert!(is_shown("acked-durability") || is_shown("committed-prefix-agreement"), "{text}");
     let [violated, evidence, ..] = &text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
     assert!(violated.starts_with("VIOLATED ") && violated.contains(" at operation "), "{text}");
     assert!(evidence.starts_with("  ") && evidence.len() > 20, "{text}");
@@ -51,8 +37,7 @@ fn the_violation_comes_first_and_the_file_last() {
 #[test]
 fn a_misspelt_name_gets_a_suggestion() {
     let refused = |arguments: &str, near: &str| {
-        let refused = highwater().args(arguments.split(' ')).assert().code(2);
-        refused.stderr(contains(format!("; did you mean {near}? expected one of ")));
+        run(arguments, 2).stderr(contains(format!("; did you mean {near}? expected one of ")));
     };
     refused("search --model kraft", "kraft:3.5");
     refused("search --invariant acked-durabilty", "acked-durability");
@@ -65,12 +50,8 @@ fn a_misspelt_name_gets_a_suggestion() {
 #[test]
 fn a_list_may_have_blanks_after_its_commas() {
     let accepted = |arguments: &[&str]| {
-        let folder = tempfile::tempdir().unwrap();
-        let fixed = ["--operations", "write=1, tick=1", "--json", "--for", "60s"];
-        let mut explore = highwater();
-        explore.current_dir(&folder).arg("explore").args(fixed).args(arguments);
-        let explored = explore.assert().code(0);
-        String::from_utf8(explored.get_output().stdout.clone()).unwrap()
+        let fixed = ["explore", "--operations", "write=1, tick=1", "--json", "--for", "60s"];
+        highwater(&[&fixed, arguments].concat(), 0).text()
     };
     for names in [&["hw-monotonicity, epoch-order"][..], &["hw-monotonicity,", "epoch-order"]] {
         let json = accepted(&[&["--invariant"], names].concat());
@@ -84,7 +65,7 @@ fn a_list_may_have_blanks_after_its_commas() {
 fn the_same_seed_writes_the_same_file_on_any_threads() {
     for seed in ["0", "1", "2", "18446744073709551615"] {
         let content = |threads| {
-            let (_folder, file) = search(&["--seed", seed, "--threads", threads]);
+            let (_folder, file) = search(&format!("--seed {seed} --threads {threads}"));
             (file.file_name().unwrap().to_owned(), std::fs::read(file).unwrap())
         };
         let one = content("1");
@@ -96,22 +77,9 @@ fn the_same_seed_writes_the_same_file_on_any_threads() {
 #[test]
 fn the_json_of_a_search_does_not_depend_on_threads_or_time() {
     let json = |threads: &str| {
-        let folder = tempfile::tempdir().unwrap();
-        let output = highwater()
-            .current_dir(&folder)
-            .args([
-                "search",
-                "--seed",
-                "5",
-                "--invariant",
-                "acked-durability",
-                "--json",
-                "--threads",
-                threads,
-            ])
-            .output()
-            .unwrap();
-        let mut json: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let line =
+            format!("search --seed 5 --invariant acked-durability --json --threads {threads}");
+        let mut json = run(&line, 1).json();
         assert!(json["timing"]["seconds"].is_number());
         json.as_object_mut().unwrap().remove("timing");
         json
@@ -130,41 +98,23 @@ fn the_json_of_a_search_does_not_depend_on_threads_or_time() {
 
 #[test]
 fn a_clean_search_exits_with_0() {
-    let folder = tempfile::tempdir().unwrap();
-    highwater()
-        .current_dir(&folder)
-        .args(["search", "--sequences", "2000", "--invariant", "stale-epoch-rejection"])
-        .assert()
-        .code(0)
+    run("search --sequences 2000 --invariant stale-epoch-rejection", 0)
         .stdout(contains("clean: published, seed 0, 2000 sequences"));
 }
 
 #[test]
 fn an_invariant_without_its_premise_is_not_tested() {
-    let folder = tempfile::tempdir().unwrap();
-    highwater()
-        .current_dir(&folder)
-        .args([
-            "search",
-            "--sequences",
-            "1",
-            "--ops",
-            "1..1",
-            "--invariant",
-            "stale-epoch-rejection",
-        ])
-        .assert()
-        .code(0)
+    run("search --sequences 1 --ops 1..1 --invariant stale-epoch-rejection", 0)
         .stdout(contains("stale-epoch-rejection        NOT TESTED"));
 }
 
 #[test]
 fn an_unmet_expectation_exits_with_1() {
-    let (_folder, file) = search(&["--invariant", "committed-prefix-agreement"]);
+    let (_folder, file) = search("--invariant committed-prefix-agreement");
     let text = std::fs::read_to_string(&file).unwrap();
     let replay = |content: &str, code: i32| {
         std::fs::write(&file, content).unwrap();
-        highwater().arg("replay").arg(&file).assert().code(code)
+        command().arg("replay").arg(&file).assert().code(code)
     };
     replay(&text, 0);
     let other = text.replace(
@@ -182,8 +132,7 @@ fn an_unmet_expectation_exits_with_1() {
 #[test]
 fn list_prints_every_general_invariant_with_its_statement() {
     use highwater::invariants::InvariantId;
-    let output = highwater().args(["list", "invariants"]).assert().code(0);
-    let text = String::from_utf8(output.get_output().stdout.clone()).unwrap();
+    let text = run("list invariants", 0).text();
     let name = |line: &str| line.split_whitespace().next().unwrap().to_owned();
 
     for invariant in InvariantId::known() {
@@ -194,7 +143,7 @@ fn list_prints_every_general_invariant_with_its_statement() {
         assert!(said.starts_with(invariant.statement()), "{line}");
     }
     for what in ["models", "variants", "rules", "operations", "profiles"] {
-        highwater().args(["list", what, "--json"]).assert().code(0).stdout(contains("statement"));
+        highwater(&["list", what, "--json"], 0).stdout(contains("statement"));
     }
 }
 
@@ -208,8 +157,7 @@ fn help_names_the_default_variant() {
         ("corpus generate", "hardened"),
     ];
     for (command, variant) in defaults {
-        let help = highwater().args(command.split(' ')).arg("--help").assert().code(0);
-        let text = String::from_utf8(help.get_output().stdout.clone()).unwrap();
+        let text = run(&format!("{command} --help"), 0).text();
         let said = text.split("--variant <NAME>").nth(1).unwrap().split(']').next().unwrap();
         assert!(said.ends_with(&format!("[default: {variant}")), "{command}: {said}");
     }
@@ -217,9 +165,8 @@ fn help_names_the_default_variant() {
 
 #[test]
 fn a_trace_shows_every_event_under_its_operation() {
-    let (_folder, file) = search(&["--invariant", "committed-prefix-agreement"]);
-    let output = highwater().args(["replay", "--trace"]).arg(&file).assert().code(0);
-    let text = String::from_utf8(output.get_output().stdout.clone()).unwrap();
+    let (_folder, file) = search("--invariant committed-prefix-agreement");
+    let text = command().args(["replay", "--trace"]).arg(&file).assert().code(0).text();
     for part in [
         "-- creation",
         "isr_group_created",
@@ -233,8 +180,7 @@ fn a_trace_shows_every_event_under_its_operation() {
 
 #[test]
 fn shrink_makes_a_long_scenario_short_and_keeps_its_names() {
-    let folder = tempfile::tempdir().unwrap();
-    let long = folder.path().join("long.json");
+    let folder = Folder::new();
     let noise = r#"{"op": "tick"}, {"op": "read", "key": "other", "level": "LOCAL"}, "#.repeat(20);
     let text = format!(
         r#"{{"format": "highwater-scenario/2", "model": "isr", "parameters": {{"nodes": ["x", "y", "z"]}},
@@ -243,66 +189,35 @@ fn shrink_makes_a_long_scenario_short_and_keeps_its_names() {
         {{"op": "crash", "node": "z"}}, {{"op": "crash", "node": "y"}}, {noise}
         {{"op": "write", "key": "key", "value": "two", "ack": "LEADER"}}, {{"op": "tick"}}]}}"#
     );
-    std::fs::write(&long, text).unwrap();
-    let output = highwater()
-        .arg("shrink")
-        .arg(&long)
-        .args(["--invariant", "committed-on-min-insync", "--json", "--out"])
-        .arg(folder.path())
-        .assert()
-        .code(0);
-    let json: serde_json::Value = serde_json::from_slice(&output.get_output().stdout).unwrap();
-    let short = PathBuf::from(json["file"].as_str().unwrap());
+    folder.write("long.json", text);
+    let json = folder.run("shrink long.json --invariant committed-on-min-insync --json", 0).json();
+    let short = folder.path(json["file"].as_str().unwrap());
     assert!(operations(&short) <= 3, "{json}");
     let content = std::fs::read_to_string(&short).unwrap();
     assert!(content.contains("\"nodes\":[\"x\",\"y\"]"), "two of its nodes are enough: {content}");
     assert!(content.contains("\"key\":\"key\""), "{content}");
-    highwater().arg("replay").arg(&short).assert().code(0);
+    command().arg("replay").arg(&short).assert().code(0);
 }
 
 #[test]
 fn unreached_coverage_exits_with_3() {
-    let folder = tempfile::tempdir().unwrap();
-    let search = |arguments: &[&str], code: i32| {
-        let fixed = ["search", "--invariant", "stale-epoch-rejection", "--require-coverage"];
-        highwater().current_dir(&folder).args(fixed).args(arguments).assert().code(code)
-    };
-    search(&["--sequences", "5000"], 0);
-    let calm = search(&["--sequences", "200", "--profile", "calm"], 3);
+    let search = "search --invariant stale-epoch-rejection --require-coverage";
+    run(&format!("{search} --sequences 5000"), 0);
+    let calm = run(&format!("{search} --sequences 200 --profile calm"), 3);
     calm.stderr(contains("not tested: stale-epoch-rejection")).stdout(contains("NOT TESTED"));
 }
 
 #[test]
 fn max_findings_limits_the_number_of_findings() {
-    let folder = tempfile::tempdir().unwrap();
-    let output = highwater()
-        .current_dir(&folder)
-        .args(["search", "--max-findings", "3", "--json"])
-        .output()
-        .unwrap();
-    let json: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let json = run("search --max-findings 3 --json", 1).json();
     assert!(json["groups"].as_array().unwrap().len() >= 3);
     assert_eq!(json["stopped"], true);
 }
 
 #[test]
 fn weights_replace_those_of_the_profile() {
-    let folder = tempfile::tempdir().unwrap();
-    let output = highwater()
-        .current_dir(&folder)
-        .args([
-            "search",
-            "--invariant",
-            "none",
-            "--sequences",
-            "500",
-            "--weights",
-            "crash=0,tick=0",
-            "--json",
-        ])
-        .output()
-        .unwrap();
-    let json: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let json =
+        run("search --invariant none --sequences 500 --weights crash=0,tick=0 --json", 3).json();
     let generated =
         |kind: &str| json["coverage"]["operations"][kind]["generated"].as_u64().unwrap();
     assert_eq!((generated("crash"), generated("tick")), (0, 0));
@@ -311,39 +226,20 @@ fn weights_replace_those_of_the_profile() {
 
 #[test]
 fn checking_determinism_finds_none_in_the_model() {
-    let folder = tempfile::tempdir().unwrap();
-    highwater()
-        .current_dir(&folder)
-        .args([
-            "search",
-            "--invariant",
-            "stale-epoch-rejection",
-            "--sequences",
-            "2000",
-            "--check-determinism",
-        ])
-        .assert()
-        .code(0);
+    run("search --invariant stale-epoch-rejection --sequences 2000 --check-determinism", 0);
 }
 
 #[test]
 fn a_hardened_search_finds_nothing_and_leaves_no_invariant_untested() {
-    let folder = tempfile::tempdir().unwrap();
-    highwater()
-        .current_dir(&folder)
-        .args(["search", "--variant", "hardened", "--sequences", "20000", "--require-coverage"])
-        .assert()
-        .code(0)
+    run("search --variant hardened --sequences 20000 --require-coverage", 0)
         .stdout(contains("clean: hardened"));
 }
 
 #[test]
 fn a_search_warns_of_an_option_that_it_ignores() {
     let warns = |model: &str| {
-        let folder = tempfile::tempdir().unwrap();
         let words = format!("search --model {model} --variant hardened --nodes 5 --sequences 9");
-        let ran = highwater().args(words.split(' ')).current_dir(&folder).assert().success();
-        String::from_utf8_lossy(&ran.get_output().stderr).contains("--nodes is ignored")
+        run(&words, 0).errors().contains("--nodes is ignored")
     };
     assert_eq!(["isr", "async", "raft"].map(warns), [true, true, false]);
 }

@@ -1,10 +1,9 @@
 //! Help fits on a screen or two, and is about the model that is named.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{Printed, run};
 
 fn help(arguments: &str) -> String {
-    let help = highwater().args(arguments.split(' ')).arg("--help").assert().code(0);
-    String::from_utf8(help.get_output().stdout.clone()).unwrap()
+    run(&format!("{arguments} --help"), 0).text()
 }
 
 /// The text under a heading.
@@ -45,5 +44,5 @@ fn help_shows_the_options_of_the_named_model_alone() {
     let help = help("explore");
     assert!(help.contains("--lease-duration <N>") && !help.contains("--fencings <N>"), "{help}");
     // Options that the help omits are accepted, too.
-    highwater().args(["explore", "--fencings", "1", "--help"]).assert().code(0);
+    run("explore --fencings 1 --help", 0);
 }

@@ -1,9 +1,9 @@
 //! Scenario files are read as people and programs save them: plain or packed, marked or not, from a file or a pipe.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{Folder, command as highwater};
+use crate::support::files::regression;
 use predicates::prelude::*;
 use predicates::str::{contains, starts_with};
-use std::path::Path;
 
 const PLAIN: &str = r#"{"format": "highwater-scenario/2", "model": "isr",
 "parameters": {"nodes": ["a", "b", "c"]}, "operations": [{"op": "tick"}]}"#;
@@ -15,9 +15,6 @@ const PACKED: &[u8] = b"\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\x03\x1d\x8c\x31\x0e
 \x5e\xf5\xb2\xa3\x38\x8e\xeb\x01\x0a\xfb\x19\x23\x61\x1d\xbe\xf4\x64\xa3\x26\x5a\xfe\xbc\x7b\x8e\x37\x4d\xd2\x07\x63\
 \x1d\x3f\x64\x73\x46\xfc\x7c\x00\x00\x00";
 
-/// A counterexample.
-const BROKEN: &str = "corpus/regressions/published-acked-durability-acked-not-in-history.json";
-
 /// [`PLAIN`] in each of its wrappings.
 fn wrappings() -> [Vec<u8>; 4] {
     let marked = format!("\u{feff}{PLAIN}");
@@ -27,10 +24,9 @@ fn wrappings() -> [Vec<u8>; 4] {
 
 #[test]
 fn replay_reads_every_encoding_of_a_scenario() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("saved");
+    let folder = Folder::new();
     for bytes in wrappings() {
-        std::fs::write(&file, &bytes).unwrap();
+        let file = folder.write("saved", &bytes);
         let is_shown =
             || contains("\n     1 tick\n").and(contains("clean: no invariant is violated"));
         highwater().arg("replay").arg(&file).assert().code(0).stdout(is_shown());
@@ -41,29 +37,25 @@ fn replay_reads_every_encoding_of_a_scenario() {
 
 #[test]
 fn a_trace_is_written_of_standard_input_too() {
-    let folder = tempfile::tempdir().unwrap();
-    let trace = folder.path().join("run.jsonl");
-    let replay = ["replay", "-", "--trace-out", trace.to_str().unwrap()];
-    highwater().args(replay).write_stdin(PACKED).assert().code(0);
-    assert!(std::fs::read_to_string(trace).unwrap().contains(r#"{"event":"step""#));
+    let folder = Folder::new();
+    folder.command("replay - --trace-out run.jsonl").write_stdin(PACKED).assert().code(0);
+    assert!(folder.read("run.jsonl").contains(r#"{"event":"step""#));
 }
 
 #[test]
 fn shrink_reads_standard_input() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(BROKEN);
-    let mut command = highwater();
-    command.args(["shrink", "-"]).current_dir(&folder).write_stdin(std::fs::read(file).unwrap());
-    command.assert().code(0).stdout(contains("VIOLATED acked-durability"));
+    let folder = Folder::new();
+    let file = regression("published-acked-durability-acked-not-in-history.json");
+    let shrunk = folder.command("shrink -").write_stdin(std::fs::read(file).unwrap()).assert();
+    shrunk.code(0).stdout(contains("VIOLATED acked-durability"));
     let clean = highwater().args(["shrink", "-"]).write_stdin(PLAIN).assert().code(2);
     clean.stderr(contains("standard input: nothing to shrink"));
 }
 
 #[test]
 fn a_converted_file_stays_compressed() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("old.json.gz");
-    std::fs::write(&file, PACKED).unwrap();
+    let folder = Folder::new();
+    let file = folder.write("old.json.gz", PACKED);
     highwater().args(["corpus", "convert"]).arg(&file).assert().code(0);
     let converted = std::fs::read(&file).unwrap();
     assert!(converted.starts_with(&PACKED[..3]) && converted != PACKED);

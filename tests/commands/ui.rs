@@ -1,13 +1,13 @@
 //! `ui` as seen by a browser, by another program of this machine, and by a foreign page.
 
-use crate::support::command::{LIMIT, command, until};
+use crate::support::command::{Folder, LIMIT, run, until};
+use crate::support::files::regression;
 use assert_cmd::cargo::cargo_bin;
 use predicates::str::contains;
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
 use std::process::Child;
 
 /// A server, which ends with the test.
@@ -75,10 +75,6 @@ impl Drop for Server {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
-}
-
-fn regression(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions").join(name)
 }
 
 #[test]
@@ -154,10 +150,9 @@ fn saved_scenarios_can_be_replayed() {
     let offers = here["offers"].as_array().unwrap();
     let place = offers.iter().position(|offer| offer["is_refused"] == false).unwrap();
     let run = asked("run", json!({"scenario": scenario, "keep": 3, "take": [place]}));
-    let folder = tempfile::tempdir().unwrap();
-    let saved = folder.path().join("run.json");
-    std::fs::write(&saved, run["scenario"].as_str().unwrap()).unwrap();
-    let replay = command().arg("replay").arg(&saved).assert();
+    let folder = Folder::new();
+    folder.write("run.json", run["scenario"].as_str().unwrap());
+    let replay = folder.command("replay run.json").assert();
     replay.stdout(contains(offers[place]["words"].as_str().unwrap()));
 }
 
@@ -165,8 +160,6 @@ fn saved_scenarios_can_be_replayed() {
 fn a_used_port_and_a_missing_file_are_errors() {
     let server = Server::start(&[]);
     let port = server.host.split_once(':').unwrap().1;
-    let mut other = command();
-    other.args(["ui", "--port", port]).assert().code(2).stderr(contains("choose another one"));
-    let mut other = command();
-    other.args(["ui", "missing.json"]).assert().code(2).stderr(contains("missing.json"));
+    run(&format!("ui --port {port}"), 2).stderr(contains("choose another one"));
+    run("ui missing.json", 2).stderr(contains("missing.json"));
 }

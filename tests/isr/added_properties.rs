@@ -42,7 +42,7 @@ fn violation(lab: &Lab) -> (String, Value) {
     (report, serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap())
 }
 
-fn explored(model: impl Checked) -> Explored<AnyModel> {
+fn explored(model: &impl Checked) -> Explored<AnyModel> {
     let model = AnyModel::new(model.for_exploration());
     let bounds = Bounds::parse::<IsrModel>("write=2,crash_losing=1,restart,tick").unwrap();
     Exploration { bounds, ..Exploration::of(&model) }.run(|| true, |_| ())
@@ -58,7 +58,7 @@ fn a_false_property_is_found_shrunk_and_replayed() {
 
 #[test]
 fn an_exploration_finds_a_false_property() {
-    let explored = explored(hardened(Hw::KnownPerNode).with_properties::<Mine>());
+    let explored = explored(&hardened(Hw::KnownPerNode).with_properties::<Mine>());
     let scenario = &explored.counterexamples[0].scenario;
     assert_eq!(scenario.operations.len(), 1);
     assert_eq!(scenario.verdict().failures[0].property().name(), "isr-knows-hw");
@@ -68,9 +68,9 @@ fn an_exploration_finds_a_false_property() {
 #[test]
 fn true_properties_are_clean_and_add_no_states() {
     lab(hardened(Hw::Shared)).check_search(500, tempfile::tempdir().unwrap());
-    let extended = explored(hardened(Hw::Shared).with_properties::<Mine>());
+    let extended = explored(&hardened(Hw::Shared).with_properties::<Mine>());
     assert!(extended.is_clean());
-    assert_eq!(extended.levels, explored(hardened(Hw::Shared)).levels);
+    assert_eq!(extended.levels, explored(&hardened(Hw::Shared)).levels);
 }
 
 /// The report shows what is forwarded: the generator, shrinking, pictures and the preventing rule.

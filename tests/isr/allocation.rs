@@ -2,13 +2,13 @@
 //! logs and queues fit into the memory of earlier runs.
 #![allow(unsafe_code, reason = "a global allocator is unsafe to implement")]
 
+use crate::support::isr::search;
 use highwater::explore::{Bounds, Exploration, Progress};
 use highwater::invariants::{GENERAL, KeyId, NodeId, ValueId};
 use highwater::isr::{AckLevel, Generator, IsrModel, Operation, ReadLevel, Rules, Variant};
 use highwater::kip::{KipModel, Preset};
 use highwater::model::{Checked, Model};
 use highwater::run::{Room, Run};
-use highwater::search::{Campaign, Stop};
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -113,16 +113,9 @@ fn ten_thousand_faults_and_ticks_allocate_nothing() {
 
 #[test]
 fn allocations_do_not_grow_with_operations() {
-    let campaign = Campaign {
-        source: &Generator { operations: 20..=20, ..Generator::default() },
-        seed: 0,
-        range: 0..2_000,
-        selection: GENERAL,
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
+    let source = Generator { operations: 20..=20, ..Generator::default() };
     let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap();
-    let count = pool.install(|| allocations(|| drop(campaign.run::<IsrModel>(|| true, |_| ()))));
+    let count = pool.install(|| allocations(|| drop(search(&source, 0, 0..2_000, GENERAL))));
     // Only message storms, snapshots, and long logs of partitions that do not recover allocate memory.
     assert!(count < 8 * 2_000, "{count} allocations for 2,000 sequences of 20 operations");
 }

@@ -1,11 +1,8 @@
 //! Authoritative reads can be refused although every entry is committed: the lease has expired, too few replicas are in
 //! sync, or the node does not lead.
 
-use highwater::isr::{GroupBuilder, IsrError, IsrGroup, ReadLevel};
-
-fn three_nodes() -> GroupBuilder {
-    IsrGroup::builder().nodes(["node-1", "node-2", "node-3"]).min_insync_replicas(2)
-}
+use crate::support::isr::three_nodes;
+use highwater::isr::{IsrError, ReadLevel};
 
 #[test]
 fn authoritative_reads_need_a_valid_lease() {

@@ -1,20 +1,10 @@
 //! Two writes of the same value in one epoch are two entries, so replacing one by the other is detected.
 
+use crate::support::isr::scenario;
 use highwater::invariants::{Canonical, Entry, InvariantId, NodeId, Selection, View};
-use highwater::isr::IsrModel;
 use highwater::model::Words;
 use highwater::picture::Picture;
 use highwater::run::Run;
-use highwater::scenario::ScenarioFile;
-use std::path::Path;
-
-fn scenario(operations: &str) -> ScenarioFile<IsrModel> {
-    let text = format!(
-        r#"{{"format": "highwater-scenario/2", "model": "isr",
-            "parameters": {{"nodes": ["a", "b", "c"]}}, "operations": [{operations}]}}"#
-    );
-    ScenarioFile::parse(&IsrModel::default(), Path::new("test"), text.as_bytes()).unwrap()
-}
 
 /// The leader loses an entry that its followers have. It continues in the same epoch, and writes the same key and value
 /// at the same offset again.
@@ -27,7 +17,7 @@ const REWRITE: &str = r#"
 
 #[test]
 fn a_rewrite_by_an_equal_value_is_a_violation() {
-    let scenario = scenario(REWRITE);
+    let scenario = scenario("published", REWRITE);
     let picture = Picture::checking(&scenario, Selection::only(InvariantId::EpochOrder));
     let [violation] = picture.violations.as_slice() else { panic!("{:?}", picture.violations) };
     assert_eq!(
@@ -47,7 +37,7 @@ fn a_rewrite_by_an_equal_value_is_a_violation() {
 
 /// The fingerprints of the states after each operation.
 fn fingerprints(operations: &str) -> Vec<u64> {
-    let scenario = scenario(operations).scenario;
+    let scenario = scenario("published", operations).scenario;
     let mut run = Run::of(&scenario, Selection::NONE);
     let operations = scenario.operations.iter();
     let after = operations.map(|operation| {
@@ -79,7 +69,7 @@ fn numbers_of_writes_are_not_part_of_the_identity() {
         1,
     );
     let logs = |operations: &str| {
-        let scenario = scenario(operations).scenario;
+        let scenario = scenario("published", operations).scenario;
         let mut run = Run::of(&scenario, Selection::NONE);
         for operation in &scenario.operations {
             run.apply(operation);

@@ -1,6 +1,8 @@
 //! The seeds of the fuzz targets run through the same functions as in the targets, so that they stay valid. Bytes and
 //! scenarios convert both ways without loss.
 
+use crate::support::files::{files, isr_regressions, project};
+use crate::support::isr::{parse, read};
 use highwater::fuzz::{Coverage, Feature, Fuzzed, features_of, minimize, scenario_file};
 use highwater::invariants::{GENERAL, InvariantId};
 use highwater::isr::fuzz::{IsrBytes, differential, fuzz};
@@ -12,40 +14,19 @@ use highwater::scenario::{Expectation, ScenarioFile};
 use highwater::search::Dice;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 const HARDENED: Rules = Rules::of(Variant::Hardened);
 
-fn files(folder: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus").join(folder);
-    let mut files: Vec<_> =
-        std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.sort();
-    files
-}
-
 fn seeds() -> Vec<(PathBuf, Vec<u8>)> {
-    let seeds: Vec<_> = files("isr_ops")
-        .into_iter()
-        .map(|file| {
-            let bytes = std::fs::read(&file).unwrap();
-            (file, bytes)
-        })
-        .collect();
+    let with_bytes = |file: PathBuf| (file.clone(), std::fs::read(file).unwrap());
+    let seeds: Vec<_> = files(project("corpus/isr_ops")).into_iter().map(with_bytes).collect();
     assert!(seeds.len() > 100, "{} seeds", seeds.len());
     seeds
 }
 
 fn regressions() -> Vec<ScenarioFile<IsrModel>> {
-    let files = files("regressions")
-        .into_iter()
-        .filter(|file| file.extension().is_some_and(|extension| extension == "json"))
-        // Fuzz inputs can only express scenarios of the model isr.
-        .filter(|file| {
-            let name = file.file_name().unwrap().to_string_lossy();
-            ["hardened-", "published-"].iter().any(|isr| name.starts_with(isr))
-        });
-    let scenarios = files.map(|file| ScenarioFile::read(&IsrModel::default(), &file).unwrap());
+    let scenarios = isr_regressions().into_iter().map(|file| read(&file));
     // A fuzz target checks only the general invariants.
     let is_usual = |file: &ScenarioFile<IsrModel>| match file.expectation {
         Some(Expectation::Violated { property, .. }) => GENERAL.contains(property),
@@ -54,10 +35,6 @@ fn regressions() -> Vec<ScenarioFile<IsrModel>> {
     let scenarios: Vec<_> = scenarios.filter(is_usual).collect();
     assert!(scenarios.len() >= 45, "{} scenarios", scenarios.len());
     scenarios
-}
-
-fn parse(json: &str) -> ScenarioFile<IsrModel> {
-    ScenarioFile::parse(&IsrModel::default(), Path::new("test"), json.as_bytes()).unwrap()
 }
 
 /// The scenario after it was written to a file and read again.

@@ -1,21 +1,14 @@
 //! The generator reaches everything that it should.
 
+use crate::support::isr::{generator, search};
 use highwater::invariants::{GENERAL, InvariantId};
-use highwater::isr::{Branch, Generator, IsrModel, Operation, Rules, Variant};
+use highwater::isr::{Branch, Operation, Variant};
 use highwater::model::Kind;
-use highwater::search::{Campaign, Stop, Tally};
+use highwater::search::Tally;
 use std::collections::BTreeSet;
 
 fn run(variant: Variant, sequences: u64) -> Tally {
-    let campaign = Campaign {
-        source: &Generator { rules: Rules::of(variant), ..Generator::default() },
-        seed: 1,
-        range: 0..sequences,
-        selection: GENERAL,
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
-    campaign.run::<IsrModel>(|| true, |_| ()).tally
+    search(&generator(variant), 1, 0..sequences, GENERAL).tally
 }
 
 /// All answers of a partition except two refusals, which need unknown nodes or very many names.

@@ -1,36 +1,25 @@
 //! The published variant behaves as the reference simulator does: every outcome, every state after
 //! every operation, every trace event.
 
-use highwater::conform::{Conformance, GoldenFile, conform};
+use crate::support::golden::{assert_all_pass, conformance, reference};
+use highwater::conform::{Conformance, GoldenFile};
 use highwater::isr::GoldenGroup;
 use std::io::Write;
-use std::path::Path;
-
-/// Compares a golden run with the partition.
-fn conformance(file: &Path) -> Conformance {
-    let lines = GoldenFile::read(file).unwrap();
-    conform::<GoldenGroup>(file, &lines, &|| ()).unwrap()
-}
-
-const REFERENCE: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/reference/minidist-isr.jsonl.gz");
 
 #[test]
 fn all_300_golden_runs_pass() {
-    let conformance = conformance(Path::new(REFERENCE));
-    assert!(conformance.first_difference.is_none(), "{:?}", conformance.first_difference);
-    assert_eq!((conformance.passed, conformance.failed), (300, 0));
+    assert_all_pass::<GoldenGroup>("isr", 300);
 }
 
 /// The result for a golden line, and for a copy with one change.
 fn with_one_change(name: &str, from: &str, to: &str) -> Conformance {
-    let golden = GoldenFile::read(Path::new(REFERENCE)).unwrap();
+    let golden = GoldenFile::read(&reference("isr")).unwrap();
     let mut lines = golden.lines().map(|(_, line)| line);
     let line = lines.find(|line| line.contains(&format!("\"name\":\"{name}\""))).unwrap();
     assert!(line.contains(from), "the line holds what is to be changed");
     let mut file = tempfile::NamedTempFile::new().unwrap();
     writeln!(file, "{}\n{line}", line.replacen(from, to, 1)).unwrap();
-    conformance(file.path())
+    conformance::<GoldenGroup>(file.path())
 }
 
 #[test]

@@ -1,34 +1,18 @@
 //! The protocol's guarantees to its users, with at least one test for each.
 
+use crate::support::isr::{
+    accepted, isr_events_since, kinds_since, mark, table, three_nodes, tick,
+};
 use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
-    AckLevel, CatchUpMode, GroupBuilder, IsrError, IsrEvent, IsrGroup, Probe, ReadLevel,
-    RejectReason, ShownPayload, Trace, TraceEvent, WriteReason, WriteResult,
+    AckLevel, CatchUpMode, IsrError, IsrEvent, IsrGroup, Probe, ReadLevel, RejectReason,
+    ShownPayload, Trace, TraceEvent, WriteReason, WriteResult,
 };
 use highwater::sim::KernelEvent;
-use std::collections::BTreeMap;
 
 const NODE_1: NodeId = NodeId::new(0);
 const NODE_2: NodeId = NodeId::new(1);
 const NODE_3: NodeId = NodeId::new(2);
-
-/// Three nodes with `min.insync.replicas` 2, and defaults for everything else.
-fn three_nodes() -> GroupBuilder {
-    IsrGroup::builder().nodes(["node-1", "node-2", "node-3"]).min_insync_replicas(2)
-}
-
-fn accepted(offset: u32) -> WriteResult {
-    WriteResult { accepted: true, offset, reason: WriteReason::IsrAcknowledged }
-}
-
-/// The replication events after the first `mark` events.
-fn isr_events_since(mark: usize, group: &IsrGroup<Trace>) -> Vec<IsrEvent> {
-    let events = group.trace().records()[mark..].iter().filter_map(|record| match &record.event {
-        TraceEvent::Protocol(event) => Some(event.clone()),
-        TraceEvent::Kernel(_) => None,
-    });
-    events.collect()
-}
 
 /// Messages sent to `node` after the first `mark` events.
 fn sent_since(mark: usize, node: NodeId, group: &IsrGroup<Trace>) -> Vec<ShownPayload> {
@@ -43,18 +27,10 @@ fn sent_since(mark: usize, node: NodeId, group: &IsrGroup<Trace>) -> Vec<ShownPa
     sent.collect()
 }
 
-fn mark(group: &IsrGroup<Trace>) -> usize {
-    group.trace().records().len()
-}
-
 /// The entry epochs and values of a node's log.
 fn log_of<'a>(probe: &'a Probe, node: &str) -> Vec<(u32, &'a [u8])> {
     let log = probe.nodes[node].log.iter();
     log.map(|entry| (entry.leader_epoch, entry.value.as_slice())).collect()
-}
-
-fn table<const N: usize>(pairs: [(&str, &str); N]) -> BTreeMap<Vec<u8>, Vec<u8>> {
-    pairs.map(|(key, value)| (key.into(), value.into())).into()
 }
 
 #[test]
@@ -80,11 +56,9 @@ fn all_isr_waits_for_every_member() {
 fn all_isr_answers_after_the_high_watermark_moved() {
     let mut group = three_nodes().build_traced().unwrap();
     assert!(group.submit("k", "v", AckLevel::AllIsr).unwrap().is_err(), "it waits");
-    let before = mark(&group);
-    group.tick();
-    let records = &group.trace().records()[before..];
+    let before = tick(&mut group, 1);
     assert_eq!(
-        records.iter().map(|record| record.event.kind()).collect::<Vec<_>>(),
+        kinds_since(before, &group),
         [
             "event_started",
             "message_delivered",
@@ -153,8 +127,7 @@ fn a_replica_rejoins_after_catching_up() {
     // Because of a fourth write, node-3 is behind even when it has the first three.
     let ticket = group.submit("k", "v4", AckLevel::AllIsr).unwrap().unwrap_err();
 
-    let before = mark(&group);
-    group.tick();
+    let before = tick(&mut group, 1);
     let leader_epoch = LeaderEpoch(1);
     let appended =
         |node, offset| IsrEvent::EntryAppended { node, leader_epoch, offset: Offset(offset) };
@@ -195,8 +168,7 @@ fn an_election_fences_the_old_epoch() {
     assert_eq!(before.isr, ["node-2", "node-3"]);
     assert_eq!(before.in_flight, 2);
 
-    let events = mark(&group);
-    group.tick();
+    let events = tick(&mut group, 1);
     let rejected = |node| IsrEvent::AppendRejected {
         node,
         reason: RejectReason::StaleLeaderEpoch,
@@ -372,9 +344,7 @@ fn eventful_run(seed: u64) -> IsrGroup<Trace> {
     writes(&mut group, &["v6", "v7"]);
     group.heal("node-3").unwrap();
     let _ = group.client_read("k", ReadLevel::Linearizable, None);
-    for _ in 0..4 {
-        group.tick();
-    }
+    tick(&mut group, 4);
     group
 }
 

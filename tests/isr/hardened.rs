@@ -1,34 +1,21 @@
 //! Guarantees of the hardened variant, which must not buy safety by refusing everything.
 
+use crate::support::isr::{generator, scenario, search};
 use highwater::invariants::{AckLevel, Event, GENERAL, InvariantId, Observer, Selection, View};
 use highwater::isr::{
-    Branch, Generator, IsrModel, Observed, Operation, Outcome, Partition, Profile, Rules, Variant,
+    Branch, Generator, Observed, Operation, Outcome, Partition, Profile, Variant,
 };
 use highwater::model;
 use highwater::run::{Run, Scenario, run};
-use highwater::scenario::ScenarioFile;
-use highwater::search::{Campaign, Results, Source, Stop};
-use std::path::Path;
+use highwater::search::Source;
 
 fn hardened(profile: Option<Profile>) -> Generator {
-    Generator { profile, rules: Rules::of(Variant::Hardened), ..Generator::default() }
-}
-
-fn search(generator: &Generator, seed: u64, sequences: u64) -> Results {
-    let campaign = Campaign {
-        source: generator,
-        seed,
-        range: 0..sequences,
-        selection: GENERAL,
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
-    campaign.run::<IsrModel>(|| true, |_| ())
+    Generator { profile, ..generator(Variant::Hardened) }
 }
 
 #[test]
 fn hardened_is_clean_in_all_profiles() {
-    let results = search(&hardened(None), 4, 60_000);
+    let results = search(&hardened(None), 4, 0..60_000, GENERAL);
     assert!(results.groups.is_empty(), "{:?}", results.groups);
     for invariant in InvariantId::GENERAL {
         let tested = results.tally.tested[invariant.index()];
@@ -42,14 +29,14 @@ fn hardened_is_clean_in_all_profiles() {
 fn hardened_is_clean_in_long_sequences() {
     for profile in Profile::ALL {
         let generator = Generator { operations: 100..=200, ..hardened(Some(profile)) };
-        let results = search(&generator, 5, 1_500);
+        let results = search(&generator, 5, 0..1_500, GENERAL);
         assert!(results.groups.is_empty(), "{profile:?}: {:?}", results.groups);
     }
 }
 
 #[test]
 fn hardened_accepts_writes_after_each_fault() {
-    let tally = search(&hardened(None), 6, 20_000).tally;
+    let tally = search(&hardened(None), 6, 0..20_000, GENERAL).tally;
     let branches = [
         Branch::WriteAfterElection,
         Branch::WriteAfterLossyCrash,
@@ -105,19 +92,9 @@ fn without_faults_every_all_isr_write_is_accepted() {
     assert_eq!(answers.not_accepted, 0);
 }
 
-fn scenario(operations: &str) -> Scenario<IsrModel> {
-    let text = format!(
-        r#"{{"format": "highwater-scenario/2", "model": "isr",
-            "parameters": {{"variant": "hardened", "nodes": ["a", "b", "c"]}},
-            "operations": [{operations}]}}"#
-    );
-    let file = ScenarioFile::parse(&IsrModel::default(), Path::new("test"), text.as_bytes());
-    file.unwrap().scenario
-}
-
 /// Applies the operations and gives back the last outcome.
 fn last_outcome(operations: &str) -> model::Outcome<Outcome> {
-    let scenario = scenario(operations);
+    let scenario = scenario("hardened", operations).scenario;
     let mut run = Run::of(&scenario, Selection::NONE);
     let outcomes = scenario.operations.iter().map(|operation| run.apply(operation));
     outcomes.last().unwrap()
@@ -167,7 +144,7 @@ fn a_node_with_the_last_copy_takes_over() {
 
 #[test]
 fn recovery_is_tested_with_and_without_losses() {
-    let results = search(&hardened(Some(Profile::PowerLoss)), 9, 20_000);
+    let results = search(&hardened(Some(Profile::PowerLoss)), 9, 0..20_000, GENERAL);
     assert!(results.tally.tested[InvariantId::Recovery.index()] >= 20_000);
     assert!(results.groups.is_empty());
 }
@@ -179,7 +156,7 @@ fn requested_faults_are_no_message_storm() {
     let delay = r#"{"op": "delay_message", "message": 0, "ticks": 500},"#;
     let idle = r#"{"op": "run_until_idle"}"#;
     for text in [format!("{write}{duplicate}{idle}"), format!("{write}{delay}{idle}")] {
-        let verdict = run(&scenario(&text), GENERAL);
+        let verdict = run(&scenario("hardened", &text).scenario, GENERAL);
         assert!(verdict.is_clean(), "{verdict:?}");
     }
 }

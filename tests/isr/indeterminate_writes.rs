@@ -1,10 +1,10 @@
 //! Writes of unknown outcome do not limit the checker: their number and keys do not change the verdict.
 
+use crate::support::files::regression;
+use crate::support::isr::read;
 use highwater::invariants::{AckLevel, GENERAL, InvariantId, KeyId, ValueId};
 use highwater::isr::{IsrModel, Operation, Rules, Settings, Variant};
 use highwater::run::{Scenario, run};
-use highwater::scenario::ScenarioFile;
-use std::path::Path;
 
 /// Writes that are acknowledged after the leader's own append.
 fn leader_writes(key: u16, number: usize) -> impl Iterator<Item = Operation> {
@@ -17,11 +17,8 @@ fn leader_writes(key: u16, number: usize) -> impl Iterator<Item = Operation> {
 
 #[test]
 fn other_keys_hide_no_violation() {
-    let file = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/corpus/regressions/published-client-linearizability-read-not-linearizable.json"
-    );
-    let scenario = ScenarioFile::read(&IsrModel::default(), Path::new(file)).unwrap().scenario;
+    let file = regression("published-client-linearizability-read-not-linearizable.json");
+    let scenario = read(&file).scenario;
     for before in [0, 1_000] {
         let operations = leader_writes(1, before).chain(scenario.operations.iter().copied());
         let verdict = run(&scenario.with(operations.collect()), GENERAL);

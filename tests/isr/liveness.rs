@@ -1,10 +1,11 @@
 //! Liveness of a partition: without a rule that only provides progress, there is a lasso.
 
+use crate::support::identity::identity;
 use crate::support::random_graph::draws;
 use highwater::explore::Bounds;
 use highwater::isr::{IsrModel, Operation, Rules, Settings, Variant};
 use highwater::live::{future, report, what_differs};
-use highwater::model::{Words, without};
+use highwater::model::without;
 use highwater::prelude::*;
 use highwater::scenario::ScenarioFile;
 use std::collections::HashMap;
@@ -96,7 +97,7 @@ fn the_common_prefix_can_be_omitted() {
                 let Some(other) = known.insert(future(&model, &state), state.clone()) else {
                     continue;
                 };
-                if whole(&model, &state) != whole(&model, &other) {
+                if identity(&model, &state) != identity(&model, &other) {
                     left_out += 1;
                     assert_eq!(what_differs(&model, &state, &other), None, "{}", model.title());
                 }
@@ -104,12 +105,6 @@ fn the_common_prefix_can_be_omitted() {
         }
     }
     assert!(left_out > 1000, "{left_out}");
-}
-
-fn whole(model: &IsrModel, state: &<IsrModel as Model>::State) -> Vec<u64> {
-    let mut words = Words::default();
-    model.identify(state, &mut words);
-    words.words().to_vec()
 }
 
 /// States of a random behaviour that has faults at first, and none later.

@@ -1,28 +1,18 @@
 //! Acknowledged writes that no replica has any more are reported and counted, but are no violation.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{Printed, run};
+use crate::support::files::regression;
+use crate::support::isr::{generator, read, scenario, search};
 use highwater::invariants::ledger::Promises;
 use highwater::invariants::{
     AckLevel, Entry, Event, GENERAL, InvariantId, Ledger, NodeId, Observer, Offset, Selection, View,
 };
-use highwater::isr::{Generator, IsrModel, Observed, Partition, Profile, Rules, Variant};
+use highwater::isr::{Generator, IsrModel, Observed, Partition, Profile, Variant};
 use highwater::model::Checked;
 use highwater::picture::{NoticePicture, Picture};
 use highwater::run::{Run, Scenario};
-use highwater::scenario::ScenarioFile;
-use highwater::search::{Campaign, Source, Stop, Tally};
+use highwater::search::{Source, Tally};
 use highwater::sim::Untraced;
-use std::path::Path;
-
-/// A scenario of `hardened` with these operations.
-fn scenario(operations: &str) -> ScenarioFile<IsrModel> {
-    let text = format!(
-        r#"{{"format": "highwater-scenario/2", "model": "isr",
-            "parameters": {{"variant": "hardened", "nodes": ["a", "b", "c"]}},
-            "operations": [{operations}]}}"#
-    );
-    ScenarioFile::parse(&IsrModel::default(), Path::new("test"), text.as_bytes()).unwrap()
-}
 
 /// A run at its end.
 fn finished(scenario: &Scenario<IsrModel>, selection: Selection) -> Run<'_, IsrModel> {
@@ -61,7 +51,7 @@ fn heading_words_and_step(notice: &NoticePicture) -> (&str, &str, usize) {
 
 #[test]
 fn losing_every_copy_is_reported_and_no_violation() {
-    let picture = Picture::of(&scenario(LOSE_EVERYTHING));
+    let picture = Picture::of(&scenario("hardened", LOSE_EVERYTHING));
     assert_eq!(picture.verdict, "clean");
     let notices = picture.notices.iter().map(heading_words_and_step);
     // Two steps follow the last operation: quiescence, and then recovery.
@@ -97,7 +87,7 @@ fn one_synced_copy_prevents_losses() {
         r#"{"op": "run_until_idle"}, {"op": "fsync", "node": "b"}, {"op": "crash", "node": "b""#,
         1,
     );
-    let file = scenario(&synced);
+    let file = scenario("hardened", &synced);
     let run = finished(&file.scenario, GENERAL);
     let ledger = run.ghost().ledger();
     assert_eq!((gone(ledger), ledger.served_at_last()), (Vec::new(), Some(true)));
@@ -147,7 +137,7 @@ fn observed(scenario: &Scenario<IsrModel>) -> (Accepted, Partition) {
 fn reported_losses_agree_with_a_full_search() {
     let (mut lost, mut kept) = (0, 0);
     for variant in [Variant::Published, Variant::Hardened] {
-        let generator = Generator { rules: Rules::of(variant), ..Generator::default() };
+        let generator = generator(variant);
         for index in 0..3_000 {
             let scenario = Source::draw(&generator, 11, index, Vec::new());
             let (Accepted(accepted), state) = observed(&scenario);
@@ -164,17 +154,8 @@ fn reported_losses_agree_with_a_full_search() {
 }
 
 fn tally(seed: u64, range: std::ops::Range<u64>, selection: Selection) -> Tally {
-    let rules = Rules::of(Variant::Hardened);
-    let profile = Some(Profile::PowerLoss);
-    let campaign = Campaign {
-        source: &Generator { profile, rules, ..Generator::default() },
-        seed,
-        range,
-        selection,
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
-    campaign.run::<IsrModel>(|| true, |_| ()).tally
+    let source = Generator { profile: Some(Profile::PowerLoss), ..generator(Variant::Hardened) };
+    search(&source, seed, range, selection).tally
 }
 
 /// The number of sequences that lost a write, and of those in which the partition then refused to serve.
@@ -209,12 +190,9 @@ fn counts_of_losses_add_up_over_shards() {
     assert_eq!(one.counted, whole.counted);
 }
 
-const PLANNED: &str = "corpus/regressions/hardened-acked-by-leader-planned-election.json";
-
 #[test]
 fn a_planned_election_can_lose_a_leader_write() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(PLANNED);
-    let file = ScenarioFile::read(&IsrModel::default(), &path).unwrap();
+    let file = read(&regression("hardened-acked-by-leader-planned-election.json"));
     assert_eq!(file.kinds(), ["write", "controller_elect"]);
     assert_eq!(Picture::of(&file).expectation_met, Some(true));
     // With only the general invariants, nothing is reported as violated or as not checked.
@@ -239,24 +217,14 @@ fn a_planned_election_can_lose_a_leader_write() {
 fn optional_properties_must_be_named() {
     assert!(!GENERAL.contains(InvariantId::AckedByLeader));
     assert_eq!(InvariantId::GENERAL.len(), 14);
-    let folder = tempfile::tempdir().unwrap();
-    let search = |more: &[&str]| {
-        let mut command = highwater();
-        command.args(["search", "--variant", "hardened", "--sequences", "2000", "--json"]);
-        let output = command.args(more).arg("--out").arg(folder.path()).output().unwrap();
-        let json: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
-        (output.status.code(), json)
-    };
-    let (code, json) = search(&[]);
-    assert_eq!(code, Some(0));
+    let search = "search --variant hardened --sequences 2000 --json";
+    let json = run(search, 0).json();
     assert!(json["coverage"]["invariants"]["acked-by-leader"].is_null());
     assert!(json["coverage"]["gone"]["LEADER"]["writes"].as_u64().unwrap() > 0);
-    let (code, json) = search(&["--invariant", "acked-by-leader"]);
-    assert_eq!(code, Some(1));
+    let json = run(&format!("{search} --invariant acked-by-leader"), 1).json();
     assert_eq!(json["findings"][0]["invariant"], "acked-by-leader");
     assert!(json["coverage"]["invariants"]["acked-by-leader"]["tested"].as_u64().unwrap() > 0);
-    let list = highwater().args(["list", "invariants", "--model", "isr"]).output().unwrap();
-    let list = String::from_utf8(list.stdout).unwrap();
+    let list = run("list invariants --model isr", 0).text();
     let optional: Vec<_> = list.lines().filter(|line| line.contains("[optional:")).collect();
     assert_eq!(optional.len(), 1);
     assert!(optional[0].starts_with("acked-by-leader "));
@@ -264,7 +232,7 @@ fn optional_properties_must_be_named() {
 
 #[test]
 fn losses_are_not_part_of_the_identity_by_default() {
-    let Scenario { model, operations, .. } = scenario(LOSE_EVERYTHING).scenario;
+    let Scenario { model, operations, .. } = scenario("hardened", LOSE_EVERYTHING).scenario;
     let fingerprint = |selection| {
         let mut run = Run::new(&model, 0, selection);
         for operation in &operations {

@@ -21,7 +21,6 @@ mod pending_writes;
 mod protocol_details;
 mod quiescence;
 mod refusals;
-mod slow_replica;
 mod state_identity;
 mod strategies;
 mod symmetry;

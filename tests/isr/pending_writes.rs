@@ -1,6 +1,7 @@
 //! Writes that wait. A submitted write with ticks has the same effect as a blocking write, except that faults can
 //! happen in between.
 
+use crate::support::isr::{accepted, three_nodes, tick};
 use highwater::invariants::{NodeSet, Offset};
 use highwater::isr::{
     AckLevel, GroupBuilder, IsrEvent, IsrGroup, Trace, TraceEvent, WriteReason, WriteResult,
@@ -9,14 +10,7 @@ use highwater::isr::{
 
 /// Three nodes with `min.insync.replicas` 2, none of which leaves the ISR for lag.
 fn patient() -> GroupBuilder {
-    IsrGroup::builder()
-        .nodes(["node-1", "node-2", "node-3"])
-        .min_insync_replicas(2)
-        .replica_lag_timeout_ticks(100)
-}
-
-fn accepted(offset: u32) -> WriteResult {
-    WriteResult { accepted: true, offset, reason: WriteReason::IsrAcknowledged }
+    three_nodes().replica_lag_timeout_ticks(100)
 }
 
 fn not_acknowledged(offset: u32) -> WriteResult {
@@ -155,9 +149,7 @@ fn a_crashed_follower_no_longer_delays_a_write() {
     let mut group = patient().replication_delay_ticks(2).build_traced().unwrap();
     group.set_replica_slow("node-3", true).unwrap();
     let ticket = submit(&mut group, "v");
-    for _ in 0..5 {
-        group.tick();
-    }
+    tick(&mut group, 5);
     assert_eq!(group.take_answer(ticket), None, "node-3 has nothing, and is in the ISR");
     group.crash("node-3", false).unwrap();
     assert_eq!(group.take_answer(ticket), None, "only ticks resolve it");

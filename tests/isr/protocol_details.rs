@@ -5,39 +5,15 @@
 //! snapshot older than the high watermark, the reason `non_current_leader` (`replication.rs`), and a new leader with
 //! unapplied entries (`election.rs`).
 
+use crate::support::isr::{isr_events_since, kinds_since, mark, table, three_nodes, tick};
 use highwater::invariants::{LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater::isr::{
     AckLevel, CatchUpMode, ConfigurationError, GroupBuilder, IsrError, IsrEvent, IsrGroup,
-    NodeProbe, Trace, TraceEvent, WriteReason,
+    NodeProbe, Trace, WriteReason,
 };
-use std::collections::BTreeMap;
 
 const NODE_2: NodeId = NodeId::new(1);
 const NODE_3: NodeId = NodeId::new(2);
-
-fn three_nodes() -> GroupBuilder {
-    IsrGroup::builder().nodes(["node-1", "node-2", "node-3"])
-}
-
-fn mark(group: &IsrGroup<Trace>) -> usize {
-    group.trace().records().len()
-}
-
-fn isr_events_since(mark: usize, group: &IsrGroup<Trace>) -> Vec<IsrEvent> {
-    let events = group.trace().records()[mark..].iter().filter_map(|record| match &record.event {
-        TraceEvent::Protocol(event) => Some(event.clone()),
-        TraceEvent::Kernel(_) => None,
-    });
-    events.collect()
-}
-
-fn kinds_since(mark: usize, group: &IsrGroup<Trace>) -> Vec<&'static str> {
-    group.trace().records()[mark..].iter().map(|record| record.event.kind()).collect()
-}
-
-fn table<const N: usize>(pairs: [(&str, &str); N]) -> BTreeMap<Vec<u8>, Vec<u8>> {
-    pairs.map(|(key, value)| (key.into(), value.into())).into()
-}
 
 #[test]
 fn dropping_a_dead_follower_records_nothing() {
@@ -51,10 +27,7 @@ fn dropping_a_dead_follower_records_nothing() {
     );
     assert_eq!(group.isr(), ["node-1", "node-2"]);
 
-    let before = mark(&group);
-    for _ in 0..4 {
-        group.tick();
-    }
+    let before = tick(&mut group, 4);
     let (leader_epoch, offset) = (LeaderEpoch(1), Offset(1));
     assert_eq!(
         isr_events_since(before, &group),
@@ -102,8 +75,7 @@ fn messages_of_stopped_senders_are_ignored() {
     group.crash("node-1", false).unwrap();
     // Healing restores the links to dead peers, too. It fails only afterwards, because the leader is down.
     assert_eq!(group.heal("node-2"), Err(IsrError::NodeCrashed("node-1".into())));
-    let before = mark(&group);
-    group.tick();
+    let before = tick(&mut group, 1);
     assert_eq!(
         kinds_since(before, &group),
         ["event_started", "message_delivered", "event_started", "message_dropped"]
@@ -120,8 +92,7 @@ fn old_messages_of_stopped_senders_are_ignored() {
     group.crash("node-1", false).unwrap();
     group.controller_elect("node-2").unwrap();
     group.heal("node-3").unwrap();
-    let before = mark(&group);
-    group.tick();
+    let before = tick(&mut group, 1);
     assert_eq!(
         kinds_since(before, &group),
         ["event_started", "message_dropped", "event_started", "message_delivered"]
@@ -135,8 +106,7 @@ fn messages_to_stopped_receivers_are_ignored() {
     group.client_write("k", "v", AckLevel::Leader).unwrap();
     group.crash("node-3", false).unwrap();
     group.heal("node-1").unwrap();
-    let before = mark(&group);
-    group.tick();
+    let before = tick(&mut group, 1);
     assert_eq!(
         kinds_since(before, &group),
         [

@@ -1,12 +1,11 @@
 //! A partition without new operations becomes permanently idle; a single idle moment is not enough.
 
+use crate::support::isr::{generator, parse};
 use highwater::invariants::{Event, GENERAL, Observer, Settled, View};
-use highwater::isr::{Generator, IsrModel, Observed, Operation, Partition, Rules, Variant};
+use highwater::isr::{Observed, Operation, Partition, Variant};
 use highwater::run::{Phase, Scenario, run};
-use highwater::scenario::ScenarioFile;
 use highwater::search::Source;
 use highwater::sim::Untraced;
-use std::path::Path;
 
 /// Without the guard, a follower with entries that the leader lacks receives an unsuitable replay again and again, each
 /// time after a pause.
@@ -28,10 +27,7 @@ const RETRIED_FOR_EVER: &str = r#"{
 
 #[test]
 fn an_endless_catch_up_is_found() {
-    let verdict_of = |text: &str| {
-        let file = ScenarioFile::parse(&IsrModel::default(), Path::new("test"), text.as_bytes());
-        run(&file.unwrap().scenario, GENERAL)
-    };
+    let verdict_of = |text: &str| run(&parse(text).scenario, GENERAL);
     let without = verdict_of(RETRIED_FOR_EVER);
     let found = without.failures.iter().map(|one| (one.violation.evidence.kind(), one.phase));
     assert_eq!(
@@ -58,8 +54,7 @@ impl Observer for Rest {
 
 /// The partition after it was left alone, unless a limit ended the run.
 fn settled(variant: Variant, index: u64) -> Option<(Partition, Settled)> {
-    let generator = Generator { rules: Rules::of(variant), ..Generator::default() };
-    let Scenario { model, operations, .. } = generator.draw(17, index, Vec::new());
+    let Scenario { model, operations, .. } = generator(variant).draw(17, index, Vec::new());
     let mut state = Partition::new(model.settings, &mut Untraced);
     for operation in operations {
         state.apply(operation, &mut Untraced);

@@ -1,6 +1,6 @@
 //! An operation counts either as refused or as applied. The model's answer decides.
 
-use crate::support::command::command;
+use crate::support::command::{Printed, highwater};
 use highwater::isr::{Generator, IsrError, Outcome};
 use highwater::model::{self, Model};
 use highwater::run::Scenario;
@@ -8,18 +8,11 @@ use highwater::search::Source;
 use highwater::sim::Untraced;
 use serde_json::{Value, json};
 
-fn highwater(arguments: &[&str], code: i32) -> Value {
-    let folder = tempfile::tempdir().unwrap();
-    let mut command = command();
-    let assert = command.current_dir(&folder).args(arguments).assert().code(code);
-    serde_json::from_slice(&assert.get_output().stdout).unwrap()
-}
-
 #[test]
 fn unused_classes_are_reported() {
     let explore = |operations: &str, more: &[&str]| {
         let fixed = ["explore", "--variant", "hardened", "--json", "--operations", operations];
-        highwater(&[&fixed[..], more].concat(), 3)["never_applied"].clone()
+        highwater(&[&fixed[..], more].concat(), 3).json()["never_applied"].clone()
     };
     // With depth 0 nothing is applied, so all offered operations are named, in the order of their classes.
     let nothing = ["--max-depth", "0"];
@@ -89,7 +82,8 @@ fn operations_that_are_refused_at_once_change_nothing() {
 fn search_and_exploration_count_the_same_refusals() {
     // If the protocol refuses a write at admission, that is an answer, so the operation counts as applied.
     let search =
-        highwater(&["search", "--keep-going", "--sequences", "2000", "--json", "--seed", "3"], 1);
+        highwater(&["search", "--keep-going", "--sequences", "2000", "--json", "--seed", "3"], 1)
+            .json();
     for (name, counts) in search["coverage"]["operations"].as_object().unwrap() {
         let number = |field: &str| counts[field].as_u64().unwrap();
         assert_eq!(number("generated"), number("applied") + number("refused"), "{name}");

@@ -1,10 +1,11 @@
 //! Requirements of engines: every enabled operation is offered, and a state's identity contains no absolute time.
 
+use crate::support::isr::generator;
 use highwater::invariants::{
     AckLevel, Checker, Event, Findings, GENERAL, InvariantId, KeyId, NodeId, ReadLevel, Selection,
     Table, ValueId, View,
 };
-use highwater::isr::{Generator, IsrModel, Offers, Operation, Partition, Rules, Settings, Variant};
+use highwater::isr::{IsrModel, Offers, Operation, Partition, Rules, Settings, Variant};
 use highwater::model::{Checked, Identity, Model, Outcome, Words};
 use highwater::panel::Story;
 use highwater::run::Scenario;
@@ -18,7 +19,7 @@ const SEQUENCES: usize = 60;
 
 /// Some generated sequences.
 fn sequences(variant: Variant) -> impl Iterator<Item = Scenario<IsrModel>> {
-    let source = Generator { rules: Rules::of(variant), ..Generator::default() };
+    let source = generator(variant);
     (0..SEQUENCES).map(move |index| Source::draw(&source, 13, index as u64, Vec::new()))
 }
 

@@ -1,14 +1,13 @@
 //! The commands with the models of Kafka's history: lists, refusals and messages.
 
-use crate::support::command::highwater;
+use crate::support::command::{Folder, Printed, highwater, run};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
-use serde_json::Value;
 
 /// The names that a list gives.
 fn listed(what: &str, model: &str) -> Vec<String> {
-    let list = highwater(&["list", what, "--model", model, "--json"], 0);
-    let rows: Vec<Value> = serde_json::from_slice(&list.get_output().stdout).unwrap();
+    let rows = highwater(&["list", what, "--model", model, "--json"], 0).json();
+    let rows = rows.as_array().unwrap();
     rows.iter().map(|row| row["name"].as_str().unwrap().to_owned()).collect()
 }
 
@@ -79,11 +78,10 @@ fn lists_have_only_the_models_own_rules() {
 
 #[test]
 fn unknown_rules_cannot_be_disabled() {
-    for command in [&["search"][..], &["explore", "--replicas", "2"]] {
+    for command in ["search", "explore --replicas 2"] {
         let without = |model: &str, rule: &str, code: i32| {
-            let more =
-                ["--model", model, "--without", rule, "--max-records", "1", "--log-size", "1"];
-            highwater(&[command, &more].concat(), code)
+            let size = "--max-records 1 --log-size 1";
+            run(&format!("{command} --model {model} --without {rule} {size}"), code)
         };
         without("kip:101", "fence-isr", 2).stderr(contains(
             "--without: kip:101 has no rule \"fence-isr\"; expected truncation\n",
@@ -94,13 +92,11 @@ fn unknown_rules_cannot_be_disabled() {
             .stderr(contains("--without: kip:101 has no rule \"courage\"; expected truncation\n"));
         without("kip:101", "truncation", 1);
     }
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("scenario.json");
+    let folder = Folder::new();
     let scenario = include_str!("../../corpus/regressions/kip-101-weak-isr.json");
     let without = "\"without\": [\"fence-isr\"], \"parameters\"";
-    let scenario = scenario.replace("\"parameters\"", without);
-    std::fs::write(&file, scenario).unwrap();
-    highwater(&["replay", file.to_str().unwrap()], 2).stderr(contains(
+    folder.write("scenario.json", scenario.replace("\"parameters\"", without));
+    folder.run("replay scenario.json", 2).stderr(contains(
         "at without[0]: kip:101 has no rule \"fence-isr\"; expected truncation\n",
     ));
 }

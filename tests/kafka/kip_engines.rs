@@ -1,6 +1,7 @@
 //! The models of Kafka's history under every engine but exploration, which has tests of its own.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{self, Folder, Printed};
+use crate::support::files::{files, regression};
 use highwater::fuzz::{Choices, Codec, fuzz};
 use highwater::kip::{AsyncIsrModel, AsyncIsrSettings, HwOver, KipModel, KipSettings, Preset};
 use highwater::model::{Checked, Model, Outcome, without};
@@ -15,37 +16,29 @@ use proptest::prelude::*;
 use std::path::Path;
 
 fn model(preset: Preset) -> KipModel {
-    let rules = preset.rules();
+    let (replicas, rules) = (2, preset.rules());
     KipModel {
-        settings: KipSettings {
-            replicas: 2,
-            log_size: 2,
-            max_records: 2,
-            max_leader_epoch: 2,
-            rules,
-        },
+        settings: KipSettings { replicas, log_size: 2, max_records: 2, max_leader_epoch: 2, rules },
+    }
+}
+
+/// Replays the findings of a search in this folder, and certifies each as shortest.
+pub fn findings_are_confirmed_and_shortest(folder: &Folder) {
+    let files = files(folder.path("findings"));
+    assert!(!files.is_empty());
+    for file in &files {
+        folder.command("replay").arg(file).assert().code(0).stdout(contains("as expected"));
+        folder.command("shrink --certify").arg(file).assert().code(0).stdout(contains("certified"));
     }
 }
 
 #[test]
 fn search_finds_what_replay_confirms_and_shrink_cannot_shorten() {
-    let folder = tempfile::tempdir().unwrap();
-    let search = |model: &str, code: i32| {
-        let mut command = highwater();
-        let size = ["--replicas", "2", "--max-leader-epoch", "2", "--sequences", "300000"];
-        command.args(["search", "--model", model]).args(size).arg("--out").arg(folder.path());
-        command.assert().code(code)
-    };
+    let folder = Folder::new();
+    let size = "--replicas 2 --max-leader-epoch 2 --sequences 300000";
+    let search = |model: &str, code| folder.run(&format!("search --model {model} {size}"), code);
     search("kip:101", 1).stdout(contains("VIOLATED"));
-    let files: Vec<_> =
-        std::fs::read_dir(folder.path()).unwrap().map(|it| it.unwrap().path()).collect();
-    assert!(!files.is_empty());
-    for file in &files {
-        highwater().arg("replay").arg(file).assert().code(0).stdout(contains("as expected"));
-        let mut shrink = highwater();
-        shrink.args(["shrink", "--certify"]).arg(file).arg("--out").arg(folder.path());
-        shrink.assert().code(0).stdout(contains("certified"));
-    }
+    findings_are_confirmed_and_shortest(&folder);
     // At this size, `kip:279` keeps its specified invariants, but violates `epoch-order`.
     search("kip:279", 1).stdout(contains("VIOLATED epoch-order"));
     search("kip:320", 0).stdout(contains("clean: kip:320"));
@@ -53,38 +46,28 @@ fn search_finds_what_replay_confirms_and_shrink_cannot_shorten() {
 
 #[test]
 fn searches_are_independent_of_threads_and_shards() {
-    let folder = tempfile::tempdir().unwrap();
-    let search = |arguments: &[&str]| {
-        let mut command = highwater();
-        command.args(["search", "--model", "kip:async-isr", "--hw-over", "proposed", "--json"]);
-        command.args(["--sequences", "4000", "--keep-going", "--out"]).arg(folder.path());
-        let output = command.args(arguments).assert().code(1).get_output().stdout.clone();
-        let mut json: serde_json::Value = serde_json::from_slice(&output).unwrap();
-        json["timing"] = serde_json::Value::Null;
+    let folder = Folder::new();
+    let without_timing = |line: &str| {
+        let mut json = folder.run(line, 1).json();
+        json["timing"].take();
         json
     };
-    let one = search(&["--threads", "1"]);
-    assert_eq!(one, search(&["--threads", "3"]));
+    let search = "search --model kip:async-isr --hw-over proposed --json --sequences 4000";
+    let search = |options: &str| without_timing(&format!("{search} --keep-going {options}"));
+    let one = search("--threads 1");
+    assert_eq!(one, search("--threads 3"));
     assert_eq!(one["options"]["configuration"]["hw_over"], "proposed");
-    let mut files = Vec::new();
-    for shard in ["1/2", "2/2"] {
-        let file = folder.path().join(format!("shard-{}.json", &shard[..1]));
-        let mut part = search(&["--shard", shard]);
+    let [_, mut second] = [1, 2].map(|shard| {
+        let mut part = search(&format!("--shard {shard}/2"));
         part["timing"] = serde_json::json!({"seconds": 1.0, "operations_per_second": 1.0});
-        std::fs::write(&file, part.to_string()).unwrap();
-        files.push(file);
-    }
-    let merged = highwater().args(["report", "merge", "--json"]).args(&files).assert().code(1);
-    let mut merged: serde_json::Value =
-        serde_json::from_slice(&merged.get_output().stdout).unwrap();
-    merged["timing"] = serde_json::Value::Null;
-    assert_eq!(merged, one);
+        folder.write(&format!("{shard}.json"), part.to_string());
+        part
+    });
+    assert_eq!(without_timing("report merge --json 1.json 2.json"), one);
     // Parts with different configurations are not merged.
-    let mut other: serde_json::Value =
-        serde_json::from_slice(&std::fs::read(&files[1]).unwrap()).unwrap();
-    other["options"]["configuration"]["replicas"] = 4.into();
-    std::fs::write(&files[1], other.to_string()).unwrap();
-    highwater().args(["report", "merge"]).args(&files).assert().code(2);
+    second["options"]["configuration"]["replicas"] = 4.into();
+    folder.write("2.json", second.to_string());
+    folder.run("report merge 1.json 2.json", 2);
 }
 
 #[test]
@@ -97,20 +80,16 @@ fn the_command_of_a_fuzz_finding_shrinks_it() {
         Some((bytes, bug))
     });
     let (bytes, bug) = found.expect("a walk fails");
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("ARTIFACT"), bytes).unwrap();
-    let command = bug.lines().find_map(|line| line.strip_prefix("  highwater corpus to-scenario "));
-    let mut highwater = highwater();
-    highwater.current_dir(folder.path()).args(["corpus", "to-scenario"]);
-    highwater.args(command.unwrap().split(' ')).assert().code(0).stdout(contains(" shrunk to "));
+    let folder = Folder::new();
+    folder.write("ARTIFACT", bytes);
+    let line = bug.lines().find_map(|line| line.strip_prefix("  highwater corpus to-scenario "));
+    folder.run(&format!("corpus to-scenario {}", line.unwrap()), 0).stdout(contains(" shrunk to "));
 }
 
 #[test]
 fn a_clean_verdict_names_unchecked_properties() {
-    let size = ["--replicas", "2", "--max-leader-epoch", "2"];
-    let mut explore = highwater();
-    explore.args(["explore", "--model", "kip:101", "--invariant", "leader-in-isr"]).args(size);
-    explore.assert().code(0).stdout(
+    let size = "--replicas 2 --max-leader-epoch 2";
+    command::run(&format!("explore --model kip:101 --invariant leader-in-isr {size}"), 0).stdout(
         contains("NOT CHECKED: weak-isr, strong-isr")
             .and(contains("exhausted: clean of leader-in-isr, kip:101")),
     );
@@ -119,14 +98,10 @@ fn a_clean_verdict_names_unchecked_properties() {
 #[cfg(unix)]
 #[test]
 fn broken_links_are_ignored() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/regressions/kip-101-weak-isr.json");
+    let (folder, file) = (Folder::new(), regression("kip-101-weak-isr.json"));
     let shrink = || {
-        let mut command = highwater();
-        let output = command.args(["shrink", "--json", file, "--out"]).arg(folder.path()).assert();
-        let output = output.code(0).get_output().stdout.clone();
-        let json: serde_json::Value = serde_json::from_slice(&output).unwrap();
-        std::path::PathBuf::from(json["file"].as_str().unwrap())
+        let json = folder.command("shrink --json").arg(&file).assert().code(0).json();
+        folder.path(json["file"].as_str().unwrap())
     };
     let first = shrink();
     std::fs::remove_file(&first).unwrap();
@@ -138,18 +113,10 @@ fn broken_links_are_ignored() {
 
 #[test]
 fn every_rule_is_needed() {
-    let folder = tempfile::tempdir().unwrap();
-    let ablate = |model: &str, code: i32| {
-        let mut command = highwater();
-        command.args(["ablate", "--model", model, "--out"]).arg(folder.path());
-        if model != "kip:async-isr" {
-            command.args(["--max-leader-epoch", "2"]);
-        }
-        command.assert().code(code)
-    };
-    ablate("kip:320", 0).stdout(contains("6 of 6 rules caught"));
+    let ablate = |options: &str, code| command::run(&format!("ablate --model {options}"), code);
+    ablate("kip:320 --max-leader-epoch 2", 0).stdout(contains("6 of 6 rules caught"));
     ablate("kip:async-isr", 0).stdout(contains("2 of 2 rules caught"));
-    ablate("kip:101", 2).stderr(contains("kip:101 itself violates"));
+    ablate("kip:101 --max-leader-epoch 2", 2).stderr(contains("kip:101 itself violates"));
 }
 
 /// Writes a scenario and reads it again.
@@ -246,16 +213,11 @@ proptest! {
 
 #[test]
 fn a_bad_file_is_refused_with_file_place_and_reason() {
-    let folder = tempfile::tempdir().unwrap();
-    let good = std::fs::read_to_string(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/corpus/regressions/kip-101-weak-isr.json"
-    ))
-    .unwrap();
+    let folder = Folder::new();
+    let good = include_str!("../../corpus/regressions/kip-101-weak-isr.json");
     let replay = |content: &str, words: &[&str]| {
-        let file = folder.path().join("bad.json");
-        std::fs::write(&file, content).unwrap();
-        let assert = highwater().arg("replay").arg(&file).assert().code(2);
+        folder.write("bad.json", content);
+        let assert = folder.run("replay bad.json", 2);
         words.iter().fold(assert.stderr(contains("bad.json")), |assert, word| {
             assert.stderr(contains(*word).and(contains("panicked").not()))
         });
@@ -290,22 +252,17 @@ fn a_bad_file_is_refused_with_file_place_and_reason() {
     let cut = &good[..good.find("become_follower").unwrap()];
     replay(cut, &["the file ends too soon"]);
     replay(&with("leader_write", "leader_\\u202ewrote"), &["operations["]);
-    let mut other = highwater();
-    other.args(["search", "--model", "kip:101", "--profile", "power-loss"]).assert().code(2);
+    folder.run("search --model kip:101 --profile power-loss", 2);
     // Options that a model does not have are refused, not ignored.
-    for (command, option) in [
-        (&["explore", "--replicas", "2"][..], "--replicas"),
-        (&["explore", "--model", "kip:320", "--nodes", "2"], "--nodes"),
-        (&["search", "--variant", "hardened", "--max-offset", "2"], "--max-offset"),
-        (&["search", "--model", "kip:async-isr", "--log-size", "2"], "--log-size"),
-        (&["ablate", "--model", "kip:320", "--hw-over", "both"], "--hw-over"),
+    for (line, option) in [
+        ("explore --replicas 2", "--replicas"),
+        ("explore --model kip:320 --nodes 2", "--nodes"),
+        ("search --variant hardened --max-offset 2", "--max-offset"),
+        ("search --model kip:async-isr --log-size 2", "--log-size"),
+        ("ablate --model kip:320 --hw-over both", "--hw-over"),
     ] {
-        let refused = highwater().args(command).assert().code(2);
-        refused.stderr(contains(option).and(contains("has no such option")));
+        folder.run(line, 2).stderr(contains(option).and(contains("has no such option")));
     }
-    let mut other = highwater();
-    other.args(["search", "--model", "kip:101", "--weights", "write=1"]).assert().code(2);
-    let mut other = highwater();
-    let other = other.args(["search", "--model", "kip:320", "--variant", "hardened"]).assert();
-    other.code(2).stderr(contains("--variant"));
+    folder.run("search --model kip:101 --weights write=1", 2);
+    folder.run("search --model kip:320 --variant hardened", 2).stderr(contains("--variant"));
 }

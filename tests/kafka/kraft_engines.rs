@@ -1,7 +1,8 @@
 //! The models of `KRaft` under every engine except exploration, and refused options.
 
-use super::kip_engines::{shrinks, survives_its_file};
-use crate::support::command::{command, highwater};
+use super::kip_engines::{findings_are_confirmed_and_shortest, shrinks, survives_its_file};
+use crate::support::command::{Folder, highwater, run};
+use crate::support::files::files;
 use highwater::kip::AsyncIsrModel;
 use highwater::kraft::{KraftModel, Preset};
 use highwater::model::{Model, Outcome, without};
@@ -13,24 +14,13 @@ use proptest::prelude::*;
 
 #[test]
 fn search_finds_the_shortest_last_replica_standing() {
-    let folder = tempfile::tempdir().unwrap();
-    let run = |arguments: &[&str], code: i32| {
-        let mut command = command();
-        command.current_dir(&folder).args(arguments).assert().code(code)
-    };
-    let small =
-        ["--brokers", "2", "--replication-factor", "2", "--init-isr-size", "2", "--values", "1"];
-    let search = ["search", "--model", "kraft:3.5", "--without", "avoid-last-replica-standing"];
-    let found = run(&[&search[..], &small].concat(), 1).stdout(contains("VIOLATED"));
-    drop(found);
-    for file in std::fs::read_dir(folder.path().join("findings")).unwrap() {
-        let file = file.unwrap().path();
-        let file = file.to_str().unwrap();
-        run(&["replay", file], 0).stdout(contains("as expected"));
-        run(&["shrink", "--certify", file], 0).stdout(contains("certified"));
-    }
-    run(&["search", "--model", "kraft:3.5", "--sequences", "20000"], 0);
-    run(&["search", "--model", "kraft:kip-966", "--sequences", "20000"], 0);
+    let folder = Folder::new();
+    let small = "--brokers 2 --replication-factor 2 --init-isr-size 2 --values 1";
+    let search = format!("search --model kraft:3.5 --without avoid-last-replica-standing {small}");
+    folder.run(&search, 1).stdout(contains("VIOLATED"));
+    findings_are_confirmed_and_shortest(&folder);
+    run("search --model kraft:3.5 --sequences 20000", 0);
+    run("search --model kraft:kip-966 --sequences 20000", 0);
 }
 
 #[test]
@@ -71,23 +61,22 @@ proptest! {
 fn contradicting_constants_are_refused_with_valid_ones() {
     for (constants, words) in [
         (
-            &["--min-isr", "3", "--replication-factor", "2"][..],
+            "--min-isr 3 --replication-factor 2",
             "--min-isr: 3 is more than the 2 of replication_factor",
         ),
-        (&["--init-isr-size", "1"], "--min-isr: 2 is more than the 1 of init_isr_size"),
-        (&["--replication-factor", "4"], "--replication-factor: 4 is more than the 2 of brokers"),
-        (&["--brokers", "9"], "1 to 4"),
-        (&["--fencings", "10"], "0 to 9"),
-        (&["--values", "0"], "1 to 4"),
-        (&["--view", "mine"], "published, exact, none"),
+        ("--init-isr-size 1", "--min-isr: 2 is more than the 1 of init_isr_size"),
+        ("--replication-factor 4", "--replication-factor: 4 is more than the 2 of brokers"),
+        ("--brokers 9", "1 to 4"),
+        ("--fencings 10", "0 to 9"),
+        ("--values 0", "1 to 4"),
+        ("--view mine", "published, exact, none"),
         (
-            &["--without", "avoid-last-replica-standing"],
+            "--without avoid-last-replica-standing",
             "kraft:kip-966 has no rule \"avoid-last-replica-standing\"",
         ),
-        (&["--without", "courage"], "expected one of maximal-isr, broker-epochs"),
+        ("--without courage", "expected one of maximal-isr, broker-epochs"),
     ] {
-        let explore = ["explore", "--model", "kraft:kip-966"];
-        let refused = highwater(&[&explore[..], constants].concat(), 2);
+        let refused = run(&format!("explore --model kraft:kip-966 {constants}"), 2);
         refused.stderr(contains(words).and(contains("panicked").not()));
     }
 }
@@ -103,8 +92,7 @@ fn the_published_view_is_never_clean() {
 
 #[test]
 fn a_bad_step_in_a_file_is_refused_with_its_place() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("bad.json");
+    let folder = Folder::new();
     for (step, words) in [
         (r#"{"op":"fence_broker","broker":3,"leader":1}"#, "there is no broker 3"),
         (r#"{"op":"fence_broker","broker":0,"leader":1}"#, "broker"),
@@ -116,27 +104,20 @@ fn a_bad_step_in_a_file_is_refused_with_its_place() {
         let scenario = format!(
             r#"{{"format":"highwater-scenario/2","model":"kraft:kip-966","parameters":{{{small}}},"operations":[{step}]}}"#
         );
-        std::fs::write(&file, scenario).unwrap();
-        let refused = highwater(&["replay", file.to_str().unwrap()], 2);
-        refused
+        folder.write("bad.json", scenario);
+        folder
+            .run("replay bad.json", 2)
             .stderr(contains("operations[0]").and(contains(words)).and(contains("panicked").not()));
     }
 }
 
 #[test]
 fn pictures_show_controller_brokers_and_messages() {
-    let arguments =
-        ["explore", "--model", "kraft:kip-966", "--without", "unclean-registration", "--out", "."];
-    let folder = tempfile::tempdir().unwrap();
-    let run = |arguments: &[&str], code| {
-        let mut command = command();
-        command.current_dir(&folder).args(arguments).assert().code(code)
-    };
-    run(&arguments, 1);
-    let files = std::fs::read_dir(folder.path()).unwrap().map(|file| file.unwrap().path());
-    let file =
-        files.into_iter().find(|file| file.extension().is_some_and(|it| it == "json")).unwrap();
-    let diagram = run(&["replay", file.to_str().unwrap(), "--mermaid"], 0);
+    let folder = Folder::new();
+    folder.run("explore --model kraft:kip-966 --without unclean-registration --out .", 1);
+    let mut files = files(folder.path(".")).into_iter();
+    let file = files.find(|file| file.extension().is_some_and(|it| it == "json")).unwrap();
+    let diagram = folder.command("replay --mermaid").arg(file).assert().code(0);
     let words = [
         "controller",
         "broker 1",

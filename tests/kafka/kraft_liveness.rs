@@ -1,13 +1,11 @@
 //! Liveness of the models of `KRaft`, compared with TLC: the numbers of states are the same, and TLC confirms the five
 //! properties of `LivenessSpec` that apply here (all but the one about reassignments).
 
-use crate::support::command::command;
+use crate::support::command::run;
 use predicates::str::contains;
 
-fn live(model: &str, options: &[&str], code: i32) -> assert_cmd::assert::Assert {
-    let mut command = command();
-    command.args(["live", "--model", model, "--view", "none", "--data-loss-shutdowns", "0"]);
-    command.args(options).assert().code(code)
+fn live(model: &str, options: &str) -> assert_cmd::assert::Assert {
+    run(&format!("live --model {model} --view none --data-loss-shutdowns 0 {options}"), 3)
 }
 
 #[test]
@@ -20,11 +18,8 @@ fn liveness_agrees_with_tlc() {
         ("kraft:kip-966", "", "19 states"),
         ("kraft:kip-966", "--leader-shrinks 1", "415 states"),
     ] {
-        let options: Vec<_> = options.split_whitespace().collect();
         // Without reassignments, their property is not tested.
-        live(model, &options, 3)
-            .stdout(contains(states))
-            .stdout(contains("kept: writes-are-answered"));
+        live(model, options).stdout(contains(states)).stdout(contains("kept: writes-are-answered"));
     }
 }
 
@@ -33,6 +28,5 @@ fn writes_with_acks_0_violate_no_liveness_property() {
     // With acks=0, and with acks=1, which the leader answers alone.
     let options =
         "--clients on --brokers 2 --replication-factor 2 --init-isr-size 2 --min-isr 2 --values 1";
-    let options: Vec<_> = options.split_whitespace().collect();
-    live("kraft:kip-966", &options, 3).stdout(contains("kept: writes-are-answered"));
+    live("kraft:kip-966", options).stdout(contains("kept: writes-are-answered"));
 }

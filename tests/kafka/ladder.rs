@@ -1,21 +1,12 @@
 //! `highwater ladder`, and the models of Kafka's history on the command line.
 
-use crate::support::command::command;
-use assert_cmd::Command;
+use crate::support::command::{Folder, Printed, run};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 
-fn highwater(arguments: &[&str]) -> Command {
-    let mut command = command();
-    let folder = std::env::temp_dir();
-    command.current_dir(folder).args(arguments);
-    command
-}
-
 #[test]
 fn each_specification_breaks_at_its_size_except_the_last() {
-    let output = highwater(&["ladder", "--json"]).output().unwrap();
-    let json: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let json = Folder::new().command("ladder --json").assert().json();
     let rungs = json["rungs"].as_array().unwrap().iter().map(|rung| {
         let size =
             ["replicas", "records", "max_leader_epoch"].map(|name| rung["size"][name].as_u64());
@@ -43,65 +34,45 @@ fn each_specification_breaks_at_its_size_except_the_last() {
 
 #[test]
 fn a_counterexample_is_shown_step_by_step() {
-    let size =
-        ["--replicas", "2", "--log-size", "2", "--max-records", "2", "--max-leader-epoch", "2"];
-    highwater(&["explore", "--model", "kip:101"]).args(size).assert().code(1).stdout(
+    let size = "--replicas 2 --log-size 2 --max-records 2 --max-leader-epoch 2";
+    run(&format!("explore --model kip:101 {size}"), 1).stdout(
         contains("VIOLATED weak-isr at operation 11")
             .and(contains("the controller elects r1"))
             .and(contains("No sequence of fewer than 11 operations"))
             .and(contains("NEVER APPLIED: follower_truncate"))
             .and(contains("violated: weak-isr, kip:101")),
     );
-    highwater(&["explore", "--model", "kip:279"])
-        .args(size)
-        .assert()
-        .code(0)
+    run(&format!("explore --model kip:279 {size}"), 0)
         .stdout(contains("9027 states visited").and(contains("exhausted: clean, kip:279")));
-    let symmetric = ["--model", "kip:279", "--symmetry"];
-    highwater(&["explore"]).args(symmetric).args(size).assert().code(0);
-    let proposed = ["explore", "--model", "kip:async-isr", "--hw-over", "proposed"];
-    highwater(&proposed).assert().code(1).stdout(contains("VIOLATED valid-high-watermark"));
-    highwater(&["explore", "--model", "kip:async-isr"])
-        .assert()
-        .code(0)
-        .stdout(contains("4088 states visited"));
+    run(&format!("explore --model kip:279 --symmetry {size}"), 0);
+    run("explore --model kip:async-isr --hw-over proposed", 1)
+        .stdout(contains("VIOLATED valid-high-watermark"));
+    run("explore --model kip:async-isr", 0).stdout(contains("4088 states visited"));
 }
 
 #[test]
 fn bad_input_is_refused_with_a_reason() {
-    let refused = |arguments: &[&str], reason: &str| {
-        highwater(&["explore"]).args(arguments).assert().code(2).stderr(contains(reason));
+    let refused = |options: &str, reason: &str| {
+        run(&format!("explore {options}"), 2).stderr(contains(reason));
     };
     refused(
-        &["--model", "kip:999"],
+        "--model kip:999",
         "unknown model \"kip:999\"; did you mean kip:279? expected one of isr, kip:truncate-to-hw",
     );
     refused(
-        &["--model", "kip:320", "--variant", "hardened"],
+        "--model kip:320 --variant hardened",
         "--variant: the model kip:320 has no such option",
     );
-    refused(&["--model", "kip:320", "--replicas", "5"], "--replicas: 5 is out of range 1 to 4");
-    refused(&["--model", "kip:320", "--max-records", "0"], "--max-records: 0 is out of range");
+    refused("--model kip:320 --replicas 5", "--replicas: 5 is out of range 1 to 4");
+    refused("--model kip:320 --max-records 0", "--max-records: 0 is out of range");
+    refused("--model kip:320 --max-leader-epoch 7", "--max-leader-epoch: 7 is out of range");
+    refused("--model kip:async-isr --max-version 4", "--max-version: 4 is out of range");
+    refused("--model kip:320 --without epoch-check", "kip:320 has no rule \"epoch-check\"");
+    refused("--model kip:async-isr --without x", "expected one of count-proposed, count-committed");
+    refused("--model kip:320 --operations tick", "unknown operation \"tick\"");
     refused(
-        &["--model", "kip:320", "--max-leader-epoch", "7"],
-        "--max-leader-epoch: 7 is out of range",
-    );
-    refused(
-        &["--model", "kip:async-isr", "--max-version", "4"],
-        "--max-version: 4 is out of range",
-    );
-    refused(
-        &["--model", "kip:320", "--without", "epoch-check"],
-        "kip:320 has no rule \"epoch-check\"",
-    );
-    refused(
-        &["--model", "kip:async-isr", "--without", "x"],
-        "expected one of count-proposed, count-committed",
-    );
-    refused(&["--model", "kip:320", "--operations", "tick"], "unknown operation \"tick\"");
-    refused(
-        &["--model", "kip:320", "--invariant", "acked-durability"],
+        "--model kip:320 --invariant acked-durability",
         "expected one of epoch-order, weak-isr, strong-isr",
     );
-    refused(&["--invariant", "weak-isr"], "isr has no invariant \"weak-isr\"");
+    refused("--invariant weak-isr", "isr has no invariant \"weak-isr\"");
 }

@@ -1,6 +1,7 @@
 //! Every counterexample has every form of picture, and hostile names do no harm.
 
-use crate::support::command::command as highwater;
+use crate::support::command::{Folder, Printed, command};
+use crate::support::files::{files, project, regression, regressions};
 use crate::support::{itf, schema};
 use highwater::async_primary::AsyncPrimaryModel;
 use highwater::isr::IsrModel;
@@ -18,18 +19,6 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-
-fn project(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
-}
-
-fn regressions() -> Vec<PathBuf> {
-    let files = std::fs::read_dir(project("corpus/regressions")).unwrap();
-    let mut files: Vec<_> = files.map(|entry| entry.unwrap().path()).collect();
-    files.retain(|file| file.extension().is_some_and(|extension| extension == "json"));
-    files.sort();
-    files
-}
 
 /// The picture of a scenario file, whichever its model is.
 fn picture(file: &Path) -> Picture {
@@ -272,7 +261,7 @@ fn itf_traces_of_lassos_have_a_loop() {
 
 #[test]
 fn all_pictures_name_unchecked_properties() {
-    let file = project("corpus/regressions/kip-101-weak-isr.json");
+    let file = regression("kip-101-weak-isr.json");
     let mut picture = picture(&file);
     let meta = |picture: &Picture| {
         let trace = picture.itf(NonZeroUsize::MIN).unwrap();
@@ -379,8 +368,7 @@ fn parts_of(value: &Value) -> impl Iterator<Item = &Value> {
 #[test]
 fn the_generated_rust_test_is_up_to_date() {
     let file = "corpus/regressions/published-acked-durability-acked-not-in-history.json";
-    let output = highwater().args(["replay", "--rust-test"]).arg(project(file)).assert().code(0);
-    let text = String::from_utf8(output.get_output().stdout.clone()).unwrap();
+    let text = command().args(["replay", "--rust-test"]).arg(project(file)).assert().code(0).text();
     same_as_file("tests/generated/rust_test.rs", &text);
     // No text in a scenario can end its string literal too early.
     let text = hostile().rust_test();
@@ -400,45 +388,38 @@ fn same_as_file(path: &str, content: &str) {
 
 #[test]
 fn commands_write_pages_and_overwrite_nothing_else() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = |name: &str| folder.path().join(name);
-    let file = project("corpus/regressions/kip-101-weak-isr.json");
-    let replay = |out: &Path, code: i32| {
-        highwater().arg("replay").arg(&file).arg("--html").arg(out).assert().code(code)
+    let (folder, file) = (Folder::new(), regression("kip-101-weak-isr.json"));
+    let replay = |out: &str, code: i32| {
+        folder.command("replay").arg(&file).args(["--html", out]).assert().code(code)
     };
-    replay(&path("page.html"), 0).stdout(contains("page.html")).stderr("");
-    replay(&path("page.html"), 0);
-    let page = std::fs::read_to_string(path("page.html")).unwrap();
-    assert_eq!(data_of(&page)["violations"][0]["invariant"], "weak-isr");
-    std::fs::copy(&file, path("mine.json")).unwrap();
-    replay(&path("mine.json"), 2).stderr(contains("mine.json").and(contains("not a page")));
-    assert_eq!(std::fs::read(path("mine.json")).unwrap(), std::fs::read(&file).unwrap());
-    replay(&path("page.html/under"), 2).stderr(contains("under"));
+    replay("page.html", 0).stdout(contains("page.html")).stderr("");
+    replay("page.html", 0);
+    assert_eq!(data_of(&folder.read("page.html"))["violations"][0]["invariant"], "weak-isr");
+    std::fs::copy(&file, folder.path("mine.json")).unwrap();
+    replay("mine.json", 2).stderr(contains("mine.json").and(contains("not a page")));
+    assert_eq!(folder.read("mine.json"), std::fs::read_to_string(&file).unwrap());
+    replay("page.html/under", 2).stderr(contains("under"));
     if Path::new("/dev/full").exists() {
-        replay(Path::new("/dev/full"), 2).stderr(contains("not a page"));
+        replay("/dev/full", 2).stderr(contains("not a page"));
     }
     // Two files of the same name get two pages.
-    std::fs::create_dir(path("other")).unwrap();
-    let same = path("other/kip-101-weak-isr.json");
-    std::fs::copy(project("corpus/regressions/kip-279-weak-isr.json"), &same).unwrap();
-    highwater().arg("replay").args([&file, &same]).arg("--html").arg(path("two")).assert().code(0);
-    assert_eq!(std::fs::read_dir(path("two")).unwrap().count(), 2);
+    let same = folder.path("kip-101-weak-isr.json");
+    std::fs::copy(regression("kip-279-weak-isr.json"), &same).unwrap();
+    folder.command("replay").args([&file, &same]).args(["--html", "two"]).assert().code(0);
+    assert_eq!(files(folder.path("two")).len(), 2);
     for one in ["--mermaid", "--itf", "--rust-test"] {
-        highwater().arg("replay").args([&file, &file]).arg(one).assert().code(2);
+        folder.command("replay").args([&file, &file]).arg(one).assert().code(2);
     }
-    let pages = |command: &[&str]| {
-        let mut run = highwater();
-        run.current_dir(folder.path()).args(command).args(["--html", "pages", "--out", "found"]);
-        run.assert().code(1).stdout(contains("page: pages"));
-        let pages = std::fs::read_dir(path("pages")).unwrap();
-        pages.map(|page| page.unwrap().path()).collect::<BTreeSet<_>>()
+    let pages = |line: &str| {
+        folder.run(&format!("{line} --html pages --out found"), 1).stdout(contains("page: pages"));
+        files(folder.path("pages"))
     };
-    let found = pages(&["search", "--sequences", "600"]);
+    let found = pages("search --sequences 600");
     let is_of_a_run =
         |page: &PathBuf| !page.ends_with("search.html") && !page.ends_with("explore.html");
     assert_eq!(found.iter().filter(|page| is_of_a_run(page)).count(), 1);
-    let size = ["--replicas", "2", "--log-size", "1", "--max-records", "1"];
-    let found = pages(&[&["explore", "--model", "kip:truncate-to-hw"][..], &size].concat());
+    let found =
+        pages("explore --model kip:truncate-to-hw --replicas 2 --log-size 1 --max-records 1");
     let found: Vec<_> = found.into_iter().filter(is_of_a_run).collect();
     assert_eq!(found.len(), 2);
     for page in found {
@@ -448,21 +429,18 @@ fn commands_write_pages_and_overwrite_nothing_else() {
 
 #[test]
 fn a_report_is_an_index_and_a_page_for_each() {
-    let folder = tempfile::tempdir().unwrap();
-    let report = |files: &[PathBuf], code: i32| {
-        let mut command = highwater();
-        command.arg("report").args(files).arg("--out").arg(folder.path().join("report"));
-        command.assert().code(code)
+    let folder = Folder::new();
+    let report = |files: &[PathBuf], code| {
+        folder.command("report --out report").args(files).assert().code(code)
     };
     let files = regressions();
     // Two files of the same name.
-    let again = folder.path().join(files[0].file_name().unwrap());
+    let again = folder.path(files[0].file_name().unwrap().to_str().unwrap());
     std::fs::copy(&files[0], &again).unwrap();
     let files: Vec<_> = files.into_iter().chain([again]).collect();
     report(&files, 0).stdout(contains("index.html"));
     report(&files, 0);
-    let read =
-        |name: &str| std::fs::read_to_string(folder.path().join("report").join(name)).unwrap();
+    let read = |name: &str| folder.read(&format!("report/{name}"));
     let index = data_of(&read("index.html"));
     let scenarios = index["scenarios"].as_array().unwrap();
     assert_eq!(scenarios.len(), files.len());
@@ -474,8 +452,7 @@ fn a_report_is_an_index_and_a_page_for_each() {
         assert_eq!(page["file"], file.display().to_string());
     }
     report(&[], 2).stderr(contains("expected scenario files"));
-    let bad = folder.path().join("bad.json");
-    std::fs::write(&bad, "{}").unwrap();
+    let bad = folder.write("bad.json", "{}");
     report(&[files[0].clone(), bad], 2).stderr(contains("bad.json"));
     assert!(Index::of("none", []).html().contains("none"));
 }

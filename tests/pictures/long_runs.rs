@@ -1,5 +1,7 @@
 //! The output for a run grows linearly: twice the operations, about twice the bytes.
 
+use crate::support::files::regression;
+use crate::support::isr::{parse, read};
 use highwater::invariants::{Names, Selection, View};
 use highwater::isr::IsrModel;
 use highwater::picture::{ITF_BYTES_MAX, ItfTooLarge, Picture, trace_json, trace_text};
@@ -7,7 +9,6 @@ use highwater::run::Run;
 use highwater::scenario::ScenarioFile;
 use serde_json::{Value, json};
 use std::num::NonZeroUsize;
-use std::path::Path;
 
 /// Kinds of long runs that can cause quadratic cost.
 const SHAPES: [(&str, Shape); 5] = [
@@ -53,8 +54,7 @@ fn scenario(variant: &str, operations: impl IntoIterator<Item = Value>) -> Scena
         },
         "operations": operations.into_iter().collect::<Vec<_>>(),
     });
-    let text = text.to_string();
-    ScenarioFile::parse(&IsrModel::default(), Path::new("long.json"), text.as_bytes()).unwrap()
+    parse(&text.to_string())
 }
 
 #[test]
@@ -233,9 +233,8 @@ fn step_of(state: &Value) -> usize {
 
 #[test]
 fn violating_states_are_kept_at_any_stride() {
-    let file = "corpus/regressions/published-acked-durability-acked-not-in-history.json";
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
-    let picture = Picture::of(&ScenarioFile::read(&IsrModel::default(), &file).unwrap());
+    let file = regression("published-acked-durability-acked-not-in-history.json");
+    let picture = Picture::of(&read(&file));
     let violating: Vec<_> = picture.violations.iter().map(|violation| violation.step).collect();
     for stride in [1, 2, 3, 1000] {
         let trace = picture.itf(NonZeroUsize::new(stride).unwrap()).unwrap();

@@ -1,30 +1,23 @@
 //! A primary that answers at once, and replicas that follow it.
 
-use crate::support::command::highwater;
+use crate::support::command::{Folder, run};
+use crate::support::golden::assert_all_pass;
+use crate::support::identity::identity;
 use highwater::async_primary::{
     AsyncPrimaryAnswer as Answer, AsyncPrimaryCluster, AsyncPrimaryConfiguration,
     AsyncPrimaryModel, AsyncPrimaryOperation, AsyncPrimarySettings, GoldenAsyncPrimary, Guard,
     Rules, Variant,
 };
 use highwater::cluster::Cluster;
-use highwater::conform::{GoldenFile, conform};
 use highwater::invariants::{AckLevel, Findings, NodeId, ReadLevel, Renaming, Selection};
 use highwater::model::{Checked, Model, Outcome, Words};
 use highwater::search::{Source, Walk};
 use predicates::str::contains;
 use std::collections::HashMap;
-use std::path::Path;
-
-const REFERENCE: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/reference/minidist-async.jsonl.gz");
 
 #[test]
 fn all_150_golden_runs_pass() {
-    let file = Path::new(REFERENCE);
-    let lines = GoldenFile::read(file).unwrap();
-    let conformance = conform::<GoldenAsyncPrimary>(file, &lines, &|| ()).unwrap();
-    assert!(conformance.first_difference.is_none(), "{:?}", conformance.first_difference);
-    assert_eq!((conformance.passed, conformance.failed), (150, 0));
+    assert_all_pass::<GoldenAsyncPrimary>("async", 150);
 }
 
 /// A cluster of a primary and this number of replicas.
@@ -120,12 +113,6 @@ fn future(
     let outcome = model.apply_watched(&mut after, &operation, &mut ghost, &mut findings);
     let violated = findings.violations.iter().map(|violation| violation.property.name());
     (answer(&outcome), violated.collect(), identity(&after))
-}
-
-fn identity(model: &AsyncPrimaryModel, state: &State) -> Vec<u64> {
-    let mut words = Words::default();
-    model.identify(state, &mut words);
-    words.words().to_vec()
 }
 
 /// The encoding without names of nodes.
@@ -236,24 +223,23 @@ fn renamed_states_have_renamed_futures() {
 
 #[test]
 fn only_hardened_keeps_the_apparent_guarantees() {
-    let search = ["search", "--model", "async", "--sequences", "40000", "--keep-going"];
+    let search = "search --model async --sequences 40000 --keep-going";
     let broken = ["one-history", "no-write-left-out", "never-back", "convergence"];
-    let found = highwater(&search, 1);
+    let found = run(search, 1);
     broken.iter().fold(found, |found, name| found.stdout(contains(format!("found {name}-"))));
-    highwater(&[&search[..], &["--variant", "hardened"]].concat(), 0).stdout(contains("clean"));
+    run(&format!("{search} --variant hardened"), 0).stdout(contains("clean"));
 }
 
 #[test]
 fn every_rule_is_needed() {
-    let ablate = ["ablate", "--model", "async", "--sequences", "100000"];
-    highwater(&ablate, 0).stdout(contains("9 of 9 rules caught"));
+    run("ablate --model async --sequences 100000", 0).stdout(contains("9 of 9 rules caught"));
 }
 
 #[test]
 fn hardened_is_clean_in_every_state_within_the_usual_bounds() {
-    let explore = ["explore", "--model", "async", "--variant", "hardened"];
-    highwater(&explore, 0).stdout(contains("exhausted: clean"));
-    highwater(&[&explore[..], &["--symmetry"]].concat(), 0).stdout(contains("exhausted: clean"));
+    run("explore --model async --variant hardened", 0).stdout(contains("exhausted: clean"));
+    run("explore --model async --variant hardened --symmetry", 0)
+        .stdout(contains("exhausted: clean"));
 }
 
 /// A read leads to a known state, but its result must still be checked.
@@ -264,22 +250,20 @@ fn exploration_finds_violations_of_optional_properties() {
         ("fresh-reads", "write=1,read"),
         ("no-split-brain", "promote=1,read"),
     ] {
-        let explore =
-            ["explore", "--model", "async", "--variant", "hardened", "--operations", operations];
-        let found = highwater(&[&explore[..], &["--invariant", name]].concat(), 1);
+        let explore = "explore --model async --variant hardened";
+        let found = run(&format!("{explore} --operations {operations} --invariant {name}"), 1);
         found.stdout(contains(format!("VIOLATED {name} at operation 2")));
     }
 }
 
 #[test]
 fn an_unknown_node_is_refused_with_its_place() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("bad.json");
+    let folder = Folder::new();
     let scenario = r#"{"format":"highwater-scenario/2","model":"async","parameters":{"nodes":2},
         "operations":[{"op":"promote","node":3}]}"#;
-    std::fs::write(&file, scenario).unwrap();
-    let refused = highwater(&["replay", file.to_str().unwrap()], 2);
-    refused
+    folder.write("bad.json", scenario);
+    folder
+        .run("replay bad.json", 2)
         .stderr(contains("operations[0]"))
         .stderr(contains("there is no node 3: nodes are numbered 1 to 2"));
 }

@@ -1,22 +1,14 @@
 //! The Raft group behaves like the reference simulator in every answer, state and trace event. Further tests cover what
 //! golden runs do not show.
 
+use crate::support::golden::assert_all_pass;
 use highwater::cluster::Cluster;
-use highwater::conform::{GoldenFile, conform};
 use highwater::invariants::{AckLevel, ReadLevel};
 use highwater::raft::{GoldenRaft, RaftCluster, RaftConfiguration};
-use std::path::Path;
-
-const REFERENCE: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/reference/minidist-raft.jsonl.gz");
 
 #[test]
 fn all_150_golden_runs_pass() {
-    let file = Path::new(REFERENCE);
-    let conformance =
-        conform::<GoldenRaft>(file, &GoldenFile::read(file).unwrap(), &|| ()).unwrap();
-    assert!(conformance.first_difference.is_none(), "{:?}", conformance.first_difference);
-    assert_eq!((conformance.passed, conformance.failed), (150, 0));
+    assert_all_pass::<GoldenRaft>("raft", 150);
 }
 
 fn cluster() -> RaftCluster {

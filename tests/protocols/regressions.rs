@@ -1,6 +1,7 @@
 //! Replays every counterexample in `corpus/regressions/`: each has its expected violation at its expected operation,
 //! and none of its operations can be removed.
 
+use crate::support::files::regressions;
 use highwater::async_primary::AsyncPrimaryModel;
 use highwater::explore::Exploration;
 use highwater::invariants::{InvariantId, Selection};
@@ -14,84 +15,75 @@ use highwater::scenario::{Expectation, Heading, ScenarioFile};
 use highwater::search::shrink::{Shrinker, Target};
 use highwater::wal::WalModel;
 use std::collections::BTreeSet;
-use std::path::PathBuf;
-
-/// The files, in order, each with its content.
-fn files() -> Vec<(PathBuf, String)> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/regressions");
-    let files = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let is_json = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "json");
-    let mut files: Vec<_> = files.filter(is_json).collect();
-    files.sort();
-    files.into_iter().map(|file| (file.clone(), std::fs::read_to_string(&file).unwrap())).collect()
-}
+use std::path::{Path, PathBuf};
 
 /// The scenarios of one model, each with its file.
 fn scenarios<M: Checked>(model: &M) -> Vec<(PathBuf, ScenarioFile<M>)> {
-    let is_of_it = |text: &str| Heading::of(text).model == Some(model.name().into());
-    let files = files().into_iter().filter(|(_, text)| is_of_it(text));
-    files.map(|(file, _)| (file.clone(), ScenarioFile::read(model, &file).unwrap())).collect()
+    let heading = |file: &PathBuf| Heading::of(&std::fs::read_to_string(file).unwrap());
+    let is_of_it = |file: &PathBuf| heading(file).model == Some(model.name().into());
+    let files = regressions().into_iter().filter(is_of_it);
+    files.map(|file| (file.clone(), ScenarioFile::read(model, &file).unwrap())).collect()
+}
+
+/// Checks each scenario of a model, and returns their number.
+fn each<M: Checked>(model: &M, check: fn(&Path, &ScenarioFile<M>)) -> usize {
+    let scenarios = scenarios(model);
+    for (file, scenario) in &scenarios {
+        check(file, scenario);
+    }
+    scenarios.len()
 }
 
 /// Processes the scenarios of each model with its concrete type, and checks that none is omitted.
 macro_rules! with_all_scenarios {
     ($check:ident) => {
-        let mut models = vec![$check(&scenarios(&IsrModel::default()))];
-        models.extend(Preset::ALL.map(|preset| $check(&scenarios(&KipModel::of(preset)))));
-        models.push($check(&scenarios(&AsyncIsrModel::default())));
-        models.push($check(&scenarios(&AsyncPrimaryModel::default())));
-        models.push($check(&scenarios(&RaftModel::default())));
-        let kraft_presets = kraft::Preset::ALL.into_iter();
-        models.extend(kraft_presets.map(|preset| $check(&scenarios(&KraftModel::of(preset)))));
-        models.push($check(&scenarios(&WalModel::default())));
-        assert_eq!(models.iter().sum::<usize>(), files().len());
+        let mut models = vec![each(&IsrModel::default(), $check)];
+        models.extend(Preset::ALL.map(|preset| each(&KipModel::of(preset), $check)));
+        models.push(each(&AsyncIsrModel::default(), $check));
+        models.push(each(&AsyncPrimaryModel::default(), $check));
+        models.push(each(&RaftModel::default(), $check));
+        models.extend(kraft::Preset::ALL.map(|preset| each(&KraftModel::of(preset), $check)));
+        models.push(each(&WalModel::default(), $check));
+        assert_eq!(models.iter().sum::<usize>(), regressions().len());
     };
 }
 
 #[test]
 fn every_regression_has_its_expected_result() {
-    fn replay<M: Checked>(scenarios: &[(PathBuf, ScenarioFile<M>)]) -> usize {
-        for (file, scenario) in scenarios {
-            assert!(scenario.expectation.is_some(), "{}", file.display());
-            let verdict = run(&scenario.scenario, scenario.usual());
-            assert_eq!(scenario.judge(), Some(true), "{}: {:?}", file.display(), verdict.failures);
-        }
-        scenarios.len()
+    fn replay<M: Checked>(file: &Path, scenario: &ScenarioFile<M>) {
+        assert!(scenario.expectation.is_some(), "{}", file.display());
+        let verdict = run(&scenario.scenario, scenario.usual());
+        assert_eq!(scenario.judge(), Some(true), "{}: {:?}", file.display(), verdict.failures);
     }
-    assert!(files().len() >= 55, "{} files", files().len());
+    assert!(regressions().len() >= 55, "{} files", regressions().len());
     with_all_scenarios!(replay);
 }
 
 #[test]
 fn no_operation_of_a_counterexample_can_be_left_out() {
-    fn leave_out<M: Checked>(scenarios: &[(PathBuf, ScenarioFile<M>)]) -> usize {
-        for (file, ScenarioFile { scenario, expectation, .. }) in scenarios {
-            let Some(Expectation::Violated { property, .. }) = *expectation else { continue };
-            let verdict = run(scenario, Selection::only(property));
-            let target = Target::of(&verdict.failures[0]);
-            let mut shrinker = Shrinker::new(target, || true);
-            for index in 0..scenario.operations.len() {
-                let mut shorter = scenario.operations.clone();
-                shorter.remove(index);
-                let found = shrinker.try_case(&scenario.with(shorter));
-                assert!(found.is_none(), "{}: operation {} can go", file.display(), index + 1);
-            }
-            let last = verdict.failures[0].operation;
-            assert!(target.phase != Phase::Operations || last == scenario.operations.len());
+    fn leave_out<M: Checked>(file: &Path, content: &ScenarioFile<M>) {
+        let ScenarioFile { scenario, expectation, .. } = content;
+        let Some(Expectation::Violated { property, .. }) = *expectation else { return };
+        let verdict = run(scenario, Selection::only(property));
+        let target = Target::of(&verdict.failures[0]);
+        let mut shrinker = Shrinker::new(target, || true);
+        for index in 0..scenario.operations.len() {
+            let mut shorter = scenario.operations.clone();
+            shorter.remove(index);
+            let found = shrinker.try_case(&scenario.with(shorter));
+            assert!(found.is_none(), "{}: operation {} can go", file.display(), index + 1);
         }
-        scenarios.len()
+        let last = verdict.failures[0].operation;
+        assert!(target.phase != Phase::Operations || last == scenario.operations.len());
     }
     with_all_scenarios!(leave_out);
 }
 
 #[test]
 fn regression_files_are_canonical() {
-    fn write_again<M: Checked>(scenarios: &[(PathBuf, ScenarioFile<M>)]) -> usize {
-        for (file, scenario) in scenarios {
-            let content = std::fs::read_to_string(file).unwrap();
-            assert_eq!(scenario.to_json(), content, "{}", file.display());
-        }
-        scenarios.len()
+    fn write_again<M: Checked>(file: &Path, scenario: &ScenarioFile<M>) {
+        let content = std::fs::read_to_string(file).unwrap();
+        assert_eq!(scenario.to_json(), content, "{}", file.display());
     }
     with_all_scenarios!(write_again);
 }
@@ -156,29 +148,27 @@ fn each_missing_rule_is_named_as_the_remedy() {
         run.finish();
         run.failures().iter().any(|one| one.property() == failure.property())
     }
-    fn check<M: Checked>(scenarios: &[(PathBuf, ScenarioFile<M>)]) -> usize {
-        for (file, ScenarioFile { scenario, .. }) in scenarios {
-            let verdict = run(scenario, scenario.model.usual());
-            let Some(failure) = verdict.failures.first() else { continue };
-            let found = remedies(scenario, failure);
-            let off = rules_off(&scenario.model);
-            if let [off] = off.as_slice() {
-                let [remedy] = found.as_slice() else { panic!("{}: {found:?}", file.display()) };
-                assert_eq!(remedy.rules.len(), 1, "{}", file.display());
-                assert_eq!(remedy.rules[0].0, *off, "{}", file.display());
-            }
-            for remedy in &found {
-                let Some(harm) = remedy.harm else {
-                    assert_ne!(failure.phase, Phase::Operations, "{}", file.display());
-                    continue;
-                };
-                let at = |after| is_violated(scenario, failure, &remedy.model, after);
-                // Enabled after the harm, these rules of KIP-320 put the violation off beyond the end of the run.
-                let shows = !file.ends_with("kip-279-weak-isr.json");
-                assert!(!at(harm - 1) && (at(harm) || !shows), "{}", file.display());
-            }
+    fn check<M: Checked>(file: &Path, content: &ScenarioFile<M>) {
+        let ScenarioFile { scenario, .. } = content;
+        let verdict = run(scenario, scenario.model.usual());
+        let Some(failure) = verdict.failures.first() else { return };
+        let found = remedies(scenario, failure);
+        let off = rules_off(&scenario.model);
+        if let [off] = off.as_slice() {
+            let [remedy] = found.as_slice() else { panic!("{}: {found:?}", file.display()) };
+            assert_eq!(remedy.rules.len(), 1, "{}", file.display());
+            assert_eq!(remedy.rules[0].0, *off, "{}", file.display());
         }
-        scenarios.len()
+        for remedy in &found {
+            let Some(harm) = remedy.harm else {
+                assert_ne!(failure.phase, Phase::Operations, "{}", file.display());
+                continue;
+            };
+            let at = |after| is_violated(scenario, failure, &remedy.model, after);
+            // Enabled after the harm, these rules of KIP-320 put the violation off beyond the end of the run.
+            let shows = !file.ends_with("kip-279-weak-isr.json");
+            assert!(!at(harm - 1) && (at(harm) || !shows), "{}", file.display());
+        }
     }
     with_all_scenarios!(check);
 }

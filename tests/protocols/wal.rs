@@ -1,7 +1,8 @@
 //! Log shipping: the published variant behaves as the reference simulator does.
 
+use crate::support::golden::{assert_all_pass, conformance, reference};
 use highwater::cluster::{Cluster, Served};
-use highwater::conform::{Conformance, GoldenFile, conform};
+use highwater::conform::GoldenFile;
 use highwater::invariants::{AckLevel, KeyId, NodeId, Offset, ReadLevel};
 use highwater::model::{Model, Outcome};
 use highwater::wal::{
@@ -9,26 +10,15 @@ use highwater::wal::{
     WalSyncMode, WalWritten,
 };
 use std::io::Write;
-use std::path::Path;
-
-const REFERENCE: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/reference/minidist-wal.jsonl.gz");
-
-fn conformance(file: &Path) -> Conformance {
-    let lines = GoldenFile::read(file).unwrap();
-    conform::<GoldenWal>(file, &lines, &|| ()).unwrap()
-}
 
 #[test]
 fn all_150_golden_runs_pass() {
-    let conformance = conformance(Path::new(REFERENCE));
-    assert!(conformance.first_difference.is_none(), "{:?}", conformance.first_difference);
-    assert_eq!((conformance.passed, conformance.failed), (150, 0));
+    assert_all_pass::<GoldenWal>("wal", 150);
 }
 
 #[test]
 fn a_run_that_differs_fails() {
-    let golden = GoldenFile::read(Path::new(REFERENCE)).unwrap();
+    let golden = GoldenFile::read(&reference("wal")).unwrap();
     let (_, line) = golden.lines().next().unwrap();
     for (from, to, field) in [
         ("\"durable_lsn\":0", "\"durable_lsn\":1", "durable_lsn"),
@@ -38,7 +28,7 @@ fn a_run_that_differs_fails() {
         assert!(line.contains(from), "{from}");
         let mut file = tempfile::NamedTempFile::new().unwrap();
         writeln!(file, "{}", line.replacen(from, to, 1)).unwrap();
-        let difference = conformance(file.path()).first_difference.unwrap().difference;
+        let difference = conformance::<GoldenWal>(file.path()).first_difference.unwrap().difference;
         assert!(difference.field.ends_with(field), "{difference}");
     }
 }

@@ -1,17 +1,12 @@
 //! Log shipping under every engine: identity of states, clean explorations, and the purpose of each rule.
 
 use crate::support::command::highwater;
-use highwater::model::{Model, Outcome, Words};
+use crate::support::identity::identity;
+use highwater::model::{Model, Outcome};
 use highwater::wal::{Offers, WalGroup, WalModel, WalVariant};
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use std::collections::HashMap;
-
-fn identity(model: &WalModel, state: &WalGroup) -> Vec<u64> {
-    let mut words = Words::default();
-    model.identify(state, &mut words);
-    words.words().to_vec()
-}
 
 /// The answer of each offered operation, and the state after it.
 fn future(model: &WalModel, state: &WalGroup) -> Vec<(String, Vec<u64>, WalGroup)> {

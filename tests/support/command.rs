@@ -3,8 +3,11 @@
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use assert_cmd::cargo::cargo_bin;
+use serde_json::Value;
 use std::ffi::OsStr;
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
+use tempfile::TempDir;
 
 /// Time limit of a command. On a busy machine the commands of tests take a tenth of it.
 pub const LIMIT: Duration = Duration::from_secs(600);
@@ -26,8 +29,71 @@ pub fn limited(program: impl AsRef<OsStr>) -> Command {
 
 /// Runs `highwater` in a folder of its own, and makes sure that it ends with this code.
 pub fn highwater(arguments: &[&str], code: i32) -> Assert {
-    let folder = tempfile::tempdir().unwrap();
-    command().current_dir(&folder).args(arguments).assert().code(code)
+    Folder::new().command("").args(arguments).assert().code(code)
+}
+
+/// The same with the words of a line as arguments.
+pub fn run(line: &str, code: i32) -> Assert {
+    Folder::new().run(line, code)
+}
+
+/// A temporary folder in which `highwater` runs.
+pub struct Folder(TempDir);
+
+impl Folder {
+    pub fn new() -> Self {
+        Self(tempfile::tempdir().unwrap())
+    }
+
+    pub fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    /// Writes a file, and returns its path.
+    pub fn write(&self, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
+        std::fs::write(self.path(name), content).unwrap();
+        self.path(name)
+    }
+
+    pub fn read(&self, name: &str) -> String {
+        std::fs::read_to_string(self.path(name)).unwrap()
+    }
+
+    /// `highwater` with the words of a line as arguments. Add absolute paths with `arg`: they may contain blanks.
+    pub fn command(&self, line: &str) -> Command {
+        let mut command = command();
+        command.current_dir(&self.0).args(line.split_whitespace());
+        command
+    }
+
+    /// Runs that command, and makes sure that it ends with this code.
+    pub fn run(&self, line: &str, code: i32) -> Assert {
+        self.command(line).assert().code(code)
+    }
+}
+
+/// The output of a command that has ended.
+pub trait Printed {
+    /// Standard output.
+    fn text(&self) -> String;
+
+    /// Standard output, parsed.
+    fn json(&self) -> Value {
+        serde_json::from_str(&self.text()).unwrap()
+    }
+
+    /// Standard error.
+    fn errors(&self) -> String;
+}
+
+impl Printed for Assert {
+    fn text(&self) -> String {
+        String::from_utf8(self.get_output().stdout.clone()).unwrap()
+    }
+
+    fn errors(&self) -> String {
+        String::from_utf8(self.get_output().stderr.clone()).unwrap()
+    }
 }
 
 /// Waits for a condition that another process brings about.

@@ -22,12 +22,42 @@ fn copy_into(folder: &Path, copy: &Path) {
     }
 }
 
-/// The scenario files of `corpus/regressions`, sorted.
-pub fn regressions() -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions");
+/// A path in the repository.
+pub fn project(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+}
+
+/// The entries of a folder, sorted.
+pub fn files(folder: impl AsRef<Path>) -> Vec<PathBuf> {
     let mut files: Vec<_> =
         std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.retain(|file| file.extension().is_some_and(|extension| extension == "json"));
     files.sort();
     files
+}
+
+/// A file of `corpus/regressions`.
+pub fn regression(name: &str) -> PathBuf {
+    project("corpus/regressions").join(name)
+}
+
+/// The scenario files of `corpus/regressions`, sorted.
+pub fn regressions() -> Vec<PathBuf> {
+    let mut files = files(project("corpus/regressions"));
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "json"));
+    files
+}
+
+/// Those of the model `isr`. Fuzz inputs can only express these.
+pub fn isr_regressions() -> Vec<PathBuf> {
+    let is_of_isr = |file: &PathBuf| {
+        let name = file.file_name().unwrap().to_string_lossy();
+        ["hardened-", "published-"].iter().any(|isr| name.starts_with(isr))
+    };
+    regressions().into_iter().filter(is_of_isr).collect()
+}
+
+/// The number of operations in a scenario file.
+pub fn operations(file: &Path) -> usize {
+    let json: serde_json::Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+    json["operations"].as_array().unwrap().len()
 }
