@@ -1,10 +1,11 @@
 //! A model can have several initial states, and can bound its explorations itself.
 
+use crate::campaign::campaign;
 use highwater::explore::{Exploration, Extent};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater::run::{Phase, Scenario, run};
-use highwater::search::{Campaign, Stop, Walk, shrink_all};
+use highwater::search::{Campaign, Walk, shrink_all};
 
 /// A walker who starts at one of several places and goes east.
 #[derive(Clone, Debug)]
@@ -74,14 +75,8 @@ fn a_counterexample_uses_the_best_initial_state() {
 #[test]
 fn a_search_starts_everywhere_and_shrinking_keeps_the_start() {
     let source = Walk::new(Walker { places: vec![3, 100, 98], river: u8::MAX }, 5..=10);
-    let campaign = Campaign {
-        source: &source,
-        seed: 0,
-        range: 0..512,
-        selection: source.model.usual(),
-        stop: Stop::AtEnd,
-        check_determinism: true,
-    };
+    let usual = campaign(&source, 512, source.model.usual());
+    let campaign = Campaign { check_determinism: true, ..usual };
     let results = campaign.run::<Walker>(|| true, |_| ());
     let sequences: u64 = results.groups.iter().map(|(_, group)| group.count).sum();
     assert!((300..400).contains(&sequences), "two of three starts lead to 100: {sequences}");

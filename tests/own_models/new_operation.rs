@@ -1,5 +1,6 @@
 //! One new row defines an operation for every engine.
 
+use crate::campaign::campaign;
 use highwater::explore::Exploration;
 use highwater::fuzz::{Choices, Codec};
 use highwater::model::{Checked, Kind, Operation};
@@ -7,7 +8,7 @@ use highwater::prelude::*;
 use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
 use highwater::search::shrink::{Shrinker, Target};
-use highwater::search::{Campaign, Results, Source, Stop, Walk};
+use highwater::search::{Campaign, Results, Source, Walk};
 use std::path::Path;
 
 operations! {
@@ -63,14 +64,8 @@ impl Properties for Council {
 }
 
 fn search() -> Results {
-    let campaign = Campaign {
-        source: &Walk::new(Council, 5..=20),
-        seed: 1,
-        range: 0..512,
-        selection: Checked::usual(&Council),
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
+    let source = Walk::new(Council, 5..=20);
+    let campaign = Campaign { seed: 1, ..campaign(&source, 512, Checked::usual(&Council)) };
     campaign.run::<Council>(|| true, |_| ())
 }
 

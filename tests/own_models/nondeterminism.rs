@@ -1,10 +1,11 @@
 //! `--check-determinism` finds models that break the contract.
 
+use crate::campaign::campaign;
 use highwater::invariants::Selection;
 use highwater::model::{Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater::run::{Breach, Promise};
-use highwater::search::{Campaign, Ended, Flaw, Stop, Unsound, Walk};
+use highwater::search::{Campaign, Ended, Flaw, Unsound, Walk};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -90,14 +91,8 @@ impl Properties for Counter {
 }
 
 fn ended(fault: Fault, check_determinism: bool) -> Ended {
-    let campaign = Campaign {
-        source: &Walk::new(Counter { fault, applied: Arc::default() }, 20..=20),
-        seed: 0,
-        range: 0..500,
-        selection: Selection::NONE,
-        stop: Stop::AtEnd,
-        check_determinism,
-    };
+    let source = Walk::new(Counter { fault, applied: Arc::default() }, 20..=20);
+    let campaign = Campaign { check_determinism, ..campaign(&source, 500, Selection::NONE) };
     campaign.run::<Counter>(|| true, |_| ()).ended
 }
 
@@ -134,14 +129,9 @@ fn the_first_breach_of_the_contract_is_named() {
 #[test]
 fn a_search_applies_each_operation_once() {
     let model = Counter { fault: Fault::None, applied: Arc::default() };
-    let campaign = Campaign {
-        source: &Walk::new(model.clone(), 1..=10),
-        seed: 0,
-        range: 0..500,
-        selection: Selection::of(&highwater::model::Checked::properties(&model)),
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
+    let source = Walk::new(model.clone(), 1..=10);
+    let all = Selection::of(&highwater::model::Checked::properties(&model));
+    let campaign = campaign(&source, 500, all);
     let operations = campaign.run::<Counter>(|| true, |_| ()).tally.operations;
     assert!(operations > 2_000);
     assert_eq!(model.applied.load(Ordering::Relaxed), operations);

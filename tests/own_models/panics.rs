@@ -1,11 +1,12 @@
 //! A panicking model violates a property of every model. The violation is found, shrunk and reported like any other.
 
+use crate::campaign::campaign;
 use highwater::explore::{Certificate, Exploration, Extent, Limits, certify};
 use highwater::model::{Checked, Model, Outcome};
 use highwater::property::{Properties, Property, always};
 use highwater::run::{Failure, NO_PANIC, Phase, Scenario, run};
 use highwater::search::shrink::Target;
-use highwater::search::{Campaign, Ended, Results, Stop, Walk, shrink_all};
+use highwater::search::{Ended, Walk, shrink_all};
 use serde::{Deserialize, Serialize};
 
 /// A pile of things, whose top can be taken. One place forgets that the pile may be empty.
@@ -107,23 +108,11 @@ fn a_panic_ends_the_run_as_a_violation() {
     }
 }
 
-fn search(source: &Walk<Pile>) -> Results {
-    let campaign = Campaign {
-        source,
-        seed: 0,
-        range: 0..512,
-        selection: source.model.usual(),
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
-    campaign.run::<Pile>(|| true, |_| ())
-}
-
 #[test]
 fn a_search_continues_after_a_panic() {
     for (careless, steps, words) in CASES {
         let source = Walk::new(Pile { careless }, 5..=40);
-        let results = search(&source);
+        let results = campaign(&source, 512, source.model.usual()).run::<Pile>(|| true, |_| ());
         assert_eq!((results.ended, results.tally.sequences), (Ended::Complete, 512));
         let targets: Vec<_> = results.groups.iter().map(|(target, _)| target).collect();
         let phase = Phase::Operations;

@@ -3,9 +3,10 @@
 #[path = "program/real.rs"]
 mod real;
 
+use crate::campaign::campaign;
 use crate::user_mistakes::{expect, expect_with};
 use highwater::model::{Checked, Model};
-use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater::search::{Campaign, SequenceOptions};
 use highwater::system::Real;
 use real::{Call, EXECUTED, Running, SOUND};
 
@@ -13,14 +14,7 @@ use real::{Call, EXECUTED, Running, SOUND};
 fn a_search_executes_each_sequence_once() {
     let model = Real::<Running>::new(SOUND);
     let source = Real::usual_sequences().source(&model, &SequenceOptions::default());
-    let campaign = Campaign {
-        source: &source,
-        seed: 0,
-        range: 100..200,
-        selection: model.usual(),
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
+    let campaign = Campaign { range: 100..200, ..campaign(&source, 200, model.usual()) };
     rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap().install(|| {
         let operations = campaign.run::<Real<Running>>(|| true, |_| ()).tally.operations;
         assert!(operations > 1000);

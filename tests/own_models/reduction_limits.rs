@@ -36,12 +36,15 @@ type Special = fn(&mut State, Step) -> Option<Outcome<u8>>;
 #[derive(Clone, Debug)]
 struct Small {
     steps: &'static [Step],
+    /// An operation that is offered in a state, but is not in `operations_ever`.
+    unlisted: fn(State) -> Option<Step>,
     special: Special,
     is_within_bounds: fn(State) -> bool,
 }
 
 const PLAIN: Small = Small {
     steps: &[Step::SetX, Step::SetY, Step::Approach],
+    unlisted: |_| None,
     special: |_, _| None,
     is_within_bounds: |_| true,
 };
@@ -55,8 +58,8 @@ impl Model for Small {
         [State::default()]
     }
 
-    fn operations(&self, _: &State) -> impl IntoIterator<Item = Step> {
-        self.steps.to_vec()
+    fn operations(&self, &state: &State) -> impl IntoIterator<Item = Step> {
+        self.steps.iter().copied().chain((self.unlisted)(state))
     }
 
     fn apply(&self, state: &mut State, &step: &Step) -> Outcome<u8> {
@@ -105,6 +108,7 @@ impl Properties for Small {
             *step.operation != Step::Read || *step.answer == step.before.count
         }),
         monitor::<Self, Last>("remembers"),
+        always("never-counted-out", |_, state: &State| state.count < 20).until(|_, _| COUNT),
     ];
 }
 
@@ -204,42 +208,9 @@ fn an_unlisted_operation_ends_the_exploration() {
     // The secret operation needs this many counts without a `Forget`. The random walks that test the declarations
     // hardly ever get there.
     const TO_COME_BY: u8 = 19;
-    #[derive(Clone, Debug)]
-    struct Secret(Small);
-    impl Model for Secret {
-        type State = State;
-        type Operation = Step;
-        type Answer = u8;
-
-        fn initial(&self) -> impl IntoIterator<Item = State> {
-            [State::default()]
-        }
-
-        fn operations(&self, state: &State) -> impl IntoIterator<Item = Step> {
-            let secret = (state.count == TO_COME_BY).then_some(Step::SetX);
-            [Step::Count, Step::Forget, Step::SetY].into_iter().chain(secret)
-        }
-
-        fn apply(&self, state: &mut State, step: &Step) -> Outcome<u8> {
-            self.0.apply(state, step)
-        }
-
-        fn operations_ever(&self) -> Vec<Step> {
-            vec![Step::Count, Step::Forget, Step::SetY]
-        }
-
-        fn footprint(&self, state: &State, step: &Step) -> Footprint {
-            self.0.footprint(state, step)
-        }
-    }
-    impl Properties for Secret {
-        const PROPERTIES: &'static [Property<Self>] =
-            &[always("never-counted-out", |_, state: &State| state.count < 20).until(|_, _| COUNT)];
-    }
-    let model = Secret(PLAIN);
-    let exploration = Exploration::of(&model);
-    let reduction = Some(Reduction::of(&model, exploration.selection, false).unwrap());
-    let explored = Exploration { reduction, ..exploration }.run(|| true, |_| ());
+    let unlisted = |state: State| (state.count == TO_COME_BY).then_some(Step::SetX);
+    let model = Small { steps: &[Step::Count, Step::Forget, Step::SetY], unlisted, ..PLAIN };
+    let [_, explored] = both(&model, "never-counted-out");
     assert!(!explored.is_clean());
     assert_eq!(
         explored.unsound.as_deref(),
