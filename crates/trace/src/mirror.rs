@@ -4,8 +4,8 @@ use crate::line::{Header, Line};
 use crate::names::TraceNames;
 use arrayvec::ArrayVec;
 use highwater_invariants::{
-    AckLevel, Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, Table,
-    View, WriteId,
+    AckLevel, Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View,
+    WriteId,
 };
 use highwater_sim::read_level_named;
 use std::collections::BTreeMap;
@@ -329,6 +329,7 @@ fn ack_level(name: &str) -> Option<AckLevel> {
     }
 }
 
+/// Traces do not report the data derived from a log.
 impl View for Mirror {
     fn nodes(&self) -> NodeSet {
         NodeSet::first(self.replicas.len())
@@ -368,15 +369,6 @@ impl View for Mirror {
 
     fn durable(&self, node: NodeId) -> Option<&[Entry]> {
         self.replicas[node.index()].durable.as_deref()
-    }
-
-    /// Traces do not report the data derived from a log.
-    fn data(&self, _node: NodeId) -> Option<&Table> {
-        None
-    }
-
-    fn committed_data(&self, _node: NodeId) -> Option<&Table> {
-        None
     }
 
     fn belief(&self, node: NodeId) -> Option<Belief> {

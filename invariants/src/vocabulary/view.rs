@@ -15,7 +15,7 @@ pub struct Belief {
 
 /// Read-only access to a replicated partition.
 ///
-/// A model without durable images or key-value data returns `None` for them. Invariants about them are then not tested.
+/// Durable images and key-value data are `None` by default. Invariants about them are then not tested.
 pub trait View {
     /// Whether the nodes learn of each other only by messages, and the view is put together from what each one knows.
     /// Then no node can be blamed for an election or a crash that it has not heard of, and a read takes time. The ISR
@@ -41,11 +41,17 @@ pub trait View {
     /// The offset up to which `node` has applied committed entries.
     fn applied_high_watermark(&self, node: NodeId) -> Offset;
     /// The part of the log that `node` would keep after losing all unsynced data.
-    fn durable(&self, node: NodeId) -> Option<&[Entry]>;
+    fn durable(&self, _node: NodeId) -> Option<&[Entry]> {
+        None
+    }
     /// The key-value data of `node` after its whole log, as the node stores them.
-    fn data(&self, node: NodeId) -> Option<&Table>;
+    fn data(&self, _node: NodeId) -> Option<&Table> {
+        None
+    }
     /// The key-value data of `node` at its applied high watermark, as the node stores them.
-    fn committed_data(&self, node: NodeId) -> Option<&Table>;
+    fn committed_data(&self, _node: NodeId) -> Option<&Table> {
+        None
+    }
 
     /// The node's own belief, if it can differ from the controller's state. `None` if the model has no such beliefs.
     fn belief(&self, node: NodeId) -> Option<Belief> {

@@ -2,7 +2,7 @@
 
 use crate::LogView;
 use highwater_invariants::{
-    Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, Table, View, clone_in_place,
+    Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
 };
 
 /// The partition, put together from what each replica knows.
@@ -129,18 +129,6 @@ impl View for Logs {
 
     fn applied_high_watermark(&self, node: NodeId) -> Offset {
         self.of(node).committed
-    }
-
-    fn durable(&self, _node: NodeId) -> Option<&[Entry]> {
-        None
-    }
-
-    fn data(&self, _node: NodeId) -> Option<&Table> {
-        None
-    }
-
-    fn committed_data(&self, _node: NodeId) -> Option<&Table> {
-        None
     }
 
     fn known_epoch(&self, node: NodeId) -> LeaderEpoch {

@@ -11,7 +11,8 @@ use highwater_engine::model::{
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_invariants::{
-    Checker, Evidence, Findings, InvariantId, PropertyId, Renaming, SPECIFIED, Selection,
+    Canonical, Checker, Evidence, Findings, INVARIANTS, InvariantId, PropertyId, Renaming,
+    SPECIFIED, Selection,
 };
 use serde_json::Value;
 use std::ops::RangeInclusive;
@@ -208,7 +209,7 @@ impl Checked for KipModel {
     type Ghost = Checker;
 
     fn properties(&self) -> Vec<PropertyId> {
-        checks::properties(Self::KNOWN)
+        Self::KNOWN.among(&INVARIANTS).collect()
     }
 
     fn usual(&self) -> Selection {
@@ -224,7 +225,7 @@ impl Checked for KipModel {
     }
 
     fn watch(&self, state: &KipState, selection: Selection, _findings: &mut Findings) -> Checker {
-        checks::watch(state, selection)
+        Checker::new(selection, state)
     }
 
     #[inline]
@@ -254,10 +255,10 @@ impl Checked for KipModel {
 
     #[inline]
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
-        checks::identify(checker, words);
+        checker.encode(words);
     }
 
     fn identify_ghost_renamed(&self, checker: &Checker, renaming: &Renaming, words: &mut Words) {
-        checks::identify_renamed(checker, renaming, words);
+        checker.encode_renamed(renaming, words);
     }
 }

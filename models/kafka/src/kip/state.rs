@@ -2,8 +2,7 @@
 
 use crate::kip::rules::Rules;
 use highwater_invariants::{
-    Belief, Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, Renaming, Sink, Table, ValueId,
-    View,
+    Belief, Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, Renaming, Sink, ValueId, View,
 };
 
 /// Maximum number of replicas.
@@ -227,18 +226,6 @@ impl View for KipState {
 
     fn applied_high_watermark(&self, node: NodeId) -> Offset {
         Offset(self.replicas[node.index()].high_watermark.into())
-    }
-
-    fn durable(&self, _node: NodeId) -> Option<&[Entry]> {
-        None
-    }
-
-    fn data(&self, _node: NodeId) -> Option<&Table> {
-        None
-    }
-
-    fn committed_data(&self, _node: NodeId) -> Option<&Table> {
-        None
     }
 
     /// Each record is written only once, so its id identifies it.

@@ -16,7 +16,8 @@ use highwater_engine::model::{
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_invariants::{
-    Checker, Evidence, Findings, InvariantId, NodeId, PropertyId, Renaming, Selection, Sink,
+    Canonical, Checker, Evidence, Findings, InvariantId, NodeId, PropertyId, Renaming, Selection,
+    Sink,
 };
 use serde_json::Value;
 use std::ops::RangeInclusive;
@@ -231,7 +232,7 @@ impl Checked for AsyncIsrModel {
         selection: Selection,
         _findings: &mut Findings,
     ) -> Checker {
-        checks::watch(state, selection)
+        Checker::new(selection, state)
     }
 
     fn apply_watched(
@@ -245,10 +246,10 @@ impl Checked for AsyncIsrModel {
     }
 
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {
-        checks::identify(checker, words);
+        checker.encode(words);
     }
 
     fn identify_ghost_renamed(&self, checker: &Checker, renaming: &Renaming, words: &mut Words) {
-        checks::identify_renamed(checker, renaming, words);
+        checker.encode_renamed(renaming, words);
     }
 }

@@ -1,7 +1,7 @@
 //! The state of `AsyncIsr`, and its view for checkers.
 
 use crate::kip::state::{NO_REPLICA, nodes_of};
-use highwater_invariants::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, Table, View};
+use highwater_invariants::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, View};
 
 /// Maximum number of replicas; replica 0 leads.
 pub(super) const REPLICAS_MAX: usize = 4;
@@ -158,18 +158,6 @@ impl View for AsyncIsrState {
 
     fn applied_high_watermark(&self, _node: NodeId) -> Offset {
         Offset::ZERO
-    }
-
-    fn durable(&self, _node: NodeId) -> Option<&[Entry]> {
-        None
-    }
-
-    fn data(&self, _node: NodeId) -> Option<&Table> {
-        None
-    }
-
-    fn committed_data(&self, _node: NodeId) -> Option<&Table> {
-        None
     }
 
     fn log_end_offset(&self, node: NodeId) -> Offset {
