@@ -301,15 +301,11 @@ fn encode_promises(promises: &[(Offset, Entry)], sink: &mut impl Sink) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Look, Partition, entry, nodes, value};
+    use crate::testing::{Partition, entry, look, nodes, value};
     use crate::vocabulary::{KeyId, WriteId};
 
     const LOG: [Entry; 3] = [entry(1, 0, 0), entry(1, 0, 1), entry(1, 1, 2)];
     const OTHER: [Entry; 3] = [entry(2, 0, 7), entry(2, 0, 8), entry(2, 0, 9)];
-
-    fn look(partition: &Partition) -> Look<'_> {
-        Look { partition, has_revisions: true }
-    }
 
     #[test]
     fn the_history_has_the_leaders_committed_entries() {

@@ -90,15 +90,11 @@ fn is_held<V: View>(view: &V, offset: Offset, entry: Entry) -> bool {
 mod tests {
     use super::*;
     use crate::Ledger;
-    use crate::testing::{Look, Partition, entry};
+    use crate::testing::{Partition, entry, look};
     use crate::vocabulary::{AckLevel, Event, WriteId};
 
     const LOG: [Entry; 3] = [entry(1, 0, 0), entry(1, 0, 1), entry(1, 1, 2)];
     const OTHER: [Entry; 3] = [entry(2, 0, 7), entry(2, 0, 8), entry(2, 0, 9)];
-
-    fn look(partition: &Partition) -> Look<'_> {
-        Look { partition, has_revisions: true }
-    }
 
     /// The lost entries after `changes`, and how often this set has changed. The second entry of the partition is
     /// acknowledged.

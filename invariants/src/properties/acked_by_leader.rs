@@ -73,7 +73,6 @@ impl Invariant for AckedByLeader {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry};
     use crate::vocabulary::{AckLevel, Entry, Offset, WriteId};
 

@@ -99,7 +99,6 @@ fn lost(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry, nodes};
     use crate::vocabulary::{AckLevel, WriteId};
 
@@ -121,6 +120,12 @@ mod tests {
         acknowledge(&mut run, 2, LOG[1]);
         run.check();
         run
+    }
+
+    #[track_caller]
+    fn assert_leader_lacks_it(run: &Run, leader: &str, found: &str) {
+        let words = format!("k0=v1 of epoch 1 was acknowledged at offset 2, but the live leader {leader} has {found} there");
+        run.assert_violated("acked-not-on-leader", &words);
     }
 
     #[test]
@@ -167,10 +172,7 @@ mod tests {
         run.partition.set_log(1, &LOG[..1]);
         run.partition.elect(1);
         run.check();
-        run.assert_violated(
-            "acked-not-on-leader",
-            "k0=v1 of epoch 1 was acknowledged at offset 2, but the live leader node-2 has nothing there",
-        );
+        assert_leader_lacks_it(&run, "node-2", "nothing");
     }
 
     #[test]
@@ -181,10 +183,7 @@ mod tests {
         run.assert_holds();
         run.partition.set_log(0, &[LOG[0], OTHER, LOG[2], OTHER]);
         run.check();
-        run.assert_violated(
-            "acked-not-on-leader",
-            "k0=v1 of epoch 1 was acknowledged at offset 2, but the live leader node-1 has k0=v9 of epoch 2 there",
-        );
+        assert_leader_lacks_it(&run, "node-1", "k0=v9 of epoch 2");
     }
 
     #[test]
@@ -197,10 +196,7 @@ mod tests {
         run.assert_holds();
         run.partition.restart(0);
         run.check();
-        run.assert_violated(
-            "acked-not-on-leader",
-            "k0=v1 of epoch 1 was acknowledged at offset 2, but the live leader node-1 has nothing there",
-        );
+        assert_leader_lacks_it(&run, "node-1", "nothing");
     }
 
     #[test]

@@ -239,7 +239,6 @@ fn leader_lacks_history(ledger: &Ledger, log: &[Entry], leader: NodeId) -> Evide
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Dice, Partition, Run, entry, nodes};
 
     const LOG: [Entry; 3] = [entry(1, 0, 0), entry(1, 0, 1), entry(1, 0, 2)];
@@ -290,15 +289,16 @@ mod tests {
 
     #[test]
     fn isr_members_must_agree_on_entries_applied_beyond_hw() {
-        let mut run = committed(1);
-        run.partition.set_log(1, &[LOG[0], OTHER]);
-        run.partition.apply(0, 2);
-        run.partition.apply(1, 2);
-        run.check();
-        run.assert_violated(
-            "applied-prefixes-disagree",
-            "node-1 and node-2 have both applied offset 2 as committed (HW is 1), but node-1 has k0=v1 of epoch 1 there and node-2 has k0=v7 of epoch 2",
-        );
+        for appliers in [2, 3] {
+            let mut run = committed(1);
+            run.partition.set_log(1, &[LOG[0], OTHER]);
+            (0..appliers).for_each(|index| run.partition.apply(index, 2));
+            run.check();
+            run.assert_violated(
+                "applied-prefixes-disagree",
+                "node-1 and node-2 have both applied offset 2 as committed (HW is 1), but node-1 has k0=v1 of epoch 1 there and node-2 has k0=v7 of epoch 2",
+            );
+        }
     }
 
     #[test]
@@ -416,18 +416,6 @@ mod tests {
         run.assert_violated(
             "leader-replaced-committed-entry",
             "k0=v1 of epoch 1 was committed at offset 2, but the live leader node-2 has k0=v7 of epoch 2 there",
-        );
-    }
-
-    #[test]
-    fn all_replicas_must_agree_beyond_hw_where_applied() {
-        let mut run = committed(1);
-        run.partition.set_log(1, &[LOG[0], OTHER]);
-        (0..3).for_each(|index| run.partition.apply(index, 2));
-        run.check();
-        run.assert_violated(
-            "applied-prefixes-disagree",
-            "node-1 and node-2 have both applied offset 2 as committed (HW is 1), but node-1 has k0=v1 of epoch 1 there and node-2 has k0=v7 of epoch 2",
         );
     }
 }

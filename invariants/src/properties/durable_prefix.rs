@@ -85,6 +85,9 @@ mod tests {
             "durable-image-longer-than-log",
             "the durable image of node-2 ends at 2, beyond its log, which ends at 1",
         );
+        // The first entry beyond the log is named.
+        let evidence = &run.findings().violations[0].evidence;
+        assert!(evidence.facts().contains(&("offset", Fact::Offset(Offset(2)))));
     }
 
     #[test]
@@ -118,14 +121,5 @@ mod tests {
         run.partition.modify(|partition| partition.keeps_data = false);
         run.check();
         run.assert_untested();
-    }
-
-    #[test]
-    fn the_first_entry_beyond_the_log_is_named() {
-        let mut run = synced();
-        run.partition.set_log(1, &LOG[..1]);
-        run.check();
-        let evidence = &run.findings().violations[0].evidence;
-        assert!(evidence.facts().contains(&("offset", Fact::Offset(Offset(2)))));
     }
 }

@@ -156,7 +156,6 @@ fn two_entries(node: NodeId, offset: Offset, other: Entry, entry: Entry) -> Find
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Dice, Partition, Run, entry};
     use std::collections::HashMap;
 
@@ -217,23 +216,6 @@ mod tests {
             run.partition.append(2, entry(2, 0, 9));
             run.check();
             run.assert_violated("epoch-and-offset-name-two-entries", words);
-        }
-    }
-
-    #[test]
-    fn ghost_state_does_not_depend_on_the_order_of_replicas() {
-        let remembered = |epochs: [u32; 3]| {
-            let mut ghost = Stamped::default();
-            for epoch in epochs {
-                let entry = entry(epoch, 0, epoch as usize);
-                assert_eq!(NamedEntries::name(&mut ghost, Offset(1), entry), None);
-            }
-            let mut words: Vec<u64> = Vec::new();
-            ghost.encode(&mut words);
-            words
-        };
-        for epochs in [[3, 2, 1], [2, 3, 1], [2, 1, 3], [1, 3, 2], [3, 1, 2]] {
-            assert_eq!(remembered(epochs), remembered([1, 2, 3]));
         }
     }
 
@@ -300,6 +282,7 @@ mod tests {
     #[test]
     fn epochs_are_encoded_in_ascending_order() {
         let entries = [entry(1, 0, 0), entry(2, 0, 1), entry(3, 0, 2)];
+        let mut encodings = Vec::new();
         for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
             let mut named = Stamped::default();
             for index in order {
@@ -307,6 +290,10 @@ mod tests {
             }
             assert_eq!(named.first.as_slice(), [entries[0]]);
             assert_eq!(named.others.as_slice(), [(Offset(1), entries[1]), (Offset(1), entries[2])]);
+            let mut words: Vec<u64> = Vec::new();
+            named.encode(&mut words);
+            encodings.push(words);
         }
+        assert!(encodings.iter().all(|words| *words == encodings[0]), "{encodings:?}");
     }
 }

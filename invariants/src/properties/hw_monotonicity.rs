@@ -61,7 +61,6 @@ fn partition_went_back(before: Offset, now: Offset) -> Evidence {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry, node};
     use crate::vocabulary::Entry;
 
@@ -71,6 +70,12 @@ mod tests {
         let mut run = Run::new(InvariantId::HwMonotonicity, Partition::with_log(&LOG, 0));
         run.commit(offset);
         run
+    }
+
+    #[track_caller]
+    fn assert_applied_went_back(run: &Run, node: &str, from: u32, to: u32) {
+        let words = format!("the applied HW of {node} went back from {from} to {to}, without a crash that lost data");
+        run.assert_violated("applied-hw-decreased", &words);
     }
 
     #[test]
@@ -97,10 +102,7 @@ mod tests {
         run.check();
         run.partition.apply(1, 1);
         run.check();
-        run.assert_violated(
-            "applied-hw-decreased",
-            "the applied HW of node-2 went back from 2 to 1, without a crash that lost data",
-        );
+        assert_applied_went_back(&run, "node-2", 2, 1);
     }
 
     #[test]
@@ -108,10 +110,7 @@ mod tests {
         let mut run = Run::new(InvariantId::HwMonotonicity, Partition::with_log(&LOG, 2));
         run.partition.apply(2, 0);
         run.check();
-        run.assert_violated(
-            "applied-hw-decreased",
-            "the applied HW of node-3 went back from 2 to 0, without a crash that lost data",
-        );
+        assert_applied_went_back(&run, "node-3", 2, 0);
     }
 
     fn crashed_lossy() -> Run {
@@ -137,17 +136,11 @@ mod tests {
         let mut run = crashed_lossy();
         run.partition.apply(1, 0);
         run.check();
-        run.assert_violated(
-            "applied-hw-decreased",
-            "the applied HW of node-2 went back from 1 to 0, without a crash that lost data",
-        );
+        assert_applied_went_back(&run, "node-2", 1, 0);
         let mut run = crashed_lossy();
         run.partition.apply(2, 1);
         run.check();
-        run.assert_violated(
-            "applied-hw-decreased",
-            "the applied HW of node-3 went back from 2 to 1, without a crash that lost data",
-        );
+        assert_applied_went_back(&run, "node-3", 2, 1);
     }
 
     #[test]

@@ -66,7 +66,6 @@ impl Invariant for LinearizableReadBelowHw {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry, node, value};
     use crate::vocabulary::{KeyId, Offset, ValueId};
 

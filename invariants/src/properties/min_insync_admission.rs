@@ -108,54 +108,34 @@ fn refused_without_trace(
 #[inline]
 fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(), Finding> {
     let isr = view.isr();
+    let accepted = |kind, sentence| evidence(kind, sentence, offset, entry, view);
+    let on_member = |kind, sentence, member| {
+        let found = entry_at(view.log(member), offset);
+        accepted(kind, sentence).with("member", Fact::Node(member)).with("found", Fact::Entry(found))
+    };
     // No node can know that another has lost an entry since it confirmed it.
     let has_had = |node| entry_at(view.log(node), offset) == Some(entry) || view.lossy().contains(node);
     if V::IS_DISTRIBUTED && isr.is_empty() {
         let holders: NodeSet = view.nodes().iter().filter(|&node| has_had(node)).collect();
         if holders.len() < view.min_insync_replicas() {
             let sentence = "the write {entry} at offset {@offset} was accepted while only {holders} had it, fewer than the quorum of {min}";
-            let evidence = evidence("accepted-without-quorum", sentence, offset, entry, view);
-            return Err(evidence.with("holders", Fact::Nodes(holders)).into());
+            return Err(accepted("accepted-without-quorum", sentence).with("holders", Fact::Nodes(holders)).into());
         }
     } else if isr.len() < view.min_insync_replicas() {
-        return Err(accepted(
-            "accepted-below-min-insync",
-            "the ALL_ISR write {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}",
-            offset,
-            entry,
-            view,
-        ));
+        let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}";
+        return Err(accepted("accepted-below-min-insync", sentence).into());
     }
     if let Some(dead) = isr.without(view.alive()).iter().next().filter(|_| !V::IS_DISTRIBUTED) {
-        return Err(on_member(
-            "accepted-with-dead-isr-member",
-            "the ALL_ISR write {entry} at offset {@offset} was accepted while {member}, a member of the ISR {isr}, is down",
-            offset,
-            entry,
-            view,
-            dead,
-        ));
+        let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted while {member}, a member of the ISR {isr}, is down";
+        return Err(on_member("accepted-with-dead-isr-member", sentence, dead).into());
     }
-    for member in isr.iter() {
-        if !has_had(member) {
-            return Err(on_member(
-                "accepted-without-isr-member",
-                "the ALL_ISR write {entry} at offset {@offset} was accepted, but {member}, a member of the ISR {isr}, has {found} there",
-                offset,
-                entry,
-                view,
-                member,
-            ));
-        }
+    if let Some(member) = isr.iter().find(|&member| !has_had(member)) {
+        let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted, but {member}, a member of the ISR {isr}, has {found} there";
+        return Err(on_member("accepted-without-isr-member", sentence, member).into());
     }
     if view.high_watermark() < offset {
-        return Err(accepted(
-            "accepted-above-hw",
-            "the ALL_ISR write {entry} at offset {@offset} was accepted, but HW is {hw}",
-            offset,
-            entry,
-            view,
-        ));
+        let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted, but HW is {hw}";
+        return Err(accepted("accepted-above-hw", sentence).into());
     }
     Ok(())
 }
@@ -176,37 +156,9 @@ fn evidence<V: View>(
         .with("hw", Fact::Offset(view.high_watermark()))
 }
 
-#[cold]
-fn accepted<V: View>(
-    kind: &'static str,
-    sentence: &'static str,
-    offset: Offset,
-    entry: Entry,
-    view: &V,
-) -> Finding {
-    evidence(kind, sentence, offset, entry, view).into()
-}
-
-#[cold]
-fn on_member<V: View>(
-    kind: &'static str,
-    sentence: &'static str,
-    offset: Offset,
-    entry: Entry,
-    view: &V,
-    member: NodeId,
-) -> Finding {
-    let found = entry_at(view.log(member), offset);
-    evidence(kind, sentence, offset, entry, view)
-        .with("member", Fact::Node(member))
-        .with("found", Fact::Entry(found))
-        .into()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry, nodes, value};
     use crate::vocabulary::KeyId;
 

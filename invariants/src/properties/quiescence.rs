@@ -56,7 +56,6 @@ impl Invariant for Quiescence {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run};
 
     fn after(settled: Settled) -> Run {

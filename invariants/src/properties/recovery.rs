@@ -138,11 +138,12 @@ fn recovered<V: View>(write_accepted: bool, ticks: u64, view: &V) -> Result<(), 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry, nodes};
     use crate::vocabulary::Entry;
 
     const LOG: [Entry; 2] = [entry(1, 0, 0), entry(1, 0, 1)];
+    const SHORTER: &str = "serves-a-shorter-history";
+    const SHORTER_WORDS: &str = "every copy of a committed entry was lost, yet the partition accepted an ALL_ISR write instead of refusing";
 
     /// A run that commits both entries, applies `before`, recovers, and applies `after`.
     fn recovered(
@@ -199,24 +200,19 @@ mod tests {
 
     #[test]
     fn a_partition_without_a_committed_entry_must_refuse() {
-        let words = "every copy of a committed entry was lost, yet the partition accepted an ALL_ISR write instead of refusing";
-        let kind = "serves-a-shorter-history";
-        recovered(lose_the_second_entry, |_| (), true).assert_violated(kind, words);
+        recovered(lose_the_second_entry, |_| (), true).assert_violated(SHORTER, SHORTER_WORDS);
         recovered(lose_the_second_entry, |_| (), false).assert_holds();
         // Another entry at the same offset does not count as a copy.
         let overwrite = |partition: &mut Partition| {
             lose_the_second_entry(partition);
             partition.append_everywhere(entry(2, 0, 9));
         };
-        recovered(overwrite, |_| (), true).assert_violated(kind, words);
+        recovered(overwrite, |_| (), true).assert_violated(SHORTER, SHORTER_WORDS);
     }
 
     #[test]
     fn a_copy_that_is_lost_during_recovery_is_lost() {
-        recovered(|_| (), lose_the_second_entry, true).assert_violated(
-            "serves-a-shorter-history",
-            "every copy of a committed entry was lost, yet the partition accepted an ALL_ISR write instead of refusing",
-        );
+        recovered(|_| (), lose_the_second_entry, true).assert_violated(SHORTER, SHORTER_WORDS);
         recovered(|_| (), lose_the_second_entry, false).assert_violated(
             "no-write-accepted",
             "40 ticks after faults stopped no ALL_ISR write has been accepted; the ISR is {node-1, node-2, node-3}",
@@ -244,10 +240,7 @@ mod tests {
             partition.append(1, LOG[1]);
             partition.append(2, LOG[1]);
         };
-        recovered(lose_the_second_entry, only_followers, true).assert_violated(
-            "serves-a-shorter-history",
-            "every copy of a committed entry was lost, yet the partition accepted an ALL_ISR write instead of refusing",
-        );
+        recovered(lose_the_second_entry, only_followers, true).assert_violated(SHORTER, SHORTER_WORDS);
     }
 
     #[test]

@@ -112,7 +112,6 @@ fn digest_of_receiver<V: View>(packet: Packet, view: &V) -> Digest {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry, node};
     use crate::vocabulary::LeaderEpoch;
 

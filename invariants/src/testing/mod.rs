@@ -2,7 +2,7 @@
 
 mod partition;
 
-pub use partition::{Look, Partition};
+pub use partition::{Look, Partition, look};
 
 use crate::vocabulary::{
     Entry, Event, Fact, KeyId, LeaderEpoch, NodeId, NodeSet, Numbered, ValueId,

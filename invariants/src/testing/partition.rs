@@ -163,6 +163,11 @@ pub struct Look<'p> {
     pub has_revisions: bool,
 }
 
+/// The view with revision numbers.
+pub fn look(partition: &Partition) -> Look<'_> {
+    Look { partition, has_revisions: true }
+}
+
 impl View for Look<'_> {
     fn nodes(&self) -> NodeSet {
         NodeSet::first(self.partition.replicas.len())

@@ -53,29 +53,35 @@ fn history(steps: &[Step]) -> Run {
 
 const NOT_LINEARIZABLE: &str = "read-not-linearizable";
 
+/// Asserts that a read of `k0` has returned a value that no order of the writes explains.
+#[track_caller]
+fn assert_unexplained(run: &Run, returned: &str, possible: &str) {
+    let words = format!(
+        "a linearizable read of k0 returned {returned}, and no order of the writes explains all that clients saw of k0; {possible}, for one, would have been explained"
+    );
+    run.assert_violated(NOT_LINEARIZABLE, &words);
+}
+
+#[track_caller]
+fn assert_refused_but_read(run: &Run, write: &str) {
+    let words = format!("the write {write} was refused at admission, but a read had already returned it");
+    run.assert_violated("refused-write-took-effect", &words);
+}
+
 #[test]
 fn reading_an_unwritten_value_is_a_violation() {
-    history(&[Submit(0, 0, 1), Accept(0), Read(0, Some(2))]).assert_violated(
-        NOT_LINEARIZABLE,
-        "a linearizable read of k0 returned v2, and no order of the writes explains all that clients saw of k0; v1, for one, would have been explained",
-    );
+    assert_unexplained(&history(&[Submit(0, 0, 1), Accept(0), Read(0, Some(2))]), "v2", "v1");
 }
 
 #[test]
 fn an_accepted_write_must_be_seen_by_later_reads() {
-    history(&[Submit(0, 0, 1), Accept(0), Read(0, None)]).assert_violated(
-        NOT_LINEARIZABLE,
-        "a linearizable read of k0 returned nothing, and no order of the writes explains all that clients saw of k0; v1, for one, would have been explained",
-    );
+    assert_unexplained(&history(&[Submit(0, 0, 1), Accept(0), Read(0, None)]), "nothing", "v1");
 }
 
 #[test]
 fn a_value_that_was_read_must_not_vanish() {
     let run = history(&[Submit(0, 0, 1), Read(0, None), Read(0, Some(1)), Read(0, None)]);
-    run.assert_violated(
-        NOT_LINEARIZABLE,
-        "a linearizable read of k0 returned nothing, and no order of the writes explains all that clients saw of k0; v1, for one, would have been explained",
-    );
+    assert_unexplained(&run, "nothing", "v1");
 }
 
 #[test]
@@ -84,27 +90,18 @@ fn a_write_takes_effect_at_most_once() {
     let run = history(&once);
     run.assert_holds();
     let twice = [&once[..], &[Read(0, Some(1))]].concat();
-    history(&twice).assert_violated(
-        NOT_LINEARIZABLE,
-        "a linearizable read of k0 returned v1, and no order of the writes explains all that clients saw of k0; v2, for one, would have been explained",
-    );
+    assert_unexplained(&history(&twice), "v1", "v2");
 }
 
 #[test]
 fn a_refused_write_must_never_have_been_read() {
-    history(&[Submit(0, 1, 7), Read(1, Some(7)), Refuse(0)]).assert_violated(
-        "refused-write-took-effect",
-        "the write k1=v7 was refused at admission, but a read had already returned it",
-    );
+    assert_refused_but_read(&history(&[Submit(0, 1, 7), Read(1, Some(7)), Refuse(0)]), "k1=v7");
 }
 
 #[test]
 fn a_refused_write_must_never_be_read_later() {
     let run = history(&[Submit(0, 0, 7), Refuse(0), Read(0, Some(7))]);
-    run.assert_violated(
-        NOT_LINEARIZABLE,
-        "a linearizable read of k0 returned v7, and no order of the writes explains all that clients saw of k0; nothing, for one, would have been explained",
-    );
+    assert_unexplained(&run, "v7", "nothing");
 }
 
 #[test]
@@ -153,17 +150,11 @@ fn a_write_that_was_read_must_not_be_refused() {
     let equal_writes = [Submit(0, 0, 1), Read(0, Some(1)), Submit(1, 0, 1), Submit(2, 0, 2)];
     // The value was read before the second write was submitted, so the read used the first one.
     history(&[&equal_writes[..], &[Refuse(1)]].concat()).assert_holds();
-    history(&[&equal_writes[..], &[Refuse(0)]].concat()).assert_violated(
-        "refused-write-took-effect",
-        "the write k0=v1 was refused at admission, but a read had already returned it",
-    );
+    assert_refused_but_read(&history(&[&equal_writes[..], &[Refuse(0)]].concat()), "k0=v1");
     // If the value is read again after another value, both writes are needed.
     let again = [&equal_writes[..], &[Read(0, Some(2)), Read(0, Some(1))]].concat();
     history(&again).assert_holds();
-    history(&[&again[..], &[Refuse(1)]].concat()).assert_violated(
-        "refused-write-took-effect",
-        "the write k0=v1 was refused at admission, but a read had already returned it",
-    );
+    assert_refused_but_read(&history(&[&again[..], &[Refuse(1)]].concat()), "k0=v1");
 }
 
 #[test]
