@@ -22,8 +22,8 @@ struct Driver {
 }
 
 impl Driver {
-    fn start(kafka: &Path, folder: &Path, settings: &[&str]) -> Self {
-        let mut command = highwater_kafka_driver::command(kafka, folder).unwrap();
+    fn start(folder: &Path, settings: &[&str]) -> Self {
+        let mut command = highwater_kafka_driver::command(&kafka(), folder).unwrap();
         command.args(settings);
         let log = std::fs::File::create(folder.join("driver.log")).unwrap();
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log);
@@ -158,10 +158,9 @@ fn hello(folder: &Path) -> Value {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn settings_that_kafka_would_ignore_are_refused() {
-    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let answer = |setting| {
-        let mut driver = Driver::start(&kafka, folder.path(), &[setting]);
+        let mut driver = Driver::start(folder.path(), &[setting]);
         let answer = driver.hear(&hello(folder.path()));
         answer["refused"].as_str().or(answer["error"].as_str()).map(str::to_owned)
     };
@@ -191,9 +190,8 @@ fn settings_that_kafka_would_ignore_are_refused() {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn kafka_loses_a_record_that_two_brokers_acknowledged() {
-    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
-    let mut driver = Driver::start(&kafka, folder.path(), &[]);
+    let mut driver = Driver::start(folder.path(), &[]);
     driver.ask(&hello(folder.path()));
     driver.ask(&json!({"do": "start"}));
     // A follower's fetch waits at its leader for new records. Once held, it must not deliver the write that follows.
@@ -227,9 +225,8 @@ fn kafka_loses_a_record_that_two_brokers_acknowledged() {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn a_read_fails_unless_it_reaches_the_end() {
-    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
-    let mut driver = Driver::start(&kafka, folder.path(), &[PATIENT]);
+    let mut driver = Driver::start(folder.path(), &[PATIENT]);
     // Broker 1 leads the logs 1 and 2, and broker 3 leads log 3.
     driver.start_cluster(folder.path(), &["1", "2", "3"], 3);
     driver.step(&json!({"op": "write", "write": 3, "log": 3, "value": "v3"}));
@@ -279,7 +276,6 @@ fn a_read_fails_unless_it_reaches_the_end() {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn settings_of_the_user_replace_those_of_the_driver() {
-    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     // Kafka rejects each of the first two together with the driver's own values.
     let settings = [
@@ -288,7 +284,7 @@ fn settings_of_the_user_replace_those_of_the_driver() {
         "producer.batch.size=0",
         "min.insync.replicas=2",
     ];
-    let mut driver = Driver::start(&kafka, folder.path(), &settings);
+    let mut driver = Driver::start(folder.path(), &settings);
     driver.ask(&json!({"do": "hello", "format": "highwater-driver/1", "folder": folder.path(), "nodes": ["1", "2"]}));
     driver.ask(&json!({"do": "start", "logs": 2}));
     for log in [1, 2] {
@@ -303,10 +299,9 @@ fn settings_of_the_user_replace_those_of_the_driver() {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn a_power_loss_removes_only_unsynced_records() {
-    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let settings = ["log.flush.interval.messages=2", PATIENT];
-    let mut driver = Driver::start(&kafka, folder.path(), &settings);
+    let mut driver = Driver::start(folder.path(), &settings);
     driver.start_cluster(folder.path(), &["1", "2"], 0);
     let write = |driver: &mut Driver, number: u64, ack: &str| {
         driver.step(&json!({"op": "write", "write": number, "value": "v", "ack": ack}));
@@ -334,14 +329,13 @@ fn a_power_loss_removes_only_unsynced_records() {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn a_power_loss_keeps_records_that_a_timer_synced() {
-    let kafka = kafka();
     let folder = tempfile::tempdir().unwrap();
     let settings = [
         "log.flush.interval.ms=100",
         "log.flush.scheduler.interval.ms=100",
         "log.flush.offset.checkpoint.interval.ms=100",
     ];
-    let mut driver = Driver::start(&kafka, folder.path(), &settings);
+    let mut driver = Driver::start(folder.path(), &settings);
     driver.start_cluster(folder.path(), &["1"], 0);
     driver.step(&json!({"op": "write", "write": 1, "value": "v"}));
     wait_for_saved_offset(&folder.path().join("nodes/1/recovery-point-offset-checkpoint"));
@@ -351,11 +345,10 @@ fn a_power_loss_keeps_records_that_a_timer_synced() {
 #[test]
 #[ignore = "needs Apache Kafka: run .ci/kafka"]
 fn records_of_every_codec_are_read_and_lose_power() {
-    let kafka = kafka();
     for (codec, number) in ["gzip", "snappy", "lz4", "zstd"].into_iter().zip(1..) {
         let folder = tempfile::tempdir().unwrap();
         let setting = format!("producer.compression.type={codec}");
-        let mut driver = Driver::start(&kafka, folder.path(), &[&setting]);
+        let mut driver = Driver::start(folder.path(), &[&setting]);
         driver.start_cluster(folder.path(), &["1"], 2);
         for log in [1, 2] {
             driver.step(&json!({"op": "write", "write": log, "log": log, "value": "v"}));

@@ -21,26 +21,18 @@ fn led(leader: i32, leader_epoch: i32) -> Vec<u8> {
     Partition { leader_epoch, ..Partition::new(leader, &[1, 2, 3]) }.value()
 }
 
-const CHANGE: Change<'_> = Change {
-    isr: None,
-    leader: None,
-    replicas: None,
-    removing: None,
-    adding: None,
-    recovery: None,
-    eligible: None,
-};
-
 #[test]
 fn the_history_of_a_partition_is_reported() {
     let cluster = Cluster::new(2);
     let values = [
         topic(),
         Partition::new(1, &[1, 2, 3]).value(),
-        Change { isr: Some(&[2, 3]), leader: Some(2), ..CHANGE }.value(),
-        Change { leader: Some(2), ..CHANGE }.value(),
-        Change { isr: Some(&[]), leader: Some(-1), eligible: Some(&[3]), ..CHANGE }.value(),
-        Change { isr: Some(&[3]), leader: Some(3), eligible: Some(&[]), ..CHANGE }.value(),
+        Change { isr: Some(&[2, 3]), leader: Some(2), ..Change::default() }.value(),
+        Change { leader: Some(2), ..Change::default() }.value(),
+        Change { isr: Some(&[]), leader: Some(-1), eligible: Some(&[3]), ..Change::default() }
+            .value(),
+        Change { isr: Some(&[3]), leader: Some(3), eligible: Some(&[]), ..Change::default() }
+            .value(),
     ];
     cluster.write_log(1, CONTROLLER_LOG, &metadata::log(&values));
     let report = cluster.report();
@@ -80,7 +72,7 @@ fn only_another_incarnation_needs_a_greater_broker_epoch() {
 
 #[test]
 fn an_aborted_transaction_has_not_happened() {
-    let unclean = Change { isr: Some(&[2]), leader: Some(2), ..CHANGE }.value();
+    let unclean = Change { isr: Some(&[2]), leader: Some(2), ..Change::default() }.value();
     let first = Partition { leader_epoch: 2, ..Partition::new(1, &[1]) }.value();
     for (end, expected) in [
         (metadata::abort_transaction(), vec![]),
@@ -135,8 +127,8 @@ fn the_copy_that_ends_last_is_read_with_its_snapshot() {
         let snapshot = format!("{CONTROLLER_LOG}/{:020}-{:010}.checkpoint", 402, 1);
         cluster.write(broker, &snapshot, metadata::log(&first).concat());
         let changes = [
-            Change { isr: Some(&[2, 3]), leader: Some(2), ..CHANGE }.value(),
-            Change { leader: Some(3), ..CHANGE }.value(),
+            Change { isr: Some(&[2, 3]), leader: Some(2), ..Change::default() }.value(),
+            Change { leader: Some(3), ..Change::default() }.value(),
         ];
         let log = metadata::log_from(402, 1, &changes);
         cluster.write_log_from(402, broker, CONTROLLER_LOG, &log);
@@ -150,7 +142,7 @@ fn the_copy_that_ends_last_is_read_with_its_snapshot() {
 #[test]
 fn a_controllers_log_without_its_snapshot_is_undecided() {
     let cluster = Cluster::new(2);
-    let change = Change { isr: Some(&[2]), leader: Some(2), ..CHANGE }.value();
+    let change = Change { isr: Some(&[2]), leader: Some(2), ..Change::default() }.value();
     cluster.write_log_from(402, 1, CONTROLLER_LOG, &metadata::log_from(402, 1, &[change]));
     assert_eq!(cluster.result(), ("undecided", vec![Kind::NotRead]));
 }
@@ -188,10 +180,10 @@ fn sample() -> Vec<(&'static str, Vec<u8>)> {
     let history = [
         topic(),
         Partition::new(1, &[1, 2, 3]).value_of(0),
-        Change { isr: Some(&[1, 2]), ..CHANGE }.value_of(0),
-        Change { isr: Some(&[2]), leader: Some(2), ..CHANGE }.value_of(0),
-        Change { leader: Some(-1), ..CHANGE }.value_of(0),
-        Change { isr: Some(&[3]), leader: Some(3), ..CHANGE }.value_of(0),
+        Change { isr: Some(&[1, 2]), ..Change::default() }.value_of(0),
+        Change { isr: Some(&[2]), leader: Some(2), ..Change::default() }.value_of(0),
+        Change { leader: Some(-1), ..Change::default() }.value_of(0),
+        Change { isr: Some(&[3]), leader: Some(3), ..Change::default() }.value_of(0),
     ];
     let meta = |node: u8| format!("cluster.id=sample\nnode.id={node}\n").into_bytes();
     let committed = || b"0\n1\norders 0 4\n".to_vec();

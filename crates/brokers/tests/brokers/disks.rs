@@ -35,35 +35,32 @@ fn clash(cluster: &Cluster) -> String {
     Folder::clash(&cluster.read()).map(|clash| clash.to_string()).unwrap_or_default()
 }
 
+#[track_caller]
+fn assert_clash(cluster: &Cluster, words: &str) {
+    assert!(clash(cluster).contains(words), "{}", clash(cluster));
+}
+
 #[test]
 fn two_copies_of_one_disk_are_refused() {
     let cluster = two_disks();
     assert_eq!(clash(&cluster), "");
     cluster.write(2, "meta.properties", "node.id=1\ndirectory.id=first\n");
-    assert!(
-        clash(&cluster).contains("broker2: belongs to node 1, as does "),
-        "{}",
-        clash(&cluster)
-    );
-    assert!(clash(&cluster).contains("the same disk"), "{}", clash(&cluster));
+    assert_clash(&cluster, "broker2: belongs to node 1, as does ");
+    assert_clash(&cluster, "the same disk");
 }
 
 #[test]
 fn two_replicas_on_one_broker_are_refused() {
     let cluster = two_disks();
     cluster.write_log(2, "orders-0", &log());
-    assert!(clash(&cluster).contains("both have orders-0"), "{}", clash(&cluster));
+    assert_clash(&cluster, "both have orders-0");
 }
 
 #[test]
 fn folders_of_several_clusters_are_refused() {
     let cluster = Cluster::new(2);
     cluster.write(2, "meta.properties", "node.id=2\ncluster.id=another\n");
-    assert!(
-        clash(&cluster).contains("broker2: belongs to cluster another, but "),
-        "{}",
-        clash(&cluster)
-    );
+    assert_clash(&cluster, "broker2: belongs to cluster another, but ");
 }
 
 #[test]

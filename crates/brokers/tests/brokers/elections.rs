@@ -20,6 +20,12 @@ fn on(replicas: &[i32]) -> Partition {
 
 const NONE: Option<&[i32]> = Some(&[]);
 
+/// The record that begins a reassignment.
+fn begin<'c>(replicas: &'c [i32], adding: &'c [i32], removing: &'c [i32]) -> Change<'c> {
+    let [replicas, adding, removing] = [replicas, adding, removing].map(Some);
+    Change { replicas, removing, adding, ..Change::default() }
+}
+
 /// The record that completes a reassignment.
 fn complete(replicas: &[i32], leader: i32) -> Change<'_> {
     let (isr, replicas) = (Some(replicas), Some(replicas));
@@ -54,40 +60,25 @@ fn electing_the_only_replica_is_a_note() {
 /// The new leader was in no earlier ISR: the record that elects it also adds it to the ISR.
 #[test]
 fn a_reassignment_can_elect_a_new_member() {
-    let begin = Change {
-        replicas: Some(&[2, 1]),
-        adding: Some(&[2]),
-        removing: Some(&[1]),
-        ..Change::default()
-    };
-    assert_eq!(found(&on(&[1]), &[begin, complete(&[2], 2)]), []);
-    let begin = Change {
-        replicas: Some(&[3, 4, 1, 2]),
-        adding: Some(&[3, 4]),
-        removing: Some(&[1, 2]),
-        ..Change::default()
-    };
+    let begun = begin(&[2, 1], &[2], &[1]);
+    assert_eq!(found(&on(&[1]), &[begun, complete(&[2], 2)]), []);
+    let begun = begin(&[3, 4, 1, 2], &[3, 4], &[1, 2]);
     let fourth = Change { isr: Some(&[1, 2, 4]), ..Change::default() };
-    assert_eq!(found(&on(&[1, 2]), &[begin, fourth, complete(&[3, 4], 3)]), []);
+    assert_eq!(found(&on(&[1, 2]), &[begun, fourth, complete(&[3, 4], 3)]), []);
 }
 
 /// An unclean election adds its leader to the ISR, too.
 #[test]
 fn an_unclean_election_during_a_reassignment_is_found() {
-    let begin = Change {
-        replicas: Some(&[2, 1]),
-        adding: Some(&[2]),
-        removing: Some(&[1]),
-        ..Change::default()
-    };
+    let begun = begin(&[2, 1], &[2], &[1]);
     let second =
         Change { isr: Some(&[2]), leader: Some(2), recovery: Some(1), ..Change::default() };
-    assert_eq!(found(&on(&[1]), &[begin, second]), [Kind::CleanElection]);
+    assert_eq!(found(&on(&[1]), &[begun, second]), [Kind::CleanElection]);
     let unclean = Change { recovery: Some(1), ..complete(&[2], 2) };
-    assert_eq!(found(&on(&[1]), &[begin, unclean]), [Kind::CleanElection]);
+    assert_eq!(found(&on(&[1]), &[begun, unclean]), [Kind::CleanElection]);
     // Cancelling restores the old replicas, and adds none.
     let cancel = Change { replicas: Some(&[1]), isr: Some(&[2]), ..complete(&[1], 2) };
-    assert_eq!(found(&on(&[1]), &[begin, cancel]), [Kind::CleanElection]);
+    assert_eq!(found(&on(&[1]), &[begun, cancel]), [Kind::CleanElection]);
     // There is no reassignment.
     assert_eq!(found(&on(&[1]), &[complete(&[2], 2)]), [Kind::CleanElection]);
 }
