@@ -3,6 +3,7 @@
 use crate::support::command::{Folder, Printed, highwater};
 use crate::support::files::{project, regression, regressions};
 use assert_cmd::assert::Assert;
+use highwater_base::test_size::sized;
 use predicates::prelude::*;
 use predicates::str::contains;
 use rayon::prelude::*;
@@ -36,7 +37,7 @@ fn a_trace_fits_only_its_own_model() {
 #[test]
 fn models_reproduce_violations_from_traces() {
     let files = regressions();
-    files.par_iter().for_each(|file| {
+    files.par_iter().step_by(sized(7, 1)).for_each(|file| {
         let json: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
         let model = json["model"].as_str().unwrap();
         let found = against(&traced(file), &format!("{model} --json"), 1).json();
@@ -170,7 +171,8 @@ fn concurrent_lines_fit_raft() {
 #[test]
 fn traces_of_ten_nodes_fit_raft() {
     let folder = project("corpus/traces");
-    for name in ["raft-ten-nodes.jsonl.gz", "raft-ten-nodes-that-crash.jsonl.gz"] {
+    let names = ["raft-ten-nodes-that-crash.jsonl.gz", "raft-ten-nodes.jsonl.gz"];
+    for name in &names[..sized(1, 2)] {
         let file = folder.join(name).to_str().unwrap().to_owned();
         let against = ["validate", "trace", &file, "--against", "raft", "--max-states"];
         let compared = "Compared: the lines of each node in their order";

@@ -8,6 +8,7 @@ use highwater::live::{future, report, what_differs};
 use highwater::model::without;
 use highwater::prelude::*;
 use highwater::scenario::ScenarioFile;
+use highwater_base::test_size::sized;
 use std::collections::HashMap;
 use std::path::Path;
 
@@ -92,7 +93,7 @@ fn the_common_prefix_can_be_omitted() {
         let bounds = Bounds::parse::<IsrModel>(operations).unwrap();
         let model = model.offering_classes(&|class| bounds.offers(class));
         let mut known = HashMap::new();
-        for walk in 0..100 {
+        for walk in 0..sized(25, 100) {
             for state in walked(&model, walk) {
                 let Some(other) = known.insert(future(&model, &state), state.clone()) else {
                     continue;
@@ -104,7 +105,7 @@ fn the_common_prefix_can_be_omitted() {
             }
         }
     }
-    assert!(left_out > 1000, "{left_out}");
+    assert!(left_out > sized(100, 1000), "{left_out}");
 }
 
 /// States of a random behaviour that has faults at first, and none later.

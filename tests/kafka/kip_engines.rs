@@ -10,6 +10,7 @@ use highwater::scenario::ScenarioFile;
 use highwater::search::shrink::{Shrinker, Target};
 use highwater::search::{Source, Walk};
 use highwater::strategy;
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use proptest::prelude::*;
@@ -35,8 +36,11 @@ pub fn findings_are_confirmed_and_shortest(folder: &Folder) {
 #[test]
 fn search_finds_what_replay_confirms_and_shrink_cannot_shorten() {
     let folder = Folder::new();
-    let size = "--replicas 2 --max-leader-epoch 2 --sequences 300000";
-    let search = |model: &str, code| folder.run(&format!("search --model {model} {size}"), code);
+    let search = |model: &str, code: i32| {
+        let sequences = sized(if code == 0 { "20000" } else { "300000" }, "300000");
+        let size = format!("--replicas 2 --max-leader-epoch 2 --sequences {sequences}");
+        folder.run(&format!("search --model {model} {size}"), code)
+    };
     search("kip:101", 1).stdout(contains("VIOLATED"));
     findings_are_confirmed_and_shortest(&folder);
     // At this size, `kip:279` keeps its specified invariants, but violates `epoch-order`.
@@ -114,7 +118,9 @@ fn broken_links_are_ignored() {
 #[test]
 fn every_rule_is_needed() {
     let ablate = |options: &str, code| command::run(&format!("ablate --model {options}"), code);
-    ablate("kip:320 --max-leader-epoch 2", 0).stdout(contains("6 of 6 rules caught"));
+    let rules = sized(" --rule truncation,expand-in-current-epoch", "");
+    ablate(&format!("kip:320 --max-leader-epoch 2{rules}"), 0)
+        .stdout(contains(sized("2 of 2 rules caught", "6 of 6 rules caught")));
     ablate("kip:async-isr", 0).stdout(contains("2 of 2 rules caught"));
     ablate("kip:101 --max-leader-epoch 2", 2).stderr(contains("kip:101 itself violates"));
 }

@@ -1,7 +1,7 @@
 //! Every counterexample has every form of picture, and hostile names do no harm.
 
 use crate::support::command::{Folder, Printed, command};
-use crate::support::files::{files, project, regression, regressions};
+use crate::support::files::{self, files, project, regression};
 use crate::support::{itf, schema};
 use highwater::async_primary::AsyncPrimaryModel;
 use highwater::isr::IsrModel;
@@ -12,6 +12,7 @@ use highwater::picture::{Index, Picture, Splice};
 use highwater::raft::RaftModel;
 use highwater::scenario::{Heading, ScenarioFile};
 use highwater::wal::WalModel;
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde::Deserialize;
@@ -19,6 +20,10 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+
+fn regressions() -> Vec<PathBuf> {
+    files::regressions().into_iter().step_by(sized(5, 1)).collect()
+}
 
 /// The picture of a scenario file, whichever its model is.
 fn picture(file: &Path) -> Picture {
@@ -50,7 +55,7 @@ fn hostile() -> Picture {
 
 fn all() -> Vec<Picture> {
     let pictures: Vec<_> = regressions().iter().map(|file| picture(file)).collect();
-    assert!(pictures.len() >= 55);
+    assert!(pictures.len() >= sized(20, 55));
     pictures.into_iter().chain([hostile(), for_ever()]).collect()
 }
 

@@ -2,6 +2,7 @@
 
 use crate::support::command::{Folder, command};
 use crate::support::files::{files, regression};
+use highwater_base::test_size::sized;
 use predicates::str::contains;
 use std::path::PathBuf;
 
@@ -59,7 +60,7 @@ fn coverage_pages_link_to_findings() {
     let commands: [(&str, &str, &[&str]); 3] = [
         (
             "search",
-            "--keep-going --sequences 300",
+            sized("--keep-going --sequences 40", "--keep-going --sequences 300"),
             &["hw-monotonicity", "controller_elect", "follower joins the ISR", "never reached"],
         ),
         (
