@@ -62,7 +62,7 @@ fn the_ablation_matrix_is_unchanged() {
         );
         found.push(row);
     }
-    assert_eq!(found, Vec::from_iter(MATRIX.into_iter().step_by(step)));
+    assert_eq!(found, MATRIX.into_iter().step_by(step).collect::<Vec<_>>());
 }
 
 #[test]
