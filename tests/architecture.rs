@@ -34,7 +34,9 @@ fn every_test_file_is_run() {
 /// The dependencies of each crate, without the common prefix.
 fn dependencies() -> BTreeMap<String, BTreeSet<String>> {
     let crates = ["crates", "models"].into_iter().flat_map(|folder| files(project(folder)));
-    let crates = crates.filter(|folder| folder.is_dir());
+    // These two only keep released names.
+    let is_alias = |folder: &PathBuf| folder.ends_with("dynamic") || folder.ends_with("validate");
+    let crates = crates.filter(|folder| folder.is_dir() && !is_alias(folder));
     let manifests = crates.chain([".", "invariants"].map(project));
     let of_manifest = |folder: PathBuf| {
         let text = fs::read_to_string(folder.join("Cargo.toml")).unwrap();
