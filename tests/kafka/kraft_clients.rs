@@ -1,7 +1,7 @@
 //! Consumers and producers in `KRaft` (`--clients on`): their guarantees hold, and fail without each rule that protects
 //! them.
 
-use crate::support::command::highwater;
+use crate::support::command::run;
 use highwater::explore::{Bounds, Exploration, Explored, Extent};
 use highwater::invariants::Selection;
 use highwater::kraft::{KraftModel, KraftSettings, Preset};
@@ -103,23 +103,13 @@ fn elections_may_lose_writes_with_acks_1() {
 
 #[test]
 fn rules_for_clients_need_clients() {
-    let explore = ["explore", "--model", "kraft:kip-966"];
-    let and = |more: &[&'static str]| [&explore[..], more].concat();
-    highwater(&explore, 0).stdout(contains("9262 states").and(contains("clients on").not()));
-    highwater(&and(&["--without", "cut-before-hw"]), 2)
+    let on = |line: &str, code| run(&format!("{line} --model kraft:kip-966"), code);
+    on("explore", 0).stdout(contains("9262 states").and(contains("clients on").not()));
+    on("explore --without cut-before-hw", 2)
         .stderr(contains("no rule \"cut-before-hw\"").and(contains("with clients on")));
-    highwater(&and(&["--clients", "many"]), 2).stderr(contains("off, on"));
-    let rules = highwater(&["list", "rules", "--model", "kraft:kip-966"], 0);
-    rules.stdout(contains("(KIP-207) [only with --clients on]"));
-    let ablate = [
-        "ablate",
-        "--model",
-        "kraft:kip-966",
-        "--clients",
-        "on",
-        "--sequences",
-        sized("4000", "1000000"),
-    ];
-    let rules = ["--rule", "reads-below-hw,cut-before-hw,end-from-epoch-start"];
-    highwater(&[&ablate[..], &rules].concat(), 0).stdout(contains("3 of 3 rules caught"));
+    on("explore --clients many", 2).stderr(contains("off, on"));
+    on("list rules", 0).stdout(contains("(KIP-207) [only with --clients on]"));
+    let rules = "--clients on --rule reads-below-hw,cut-before-hw,end-from-epoch-start";
+    on(&format!("ablate {rules} --sequences {}", sized(4000, 1_000_000)), 0)
+        .stdout(contains("3 of 3 rules caught"));
 }

@@ -1,6 +1,6 @@
 //! Lagging followers leave the ISR (`--lags`), and new members do not leave at once.
 
-use crate::support::command::highwater;
+use crate::support::command::run;
 use crate::support::shortest::shortest;
 use highwater::explore::{Exploration, Extent};
 use highwater::kraft::{KraftModel, Preset};
@@ -28,12 +28,9 @@ fn new_members_have_caught_up() {
 
 #[test]
 fn the_rule_needs_lag_and_a_stalled_hw() {
-    let lags = ["--lags", "2", "--without", "join-at-end"];
-    let search = |more: &[&'static str]| [&["search", "--model"], more].concat();
-    highwater(&search(&[&["kraft:kip-966"], &lags[..]].concat()), 1)
-        .stdout(contains("found joins-to-stay"));
-    highwater(&search(&["kraft:kip-966", "--without", "join-at-end"]), 2)
+    let search = |model, code| run(&format!("search --model {model} --without join-at-end"), code);
+    search("kraft:kip-966 --lags 2", 1).stdout(contains("found joins-to-stay"));
+    search("kraft:kip-966", 2)
         .stderr(contains("no rule \"join-at-end\"").and(contains("with lags 1")));
-    highwater(&search(&[&["kraft:3.5"], &lags[..]].concat()), 2)
-        .stderr(contains("no rule \"join-at-end\""));
+    search("kraft:3.5 --lags 2", 2).stderr(contains("no rule \"join-at-end\""));
 }

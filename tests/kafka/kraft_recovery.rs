@@ -1,6 +1,6 @@
 //! Losses under each strategy for electing a leader when none can lead without data loss (`--recovery`).
 
-use crate::support::command::highwater;
+use crate::support::command::run;
 use crate::support::shortest::shortest;
 use highwater::explore::{Exploration, Extent};
 use highwater::kraft::{KraftModel, Preset, Recovery};
@@ -44,26 +44,18 @@ fn eligible_replicas_are_kept_after_a_recovery() {
         assert_eq!(shortest(&forgetful, "leader-completeness"), Some(20));
     }
     assert_eq!(shortest(&forgetful, "min-isr-recovery-quorum"), Some(12));
-    let ablate = [
-        "ablate",
-        "--model",
-        "kraft:kip-966",
-        "--recovery",
-        "balanced",
-        "--sequences",
-        sized("6000", "1000000"),
-    ];
-    let rule = ["--no-data-loss-shutdowns", "2", "--rule", "remember-after-recovery"];
-    highwater(&[&ablate[..], &rule].concat(), 0).stdout(contains("1 of 1 rules caught"));
+    let ablate = "ablate --model kraft:kip-966 --recovery balanced --no-data-loss-shutdowns 2";
+    let sequences = sized(6000, 1_000_000);
+    run(&format!("{ablate} --sequences {sequences} --rule remember-after-recovery"), 0)
+        .stdout(contains("1 of 1 rules caught"));
 }
 
 #[test]
 fn an_unsupported_recovery_strategy_is_refused() {
-    let explore = |model, strategy| ["explore", "--model", model, "--recovery", strategy];
     for strategy in ["balanced", "last-leader"] {
-        highwater(&explore("kraft:3.5", strategy), 2)
+        run(&format!("explore --model kraft:3.5 --recovery {strategy}"), 2)
             .stderr(contains("needs eligible leader replicas, which kraft:3.5 does not have"));
     }
-    highwater(&explore("kraft:kip-966", "fast"), 2)
+    run("explore --model kraft:kip-966 --recovery fast", 2)
         .stderr(contains("never, last-leader, balanced, aggressive"));
 }

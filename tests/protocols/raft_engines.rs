@@ -1,11 +1,13 @@
 //! The Raft group under every engine: its five guarantees, a bug that breaks each of them, and the identity of states.
 
 use crate::support::command::highwater;
+use crate::support::identity::identity;
 use highwater::explore::{Bounds, Exploration, Extent};
-use highwater::invariants::{PropertyId, Selection};
-use highwater::model::{Checked, Identity, Model, Outcome, Words, without};
+use highwater::invariants::Selection;
+use highwater::model::{Model, Outcome, without};
 use highwater::raft::{self, RaftModel, RaftSettings, RaftState, RaftVariant, Rules};
 use highwater::run::Scenario;
+use highwater::scenario::property_named;
 use highwater::search::{SequenceOptions, Sequences};
 use highwater_base::test_size::sized;
 use predicates::str::contains;
@@ -30,11 +32,6 @@ fn a_group_takes_the_rules_of_another_and_keeps_the_rest() {
     assert_eq!((taken.settings.rules, taken.keys), (hardened().settings.rules, 3));
 }
 
-fn property(name: &str) -> PropertyId {
-    let all = hardened().properties();
-    *all.iter().find(|property| property.name() == name).unwrap()
-}
-
 /// For each guarantee: a rule that protects it, the operations that reveal its absence, and the length of the shortest
 /// counterexample.
 const PLANTED: [(&str, &str, &str, usize); 7] = [
@@ -53,7 +50,7 @@ fn each_guarantee_fails_without_its_rule() {
         let explore = |model: &RaftModel| {
             let exploration = Exploration {
                 bounds: Bounds::parse::<RaftModel>(bounds).unwrap(),
-                selection: Selection::only(property(promise)),
+                selection: Selection::only(property_named(model, promise).unwrap()),
                 ..Exploration::of(model)
             };
             exploration.run(|| true, |_| ())
@@ -99,12 +96,6 @@ fn search_finds_a_violation_of_each_invariant() {
     highwater(&search, 1).stdout(contains("VIOLATED state-machine-safety"));
 }
 
-fn words(state: &RaftState) -> Vec<u64> {
-    let mut words = Words::default();
-    state.identify(&mut words);
-    words.words().to_vec()
-}
-
 /// Applies every offered operation to both states, and compares the results.
 fn have_one_future(model: &RaftModel, one: &RaftState, other: &RaftState) {
     let (mut offered, mut offered_other) = (Vec::new(), Vec::new());
@@ -115,7 +106,7 @@ fn have_one_future(model: &RaftModel, one: &RaftState, other: &RaftState) {
         let (mut one, mut other) = (one.clone(), other.clone());
         let outcomes = [model.apply(&mut one, operation), model.apply(&mut other, operation)];
         assert_eq!(outcomes[0], outcomes[1], "{operation:?}");
-        assert_eq!(words(&one), words(&other), "{operation:?}");
+        assert_eq!(identity(model, &one), identity(model, &other), "{operation:?}");
         assert_eq!(one.promises().news, other.promises().news, "{operation:?}");
     }
 }
@@ -140,7 +131,7 @@ fn equal_identities_have_equal_futures() {
                 if !matches!(model.apply(&mut state, operation), Outcome::Applied(_)) {
                     break;
                 }
-                let before = known.insert(words(&state), state.clone());
+                let before = known.insert(identity(&model, &state), state.clone());
                 if let Some(before) = before {
                     merged += 1;
                     if merged % 8 == 0 {

@@ -1,6 +1,6 @@
 //! Log shipping under every engine: identity of states, clean explorations, and the purpose of each rule.
 
-use crate::support::command::highwater;
+use crate::support::command::{highwater, run};
 use crate::support::identity::identity;
 use highwater::model::{Model, Outcome};
 use highwater::wal::{Offers, WalGroup, WalModel, WalVariant};
@@ -68,17 +68,10 @@ fn nothing_within_bounds_violates_hardened() {
 #[test]
 fn only_hardened_is_clean_in_every_profile() {
     for profile in ["nodes", "promotions", "power-loss", "network"] {
-        let search = [
-            "search",
-            "--model",
-            "wal",
-            "--sequences",
-            sized("4000", "20000"),
-            "--profile",
-            profile,
-        ];
-        highwater(&[&search[..], &["--variant", "hardened"]].concat(), 0).stdout(contains("clean"));
-        highwater(&search, 1).stdout(contains("VIOLATED"));
+        let sequences = sized(4000, 20_000);
+        let search = format!("search --model wal --sequences {sequences} --profile {profile}");
+        run(&format!("{search} --variant hardened"), 0).stdout(contains("clean"));
+        run(&search, 1).stdout(contains("VIOLATED"));
     }
 }
 
