@@ -28,7 +28,7 @@ fn every_test_file_is_run() {
     let tests = project("tests");
     // The exceptions are programs of their own.
     assert_declared(&tests.join("all.rs"), &["generated", "own_lab", "own_models", "released"]);
-    assert_declared(&tests.join("own_models/main.rs"), &["program"]);
+    assert_declared(&tests.join("own_models/main.rs"), &["build", "program"]);
 }
 
 /// The dependencies of each crate, without the common prefix.

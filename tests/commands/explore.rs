@@ -26,7 +26,10 @@ fn json(command: &mut Command) -> Value {
 #[test]
 fn short_fingerprints_are_inconclusive() {
     let folder = tempfile::tempdir().unwrap();
-    let model = "explore --model kip:320 --log-size 3 --max-records 3 --max-leader-epoch 2";
+    let model = format!(
+        "explore --model kip:320 --log-size {} --max-records 3 --max-leader-epoch 2",
+        sized(2, 3)
+    );
     let arguments: Vec<_> = model.split(' ').chain(["--fingerprint-bits", "48"]).collect();
     let undecided =
         "undecided: a fingerprint collision may have hidden a state, kip:320; use longer";

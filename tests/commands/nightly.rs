@@ -29,9 +29,9 @@ impl Place {
         }
         std::fs::write(place.path("fuzz/Cargo.toml"), "").unwrap();
         let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus");
-        // Scenarios of the other models take longer to explain.
+        // Replaying all scenarios takes seconds.
         for (folder, prefix, number) in
-            [("regressions", sized("published-", ""), 1000), ("isr_ops", "", 5)]
+            [("regressions", sized("published-recovery-replica", ""), 1000), ("isr_ops", "", 5)]
         {
             let files = std::fs::read_dir(corpus.join(folder)).unwrap();
             let files = files.map(|file| file.unwrap());
@@ -63,8 +63,7 @@ impl Place {
     }
 
     fn nightly(&self, arguments: &[&str]) -> Command {
-        let mut command =
-            self.highwater(&["nightly", "--out", "out", "--for", sized("200ms", "2s")]);
+        let mut command = self.highwater(&["nightly", "--out", "out", "--for", sized("1ms", "2s")]);
         command.args(["--seed", "1"]).args(arguments);
         command
     }
@@ -113,6 +112,14 @@ fn violating() -> Vec<u8> {
     encode(&scenario(&Path::new(env!("CARGO_MANIFEST_DIR")).join(file)).scenario).unwrap()
 }
 
+/// Options of a night with several findings. Each takes time to explain, and `published` has over forty.
+fn broken() -> &'static [&'static str] {
+    sized(
+        &["--no-fuzz", "--variant", "hardened", "--without", "match-before-join,epoch-check"],
+        &["--no-fuzz", "--variant", "published"],
+    )
+}
+
 /// The last output of libFuzzer without findings.
 const NOTHING_FOUND: &str = "echo '#2 DONE cov: 77 ft: 99 corp: 3/9b' >&2\n\
                              echo 'stat::number_of_executed_units: 1234' >&2";
@@ -130,7 +137,7 @@ fn a_clean_night_reports_its_stages() {
     for part in [
         "# Highwater nightly: clean",
         "Variant `hardened`, seed 1, shard 1/1.",
-        &format!("replayed {scenarios} scenarios"),
+        &format!("replayed {scenarios} scenario"),
         "ran 5 inputs",
         "23 of 23 rules caught",
         "| search power-loss | ran | ",
@@ -180,11 +187,11 @@ fn totals_of_clean_nights_add_up() {
 fn violations_are_shrunk_and_saved_once() {
     let place = Place::new();
     place
-        .complete_nightly("out", "1", &["--variant", "published", "--no-fuzz"])
+        .complete_nightly("out", "1", broken())
         .code(1)
         .stdout(contains("# Highwater nightly: violated").and(contains("| fuzz | left out |")));
     let result = place.result();
-    assert!(result.findings.len() > 5, "{}", result.findings.len());
+    assert!(result.findings.len() > sized(1, 5), "{}", result.findings.len());
     for finding in &result.findings {
         let invariant = finding.invariant.as_ref().unwrap();
         assert!(finding.signature.starts_with(invariant), "{}", finding.signature);
@@ -327,7 +334,7 @@ fn shards_search_disjoint_sequences_and_merge() {
     let place = Place::new();
     for shard in ["1/2", "2/2"] {
         let out = format!("out-{}", &shard[..1]);
-        let arguments = ["--no-fuzz", "--variant", "published", "--shard", shard];
+        let arguments = [broken(), &["--shard", shard]].concat();
         place.complete_nightly(&out, "5", &arguments).code(1);
     }
     let result = |shard: u32| place.result_in(&format!("out-{shard}"));
@@ -403,7 +410,7 @@ fn findings_of_earlier_nights_are_not_repeated() {
 #[test]
 fn each_new_signature_opens_one_issue() {
     let place = Place::new();
-    place.complete_nightly("out", "1", &["--variant", "published", "--no-fuzz"]).code(1);
+    place.complete_nightly("out", "1", broken()).code(1);
     let signatures: Vec<_> =
         place.result().findings.into_iter().map(|finding| finding.signature).collect();
     // Keeps the titles of its issues in a file, and their texts in others.

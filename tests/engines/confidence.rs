@@ -1,6 +1,7 @@
 //! The statistical value of a clean search.
 
 use crate::support::command::{command, highwater};
+use highwater_base::test_size::sized;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 use serde_json::Value;
@@ -100,8 +101,15 @@ fn a_search_runs_until_the_requested_coverage() {
 
 #[test]
 fn calibration_compares_estimates_with_a_long_search() {
-    let calibrate =
-        ["search", "--model", "kip:async-isr", "--calibrate", "40", "--sequences", "50"];
+    let calibrate = [
+        "search",
+        "--model",
+        "kip:async-isr",
+        "--calibrate",
+        "40",
+        "--sequences",
+        sized("15", "50"),
+    ];
     highwater(&calibrate, 0).stdout(contains("\nkip:async-isr  ").and(contains("NOT").not()));
     let json = highwater(&[&calibrate[..], &["--json"]].concat(), 0);
     let rows: Value = serde_json::from_slice(&json.get_output().stdout).unwrap();

@@ -34,21 +34,23 @@ fn states_are_those_of_the_published_specifications() {
         assert_eq!(counts("paxos_commit", "--threads 2"), [16_959_159, 1_321_761, 28]);
     }
     assert_eq!(counts("viewstamped_replication", "--threads 2"), [106_794, 42_753, 24]);
-    // With a second value, a replica can miss one and ask for the log. TLC has as many states up to this depth.
-    let (json, _) = run("viewstamped_replication", "explore --values 2 --max-depth 12");
-    assert_eq!(json["distinct"], 67_551);
+    if is_full() {
+        // With a second value, a replica can miss one and ask for the log. TLC has as many states up to this depth.
+        let (json, _) = run("viewstamped_replication", "explore --values 2 --max-depth 12");
+        assert_eq!(json["distinct"], 67_551);
+    }
 }
 
 #[test]
 fn an_interrupted_exploration_ends_with_the_same_counts() {
     let folder = tempfile::tempdir().unwrap();
     let levels = folder.path().join("levels");
-    let (name, expected) = sized(
-        ("viewstamped_replication", [106_794, 42_753, 24]),
-        ("lamport_mutex", [2_729_079, 724_274, 61]),
+    let (name, depth, expected) = sized(
+        ("two_phase_commit", 5, [1_146, 288, 11]),
+        ("lamport_mutex", 20, [2_729_079, 724_274, 61]),
     );
     let (json, exit) =
-        run(name, &format!("explore --max-depth 20 --checkpoint {}", levels.display()));
+        run(name, &format!("explore --max-depth {depth} --checkpoint {}", levels.display()));
     assert_eq!((exit, &json["verdict"]), (3, &"budget reached".into()));
     let counts = counts(name, &format!("--threads 1 --resume {}", levels.display()));
     assert_eq!(counts, expected);

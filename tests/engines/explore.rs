@@ -197,7 +197,7 @@ fn threads_and_checkpoints_change_nothing() {
         let folder = tempfile::tempdir().unwrap();
         let checkpoint = Checkpoint::write(folder.path());
         let with_checkpoint = exploration.run_with(Some(&checkpoint), || true, |_| ()).unwrap();
-        for other in [on(2), on(7), with_checkpoint] {
+        for other in [on(7), with_checkpoint].into_iter().chain(is_full().then(|| on(2))) {
             same(&one, &other);
         }
         assert_eq!(one.counterexamples.is_empty(), rules == HARDENED);
@@ -223,7 +223,7 @@ fn a_resumed_exploration_has_the_same_result() {
         let model = small(rules);
         let exploration = Exploration { keep_going, ..exploration(&model, bounds) };
         let whole = explore(&exploration);
-        for stop_after in [0, 1, 3, 8, 9] {
+        for stop_after in sized(vec![0, 3, 6], vec![0, 1, 3, 8, 9]) {
             let folder = tempfile::tempdir().unwrap();
             let asked = std::cell::Cell::new(0);
             let go_on = || {
@@ -412,7 +412,7 @@ fn an_exploration_without_checks_is_not_clean() {
 fn too_many_operations_are_not_clean() {
     let offers = Offers { left_out: 0, delay_ticks_max: 70_000, ..Offers::FRESH };
     let model = small(HARDENED).offering(offers);
-    let limits = Limits { depth_max: sized(1, 2), ..Limits::default() };
+    let limits = Limits { depth_max: 2, ..Limits::default() };
     let explored =
         explore(&Exploration { limits, ..exploration(&model, "submit=1,delay_message=1") });
     assert!(explored.counts.halted > 0 && !explored.is_clean());

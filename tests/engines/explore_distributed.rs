@@ -113,7 +113,7 @@ fn by_processes(program: &Path, number: usize, arguments: &str) -> Printed {
 #[test]
 fn the_output_does_not_depend_on_the_number_of_workers() {
     let mut written = 0;
-    for (program, arguments) in all_protocols().into_iter().skip(sized(1, 0)).step_by(sized(6, 1)) {
+    for (program, arguments) in all_protocols().into_iter().skip(sized(7, 0)).step_by(sized(6, 1)) {
         let alone = printed(&program, arguments);
         let tenth = alone.0["bytes"].as_u64().unwrap() / 10;
         written += alone.1.len();

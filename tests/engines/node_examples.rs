@@ -3,7 +3,7 @@
 use super::examples::run;
 use crate::support::command::limited;
 use crate::support::example;
-use highwater_base::test_size::sized;
+use highwater_base::test_size::{is_full, sized};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -28,6 +28,9 @@ fn each_rule_is_needed_and_each_main_invariant_is_violated() {
         violated.cloned().collect::<BTreeSet<_>>()
     };
     assert_eq!(violated("abd", 2), BTreeSet::from(["client-linearizability".to_owned()]));
+    if !is_full() {
+        return;
+    }
     assert!(violated("raft", 4).contains("acked-durability"));
     let violated = violated("isr", 8);
     let five = [
@@ -97,7 +100,7 @@ fn symmetry_keeps_the_shortest_counterexample() {
             "sync-before-reply --nodes 2 --operations deliver,write=2,timeout=2,power_loss=1,restart --no-second-phase",
         ),
     ];
-    for (name, options) in cases.into_iter().skip(sized(1, 0)) {
+    for (name, options) in cases.into_iter().take(sized(1, 2)) {
         let [plain, reduced] = ["", "--symmetry"].map(|symmetry| {
             let (json, exit) = run(
                 name,

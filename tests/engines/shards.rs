@@ -91,8 +91,9 @@ fn incomplete_or_damaged_shards_are_not_merged() {
     let (one, three) = (shard(1), shard(3));
     let gap = highwater().args(["report", "merge"]).args([&one, &three]).assert().code(2);
     gap.stderr(contains(format!(
-        "{}: sequences 6666 to 13333, between those of {} and of this file, are in no shard",
+        "{}: sequences {}, between those of {} and of this file, are in no shard",
         three.display(),
+        sized("666 to 1333", "6666 to 13333"),
         one.display()
     )));
     highwater().args(["report", "merge"]).arg(&one).assert().code(1).stderr(contains("incomplete"));

@@ -89,7 +89,7 @@ fn every_row_of_tlc_is_reproduced() {
         let trace = row["trace_states"].as_u64();
         reproduced += 1;
         if !is_full()
-            && reproduced % 4 != 0
+            && reproduced % 8 != 0
             && row["distinct"].as_u64().is_none_or(|states| states > 5_000)
         {
             continue;

@@ -2,7 +2,7 @@
 
 use crate::support::command::run;
 use crate::support::shortest::shortest;
-use highwater::explore::{Exploration, Extent};
+use highwater::explore::{Exploration, Extent, Limits};
 use highwater::kraft::{KraftModel, Preset, Recovery};
 use highwater::model::{Model, without};
 use highwater_base::test_size::{is_full, sized};
@@ -28,8 +28,14 @@ fn only_balanced_recovery_loses_nothing() {
     }
     for downs in [[1, 1], [2, 0]].into_iter().take(sized(1, 2)) {
         let balanced = recovering(Recovery::Balanced, downs);
-        let explored = Exploration::of(&balanced).run(|| true, |_| ());
-        assert!(explored.extent == Extent::Exhausted && explored.is_clean(), "{downs:?}");
+        // The other strategies have lost a record at this depth.
+        let limits = Limits { depth_max: sized(14, usize::MAX), ..Limits::default() };
+        let explored = Exploration { limits, ..Exploration::of(&balanced) }.run(|| true, |_| ());
+        assert_eq!(
+            (explored.extent, explored.is_clean()),
+            sized((Extent::Depth, false), (Extent::Exhausted, true)),
+            "{downs:?}"
+        );
         let recoveries = KraftModel::classes().iter().position(|&one| one == "unclean_recovery");
         assert!(explored.counts.applied[recoveries.unwrap()] > 0);
     }

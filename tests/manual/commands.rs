@@ -30,12 +30,12 @@ const COMMANDS: &[(Ends, &str)] = &[
     (With(1), "highwater search"),
     (With(0), "highwater search --variant hardened --for 10m"),
     (With(1), "highwater search --variant hardened --without fence-waiting-writes"),
-    (Excerpt(0), "highwater explore --variant hardened"),
+    (Slow(&Excerpt(0)), "highwater explore --variant hardened"),
     (
         With(0),
         "highwater explore --variant hardened --operations submit=3,controller_elect=2,tick --max-states 5000000",
     ),
-    (Slow(0), "highwater explore --variant hardened --memory 512MiB --disk states"),
+    (Slow(&With(0)), "highwater explore --variant hardened --memory 512MiB --disk states"),
     (With(0), "highwater explore --model kip:320 --symmetry"),
     (AsShown(1), "highwater live --operations write+submit=1,isolate=1,heal=1,tick"),
     (With(1), "cargo run --release --example raft_election -- live --without timeouts-apart"),
@@ -56,8 +56,8 @@ const COMMANDS: &[(Ends, &str)] = &[
         "highwater validate kafka corpus/brokers/1 corpus/brokers/2 corpus/brokers/3 --lives",
     ),
     (With(0), "highwater lab 7 --protocol raft"),
-    (Slow(0), "highwater ladder"),
-    (AsShown(0), "highwater conform corpus/reference/minidist-isr.jsonl.gz"),
+    (Slow(&With(0)), "highwater ladder"),
+    (Slow(&AsShown(0)), "highwater conform corpus/reference/minidist-isr.jsonl.gz"),
     (With(0), "highwater list rules --model isr"),
 ];
 
@@ -76,7 +76,7 @@ const TESTING: &[(Ends, &str)] = &[
     ),
     (With(0), "highwater corpus minimize fuzz/corpus/isr_ops"),
     (With(0), "highwater nightly --out out --for 40m"),
-    (With(1), "highwater nightly --out out --for 10m --no-fuzz --variant published"),
+    (Slow(&With(1)), "highwater nightly --out out --for 10m --no-fuzz --variant published"),
     (With(0), "highwater search --variant hardened --for 10m --require-coverage"),
     (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
     // It runs for minutes, so `tests/engines/confidence.rs` tests a shorter one.
@@ -156,7 +156,7 @@ fn link_corpus(folder: &Path, table: &[(Ends, &str)]) {
             let name = format!("{part}/{}", entry.unwrap().file_name().display());
             let is_named = table.iter().any(|(_, command)| command.contains(&name));
             let is_needed =
-                part == "corpus" || is_full() || is_named || name.contains("/published-");
+                part == "corpus" || is_full() || is_named || name.contains("/published-recovery-");
             if is_needed && name != "corpus/regressions" {
                 symlink(Path::new(ROOT).join(&name), folder.join(&name)).unwrap();
             }

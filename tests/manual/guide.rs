@@ -24,12 +24,12 @@ const OF_NODES: Commands = &[
     (With(0), "cargo run --release -- search --sequences 20000"),
     (Excerpt(1), "cargo run --release -- search --without sync-before-send --html pages"),
     (With(0), "cargo run --release -- replay findings/*.json"),
-    (Slow(0), "cargo run --release -- ablate"),
-    (With(0), "cargo run --release -- explore"),
+    (Slow(&With(0)), "cargo run --release -- ablate"),
+    (Slow(&With(0)), "cargo run --release -- explore"),
     (With(0), "cargo run --release -- live"),
     (Elsewhere, "cargo run --release -- ui"),
     (
-        Slow(0),
+        Slow(&With(0)),
         "cargo run --release -- explore --operations deliver,write=2,drop+duplicate=1,power_loss=1,restart",
     ),
 ];

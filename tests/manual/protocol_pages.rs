@@ -17,9 +17,9 @@ const KAFKA: &str = "docs/kafka.md";
 const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
     (With(0), "highwater list rules --model wal"),
     (With(1), "highwater search --model wal"),
-    (Slow(0), "highwater ablate --model async"),
+    (Slow(&With(0)), "highwater ablate --model async"),
     (With(0), "highwater lab 7 --protocol raft"),
-    (With(0), "highwater lab compare"),
+    (Slow(&With(0)), "highwater lab compare"),
     (With(0), "highwater list invariants --model isr"),
     (With(1), "highwater search --variant hardened --invariant acked-by-leader"),
     (With(0), "highwater replay corpus/regressions/hardened-without-match-before-append.json"),
@@ -37,7 +37,7 @@ const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
 const COMMANDS_OF_KAFKA: &[(Ends, &str)] = &[
     (With(0), "highwater replay corpus/regressions/kraft-kip-966-without-broker-epochs.json"),
     (With(1), "highwater explore --model kraft:kip-966 --without broker-epochs"),
-    (Slow(0), "highwater ablate --model kraft:kip-966"),
+    (Slow(&With(0)), "highwater ablate --model kraft:kip-966"),
     (
         With(1),
         "highwater explore --model kraft:kip-966 --recovery last-leader --no-data-loss-shutdowns 1",

@@ -1,15 +1,12 @@
 //! Real code gets the verdicts of a model, and its own failures are named.
 
-#[path = "program/real.rs"]
-mod real;
-
 use crate::campaign::campaign;
 use crate::user_mistakes::{expect, expect_with};
 use highwater::model::{Checked, Model};
 use highwater::search::{Campaign, SequenceOptions};
 use highwater::system::Real;
 use highwater_base::test_size::sized;
-use real::{Call, EXECUTED, Running, SOUND};
+use own_models::real::{self, Call, EXECUTED, Running, SOUND};
 
 #[test]
 fn a_search_executes_each_sequence_once() {

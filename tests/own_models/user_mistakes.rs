@@ -1,16 +1,11 @@
 //! The mistakes and combinations of users give no wrong verdict, on the command line and in their tests.
 
-#[path = "program/mistakes.rs"]
-mod mistakes;
-#[path = "program/register.rs"]
-mod register;
-
 use assert_cmd::Command;
 use highwater::prelude::*;
 use highwater::run::caught;
 use highwater_base::test_size::sized;
-use mistakes::{Counter, Tasks, Token};
-use register::Register;
+use own_models::mistakes::{Counter, Tasks, Token};
+use own_models::register::Register;
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -236,9 +231,9 @@ fn a_search_that_applies_nothing_is_undecided() {
 fn the_guides_test_finds_shrinks_and_saves() {
     let folder = tempfile::tempdir().unwrap();
     let sound = Register { write_back: true, sync_before_ack: true };
-    Lab::new().model(sound.clone()).check_search(10_000, &folder);
+    Lab::from(sound.clone()).check_search(10_000, &folder);
     assert_eq!(folder.path().read_dir().unwrap().count(), 0);
-    let broken = Lab::new().model(Register { sync_before_ack: false, ..sound });
+    let broken = Lab::from(Register { sync_before_ack: false, ..sound });
     let failure = caught(|| broken.check_search(100_000, &folder)).unwrap_err();
     assert!(
         failure.contains("VIOLATED no-stale-read") && failure.contains("saved as"),
@@ -276,11 +271,11 @@ fn tests_of_broken_models_fail() {
     let counter = |mistake| Counter { mistake, ..Counter::default() };
     let search = |lab: Lab| lab.check_search(1000, &folder);
     fails(
-        &|| search(Lab::new().model(counter("none"))),
+        &|| search(Lab::from(counter("none"))),
         "NOT TESTED in 1000 sequences, lengths 5 to 40: never-due",
     );
-    fails(&|| search(Lab::new().model(Tasks { tasks: 3 })), "no property to check");
-    fails(&|| search(Lab::new().model(Token)), "VIOLATED");
+    fails(&|| search(Lab::from(Tasks { tasks: 3 })), "no property to check");
+    fails(&|| search(Lab::from(Token)), "VIOLATED");
     fails(&|| search(Lab::new().model(Unborn)), "no initial state");
     fails(&|| highwater::strategy::check(&Unborn, 1..=20), "no initial state");
     fails(&|| drop(highwater::strategy::scenarios(Unborn, 1..=20)), "no initial state");
@@ -290,7 +285,7 @@ fn tests_of_broken_models_fail() {
         ("random-step", "not deterministic"),
         ("hash-omits", "VIOLATED no-flag-at-the-end"),
     ] {
-        fails(&|| search(Lab::new().model(counter(mistake))), text);
+        fails(&|| search(Lab::from(counter(mistake))), text);
         fails(&|| highwater::strategy::check(&counter(mistake), 1..=20), text);
     }
 }

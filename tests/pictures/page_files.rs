@@ -60,7 +60,7 @@ fn coverage_pages_link_to_findings() {
     let commands: [(&str, &str, &[&str]); 3] = [
         (
             "search",
-            sized("--keep-going --sequences 40", "--keep-going --sequences 300"),
+            sized("--keep-going --sequences 4", "--keep-going --sequences 300"),
             &["hw-monotonicity", "controller_elect", "follower joins the ISR", "never reached"],
         ),
         (

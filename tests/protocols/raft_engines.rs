@@ -71,7 +71,10 @@ fn hardened_is_clean_in_every_state_within_bounds() {
         "write=1,read=1,time_out=2,crash=1,restart,tick",
         "write=1,time_out=2,isolate=1,heal,tick",
         "write=1,time_out=2,drop_message=1,tick",
-    ] {
+    ]
+    .into_iter()
+    .take(sized(1, 3))
+    {
         let model = hardened();
         let bounds = Bounds::parse::<RaftModel>(bounds).unwrap();
         let explored = Exploration { bounds, ..Exploration::of(&model) }.run(|| true, |_| ());

@@ -4,6 +4,7 @@ mod recorded;
 
 use assert_cmd::Command;
 use assert_cmd::cargo::cargo_bin;
+use highwater_base::test_size::is_full;
 use rayon::prelude::*;
 
 /// Every command, option and possible value that `--help` of the released version lists.
@@ -50,7 +51,10 @@ fn highwater(words: &[&str]) -> Command {
 
 #[test]
 fn released_commands_keep_exit_codes_and_json_fields() {
-    recorded::check(JSON_FIELDS, highwater);
+    // `ladder` takes longer than all others together. `.ci/run` runs this test at full size.
+    let records =
+        JSON_FIELDS.split("$ ").filter(|it| is_full() || !it.starts_with("highwater ladder"));
+    recorded::check(&records.collect::<Vec<_>>().join("$ "), highwater);
 }
 
 #[test]

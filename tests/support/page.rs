@@ -13,8 +13,8 @@ pub enum Ends {
     AsShown(i32),
     /// Exits with this code; the page shows parts of the output, with a line `...` for each omission.
     Excerpt(i32),
-    /// With this exit code, after seconds. Below full size, only its options are checked.
-    Slow(i32),
+    /// In this way, after seconds. Below full size, only its options are checked.
+    Slow(&'static Self),
     /// This test does not run the command, which takes too long or needs more than the test has. Another test may run
     /// it.
     Elsewhere,
@@ -31,14 +31,15 @@ pub fn check(page: &str, table: &[(Ends, &str)], run: impl Fn(&str) -> (String, 
     assert_eq!(of_page, of_table);
     let mut differing = Vec::new();
     for ((command, shown), (ends, _)) in commands.into_iter().zip(table) {
-        let (command, expected) = match *ends {
-            Elsewhere => continue,
-            Slow(_) if !is_full() => (format!("{command} --help"), 0),
-            With(code) | AsShown(code) | Excerpt(code) | Slow(code) => (command, code),
+        let (command, shown, ends) = match *ends {
+            Slow(ends) if is_full() => (command, shown, *ends),
+            Slow(_) => (format!("{command} --help"), Vec::new(), With(0)),
+            ends => (command, shown, ends),
         };
+        let (With(expected) | AsShown(expected) | Excerpt(expected)) = ends else { continue };
         let (text, code) = run(&command);
         assert_eq!(code, expected, "the exit code of {command}");
-        let is_shown = !matches!(ends, With(_) | Slow(_));
+        let is_shown = !matches!(ends, With(_));
         assert_eq!(!shown.is_empty(), is_shown, "whether the page shows what {command} prints");
         let shown = shown.join("\n");
         match ends {

@@ -138,7 +138,7 @@ fn plain() -> Nodes<Server> {
 
 fn runs(model: &Nodes<Server>) -> impl Iterator<Item = Scenario<Nodes<Server>>> + use<> {
     let source = Nodes::<Server>::usual_sequences().source(model, &SequenceOptions::default());
-    (0..sized(150, 500)).map(move |index| source.draw(0, index, Vec::new()))
+    (0..500).map(move |index| source.draw(0, index, Vec::new()))
 }
 
 /// The kinds of violations in random runs.
@@ -162,7 +162,7 @@ fn each_mistake_is_reported_as_what_it_is() {
         ("retries", "logs-stay-different", None),
     ];
     assert_eq!([kinds(&log), kinds(&register)], [BTreeSet::new(), BTreeSet::new()]);
-    for (rule, of_log, of_register) in cases {
+    for (rule, of_log, of_register) in cases.into_iter().step_by(sized(3, 1)) {
         assert!(kinds(&without(&log, rule).unwrap()).contains(of_log), "{rule}");
         let found = kinds(&without(&register, rule).unwrap());
         assert!(

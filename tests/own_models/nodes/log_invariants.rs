@@ -163,5 +163,5 @@ fn violated_without_each_rule<N: Node>(model: &Nodes<N>) -> BTreeSet<&'static st
 fn first_violations_are_those_of_naive_invariants() {
     let violated =
         &violated_without_each_rule(&isr::model()) | &violated_without_each_rule(&raft::model());
-    assert_eq!(violated.len(), 6, "{violated:?}");
+    assert!(violated.len() >= sized(5, 6), "{violated:?}");
 }

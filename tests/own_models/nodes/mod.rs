@@ -5,9 +5,4 @@ mod log_invariants;
 mod reference;
 mod steps;
 
-#[expect(dead_code, reason = "its `main` is not called")]
-#[path = "../../../examples/isr.rs"]
-mod isr;
-#[expect(dead_code, reason = "its `main` is not called")]
-#[path = "../../../examples/raft.rs"]
-mod raft;
+use own_models::examples::{isr, raft};

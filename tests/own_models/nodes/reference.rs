@@ -221,7 +221,7 @@ fn states_are_those_of_a_naive_simulator() {
     for ((nodes, bounds), (reorders, copies)) in cases
         .into_iter()
         .flat_map(|case| [(case, (true, 2)), (case, (false, 1))])
-        .step_by(sized(3, 1))
+        .step_by(sized(5, 1))
     {
         let model = Nodes::<Peer>::new(nodes, Gossip)
             .symmetric()

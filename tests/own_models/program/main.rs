@@ -1,14 +1,5 @@
-//! A user's program, with the mistakes that users make. `user_mistakes.rs` runs its commands.
+//! `user_mistakes.rs` runs this program, and other tests run links to it that have the names of examples.
 
-mod mistakes;
-mod real;
-mod register;
-
-use highwater::prelude::*;
-
-fn main() -> ExitCode {
-    let register = register::Register { write_back: true, sync_before_ack: true };
-    let lab = Lab::new().lively(mistakes::Counter::default()).lively(mistakes::Tasks { tasks: 3 });
-    let queue = highwater::system::Real::<real::Running>::new(real::SOUND);
-    lab.model(mistakes::Token).model(register).model(queue).model(real::one_copy()).main()
+fn main() -> std::process::ExitCode {
+    own_models::run()
 }

@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 
 /// Counts to `at`, beside two counters to `width`. Its mistake shows only at that count.
 #[derive(Clone, Debug)]
-pub(crate) struct Counter {
+pub struct Counter {
     pub mistake: &'static str,
     pub at: u32,
     pub width: u8,
@@ -53,7 +53,7 @@ impl Declared for Counter {
 }
 
 #[derive(Clone, Default, Debug)]
-pub(crate) struct State {
+pub struct State {
     count: u32,
     others: [u8; 2],
     /// Flags that `Hash`, `Eq` or both omit.
@@ -79,7 +79,7 @@ impl PartialEq for State {
 impl Eq for State {}
 
 operations! {
-    pub(crate) enum Step { Count, Other { which: usize }, Mistake }
+    pub enum Step { Count, Other { which: usize }, Mistake }
 }
 
 fn random_bit() -> bool {
@@ -171,7 +171,7 @@ impl Monitor<Counter> for Complains {
 
 model! {
     /// Tasks that finish once each. At most 17 of them can finish in any order.
-    pub(crate) struct Tasks {
+    pub struct Tasks {
         /// Number of tasks.
         pub tasks: u8,
     }
@@ -209,10 +209,10 @@ impl Lively for Tasks {
 
 /// Two equal nodes pass a token. Its taker should release it, but need not.
 #[derive(Clone, Debug)]
-pub(crate) struct Token;
+pub struct Token;
 
 operations! {
-    pub(crate) enum Move { Take { node: usize }, Pass, Release }
+    pub enum Move { Take { node: usize }, Pass, Release }
 }
 
 /// The holder, and whether the token was taken.

@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use std::rc::Rc;
 
 model! {
-    pub(crate) struct Queue {
+    pub struct Queue {
         /// It never holds more than three items.
         bounded: bool,
         /// It gives out its items in order, not in that of a `HashSet`.
@@ -20,17 +20,17 @@ model! {
     }
 }
 
-pub(crate) const SOUND: Queue = Queue { bounded: true, ordered: true, returns: true, calm: true };
+pub const SOUND: Queue = Queue { bounded: true, ordered: true, returns: true, calm: true };
 
-operations! { pub(crate) enum Call { Put, Take } }
+operations! { pub enum Call { Put, Take } }
 
 thread_local! {
     /// The numbers of starts and of steps on this thread.
-    pub(crate) static EXECUTED: Cell<(u64, u64)> = const { Cell::new((0, 0)) };
+    pub static EXECUTED: Cell<(u64, u64)> = const { Cell::new((0, 0)) };
 }
 
 /// `Rc` makes it stay on its thread.
-pub(crate) struct Running {
+pub struct Running {
     config: Rc<Queue>,
     items: Vec<u32>,
     next: u32,
@@ -84,14 +84,14 @@ impl System for Running {
 }
 
 model! {
-    pub(crate) struct OneCopy {
+    pub struct OneCopy {
         /// A write is synced before it is acknowledged.
         synced: bool,
     }
 }
 
 /// A register at the first node.
-pub(crate) struct Holder(Rc<Cell<Option<highwater::nodes::Value>>>);
+pub struct Holder(Rc<Cell<Option<highwater::nodes::Value>>>);
 
 impl Node for Holder {
     type Config = OneCopy;
@@ -117,6 +117,6 @@ impl Node for Holder {
     }
 }
 
-pub(crate) fn one_copy() -> Nodes<Holder> {
+pub fn one_copy() -> Nodes<Holder> {
     Nodes::replayed(1, OneCopy { synced: true }).linearizable()
 }

@@ -10,7 +10,7 @@ const WRITER: usize = 0;
 const READER: usize = 1;
 
 model! {
-    pub(crate) struct Register {
+    pub struct Register {
         /// A reader stores what it has read at a majority.
         pub write_back: bool,
         /// A replica answers only when the value is on its disk.
@@ -20,7 +20,7 @@ model! {
 
 /// A message between a client and a replica. Values are ordered, so they are their own versions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub(crate) struct Message {
+pub struct Message {
     client: usize,
     replica: usize,
     request: u8,
@@ -46,7 +46,7 @@ struct Client {
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(crate) struct State {
+pub struct State {
     held: [u8; REPLICAS],
     disks: [u8; REPLICAS],
     clients: [Client; 2],
@@ -56,7 +56,7 @@ pub(crate) struct State {
 }
 
 operations! {
-    pub(crate) enum Step {
+    pub enum Step {
         Deliver { message: Message },
         Lose { message: Message },
         Retry { client: usize },
