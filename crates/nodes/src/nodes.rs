@@ -39,7 +39,7 @@ fn role<N: Node>() -> Role {
 }
 
 impl<N: Node> Nodes<N> {
-    /// This number of nodes, without clients. They suffer every [`Fault`] that is not marked as "not a default".
+    /// This number of nodes, without clients. They meet every [`Fault`] that is not marked as "not a default".
     ///
     /// # Panics
     /// Unless there are 1 to 8 nodes.

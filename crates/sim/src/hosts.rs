@@ -116,7 +116,7 @@ impl<P: Copy, S, E> Hosts<P, S, E> {
     /// Applies a fault of the network. Refused if it names a message that does not exist.
     #[inline]
     pub fn inject(&mut self, fault: NetworkFault) -> Granted<()> {
-        let result = self.network.suffer(fault, |payload| payload, &mut self.trace);
+        let result = self.network.inject(fault, |payload| payload, &mut self.trace);
         result.map(|_| ()).map_err(|_| Refusal::NoSuchMessage)
     }
 

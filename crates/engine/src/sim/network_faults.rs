@@ -29,11 +29,22 @@ pub enum NetworkFault {
 pub struct NoSuchMessage;
 
 impl<P: Copy> Network<P> {
+    /// The released name of [`Network::inject`].
+    #[doc(hidden)]
+    pub fn suffer<S, T: KernelTrace<S>>(
+        &mut self,
+        fault: NetworkFault,
+        copy: impl FnOnce(P) -> P,
+        trace: &mut T,
+    ) -> Result<Option<Message<P>>, NoSuchMessage> {
+        self.inject(fault, copy, trace)
+    }
+
     /// Applies a fault; `copy` copies the payload of a duplicated message. Returns the lost message, if there is one.
     ///
     /// # Errors
     /// If there is no such message.
-    pub fn suffer<S, T: KernelTrace<S>>(
+    pub fn inject<S, T: KernelTrace<S>>(
         &mut self,
         fault: NetworkFault,
         copy: impl FnOnce(P) -> P,
@@ -186,7 +197,7 @@ mod tests {
     fn after(fault: NetworkFault) -> String {
         let mut network = network();
         let copy = |payload: char| payload.to_ascii_uppercase();
-        match network.suffer::<char, _>(fault, copy, &mut Untraced) {
+        match network.inject::<char, _>(fault, copy, &mut Untraced) {
             Ok(_) => arrivals(network),
             Err(NoSuchMessage) => format!("none: {}", arrivals(network)),
         }

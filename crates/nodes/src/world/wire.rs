@@ -118,8 +118,8 @@ impl Wire {
     /// Applies a fault that names an existing message, or a link.
     pub fn inject(&mut self, fault: NetworkFault) {
         let Self { network, contents } = self;
-        let suffered = network.suffer::<(), _>(fault, |slot| contents.copy(slot), &mut Untraced);
-        debug_assert!(suffered.is_ok());
+        let injected = network.inject::<(), _>(fault, |slot| contents.copy(slot), &mut Untraced);
+        debug_assert!(injected.is_ok());
     }
 
     #[inline]

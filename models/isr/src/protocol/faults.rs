@@ -123,7 +123,7 @@ impl Partition {
                 Payload { content: Content::Snapshot(self.snapshots.copy(slot)), ..payload }
             }
         };
-        let lost = self.network.suffer(fault, copy, out);
+        let lost = self.network.inject(fault, copy, out);
         if let Some(lost) = lost.map_err(|_| IsrError::NoSuchMessage(nth))? {
             self.release(lost.payload.content);
         }
