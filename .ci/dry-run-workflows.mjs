@@ -79,13 +79,18 @@ for (const [name, script] of Object.entries(STAND_INS)) {
 
 /** A copy of what is under version control, as a checkout would be. */
 function checkOut(folder) {
+  // Jobs take turns in one copy, because writing and deleting one for each takes minutes.
+  if (fs.existsSync(folder)) {
+    for (const words of [["checkout", "--quiet", "--", "."], ["clean", "-ffdxq"]]) execFileSync("git", words, { cwd: folder });
+    return;
+  }
   const tracked = execFileSync("git", ["ls-files", "-z"], { encoding: "utf8" }).split("\0");
   for (const file of tracked.filter((name) => name !== "" && fs.existsSync(name))) {
     fs.mkdirSync(path.join(folder, path.dirname(file)), { recursive: true });
     fs.copyFileSync(file, path.join(folder, file));
   }
   fs.writeFileSync(path.join(folder, ".ci/run"), "exit 0\n");
-  for (const words of [["init", "--quiet"], ["add", "--all"]]) execFileSync("git", words, { cwd: folder });
+  for (const words of [["init", "--quiet"], ["add", "--all", "--force"]]) execFileSync("git", words, { cwd: folder });
 }
 
 /** Replaces the expressions in a text by their values. `named` has the values of matrix, step outputs and inputs. */
@@ -226,7 +231,7 @@ function runAction(title, given, place) {
 
 /** Runs one job with one value of its matrix. */
 function runJob(name, job, workflow, matrix, artifacts) {
-  const folder = fs.mkdtempSync(path.join(scratch, `${name}-`));
+  const folder = path.join(scratch, "checkout");
   const file = (of) => path.join(scratch, `${path.basename(folder)}.${of}`);
   for (const of of ["env", "summary", "outputs", "paths"]) fs.writeFileSync(file(of), "");
   checkOut(folder);
