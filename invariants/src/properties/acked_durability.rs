@@ -1,7 +1,7 @@
 //! `acked-durability`: acknowledged writes are kept.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
@@ -134,7 +134,9 @@ mod tests {
 
     #[track_caller]
     fn assert_leader_lacks_it(run: &Run, leader: &str, found: &str) {
-        let words = format!("k0=v1 of epoch 1 was acknowledged at offset 2, but the live leader {leader} has {found} there");
+        let words = format!(
+            "k0=v1 of epoch 1 was acknowledged at offset 2, but the live leader {leader} has {found} there"
+        );
         run.assert_violated("acked-not-on-leader", &words);
     }
 

@@ -21,13 +21,15 @@
 
 mod waiting;
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
+use crate::vocabulary::{
+    AckLevel, Event, Evidence, Fact, KeyId, ReadLevel, ValueId, View, WriteId,
+};
 use highwater_types::Stamped;
-use crate::vocabulary::{AckLevel, Event, Evidence, Fact, KeyId, ReadLevel, ValueId, View, WriteId};
+use highwater_types::canonical::{Canonical, Sink};
 use smallvec::{SmallVec, smallvec};
 use waiting::{WaitingWrite, WaitingWrites};
 

@@ -1,7 +1,7 @@
 //! `committed-data-replay`: a replica's data follow from its log.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, KeyId, NodeId, Table, View};
@@ -30,7 +30,12 @@ impl Invariant for CommittedDataReplay {
             if let Some(data) = view.data(node) {
                 *tested += u64::from(!view.log(node).is_empty());
                 if data != replica.expected_data() {
-                    return Err(differs("data-is-not-the-log", node, data, replica.expected_data()));
+                    return Err(differs(
+                        "data-is-not-the-log",
+                        node,
+                        data,
+                        replica.expected_data(),
+                    ));
                 }
             }
             if let Some(data) = view.committed_data(node) {

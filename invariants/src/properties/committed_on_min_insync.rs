@@ -1,7 +1,7 @@
 //! `committed-on-min-insync`: no entry is committed on too few replicas.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, View};

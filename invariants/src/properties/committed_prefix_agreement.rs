@@ -1,13 +1,14 @@
 //! `committed-prefix-agreement`: replicas agree on committed entries.
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{
-    Entry, Event, Evidence, Fact, MAX_NODE_IDS, NodeId, NodeSet, Offset, View, entry_at, first_difference,
+    Entry, Event, Evidence, Fact, MAX_NODE_IDS, NodeId, NodeSet, Offset, View, entry_at,
+    first_difference,
 };
+use highwater_types::canonical::{Canonical, Sink};
 
 /// Up to the high watermark, any two live ISR members have the same entry at every offset that both logs reach. Any two
 /// live replicas agree on the entries that both have applied. The live leader's log contains the whole committed
@@ -174,11 +175,7 @@ fn through(offset: Offset, log: &[Entry]) -> &[Entry] {
 ///
 /// It suffices to compare each log with the longest one so far, because all earlier logs are prefixes of that one.
 #[inline]
-fn agree<'v>(
-    nodes: NodeSet,
-    held: impl Fn(NodeId) -> &'v [Entry],
-    tested: &mut u64,
-) -> bool {
+fn agree<'v>(nodes: NodeSet, held: impl Fn(NodeId) -> &'v [Entry], tested: &mut u64) -> bool {
     let (mut longest, mut holders): (&[Entry], u64) = (&[], 0);
     for node in nodes.iter() {
         let entries = held(node);
@@ -377,9 +374,8 @@ mod tests {
             let expected = pairs().all(|(a, b)| first_difference(held(a), held(b)).is_none());
             let mut tested = 0;
             assert_eq!(agree(nodes, held, &mut tested), expected, "{logs:?}");
-            let both = |&(a, b): &(NodeId, NodeId)| {
-                a < b && !held(a).is_empty() && !held(b).is_empty()
-            };
+            let both =
+                |&(a, b): &(NodeId, NodeId)| a < b && !held(a).is_empty() && !held(b).is_empty();
             if expected {
                 assert_eq!(tested, pairs().filter(both).count() as u64);
             }

@@ -1,12 +1,12 @@
 //! `epoch-order`: epochs never decrease, and an epoch and an offset identify an entry.
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::{Ledger, LogChange};
-use highwater_types::Stamped;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Log, NodeId, Offset, View};
+use highwater_types::Stamped;
+use highwater_types::canonical::{Canonical, Sink};
 use std::ops::Range;
 
 /// Epochs never decrease along a log. One (epoch, offset) identifies one entry in the whole history.
@@ -126,7 +126,8 @@ impl Invariant for EpochOrder {
                 NamedEntries::follow(ghost, node, 0..end, entry, tested)?;
             }
         }
-        let is_rewritten = |node| matches!(ledger.replica(node).log_change(), LogChange::Rewritten { .. });
+        let is_rewritten =
+            |node| matches!(ledger.replica(node).log_change(), LogChange::Rewritten { .. });
         if V::IS_DISTRIBUTED && ledger.changed().iter().any(is_rewritten) {
             *ghost = Stamped::default();
             for log in view.nodes().iter().map(|node| view.log(node)).chain([ledger.history()]) {

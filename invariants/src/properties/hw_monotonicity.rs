@@ -1,7 +1,7 @@
 //! `hw-monotonicity`: committed entries stay committed.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
@@ -43,10 +43,10 @@ impl Invariant for HwMonotonicity {
                     "the applied HW of {node} went back from {before} to {after}, without a crash that lost data"
                 };
                 return Err(Evidence::new("applied-hw-decreased", sentence)
-                .with("node", Fact::Node(node))
-                .with("before", Fact::Offset(before))
-                .with("after", Fact::Offset(now))
-                .into());
+                    .with("node", Fact::Node(node))
+                    .with("before", Fact::Offset(before))
+                    .with("after", Fact::Offset(now))
+                    .into());
             }
         }
         Ok(())
@@ -76,7 +76,9 @@ mod tests {
 
     #[track_caller]
     fn assert_applied_went_back(run: &Run, node: &str, from: u32, to: u32) {
-        let words = format!("the applied HW of {node} went back from {from} to {to}, without a crash that lost data");
+        let words = format!(
+            "the applied HW of {node} went back from {from} to {to}, without a crash that lost data"
+        );
         run.assert_violated("applied-hw-decreased", &words);
     }
 

@@ -1,7 +1,7 @@
 //! `linearizable-read-below-hw`: a linearizable read returns only committed data.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, ReadLevel, View};
@@ -83,11 +83,7 @@ mod tests {
 
     #[test]
     fn a_read_must_return_the_last_committed_value() {
-        for (wrong, words) in [
-            (Some(value(0)), "v0"),
-            (Some(value(2)), "v2"),
-            (None, "nothing"),
-        ] {
+        for (wrong, words) in [(Some(value(0)), "v0"), (Some(value(2)), "v2"), (None, "nothing")] {
             let words = format!(
                 "a linearizable read of k0 at node-1 returned {words}, but the last committed value is v1"
             );

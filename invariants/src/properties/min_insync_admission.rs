@@ -1,14 +1,14 @@
 //! `min-insync-admission`: a write is acknowledged only if all in-sync replicas have it.
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::digest::Digest;
 use crate::ledger::Ledger;
 use crate::vocabulary::{
     AckLevel, Entry, Event, Evidence, Fact, NodeId, NodeSet, Offset, View, WriteId, entry_at,
 };
+use highwater_types::canonical::{Canonical, Sink};
 
 /// An `ALL_ISR` write is accepted only if the ISR has at least `min.insync.replicas` members, all of them are alive and
 /// have this entry, and the high watermark includes it. A write refused at admission does not change the log.
@@ -78,7 +78,9 @@ impl Invariant for MinInsyncAdmission {
                 ghost.0.take_if(|(submitted, ..)| *submitted != write);
                 Ok(())
             }
-            Event::WriteAnswered { ack: AckLevel::AllIsr, accepted: true, offset, entry, .. } => {
+            Event::WriteAnswered {
+                ack: AckLevel::AllIsr, accepted: true, offset, entry, ..
+            } => {
                 *tested += 1;
                 accepted_rightly(offset, entry, view)
             }
@@ -111,15 +113,20 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
     let accepted = |kind, sentence| evidence(kind, sentence, offset, entry, view);
     let on_member = |kind, sentence, member| {
         let found = entry_at(view.log(member), offset);
-        accepted(kind, sentence).with("member", Fact::Node(member)).with("found", Fact::Entry(found))
+        accepted(kind, sentence)
+            .with("member", Fact::Node(member))
+            .with("found", Fact::Entry(found))
     };
     // No node can know that another has lost an entry since it confirmed it.
-    let has_had = |node| entry_at(view.log(node), offset) == Some(entry) || view.lossy().contains(node);
+    let has_had =
+        |node| entry_at(view.log(node), offset) == Some(entry) || view.lossy().contains(node);
     if V::IS_DISTRIBUTED && isr.is_empty() {
         let holders: NodeSet = view.nodes().iter().filter(|&node| has_had(node)).collect();
         if holders.len() < view.min_insync_replicas() {
             let sentence = "the write {entry} at offset {@offset} was accepted while only {holders} had it, fewer than the quorum of {min}";
-            return Err(accepted("accepted-without-quorum", sentence).with("holders", Fact::Nodes(holders)).into());
+            return Err(accepted("accepted-without-quorum", sentence)
+                .with("holders", Fact::Nodes(holders))
+                .into());
         }
     } else if isr.len() < view.min_insync_replicas() {
         let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}";

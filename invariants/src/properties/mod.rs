@@ -1,5 +1,29 @@
-//! The invariants, one file each. To add one, write its file and append its line to the list below; the crate's README
-//! has an example.
+//! The invariants, one file each. To add one, write its file, declare its module, and append its line to the list
+//! below. The crate's README has an example.
+
+// The macro below cannot declare these: rustfmt and cargo-mutants would not find their files.
+mod acked_by_leader;
+mod acked_durability;
+mod client_linearizability;
+mod committed_data_replay;
+mod committed_on_min_insync;
+mod committed_prefix_agreement;
+mod durable_prefix;
+mod epoch_order;
+mod hw_monotonicity;
+mod hw_within_isr;
+mod leader_in_isr;
+mod linearizable_read_below_hw;
+mod min_insync_admission;
+mod own_hw_monotonicity;
+mod quiescence;
+mod recovery;
+mod repeatable_reads;
+mod stale_epoch_rejection;
+mod strong_isr;
+mod truncation_above_own_hw;
+mod valid_high_watermark;
+mod weak_isr;
 
 use crate::checker::Finding;
 use crate::ledger::Ledger;
@@ -62,7 +86,6 @@ macro_rules! invariants {
         enum Number { $($name),* }
 
         $(
-            mod $module;
             pub use $module::$name;
 
             impl $name {

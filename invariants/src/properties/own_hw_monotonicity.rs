@@ -1,7 +1,7 @@
 //! `own-hw-monotonicity`: a replica's own high watermark never decreases.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
@@ -50,9 +50,9 @@ impl Invariant for OwnHwMonotonicity {
 
 #[cfg(test)]
 mod tests {
+    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry};
     use crate::vocabulary::Entry;
-    use crate::InvariantId;
 
     const LOG: [Entry; 2] = [entry(1, 0, 0), entry(1, 0, 1)];
 

@@ -1,11 +1,11 @@
 //! `recovery`: after the last fault, the partition works again, unless committed entries are lost.
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, NodeSet, View};
+use highwater_types::canonical::{Canonical, Sink};
 
 /// Faults have stopped, every node was restarted, and every link restored. Then an `ALL_ISR` write is accepted within a
 /// bounded number of ticks, and every replica is back in the ISR with the leader's log. But if every copy of a
@@ -84,16 +84,26 @@ fn serves_a_shorter_history() -> Evidence {
 #[cold]
 fn is_lost(write_accepted: bool) -> Evidence {
     if write_accepted {
-        let sentence = "every copy of a committed entry was lost, and the cluster goes on without it";
+        let sentence =
+            "every copy of a committed entry was lost, and the cluster goes on without it";
         return Evidence::new("serves-a-shorter-history", sentence);
     }
-    Evidence::new("committed-entry-lost", "every copy of a committed entry was lost, and no write is accepted any more")
+    Evidence::new(
+        "committed-entry-lost",
+        "every copy of a committed entry was lost, and no write is accepted any more",
+    )
 }
 
 /// Recovery of a protocol without an ISR. It need not have a leader either.
-fn converged<V: View>(ledger: &Ledger, write_accepted: bool, ticks: u64, view: &V) -> Result<(), Finding> {
+fn converged<V: View>(
+    ledger: &Ledger,
+    write_accepted: bool,
+    ticks: u64,
+    view: &V,
+) -> Result<(), Finding> {
     let has_all = |node| ledger.is_history_in(view.log(node));
-    let longest = view.nodes().iter().max_by_key(|&node| (has_all(node), view.log_end_offset(node)));
+    let longest =
+        view.nodes().iter().max_by_key(|&node| (has_all(node), view.log_end_offset(node)));
     let differing: NodeSet = view.catching_up().iter().filter(|&node| !has_all(node)).collect();
     let evidence = match longest {
         _ if !write_accepted => Evidence::new(
@@ -111,14 +121,22 @@ fn converged<V: View>(ledger: &Ledger, write_accepted: bool, ticks: u64, view: &
     Err(evidence.with("ticks", Fact::Count(ticks)).into())
 }
 
-fn recovered<V: View>(ledger: &Ledger, write_accepted: bool, ticks: u64, view: &V) -> Result<(), Finding> {
+fn recovered<V: View>(
+    ledger: &Ledger,
+    write_accepted: bool,
+    ticks: u64,
+    view: &V,
+) -> Result<(), Finding> {
     if V::IS_DISTRIBUTED && view.isr().is_empty() {
         return converged(ledger, write_accepted, ticks, view);
     }
     let Some(leader) = view.live_leader() else {
-        return Err(Evidence::new("no-live-leader", "{ticks} ticks after faults stopped there is no live leader")
-            .with("ticks", Fact::Count(ticks))
-            .into());
+        return Err(Evidence::new(
+            "no-live-leader",
+            "{ticks} ticks after faults stopped there is no live leader",
+        )
+        .with("ticks", Fact::Count(ticks))
+        .into());
     };
     if !write_accepted {
         return Err(Evidence::new(
@@ -130,8 +148,10 @@ fn recovered<V: View>(ledger: &Ledger, write_accepted: bool, ticks: u64, view: &
         .into());
     }
     let outside = view.catching_up().without(view.isr());
-    let differs = |log| if V::IS_DISTRIBUTED { !ledger.is_history_in(log) } else { log != view.log(leader) };
-    let differing: NodeSet = view.catching_up().iter().filter(|&node| differs(view.log(node))).collect();
+    let differs =
+        |log| if V::IS_DISTRIBUTED { !ledger.is_history_in(log) } else { log != view.log(leader) };
+    let differing: NodeSet =
+        view.catching_up().iter().filter(|&node| differs(view.log(node))).collect();
     let (kind, sentence) = if !outside.is_empty() {
         (
             "replica-stays-out",
@@ -258,16 +278,21 @@ mod tests {
             partition.append(1, LOG[1]);
             partition.append(2, LOG[1]);
         };
-        recovered(lose_the_second_entry, only_followers, true).assert_violated(SHORTER, SHORTER_WORDS);
+        recovered(lose_the_second_entry, only_followers, true)
+            .assert_violated(SHORTER, SHORTER_WORDS);
     }
 
     #[test]
     fn a_recovered_partition_passes() {
-        recovered(|partition| partition.crash(2, true), |partition| {
-            partition.set_log(2, &LOG);
-            partition.restart(2);
-            partition.set_isr(nodes([0, 1, 2]));
-        }, true)
+        recovered(
+            |partition| partition.crash(2, true),
+            |partition| {
+                partition.set_log(2, &LOG);
+                partition.restart(2);
+                partition.set_isr(nodes([0, 1, 2]));
+            },
+            true,
+        )
         .assert_holds();
     }
 

@@ -1,11 +1,11 @@
 //! `repeatable-reads`: a record that was read stays readable.
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Offset, View};
+use highwater_types::canonical::{Canonical, Sink};
 
 /// A record that a consumer has read at an offset stays there, on every replica.
 ///
@@ -68,9 +68,9 @@ impl Invariant for RepeatableReads {
 
 #[cfg(test)]
 mod tests {
+    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry};
     use crate::vocabulary::Entry;
-    use crate::InvariantId;
 
     const LOG: [Entry; 2] = [entry(1, 0, 0), entry(1, 0, 1)];
 

@@ -1,12 +1,12 @@
 //! `stale-epoch-rejection`: packets of a deposed leader have no effect.
 
-use crate::InvariantId;
 use super::Invariant;
-use highwater_types::canonical::{Canonical, Sink};
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::digest::Digest;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Offset, Packet, Table, View};
+use highwater_types::canonical::{Canonical, Sink};
 
 /// A packet from another leader epoch, or from another leader, changes nothing at its receiver.
 #[derive(Debug)]

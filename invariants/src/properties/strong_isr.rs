@@ -1,8 +1,8 @@
 //! `strong-isr`: `StrongIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification).
 
-use crate::InvariantId;
 use super::Invariant;
 use super::weak_isr::believers_agree;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, View};
@@ -25,11 +25,16 @@ impl Invariant for StrongIsr {
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        believers_agree(view, tested, |_| view.isr(), || {
-            Evidence::new(
-                "true-isr-member-lacks-committed-entry",
-                "{leader} believes that it leads and that HW is {hw}, but {member}, a member of the true ISR, lacks some of {leader}'s entries up to that HW",
-            )
-        })
+        believers_agree(
+            view,
+            tested,
+            |_| view.isr(),
+            || {
+                Evidence::new(
+                    "true-isr-member-lacks-committed-entry",
+                    "{leader} believes that it leads and that HW is {hw}, but {member}, a member of the true ISR, lacks some of {leader}'s entries up to that HW",
+                )
+            },
+        )
     }
 }

@@ -1,7 +1,7 @@
 //! `truncation-above-own-hw`: no replica truncates entries that it has served as committed.
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
@@ -49,9 +49,9 @@ impl Invariant for TruncationAboveOwnHw {
 
 #[cfg(test)]
 mod tests {
+    use crate::InvariantId;
     use crate::testing::{Partition, Run, entry};
     use crate::vocabulary::Entry;
-    use crate::InvariantId;
 
     const LOG: [Entry; 3] = [entry(1, 0, 0), entry(1, 0, 1), entry(1, 1, 2)];
 

@@ -1,7 +1,7 @@
 //! `weak-isr`: `WeakIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification).
 
-use crate::InvariantId;
 use super::Invariant;
+use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
 use crate::vocabulary::{Belief, Event, Evidence, Fact, NodeSet, Offset, View};
@@ -24,12 +24,17 @@ impl Invariant for WeakIsr {
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        believers_agree(view, tested, |belief| belief.isr, || {
-            Evidence::new(
-                "believed-isr-member-lacks-committed-entry",
-                "{leader} believes that it leads and that HW is {hw}, but {member}, a member of the ISR that it knows, lacks some of {leader}'s entries up to that HW",
-            )
-        })
+        believers_agree(
+            view,
+            tested,
+            |belief| belief.isr,
+            || {
+                Evidence::new(
+                    "believed-isr-member-lacks-committed-entry",
+                    "{leader} believes that it leads and that HW is {hw}, but {member}, a member of the ISR that it knows, lacks some of {leader}'s entries up to that HW",
+                )
+            },
+        )
     }
 }
 
@@ -119,11 +124,9 @@ mod tests {
 
     #[test]
     fn without_a_leader_or_commitment_nothing_is_tested() {
-        for partition in [
-            Partition::with_log(&LOG, 2),
-            believing([0, 2], 2, false),
-            believing([0, 2], 0, true),
-        ] {
+        for partition in
+            [Partition::with_log(&LOG, 2), believing([0, 2], 2, false), believing([0, 2], 0, true)]
+        {
             let mut run = Run::new(InvariantId::WeakIsr, partition);
             run.check();
             run.assert_untested();

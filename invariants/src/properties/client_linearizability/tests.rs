@@ -64,7 +64,8 @@ fn assert_unexplained(run: &Run, returned: &str, possible: &str) {
 
 #[track_caller]
 fn assert_refused_but_read(run: &Run, write: &str) {
-    let words = format!("the write {write} was refused at admission, but a read had already returned it");
+    let words =
+        format!("the write {write} was refused at admission, but a read had already returned it");
     run.assert_violated("refused-write-took-effect", &words);
 }
 

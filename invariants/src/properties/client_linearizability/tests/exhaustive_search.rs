@@ -2,8 +2,8 @@
 //! read returns the right value. The incremental checker must agree with it at every step of many random histories.
 
 use super::{history, tell};
-use highwater_types::canonical::Canonical;
 use crate::testing::Dice;
+use highwater_types::canonical::Canonical;
 use std::collections::{HashMap, HashSet};
 
 /// An event of a history. Writes and values are numbered.
