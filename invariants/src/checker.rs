@@ -1,8 +1,11 @@
 //! Checks all invariants as a model runs.
 
 use crate::ledger::Ledger;
-use crate::properties::{GENERAL, Ghosts, InvariantId, OF_EVENTS, OF_STATES, OPTIONAL, SPECIFIED};
-use crate::vocabulary::{Event, Evidence, Observer, Renaming, View};
+use crate::properties::{
+    GENERAL, Ghosts, ISR_PROTOCOL, InvariantId, OF_EVENTS, OF_STATES, OPTIONAL, SPECIFIED,
+};
+use crate::vocabulary::protocol::{ProtocolView, Step};
+use crate::vocabulary::{Event, Evidence, NodeSet, Observer, Renaming, View};
 use highwater_types::canonical::{Canonical, Sink};
 use highwater_types::property::{Findings, Selection, Violation};
 
@@ -21,6 +24,8 @@ pub struct Checker {
     encodes_leader_acks: bool,
     /// Whether an optional invariant is checked, which may have its own memory.
     has_optional: bool,
+    /// The tick, the revision and the slow followers at the last [`Step::Refreshed`].
+    refreshed: (u64, Option<u64>, NodeSet),
 }
 
 impl Clone for Checker {
@@ -33,6 +38,7 @@ impl Clone for Checker {
             keeps_ledger: self.keeps_ledger,
             encodes_leader_acks: self.encodes_leader_acks,
             has_optional: self.has_optional,
+            refreshed: self.refreshed,
         }
     }
 
@@ -42,6 +48,7 @@ impl Clone for Checker {
         if other.keeps_ledger || self.keeps_ledger {
             self.ledger.clone_from(&other.ledger);
             self.ghosts.clone_from(&other.ghosts);
+            self.refreshed = other.refreshed;
         }
         self.active = other.active;
         self.keeps_ledger = other.keeps_ledger;
@@ -52,14 +59,17 @@ impl Clone for Checker {
 
 impl Checker {
     /// A checker of `selection`, starting with the partition in `view`.
+    ///
+    /// The invariants of [`ISR_PROTOCOL`] keep their own record of lag and leases, so they need a new partition.
     pub fn new<V: View>(selection: Selection, view: &V) -> Self {
         Self {
             ledger: Ledger::new(view),
             ghosts: Ghosts::default(),
             active: selection,
-            keeps_ledger: !selection.and(GENERAL.or(OPTIONAL)).is_empty(),
+            keeps_ledger: !selection.and(GENERAL.or(OPTIONAL).or(ISR_PROTOCOL)).is_empty(),
             encodes_leader_acks: selection.contains(InvariantId::AckedByLeader),
             has_optional: !selection.and(OPTIONAL).is_empty(),
+            refreshed: (0, None, NodeSet::EMPTY),
         }
     }
 
@@ -142,6 +152,29 @@ impl Checker {
         }
     }
 
+    /// Checks a step of the model `isr`.
+    #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
+    #[inline(always)]
+    fn observe_step<V: ProtocolView>(&mut self, step: Step, view: &V, findings: &mut Findings) {
+        // If a refresh is missing, the partition is held to its results all the same.
+        let moment = (view.now_ticks(), view.revision(), view.slow());
+        let is_refresh = matches!(step, Step::Refreshed);
+        if (is_refresh || step.follows_refresh() && self.refreshed != moment)
+            && view.live_leader().is_some()
+        {
+            self.refreshed = moment;
+            self.check_refresh(view, findings);
+        }
+        if !is_refresh {
+            self.ghosts.check_step(step, view, &mut self.active, findings);
+        }
+    }
+
+    #[inline(never)]
+    fn check_refresh<V: ProtocolView>(&mut self, view: &V, findings: &mut Findings) {
+        self.ghosts.check_step(Step::Refreshed, view, &mut self.active, findings);
+    }
+
     #[inline(never)]
     fn check_event<V: View>(&mut self, event: &Event, view: &V, findings: &mut Findings) {
         let Self { ledger, ghosts, active, .. } = self;
@@ -191,6 +224,12 @@ impl Observer for Watch<'_> {
     fn observe<V: View>(&mut self, event: Event, view: &V) {
         self.checker.observe(event, view, self.findings);
     }
+
+    #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
+    #[inline(always)]
+    fn observe_step<V: ProtocolView>(&mut self, step: Step, view: &V) {
+        self.checker.observe_step(step, view, self.findings);
+    }
 }
 
 impl Checker {
@@ -210,6 +249,9 @@ impl Checker {
         self.ghosts.encode::<{ GENERAL.bits() }>(sink);
         if self.has_optional {
             self.ghosts.encode::<{ OPTIONAL.bits() }>(sink);
+        }
+        if !self.active.and(ISR_PROTOCOL).is_empty() {
+            self.ghosts.encode::<{ ISR_PROTOCOL.bits() }>(sink);
         }
     }
 }

@@ -27,7 +27,9 @@ pub use checker::{Checker, Watch};
 #[doc(inline)]
 pub use highwater_types::{Stamped, canonical, clone_in_place, property};
 pub use ledger::Ledger;
-pub use properties::{GENERAL, INVARIANT_COUNT, INVARIANTS, InvariantId, OPTIONAL, SPECIFIED};
+pub use properties::{
+    GENERAL, INVARIANT_COUNT, INVARIANTS, ISR_PROTOCOL, InvariantId, OPTIONAL, SPECIFIED,
+};
 pub use property::{Findings, PROPERTIES_MAX, PropertyId, Selection, Violation};
 pub use vocabulary::{
     AckLevel, Belief, Entry, Event, Evidence, Fact, KeyId, LeaderEpoch, Log, MAX_NODE_IDS,

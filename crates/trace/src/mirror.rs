@@ -29,6 +29,8 @@ pub struct Mirror {
     /// Nodes that forgot their HW, and have not learned again what was committed.
     relearning: NodeSet,
     writes: BTreeMap<WriteId, Write>,
+    /// An append below `min.insync.replicas`, whose step may yet report that the ISR has grown.
+    deferred_append: Option<Event>,
     revision: u64,
 }
 
@@ -99,6 +101,7 @@ impl Mirror {
             forgetting: NodeSet::EMPTY,
             relearning: NodeSet::EMPTY,
             writes: BTreeMap::new(),
+            deferred_append: None,
             revision: 0,
         })
     }
@@ -132,7 +135,11 @@ impl Mirror {
                     .and_then(|write| Some((write, self.writes.get_mut(&write)?)));
                 if let Some((write, asked)) = asked.filter(|(_, asked)| asked.appended.is_none()) {
                     asked.appended = Some((offset, entry));
-                    events.push(Event::WriteAppended { write, offset, entry });
+                    events.extend(self.report_or_defer(Event::WriteAppended {
+                        write,
+                        offset,
+                        entry,
+                    }));
                 }
             }
             Line::Truncate { node, end } => {
@@ -205,8 +212,30 @@ impl Mirror {
             }
             line => events.push(said(line, called)?),
         }
+        self.report_deferred(line, &mut events);
         self.revision += 1;
         Ok(events)
+    }
+
+    /// The append to report now. The lines of one step are in no certain order, so an `isr` line may yet admit this one.
+    fn report_or_defer(&mut self, appended: Event) -> Option<Event> {
+        let is_in_doubt = self.tells_steps && self.isr.len() < self.min_insync_replicas;
+        if is_in_doubt { self.deferred_append.replace(appended) } else { Some(appended) }
+    }
+
+    /// Puts the deferred append before the events of `line`, if that line decides it.
+    fn report_deferred(&mut self, line: &Line, events: &mut Events) {
+        let decides = matches!(
+            line,
+            Line::Isr { .. }
+                | Line::Ack { .. }
+                | Line::Refuse { .. }
+                | Line::Step { .. }
+                | Line::Tick { .. }
+        );
+        if let Some(appended) = self.deferred_append.take_if(|_| decides) {
+            events.insert(0, appended);
+        }
     }
 
     /// Handles a node's new HW.

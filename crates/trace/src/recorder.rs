@@ -93,6 +93,10 @@ impl<'n> Recorder<'n> {
 
     /// Writes all changes, except the one that `event` itself reports.
     fn compare(&mut self, event: Option<Event>, view: &impl View) {
+        // The ISR that has admitted a write comes before its append.
+        if matches!(event, Some(Event::WriteAppended { .. })) {
+            self.compare_isr(view);
+        }
         for node in view.nodes().iter() {
             self.compare_node(node, view);
         }
@@ -115,13 +119,17 @@ impl<'n> Recorder<'n> {
             self.lines.push(Line::Leader { node, epoch: leads.1.0 });
         }
         (self.seen.leader, self.seen.epoch) = leads;
-        if view.isr() != self.seen.isr {
-            self.seen.isr = view.isr();
-            self.lines.push(Line::Isr { isr: self.all_names(view.isr()) });
-        }
+        self.compare_isr(view);
         if view.high_watermark() != self.seen.committed {
             self.seen.committed = view.high_watermark();
             self.lines.push(Line::Commit { end: view.high_watermark().0 });
+        }
+    }
+
+    fn compare_isr(&mut self, view: &impl View) {
+        if view.isr() != self.seen.isr {
+            self.seen.isr = view.isr();
+            self.lines.push(Line::Isr { isr: self.all_names(view.isr()) });
         }
     }
 

@@ -4,9 +4,10 @@ use super::Invariant;
 use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
+use crate::vocabulary::protocol::{ProtocolView, Reply, Request, Step};
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View, first_difference};
 
-/// The durable image of a log is a prefix of the log.
+/// The durable image of a log is a prefix of the log. In `isr`, it is the whole log after a sync.
 ///
 /// The image may be an older version of the log. Since its last truncation, the log has only grown, so every version
 /// since then is a prefix of the current log.
@@ -55,6 +56,24 @@ impl Invariant for DurablePrefix {
                 .with("durable_end", Fact::Count(durable.len() as u64))
                 .with("end", Fact::Count(log.len() as u64))
                 .with("offset", Fact::Offset(offset))
+                .into());
+        }
+        Ok(())
+    }
+
+    #[inline(always)]
+    fn check_step<V: ProtocolView>(
+        (): &mut (),
+        step: Step,
+        view: &V,
+        _tested: &mut u64,
+    ) -> Result<(), Finding> {
+        if let Step::Answered(Request::Sync(node), Reply::Done) = step
+            && view.durable(node).is_some_and(|image| image.len() < view.log(node).len())
+        {
+            let sentence = "{node} has synced its log, but its durable image is shorter";
+            return Err(Evidence::new("sync-incomplete", sentence)
+                .with("node", Fact::Node(node))
                 .into());
         }
         Ok(())

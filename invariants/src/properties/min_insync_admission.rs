@@ -1,4 +1,4 @@
-//! `min-insync-admission`: a write is acknowledged only if all in-sync replicas have it.
+//! `min-insync-admission`: a write is admitted only with enough in-sync replicas, and acknowledged only if all have it.
 
 use super::Invariant;
 use crate::InvariantId;
@@ -9,15 +9,33 @@ use crate::vocabulary::{
     AckLevel, Entry, Event, Evidence, Fact, NodeId, NodeSet, Offset, View, WriteId, entry_at,
 };
 use highwater_types::canonical::{Canonical, Sink};
+use std::collections::BTreeSet;
 
-/// An `ALL_ISR` write is accepted only if the ISR has at least `min.insync.replicas` members, all of them are alive and
-/// have this entry, and the high watermark includes it. A write refused at admission does not change the log.
+/// An `ALL_ISR` write is appended, and later accepted, only while the ISR has at least `min.insync.replicas` members.
+/// When it is accepted, all of them are alive and have this entry, and the high watermark includes it. A write refused
+/// at admission does not change the log.
 #[derive(Debug)]
 pub struct MinInsyncAdmission;
 
-/// The leader's log when the last write was submitted. It is needed only for a refusal within the same operation.
+/// The writes that are submitted, and neither appended nor refused.
 #[derive(Clone, Debug, Default)]
-pub struct LogAtSubmission(Option<(WriteId, NodeId, LogIdentity)>);
+pub struct Submissions {
+    /// The leader's log when the last write was submitted. It is needed only for a refusal within the same operation.
+    log: Option<(WriteId, NodeId, LogIdentity)>,
+    /// The latest `ALL_ISR` write.
+    last: Option<WriteId>,
+    /// Earlier `ALL_ISR` writes. Only concurrent clients have any, so other models copy nothing.
+    earlier: Option<BTreeSet<WriteId>>,
+}
+
+impl Submissions {
+    /// Forgets `write`, and returns whether it was an `ALL_ISR` write.
+    #[inline]
+    fn remove(&mut self, write: WriteId) -> bool {
+        self.last.take_if(|last| *last == write).is_some()
+            || self.earlier.as_mut().is_some_and(|earlier| earlier.remove(&write))
+    }
+}
 
 /// The log length from which computing a digest would take too long.
 const LONG: usize = 256;
@@ -42,40 +60,62 @@ impl LogIdentity {
     }
 }
 
-impl Canonical for LogAtSubmission {
+impl Canonical for Submissions {
     fn encode(&self, _sink: &mut impl Sink) {}
 }
 
 impl Invariant for MinInsyncAdmission {
-    type Ghost = LogAtSubmission;
+    type Ghost = Submissions;
     const NAME: &'static str = InvariantId::MinInsyncAdmission.name();
     const STATEMENT: &'static str = InvariantId::MinInsyncAdmission.statement();
 
     #[inline]
     fn check<V: View>(
-        ghost: &mut LogAtSubmission,
+        ghost: &mut Submissions,
         _ledger: &Ledger,
         event: Event,
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
         match event {
-            Event::WriteSubmitted { write, .. } => {
+            Event::WriteSubmitted { write, ack, .. } => {
                 let log_of = |leader| LogIdentity::of(view, leader);
-                ghost.0 = view.leader().map(|leader| (write, leader, log_of(leader)));
+                ghost.log = view.leader().map(|leader| (write, leader, log_of(leader)));
+                // A distributed view reports no appends.
+                if ack == AckLevel::AllIsr
+                    && !V::IS_DISTRIBUTED
+                    && let Some(earlier) = ghost.last.replace(write)
+                {
+                    ghost.earlier.get_or_insert_default().insert(earlier);
+                }
                 Ok(())
             }
-            Event::WriteRefused { write } => match ghost.0.take() {
-                Some((submitted, leader, before)) if submitted == write => {
-                    *tested += 1;
-                    refused_without_trace(before, LogIdentity::of(view, leader), leader)
+            Event::WriteRefused { write } => {
+                ghost.remove(write);
+                match ghost.log.take() {
+                    Some((submitted, leader, before)) if submitted == write => {
+                        *tested += 1;
+                        refused_without_trace(before, LogIdentity::of(view, leader), leader)
+                    }
+                    _ => Ok(()),
                 }
-                _ => Ok(()),
-            },
-            Event::WriteAppended { write, .. } => {
+            }
+            Event::WriteAppended { write, offset, entry } => {
                 // After the append of another write, the saved log can no longer be compared. If the same write was
                 // appended and is then refused, the log must equal the saved one.
-                ghost.0.take_if(|(submitted, ..)| *submitted != write);
+                ghost.log.take_if(|(submitted, ..)| *submitted != write);
+                if ghost.remove(write) && view.isr().len() < view.min_insync_replicas() {
+                    *tested += 1;
+                    let sentence = "the ALL_ISR write {entry} was appended at offset {@offset} with the ISR {isr}, fewer than min.insync.replicas = {min}";
+                    return Err(evidence(
+                        "appended-below-min-insync",
+                        sentence,
+                        offset,
+                        entry,
+                        view,
+                    )
+                    .into());
+                }
                 Ok(())
             }
             Event::WriteAnswered {
@@ -283,6 +323,37 @@ mod tests {
             let mut run = submitted(ack);
             run.tell(refused);
             run.assert_holds();
+        }
+    }
+
+    #[test]
+    fn only_leader_writes_are_appended_below_the_minimum() {
+        let appended = |ack, isr: NodeSet, later_writes| {
+            let mut run = submitted(ack);
+            for write in (4..).take(later_writes).map(WriteId) {
+                run.tell(Event::WriteSubmitted {
+                    write,
+                    key: KeyId(0),
+                    value: value(3),
+                    ack: AckLevel::AllIsr,
+                });
+            }
+            run.partition.set_isr(isr);
+            run.partition.append(0, entry(1, 0, 2));
+            run.tell(Event::WriteAppended {
+                write: WriteId(3),
+                offset: Offset(3),
+                entry: entry(1, 0, 2),
+            });
+            run
+        };
+        for later_writes in 0..3 {
+            appended(AckLevel::AllIsr, nodes([0]), later_writes).assert_violated(
+                "appended-below-min-insync",
+                "the ALL_ISR write k0=v2 of epoch 1 was appended at offset 3 with the ISR {node-1}, fewer than min.insync.replicas = 2",
+            );
+            appended(AckLevel::AllIsr, nodes([0, 1]), later_writes).assert_untested();
+            appended(AckLevel::Leader, nodes([0]), later_writes).assert_untested();
         }
     }
 

@@ -1,6 +1,8 @@
 //! The invariants, one file each. To add one, write its file, declare its module, and append its line to the list
 //! below. The crate's README has an example.
 
+#![expect(clippy::inline_always, reason = "the caller of `check_step` knows the kind of step")]
+
 // The macro below cannot declare these: rustfmt and cargo-mutants would not find their files.
 mod acked_by_leader;
 mod acked_durability;
@@ -10,13 +12,17 @@ mod committed_on_min_insync;
 mod committed_prefix_agreement;
 mod durable_prefix;
 mod epoch_order;
+mod follower_catch_up;
 mod hw_monotonicity;
 mod hw_within_isr;
+mod isr_membership;
+mod leader_election;
 mod leader_in_isr;
 mod linearizable_read_below_hw;
 mod min_insync_admission;
 mod own_hw_monotonicity;
 mod quiescence;
+mod read_levels;
 mod recovery;
 mod repeatable_reads;
 mod stale_epoch_rejection;
@@ -24,9 +30,11 @@ mod strong_isr;
 mod truncation_above_own_hw;
 mod valid_high_watermark;
 mod weak_isr;
+mod write_progress;
 
 use crate::checker::Finding;
 use crate::ledger::Ledger;
+use crate::vocabulary::protocol::{ProtocolView, Step};
 use crate::vocabulary::{Event, View};
 use highwater_types::canonical::{Canonical, Sink};
 use highwater_types::property::{Findings, PropertyId, Selection};
@@ -52,7 +60,22 @@ pub trait Invariant {
         event: Event,
         view: &V,
         tested: &mut u64,
-    ) -> Result<(), Finding>;
+    ) -> Result<(), Finding> {
+        let _ = (ghost, ledger, event, view, tested);
+        Ok(())
+    }
+
+    /// Like [`Invariant::check`], for a step of the model `isr`. No other model reports steps.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn check_step<V: ProtocolView>(
+        _ghost: &mut Self::Ghost,
+        _step: Step,
+        _view: &V,
+        _tested: &mut u64,
+    ) -> Result<(), Finding> {
+        Ok(())
+    }
 }
 
 /// Names an invariant of a replicated partition.
@@ -67,6 +90,8 @@ enum Kind {
     Specified,
     /// Not guaranteed by replication, and checked only if named.
     Optional,
+    /// A rule of the protocol in chapter 10 of `MiniDist`. Applies only to the model `isr`, and checks its steps.
+    Protocol,
 }
 
 /// All general invariants.
@@ -75,6 +100,8 @@ pub const GENERAL: Selection = of_kind(Kind::General);
 pub const SPECIFIED: Selection = of_kind(Kind::Specified);
 /// The invariants that are checked only if named.
 pub const OPTIONAL: Selection = of_kind(Kind::Optional);
+/// The invariants that hold the model `isr` to the rules of its protocol.
+pub const ISR_PROTOCOL: Selection = of_kind(Kind::Protocol);
 
 /// The bits of the general invariants that check states.
 pub(crate) const OF_STATES: u64 = GENERAL.bits() & CHECKING_STATES;
@@ -142,6 +169,26 @@ macro_rules! invariants {
                 })*
             }
 
+            /// Checks a step with the `active` invariants.
+            #[inline(always)]
+            pub(crate) fn check_step<V: ProtocolView>(
+                &mut self,
+                step: Step,
+                view: &V,
+                active: &mut Selection,
+                findings: &mut Findings,
+            ) {
+                $(
+                    let number = const { $name::ID.index() };
+                    if active.contains_index(number)
+                        && let Err(finding) =
+                            $name::check_step(&mut self.$module, step, view, &mut findings.tested[number])
+                    {
+                        finding.record($name::ID, active, findings);
+                    }
+                )*
+            }
+
             /// Encodes the ghost state of the invariants among the bits `AMONG`.
             pub(crate) fn encode<const AMONG: u64>(&self, sink: &mut impl Sink) {
                 $(if const { Selection::from_bits(AMONG).contains($name::ID) } {
@@ -184,4 +231,9 @@ invariants! {
     own_hw_monotonicity::OwnHwMonotonicity: Optional,
     repeatable_reads::RepeatableReads: Optional,
     truncation_above_own_hw::TruncationAboveOwnHw: Optional,
+    isr_membership::IsrMembership: Protocol,
+    write_progress::WriteProgress: Protocol,
+    read_levels::ReadLevels: Protocol,
+    leader_election::LeaderElection: Protocol,
+    follower_catch_up::FollowerCatchUp: Protocol,
 }

@@ -170,18 +170,3 @@ impl Event {
         )
     }
 }
-
-/// Receives events, with read-only access to the partition.
-pub trait Observer {
-    /// Observes `event`. `view` shows the partition directly after it.
-    fn observe<V: View>(&mut self, event: Event, view: &V);
-}
-
-/// Ignores all events, without overhead.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Unobserved;
-
-impl Observer for Unobserved {
-    #[inline]
-    fn observe<V: View>(&mut self, _event: Event, _view: &V) {}
-}

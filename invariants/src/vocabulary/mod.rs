@@ -2,12 +2,16 @@
 //! and [`Evidence`] that shows a violation.
 
 mod event;
+mod observer;
+#[doc(hidden)]
+pub mod protocol;
 mod view;
 
-pub use event::{AckLevel, Event, Observer, Packet, ReadLevel, Unobserved};
+pub use event::{AckLevel, Event, Packet, ReadLevel};
 pub use highwater_types::{
     Entry, Evidence, Fact, KeyId, LeaderEpoch, Log, MAX_NODE_IDS, MAX_NODES, Names, NodeId,
     NodeSet, Numbered, Offset, Renaming, Settled, Table, ValueId, WriteId, entry_at,
     first_difference, is_prefix,
 };
+pub use observer::{Observer, Unobserved};
 pub use view::{Belief, View};

@@ -6,8 +6,8 @@ use highwater_engine::model;
 use highwater_engine::model::{Checked, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_invariants::{
-    Canonical, Checker, Event, Evidence, Findings, GENERAL, INVARIANTS, InvariantId, Names,
-    Observer, PropertyId, Selection, View, Watch,
+    Canonical, Checker, Event, Evidence, Findings, GENERAL, INVARIANTS, ISR_PROTOCOL, InvariantId,
+    Names, Observer, PropertyId, Selection, View, Watch,
 };
 use highwater_sim::losses;
 use highwater_trace::Traced;
@@ -17,15 +17,18 @@ impl Checked for IsrModel {
     type Ghost = Checker;
 
     fn properties(&self) -> Vec<PropertyId> {
-        GENERAL.with(InvariantId::AckedByLeader).among(&INVARIANTS).collect()
+        self.usual().with(InvariantId::AckedByLeader).among(&INVARIANTS).collect()
     }
 
     fn usual(&self) -> Selection {
-        GENERAL
+        GENERAL.or(ISR_PROTOCOL)
     }
 
     fn watch(&self, state: &Partition, selection: Selection, _findings: &mut Findings) -> Checker {
-        Checker::new(selection, state)
+        // The invariants of the protocol must see a run from its start. Otherwise they stay untested.
+        let is_new = state.now().0 == 0 && state.controller.revision == 0;
+        let late = Selection::from_bits(selection.bits() & !ISR_PROTOCOL.bits());
+        Checker::new(if is_new { selection } else { late }, state)
     }
 
     fn apply_watched(

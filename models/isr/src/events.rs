@@ -6,6 +6,7 @@
 use crate::{Partition, ShownPayload};
 use highwater_engine::panel::{Look, Tone};
 use highwater_engine::sim::{KernelEvent, KernelTrace, Tick, Untraced};
+use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{
     AckLevel, Event, LeaderEpoch, NodeId, NodeSet, Observer, Offset, ReadLevel, ValueId,
 };
@@ -119,6 +120,11 @@ pub trait Recorder: KernelTrace<ShownPayload> {
     /// Receives an event for checkers.
     #[inline]
     fn observe(&mut self, _event: Event, _partition: &Partition) {}
+
+    /// Receives a step for the invariants of the protocol.
+    #[doc(hidden)]
+    #[inline]
+    fn observe_step(&mut self, _step: Step, _partition: &Partition) {}
 }
 
 impl Recorder for Untraced {}
@@ -149,5 +155,12 @@ impl<O: Observer> Recorder for Observed<'_, O> {
     #[inline(always)]
     fn observe(&mut self, event: Event, partition: &Partition) {
         self.0.observe(event, partition);
+        self.0.observe_step(Step::Event(event), partition);
+    }
+
+    #[expect(clippy::inline_always, reason = "see `Checker::observe`")]
+    #[inline(always)]
+    fn observe_step(&mut self, step: Step, partition: &Partition) {
+        self.0.observe_step(step, partition);
     }
 }

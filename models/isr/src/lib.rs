@@ -31,6 +31,7 @@ mod protocol;
 mod registration;
 mod settings;
 mod simplify;
+mod steps;
 #[cfg(feature = "proptest")]
 pub mod strategy;
 

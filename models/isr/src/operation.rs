@@ -2,9 +2,10 @@
 
 use crate::error::Granted;
 use crate::protocol::client::Submission;
-use crate::{IsrError, Partition, Recorder, WriteReason, WriteResult};
+use crate::{IsrError, Partition, Recorder, WriteReason, WriteResult, steps};
 use highwater_engine::sim::NetworkFault;
 use highwater_engine::{model, operations};
+use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{AckLevel, KeyId, Names, NodeId, Offset, ReadLevel, ValueId, View};
 use highwater_sim::{Lossy, Named, ReadAnswer, Renamer, ScenarioNames, Slow, answers};
 
@@ -116,6 +117,16 @@ impl Operation {
     /// it.
     pub(super) const FIRST_OF_NETWORK: usize = 13;
 
+    /// The operation for a partition of this many nodes: the index of each node is taken modulo `nodes`.
+    ///
+    /// # Panics
+    /// If `nodes` is 0, and the operation names a node.
+    #[must_use]
+    pub fn for_nodes(self, nodes: usize) -> Self {
+        let fitted = |node: NodeId| Some(NodeId::new(node.index() % nodes));
+        self.renamed(fitted, |key| key, |value| value).unwrap_or(self)
+    }
+
     /// The operation with other ids. `None` if `node` maps one of its nodes to `None`.
     #[must_use]
     pub fn renamed(
@@ -178,6 +189,18 @@ impl Partition {
         operation: Operation,
         out: &mut impl Recorder,
     ) -> Granted<Outcome> {
+        let request = steps::request(operation);
+        out.observe_step(Step::Requested(request), self);
+        let outcome = self.dispatch(operation, out);
+        // A limit of the run ends an operation halfway.
+        if !self.is_halted() {
+            out.observe_step(Step::Answered(request, steps::reply(outcome)), self);
+        }
+        outcome
+    }
+
+    #[inline]
+    fn dispatch(&mut self, operation: Operation, out: &mut impl Recorder) -> Granted<Outcome> {
         use NetworkFault::{Cut, Delay, Drop, Duplicate, Mend, Reorder};
         self.admit(operation)?;
         match operation {

@@ -69,11 +69,11 @@ impl Partition {
         let down = nodes.without(self.alive());
         let leader_first = [leader].into_iter().chain(self.peers(leader).iter());
         for node in leader_first.filter(|&node| down.contains(node)) {
-            let _ = self.restart(node, out);
+            let _ = self.try_to_apply(Operation::Restart { node }, out);
         }
         for node in nodes.iter() {
             if !self.network.cut_from(node).is_empty() {
-                let _ = self.heal(node, out);
+                let _ = self.try_to_apply(Operation::Heal { node }, out);
             }
         }
         for node in self.slow.iter() {

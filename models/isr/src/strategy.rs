@@ -54,9 +54,10 @@ pub fn operation(nodes: usize) -> impl Strategy<Value = Operation> {
 
 /// A configuration and its operations, whose number is in the range. Shrinking removes operations first.
 pub fn scenario(operations: RangeInclusive<usize>) -> impl Strategy<Value = Scenario<IsrModel>> {
-    settings().prop_flat_map(move |settings| {
-        let operations = vec(operation(settings.nodes), operations.clone());
-        operations.prop_map(move |operations| Scenario::new(IsrModel::of(settings), operations))
+    // With `prop_flat_map`, proptest would draw new operations whenever it simplifies the configuration.
+    (vec(operation(MAX_NODES), operations), settings()).prop_map(|(operations, settings)| {
+        let operations = operations.into_iter().map(|one| one.for_nodes(settings.nodes));
+        Scenario::new(IsrModel::of(settings), operations.collect())
     })
 }
 

@@ -49,8 +49,9 @@ known! {
         StaleEpochRejection "stale-epoch-rejection":
             "a packet of another leader epoch, or from another leader, changes nothing at its receiver",
         MinInsyncAdmission "min-insync-admission":
-            "an ALL_ISR write is accepted only with |ISR| >= min.insync, every ISR member alive and holding that \
-            same entry, and HW at or past it; a write refused at admission leaves the log unchanged",
+            "an ALL_ISR write is appended and accepted only with |ISR| >= min.insync; it is accepted only with every \
+            ISR member alive and holding that same entry, and HW at or past it; a write refused at admission leaves \
+            the log unchanged",
         LinearizableReadBelowHw "linearizable-read-below-hw":
             "a LINEARIZABLE or lease read returns exactly the last committed value of the key, and an offset <= \
             HW",

@@ -14,6 +14,7 @@
 //!
 //! [`encode`] returns the canonical form of an input: decoding and encoding it again changes nothing.
 
+mod arbitrary;
 pub mod mutate;
 
 use crate::{Guard, Hw, IsrModel, Operation, Reads, Rules, Settings};

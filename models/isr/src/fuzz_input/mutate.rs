@@ -2,6 +2,7 @@
 
 use super::{FUZZ_INPUT_VERSION, HEADER, OPERATIONS_MAX, RECORD, encode, header, scenario};
 use crate::{Operation, Rules, Settings};
+use arbitrary::Unstructured;
 use highwater_base::dice::Dice;
 
 type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
@@ -9,7 +10,27 @@ type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
 /// A mutant of `bytes` with at most `max_size` bytes and these `rules`. Invalid bytes are first replaced by an input
 /// without operations.
 pub fn mutant(bytes: &[u8], max_size: usize, rules: Rules, dice: &mut Dice) -> Vec<u8> {
-    canonical(split(bytes).mutated(dice), max_size, rules)
+    let input = split(bytes);
+    let grafted = dice.chance(1, 4).then(|| grafted(&input, dice)).flatten();
+    canonical(grafted.unwrap_or_else(|| input.mutated(dice)), max_size, rules)
+}
+
+/// Inserts a few arbitrary operations, or replaces the whole configuration. They reach the large numbers that changes
+/// of single fields do not. `None` if the result does not fit into an input.
+fn grafted(input: &Input, dice: &mut Dice) -> Option<Input> {
+    let random: [u8; 32] = std::array::from_fn(|_| dice.below(256) as u8);
+    let mut random = Unstructured::new(&random);
+    let mut scenario = scenario(super::settings(input.settings, Rules::default()), &input.records);
+    if dice.chance(1, 8) {
+        scenario.model.settings = random.arbitrary().ok()?;
+    } else {
+        let place = dice.below(scenario.operations.len() as u32 + 1) as usize;
+        for _ in 0..=dice.below(4) {
+            scenario.operations.insert(place, random.arbitrary().ok()?);
+        }
+    }
+    // Decoding fits the nodes of the operations to the configuration.
+    Some(split(&encode(&scenario).ok()?))
 }
 
 /// Joins the beginning of one input and the end of another.

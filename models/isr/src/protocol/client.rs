@@ -59,7 +59,7 @@ impl Partition {
         let write = self.pending.next_write(value);
         out.observe(Event::WriteSubmitted { write, key, value, ack }, self);
         self.refresh(out);
-        if ack == AckLevel::AllIsr && !self.has_min_insync() {
+        if ack == AckLevel::AllIsr && !self.has_min_insync() && self.has(Guard::AdmitOnMinInsync) {
             out.observe(Event::WriteRefused { write }, self);
             let answer = WriteReason::BelowMinInsync.at(self.log_end_offset(leader));
             return Ok(Submission::Answered(answer));

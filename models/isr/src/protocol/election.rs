@@ -3,6 +3,7 @@
 use crate::error::Granted;
 use crate::protocol::state::Controller;
 use crate::{Branch, Guard, IsrError, IsrEvent, Partition, Recorder};
+use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{Event, MAX_NODES, NodeId, Offset, View};
 
 impl Partition {
@@ -43,6 +44,7 @@ impl Partition {
     /// Starts a new epoch with `node` as leader. Truncates its log to the high watermark, unless nodes learn high
     /// watermarks only from packets. Applies no entries and does not refresh.
     pub(crate) fn begin_epoch(&mut self, node: NodeId, out: &mut impl Recorder) -> Granted<()> {
+        out.observe_step(Step::Electing(node), self);
         self.assert_electable(node);
         let old_leader = self.current_leader();
         let controller = self.controller.changed();

@@ -78,6 +78,8 @@ guards! {
         "lag is the age of the first entry that a follower lacks, minus the network delay";
     RetryCatchUp, "retry-catch-up", false, Recovery, "refresh.rs",
         "catch-up is repeated while a follower lacks entries for longer than the network delay";
+    AdmitOnMinInsync, "admit-on-min-insync", true, MinInsyncAdmission, "client.rs",
+        "an ALL_ISR write is refused, and not appended, while the ISR is below min.insync.replicas";
 }
 
 /// The enabled guards, and how nodes learn the high watermark.

@@ -1,6 +1,7 @@
 //! Membership, then high watermark, then apply, then lease (PROTOCOL.md section 4).
 
 use crate::{Branch, Guard, IsrEvent, Partition, Recorder};
+use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{Event, NodeId, NodeSet, Offset, View};
 
 impl Partition {
@@ -11,6 +12,7 @@ impl Partition {
             && self.leader_serves()
         {
             self.refresh_all(out);
+            out.observe_step(Step::Refreshed, self);
         }
     }
 

@@ -5,6 +5,7 @@ use crate::protocol::payload::{Content, Payload};
 use crate::protocol::state::Replica;
 use crate::{Branch, CatchUpMode, Guard, IsrEvent, Partition, Recorder, RejectReason};
 use highwater_engine::sim::{Arrival, Message, Slot};
+use highwater_invariants::vocabulary::protocol::Step;
 use highwater_invariants::{Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, View};
 
 impl Partition {
@@ -32,6 +33,7 @@ impl Partition {
         let payload = Payload { source_leader, leader_epoch, high_watermark, content };
         let shown = || payload.shown(&self.snapshots);
         let is_sent = self.network.send(source_leader, follower, payload, shown, out);
+        out.observe_step(Step::Sent(self.transfer(follower, payload)), self);
         if !is_sent {
             self.release(content);
         } else if !self.is_reacting {
@@ -100,6 +102,8 @@ impl Partition {
             let (Arrival::Dropped(message) | Arrival::Delivered(message)) = arrival;
             if let Arrival::Delivered(_) = arrival {
                 self.receive(message, out);
+                let transfer = self.transfer(message.destination, message.payload);
+                out.observe_step(Step::Delivered(transfer), self);
             }
             self.release(message.payload.content);
         }

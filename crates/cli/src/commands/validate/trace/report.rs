@@ -7,7 +7,7 @@ use highwater_engine::run::{Run, Scenario};
 use highwater_engine::scenario::ScenarioFile;
 use highwater_render::Picture;
 use highwater_trace::{Across, Trace, TraceError, TraceModel, across};
-use highwater_types::Selection;
+use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -110,16 +110,24 @@ impl TraceReport {
         Ok(Self { lines, violations, misfits, tested, is_of_several: false, scenario, selection })
     }
 
-    /// `violated`, `clean`, or `undecided` if nothing was tested or some lines do not fit.
+    /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit.
     pub fn verdict(&self) -> &'static str {
         let seen = self.tested.iter().filter(|&&(_, times)| times > 0).count();
-        let is_incomplete = !self.misfits.is_empty() || seen == 0;
+        let is_incomplete = !self.misfits.is_empty() || !self.tests_main_invariant();
         Evidence { is_violated: !self.violations.is_empty(), is_incomplete, seen }.verdict()
     }
 
-    /// Whether no checked property was tested, and all lines fit.
+    /// Whether the trace is undecided only because it tests too little.
     pub fn tests_nothing(&self) -> bool {
-        self.misfits.is_empty() && self.tested.iter().all(|&(_, times)| times == 0)
+        self.misfits.is_empty() && self.violations.is_empty() && !self.tests_main_invariant()
+    }
+
+    /// Whether one of the five main invariants was tested. If the trace selects none of them, any other counts.
+    fn tests_main_invariant(&self) -> bool {
+        let is_main = |name: &str| PropertyId::GENERAL[..5].iter().any(|main| main.name() == name);
+        let selected = &self.scenario.model.header.invariants;
+        let are_left_out = !selected.is_empty() && !selected.iter().any(|name| is_main(name));
+        self.tested.iter().any(|&(name, times)| times > 0 && (are_left_out || is_main(name)))
     }
 
     /// The run as lanes.
@@ -145,6 +153,9 @@ impl TraceReport {
         let (verdict, lines) = (self.verdict(), counted(self.lines as u64, "line"));
         let tested = counted(tested as u64, "invariant");
         let times = counted(times, "time");
+        if self.tests_nothing() {
+            text.push_str("The trace tests none of the five main invariants. Log `hw`, `ack`, `read` or `fetch` events too.\n");
+        }
         if self.is_of_several {
             text.push_str(SEVERAL);
         }

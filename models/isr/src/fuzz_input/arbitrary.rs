@@ -1,0 +1,78 @@
+//! Operations and configurations from a fuzzer's bytes, field by field. Any bytes give valid values.
+
+use super::{ACK_LEVELS, DELAY_MAX, NUMBER_MAX, READ_LEVELS};
+use crate::{Operation, Rules, Settings};
+use arbitrary::{Arbitrary, Result, Unstructured};
+use highwater_invariants::{KeyId, MAX_NODES, NodeId, ValueId};
+use highwater_sim::Variant;
+
+/// A number from `first` to `last`. Three in four are among the four smallest, which produce most edge cases.
+fn small(bytes: &mut Unstructured<'_>, first: u8, last: u8) -> Result<u8> {
+    let last = if bytes.ratio(3, 4)? { last.min(first + 3) } else { last };
+    bytes.int_in_range(first..=last)
+}
+
+/// A valid configuration of either variant, with all its rules.
+impl<'b> Arbitrary<'b> for Settings {
+    fn arbitrary(bytes: &mut Unstructured<'b>) -> Result<Self> {
+        let nodes = small(bytes, 2, MAX_NODES as u8)?.into();
+        Ok(Self {
+            nodes,
+            leader: NodeId::new(bytes.choose_index(nodes)?),
+            min_insync_replicas: bytes.int_in_range(1..=nodes)?,
+            replica_lag_timeout_ticks: small(bytes, 1, NUMBER_MAX)?.into(),
+            log_retention_entries: small(bytes, 1, NUMBER_MAX)?.into(),
+            replication_delay_ticks: small(bytes, 1, DELAY_MAX)?.into(),
+            ack_timeout_ticks: small(bytes, 1, NUMBER_MAX)?.into(),
+            lease_duration_ticks: i64::from(small(bytes, 0, NUMBER_MAX)?) - 1,
+            rules: Rules::of(*bytes.choose(&Variant::ALL)?),
+            ..Self::DEFAULTS
+        })
+    }
+}
+
+/// An operation of any kind, on any of eight nodes. [`Operation::for_nodes`] fits it to a smaller partition.
+impl<'b> Arbitrary<'b> for Operation {
+    fn arbitrary(bytes: &mut Unstructured<'b>) -> Result<Self> {
+        let node = |bytes: &mut Unstructured<'_>| bytes.choose_index(MAX_NODES).map(NodeId::new);
+        let key = |bytes: &mut Unstructured<'_>| bytes.int_in_range(0..=2).map(KeyId);
+        let message = |bytes: &mut Unstructured<'_>| small(bytes, 0, NUMBER_MAX).map(usize::from);
+        Ok(match bytes.choose_index(Self::NAMES.len())? {
+            kind @ (0 | 1) => {
+                let levels = if bytes.ratio(15, 16)? { &ACK_LEVELS[..2] } else { &ACK_LEVELS };
+                let (ack, key) = (*bytes.choose(levels)?, key(bytes)?);
+                let value = ValueId::from_index(u8::arbitrary(bytes)?.into())
+                    .unwrap_or(Settings::PROBE_VALUE);
+                if kind == 0 {
+                    Self::Write { ack, key, value }
+                } else {
+                    Self::Submit { ack, key, value }
+                }
+            }
+            2 => Self::Read {
+                level: *bytes.choose(&READ_LEVELS)?,
+                key: key(bytes)?,
+                node: bool::arbitrary(bytes)?.then(|| node(bytes)).transpose()?,
+            },
+            3 => Self::LeaseRead { node: node(bytes)?, key: key(bytes)? },
+            4 => Self::Tick,
+            5 => Self::RunUntilIdle,
+            6 => Self::SetReplicaSlow { node: node(bytes)?, slow: bytes.arbitrary()? },
+            7 => Self::Fsync { node: node(bytes)? },
+            8 => Self::Crash { node: node(bytes)?, lose_unfsynced: bytes.arbitrary()? },
+            9 => Self::Restart { node: node(bytes)? },
+            10 => Self::Isolate { node: node(bytes)? },
+            11 => Self::Heal { node: node(bytes)? },
+            12 => Self::ControllerElect { node: node(bytes)? },
+            13 => Self::DropMessage { message: message(bytes)? },
+            14 => Self::DuplicateMessage { message: message(bytes)? },
+            15 => Self::DelayMessage {
+                message: message(bytes)?,
+                ticks: small(bytes, 0, NUMBER_MAX)?.into(),
+            },
+            16 => Self::ReorderMessage { message: message(bytes)? },
+            17 => Self::CutLink { node: node(bytes)?, peer: node(bytes)? },
+            _ => Self::HealLink { node: node(bytes)?, peer: node(bytes)? },
+        })
+    }
+}
