@@ -117,6 +117,10 @@ pub(crate) struct Search {
     #[arg(long, help_heading = OUTPUT, default_value = "findings", value_name = "DIR")]
     out: PathBuf,
 
+    /// Print how often each operation was applied, and each invariant tested
+    #[arg(long, help_heading = OUTPUT, conflicts_with_all = ["json", "calibrate"])]
+    show_coverage: bool,
+
     /// Exit with 3 if a checked invariant is NOT TESTED
     #[arg(long, help_heading = OUTPUT)]
     require_coverage: bool,

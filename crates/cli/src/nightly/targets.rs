@@ -112,7 +112,7 @@ fn share(night: Duration, target: FuzzTarget, targets: usize, workers: usize) ->
     (fuzzing * target.quarters * workers as u32 / 4).min(fuzzing)
 }
 
-/// `cargo fuzz`, with nightly Rust. Without sanitizers: there is no unsafe code to watch.
+/// `cargo fuzz`, with nightly Rust. Without sanitizers, which are slow: the targets look for violations.
 fn cargo_fuzz(command: &str, plan: &FuzzPlan) -> Command {
     let mut cargo = Command::new("cargo");
     cargo.args(["+nightly", "fuzz", command, "--sanitizer", "none", "--fuzz-dir"]);
@@ -129,7 +129,7 @@ fn build(plan: &FuzzPlan) -> Result<(), String> {
             plan.project.display()
         ));
     }
-    let hint = "needs nightly Rust (rustup toolchain install nightly) and cargo-fuzz (cargo install cargo-fuzz)";
+    let hint = "needs nightly Rust (rustup toolchain install nightly) and cargo-fuzz (cargo install cargo-fuzz --locked)";
     let output = cargo_fuzz("build", plan)
         .output()
         .map_err(|error| format!("cargo cannot be run: {error}; {hint}"))?;

@@ -11,6 +11,7 @@ mod next;
 mod nightly;
 mod search;
 mod searched;
+mod summary;
 pub mod survey;
 mod verdict;
 

@@ -1,9 +1,9 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
 use crate::report::coverage::{
-    coverage_in_short, coverage_nonsense, coverage_text, has_applied, has_situations,
-    not_covered_of, undecided_in,
+    coverage_in_short, coverage_nonsense, coverage_text, has_applied, has_situations, undecided_in,
 };
+use crate::report::summary::summary;
 use crate::report::{Confidence, SearchVerdict, fixed_in_words};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
@@ -252,18 +252,10 @@ impl SearchResult {
         for findings in &mut causes {
             sort::by_key(findings, |finding| size(finding));
         }
-        let found = Self::findings_in_words(&causes);
-        // With a finding, nobody needs all the statistics.
-        let mut text = if self.findings.is_empty() {
-            coverage_text(&self.coverage)
-        } else {
-            found + &coverage_in_short(&self.coverage, &self.options["invariants"])
-        };
         // Times are optional, so missing ones count as 0.
         let number = |field: &str| self.timing[field].as_f64().unwrap_or(0.0);
-        text.push_str(&format!(
-            "\n{}{}{}: {}, seed {}, {}, {} in {:.1} s ({:.0} operations/s){}{}\n",
-            self.configuration_in_words(),
+        let verdict = format!(
+            "{}{}: {}, seed {}, {}, {} in {:.1} s ({:.0} operations/s){}{}\n",
             self.verdict,
             self.reservation(),
             self.variant,
@@ -274,12 +266,33 @@ impl SearchResult {
             number("operations_per_second"),
             self.lengths_in_words(),
             fixed_in_words(&self.options["fixed"]),
-        ));
-        if let Some(confidence) = &self.confidence {
-            let untested = not_covered_of(&self.coverage, &self.options["invariants"]);
-            text.push_str(&confidence.text_for(&untested, has_situations(&self.coverage)));
+        );
+        let (configuration, asked_for) =
+            (self.configuration_in_words(), &self.options["invariants"]);
+        if !self.findings.is_empty() {
+            let found = Self::findings_in_words(&causes);
+            return format!(
+                "{found}{}\n{configuration}{verdict}",
+                coverage_in_short(&self.coverage, asked_for)
+            );
         }
-        text
+        let confidence =
+            self.confidence.as_ref().map(|it| it.text_for(&[], has_situations(&self.coverage)));
+        verdict
+            + &configuration
+            + &summary(&self.coverage, asked_for)
+            + &confidence.unwrap_or_default()
+    }
+
+    /// What follows the report: the tables of `--show-coverage`, or else a pointer to that option.
+    pub(crate) fn appendix(&self, shows_coverage: bool) -> String {
+        if shows_coverage {
+            coverage_text(&self.coverage)
+        } else if self.findings.is_empty() {
+            "--show-coverage prints the counts of each operation and invariant\n".into()
+        } else {
+            String::new()
+        }
     }
 
     /// Returns the place and description of a value that no search can produce, if there is one, so that a damaged file

@@ -25,6 +25,10 @@ pub(super) struct Merge {
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
+    /// Print how often each operation was applied, and each invariant tested
+    #[arg(long, conflicts_with = "json")]
+    show_coverage: bool,
+
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -43,7 +47,7 @@ impl Merge {
         if self.json {
             print_json(&json!(whole))?;
         } else {
-            print(&whole.text())?;
+            print(&(whole.text() + &whole.appendix(self.show_coverage)))?;
         }
         let missing = whole.missing();
         if let Some(missing) = &missing {

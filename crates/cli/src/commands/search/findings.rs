@@ -135,7 +135,8 @@ impl<'r, M: Checked> Findings<'r, M> {
         for (finding, cause) in result.findings.iter().zip(numbers) {
             causes[cause].push(finding);
         }
-        print(&(result.text_by_cause(causes) + cut_short))?;
+        let appendix = result.appendix(self.run.search.show_coverage);
+        print(&(result.text_by_cause(causes) + &appendix + cut_short))?;
         Ok(self.next)
     }
 }
