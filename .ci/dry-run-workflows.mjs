@@ -26,11 +26,11 @@ const STAND_INS = {
       case "$*" in *" producer.acks=1") exit 1;; esac;;
     "run --release -- "*) shift 3; exec "$HIGHWATER" "$@";;
     "install cargo-fuzz --locked") ;;
-    "test --release --test own_models differential" | "test --release --test all play_mocks::a_harmed" | \\
+    "test --release --workspace --test own_models differential" | "test --release --workspace --test all play_mocks::a_harmed" | \\
     "test --release -p highwater-brokers never_clean" | "test --release -p highwater-history never_clean" | \\
-    "test --release -p highwater-nodes --lib linearizability" | "test --release --test own_models nodes::log_invariants")
+    "test --release -p highwater-nodes --lib linearizability" | "test --release --workspace --test own_models nodes::log_invariants")
       [ "\${HIGHWATER_CASES%..*}" -lt "\${HIGHWATER_CASES#*..}" ];;
-    "test --release") ;;
+    "test --release --workspace" | "test --release --test main five_invariants -- --skip would") ;;
     "bench --profile release -p highwater-benches --bench bugs -- --check") ;;
     "pkgid --package highwater") echo 'path+file:///highwater#0.1.0';;
     "build --profile dist --locked --bin highwater --target "*)

@@ -31,6 +31,7 @@
 //! With the feature `protocols`, which is on by default:
 //!
 //! * [`isr`]: a Kafka-style replicated partition. Start with [`isr::IsrGroup`].
+//! * [`isr_fetch`]: the same kind of partition as nodes, whose acknowledgements are messages.
 //! * [`async_primary`], [`wal`], [`raft`]: asynchronous replication, log shipping, Raft.
 //! * [`kip`], [`kraft`]: the published specifications of Kafka's replication.
 //! * [`kafka`]: Kafka as released, with failures of brokers.
@@ -55,6 +56,9 @@ pub use highwater_experiments::family;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_isr as isr;
+#[doc(inline)]
+#[cfg(feature = "protocols")]
+pub use highwater_isr_fetch as isr_fetch;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_kafka::kraft;

@@ -1,7 +1,7 @@
 //! The command `highwater`: a lab with this project's models.
 
 use highwater::lab::{Lab, System};
-use highwater::{async_primary, family, kip, raft, validate, wal};
+use highwater::{async_primary, family, isr_fetch, kip, raft, validate, wal};
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
@@ -11,6 +11,7 @@ fn main() -> ExitCode {
             "A property-based model checker and fuzzer for Kafka-style ISR replication",
         )
         .guests(highwater_isr::guests())
+        .guest(isr_fetch::registration())
         .guests(highwater_kafka::guests())
         .guests([
             async_primary::guest().into_any(),

@@ -27,7 +27,25 @@ fn assert_declared(root: &Path, others: &[&str]) {
 fn every_test_file_is_run() {
     let tests = project("tests");
     // The exceptions are programs of their own.
-    assert_declared(&tests.join("all.rs"), &["generated", "own_lab", "own_models", "released"]);
+    let mut others = vec![
+        "all",
+        "features",
+        "generated",
+        "main",
+        "own_lab",
+        "own_models",
+        "released",
+        "support",
+    ];
+    let [main, all] =
+        ["main.rs", "all.rs"].map(|file| fs::read_to_string(tests.join(file)).unwrap());
+    let programs = others.len();
+    for (root, other) in [("main.rs", &all), ("all.rs", &main)] {
+        others.truncate(programs);
+        others
+            .extend(other.lines().filter_map(|line| line.strip_prefix("mod ")?.strip_suffix(';')));
+        assert_declared(&tests.join(root), &others);
+    }
     assert_declared(&tests.join("own_models/main.rs"), &["build", "program"]);
 }
 

@@ -29,7 +29,7 @@ jobs:
           - { job: real-code, system: ubuntu-latest, command: bash .ci/run real-code }
           - { job: kafka, system: ubuntu-latest, command: bash .ci/run kafka }
           # The other stages of the job `tests` need tools of Linux.
-          - { job: tests, system: macos-latest, command: cargo test --release }
+          - { job: tests, system: macos-latest, command: cargo test --release --workspace }
     steps:
       - uses: actions/checkout@v7
 

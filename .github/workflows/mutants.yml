@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [invariants, explore, search, scenario, model, isr]
+        part: [invariants, explore, search, scenario, model, isr, protocol]
         shard: [0, 1, 2, 3]
     steps:
       - uses: actions/checkout@v7

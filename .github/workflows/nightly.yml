@@ -78,6 +78,42 @@ jobs:
           path: out
           if-no-files-found: warn
 
+  lost-acknowledgements:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    permissions:
+      contents: read
+      issues: write
+    steps:
+      - uses: actions/checkout@v7
+
+      - name: Install stable and nightly Rust, and cargo-fuzz
+        run: |
+          rustup toolchain install stable --profile minimal
+          rustup toolchain install nightly --profile minimal
+          rustup default stable
+          cargo install cargo-fuzz --locked
+
+      - name: Search and fuzz isr:fetch
+        env:
+          DURATION: ${{ inputs.duration || '40m' }}
+          SEED: ${{ github.run_id }}
+        run: cargo run --release -- nightly --model isr:fetch --out out --for "$DURATION" --seed "$SEED"
+
+      - name: Show the summary, and open an issue for each new signature
+        if: always()
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: cargo run --release -- report nightly out/summary.json --open-issues | tee -a "$GITHUB_STEP_SUMMARY"
+
+      - name: Keep what was found
+        if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: isr-fetch
+          path: out
+          if-no-files-found: warn
+
   engines:
     runs-on: ubuntu-latest
     timeout-minutes: 180
@@ -94,8 +130,9 @@ jobs:
           SEED: ${{ github.run_id }}
         run: |
           export HIGHWATER_CASES=${SEED}00000..${SEED}30000
-          cargo test --release --test own_models differential
-          cargo test --release --test all play_mocks::a_harmed
+          PROPTEST_RNG_SEED=$SEED PROPTEST_CASES=2000000 cargo test --release --test main five_invariants -- --skip would
+          cargo test --release --workspace --test own_models differential
+          cargo test --release --workspace --test all play_mocks::a_harmed
           cargo test --release -p highwater-brokers never_clean
           cargo test --release -p highwater-history never_clean
           echo "# Highwater nightly: all agree with generated truth, seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
@@ -109,7 +146,7 @@ jobs:
           cargo test --release -p highwater-nodes --lib linearizability
           echo "- linearizability of nodes: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
           export HIGHWATER_CASES=${SEED}00000..${SEED}05000
-          cargo test --release --test own_models nodes::log_invariants
+          cargo test --release --workspace --test own_models nodes::log_invariants
           echo "- log invariants of nodes: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 
   full-tests:
@@ -125,7 +162,7 @@ jobs:
 
       - name: Run all tests at full size
         run: |
-          HIGHWATER_FULL=1 cargo test --release
+          HIGHWATER_FULL=1 cargo test --release --workspace
           echo "# Highwater nightly: all tests pass at full size" >>"$GITHUB_STEP_SUMMARY"
 
   known-bugs:

@@ -6,9 +6,6 @@ mod abd;
 #[path = "../actors/abd.rs"]
 mod abd_actors;
 #[expect(dead_code, reason = "its `main` is not called")]
-#[path = "../../examples/isr.rs"]
-mod isr;
-#[expect(dead_code, reason = "its `main` is not called")]
 #[path = "../../examples/multi_paxos.rs"]
 mod multi_paxos;
 #[expect(dead_code, reason = "its `main` is not called")]
@@ -55,7 +52,7 @@ impl Peer {
         };
         match (self, bug.program.as_str(), without) {
             (Self::Uniform, "abd", _) => uniform(abd::model(), without, limit),
-            (Self::Uniform, "isr", _) => uniform(isr::model(), without, limit),
+            (Self::Uniform, "isr", _) => uniform(highwater::isr_fetch::model(), without, limit),
             (Self::Uniform, "multi_paxos", _) => uniform(multi_paxos::model(), without, limit),
             (Self::Uniform, "raft", _) => uniform(raft::model(), without, limit),
             (Self::Uniform, "viewstamped", _) => uniform(viewstamped::model(), without, limit),

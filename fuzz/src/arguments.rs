@@ -45,6 +45,6 @@ pub extern "C" fn __asan_default_options() -> *const c_char {
     c"detect_stack_use_after_return=0:malloc_context_size=0".as_ptr()
 }
 
-/// Replaces some hooks of libFuzzer: see `build.rs`. Functions with this prefix get no coverage counters.
+/// Replaces some hooks of libFuzzer: see `packages/isr/build.rs`. Functions with this prefix get no coverage counters.
 #[unsafe(no_mangle)]
 pub extern "C" fn __sanitizer_ignore_comparison() {}

@@ -2,9 +2,9 @@
 //! failing drivers.
 
 use crate::support::command::command;
+use crate::support::files::project;
 use crate::support::play::{json, ops, play_log};
 use highwater_base::test_size::sized;
-use std::path::Path;
 use tempfile::TempDir;
 
 #[test]
@@ -98,7 +98,7 @@ fn no_more_nodes_are_down_than_allowed() {
 #[test]
 fn meaningless_options_are_refused() {
     let file = "corpus/regressions/kraft-kip-966-recovery-last-leader.json";
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
+    let file = project(file);
     let refused = |arguments: &[&str], why: &str| {
         let output = command().arg("play").args(arguments).output().unwrap();
         let said = String::from_utf8_lossy(&output.stderr);

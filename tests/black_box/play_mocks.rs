@@ -1,6 +1,7 @@
 //! `play` on mock systems, which know whether they have harmed an acknowledged record.
 
 use crate::support::command::{command, limited};
+use crate::support::files::project;
 use crate::support::play::{json, ops};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
@@ -160,8 +161,7 @@ fn records_that_nobody_can_read_are_not_checked() {
 #[test]
 fn a_step_is_done_or_there_is_no_verdict() {
     let folder = TempDir::new().unwrap();
-    let file = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("corpus/regressions/kraft-kip-966-recovery-last-leader.json");
+    let file = project(".").join("corpus/regressions/kraft-kip-966-recovery-last-leader.json");
     let mut lacking = command();
     lacking.current_dir(&folder).arg("play").arg(file).args([
         "--all-steps",

@@ -1,8 +1,9 @@
 //! `play`: scenarios on a replicated log of real processes (`examples/replicated-log`), and on drivers that fail.
 
-use crate::support::command::{LIMIT, command, limited, until};
+use crate::support::command::{LIMIT, command, executable, limited, until};
+use crate::support::files::project;
 use serde_json::Value;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 use tempfile::TempDir;
 
@@ -10,7 +11,7 @@ use tempfile::TempDir;
 const LAST_LEADER: &str = "corpus/regressions/kraft-kip-966-recovery-last-leader.json";
 
 fn root(file: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(file)
+    project(file)
 }
 
 /// Plays a scenario with a driver and its arguments.
@@ -196,7 +197,7 @@ fn no_process_is_left_even_if_play_is_killed() {
     assert!(!first.is_empty());
     until("the driver's child ends with the run", || !runs(&first));
     std::fs::remove_file(&file).unwrap();
-    let mut play = Command::new(assert_cmd::cargo::cargo_bin("highwater"));
+    let mut play = Command::new(executable());
     play.current_dir(&out).arg("play").arg(root(LAST_LEADER)).stderr(Stdio::null());
     let limit = format!("{}s", LIMIT.as_secs());
     play.args(["--limit", &limit, "--driver", "sh", "--", "-c"]);

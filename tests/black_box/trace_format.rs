@@ -204,3 +204,28 @@ fn a_node_may_forget_its_high_watermark_only_in_a_crash() {
         validate(trace(wrong), "", 1).stdout(contains("VIOLATED hw-monotonicity"));
     }
 }
+
+#[test]
+fn an_append_below_the_minimum_is_a_violation() {
+    let trace = |tells_steps: bool, ack: &str, rest: &str| {
+        format!(
+            r#"{{"format": "highwater-trace/1", "nodes": ["a", "b"], "min_insync_replicas": 2, "leader": "a", "tells_steps": {tells_steps}}}
+            {{"event": "isr", "isr": ["a"]}}
+            {{"event": "write", "write": 1, "value": "v", "ack": "{ack}"}}
+            {{"event": "write", "write": 2, "value": "w", "ack": "LEADER"}}
+            {{"event": "append", "node": "a", "offset": 0, "epoch": 0, "value": "v", "write": 1}}
+            {rest}
+            {{"event": "step"}}"#
+        )
+    };
+    let violated = || contains("VIOLATED min-insync-admission");
+    let untested = || contains("tests none of the five main invariants");
+    for tells_steps in [false, true] {
+        validate(trace(tells_steps, "ALL_ISR", ""), "", 1).stdout(violated());
+        validate(trace(tells_steps, "LEADER", ""), "", 3).stdout(untested());
+    }
+    // Earlier releases wrote the ISR that had admitted a write after its append.
+    let grows = r#"{"event": "isr", "isr": ["a", "b"]}"#;
+    validate(trace(true, "ALL_ISR", grows), "", 3).stdout(untested());
+    validate(trace(false, "ALL_ISR", grows), "", 1).stdout(violated());
+}

@@ -1,13 +1,14 @@
 //! The command `validate kafka`: exit codes and refusals. Its findings are tested in `crates/brokers/tests/brokers`.
 
+use crate::support::files::project;
 use assert_cmd::Command;
 use predicates::str::contains;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use tempfile::TempDir;
 
 fn corpus(broker: u32) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("corpus/brokers/{broker}"))
+    project(format!("corpus/brokers/{broker}"))
 }
 
 fn command(folders: &[PathBuf]) -> Command {

@@ -1,10 +1,9 @@
 //! `highwater corpus`, as a user types it.
 
-use crate::support::command::{Folder, limited};
+use crate::support::command::{Folder, executable, limited};
 use crate::support::example;
 use crate::support::files::{copy_of, files, isr_regressions, project, regression};
 use crate::support::isr::read;
-use assert_cmd::cargo::cargo_bin;
 use highwater::fuzz::{Coverage, features_of};
 use highwater::isr::fuzz_input::{decode, encode};
 use highwater::isr::{Operation, Rules, Variant};
@@ -200,7 +199,7 @@ fn bad_input_is_refused_before_anything_is_written() {
 #[test]
 fn generated_inputs_of_every_kind_of_model_convert_both_ways() {
     let built_in = ["wal", "raft", "async", "kafka", "kraft:3.5"]
-        .map(|model| (cargo_bin("highwater"), format!("--model {model}")));
+        .map(|model| (executable(), format!("--model {model}")));
     let own = ["fixed_leader", "raft", "kv_store"].map(|it| (example::program(it), String::new()));
     for (program, model) in built_in.into_iter().chain(own) {
         let folder = Folder::new();

@@ -1,8 +1,7 @@
 //! Every command, with every kind of model, in an empty folder: each works, or refuses with the reason.
 
-use crate::support::command::{BUDGETS, limited};
+use crate::support::command::{BUDGETS, executable, limited};
 use crate::support::example;
-use assert_cmd::cargo::cargo_bin;
 use std::path::PathBuf;
 use tempfile::TempDir;
 
@@ -53,6 +52,7 @@ macro_rules! kinds {
 
 kinds! {
     isr: built_in("isr", "--variant hardened", &[]);
+    isr_fetch: own(("highwater", "isr:fetch"), "--without keep-hw", &[NO_LIVENESS]);
     asynchronous: built_in("async", "--variant hardened", &[NO_LIVENESS]);
     wal: built_in("wal", "--variant hardened", &[NO_LIVENESS]);
     raft: own(("highwater", "raft"), "--without vote-once", &[NO_LIVENESS]);
@@ -109,7 +109,7 @@ struct Session {
 impl Session {
     fn of(kind: Kind) -> Self {
         let program = match kind.program {
-            "highwater" => cargo_bin("highwater"),
+            "highwater" => executable(),
             other => example::program(other),
         };
         Self { kind, program, folder: tempfile::tempdir().unwrap() }

@@ -1,6 +1,6 @@
 //! `highwater explore` and `--certify`, as a user types them.
 
-use crate::support::command::{command, until};
+use crate::support::command::{command, executable, until};
 use assert_cmd::Command;
 use highwater::isr::IsrModel;
 use highwater::scenario::ScenarioFile;
@@ -169,7 +169,7 @@ fn a_killed_exploration_can_be_resumed() {
     };
     let whole = json(&mut explore(&[]));
     // Killed as soon as level 8 is there, in the middle of level 9, which is the largest.
-    let mut command = std::process::Command::new(assert_cmd::cargo::cargo_bin("highwater"));
+    let mut command = std::process::Command::new(executable());
     command.current_dir(folder.path()).args(arguments).args(["--operations", bounds]);
     let mut child = command.args(["--checkpoint", "levels"]).spawn().unwrap();
     let progress = folder.path().join("levels/progress");
@@ -206,7 +206,7 @@ fn shrinking_and_searching_certify() {
     );
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/corpus/regressions/hardened-without-fence-waiting-writes.json"
+        "/../corpus/regressions/hardened-without-fence-waiting-writes.json"
     );
     highwater(folder.path(), &["shrink", file, "--certify"])
         .assert()

@@ -2,11 +2,10 @@
 
 #![cfg(unix)]
 
-use crate::support::command::{BUDGETS, limited};
+use crate::support::command::{BUDGETS, executable, limited};
 use crate::support::example;
 use crate::support::files::{files, project, regression};
 use assert_cmd::Command;
-use assert_cmd::cargo::cargo_bin;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::{env, fs};
@@ -26,7 +25,7 @@ fn run_in(folder: &TempDir, arguments: &str, accept_undecided: bool) -> (i32, St
 
 /// A script of the action, in the job's workspace `repository`. Programs in the job's `bin` come first.
 fn step(job: &TempDir, script: &str) -> Command {
-    let own = [job.path().join("bin"), cargo_bin("highwater").parent().unwrap().to_owned()];
+    let own = [job.path().join("bin"), executable().parent().unwrap().to_owned()];
     let path = env::var_os("PATH").unwrap_or_default();
     let path = env::join_paths(own.into_iter().chain(env::split_paths(&path))).unwrap();
     fs::create_dir_all(job.path().join("repository")).unwrap();
@@ -35,7 +34,7 @@ fn step(job: &TempDir, script: &str) -> Command {
         .current_dir(job.path().join("repository"))
         .env("PATH", path)
         .env("RUNNER_TEMP", job.path())
-        .env("GITHUB_ACTION_PATH", env!("CARGO_MANIFEST_DIR"))
+        .env("GITHUB_ACTION_PATH", project("."))
         .env("GITHUB_OUTPUT", job.path().join("outputs"))
         .env("GITHUB_STEP_SUMMARY", job.path().join("summary"));
     bash

@@ -2,8 +2,7 @@
 
 #![cfg(target_os = "linux")]
 
-use crate::support::command::until;
-use assert_cmd::cargo::cargo_bin;
+use crate::support::command::{executable, until};
 use serde_json::Value;
 use std::fs::{File, read_to_string};
 use std::process::{Child, Command};
@@ -22,7 +21,7 @@ fn listens(process: &Child) -> bool {
 fn interrupted(arguments: &[&str]) -> Value {
     let folder = tempfile::tempdir().unwrap();
     let printed = folder.path().join("printed");
-    let mut process = Command::new(cargo_bin("highwater"))
+    let mut process = Command::new(executable())
         .current_dir(&folder)
         .args(arguments)
         .args(["--json", "--threads", "1"])

@@ -4,6 +4,7 @@
 #![cfg(unix)]
 
 use crate::support::command::{BUDGETS, Printed, command};
+use crate::support::files::project;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use highwater::isr::IsrModel;
@@ -28,7 +29,7 @@ impl Place {
             std::fs::create_dir_all(place.path(folder)).unwrap();
         }
         std::fs::write(place.path("fuzz/Cargo.toml"), "").unwrap();
-        let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus");
+        let corpus = project("corpus");
         // Replaying all scenarios takes seconds.
         for (folder, prefix, number) in
             [("regressions", sized("published-recovery-replica", ""), 1000), ("isr_ops", "", 5)]
@@ -113,7 +114,7 @@ fn scenario(file: &Path) -> ScenarioFile<IsrModel> {
 /// An input that violates something in `published`.
 fn violating() -> Vec<u8> {
     let file = "corpus/regressions/published-acked-durability-acked-not-in-history.json";
-    encode(&scenario(&Path::new(env!("CARGO_MANIFEST_DIR")).join(file)).scenario).unwrap()
+    encode(&scenario(&project(file)).scenario).unwrap()
 }
 
 /// Options of a night with several findings. Each takes time to explain, and `published` has over forty.

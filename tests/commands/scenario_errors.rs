@@ -42,7 +42,7 @@ fn a_field_of_a_wrong_type_gets_its_correction() {
 
 #[test]
 fn a_file_of_another_programs_model_is_recognized() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/raft-figure-8.json");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/raft-figure-8.json");
     let refused = Folder::new().command("replay").arg(file).assert().code(2).errors();
     assert!(refused.contains("another program's model named \"raft\""), "{refused}");
     assert!(refused.contains("use the program that wrote the file"), "{refused}");

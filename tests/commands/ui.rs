@@ -1,8 +1,7 @@
 //! `ui` as seen by a browser, by another program of this machine, and by a foreign page.
 
-use crate::support::command::{Folder, LIMIT, run, until};
+use crate::support::command::{Folder, LIMIT, executable, run, until};
 use crate::support::files::regression;
-use assert_cmd::cargo::cargo_bin;
 use predicates::str::contains;
 use serde_json::{Value, json};
 use std::fs::File;
@@ -22,7 +21,7 @@ impl Server {
     fn start(arguments: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let said = folder.path().join("said");
-        let process = std::process::Command::new(cargo_bin("highwater"))
+        let process = std::process::Command::new(executable())
             .arg("ui")
             .args(arguments)
             .stdout(File::create(&said).unwrap())

@@ -58,7 +58,7 @@ fn an_interrupted_exploration_ends_with_the_same_counts() {
 
 #[test]
 fn viewstamped_replication_as_published_loses_an_acknowledged_write() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/viewstamped_replication.json");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/viewstamped_replication.json");
     // The file expects the violation.
     let (json, exit) = run("viewstamped_replication", &format!("replay {file}"));
     assert_eq!(

@@ -1,9 +1,8 @@
 //! Explorations by several workers have the same results as a single one, byte for byte, on one machine and on many,
 //! and after any of them is killed.
 
-use crate::support::command::until;
+use crate::support::command::{executable, until};
 use crate::support::explore_output::{all_protocols, printed, said};
-use assert_cmd::cargo::cargo_bin;
 use highwater_base::test_size::sized;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -137,7 +136,7 @@ const LARGE: &str = "--model kip:320 --log-size 3 --max-records 3 --max-leader-e
 /// Its levels take several rounds, whose length depends on the number of threads.
 #[test]
 fn a_limit_on_states_stops_all_workers_at_the_same_state() {
-    let (highwater, arguments) = (cargo_bin("highwater"), format!("{LARGE} --max-states 150000"));
+    let (highwater, arguments) = (executable(), format!("{LARGE} --max-states 150000"));
     let alone = but_for_room(printed(&highwater, &format!("{arguments} --threads 1")));
     assert!(alone.0["unexpanded"].as_u64() > alone.0["levels"][11].as_u64(), "within a level");
     for others in ["--threads 9", "--workers 2", "--workers 5 --memory 1MB --disk states"] {
@@ -150,7 +149,7 @@ fn a_limit_on_states_stops_all_workers_at_the_same_state() {
 fn twice_the_workers_need_half_the_memory_each() {
     let bytes = sized([2, 4, 8], [8, 16, 32]).map(|workers| {
         let arguments = format!("{LARGE} --max-depth {} --workers {workers}", sized(11, 13));
-        printed(&cargo_bin("highwater"), &arguments).0["bytes"].as_f64().unwrap()
+        printed(&executable(), &arguments).0["bytes"].as_f64().unwrap()
     });
     assert!(bytes.windows(2).all(|two| (1.7..2.3).contains(&(two[0] / two[1]))), "{bytes:?}");
 }
@@ -161,7 +160,7 @@ const SMALL: &str = "--model kip:320 --log-size 2 --max-records 2 --max-leader-e
 /// result. Another number of workers resumes.
 #[test]
 fn a_killed_worker_is_reported_and_any_number_resumes() {
-    let highwater = cargo_bin("highwater");
+    let highwater = executable();
     let alone = but_for_room(printed(&highwater, SMALL));
     let mut states = tempfile::tempdir().unwrap();
     let numbers = [4, 2, 3, 5];
@@ -209,7 +208,7 @@ fn a_killed_worker_is_reported_and_any_number_resumes() {
 /// A process with other options would make other decisions.
 #[test]
 fn workers_with_other_options_are_refused() {
-    let highwater = cargo_bin("highwater");
+    let highwater = executable();
     for (first, second, difference) in [
         ("--max-depth 3", "--max-depth 4", "most operations is"),
         ("--model kip:101", "--model kip:320", "model is"),
@@ -229,7 +228,7 @@ fn workers_with_other_options_are_refused() {
 #[test]
 fn processes_with_different_numbers_of_workers_are_refused() {
     let arguments = |process| format!("explore --max-depth 3 --workers {}", [1, 1, 2][process]);
-    for output in Processes::start(&cargo_bin("highwater"), 3, &arguments).end() {
+    for output in Processes::start(&executable(), 3, &arguments).end() {
         let told = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(2), "{told}");
         assert!(told.contains("give all of them the same --workers"), "{told}");
@@ -238,7 +237,7 @@ fn processes_with_different_numbers_of_workers_are_refused() {
 
 #[test]
 fn processes_share_a_folder_and_any_number_resumes() {
-    let (highwater, model) = (cargo_bin("highwater"), "--model kip:320 --replicas 2");
+    let (highwater, model) = (executable(), "--model kip:320 --replicas 2");
     let first = |_| format!("explore {model} --workers 2 --max-depth 5 --disk ../states");
     let mut stopped = Processes::start(&highwater, 2, &first);
     assert!(stopped.end().iter().all(|output| output.status.code() == Some(3)));

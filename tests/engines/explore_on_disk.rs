@@ -1,10 +1,9 @@
 //! Explorations whose visited states do not fit into memory have the same results as others, and can be resumed after
 //! any interruption.
 
-use crate::support::command::limited;
+use crate::support::command::{executable, limited};
 use crate::support::explore_output::{self, printed};
 use crate::support::files::copy_of;
-use assert_cmd::cargo::cargo_bin;
 use highwater::explore::{Bounds, Checkpoint, Exploration, Explored, Extent, Limits};
 use highwater::isr::{IsrModel, Offers, Rules, Settings, Variant};
 use highwater::kip::{KipModel, KipSettings, Preset};
@@ -178,7 +177,7 @@ fn a_kill_at_any_moment_does_not_change_the_result() {
 #[test]
 fn repeated_kills_do_not_prevent_the_end() {
     let arguments = "--model kip:320 --log-size 2 --max-records 2 --max-leader-epoch 1";
-    let highwater = cargo_bin("highwater");
+    let highwater = executable();
     let (mut whole, _) = printed(&highwater, arguments);
     let folder = tempfile::tempdir().unwrap();
     let mut runs = (2..20).map(|power| {
@@ -321,7 +320,7 @@ fn a_folder_is_locked_by_its_exploration() {
 fn a_full_disk_is_inconclusive_and_can_be_resumed() {
     let folder = tempfile::tempdir().unwrap();
     let arguments = "--model kip:320 --log-size 2 --max-records 2";
-    let highwater = cargo_bin("highwater");
+    let highwater = executable();
     let script = format!(
         "trap '' XFSZ; ulimit -f 32; exec '{}' explore {arguments} --memory 50000 --disk states",
         highwater.display()

@@ -1,5 +1,6 @@
 //! Explorations of a few hundred states, checked in detail.
 
+use crate::support::files::project;
 use highwater::explore::{
     Bounds, Certificate, Checkpoint, Exploration, Explored, Extent, Limits, certify,
 };
@@ -9,7 +10,6 @@ use highwater::model::Model;
 use highwater::run::{Run, Scenario, run};
 use highwater::scenario::ScenarioFile;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
 /// A small partition that follows these rules.
 const fn small(variant: Variant) -> IsrModel {
@@ -198,7 +198,7 @@ fn each_depth_shows_as_many_levels() {
 }
 
 fn regression(guard: Guard) -> Scenario<IsrModel> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = project(".");
     let file = root.join(format!("corpus/regressions/hardened-without-{guard}.json"));
     ScenarioFile::read(&IsrModel::default(), &file).unwrap().scenario
 }

@@ -11,10 +11,6 @@ use predicates::prelude::*;
 use predicates::str::contains;
 use std::path::Path;
 
-impl Properties for Random {
-    const PROPERTIES: &'static [Property<Self>] = &[];
-}
-
 #[test]
 fn random_lassos_agree_with_a_plain_search() {
     let (mut broken, mut found) = ([0; 5], [0; 5]);

@@ -1,9 +1,8 @@
 //! A liveness check that is interrupted and resumed has the same report as one that is not.
 
-use crate::support::command::{LIMIT, until};
+use crate::support::command::{LIMIT, executable, until};
 use crate::support::files::copy_of;
 use assert_cmd::Command;
-use assert_cmd::cargo::cargo_bin;
 use highwater::explore::{Bounds, Checkpoint};
 use highwater::isr::{IsrModel, Rules, Settings, Variant};
 use highwater::live::{Ended, LiveReport, Lively, report, report_with};
@@ -150,7 +149,7 @@ fn damaged_and_foreign_checkpoints_are_refused() {
 }
 
 fn live(folder: &Path, arguments: &[&str]) -> std::process::Command {
-    let mut command = std::process::Command::new(cargo_bin("highwater"));
+    let mut command = std::process::Command::new(executable());
     command.args(["live", "--variant", "hardened", "--operations"]).current_dir(folder);
     command.args(["write+submit=2,isolate=1,heal=1,tick", "--json"]).args(arguments);
     command

@@ -1,9 +1,7 @@
-//! Search, shrinking, exploration and liveness checking.
+//! Exploration, liveness checking, and the examples.
 
 mod bounds;
-mod certify;
 mod confidence;
-mod determinism;
 mod examples;
 mod explore;
 mod explore_distributed;
@@ -14,6 +12,4 @@ mod live_random;
 mod live_resume;
 mod node_examples;
 mod resume;
-mod shards;
-mod shrinking;
 mod stepping;

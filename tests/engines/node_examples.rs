@@ -154,7 +154,7 @@ fn raft_does_not_survive_a_lost_disk() {
 
 #[test]
 fn the_saved_figure_8_is_drawn_with_arrows() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/raft-figure-8.json");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/raft-figure-8.json");
     let output = limited(example::program("raft")).args(["replay", file]).assert().success();
     let text = String::from_utf8_lossy(&output.get_output().stdout).into_owned();
     assert!(

@@ -1,10 +1,9 @@
 //! `--resume` continues folders of other builds, with their original options.
 
-use crate::support::command::limited;
-use crate::support::files::copy_of;
+use crate::support::command::{executable, limited};
+use crate::support::files::{copy_of, project};
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
-use assert_cmd::cargo::cargo_bin;
 use predicates::str::contains;
 use serde_json::Value;
 use std::io::Write;
@@ -13,7 +12,7 @@ use std::path::{Path, PathBuf};
 /// The same program with another digest, due to additional bytes at its end.
 fn rebuilt(folder: &Path) -> PathBuf {
     let program = folder.join("highwater");
-    std::fs::copy(cargo_bin("highwater"), &program).unwrap();
+    std::fs::copy(executable(), &program).unwrap();
     std::fs::OpenOptions::new().append(true).open(&program).unwrap().write_all(b"\n").unwrap();
     program
 }
@@ -37,7 +36,7 @@ fn json(assert: &Assert) -> Value {
 #[test]
 fn any_build_resumes_with_the_folders_options() {
     let folder = tempfile::tempdir().unwrap();
-    let (folder, highwater) = (folder.path(), cargo_bin("highwater"));
+    let (folder, highwater) = (folder.path(), executable());
     let rebuilt = rebuilt(folder);
     for (number, options) in [
         "explore --variant hardened --without epoch-check --nodes 2 --no-second-phase --keep-going \
@@ -70,7 +69,7 @@ fn any_build_resumes_with_the_folders_options() {
 #[test]
 fn options_that_contradict_a_folder_are_refused() {
     let folder = tempfile::tempdir().unwrap();
-    let (folder, highwater) = (folder.path(), cargo_bin("highwater"));
+    let (folder, highwater) = (folder.path(), executable());
     run(&highwater, folder, "explore --nodes 2 --max-states 500 --disk states");
     for (options, reason) in [
         ("--nodes 3", "nodes is"),
@@ -93,7 +92,7 @@ fn options_that_contradict_a_folder_are_refused() {
 /// Each folder of `corpus/explorations` has an unfinished exploration by the released or an early version.
 #[test]
 fn folders_of_early_builds_open() {
-    let explorations = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/explorations");
+    let explorations = project("corpus/explorations");
     let scratch = tempfile::tempdir().unwrap();
     let mut opened = 0;
     for exploration in std::fs::read_dir(explorations).unwrap() {
@@ -103,7 +102,7 @@ fn folders_of_early_builds_open() {
         }
         let command = std::fs::read_to_string(exploration.join("command")).unwrap();
         let whole = format!("{} --json", command.trim_end());
-        let whole = run(&cargo_bin("highwater"), scratch.path(), &whole);
+        let whole = run(&executable(), scratch.path(), &whole);
         let code = whole.get_output().status.code().unwrap();
         let (name, _) = command.split_once(' ').unwrap();
         let states = exploration.join("states");
@@ -113,7 +112,7 @@ fn folders_of_early_builds_open() {
         {
             let copy = copy_of(&states);
             let go_on = format!("{name} --json --resume {}{workers}", copy.path().display());
-            let resumed = run(&cargo_bin("highwater"), scratch.path(), &go_on).code(code);
+            let resumed = run(&executable(), scratch.path(), &go_on).code(code);
             assert_eq!(json(&resumed), json(&whole), "{command}{workers}");
         }
         opened += 1;

@@ -1,5 +1,6 @@
 //! Manual steps through a model: offered operations, the status of properties, and the look ahead.
 
+use crate::support::files::project;
 use highwater::invariants::Selection;
 use highwater::isr::IsrModel;
 use highwater::kip::{KipModel, Preset};
@@ -8,7 +9,6 @@ use highwater::prelude::*;
 use highwater::run::{Scenario, run};
 use highwater::scenario::ScenarioFile;
 use highwater::walk::{Goal, going_on, look_ahead, offers, statements_after};
-use std::path::Path;
 
 operations! {
     enum Step {
@@ -83,7 +83,7 @@ fn operations_that_are_not_offered_are_refused() {
 #[test]
 fn a_violation_three_steps_ahead_is_found() {
     fn check<M: Checked>(model: &M, name: &str) {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions");
+        let folder = project("corpus/regressions");
         let file = ScenarioFile::read(model, &folder.join(name).with_extension("json")).unwrap();
         let violated = run(&file.scenario, file.usual()).failures[0].operation;
         let first = file.scenario.operations[..violated - 3].to_vec();
@@ -123,8 +123,7 @@ fn an_invalid_goal_is_refused_with_a_reason() {
 #[test]
 fn the_tour_of_the_explorer_is_correct() {
     const TOUR: &str = include_str!("../../docs/explorer.md");
-    let file =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions/kip-101-strong-isr.json");
+    let file = project("corpus/regressions/kip-101-strong-isr.json");
     let file = ScenarioFile::read(&KipModel::of(Preset::Kip101), &file).unwrap();
     let eighth = going_on(&file, Some(8), &[]).unwrap();
     let ahead = |file: &ScenarioFile<_>, goal: Option<&Goal>| {
@@ -146,7 +145,7 @@ fn the_tour_of_the_explorer_is_correct() {
 /// A read that should have been refused violates a property, but changes no state.
 #[test]
 fn a_violation_that_changes_nothing_is_seen_ahead() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions");
+    let root = project("corpus/regressions");
     let file = root.join("hardened-without-lease-owner.json");
     let file = ScenarioFile::read(&IsrModel::default(), &file).unwrap();
     let before = going_on(&file, Some(2), &[]).unwrap().scenario;
@@ -160,7 +159,7 @@ fn a_violation_that_changes_nothing_is_seen_ahead() {
 /// The look-ahead includes violations that appear only after quiescence.
 #[test]
 fn violations_after_quiescence_are_shown_ahead() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/regressions");
+    let root = project("corpus/regressions");
     let file = root.join("hardened-without-replace-fenced-leader.json");
     let file = ScenarioFile::read(&IsrModel::default(), &file).unwrap();
     let ahead = |keep| {

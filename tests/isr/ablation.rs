@@ -14,7 +14,7 @@ fn without(guard: Guard) -> Ablation<IsrModel> {
 /// For each guard: the invariant that the shortest scenario without it violates, the number of operations of that
 /// scenario, and how many invariants are violated in all. These numbers change only with the protocol, the generator or
 /// the shrinker. Such a change must be intended.
-const MATRIX: [(&str, &str, usize, usize); 23] = [
+const MATRIX: [(&str, &str, usize, usize); 24] = [
     ("epoch-check", "stale-epoch-rejection", 6, 1),
     ("next-offset", "committed-prefix-agreement", 4, 9),
     ("elect-from-isr", "committed-prefix-agreement", 3, 7),
@@ -38,6 +38,7 @@ const MATRIX: [(&str, &str, usize, usize); 23] = [
     ("one-catch-up", "quiescence", 14, 1),
     ("lag-by-first-missing", "recovery", 0, 1),
     ("retry-catch-up", "recovery", 2, 1),
+    ("admit-on-min-insync", "min-insync-admission", 2, 1),
 ];
 
 #[test]

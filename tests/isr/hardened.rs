@@ -1,7 +1,10 @@
 //! Guarantees of the hardened variant, which must not buy safety by refusing everything.
 
+use crate::support::command::command;
 use crate::support::isr::{generator, scenario, search};
-use highwater::invariants::{AckLevel, Event, GENERAL, InvariantId, Observer, Selection, View};
+use highwater::invariants::{
+    AckLevel, Event, GENERAL, ISR_PROTOCOL, InvariantId, Observer, Selection, View,
+};
 use highwater::isr::{
     Branch, Generator, Observed, Operation, Outcome, Partition, Profile, Variant,
 };
@@ -13,9 +16,21 @@ fn hardened(profile: Option<Profile>) -> Generator {
     Generator { profile, ..generator(Variant::Hardened) }
 }
 
+/// A failure prints the shrunk run, and saves it in `findings/`.
+#[test]
+fn the_command_search_finds_no_violation() {
+    let search = ["search", "--variant", "hardened", "--sequences", "50000", "--require-coverage"];
+    let output = command().args(search).output().unwrap();
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&[output.stdout, output.stderr].concat())
+    );
+}
+
 #[test]
 fn hardened_is_clean_in_all_profiles() {
-    let results = search(&hardened(None), 4, 0..60_000, GENERAL);
+    let results = search(&hardened(None), 4, 0..60_000, GENERAL.or(ISR_PROTOCOL));
     assert!(results.groups.is_empty(), "{:?}", results.groups);
     for invariant in InvariantId::GENERAL {
         let tested = results.tally.tested[invariant.index()];
@@ -29,7 +44,7 @@ fn hardened_is_clean_in_all_profiles() {
 fn hardened_is_clean_in_long_sequences() {
     for profile in Profile::ALL {
         let generator = Generator { operations: 100..=200, ..hardened(Some(profile)) };
-        let results = search(&generator, 5, 0..1_500, GENERAL);
+        let results = search(&generator, 5, 0..1_500, GENERAL.or(ISR_PROTOCOL));
         assert!(results.groups.is_empty(), "{profile:?}: {:?}", results.groups);
     }
 }

@@ -3,6 +3,7 @@
 mod ablation;
 mod added_properties;
 mod allocation;
+mod arbitrary;
 mod authoritative_reads;
 mod equal_values;
 mod fuzz_corpus;
@@ -19,7 +20,9 @@ mod lost_writes;
 mod operations;
 mod pending_writes;
 mod protocol_details;
+mod protocol_rules;
 mod quiescence;
+mod reference;
 mod refusals;
 mod state_identity;
 mod strategies;

@@ -56,7 +56,7 @@ fn lists_have_only_the_models_own_rules() {
         ]
     );
     assert_eq!(listed("guards", "kip:320").len(), 6);
-    assert_eq!(listed("guards", "isr").len(), 23);
+    assert_eq!(listed("guards", "isr").len(), 24);
     assert_eq!(listed("invariants", "kip:async-isr"), ["valid-high-watermark"]);
     let of_kip = [
         "epoch-order",
@@ -69,7 +69,7 @@ fn lists_have_only_the_models_own_rules() {
     ];
     assert_eq!(listed("invariants", "kip:279"), of_kip);
     // Fourteen that are always checked, and one that is checked only if it is named.
-    assert_eq!(listed("invariants", "isr").len(), 14 + 1);
+    assert_eq!(listed("invariants", "isr").len(), 14 + 5 + 1);
     for what in ["variants", "profiles"] {
         let none = format!("--model: the model kip:101 has no {what}\n");
         highwater(&["list", what, "--model", "kip:101"], 2).stderr(contains(none));

@@ -2,10 +2,10 @@
 //!
 //! Each page has a table of all its commands, in order. A new command needs a new line here.
 
-use crate::support::command::{BUDGETS, command, limited};
+use crate::support::command::{BUDGETS, command, executable, limited};
+use crate::support::files::project;
 use crate::support::page::Ends::{self, AsShown, Elsewhere, Excerpt, Slow, With};
 use crate::support::{example, page};
-use assert_cmd::cargo::cargo_bin;
 use highwater::isr::IsrModel;
 use highwater::isr::fuzz_input::encode;
 use highwater::scenario::ScenarioFile;
@@ -14,13 +14,16 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
-const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 const SCENARIO_FILES: &str = include_str!("../../docs/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
-    (With(1), "cargo run --release -- search"),
+    // `.ci/run` runs these four.
     (Elsewhere, "cargo test --release"),
-    (Elsewhere, "cargo install --path ."),
+    (Elsewhere, "cargo install cargo-fuzz --locked"),
+    (Elsewhere, "cargo fuzz run --sanitizer none isr_ops"),
+    (Elsewhere, "cargo install --path . --locked"),
+    (Slow(&With(0)), "highwater nightly --out out --for 40m"),
+    (Excerpt(1), "highwater search --html pages"),
     (Excerpt(0), "highwater risk corpus/described/*s.txt"),
     (
         Excerpt(1),
@@ -31,7 +34,6 @@ const README: &[(Ends, &str)] = &[
         "cargo run --release --example raft -- replay --regression figure-8 --without commit-own-term",
     ),
     (With(0), "cargo run --release --example raft -- replay --regression figure-8"),
-    (Excerpt(1), "highwater search --html pages"),
 ];
 
 const PRODUCTION_LOGS: &[(Ends, &str)] = &[
@@ -111,6 +113,7 @@ const TESTING: &[(Ends, &str)] = &[
     (Elsewhere, "highwater search --calibrate 1000"),
     (Elsewhere, ".ci/mutants invariants"),
     (Elsewhere, ".ci/mutants isr --shard 0/8 --sharding round-robin"),
+    (Elsewhere, ".ci/mutants protocol --shard 0/6 --sharding round-robin"),
 ];
 
 const TRACES: &[(Ends, &str)] = &[
@@ -181,13 +184,13 @@ fn check(name: &str, table: &[(Ends, &str)]) {
 fn link_corpus(folder: &Path, table: &[(Ends, &str)]) {
     fs::create_dir_all(folder.join("corpus/regressions")).unwrap();
     for part in ["corpus", "corpus/regressions"] {
-        for entry in fs::read_dir(Path::new(ROOT).join(part)).unwrap() {
+        for entry in fs::read_dir(project(part)).unwrap() {
             let name = format!("{part}/{}", entry.unwrap().file_name().display());
             let is_named = table.iter().any(|(_, command)| command.contains(&name));
             let is_needed =
                 part == "corpus" || is_full() || is_named || name.contains("/published-recovery-");
             if is_needed && name != "corpus/regressions" {
-                symlink(Path::new(ROOT).join(&name), folder.join(&name)).unwrap();
+                symlink(project(&name), folder.join(&name)).unwrap();
             }
         }
     }
@@ -213,7 +216,7 @@ fn run(command: &str, folder: &Path) -> (String, i32) {
 fn run_in_shell(command: &str, folder: &Path) -> (String, i32) {
     // A shell, because commands have wildcards and write files.
     let mut shell = limited("sh");
-    let programs = cargo_bin("highwater").parent().unwrap().display().to_string();
+    let programs = executable().parent().unwrap().display().to_string();
     let path = std::env::var("PATH").unwrap();
     shell.env("PATH", format!("{programs}:{path}")).current_dir(folder);
     let output = shell.args(["-c", &format!("exec {command}")]).output().unwrap();
@@ -256,13 +259,13 @@ fn commands_about_clusters_and_clients_print_what_their_pages_show() {
 /// Replaces a file that a fuzzer found.
 fn crash() -> Vec<u8> {
     let file = "corpus/regressions/published-hw-within-isr-isr-member-behind-hw.json";
-    let file = Path::new(ROOT).join(file);
+    let file = project(file);
     encode(&ScenarioFile::read(&IsrModel::default(), &file).unwrap().scenario).unwrap()
 }
 
 /// Replaces a file of a fuzzer's corpus.
 fn seed() -> Vec<u8> {
-    let mut seeds = fs::read_dir(Path::new(ROOT).join("corpus/isr_ops")).unwrap();
+    let mut seeds = fs::read_dir(project("corpus/isr_ops")).unwrap();
     fs::read(seeds.next().unwrap().unwrap().path()).unwrap()
 }
 

@@ -2,9 +2,9 @@
 //! show.
 
 use crate::support::command::limited;
+use crate::support::files::project;
 use crate::support::page::Ends::{self, Elsewhere, Excerpt, Slow, With};
 use crate::support::{example, page};
-use std::path::Path;
 
 type Commands = &'static [(Ends, &'static str)];
 
@@ -84,9 +84,7 @@ fn commands_print_the_output_in_the_guides() {
 
 #[test]
 fn the_programs_that_the_guides_build_are_the_examples() {
-    let read = |file: &str| {
-        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(file)).unwrap()
-    };
+    let read = |file: &str| std::fs::read_to_string(project(file)).unwrap();
     for (guide, example, _) in GUIDES {
         let (guide, program) = (read(guide), read(&format!("examples/{example}.rs")));
         let blocks = guide.split("```rust\n").skip(1).map(|rest| rest.split("```").next().unwrap());

@@ -1,6 +1,7 @@
 //! `docs/protocols.md` and `docs/kafka.md` are correct: their commands have the stated exit codes, and each rule
 //! prevents the described failure.
 
+use crate::support::files::project;
 use crate::support::page;
 use crate::support::page::Ends::{self, Elsewhere, Slow, With};
 use highwater::isr::Guard;
@@ -9,7 +10,6 @@ use highwater::model::{Model, Rule};
 use highwater::raft::RaftRule;
 use highwater::wal::WalRule;
 use serde_json::Value;
-use std::path::Path;
 
 const PROTOCOLS: &str = "docs/protocols.md";
 const KAFKA: &str = "docs/kafka.md";
@@ -77,7 +77,7 @@ fn check(page: &str, commands: &[(Ends, &str)]) {
     page::check(page, commands, |command| {
         let arguments = command.strip_prefix("highwater ").unwrap().split(' ');
         let mut highwater = crate::support::command::command();
-        let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus");
+        let corpus = project("corpus");
         let arguments = arguments.map(|one| match one.strip_prefix("corpus") {
             Some(rest) => format!("{}{rest}", corpus.display()),
             None => one.to_owned(),
@@ -89,7 +89,7 @@ fn check(page: &str, commands: &[(Ends, &str)]) {
 
 /// Reads a file of the repository at run time, so that tests need not be compiled again after a change in it.
 fn read(file: &str) -> String {
-    std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(file)).unwrap()
+    std::fs::read_to_string(project(file)).unwrap()
 }
 
 /// The one row of a page that has `name` in its first or second column.

@@ -4,6 +4,5 @@ mod async_primary;
 mod experiments;
 mod raft;
 mod raft_engines;
-mod regressions;
 mod wal;
 mod wal_engines;

@@ -1,6 +1,7 @@
 //! Log shipping under every engine: identity of states, clean explorations, and the purpose of each rule.
 
 use crate::support::command::{highwater, run};
+use crate::support::files::project;
 use crate::support::identity::identity;
 use highwater::model::{Model, Outcome};
 use highwater::wal::{Offers, WalGroup, WalModel, WalVariant};
@@ -85,7 +86,7 @@ fn every_rule_is_needed() {
 #[test]
 fn a_returning_primary_meets_another_history() {
     let file = "wal-published-accepted-on-primary.json";
-    let file = format!("{}/corpus/regressions/{file}", env!("CARGO_MANIFEST_DIR"));
+    let file = format!("{}/corpus/regressions/{file}", project(".").display());
     highwater(&["replay", &file], 0).stdout(
         contains("node-3 is promoted")
             .and(contains("is sent a full copy"))

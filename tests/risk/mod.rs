@@ -9,9 +9,9 @@ mod quorum;
 mod unsettled;
 
 use crate::support::command::command;
+use crate::support::files::project;
 use serde_json::Value;
 use std::fs;
-use std::path::Path;
 use tempfile::TempDir;
 
 const IN_SYNC: &str = "1,2,3 Isr: 1,2,3 Elr:";
@@ -21,7 +21,7 @@ struct Folder(TempDir);
 
 impl Folder {
     fn new() -> Self {
-        let described = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/described");
+        let described = project("corpus/described");
         Self(crate::support::files::copy_of(&described))
     }
 

@@ -1,11 +1,12 @@
 //! Runs programs as a user would, with a time limit.
 
+use crate::files::project;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
-use assert_cmd::cargo::cargo_bin;
 use serde_json::Value;
 use std::ffi::OsStr;
 use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
@@ -15,9 +16,27 @@ pub const LIMIT: Duration = Duration::from_secs(600);
 /// Time budgets for `nightly`, which has no other limit. A test takes the next one if a run was too short.
 pub const BUDGETS: [&str; 6] = ["250ms", "1s", "4s", "16s", "64s", "256s"];
 
+/// The file of the program `highwater`.
+pub fn executable() -> PathBuf {
+    static BUILT: LazyLock<PathBuf> = LazyLock::new(|| built("highwater"));
+    BUILT.clone()
+}
+
+/// Brings a program of the workspace up to date, and returns its file. Cargo does that only for its own package's tests.
+pub(crate) fn built(name: &str) -> PathBuf {
+    let tests = std::env::current_exe().unwrap();
+    let folder = tests.ancestors().nth(2).unwrap();
+    let profile = folder.file_name().filter(|&it| it != "debug").unwrap_or("dev".as_ref());
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["build", "--quiet", "--workspace", "--bin", name, "--profile"]).arg(profile);
+    // It may have to wait for another build.
+    cargo.timeout(6 * LIMIT).current_dir(project(".")).assert().success();
+    folder.join(name)
+}
+
 /// `highwater`, which is killed after the limit: then it has no exit code.
 pub fn command() -> Command {
-    limited(cargo_bin("highwater"))
+    limited(executable())
 }
 
 /// Another program, with the same limit.

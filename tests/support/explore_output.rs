@@ -1,8 +1,7 @@
 //! The output and files of an exploration, for comparison with those of another.
 
-use crate::support::command::limited;
-use crate::support::example;
-use assert_cmd::cargo::cargo_bin;
+use crate::command::{executable, limited};
+use crate::example;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,7 +9,7 @@ use std::process::Output;
 
 /// Explorations of every protocol and of some examples, some with violations.
 pub fn all_protocols() -> Vec<(PathBuf, &'static str)> {
-    let highwater = || cargo_bin("highwater");
+    let highwater = || executable();
     let example = example::program;
     vec![
         (highwater(), "--model wal --max-states 4000"),

@@ -23,8 +23,8 @@ fn copy_into(folder: &Path, copy: &Path) {
 }
 
 /// A path in the repository.
-pub fn project(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+pub fn project(path: impl AsRef<Path>) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join(path)
 }
 
 /// The entries of a folder, sorted.

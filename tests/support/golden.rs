@@ -1,12 +1,12 @@
 //! Comparisons with the golden runs of the reference simulator.
 
-use crate::support::files::project;
+use crate::files::project;
 use highwater::conform::{Conformance, GoldenFile, Reference, conform};
 use std::path::{Path, PathBuf};
 
 /// The file with the golden runs of a protocol.
 pub fn reference(protocol: &str) -> PathBuf {
-    project(&format!("corpus/reference/minidist-{protocol}.jsonl.gz"))
+    project(format!("corpus/reference/minidist-{protocol}.jsonl.gz"))
 }
 
 /// Compares the golden runs of a file with a model.

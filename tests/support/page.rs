@@ -1,8 +1,8 @@
 //! Pages whose commands run, and print what the page shows.
 
+use crate::files::project;
 use Ends::{AsShown, Elsewhere, Excerpt, Slow, With};
 use highwater_base::test_size::is_full;
-use std::path::Path;
 
 /// How a command of a page ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,7 +23,7 @@ pub enum Ends {
 /// Runs all commands of a page, which `table` lists in order. A new command needs a new line there. `run` returns the
 /// output of a command, and its exit code.
 pub fn check(page: &str, table: &[(Ends, &str)], run: impl Fn(&str) -> (String, i32)) {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(page);
+    let file = project(page);
     let mut page = std::fs::read_to_string(&file).unwrap();
     let commands = commands(&page);
     let of_page: Vec<_> = commands.iter().map(|(command, _)| command.as_str()).collect();

@@ -1,9 +1,9 @@
 //! Runs `play`, and reads its JSON.
 
-use crate::support::command::command;
+use crate::command::command;
+use crate::files::project;
 use assert_cmd::Command;
 use serde_json::Value;
-use std::path::Path;
 use tempfile::TempDir;
 
 /// Runs a program in `folder`. Returns its JSON output, and its exit code.
@@ -16,7 +16,7 @@ pub fn json(mut program: Command, folder: &TempDir, arguments: &[&str]) -> (Valu
 
 /// Generated runs on the replicated log.
 pub fn play_log(folder: &TempDir, options: &str, arguments: &[&str]) -> (Value, i32) {
-    let driver = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/replicated-log/driver.py");
+    let driver = project("examples/replicated-log/driver.py");
     let options = options.split_whitespace();
     let options: Vec<_> = ["play", "--json"].into_iter().chain(options).collect();
     let driver = ["--driver", "python3", "--", driver.to_str().unwrap()];

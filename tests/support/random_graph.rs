@@ -65,6 +65,10 @@ impl Model for Random {
 const FIRST: fn(&Random, &usize) -> bool = |model, state| model.first >> state & 1 != 0;
 const THEN: fn(&Random, &usize) -> bool = |model, state| model.then >> state & 1 != 0;
 
+impl Properties for Random {
+    const PROPERTIES: &'static [Property<Self>] = &[];
+}
+
 impl Lively for Random {
     const PROMISES: &'static [Promise<Self>] = &[
         eventually("eventually", THEN),

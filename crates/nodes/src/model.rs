@@ -48,7 +48,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn name(&self) -> &'static str {
-        N::Config::declared_name()
+        self.setup.name
     }
 
     fn weight(kind: Kind) -> u32 {

@@ -7,6 +7,7 @@ use crate::setup::{LogAccess, Role, Setup};
 use crate::storage::{Storage, Ways};
 use crate::world::{Factories, Process, Simulator};
 use crate::{Fault, Limit, LogNode, Node, Value, checks};
+use highwater_engine::machine::Declared;
 use highwater_invariants::MAX_NODES;
 use std::fmt;
 use std::sync::Arc;
@@ -78,6 +79,7 @@ impl<N: Node> Nodes<N> {
             "{nodes} nodes are out of range 1 to {MAX_NODES}"
         );
         let setup = Setup {
+            name: N::Config::declared_name(),
             nodes,
             replica,
             controller: None,
@@ -105,6 +107,13 @@ impl<N: Node> Nodes<N> {
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
         Self { config: Arc::new(config), setup, factories }
+    }
+
+    /// Sets the model's name on the command line and in files. The default is that of its configuration.
+    #[must_use]
+    pub const fn named(mut self, name: &'static str) -> Self {
+        self.setup.name = name;
+        self
     }
 
     /// Lets a search draw the size of each cluster, from `fewest` up to the number of nodes. Shrinking tries the smaller

@@ -17,6 +17,7 @@ const READ_MAX: usize = 2000;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Setup {
+    pub name: &'static str,
     /// Number of nodes, without the controller.
     pub nodes: usize,
     pub replica: Role,

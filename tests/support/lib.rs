@@ -1,5 +1,12 @@
 //! Helpers and test models.
 
+#![allow(
+    missing_docs,
+    clippy::missing_panics_doc,
+    clippy::new_without_default,
+    reason = "only the tests use this library"
+)]
+
 pub mod command;
 pub mod example;
 pub mod explore_output;

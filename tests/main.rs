@@ -1,0 +1,11 @@
+//! The tests of the main job, which `cargo test --release` runs. They form one program, because each further program
+//! would compile every engine again. See `README.md`.
+
+mod architecture;
+mod five_invariants;
+mod isr;
+mod nodes;
+mod search;
+mod smoke;
+
+use highwater_tests as support;

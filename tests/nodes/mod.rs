@@ -1,0 +1,8 @@
+//! The simulator of nodes and its checks. `own_models/nodes` has the tests that need the examples.
+
+mod checks;
+mod clocks;
+mod contract;
+mod disks;
+mod recovery;
+mod views;
