@@ -17,7 +17,7 @@ const COMMANDS: &[(&str, i32, &str)] = &[
     ("corpus generate inputs --sequences 20", 0, "inputs"),
     ("list invariants", 0, "isr-membership"),
     ("lab 7 --protocol isr", 0, "lease fenced"),
-    ("conform corpus/reference/minidist-async.jsonl.gz", 0, "runs"),
+    ("conform corpus/reference/minidist-async.jsonl.gz", 0, "150 passed, 0 failed"),
     ("validate history corpus/histories/stale-read.edn --model register", 1, "read"),
     ("risk corpus/described/topics.txt", 0, "Partitions that can lose records"),
     // These need a browser, a real system or seconds.

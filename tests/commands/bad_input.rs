@@ -64,7 +64,11 @@ fn a_scenario_with_anything_unknown_is_refused_with_its_place() {
     refused_change("\"operations\"", "\"opps\"", &["line 2, ", "at opps: ", "known are format, "]);
     // The name of `operations` in a former format.
     refused_change("\"operations\"", "\"ops\"", &["at ops: unknown field `ops`; known are "]);
-    refused_change("\"isr\"", "\"paxos\"", &["at model: ", "paxos", "expected one of isr, kip:"]);
+    refused_change(
+        "\"isr\"",
+        "\"paxos\"",
+        &["at model: ", "paxos", "expected one of isr, isr:fetch, kip:"],
+    );
     refused_change("\"model\": \"isr\",", "", &["missing field \"model\""]);
     refused_change(
         "\"nodes\"",

@@ -104,7 +104,7 @@ fn a_clean_search_exits_with_0() {
 
 #[test]
 fn an_invariant_without_its_premise_is_not_tested() {
-    run("search --sequences 1 --ops 1..1 --invariant stale-epoch-rejection", 0)
+    run("search --sequences 1 --ops 1..1 --invariant stale-epoch-rejection --show-coverage", 0)
         .stdout(contains("stale-epoch-rejection        NOT TESTED"));
 }
 

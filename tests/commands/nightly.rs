@@ -146,7 +146,7 @@ fn a_clean_night_reports_its_stages() {
         "Variant `hardened`, seed 1, shard 1/1.",
         &format!("replayed {scenarios} scenario"),
         "ran 5 inputs",
-        "23 of 23 rules caught",
+        "24 of 24 rules caught",
         "| search power-loss | ran | ",
         "| fuzz isr_ops | ran | 1234 executions",
         "77 edges covered, nothing found",

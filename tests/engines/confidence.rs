@@ -29,7 +29,7 @@ fn a_clean_search_reports_its_confidence() {
     );
     // A search this short tests nothing.
     let short = ["search", "--variant", "hardened", "--sequences", "1", "--ops", "1..1"];
-    highwater(&short, 0).stdout(contains("(95 % confidence); NOT TESTED: "));
+    highwater(&short, 0).stdout(contains("\nNOT TESTED: stale-epoch-rejection, "));
     // After a violation, or without checks, no confidence is stated.
     for (arguments, code) in [(["search", "--keep-going"], 1), (["search", "--invariant=none"], 3)]
     {

@@ -4,7 +4,6 @@ use crate::support::command::{command, limited};
 use crate::support::example;
 use crate::support::random_graph::Random;
 use highwater::live::{Hunt, Lasso, hunt};
-use highwater::prelude::*;
 use highwater::scenario::ScenarioFile;
 use highwater::search::Walk;
 use predicates::prelude::*;

@@ -4,6 +4,7 @@ use crate::support::command::{executable, limited};
 use crate::support::files::{copy_of, project};
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
+use highwater::invariants::InvariantId;
 use predicates::str::contains;
 use serde_json::Value;
 use std::io::Write;
@@ -101,7 +102,15 @@ fn folders_of_early_builds_open() {
             continue;
         }
         let command = std::fs::read_to_string(exploration.join("command")).unwrap();
-        let whole = format!("{} --json", command.trim_end());
+        let mut whole = format!("{} --json", command.trim_end());
+        // An exploration keeps its invariants, and `isr` has gained some since.
+        if command.starts_with("explore")
+            && !command.contains("--model")
+            && !command.contains("--invariant")
+        {
+            whole +=
+                &format!(" --invariant {}", InvariantId::GENERAL.map(|it| it.name()).join(","));
+        }
         let whole = run(&executable(), scratch.path(), &whole);
         let code = whole.get_output().status.code().unwrap();
         let (name, _) = command.split_once(' ').unwrap();

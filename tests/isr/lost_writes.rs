@@ -5,7 +5,8 @@ use crate::support::files::regression;
 use crate::support::isr::{generator, read, scenario, search};
 use highwater::invariants::ledger::Promises;
 use highwater::invariants::{
-    AckLevel, Entry, Event, GENERAL, InvariantId, Ledger, NodeId, Observer, Offset, Selection, View,
+    AckLevel, Entry, Event, GENERAL, ISR_PROTOCOL, InvariantId, Ledger, NodeId, Observer, Offset,
+    Selection, View,
 };
 use highwater::isr::{Generator, IsrModel, Observed, Partition, Profile, Variant};
 use highwater::model::Checked;
@@ -196,7 +197,7 @@ fn a_planned_election_can_lose_a_leader_write() {
     assert_eq!(file.kinds(), ["write", "controller_elect"]);
     assert_eq!(Picture::of(&file).expectation_met, Some(true));
     // With only the general invariants, nothing is reported as violated or as not checked.
-    let usual = Picture::checking(&file, GENERAL);
+    let usual = Picture::checking(&file, GENERAL.or(ISR_PROTOCOL));
     assert_eq!((usual.verdict.as_str(), usual.not_checked.len()), ("clean", 0));
     // The last copy goes when the new leader's snapshot arrives: after the last operation.
     let notices: Vec<_> = usual.notices.iter().map(heading_words_and_step).collect();

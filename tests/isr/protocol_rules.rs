@@ -87,7 +87,7 @@ fn a_setting_that_is_off_by_one_is_noticed() {
     noticed("write-progress/committed-entry-not-applied", |it| it.rules.hw = Hw::KnownPerNode);
     noticed("read-levels/served-below-min-insync", |it| it.min_insync_replicas -= 1);
     noticed("read-levels/served-without-lease", |it| {
-        (it.lease_duration_ticks, it.min_insync_replicas) = (9, 1)
+        (it.lease_duration_ticks, it.min_insync_replicas) = (9, 1);
     });
     noticed("read-levels/refused-without-reason", |it| it.lease_duration_ticks -= 1);
     noticed("read-levels/served-before-commit", |it| it.rules.reads = Reads::BelowHw);

@@ -103,11 +103,11 @@ fn unknown_rules_cannot_be_disabled() {
 
 #[test]
 fn a_search_reports_its_sizes() {
-    let sizes = ["--replicas", "2", "--log-size", "1", "--max-records", "1"];
+    let sizes = ["--replicas", "2", "--log-size", "1", "--max-records", "1", "--show-coverage"];
     let search = ["search", "--model", "kip:320", "--sequences", "1", "--max-leader-epoch", "0"];
     highwater(&[&search[..], &sizes].concat(), 0).stdout(
         contains(
-            "configuration: replicas 2, log size 1, max records 1, max leader epoch 0\nclean: ",
+            "configuration: replicas 2, log size 1, max records 1, max leader epoch 0\n4 invariants tested",
         )
         .and(contains("seed 0, 1 sequence, "))
         // The longest name does not push its numbers out of their columns.

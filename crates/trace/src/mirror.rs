@@ -135,11 +135,8 @@ impl Mirror {
                     .and_then(|write| Some((write, self.writes.get_mut(&write)?)));
                 if let Some((write, asked)) = asked.filter(|(_, asked)| asked.appended.is_none()) {
                     asked.appended = Some((offset, entry));
-                    events.extend(self.report_or_defer(Event::WriteAppended {
-                        write,
-                        offset,
-                        entry,
-                    }));
+                    let appended = Event::WriteAppended { write, offset, entry };
+                    events.extend(self.report_or_defer(appended));
                 }
             }
             Line::Truncate { node, end } => {

@@ -9,6 +9,9 @@ use serde_json::Value;
 /// Width at which lists are wrapped.
 const WIDTH: usize = 120;
 
+/// Number of unreached branches or situations that are named.
+const MISSED_MAX: usize = 6;
+
 /// The summary of `coverage`. `asked_for` lists the selected invariants; an empty list means all.
 pub(super) fn summary(coverage: &Value, asked_for: &Value) -> String {
     let named = |part: &str, is_meant: fn(&Value) -> bool| -> Vec<&str> {
@@ -33,7 +36,10 @@ pub(super) fn summary(coverage: &Value, asked_for: &Value) -> String {
     if all > 0 && missed.is_empty() {
         text += &format!("all {all} {what} reached\n");
     }
-    text += &list(&format!("{} of {all} {what} reached; never", all - missed.len()), &missed, ";");
+    let (shown, rest) = missed.split_at(missed.len().min(MISSED_MAX));
+    let more = format!("and {} more", rest.len());
+    let shown: Vec<_> = shown.iter().copied().chain((!rest.is_empty()).then_some(&*more)).collect();
+    text += &list(&format!("{} of {all} {what} reached; never", all - missed.len()), &shown, ";");
     if let Some(halted @ 1..) = coverage["halted_sequences"].as_u64() {
         text += &format!("{} ended early by a limit of the model\n", counted(halted, "sequence"));
     }
