@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [invariants, explore, search, scenario, model, isr, protocol]
+        part: [invariants, explore, search, scenario, model, isr, nodes, protocol]
         shard: [0, 1, 2, 3]
     steps:
       - uses: actions/checkout@v7

@@ -3,6 +3,7 @@
 mod ablate;
 mod bad_input;
 mod basics;
+mod changed_code;
 mod corpus;
 mod every_model;
 mod exit_codes;

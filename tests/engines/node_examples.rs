@@ -98,8 +98,7 @@ fn small_explorations_are_exhausted() {
     }
 }
 
-/// Without a budget for timeouts, epochs would grow for ever. `isr` is missing, because its followers fetch only by
-/// timers, so any budget stalls it.
+/// Without a budget for timeouts, epochs would grow for ever.
 #[test]
 fn correct_protocols_answer_all_requests() {
     for (name, options) in [
@@ -110,6 +109,19 @@ fn correct_protocols_answer_all_requests() {
     ] {
         let (json, exit) = run(name, &format!("live {options}"));
         assert_eq!((exit, &json["verdict"]), (0, &"clean".into()), "{name}: {json}");
+    }
+}
+
+/// Its followers fetch only by timers, so a write needs a timeout. `recovery` checks its progress with all timers.
+#[test]
+fn isr_answers_without_timers_only_if_it_has_no_followers() {
+    // A single node answers at once, so no request ever waits, and the property is not tested.
+    for (nodes, expected) in [(1, 3), (2, 1)] {
+        let (json, exit) = run(
+            "isr",
+            &format!("live --nodes {nodes} --min-insync 1 --operations deliver,write=1,read=1"),
+        );
+        assert_eq!(exit, expected, "{json}");
     }
 }
 

@@ -6,3 +6,5 @@ mod contract;
 mod disks;
 mod recovery;
 mod views;
+mod waived_recovery;
+mod waived_steps;

@@ -1,7 +1,8 @@
 //! A finding as a regression test: it fails while its bug exists, and passes after the fix.
 //!
-//! A fix changes which operations are possible, so the saved run alone shows little. Runs that resemble it are searched
-//! too.
+//! A fix changes which operations are possible, so the saved run alone shows little. `hunt` looks further.
+
+mod hunt;
 
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::InvariantOptions;
@@ -9,25 +10,22 @@ use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
 use highwater_base::files::files_in;
+use highwater_base::input;
 use highwater_base::text::{counted, printable, shell_quoted, typed};
-use highwater_base::{input, parallel};
 use highwater_engine::live::Hunt;
-use highwater_engine::model::Checked;
-use highwater_engine::run::{Phase, Scenario, run};
-use highwater_engine::scenario::{Expectation, text_in};
+use highwater_engine::model::{Checked, Model, Scope};
+use highwater_engine::run::{Phase, Scenario};
+use highwater_engine::scenario::{Expectation, Found, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Sequences, Source};
 use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_render::Picture;
-use highwater_types::{PropertyId, Selection};
+use highwater_types::PropertyId;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// Number of similar runs that are searched: for an invariant, and for liveness, where each run is much longer.
-const RUNS: u64 = 1000;
+/// Number of similar runs that are searched for a liveness property.
 const ENDLESS_RUNS: u64 = 32;
-/// Number of runs after which the search looks whether it can stop.
-const ROUND: usize = 100;
 
 /// Whether a file has the name of a scenario file.
 pub(crate) fn is_scenario(file: &Path) -> bool {
@@ -51,6 +49,8 @@ pub(crate) struct Regression {
     options: String,
     /// Number of similar runs that were searched.
     runs: u64,
+    /// Number of new runs that were searched, because the saved one no longer fits the code.
+    searched: u64,
     outcome: Outcome,
 }
 
@@ -63,6 +63,8 @@ enum Outcome {
     /// The saved endless run, or a similar one, violates this liveness property.
     Endless(String),
     Undecided(&'static str),
+    /// The code has changed too much for the saved run. This command looks for a new one.
+    Outdated(String),
 }
 
 /// The saved run, and those that resemble it.
@@ -91,19 +93,32 @@ impl Regression {
         let selection =
             invariants.map_or(Ok(usual), |it| it.selection(&file.scenario.model, usual))?;
         let picture = ruled.picture(input::name(path), selection);
+        let (registered, mut searched) = (lab.author(path, text.as_bytes())?, 0);
         let (runs, outcome) = match file.expectation {
             _ if !picture.violations.is_empty() => (0, Outcome::Violated),
-            _ if file.cycle_from.is_some() => {
-                test_liveness(lab.author(path, text.as_bytes())?, file)
-            }
+            _ if file.cycle_from.is_some() => test_liveness(registered, file),
             _ if picture.verdict != "clean" => (0, Outcome::Undecided("checking was incomplete")),
             Some(Expectation::Violated { property, .. }) if !selection.contains(property) => {
                 (0, Outcome::Undecided("the invariant that it violated is not checked"))
             }
-            Some(Expectation::Violated { property, .. }) => search_similar(file, property, path)?,
+            Some(Expectation::Violated { property, .. }) => {
+                let as_saved = AnyScenario::parse(&registered.model, path, text.as_bytes()).ok();
+                let hunted = hunt::hunt(registered, file, as_saved.as_ref(), property);
+                searched = hunted.searched;
+                let outcome = match &hunted.violating {
+                    Some(run) => save_moved(run, file.found, path)?,
+                    None if hunted.is_conclusive => Outcome::Passed,
+                    None => Outcome::Outdated(renewal(
+                        as_saved.as_ref().unwrap_or(file),
+                        property,
+                        path,
+                    )),
+                };
+                (hunted.similar, outcome)
+            }
             Some(Expectation::Clean) | None => (0, Outcome::Passed),
         };
-        Ok(Self { picture, options: options.typed(), runs, outcome })
+        Ok(Self { picture, options: options.typed(), runs, searched, outcome })
     }
 
     pub(crate) fn file(&self) -> &str {
@@ -118,7 +133,7 @@ impl Regression {
     pub(crate) const fn exit(&self) -> Exit {
         match self.outcome {
             Outcome::Passed => Exit::Clean,
-            Outcome::Undecided(_) => Exit::Undecided,
+            Outcome::Undecided(_) | Outcome::Outdated(_) => Exit::Undecided,
             Outcome::Violated | Outcome::Moved(_) | Outcome::Endless(_) => Exit::Violated,
         }
     }
@@ -134,7 +149,10 @@ impl Regression {
         match &self.outcome {
             Outcome::Violated => Some(&self.picture),
             Outcome::Moved(picture) => Some(picture),
-            Outcome::Passed | Outcome::Endless(_) | Outcome::Undecided(_) => None,
+            Outcome::Passed
+            | Outcome::Endless(_)
+            | Outcome::Undecided(_)
+            | Outcome::Outdated(_) => None,
         }
     }
 
@@ -163,6 +181,10 @@ impl Regression {
                 format!("{title} violates {promise}; `live` shows how")
             }
             (Outcome::Undecided(why), _) => format!("{title} violates nothing, but {why}"),
+            (Outcome::Outdated(command), (refused, all)) => format!(
+                "{title} violates nothing, but {refused} of its {all} operations no longer fit the code, and the \
+                 file does not say how long a search for it takes.\n  Renew it, or delete it if this finds nothing:\n  {command}"
+            ),
             (Outcome::Passed, (refused, all)) => {
                 let mut text = format!("{title} is clean in this run");
                 if self.runs > 0 {
@@ -171,6 +193,12 @@ impl Regression {
                 if refused > 0 {
                     text += &format!(
                         "\n  {refused} of its {all} operations are refused, so this run alone shows little"
+                    );
+                }
+                if self.searched > 0 {
+                    text += &format!(
+                        "\n  a new search of {} is clean too",
+                        counted(self.searched, "sequence")
                     );
                 }
                 text
@@ -219,37 +247,49 @@ impl Regression {
             "operations": operations,
             "refused": refused,
             "similar_runs": self.runs,
+            "searched_runs": self.searched,
             "moved_to": moved_to,
         })
     }
 }
 
-/// Searches runs that resemble a finding for a violation of its `property`, and saves one beside it.
-fn search_similar(
-    file: &AnyScenario,
-    property: PropertyId,
+/// Shrinks a run that shows the bug of the finding in `path`, and saves it beside that.
+fn save_moved(
+    (scenario, target): &(Scenario<AnyModel>, Target),
+    found: Option<Found>,
     path: &Path,
-) -> Result<(u64, Outcome), Failed> {
-    let similar = Similar(file.scenario.clone());
-    let draw = |index| similar.draw(0, index, Vec::new());
-    let failure = |index| run(&draw(index), Selection::only(property)).failures.into_iter().next();
-    let first = (1..=RUNS).step_by(ROUND).find_map(|start| {
-        let round = parallel::map(ROUND, |number| failure(start + number as u64));
-        round.into_iter().zip(start..).find_map(|(failure, index)| Some((failure?, index)))
-    });
-    let Some((failure, index)) = first else { return Ok((RUNS, Outcome::Passed)) };
-    let Some(case) = Shrinker::new(Target::of(&failure), || true).shrink(&draw(index)) else {
+) -> Result<Outcome, Failed> {
+    let Some(case) = Shrinker::new(*target, || true).shrink(scenario) else {
         let why = "a similar run was violated only once, so the model is not deterministic";
         return Err(Failed(format!("{}: {why}", path.display()), Exit::Nondeterministic));
     };
-    let finding = Finding::new(&case, None);
+    let finding = Finding::new(&case, found);
     let folder = path.parent().unwrap_or(Path::new(""));
     // The test has failed, whether or not its folder can be written.
     let saved = finding.save(folder);
     let file = saved
         .map_or_else(|error| format!("an unsaved run ({error})"), |it| it.display().to_string());
-    let picture = Picture { file, ..Picture::of(&finding.file) };
-    Ok((index, Outcome::Moved(Box::new(picture))))
+    Ok(Outcome::Moved(Box::new(Picture { file, ..Picture::of(&finding.file) })))
+}
+
+/// The search for a finding like `file`.
+fn renewal(file: &AnyScenario, property: PropertyId, path: &Path) -> String {
+    let model = &file.scenario.model;
+    let parameters = model
+        .own_parameters()
+        .into_iter()
+        .filter(|one| one.scope() == Scope::Model && one.is_told(model));
+    let options: String = parameters
+        .map(|one| format!(" --{} {}", one.option(), shell_quoted(&one.as_typed(model))))
+        .collect();
+    let folder = path.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let [name, property, folder] =
+        [model.name(), property.name(), &folder.to_string_lossy()].map(shell_quoted);
+    let rules = RuleOptions::of(model).typed();
+    format!(
+        "{} search --model {name}{options}{rules} --invariant {property} --for 10m --out {folder}",
+        typed()
+    )
 }
 
 /// Continues an endless run and similar ones under all fairness conditions, and checks the liveness properties.

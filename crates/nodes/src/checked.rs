@@ -4,7 +4,7 @@ use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
 use crate::world::{Effects, tell};
-use crate::{Cluster, Node, Nodes, Step, generate, picture, recovery, reschedule};
+use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Outcome, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
@@ -177,6 +177,17 @@ impl<N: Node> Checked for Nodes<N> {
         generate::near(self, (start, steps), index)
     }
 
+    fn followed(&self, start: usize, steps: &[Step], index: u64) -> Option<(Vec<Step>, usize)> {
+        Some(follow::follow(self, (start, steps), index))
+    }
+
+    fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
+        let is_ignored = parameter == "faults"
+            && self.setup.faults.has(Fault::Controller)
+            && self.setup.controller.is_none();
+        is_ignored.then_some("the model has no controller; leave that fault out")
+    }
+
     fn rescheduled(
         &self,
         start: usize,
@@ -193,7 +204,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn count(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, counts: &mut [u64]) {
-        ghost.checks.situations().into_iter().for_each(|it| it.count(counts));
+        ghost.checks.situations().into_iter().for_each(|it| it.count(self.simulator(), counts));
     }
 
     fn counted() -> &'static [&'static str] {
@@ -208,7 +219,7 @@ impl<N: Node> Checked for Nodes<N> {
         if self.setup.catches_up_when_idle {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
         }
-        let counted = checks::situations(&self.setup);
+        let counted = checks::situations(self.simulator());
         RunFacts { has_second_phase: true, phases, counted }
     }
 

@@ -98,7 +98,8 @@ impl LogView {
     }
 
     /// In a protocol with an ISR: the replicas that this node waits for before it acknowledges a write, itself
-    /// included, and `min.insync.replicas`. Needed for leaders, and for nodes that acknowledge writes.
+    /// included, and `min.insync.replicas`. Needed for leaders, and for nodes that acknowledge writes. Each member
+    /// must have every committed entry, so leave out a replica that is still catching up.
     #[must_use]
     #[inline]
     pub fn with_isr(self, isr: impl IntoIterator<Item = Id>, min_insync: usize) -> Self {
@@ -182,10 +183,11 @@ impl LogView {
         self.extras.as_ref()?.members
     }
 
-    /// Whether the node knows of committed entries that it has not applied.
+    /// Whether the node knows of committed entries that it has not applied, among the first `entries`.
     #[inline]
-    pub(crate) fn has_unapplied(&self) -> bool {
-        self.applied().is_some_and(|applied| applied.entries < self.committed.entries())
+    pub(crate) fn has_unapplied(&self, entries: usize) -> bool {
+        self.applied()
+            .is_some_and(|applied| applied.entries < self.committed.entries().min(entries))
     }
 
     /// Whether it has the first `entries` of another log, as far as no snapshot hides them.

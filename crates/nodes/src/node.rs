@@ -1,6 +1,7 @@
 //! The traits that a user implements.
 
 use crate::{Action, Cluster, Id, Io, LogView, Nodes, Request};
+use highwater_engine::collections::Set;
 use highwater_engine::live::{Promise, leads_to};
 use highwater_engine::machine::Declared;
 use highwater_engine::property::Property;
@@ -72,7 +73,7 @@ pub trait Node: Sized + 'static {
     }
 
     /// Whether the node has restarted, and still needs its peers to get its state back. Until then it counts as down
-    /// for the limit of [`Fault::Crash`](crate::Fault::Crash).
+    /// for the limit of [`Fault::Crash`](crate::Fault::Crash). It must finish once faults have stopped.
     fn is_recovering(&self) -> bool {
         false
     }
@@ -114,4 +115,10 @@ pub trait LogNode: Node {
     fn epoch_in_words(epoch: u64) -> String {
         epoch.to_string()
     }
+}
+
+/// A controller that elects leaders, for [`Nodes::with_electable`].
+pub trait Electing: Node {
+    /// The nodes that it may elect without an unclean election: its ISR, and eligible replicas if it has any.
+    fn electable(&self) -> Set<Id>;
 }

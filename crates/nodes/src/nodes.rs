@@ -3,10 +3,10 @@
 use crate::faults::Faults;
 use crate::in_memory::{InMemory, Plain};
 use crate::replayed::Replayed;
-use crate::setup::{LogAccess, Role, Setup};
+use crate::setup::{LogAccess, Part, Role, Setup};
 use crate::storage::{Storage, Ways};
 use crate::world::{Factories, Process, Simulator};
-use crate::{Fault, Limit, LogNode, Node, Value, checks};
+use crate::{Electing, Fault, Limit, LogNode, Node, Value, checks};
 use highwater_engine::machine::Declared;
 use highwater_invariants::MAX_NODES;
 use std::fmt;
@@ -95,7 +95,9 @@ impl<N: Node> Nodes<N> {
             clock_drift: |config| N::clock_drift(config.downcast_ref::<Arc<_>>()?),
             message_summary: |message| N::message_summary(message.get()?),
             excepted: Vec::new(),
-            without_catch_up: None,
+            excepted_parts: Default::default(),
+            electable: None,
+            refuses_below_minimum: false,
             serves_without: Limit::AtMost(0),
             catches_up_when_idle: false,
             counts_situations: false,
@@ -134,6 +136,33 @@ impl<N: Node> Nodes<N> {
         self.setup.controller = Some(role::<C>());
         self.factories.controller = Some(InMemory::<C>::down);
         self
+    }
+
+    /// Checks the invariants of a log, and `electable-has-committed`: each node that the controller may elect has every
+    /// committed entry. That shows a loss before the election that completes it.
+    ///
+    /// # Panics
+    /// Unless it follows [`Nodes::with_controller`].
+    #[must_use]
+    #[track_caller]
+    pub fn with_electable<C: Electing>(mut self) -> Self
+    where
+        N: LogNode,
+    {
+        assert!(self.setup.controller.is_some(), "call `with_controller` before `with_electable`");
+        self.setup.electable = Some(|controller| controller.downcast_ref().map(C::electable));
+        self.with_log_invariants()
+    }
+
+    /// Checks the invariants of a log, and claims that a leader appends no client's value while its ISR is below
+    /// `min.insync`. Without this claim, it may append one, but not acknowledge it.
+    #[must_use]
+    pub fn refusing_below_min_insync(mut self) -> Self
+    where
+        N: LogNode,
+    {
+        self.setup.refuses_below_minimum = true;
+        self.with_log_invariants()
     }
 
     /// Adds clients that write and read at any node. After faults have stopped, a read and a write must succeed.
@@ -214,16 +243,20 @@ impl<N: Node> Nodes<N> {
 
     /// Declares that a built-in invariant cannot apply to this protocol. Reports name it, with the reason.
     ///
-    /// `catch-up` is only the part of `recovery` that every replica gets the committed entries. Without `epoch-order`,
-    /// the other invariants compare entries by their values alone.
+    /// Without `epoch-order`, the other invariants compare entries by their values alone. Three names give up only a
+    /// part of an invariant:
+    ///
+    /// * `catch-up`: replicas need not get the committed entries in `recovery`.
+    /// * `follower-hw`: the first HW that a follower learns in a new epoch may be lower, as in Kafka.
+    /// * `fresh-reads`: a read may return an earlier committed prefix, as a consumer's does.
     ///
     /// # Panics
     /// If there is no such invariant.
     #[must_use]
     #[track_caller]
     pub fn except(mut self, invariant: &str, reason: &'static str) -> Self {
-        if invariant == checks::CATCH_UP {
-            self.setup.without_catch_up = Some(reason);
+        if let Some(part) = Part::NAMES.iter().position(|&name| name == invariant) {
+            self.setup.excepted_parts[part] = Some(reason);
             return self;
         }
         let Some(known) = checks::named(invariant) else {

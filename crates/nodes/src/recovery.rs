@@ -5,9 +5,10 @@
 //!
 //! It consists of ordinary steps, so a violation in it can be written out and shrunk.
 
-use crate::log_view::{final_members, value_in};
+use crate::convergence::{Replicas, given_up, stuck};
+use crate::setup::Part;
 use crate::world::{Effects, InFlight, Simulator, World};
-use crate::{Answer, Id, Limit, LogView, Request, Step};
+use crate::{Answer, Id, Limit, Request, Step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Outcome;
@@ -25,6 +26,14 @@ pub(crate) struct Recovered {
     pub ticks: u64,
     /// The nodes that have stopped over damaged data.
     pub given_up: Set<Id>,
+    /// The nodes that have not come back, and have no such reason.
+    pub stuck: Set<Id>,
+    /// The number of committed entries that all replicas must get, once clients are served.
+    pub target: Option<usize>,
+    /// Whether clients are not served, and the faults so far exceed their limits among the present voters.
+    pub is_beyond_limits: bool,
+    /// Whether clients were not served while nodes were down, but more were unfit than the model claims to do without.
+    pub had_too_few_fit: bool,
     /// The claim that has failed; recovery ends there.
     pub stall: Option<Stall>,
 }
@@ -36,8 +45,6 @@ pub(crate) enum Stall {
     WhileDown(Set<Id>),
     /// Without new writes, these nodes lack entries that the other one knows to be committed.
     WhileIdle(Set<Id>, Id),
-    /// Changes of membership have made the faults so far exceed their limits, so the model claims nothing.
-    BeyondLimits,
 }
 
 /// A state, and a way to apply steps to it that also checks or reports them.
@@ -61,20 +68,35 @@ type Halted = &'static str;
 
 /// Heals all links, and brings up all nodes but those without which the model claims to serve.
 pub(crate) fn stop_faults(simulator: Simulator<'_>, stage: &mut dyn Stage) -> Result<(), Halted> {
-    let (world, limit, mut spared) = (stage.world(), simulator.serves_without, Set::new());
-    let down = world.shared.down - world.shared.stopped() - [Id::CONTROLLER].into();
+    // Only its start shows whether a node has to recover. If it does, another one must come up.
+    loop {
+        let down = to_spare(simulator, stage.world());
+        bring_up(stage, down)?;
+        if down.is_empty() || to_spare(simulator, stage.world()) == down {
+            return Ok(());
+        }
+    }
+}
+
+/// The most nodes that are down, and can stay down within the model's claim.
+fn to_spare(simulator: Simulator<'_>, world: &World) -> Set<Id> {
+    let (limit, mut chosen) = (simulator.serves_without, Set::new());
+    let down = spared(world) - [Id::CONTROLLER].into();
     if simulator.has_writes && limit != Limit::AtMost(0) && !down.is_empty() {
-        let is_recovering = |node: &Id| world.hosts[node.index()].process.is_recovering();
-        let unfit =
-            world.shared.damaged() | Id::all(simulator.nodes).filter(is_recovering).collect();
+        let unfit = unfit(simulator, world);
         for node in down {
-            let out = unfit | spared | [node].into();
+            let out = unfit | chosen | [node].into();
             if out.len() < simulator.nodes && world.is_within(simulator, limit, out) {
-                spared.insert(node);
+                chosen.insert(node);
             }
         }
     }
-    bring_up(stage, spared)
+    chosen
+}
+
+/// The replicas that may be unable to help, even if they are up.
+fn unfit(simulator: Simulator<'_>, world: &World) -> Set<Id> {
+    (world.shared.damaged() | world.recovering(&simulator)) - [Id::CONTROLLER].into()
 }
 
 fn bring_up(stage: &mut dyn Stage, except: Set<Id>) -> Result<(), Halted> {
@@ -104,36 +126,6 @@ pub(crate) fn recover(
     Ok(recovery.result)
 }
 
-/// Whether all logs have the committed entries. Nodes forget their HW in a crash, so the greatest one is known to cover
-/// them only if it includes a value of recovery.
-fn have_all_committed(logs: &[LogView], first_value: u16) -> bool {
-    let Some(best) = logs.iter().max_by_key(|log| log.committed) else { return true };
-    let committed = &best.entries[..best.committed.entries()];
-    let is_new = |&entry| value_in(entry).is_some_and(|it| it.index() >= first_value.into());
-    logs.iter().all(|log| {
-        log.entries.len() == best.entries.len() && log.has_prefix_of(best, best.entries.len())
-    }) || committed.iter().rev().any(is_new)
-        && logs.iter().all(|log| log.has_prefix_of(best, committed.len()))
-}
-
-/// The nodes that must catch up, and their logs.
-fn logs_of(simulator: Simulator<'_>, world: &World) -> (Vec<Id>, Vec<LogView>) {
-    let logs =
-        Id::all(simulator.nodes).filter_map(|node| Some((node, world.log(simulator, node)?)));
-    let logs = logs.filter(|(node, log)| !log.is_absent && !given_up(world).contains(node));
-    let (all, logs): (Vec<_>, Vec<_>) =
-        logs.map(|(node, log)| (node, log.comparable(&simulator))).unzip();
-    let members = final_members(logs.iter());
-    if all.iter().all(|&node| members.has(node)) {
-        return (all, logs);
-    }
-    all.into_iter().zip(logs).filter(|&(node, _)| members.has(node)).unzip()
-}
-
-fn given_up(world: &World) -> Set<Id> {
-    world.shared.stopped() & world.shared.damaged()
-}
-
 /// The nodes that recovery leaves down at first.
 fn spared(world: &World) -> Set<Id> {
     world.shared.down - world.shared.stopped()
@@ -155,13 +147,14 @@ impl Recovery<'_> {
         let down = spared(self.stage.world());
         if !down.is_empty() {
             self.serve()?;
-            // The voters may have changed meanwhile.
-            let (world, limit) = (self.stage.world(), self.simulator.serves_without);
-            if !(self.result.is_read && self.result.is_written)
-                && world.is_within(self.simulator, limit, down | world.shared.damaged())
-            {
-                self.result.stall = Some(Stall::WhileDown(down));
-                return Ok(());
+            if !self.is_served() {
+                // The voters may have changed meanwhile, and a node may have learned that it has to recover.
+                let (world, limit) = (self.stage.world(), self.simulator.serves_without);
+                if world.is_within(self.simulator, limit, down | unfit(self.simulator, world)) {
+                    self.result.stall = Some(Stall::WhileDown(down));
+                    return Ok(());
+                }
+                self.result.had_too_few_fit = true;
             }
             bring_up(self.stage, Set::new())?;
         }
@@ -171,12 +164,14 @@ impl Recovery<'_> {
         if self.result.stall.is_none() { self.serve() } else { Ok(()) }
     }
 
+    const fn is_served(&self) -> bool {
+        self.result.is_read && self.result.is_written
+    }
+
     fn conclude(&mut self) {
-        let (world, result) = (self.stage.world(), &mut self.result);
-        result.given_up = given_up(world);
-        if !(result.is_read && result.is_written) && world.exceeds_limits(self.simulator) {
-            result.stall = Some(Stall::BeyondLimits);
-        }
+        let (is_served, world, result) = (self.is_served(), self.stage.world(), &mut self.result);
+        (result.given_up, result.stuck) = (given_up(world), stuck(self.simulator, world));
+        result.is_beyond_limits = !is_served && world.exceeds_limits(self.simulator);
     }
 
     /// Starts nodes again that have stopped themselves, as a supervisor would.
@@ -193,7 +188,8 @@ impl Recovery<'_> {
             host.timers.set.iter_mut().for_each(|timer| timer.due = timer.ticks.into());
         }
         (self.first_value, self.first_read) = (shared.clients.writes, shared.clients.reads);
-        self.result = Recovered { is_read: !self.simulator.has_reads, ..Recovered::default() };
+        let (is_read, had_too_few_fit) = (!self.simulator.has_reads, self.result.had_too_few_fit);
+        self.result = Recovered { is_read, had_too_few_fit, ..Recovered::default() };
         // A protocol may repair one entry of a log in each round.
         ROUNDS + 2 * u64::from(self.first_value)
     }
@@ -209,7 +205,7 @@ impl Recovery<'_> {
                     break;
                 }
                 self.supervise()?;
-                (rounds, next_round) = (rounds - 1, now + self.patience());
+                (rounds, next_round) = (rounds - 1, now + self.patience().1);
             }
             self.tick(next_round)?;
         }
@@ -217,62 +213,63 @@ impl Recovery<'_> {
     }
 
     fn lagging(&mut self) -> Option<Stall> {
-        let (all, logs) = logs_of(self.simulator, self.stage.world());
-        let (&best, log) = all.iter().zip(&logs).max_by_key(|(_, log)| log.committed)?;
-        let lagging =
-            all.iter().zip(&logs).filter(|(_, it)| !it.has_prefix_of(log, log.committed.entries()));
-        let lagging: Set<Id> = lagging.map(|(&node, _)| node).collect();
-        (!lagging.is_empty()).then_some(Stall::WhileIdle(lagging, best))
+        let replicas = Replicas::of(self.simulator, self.stage.world());
+        let (lagging, best) = replicas.lagging(replicas.raise(&mut self.result.target))?;
+        Some(Stall::WhileIdle(lagging, best))
     }
 
     /// Lets clients try until they are served and, if all nodes are up, all have caught up.
     fn serve(&mut self) -> Result<(), Halted> {
         let rounds = self.begin();
-        let (mut round, mut next_round, mut asked_for) = (0, 0, None);
+        let (mut round, mut attempt, mut next_attempt, mut asked_for) = (0, 0, 0, None);
         while round <= rounds && !self.is_over() {
             let now = self.stage.world().shared.now;
             // The read comes first, because a write would hide a lost one. Some protocols serve reads only after a write.
-            let is_read = !self.result.is_read && (self.result.is_written || round < rounds / 8);
-            if now >= next_round || asked_for != Some(is_read) {
+            let is_read = !self.result.is_read && (self.result.is_written || attempt < rounds / 8);
+            if now >= next_attempt || asked_for != Some(is_read) {
                 self.supervise()?;
-                if is_read || !self.result.is_written {
-                    self.ask(is_read, round as usize)?;
+                if is_read || !self.result.is_read && round < rounds / 8 {
+                    self.ask(true, attempt as usize)?;
                 }
-                (round, next_round, asked_for) = (round + 1, now + self.patience(), Some(is_read));
+                if !is_read && !self.result.is_written {
+                    self.ask(false, attempt as usize)?;
+                }
+                // A client backs off. Only an attempt that outlasts every timer counts as a round.
+                let (first, full) = self.patience();
+                let wait = (first << (attempt / 4).min(16)).min(full);
+                (round, attempt) = (round + u64::from(wait == full), attempt + 1);
+                (next_attempt, asked_for) = (now + wait, Some(is_read));
             } else {
-                self.tick(next_round)?;
+                self.tick(next_attempt)?;
             }
         }
         self.result.ticks = self.stage.world().shared.now;
         Ok(())
     }
 
-    /// The number of ticks that a client waits for an answer.
-    fn patience(&mut self) -> u64 {
-        let least = u64::from(self.simulator.recovery_ticks).div_ceil(ROUNDS);
+    /// The number of ticks that a client waits for an answer: at first, and at most. The longest timer may be an idle
+    /// one, such as that of retention, so the first depends on the shortest.
+    fn patience(&mut self) -> (u64, u64) {
+        let least = u64::from(self.simulator.recovery_ticks).div_ceil(ROUNDS).max(1);
         let timers = self.stage.world().hosts.iter().flat_map(|host| &host.timers.set);
-        timers.map(|timer| 2 * u64::from(timer.ticks)).fold(least, u64::max)
+        let lengths = timers.map(|timer| u64::from(timer.ticks)).filter(|&ticks| ticks > 0);
+        let (shortest, longest) = (lengths.clone().min().unwrap_or(0), lengths.max().unwrap_or(0));
+        (least.max(16 * shortest), least.max(2 * longest))
     }
 
     fn is_over(&mut self) -> bool {
-        let Self { simulator, stage, result, first_value, .. } = self;
-        let world = stage.world();
-        let has_converged = || {
-            let (all, logs) = logs_of(*simulator, world);
-            let latest = logs.iter().filter(|log| log.leads).max_by_key(|log| log.epoch);
-            let has_full_isr = latest.map_or(logs.iter().all(|log| log.isr.is_empty()), |it| {
-                it.isr.is_empty() || all.iter().all(|&node| it.isr.contains(node.into()))
-            });
-            has_full_isr
-                && have_all_committed(&logs, *first_value)
-                && !logs.iter().any(LogView::has_unapplied)
+        if !self.is_served() {
+            return false;
+        }
+        let (simulator, world) = (self.simulator, &*self.stage.world());
+        if simulator.excepts(PropertyId::Recovery) || !spared(world).is_empty() {
+            return true;
+        }
+        let has_converged = !simulator.checks(Part::CatchUp) || {
+            let replicas = Replicas::of(simulator, world);
+            replicas.have_converged(replicas.raise(&mut self.result.target))
         };
-        result.is_read
-            && result.is_written
-            && (simulator.excepts(PropertyId::Recovery)
-                || simulator.without_catch_up.is_some()
-                || !spared(world).is_empty()
-                || has_converged())
+        has_converged && stuck(simulator, world).is_empty()
     }
 
     /// Asks one node after the other, until one does not refuse at once.

@@ -39,8 +39,12 @@ pub(crate) struct Setup {
     pub message_summary: fn(&MessageName) -> Option<String>,
     /// Invariants that cannot apply, each with the reason.
     pub excepted: Vec<(PropertyId, &'static str)>,
-    /// The reason why replicas need not get the committed entries in recovery, if there is one.
-    pub without_catch_up: Option<&'static str>,
+    /// For each [`Part`], the reason why it is not checked, if there is one.
+    pub excepted_parts: [Option<&'static str>; Part::NAMES.len()],
+    /// [`Electing::electable`](crate::Electing::electable).
+    pub electable: Option<Electable>,
+    /// Whether a leader appends no value while its ISR is below `min.insync`.
+    pub refuses_below_minimum: bool,
     /// The number of nodes that may stay down while clients are served.
     pub serves_without: Limit,
     /// Whether replicas get the committed entries without new writes.
@@ -55,6 +59,24 @@ pub(crate) struct Setup {
     pub fewest: Option<usize>,
     /// The seed of real code.
     pub seed: u32,
+}
+
+pub(crate) type Electable = fn(&dyn Any) -> Option<Set<Id>>;
+
+/// A part of an invariant that a model can give up alone.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Part {
+    /// Of `recovery`: every replica gets the committed entries.
+    CatchUp,
+    /// Of `hw-monotonicity`: a follower keeps its HW under a new leader.
+    FollowerHw,
+    /// Of `client-linearizability`: a read has all writes that were finished before it began.
+    FreshReads,
+}
+
+impl Part {
+    /// The names in `except` and in reports.
+    pub const NAMES: [&'static str; 3] = ["catch-up", "follower-hw", "fresh-reads"];
 }
 
 /// A type of nodes.
@@ -139,6 +161,11 @@ impl Setup {
     #[inline]
     pub fn is_fifo(&self) -> bool {
         !self.faults.has(Fault::Reorder)
+    }
+
+    #[inline]
+    pub const fn checks(&self, part: Part) -> bool {
+        self.excepted_parts[part as usize].is_none()
     }
 
     #[inline]

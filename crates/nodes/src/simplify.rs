@@ -18,7 +18,10 @@ pub(crate) fn simpler(step: &Step, simpler: &mut Vec<Step>) {
             simpler.extend(slow.iter().map(|node| Step::Drift { slow: slow - [node].into() }));
         }
         (&Step::Wait { ticks: ticks @ 2.. }, _) => {
-            simpler.extend([ticks / 2, ticks - 1].map(|ticks| Step::Wait { ticks }));
+            // A binary search for the shortest wait.
+            simpler.extend(
+                (1..=ticks.ilog2()).map(|shift| Step::Wait { ticks: ticks - (ticks >> shift) }),
+            );
         }
         (&Step::IoError { node, after }, _) => {
             simpler.extend((0..after).map(|after| Step::IoError { node, after }));

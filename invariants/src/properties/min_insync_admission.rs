@@ -157,9 +157,7 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
             .with("member", Fact::Node(member))
             .with("found", Fact::Entry(found))
     };
-    // No node can know that another has lost an entry since it confirmed it.
-    let has_had =
-        |node| entry_at(view.log(node), offset) == Some(entry) || view.lossy().contains(node);
+    let has_had = |node| view.has_had(node, offset, entry);
     if V::IS_DISTRIBUTED && isr.is_empty() {
         let holders: NodeSet = view.nodes().iter().filter(|&node| has_had(node)).collect();
         if holders.len() < view.min_insync_replicas() {

@@ -4,7 +4,7 @@ use super::Invariant;
 use crate::InvariantId;
 use crate::checker::Finding;
 use crate::ledger::Ledger;
-use crate::vocabulary::{Event, Evidence, Fact, NodeSet, View};
+use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeSet, View};
 use highwater_types::canonical::{Canonical, Sink};
 
 /// Faults have stopped, every node was restarted, and every link restored. Then an `ALL_ISR` write is accepted within a
@@ -94,6 +94,11 @@ fn is_lost(write_accepted: bool) -> Evidence {
     )
 }
 
+/// The committed entries that distributed nodes must get.
+fn target<'l>(ledger: &'l Ledger, view: &impl View) -> &'l [Entry] {
+    ledger.history().get(..view.catch_up_target()).unwrap_or(ledger.history())
+}
+
 /// Recovery of a protocol without an ISR. It need not have a leader either.
 fn converged<V: View>(
     ledger: &Ledger,
@@ -101,7 +106,7 @@ fn converged<V: View>(
     ticks: u64,
     view: &V,
 ) -> Result<(), Finding> {
-    let has_all = |node| ledger.is_history_in(view.log(node));
+    let has_all = |node| view.log(node).starts_with(target(ledger, view));
     let longest =
         view.nodes().iter().max_by_key(|&node| (has_all(node), view.log_end_offset(node)));
     let differing: NodeSet = view.catching_up().iter().filter(|&node| !has_all(node)).collect();
@@ -148,8 +153,13 @@ fn recovered<V: View>(
         .into());
     }
     let outside = view.catching_up().without(view.isr());
-    let differs =
-        |log| if V::IS_DISTRIBUTED { !ledger.is_history_in(log) } else { log != view.log(leader) };
+    let differs = |log: &[Entry]| {
+        if V::IS_DISTRIBUTED {
+            !log.starts_with(target(ledger, view))
+        } else {
+            log != view.log(leader)
+        }
+    };
     let differing: NodeSet =
         view.catching_up().iter().filter(|&node| differs(view.log(node))).collect();
     let (kind, sentence) = if !outside.is_empty() {

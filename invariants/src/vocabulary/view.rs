@@ -81,6 +81,18 @@ pub trait View {
         NodeSet::EMPTY
     }
 
+    /// Whether `node` has this entry, or may have confirmed it and then lost it in a crash. No other node can know of
+    /// such a loss.
+    #[inline]
+    fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
+        entry_at(self.log(node), offset) == Some(entry) || self.lossy().contains(node)
+    }
+
+    /// In a distributed view, the number of committed entries that [`View::catching_up`] must get.
+    fn catch_up_target(&self) -> usize {
+        usize::MAX
+    }
+
     /// A node whose log has the committed entries: the live leader or, if there is none, a live ISR member whose log is
     /// long enough.
     fn witness(&self) -> Option<NodeId> {

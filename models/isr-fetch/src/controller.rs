@@ -1,7 +1,8 @@
 //! The controller: it owns the ISR, and elects leaders from it.
 
 use crate::protocol::{Isr, Message, Partition};
-use highwater_nodes::{Id, Io, Node};
+use highwater_engine::collections::Set;
+use highwater_nodes::{Electing, Id, Io, Node};
 
 /// Owns the ISR, and elects leaders from it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -44,6 +45,12 @@ impl Node for Controller {
         }
         (*epoch, *leader) = (*epoch + 1, io.choose(*isr));
         self.announce(io);
+    }
+}
+
+impl Electing for Controller {
+    fn electable(&self) -> Set<Id> {
+        self.0.isr
     }
 }
 

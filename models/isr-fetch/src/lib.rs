@@ -27,7 +27,11 @@ pub fn model() -> Nodes<Broker> {
         wait_for_joiner: true,
         sync_log: true,
     };
-    Nodes::new(3, rules).with_controller::<Controller>().with_log_invariants()
+    Nodes::new(3, rules)
+        .with_controller::<Controller>()
+        .with_log_invariants()
+        .with_electable::<Controller>()
+        .refusing_below_min_insync()
 }
 
 /// The model with its description and its fuzz target, for a `Lab`.

@@ -14,7 +14,7 @@ declare_model! {
         pub(crate) truncate_by_epoch: bool,
         /// A follower ignores records from the leader of an earlier epoch.
         pub(crate) fence_old_leaders: bool,
-        /// The HW advances only while the ISR has min.insync members.
+        /// Writes are admitted, and the HW advances, only while the ISR has min.insync members.
         pub(crate) require_min_insync: bool,
         /// A read returns the last value below the HW, not the last one in the log.
         pub(crate) read_below_hw: bool,

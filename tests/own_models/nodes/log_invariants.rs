@@ -28,11 +28,49 @@ struct Naive {
     latest_epoch: i64,
     acknowledged: Vec<String>,
     seen: BTreeMap<(usize, i64), String>,
+    /// A node, an index and an entry that the node had there when it crashed, and has not had since.
+    lost: BTreeSet<(usize, usize, Entry)>,
     /// The first operation that violates each invariant.
     violated: BTreeMap<&'static str, usize>,
 }
 
 impl Naive {
+    fn note_losses(&mut self, before: &[Replica]) {
+        for (node, old) in before.iter().enumerate().filter(|(node, _)| !self.replicas[*node].is_up)
+        {
+            self.lost.extend(
+                old.log.iter().cloned().enumerate().map(|(index, entry)| (node, index, entry)),
+            );
+        }
+        self.lost
+            .retain(|(node, index, entry)| self.replicas[*node].log.get(*index) != Some(entry));
+    }
+
+    fn is_complete(&self, node: usize) -> bool {
+        self.committed.iter().enumerate().all(|(index, entry)| {
+            self.replicas[node].log.get(index) == Some(entry)
+                || self.lost.contains(&(node, index, entry.clone()))
+        })
+    }
+
+    /// Checks the latest leader's ISR, and the controller's.
+    fn check_members(&mut self, number: usize, panel: &Panel) {
+        let has_leader = self.replicas.iter().any(|it| it.leads && it.epoch == self.latest_epoch);
+        let controller = panel.actors.iter().find(|actor| actor.name == "controller");
+        let electable =
+            controller.map_or("", |actor| actor.cells[0].1.split_once("isr:").unwrap().1);
+        for (node, actor) in panel.actors[..self.replicas.len()].iter().enumerate() {
+            for (invariant, applies) in [
+                ("committed-prefix-agreement", has_leader && actor.looks.has(Look::Member)),
+                ("electable-has-committed", electable.contains(&actor.name)),
+            ] {
+                if applies && !self.is_complete(node) {
+                    self.violated.entry(invariant).or_insert(number);
+                }
+            }
+        }
+    }
+
     /// `answers` are texts such as `write v1 is done`.
     fn check(&mut self, number: usize, step: &Step, panel: &Panel, answers: &[String]) {
         let actors = panel.actors.iter().filter(|actor| actor.name != "controller");
@@ -51,6 +89,7 @@ impl Naive {
             })
             .collect();
         let before = std::mem::replace(&mut self.replicas, replicas.clone());
+        self.note_losses(&before);
         let mut require = |invariant, holds: bool| {
             _ = (!holds).then(|| *self.violated.entry(invariant).or_insert(number));
         };
@@ -143,6 +182,7 @@ fn compare<N: Node>(scenario: &Scenario<Nodes<N>>) -> BTreeSet<&'static str> {
             &panel,
             &answers.map(|it| it.kind.in_words(&it.values)).collect::<Vec<_>>(),
         );
+        naive.check_members(number, &panel);
         if !naive.violated.is_empty() {
             break;
         }

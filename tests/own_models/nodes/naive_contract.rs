@@ -49,6 +49,8 @@ pub struct Judgement {
     pub breach: Option<&'static str>,
     /// Whether each kind of request that clients made in recovery has succeeded.
     pub has_recovered: bool,
+    /// Whether undamaged nodes are a majority of each set of voters that an undamaged node shows at the end.
+    pub has_intact_majority: bool,
 }
 
 /// Judges a run with its recovery; `None` if a picture has abbreviated an answer.
@@ -111,7 +113,27 @@ pub fn judge<N: Node>(scenario: &Scenario<Nodes<N>>) -> Option<Judgement> {
             it.value().is_some() == call.value().is_some() && it.reply.is_some() && !it.is_refused()
         })
     });
-    Some(Judgement { breach, has_recovered })
+    Some(Judgement {
+        breach,
+        has_recovered,
+        has_intact_majority: has_intact_majority(&panel, operations),
+    })
+}
+
+fn has_intact_majority(panel: &Panel, steps: &[Step]) -> bool {
+    let is_intact = |number: &usize| {
+        !steps.iter().any(
+            |step| matches!(step, Step::Corruption { node, .. } if node.index() + 1 == *number),
+        )
+    };
+    let cells = (1..)
+        .zip(&panel.actors)
+        .filter(|(number, _)| is_intact(number))
+        .flat_map(|(_, actor)| &actor.cells);
+    cells.filter(|(name, _)| *name == "voters").all(|(_, voters)| {
+        let voters = || voters.split(',').map(|number| number.parse().unwrap());
+        2 * voters().filter(is_intact).count() > voters().count()
+    })
 }
 
 /// The entries of each node that has a log.

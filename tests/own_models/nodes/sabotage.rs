@@ -164,10 +164,7 @@ fn compare<N>(
         let Some(naive) = judge(&run) else { continue };
         let violated: Vec<_> =
             run.verdict().failures.iter().map(|it| it.property().name()).collect();
-        // A change of the voters can take a damaged node beyond what the model claims.
-        let may_stall = run.operations.iter().any(|it| matches!(it, Step::Corruption { .. }))
-            && run.operations.iter().any(|it| matches!(it, Step::Act { peer: Some(_), .. }));
-        let objects = naive.breach.is_some() || !naive.has_recovered && !may_stall;
+        let objects = naive.breach.is_some() || !naive.has_recovered && naive.has_intact_majority;
         let context = || format!("seed {seed}, {sabotage:?}: {naive:?}, {violated:?}\n{run:?}");
         assert!(!objects || !violated.is_empty(), "wrongly clean: {}", context());
         // A node that forgets breaks the invariants of a log before any client can tell.

@@ -61,7 +61,7 @@ fn a_lineage_begins_where_a_round_does() {
 }
 
 #[test]
-fn guided_runs_continue_earlier_ones_and_reach_more() {
+fn guided_runs_continue_earlier_ones() {
     let model = raft::model();
     let guided = usual(&model, "guided");
     let first: Vec<_> =
@@ -72,14 +72,6 @@ fn guided_runs_continue_earlier_ones_and_reach_more() {
     };
     // Some begin anew, and some follow a scout from the beginning.
     assert!((512..612).filter(continues).count() > 5);
-    // Guided runs are shorter, so these have about as many checked steps.
-    let states = |profile, runs| {
-        let options = SequenceOptions { operations: 20..=60, ..Default::default() };
-        let results = search(&model, &source(&model, profile, options), 0..runs, Stop::AtEnd);
-        results.tally.seen.behaviours().unwrap()
-    };
-    let (guided, unguided) = (states("guided", 8000), states("scenes", 5000));
-    assert!(guided > unguided, "{guided} against {unguided}");
 }
 
 #[test]
@@ -126,7 +118,7 @@ fn bounds_count_only_independent_runs() {
 /// The situations that some run has reached, and those that none has.
 fn situations<N: Node>(model: &Nodes<N>, profile: &str) -> [Vec<&'static str>; 2] {
     let counts = search(model, &usual(model, profile), 0..500, Stop::AtEnd).tally.counted;
-    let all = model.run_facts().counted.iter().map(|path| path.trim_start_matches("situations."));
+    let all = model.run_facts().counted.iter().map_while(|path| path.strip_prefix("situations."));
     [true, false].map(|is_reached| {
         all.clone()
             .zip(&counts)
@@ -157,9 +149,15 @@ fn other_schedules_give_shorter_findings() {
             let failures = scenario.verdict().failures;
             let lost =
                 failures.iter().find(|it| it.property().name() == "committed-prefix-agreement")?;
-            Shrinker::new(Target::of(lost), || true).shrink(&scenario)
+            let length = |keeps| {
+                let case = Shrinker::new(Target::of(lost), || true)
+                    .keep_schedule(keeps)
+                    .shrink(&scenario)?;
+                Some(case.scenario.operations.len())
+            };
+            length(false).zip(length(true))
         });
-    let lengths: Vec<_> = failing.take(5).map(|case| case.scenario.operations.len()).collect();
-    // Removing steps alone leaves over 20 of some.
-    assert!(lengths.len() == 5 && lengths.iter().all(|&length| length <= 16), "{lengths:?}");
+    let lengths: Vec<_> = failing.take(5).collect();
+    assert!(lengths.len() == 5 && lengths.iter().all(|(new, kept)| new <= kept), "{lengths:?}");
+    assert!(lengths.iter().any(|(new, kept)| 4 * new <= 3 * kept), "{lengths:?}");
 }

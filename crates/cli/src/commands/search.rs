@@ -121,7 +121,7 @@ pub(crate) struct Search {
     #[arg(long, help_heading = OUTPUT, conflicts_with_all = ["json", "calibrate"])]
     show_coverage: bool,
 
-    /// Exit with 3 if a checked invariant is NOT TESTED
+    /// Exit with 3 if a checked invariant or a claimed fault is NOT TESTED
     #[arg(long, help_heading = OUTPUT)]
     require_coverage: bool,
 

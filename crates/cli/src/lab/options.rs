@@ -323,6 +323,9 @@ impl ModelArguments {
             if let Some(text) = self.text_of(parameter) {
                 let option = parameter.option();
                 let set = parameter.set_text(&mut model, text);
+                let set = set.and_then(|()| {
+                    model.ignores_option(parameter.name()).map_or(Ok(()), |why| Err(why.into()))
+                });
                 set.map_err(|reason| Failed::from(format!("--{option}: {reason}")))?;
             }
         }

@@ -94,8 +94,28 @@ pub(super) fn not_applicable_text(reasons: &Value) -> String {
 }
 
 /// Fields that any coverage can have. All others are counters of the model.
-const COMMON: [&str; 6] =
-    ["operations", "invariants", "branches", "halted_sequences", NOT_APPLICABLE, SITUATIONS];
+const COMMON: [&str; 8] = [
+    "operations",
+    "invariants",
+    "branches",
+    "halted_sequences",
+    NOT_APPLICABLE,
+    SITUATIONS,
+    NOT_JUDGED,
+    CLAIMED_FAULTS,
+];
+
+/// The field in which nodes count the sequences for which a check was waived.
+pub(super) const NOT_JUDGED: &str = "not_judged";
+
+/// The field in which nodes count the sequences with each fault that is not a default.
+const CLAIMED_FAULTS: &str = "claimed_faults";
+
+/// The faults that a model claims to survive, and that have never happened.
+pub(crate) fn unmet_claims(coverage: &Value) -> impl Iterator<Item = String> {
+    let unmet = fields(&coverage[CLAIMED_FAULTS]).filter(|(_, count)| **count == 0);
+    unmet.map(|(name, _)| format!("the fault {name}"))
+}
 
 /// The field in which nodes count the sequences that have reached each situation.
 pub(crate) const SITUATIONS: &str = "situations";

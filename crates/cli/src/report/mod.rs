@@ -17,6 +17,7 @@ mod verdict;
 
 pub(crate) use causes::Causes;
 pub use confidence::{Confidence, UnseenResult};
+pub(crate) use coverage::unmet_claims;
 pub(crate) use coverage::{SITUATIONS, has_applied};
 pub use coverage::{coverage_json, coverage_text, not_covered};
 pub use explore::ExploreReport;

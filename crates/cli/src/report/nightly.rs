@@ -1,7 +1,9 @@
 //! The result of a nightly run: one structure for JSON, for the Markdown summary and for merging shards.
 
 use crate::report::coverage::has_situations;
-use crate::report::coverage::{coverage_nonsense, coverage_text, not_covered, undecided_in};
+use crate::report::coverage::{
+    coverage_nonsense, coverage_text, not_covered, undecided_in, unmet_claims,
+};
 use crate::report::{Confidence, Finding, NightlyVerdict, Searched};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
@@ -241,6 +243,7 @@ impl NightlyResult {
     /// Invariants that some shard's searches did not test, or gave up on.
     pub fn not_covered(&self) -> Vec<String> {
         let mut open: Vec<_> = self.coverage.iter().flat_map(not_covered).collect();
+        open.extend(self.coverage.iter().flat_map(unmet_claims));
         sort::ascending(&mut open);
         open.dedup();
         open

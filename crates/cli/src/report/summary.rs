@@ -1,7 +1,8 @@
 //! What a search without a finding has tested, and what it has not, in a few lines.
 
 use crate::report::coverage::{
-    NOT_APPLICABLE, SITUATIONS, fields, has_situations, not_applicable_text, not_covered_of,
+    NOT_APPLICABLE, NOT_JUDGED, SITUATIONS, fields, has_situations, not_applicable_text,
+    not_covered_of, unmet_claims,
 };
 use highwater_base::text::counted;
 use serde_json::Value;
@@ -23,9 +24,16 @@ pub(super) fn summary(coverage: &Value, asked_for: &Value) -> String {
     let tested = named("invariants", |counts| counts["tested"] != 0);
     let mut text =
         list(&format!("{} tested", counted(tested.len() as u64, "invariant")), &tested, ",");
-    let untested = not_covered_of(coverage, asked_for);
+    let mut untested = not_covered_of(coverage, asked_for);
+    untested.extend(unmet_claims(coverage));
     text += &list("NOT TESTED", &untested.iter().map(String::as_str).collect::<Vec<_>>(), ",");
     text += &not_applicable_text(&coverage[NOT_APPLICABLE]);
+    for (what, count) in fields(&coverage[NOT_JUDGED]).filter(|(_, count)| **count != 0) {
+        text += &format!(
+            "NOT JUDGED in {}: {what}\n",
+            counted(count.as_u64().unwrap_or(0), "sequence")
+        );
+    }
     text += &list("never applied", &named("operations", |counts| counts["applied"] == 0), ",");
     let (part, what) = if has_situations(coverage) {
         (SITUATIONS, SITUATIONS)

@@ -272,6 +272,24 @@ pub trait Checked: Model {
         nearby::run_near(self, (start, operations), &mut Dice::new(0, index), next)
     }
 
+    /// Run number `index` among those that follow the given one through a changed model, and the number of given
+    /// operations for which it has no counterpart. `None` if the model cannot fill in operations.
+    #[doc(hidden)]
+    fn followed(
+        &self,
+        _start: usize,
+        _operations: &[Self::Operation],
+        _index: u64,
+    ) -> Option<(Vec<Self::Operation>, usize)> {
+        None
+    }
+
+    /// The reason why a part of this parameter's value has no effect, if so. Commands refuse it; stored files keep it.
+    #[doc(hidden)]
+    fn ignores_option(&self, _parameter: &str) -> Option<&'static str> {
+        None
+    }
+
     /// Creates the expander, the only part of an exploration that depends on the type of the model.
     #[doc(hidden)]
     fn expander<'e>(&'e self, exploration: &'e Exploration<'e, Self>) -> Box<dyn Expand + 'e> {

@@ -2,7 +2,7 @@
 
 use crate::Fault;
 use crate::log_view::value_in;
-use crate::setup::Setup;
+use crate::setup::{Part, Setup};
 use highwater_invariants::{Evidence, Fact};
 
 const OWN_EPOCHS: &str = "If a new leader stores entries under its own epoch, as in Paxos, declare \
@@ -13,6 +13,9 @@ const NO_CATCH_UP: &str = "If a node keeps no log, give it `LogView::none()`. If
 
 const RECOVERING: &str = "If a restarted node needs its peers to recover, let `Node::is_recovering` say so; it then \
     counts against the limit of crashes.";
+
+const FALLING_HW: &str = "If a follower may learn a lower HW from a new leader, as in Kafka, declare \
+    `.except(\"follower-hw\", reason)`.";
 
 /// The sentence that follows the evidence, if there is one.
 pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
@@ -28,6 +31,9 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
     match evidence.kind() {
         "epoch-decreased-in-log" => Some(OWN_EPOCHS),
         _ if differ_only_in_epoch => Some(OWN_EPOCHS),
+        "applied-hw-decreased" if setup.controller.is_some() && setup.checks(Part::FollowerHw) => {
+            Some(FALLING_HW)
+        }
         "logs-stay-different" | "replica-stays-out" => Some(NO_CATCH_UP),
         "no-write-accepted" | "no-live-leader" | "committed-entry-lost" if limits_crashes => {
             Some(RECOVERING)

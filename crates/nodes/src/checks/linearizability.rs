@@ -79,6 +79,11 @@ impl Linearizability {
         }
     }
 
+    /// Begins a read that may miss any finished write.
+    pub fn ask_stale(&mut self, read: Read) {
+        self.reads.push((read, 0));
+    }
+
     /// Checks the first answer to a request.
     pub fn answer(&mut self, request: Request, answer: &Answer) -> Result<(), Box<Evidence>> {
         let checked = match (request, answer) {

@@ -3,14 +3,16 @@
 use crate::checks::commits::Commit;
 use crate::checks::logs::Logs;
 use crate::checks::quorums::Quorums;
-use crate::checks::snapshots;
-use crate::checks::stated::{APPLIED_STATE, LEADER_BEFORE_COMMIT};
+use crate::checks::stated::{APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT};
+use crate::checks::{replicas, snapshots};
 use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::recovery::Recovered;
+use crate::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, LogView, Request, Step, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Words;
+use highwater_engine::symmetry::digest;
 use highwater_invariants::{
     AckLevel, Canonical, Checker, Entry, Event, Evidence, Fact, Findings, Ledger, NodeId, NodeSet,
     Offset, Packet, PropertyId, ReadLevel, Renaming, Selection, Sink, View, Violation, WriteId,
@@ -32,9 +34,18 @@ pub(super) struct LogWatch {
     checks_applied: bool,
     /// The nodes whose applied state has changed in this step.
     applying: Set<Id>,
+    /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
+    electable: Option<NodeSet>,
+    /// The revision of the logs in which the ISR and those nodes were last checked.
+    compared: Option<u64>,
+    /// Under `except("follower-hw")`: the nodes whose HW is from an earlier epoch than their own.
+    with_old_hw: NodeSet,
+    /// Whether voters have changed in the protocol's own way: at a leader, or with new entries.
+    pub has_reconfigured: bool,
 }
 
-clone_in_place!(LogWatch: copied {} cloned { logs, checker, awaits_commit, reported, quorums, checks_applied, applying });
+clone_in_place!(LogWatch: copied {} cloned { logs, checker, awaits_commit, reported, quorums, checks_applied, applying,
+    electable, compared, with_old_hw, has_reconfigured });
 
 const ACK: AckLevel = AckLevel::AllIsr;
 
@@ -45,21 +56,30 @@ impl LogWatch {
         selection: Selection,
         findings: &mut Findings,
     ) -> Self {
-        let logs = Logs::new(simulator.nodes, simulator.without_catch_up.is_none());
+        let logs = Logs::new(simulator.nodes, simulator.checks(Part::CatchUp));
+        // These have the numbers of other invariants of a partition.
+        let of_partition =
+            selection.without(APPLIED_STATE).without(ELECTABLE).without(LEADER_BEFORE_COMMIT);
         let mut watch = Self {
             // Snapshots need the history, whatever is checked.
-            checker: Checker::new(selection.without(APPLIED_STATE), &logs).keeping_ledger(),
+            checker: Checker::new(of_partition, &logs).keeping_ledger(),
             logs,
             awaits_commit: selection.contains(LEADER_BEFORE_COMMIT),
             reported: 0,
             quorums: Quorums::default(),
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
+            electable: selection.contains(ELECTABLE).then_some(NodeSet::EMPTY),
+            compared: None,
+            with_old_hw: NodeSet::EMPTY,
+            has_reconfigured: false,
         };
         for node in Id::all(simulator.nodes) {
             watch.look(simulator, world, node, findings);
             watch.end_step(simulator, findings);
         }
+        watch.look_at_controller(simulator, world);
+        watch.check_replicas(findings);
         watch
     }
 
@@ -79,17 +99,54 @@ impl LogWatch {
 
     /// Takes a node's view after a step.
     fn look(&mut self, simulator: Simulator<'_>, world: &World, id: Id, findings: &mut Findings) {
-        let Self { logs, checker, quorums, applying, .. } = self;
+        let Self { logs, checker, with_old_hw, .. } = self;
         let (node, mut log, is_up) =
             (id.into(), log_of(simulator, world, id), !world.shared.down.contains(&id));
-        if log.extras.is_none() && !logs.has_voters {
-            return logs.update(node, log, is_up);
-        }
         let before = logs.of(node);
-        if let Some(evidence) = snapshots::restore(id, &mut log, before, checker.ledger().history())
+        if log.extras.is_some()
+            && let Some(evidence) =
+                snapshots::restore(id, &mut log, before, checker.ledger().history())
         {
             checker.report(PropertyId::CommittedPrefixAgreement, evidence, findings);
         }
+        if !is_up {
+            // Its view comes from a start that has not happened, and so commits nothing.
+            log.committed = log.committed.min(logs.high_watermark());
+            log.claimed = log.committed;
+        }
+        if simulator.refuses_below_minimum
+            && let Some(evidence) = replicas::appended_below_minimum(id, before, &log)
+        {
+            checker.report(PropertyId::MinInsyncAdmission, evidence, findings);
+        }
+        if !simulator.checks(Part::FollowerHw) && log.epoch > before.epoch {
+            with_old_hw.insert(node);
+        }
+        let may_fall = log.committed != before.committed
+            && with_old_hw.remove(node)
+            && !log.leads
+            && log.has_prefix_of(before, before.committed.entries());
+        if log.extras.is_none() && !logs.has_voters {
+            logs.update(node, log, is_up);
+        } else {
+            self.update_with_extras(id, log, is_up, findings);
+        }
+        if may_fall {
+            // To the ledger, this event means only that the node has forgotten its HW.
+            self.observe(Event::Crashed { node, lost_unfsynced: true }, findings);
+        }
+    }
+
+    /// Takes a view that may have applied state or voters.
+    fn update_with_extras(&mut self, id: Id, log: LogView, is_up: bool, findings: &mut Findings) {
+        let (Self { logs, checker, quorums, applying, .. }, node) = (&mut *self, id.into());
+        let before = logs.of(node);
+        let progress =
+            |it: &LogView| (it.committed, it.entries.len(), it.applied().map(|it| it.entries));
+        let has_reconfigured = is_up
+            && logs.alive.contains(node)
+            && before.members().is_some_and(|members| Some(members) != log.members())
+            && (before.leads || progress(&log) > progress(before));
         if is_up && (log.applied() != before.applied() || !logs.alive.contains(node)) {
             applying.insert(id);
         }
@@ -102,6 +159,40 @@ impl LogWatch {
             && let Some(evidence) = quorums.check(logs, node, members, committed.entries())
         {
             checker.report(PropertyId::MinInsyncAdmission, evidence, findings);
+        }
+        self.has_reconfigured |= has_reconfigured;
+    }
+
+    /// Asks the controller whom it may elect. While it is down, it elects nobody.
+    fn look_at_controller(&mut self, simulator: Simulator<'_>, world: &World) {
+        let Some((electable, ask)) = self.electable.as_mut().zip(simulator.electable) else {
+            return;
+        };
+        let before = std::mem::take(electable);
+        world.hosts[simulator.nodes].process.inspect(&mut |controller| {
+            let nodes = ask(controller).expect("`with_electable` needs the type of the controller");
+            *electable = nodes.iter().map(NodeId::from).collect::<NodeSet>().and(self.logs.nodes());
+        });
+        self.compared.take_if(|_| *electable != before);
+    }
+
+    /// Checks that the ISR and the electable nodes have the committed entries.
+    #[inline]
+    fn check_replicas(&mut self, findings: &mut Findings) {
+        let Self { logs, checker, electable, compared, .. } = self;
+        if std::mem::replace(compared, logs.revision()) == logs.revision() {
+            return;
+        }
+        if let Some(evidence) =
+            replicas::lacking(logs, checker.ledger().history(), logs.isr(), replicas::IN_ISR)
+        {
+            checker.report(PropertyId::CommittedPrefixAgreement, evidence, findings);
+        }
+        let (Some(nodes), history) = (*electable, checker.ledger().history()) else { return };
+        findings.tested[ELECTABLE.index()] += u64::from(!nodes.is_empty() && !history.is_empty());
+        if let Some(evidence) = replicas::lacking(logs, history, nodes, replicas::ELECTABLE) {
+            *electable = None;
+            findings.violations.push(Violation { property: ELECTABLE, evidence });
         }
     }
 
@@ -127,12 +218,14 @@ impl LogWatch {
     }
 
     pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
-        let Recovered { is_written, ticks, given_up, .. } = recovered;
+        let Recovered { is_written, ticks, given_up, target, .. } = recovered;
+        self.logs.target = target.unwrap_or(usize::MAX);
         given_up.iter().for_each(|node| _ = self.logs.exempt.insert(node.into()));
         self.observe(Event::RecoveryEnded { write_accepted: is_written, ticks }, findings);
         let logs = &self.logs;
-        let lags =
-            |&node: &NodeId| logs.of(node).has_unapplied() && logs.catching_up().contains(node);
+        let lags = |&node: &NodeId| {
+            logs.of(node).has_unapplied(logs.target) && logs.catching_up().contains(node)
+        };
         if let Some(node) = logs.alive.iter().find(lags) {
             let sentence = "{ticks} ticks after faults stopped, {node} has not applied offset {@offset}, which it knows to be committed";
             let evidence = Evidence::new("committed-entry-never-applied", sentence)
@@ -209,6 +302,8 @@ impl LogWatch {
             Id::all(simulator.nodes).for_each(|id| self.look(simulator, world, id, findings));
         } else if let Some(id) = id {
             self.look(simulator, world, id, findings);
+        } else if step.node().is_some() {
+            self.look_at_controller(simulator, world);
         }
         if let Some(event) = afterwards {
             self.observe(event, findings);
@@ -219,6 +314,7 @@ impl LogWatch {
         }
         self.logs.serving = None;
         self.end_step(simulator, findings);
+        self.check_replicas(findings);
         if self.awaits_commit && self.logs.high_watermark() > Offset::ZERO {
             self.awaits_commit = false;
             findings.tested[LEADER_BEFORE_COMMIT.index()] += 1;
@@ -276,12 +372,16 @@ impl LogWatch {
 
     /// Writes the identity; `renaming` must be in force.
     pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
-        let lossy: NodeSet = renaming.map_or(self.logs.lossy, |it| it.set(self.logs.lossy));
+        let with_old_hw = renaming.map_or(self.with_old_hw, |it| it.set(self.with_old_hw));
+        let epoch = self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1);
         words.word(
-            self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1) << 16
-                | u64::from(lossy.bits()),
+            epoch << 17 | u64::from(self.has_reconfigured) << 16 | u64::from(with_old_hw.bits()),
         );
-        words.word(self.reported as u64);
+        words.word((self.logs.lost.len() as u64) << 32 | self.reported as u64);
+        let lost = self.logs.lost.iter().map(|&(node, offset, entry)| {
+            digest(&(Id::new(node.index()), offset, entry.leader_epoch(), value_in(entry)))
+        });
+        lost.reduce(u128::wrapping_add).into_iter().for_each(|sum| words.write_u128(sum));
         if self.logs.has_voters {
             words.write_u128(self.quorums.digest());
         }

@@ -2,6 +2,7 @@
 
 use crate::log_view::final_members;
 use crate::{Id, LogView};
+use highwater_invariants::vocabulary::entry_at;
 use highwater_invariants::{
     Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
 };
@@ -14,7 +15,8 @@ use highwater_invariants::{
 pub(super) struct Logs {
     replicas: Vec<Stamped<Replica>>,
     pub alive: NodeSet,
-    pub lossy: NodeSet,
+    /// The entries that nodes have lost in crashes, and not got again. Each may have been confirmed before.
+    pub lost: Vec<(NodeId, Offset, Entry)>,
     /// Whether a running node has removed entries.
     pub has_truncated: bool,
     /// The latest epoch in which a node has led.
@@ -29,11 +31,13 @@ pub(super) struct Logs {
     pub has_voters: bool,
     /// The replicas that need not get the committed entries in recovery, even if they are members.
     pub exempt: NodeSet,
+    /// The number of committed entries that the others must get.
+    pub target: usize,
     revision: u64,
 }
 
 clone_in_place!(Logs:
-    plain { alive, lossy, has_truncated, epoch, leader, high_watermark, witness, serving, has_voters, exempt, revision } copied {} each { replicas } cloned {});
+    plain { alive, has_truncated, epoch, leader, high_watermark, witness, serving, has_voters, exempt, target, revision } copied { lost } each { replicas } cloned {});
 
 #[derive(Debug, Default)]
 struct Replica {
@@ -49,7 +53,8 @@ impl Logs {
         Self {
             replicas: (0..nodes).map(|_| Stamped::default()).collect(),
             alive: NodeSet::first(nodes),
-            lossy: NodeSet::EMPTY,
+            lost: Vec::new(),
+            target: usize::MAX,
             has_truncated: false,
             epoch: None,
             leader: None,
@@ -76,11 +81,15 @@ impl Logs {
         // A restart may find less than the start that stands for a node while it is down.
         if !log.entries.starts_with(&self.of(node).entries) {
             if !is_up || has_turned {
-                self.lossy.insert(node);
+                let before = (1..).map(Offset).zip(&self.replicas[node.index()].log.entries);
+                self.lost.extend(before.map(|(offset, &entry)| (node, offset, entry)));
             } else {
                 self.has_truncated = true;
             }
         }
+        self.lost.retain(|&(loser, offset, entry)| {
+            loser != node || entry_at(&log.entries, offset) != Some(entry)
+        });
         if log.leads {
             self.epoch = self.epoch.max(Some(log.epoch));
         }
@@ -171,8 +180,12 @@ impl View for Logs {
             .collect()
     }
 
-    fn lossy(&self) -> NodeSet {
-        self.lossy
+    fn catch_up_target(&self) -> usize {
+        self.target
+    }
+
+    fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
+        self.entry(node, offset) == Some(entry) || self.lost.contains(&(node, offset, entry))
     }
 
     fn witness(&self) -> Option<NodeId> {

@@ -6,15 +6,17 @@ mod linearizability;
 mod log_watch;
 mod logs;
 mod quorums;
+mod replicas;
 mod situations;
 mod snapshots;
 mod stated;
 
 pub(crate) use hints::hint;
 pub(crate) use situations::{SITUATIONS, situations};
-pub(crate) use stated::{CATCH_UP, FREE, Spelling, named, not_applicable, properties};
+pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
 use crate::recovery::{Recovered, Stall};
+use crate::setup::Part;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Request, Step};
 use commits::Commits;
@@ -99,8 +101,12 @@ impl Checks {
             Step::Read { read, .. } => Some(Request::Read(read)),
             _ => None,
         };
-        if let (Some(clients), Some(request)) = (&mut self.clients, request) {
-            clients.ask(request);
+        match (&mut self.clients, request) {
+            (Some(clients), Some(Request::Read(read))) if !simulator.checks(Part::FreshReads) => {
+                clients.ask_stale(read);
+            }
+            (Some(clients), Some(request)) => clients.ask(request),
+            _ => {}
         }
         if let (Some(commits), Some(Request::Write(value))) = (&mut self.commits, request) {
             commits.ask(value);
@@ -140,53 +146,60 @@ impl Checks {
     }
 
     pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
-        let Recovered { is_read, is_written, ticks, stall, .. } = recovered;
-        if let Some(stall) = stall {
-            let (kind, words) = match stall {
-                Stall::BeyondLimits => {
-                    return self.situations.iter_mut().for_each(|it| it.exceed_limits());
-                }
-                Stall::WhileDown(down) => {
-                    let request = if is_written {
-                        "read has been answered"
-                    } else {
-                        "write has been accepted"
-                    };
-                    (
-                        "not-served-while-down",
-                        format!("with only {down:?} down, no {request} in {ticks} ticks"),
-                    )
-                }
-                Stall::WhileIdle(lagging, other) => (
-                    "no-catch-up-without-writes",
-                    format!(
-                        "after {ticks} ticks without faults and without new writes, {lagging:?} lacks committed entries that {other} has"
-                    ),
-                ),
-            };
-            findings.tested[RECOVERY.index()] += u64::from(self.checks_recovery);
-            let violation = Violation { property: RECOVERY, evidence: Evidence::told(kind, words) };
-            return findings.violations.extend(self.checks_recovery.then_some(violation));
+        let Recovered { is_read, is_written, ticks, stall, stuck, .. } = recovered;
+        let is_excused =
+            recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
+        if let Some(situations) = &mut self.situations {
+            situations.end(&recovered, is_excused);
         }
-        let missing = |request: &str, hint: &str| {
-            let kind = if is_written { "no-read-answered" } else { "no-write-accepted" };
-            let words = format!("{ticks} ticks after faults stopped no {request}{hint}");
-            Violation { property: RECOVERY, evidence: Evidence::told(kind, words) }
-        };
-        let before = findings.violations.len();
-        if let Some(log) = &mut self.log {
+        let (before, tested) = (findings.violations.len(), findings.tested[RECOVERY.index()]);
+        // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
+        if let Some(log) = self.log.as_mut().filter(|_| stall.is_none() || is_excused) {
             restated(findings, |findings| log.end_recovery(recovered, findings));
-        } else if self.checks_recovery {
-            findings.tested[RECOVERY.index()] += 1;
-            findings
-                .violations
-                .extend((!is_written).then(|| missing("write has been accepted", "")));
         }
-        let is_violated = findings.violations[before..].iter().any(|it| it.property == RECOVERY);
-        if self.checks_recovery && is_written && !is_read && !is_violated {
-            let hint = "; if the protocol has no reads, call `without_reads`";
-            findings.violations.push(missing("read has been answered", hint));
+        findings.tested[RECOVERY.index()] = tested + u64::from(self.checks_recovery && !is_excused);
+        let violation = findings.violations[before..].iter().position(|it| it.property == RECOVERY);
+        if let Some(index) = violation.map(|index| before + index) {
+            // Too few intact voters excuse a stall, but no loss.
+            let kind = findings.violations[index].evidence.kind();
+            if is_excused && !["committed-entry-lost", "serves-a-shorter-history"].contains(&kind) {
+                findings.violations.remove(index);
+            }
+            return;
         }
+        let request = if is_written { "read has been answered" } else { "write has been accepted" };
+        let (kind, words) = match stall {
+            _ if is_excused || !self.checks_recovery => return,
+            Some(Stall::WhileDown(down)) => (
+                "not-served-while-down",
+                format!("with only {down:?} down, no {request} in {ticks} ticks"),
+            ),
+            Some(Stall::WhileIdle(lagging, other)) => (
+                "no-catch-up-without-writes",
+                format!(
+                    "after {ticks} ticks without faults and without new writes, {lagging:?} lacks committed entries that {other} has"
+                ),
+            ),
+            None if !is_written => {
+                ("no-write-accepted", format!("{ticks} ticks after faults stopped no {request}"))
+            }
+            None if !is_read => (
+                "no-read-answered",
+                format!(
+                    "{ticks} ticks after faults stopped no {request}; if the protocol has no reads, call `without_reads`"
+                ),
+            ),
+            None if stuck.is_empty() => return,
+            None => (
+                "node-never-recovers",
+                format!(
+                    "{ticks} ticks after faults stopped, {stuck:?} is still recovering, or keeps stopping with an intact disk"
+                ),
+            ),
+        };
+        findings
+            .violations
+            .push(Violation { property: RECOVERY, evidence: Evidence::told(kind, words) });
     }
 
     /// Writes the identity; `renaming` must be in force.

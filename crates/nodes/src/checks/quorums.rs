@@ -76,8 +76,7 @@ fn or_all(logs: &Logs, members: Option<Members>) -> Members {
         .or_all(logs.with_log().iter().map(|node| Id::new(node.index())).collect())
 }
 
-/// No node can know that another has lost an entry since it confirmed it.
 fn holders(logs: &Logs, index: usize, entry: Entry) -> Set<Id> {
-    let has_had = |node| logs.log(node).get(index) == Some(&entry) || logs.lossy.contains(node);
+    let has_had = |node| logs.has_had(node, Offset(index as u32 + 1), entry);
     Id::all(logs.nodes().len()).filter(|&id| has_had(id.into())).collect()
 }

@@ -1,12 +1,15 @@
 //! What a run has tried: the situations in which replicated logs usually fail, and abstract states.
 
 use crate::checks::logs::Logs;
+use crate::recovery::Recovered;
 use crate::setup::Setup;
 use crate::standing::{Standing, Standings};
-use crate::world::{Effects, World};
-use crate::{Id, Step};
+use crate::world::{Effects, Simulator, World};
+use crate::{Fault, Id, Step};
 use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 #[derive(Clone, Copy)]
 enum Situation {
@@ -24,10 +27,16 @@ enum Situation {
     RestartFromSnapshot,
     CommitWhileVotersDiffer,
     BeyondLimits,
+    MinutePasses,
+    UnjudgedService,
+    UnjudgedCatchUp,
+    UnjudgedWhileDown,
+    /// The first of [`CLAIMED`].
+    Claimed,
 }
 
 /// The paths of their counters, in the same order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 14] = [
+pub(crate) const SITUATIONS: [&str; 23] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -42,22 +51,55 @@ pub(crate) const SITUATIONS: [&str; 14] = [
     "situations.a node restarts from a snapshot",
     "situations.a commit while nodes know different voters",
     "situations.recovery is not checked: too few intact voters remain",
+    "situations.a minute passes on the clocks",
+    "not_judged.service in recovery, because a change of voters left too few intact ones",
+    "not_judged.the catch-up of a node that stopped over damaged data",
+    "not_judged.service while nodes are down, because further nodes became unfit",
+    "claimed_faults.lose_disk",
+    "claimed_faults.controller",
+    "claimed_faults.torn_write",
+    "claimed_faults.corruption",
+    "claimed_faults.io_error",
 ];
 
+/// The faults that a model has only if it claims them.
+const CLAIMED: [Fault; 5] =
+    [Fault::LoseDisk, Fault::Controller, Fault::TornWrite, Fault::Corruption, Fault::IoError];
+
+/// The numbers of the counters that a model has.
+fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
+    let end = match (&simulator.log, &simulator.state_machine) {
+        (None, _) => Situation::MessageOfEarlierEpoch,
+        (_, None) => Situation::CatchUpBySnapshot,
+        _ => Situation::MinutePasses,
+    };
+    let rest = if simulator.drift().is_some() {
+        Situation::MinutePasses
+    } else {
+        Situation::UnjudgedService
+    };
+    let claimed = (Situation::Claimed as usize..)
+        .zip(CLAIMED)
+        .filter(move |&(_, fault)| simulator.faults.has(fault));
+    (0..end as usize)
+        .chain(rest as usize..Situation::Claimed as usize)
+        .chain(claimed.map(|(number, _)| number))
+}
+
 /// The counters of a model.
-pub(crate) fn situations(setup: &Setup) -> &'static [&'static str] {
-    match (&setup.log, &setup.state_machine) {
-        (None, _) => &SITUATIONS[..Situation::MessageOfEarlierEpoch as usize],
-        (_, None) => &SITUATIONS[..Situation::CatchUpBySnapshot as usize],
-        _ => &SITUATIONS,
-    }
+pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
+    // The engines need static lists. There are fewer than 200 different ones.
+    static LISTS: Mutex<BTreeMap<u32, &[&str]>> = Mutex::new(BTreeMap::new());
+    let list = || &*numbers(simulator).map(|number| SITUATIONS[number]).collect::<Vec<_>>().leak();
+    let key = numbers(simulator).map(|number| 1 << number).sum();
+    LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
 }
 
 /// The situations of a run so far. They are no part of a state's identity.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Situations {
     /// A bit for each.
-    reached: u16,
+    reached: u32,
     /// The current abstract state.
     pub state: u64,
     /// Whether recovery has begun, which is not counted.
@@ -75,19 +117,38 @@ pub(crate) struct Situations {
 }
 
 impl Situations {
-    pub fn count(&self, counts: &mut [u64]) {
-        for (bit, count) in counts.iter_mut().enumerate() {
+    pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
+        for (bit, count) in numbers(simulator).zip(counts) {
             *count += u64::from(self.reached >> bit & 1);
         }
     }
 
     #[inline]
     fn reach(&mut self, situation: Situation, is_reached: bool) {
-        self.reached |= u16::from(is_reached) << situation as u16;
+        self.reached |= u32::from(is_reached) << situation as u32;
     }
 
-    pub fn exceed_limits(&mut self) {
-        self.reach(Situation::BeyondLimits, true);
+    /// Notes what recovery has not judged.
+    pub fn end(&mut self, recovered: &Recovered, is_excused: bool) {
+        self.reach(Situation::BeyondLimits, is_excused);
+        self.reach(Situation::UnjudgedService, is_excused);
+        self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
+        self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
+    }
+
+    #[inline]
+    fn note_claimed(&mut self, step: &Step, effects: &Effects) {
+        let happened: [bool; CLAIMED.len()] = [
+            matches!(step, Step::LoseDisk { .. }),
+            (step.is_crash() || matches!(step, Step::Pause { .. }))
+                && step.node() == Some(Id::CONTROLLER),
+            matches!(step, Step::TornWrite { .. }),
+            matches!(step, Step::Corruption { .. }),
+            effects.has_io_error,
+        ];
+        for (bit, has_happened) in (Situation::Claimed as u32..).zip(happened) {
+            self.reached |= u32::from(has_happened) << bit;
+        }
     }
 
     /// Looks at a step that has been applied.
@@ -101,6 +162,11 @@ impl Situations {
         if self.is_over {
             return;
         }
+        self.note_claimed(step, effects);
+        self.reach(
+            Situation::MinutePasses,
+            world.shared.clocks.as_ref().is_some_and(|it| it.elapsed_ticks() >= 60_000),
+        );
         let before = step.node().map(|node| self.standings.of(node)).unwrap_or_default();
         match *step {
             Step::Deliver { from, to, .. } => {

@@ -2,11 +2,9 @@
 
 use crate::log_view::value_in;
 use crate::picture::with_own_epochs;
-use crate::setup::Setup;
+use crate::setup::{Part, Setup};
 use crate::{Id, Value};
-use highwater_invariants::{
-    Entry, INVARIANT_COUNT, KeyId, Names, NodeId, PropertyId, Selection, ValueId,
-};
+use highwater_invariants::{Entry, KeyId, Names, NodeId, PropertyId, Selection, ValueId};
 
 const fn stated(invariant: PropertyId, statement: &'static str) -> PropertyId {
     PropertyId::new(invariant.index(), invariant.name(), statement)
@@ -27,9 +25,6 @@ pub(super) const RECOVERY: PropertyId = stated(
      committed entries, and are in the ISR if there is one",
 );
 
-/// The name of the part of `recovery` that concerns the logs.
-pub(crate) const CATCH_UP: &str = "catch-up";
-
 /// It has the number of an invariant of `isr` that nodes lack, so that they keep their room for properties of their own.
 pub(super) const COMMITTED_VALUES: PropertyId = PropertyId::new(
     PropertyId::CommittedDataReplay.index(),
@@ -46,23 +41,29 @@ pub(super) const APPLIED_STATE: PropertyId = PropertyId::new(
 
 /// Without a leader, most invariants would pass with little to check.
 pub(super) const LEADER_BEFORE_COMMIT: PropertyId = PropertyId::new(
-    INVARIANT_COUNT,
+    FREE - 1,
     "leader-before-commit",
     "nothing is committed before some node has led",
 );
 
-/// The first number that no built-in invariant has.
-pub(crate) const FREE: usize = INVARIANT_COUNT + 1;
+pub(super) const ELECTABLE: PropertyId = PropertyId::new(
+    PropertyId::StrongIsr.index(),
+    "electable-has-committed",
+    "every node that the controller may elect has every committed entry, except those that it has lost in a crash",
+);
 
-const ALL: [PropertyId; 12] = [
+/// The first number of a model's own properties. It must not grow, or released models would lack room for theirs.
+pub(crate) const FREE: usize = 23;
+
+const ALL: [PropertyId; 13] = [
     stated(
         PropertyId::HwMonotonicity,
         "the HW that a node knows decreases only if the node crashes",
     ),
     stated(
         PropertyId::CommittedPrefixAgreement,
-        "all nodes take the same entries for committed; the latest leader has every committed entry; members of its \
-         ISR agree up to the HW",
+        "all nodes take the same entries for committed; the latest leader has every committed entry, and so does \
+         each member of its ISR, unless it has lost that entry in a crash",
     ),
     stated(
         PropertyId::StaleEpochRejection,
@@ -84,6 +85,7 @@ const ALL: [PropertyId; 12] = [
     APPLIED_STATE,
     LINEARIZABLE,
     RECOVERY,
+    ELECTABLE,
     LEADER_BEFORE_COMMIT,
 ];
 
@@ -96,7 +98,9 @@ pub(crate) fn named(name: &str) -> Option<PropertyId> {
 fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static str>)> {
     let is = |one: &PropertyId, other: PropertyId| one.index() == other.index();
     let asked = ALL.into_iter().filter(move |it| {
-        setup.log.is_some() && (setup.state_machine.is_some() || !is(it, APPLIED_STATE))
+        setup.log.is_some()
+            && (setup.state_machine.is_some() || !is(it, APPLIED_STATE))
+            && (setup.electable.is_some() || !is(it, ELECTABLE))
             || setup.is_linearizable && is(it, LINEARIZABLE)
             || setup.has_writes && is(it, RECOVERY)
     });
@@ -121,7 +125,8 @@ pub(super) fn selection(setup: &Setup) -> Selection {
 pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)> {
     let whole =
         asked_for(setup).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?)));
-    whole.chain(setup.without_catch_up.map(|why| (CATCH_UP, why))).collect()
+    let parts = Part::NAMES.into_iter().zip(setup.excepted_parts);
+    whole.chain(parts.filter_map(|(name, why)| Some((name, why?)))).collect()
 }
 
 /// The names in evidence and notices.

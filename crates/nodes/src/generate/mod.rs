@@ -106,6 +106,24 @@ pub(crate) fn near<N: Node>(model: &Nodes<N>, given: (usize, &[Step]), index: u6
     simplify::with_new_numbers(run_near(model, given, &mut Dice::new(0, index), next))
 }
 
+/// Draws the choice of an offered step. Sometimes it also lengthens a wait or delays an I/O error beyond what is
+/// offered: code may compare its clock with any duration, and a step may make any number of writes.
+#[inline]
+fn vary(setup: &Setup, world: &World, mut step: Step, dice: &mut Dice) -> Step {
+    match &mut step {
+        Step::Wait { ticks } if dice.chance(1, 4) => {
+            *ticks =
+                (u16::MAX >> dice.pick(&[0, 0, 0, 1, 2, 3, 4, 6, 8])).min(world.slack_ticks(setup));
+        }
+        Step::IoError { after, .. } if dice.chance(1, 3) => {
+            let end = dice.pick(&[8, 8, 16, 16, 64, 255]);
+            *after = dice.below(end) as u8;
+        }
+        _ => {}
+    }
+    setup.draw_choice(step, dice)
+}
+
 /// The next timer of these nodes by a true clock. Each may be late by half its length, as timers of elections are.
 fn next_timer(setup: &Setup, world: &World, nodes: Set<Id>, dice: &mut Dice) -> Option<Step> {
     let mut next = None;

@@ -4,7 +4,7 @@
 //! So a run gets far in one direction, while a part of the cluster stays in the past.
 
 use super::steps::WEIGHT_MAX;
-use super::{Strategy, next_timer};
+use super::{Strategy, next_timer, vary};
 use crate::standing::Standings;
 use crate::step::{self, KINDS};
 use crate::world::{InFlight, Simulator, World};
@@ -161,7 +161,7 @@ impl<'m> Scenes<'m> {
             }
             (self.steps, self.active) = (self.steps + 1, step.node().unwrap_or(self.active));
             self.empty = 0;
-            return Some(self.simulator.draw_choice(step, &mut self.dice));
+            return Some(vary(&self.simulator, world, step, &mut self.dice));
         }
         None
     }

@@ -4,7 +4,7 @@
 //! the kind of its next step first, and then a step of that kind. Each run has its own weights (swarm testing), and its
 //! own priorities among links, which change a few times (as in PCT).
 
-use super::{MIXES, Strategy, next_timer};
+use super::{MIXES, Strategy, next_timer, vary};
 use crate::step::{self, KINDS};
 use crate::world::{InFlight, Simulator, World};
 use crate::{Id, Step};
@@ -194,6 +194,6 @@ impl Strategy for Steps<'_> {
             self.draw(world)
         })?;
         self.active = step.node().unwrap_or(self.active);
-        Some(self.simulator.draw_choice(step, &mut self.dice))
+        Some(vary(&self.simulator, world, step, &mut self.dice))
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::disk::Loss;
 use crate::setup::Setup;
+use crate::world::down_log::DownLog;
 use crate::world::wire::InFlight;
 use crate::world::{Effects, Input, Simulator, World, tell};
 use crate::{Action, Fault, Id, MessageName, Request, Step};
@@ -37,6 +38,14 @@ impl World {
             Err(why) => Outcome::Refused(why),
             Ok(()) if self.shared.wire.len() > IN_FLIGHT_MAX => {
                 Outcome::Halted("more than 4,096 messages are in flight")
+            }
+            Ok(())
+                if effects.disk_operations > u8::MAX.into()
+                    && simulator.faults.has(Fault::IoError) =>
+            {
+                Outcome::Halted(
+                    "a step has more than 255 writes and syncs, so io_error cannot reach all",
+                )
             }
             Ok(()) => Outcome::Applied(()),
         }
@@ -98,6 +107,7 @@ impl World {
             }
             Step::Restart { node, choice } => {
                 require(self.shared.down.remove(&node), "the node is up")?;
+                self.hosts[setup.place(node)].down_log = DownLog::default();
                 self.shared.disks.iter_mut().for_each(|disks| _ = disks.stopped.remove(&node));
                 (node, Input::Start, choice)
             }
@@ -259,6 +269,7 @@ impl World {
         let (shared, host) = (&mut self.shared, &mut *self.hosts[setup.place(node)]);
         host.process.stop(loss);
         host.timers.set.clear();
+        host.down_log = DownLog::since(shared.clock(node));
         shared.down.insert(node);
         shared.paused.remove(&node);
         shared.clients.disconnect(node);

@@ -25,6 +25,11 @@ impl Clocks {
         }
     }
 
+    /// The time since the start, on the first clock.
+    pub fn elapsed_ticks(&self) -> u64 {
+        (self.now[0] - Self::new(0).now[0]) / TICK
+    }
+
     fn slowness(&self, node: usize) -> u64 {
         100 + if self.slow.contains(&Id::new(node)) { self.drift.into() } else { 0 }
     }

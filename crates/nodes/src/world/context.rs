@@ -36,6 +36,9 @@ pub(crate) struct Effects {
     pub outcomes: usize,
     /// Whether the node has ended its own process.
     pub has_stopped: bool,
+    /// Number of writes and syncs, and whether one has failed.
+    pub disk_operations: usize,
+    pub has_io_error: bool,
 }
 
 impl Default for Effects {
@@ -48,6 +51,8 @@ impl Default for Effects {
             sent: None,
             outcomes: 1,
             has_stopped: false,
+            disk_operations: 0,
+            has_io_error: false,
         }
     }
 }
@@ -85,12 +90,14 @@ impl Context<'_> {
         if self.effects.has_stopped {
             return Err(io::Error::other("the node has stopped"));
         }
+        self.effects.disk_operations += 1;
         if !self.shared.disks.as_mut().is_some_and(|disks| disks.fails_now(self.id)) {
             return Ok(());
         }
         if let Some(story) = &mut self.story {
             tell::io_error(self.setup.place(self.id), operation, story);
         }
+        self.effects.has_io_error = true;
         Err(io::Error::other("simulated I/O error"))
     }
 

@@ -6,11 +6,12 @@ use crate::storage::Damage;
 use crate::world::apply::{NOT_CLAIMED, Possible, require};
 use crate::world::{Effects, Simulator, World, tell};
 use crate::{Fault, Id, Step, step};
+use highwater_base::panics::caught;
 use highwater_engine::model::Kind;
 use highwater_engine::panel::Story;
 use highwater_engine::sim::MessageId;
 
-/// The most writes and syncs that succeed before a failing one. One step may make several.
+/// The most writes and syncs that succeed before a failing one, unless a step makes more.
 const SUCCESSES_MAX: u8 = 3;
 
 fn damage_of(setup: &Setup, fault: Fault) -> Option<&dyn Damage> {
@@ -65,6 +66,45 @@ impl World {
             }
             _ => {}
         }
+    }
+
+    /// Offers errors of the later writes and syncs of the longest step that can follow, among `steps[first..]` and a
+    /// restart. Only trying a step shows how many it makes.
+    pub(super) fn add_late_io_errors(
+        &self,
+        simulator: Simulator<'_>,
+        steps: &mut Vec<Step>,
+        first: usize,
+    ) {
+        let mut late = Vec::new();
+        for offered in &steps[first..] {
+            let &Step::IoError { node, after: 0 } = offered else { continue };
+            let mut most = 0;
+            // Depth first: a step that takes the node down is followed by each of its restarts.
+            let own = steps[first..]
+                .iter()
+                .filter(|it| it.node() == Some(node) && !matches!(it, Step::IoError { .. }));
+            let mut trials: Vec<_> = own.map(|step| (self.clone(), step.clone(), 0)).collect();
+            while let Some((mut world, step, before)) = trials.pop() {
+                let mut effects = Effects::default();
+                let has_ended =
+                    caught(|| world.apply(simulator, &step, &mut effects, None)).is_ok();
+                let made = before + effects.disk_operations;
+                most = most.max(made);
+                if has_ended
+                    && world.shared.down.contains(&node)
+                    && !matches!(step, Step::Restart { .. })
+                {
+                    let mut restarts = vec![Step::Restart { node, choice: 0 }];
+                    world.add_choices(simulator, &mut restarts, 0);
+                    trials
+                        .extend(restarts.into_iter().map(|restart| (world.clone(), restart, made)));
+                }
+            }
+            let most = u8::try_from(most).unwrap_or(u8::MAX);
+            late.extend((SUCCESSES_MAX + 1..most).map(|after| Step::IoError { node, after }));
+        }
+        steps.append(&mut late);
     }
 
     /// Tears a write, or corrupts a disk. A way beyond the last means the last, so that shrinking can shorten the log.

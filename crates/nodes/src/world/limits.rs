@@ -1,6 +1,7 @@
 //! The limits of faults.
 
 use crate::members::Members;
+use crate::setup::Setup;
 use crate::world::apply::{NOT_CLAIMED, Possible, require};
 use crate::world::{Simulator, World};
 use crate::{Fault, Id, Limit, LogView};
@@ -21,9 +22,14 @@ impl World {
         hit.remove(&Id::CONTROLLER);
         hit.insert(node);
         if fault == Fault::Crash && faults.most(fault, nodes) < nodes {
-            hit.extend(Id::all(nodes).filter(|id| self.hosts[id.index()].process.is_recovering()));
+            hit.extend(self.recovering(&simulator) - [Id::CONTROLLER].into());
         }
         require(self.is_within(simulator, faults.limit(fault), hit), NOT_CLAIMED)
+    }
+
+    /// The nodes that are up, and still need their peers to get their state back.
+    pub fn recovering(&self, setup: &Setup) -> Set<Id> {
+        setup.ids().filter(|&id| self.hosts[setup.place(id)].process.is_recovering()).collect()
     }
 
     /// Counts a fault against its limit, if it can hit the node.

@@ -4,6 +4,7 @@ mod apply;
 mod clocks;
 mod context;
 mod disk_faults;
+mod down_log;
 mod identity;
 mod input;
 mod limits;
@@ -29,6 +30,7 @@ pub(crate) use wire::InFlight;
 
 use crate::step::OUTCOMES_MAX;
 use crate::{Id, LogView, Step};
+use down_log::DownLog;
 use highwater_base::panics::caught;
 use highwater_engine::panel::Story;
 use highwater_invariants::{Stamped, clone_in_place};
@@ -52,9 +54,10 @@ clone_in_place!(World: copied {} each { hosts } cloned { replicas, shared, simul
 pub(crate) struct Host {
     pub process: Box<dyn Process>,
     pub timers: Timers,
+    down_log: DownLog,
 }
 
-clone_in_place!(Host: copied {} cloned { process, timers });
+clone_in_place!(Host: copied {} cloned { process, timers, down_log });
 
 impl World {
     /// Initial state number `start`. Its digits are the choices of the nodes that choose when they start.
@@ -66,7 +69,7 @@ impl World {
         let Factories { replica, controller, simulation } = *simulator.factories;
         let host = |id| {
             let new = controller.filter(|_| id == Id::CONTROLLER).unwrap_or(replica);
-            Host { process: new(), timers: Timers::default() }
+            Host { process: new(), timers: Timers::default(), down_log: DownLog::default() }
         };
         let hosts = simulator.ids().map(host).map(Stamped::new).collect();
         let simulation = simulation.map(|new| new());
@@ -125,7 +128,7 @@ impl World {
         mut story: Option<&mut Story>,
     ) {
         let first = self.shared.wire.next_id();
-        let Host { process, timers } = &mut *self.hosts[simulator.place(id)];
+        let Host { process, timers, .. } = &mut *self.hosts[simulator.place(id)];
         let (setup, shared) = (simulator.setup, &mut self.shared);
         let context =
             Context { id, choice, setup, timers, shared, effects, story: story.as_deref_mut() };
@@ -162,15 +165,16 @@ impl World {
 
     /// The log of a replica; for one that is down, the log that it would start with. `None` if the model has no logs.
     pub fn log(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
-        let (view, process) = (simulator.log?.view, &self.hosts[id.index()].process);
-        let log = process.log(view).or_else(|| {
+        let (view, Host { process, down_log, .. }) =
+            (simulator.log?.view, &*self.hosts[id.index()]);
+        let start = |clock| {
             let (mut process, mut effects) = (process.clone(), Effects::default());
             let context = Context {
                 id,
                 choice: 0,
                 setup: simulator.setup,
                 timers: &mut Timers::default(),
-                shared: &mut Shared::aside(id, Local { clock: self.shared.clock(id), failing: 0 }),
+                shared: &mut Shared::aside(id, Local { clock, failing: 0 }),
                 effects: &mut effects,
                 story: None,
             };
@@ -183,7 +187,8 @@ impl World {
                 .ok()
                 .filter(|_| !effects.has_stopped)
                 .unwrap_or_else(|| Some(LogView::default()))
-        })?;
+        };
+        let log = process.log(view).or_else(|| down_log.get(start))?;
         Some(if self.shared.down.contains(&id) { log.leading(false) } else { log })
     }
 }

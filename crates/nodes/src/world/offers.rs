@@ -17,6 +17,9 @@ impl World {
             self.offer_kind(simulator, Kind(kind), steps);
         }
         self.add_choices(simulator, steps, first);
+        if simulator.faults.has(Fault::IoError) {
+            self.add_late_io_errors(simulator, steps, first);
+        }
     }
 
     /// Adds the other choices of the steps from index `first` on.

@@ -86,7 +86,12 @@ impl World {
         require(std::mem::replace(&mut clocks.slow, slow) != slow, "these clocks are slow already")
     }
 
-    /// Offers powers of two, up to twice the longest timer.
+    /// The longest possible wait.
+    pub fn slack_ticks(&self, setup: &Setup) -> u16 {
+        (self.slack(setup) / TICK).try_into().unwrap_or(u16::MAX)
+    }
+
+    /// Offers powers of two, up to twice the longest timer. A search also draws longer waits.
     pub(super) fn offer_waits(&self, setup: &Setup, add: impl FnMut(Step)) {
         let timers = self.hosts.iter().flat_map(|host| &host.timers.set);
         let longest = timers.map(|timer| 2 * u64::from(timer.ticks)).max().filter(|&it| it > 0);

@@ -119,6 +119,14 @@ forward! {
             untyped::<M>(Checked::near(self, start, &typed::<M>(operations), index))
         }
 
+        fn followed(&self, start: usize, operations: &[AnyOperation], index: u64) -> Option<(Vec<AnyOperation>, usize)> {
+            Checked::followed(self, start, &typed::<M>(operations), index).map(|(all, missed)| (untyped::<M>(all), missed))
+        }
+
+        fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
+            Checked::ignores_option(self, parameter)
+        }
+
         fn rescheduled(
             &self,
             start: usize,

@@ -9,7 +9,7 @@ use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
     CandidateResult, Finding, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
-    coverage_json, not_covered, survey,
+    coverage_json, not_covered, survey, unmet_claims,
 };
 use highwater_engine::model::{Checked, Scope};
 use highwater_engine::run::{caught, difference_of_runs};
@@ -315,6 +315,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let checked: Vec<_> = self.selection.among(&self.model.properties()).collect();
         let mut open = not_covered(&result.coverage);
         open.retain(|name| checked.iter().any(|property| property.name() == name));
+        open.extend(unmet_claims(&result.coverage));
         if result.verdict == SearchVerdict::Clean {
             warn_of_overflow(&self.model, self.search.json)?;
         }

@@ -1,0 +1,83 @@
+//! What the nodes must reach in recovery: all are running, and have the committed entries.
+
+use crate::log_view::{final_members, value_in};
+use crate::world::{Simulator, World};
+use crate::{Id, LogView};
+use highwater_engine::collections::Set;
+
+/// The nodes that have stopped over damaged data.
+pub(crate) fn given_up(world: &World) -> Set<Id> {
+    world.shared.stopped() & world.shared.damaged()
+}
+
+/// The members that are still recovering, or that have stopped themselves although their disk is intact.
+pub(crate) fn stuck(simulator: Simulator<'_>, world: &World) -> Set<Id> {
+    let shared = &world.shared;
+    let stuck =
+        world.recovering(&simulator) | (shared.stopped() - shared.damaged() - shared.without_disk);
+    if stuck.is_empty() {
+        return stuck;
+    }
+    let logs: Vec<_> =
+        Id::all(simulator.nodes).filter_map(|node| world.log(simulator, node)).collect();
+    let members = final_members(logs.iter());
+    stuck.iter().filter(|&node| node == Id::CONTROLLER || members.has(node)).collect()
+}
+
+/// The nodes that must catch up, with their logs.
+pub(crate) struct Replicas(Vec<(Id, LogView)>);
+
+impl Replicas {
+    pub fn of(simulator: Simulator<'_>, world: &World) -> Self {
+        let logs =
+            Id::all(simulator.nodes).filter_map(|node| Some((node, world.log(simulator, node)?)));
+        let logs = logs.filter(|(node, log)| !log.is_absent && !given_up(world).contains(node));
+        let mut logs: Vec<_> = logs.map(|(node, log)| (node, log.comparable(&simulator))).collect();
+        let members = final_members(logs.iter().map(|(_, log)| log));
+        logs.retain(|&(node, _)| members.has(node));
+        Self(logs)
+    }
+
+    fn logs(&self) -> impl Iterator<Item = &LogView> {
+        self.0.iter().map(|(_, log)| log)
+    }
+
+    /// The node that knows of the last commit.
+    fn best(&self) -> Option<&(Id, LogView)> {
+        self.0.iter().max_by_key(|(_, log)| log.committed)
+    }
+
+    /// Moves the number of entries that all must get: at first to all committed ones, and later only to a client's value.
+    /// A leader that keeps writing blank entries would otherwise be ahead for ever.
+    pub fn raise(&self, target: &mut Option<usize>) -> usize {
+        let committed =
+            self.best().map_or(&[][..], |(_, log)| &log.entries[..log.committed.entries()]);
+        let values = committed
+            .iter()
+            .rposition(|&entry| value_in(entry).is_some())
+            .map_or(0, |last| last + 1);
+        *target.insert(target.map_or(committed.len(), |target| target.max(values)))
+    }
+
+    /// The nodes that lack some of the first `target` entries, and one that has them.
+    pub fn lagging(&self, target: usize) -> Option<(Set<Id>, Id)> {
+        let (best, log) = self.best()?;
+        let lacks = |it: &LogView| {
+            it.entries.len() < target || !it.has_prefix_of(log, target.min(log.entries.len()))
+        };
+        let lagging: Set<Id> =
+            self.0.iter().filter(|(_, it)| lacks(it)).map(|&(node, _)| node).collect();
+        (!lagging.is_empty()).then_some((lagging, *best))
+    }
+
+    /// Whether all have and apply the first `target` entries, and are in the ISR if there is one.
+    pub fn have_converged(&self, target: usize) -> bool {
+        let latest = self.logs().filter(|log| log.leads).max_by_key(|log| log.epoch);
+        let has_full_isr = latest.map_or(self.logs().all(|log| log.isr.is_empty()), |it| {
+            it.isr.is_empty() || self.0.iter().all(|&(node, _)| it.isr.contains(node.into()))
+        });
+        has_full_isr
+            && self.lagging(target).is_none()
+            && !self.logs().any(|log| log.has_unapplied(target))
+    }
+}
