@@ -1,0 +1,47 @@
+"""The parts of a model's description."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Literal
+
+Claim = Literal[
+    "clients",
+    "linearizable",
+    "log",
+    "applied-values",
+    "refusing-below-min-insync",
+    "catching-up-without-writes",
+    "without-reads",
+]
+
+
+class UsageError(BaseException):
+    """A wrong use of this library. It is no violation, and `except Exception` does not hide it."""
+
+
+@dataclass(frozen=True)
+class Rule:
+    """A guard that `--without` disables. With `off`, it is disabled unless `--with` names it."""
+
+    help: str
+    off: bool = False
+
+
+@dataclass(frozen=True)
+class Option:
+    """A number from `min` to `max`, or a text, which `check` may refuse with a ValueError."""
+
+    help: str
+    default: int | str
+    min: int = 0
+    max: int | None = None
+    check: Callable[[str], object] | None = None
+
+
+@dataclass(frozen=True)
+class Action:
+    """An operator's request, which calls the method `name`, unless the option `needs` is 0."""
+
+    name: str
+    with_peer: bool = False
+    needs: str | None = None

@@ -1,0 +1,253 @@
+"""The class that users extend."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import Any, ClassVar, NoReturn, TypeVar
+
+from ._declarations import Action, UsageError
+from ._encoding import encode, order
+from ._text import fields_text
+
+T = TypeVar("T")
+
+CONTROLLER = 0
+"""The controller's number. Replicas count from 1."""
+
+
+@dataclass
+class Log:
+    """A replica's log. The invariants see nothing else of a replica."""
+
+    epoch: int
+    """The latest epoch (term, view, ballot) that the node knows of."""
+    entries: Sequence[tuple[int, int | None]]
+    """Each entry's epoch, and its client's value if it has one."""
+    committed: int
+    """The number of entries known to be committed, including those in a snapshot."""
+    leads: bool = False
+    isr: Iterable[int] | None = None
+    """The replicas that a leader waits for, itself included. It needs `min_insync`."""
+    min_insync: int | None = None
+    quorum: int | None = None
+    """The number of replicas that must have a write, if it is not a majority."""
+    snapshot: tuple[int, int] | None = None
+    """The last epoch and the length of a snapshot that precedes `entries`."""
+    applied: tuple[int, Sequence[int]] | None = None
+    """The number of applied entries and their values, for the claim `applied-values`."""
+    voters: Iterable[int] | None = None
+    outgoing_voters: Iterable[int] | None = None
+    learners: Iterable[int] | None = None
+
+
+class Stopped(BaseException):
+    """Ends the step of a node that stops."""
+
+
+class Step:
+    """The input and the effects of one step."""
+
+    def __init__(self, request: dict[str, Any], config: Any, has_clock: bool) -> None:
+        self.request, self.config, self.has_clock = request, config, has_clock
+        self.effects: list[Any] = []
+        self.choice: int = request.get("choice", 0)
+        self.until_failure: int = request.get("failing", 0)
+
+    def add(self, **effect: Any) -> None:
+        self.effects.append(effect)
+
+    def use_disk(self, **effect: Any) -> bool:
+        self.effects.append(effect)
+        self.until_failure -= 1
+        return self.until_failure != 0
+
+
+class Node:
+    """A replica or a controller. Its attributes are its memory, which a crash erases.
+
+    Each call of a handler is one atomic, deterministic step. Its messages and answers leave after
+    its writes and syncs, whatever their order in the code.
+    """
+
+    __slots__ = ("_highwater",)
+    _highwater: Step
+
+    actions: ClassVar[Sequence[Action]] = ()
+    """The requests that an operator may make at any time."""
+    chooses: ClassVar[bool] = False
+    """Whether the node calls `choose`."""
+
+    # Handlers
+
+    def start(self, disk: Any) -> None:
+        """Starts or restarts the node. `disk` is the saved value or None; with `files`, a dict."""
+
+    def receive(self, sender: int, kind: str, fields: dict[str, Any]) -> None:
+        """Handles a message. The default calls `on_KIND(sender, **fields)`."""
+        getattr(self, f"on_{kind}")(sender, **fields)
+
+    def timeout(self, name: str) -> None:
+        """Handles a timer. The default calls the method `name`."""
+        getattr(self, name)()
+
+    def write(self, value: int) -> None:
+        """Handles a client's write. Any node may answer it, at once, later or never."""
+        raise UsageError("a client writes: define write(self, value), or pass claims=[] to serve")
+
+    def read(self, read: int) -> None:
+        """Handles the client's read with this number."""
+        raise UsageError(
+            'a client reads: define read(self, read), or add "without-reads" to claims'
+        )
+
+    # Observations, which must not change the node
+
+    def view(self) -> Log | None:
+        """The node's log, or None if it keeps none."""
+        return None
+
+    def summary(self) -> str | None:
+        """The text in the node's lane of a picture."""
+        return None
+
+    def is_recovering(self) -> bool:
+        """Whether the node needs its peers to get its state back, and so counts as down."""
+        return False
+
+    def electable(self) -> Iterable[int] | None:
+        """The replicas that a controller may elect. Each must have every committed entry."""
+        return None
+
+    def epoch_of(self, kind: str, fields: dict[str, Any]) -> int | None:
+        """A message's epoch, if a node of a later epoch must ignore it."""
+        return None
+
+    def message_summary(self, kind: str, fields: dict[str, Any]) -> str | None:
+        """The text that stands for a message's fields in pictures."""
+        return None
+
+    # Surroundings
+
+    @property
+    def id(self) -> int:
+        """This node's number."""
+        return int(self._highwater.request["id"])
+
+    @property
+    def nodes(self) -> list[int]:
+        """All replicas."""
+        return list(range(1, self._highwater.request["nodes"] + 1))
+
+    @property
+    def peers(self) -> list[int]:
+        """All other replicas."""
+        return [node for node in self.nodes if node != self.id]
+
+    @property
+    def majority(self) -> int:
+        """The size of the smallest majority of replicas."""
+        return len(self.nodes) // 2 + 1
+
+    @property
+    def config(self) -> Any:
+        """The rules and options, as attributes."""
+        return self._highwater.config
+
+    @property
+    def seed(self) -> int:
+        """A seed for random numbers under `serve(..., seeds=N)`, or else 0."""
+        return int(self._highwater.request.get("seed", 0))
+
+    @property
+    def now(self) -> int:
+        """The node's clock in microseconds. A tick is 1,000 of them."""
+        if not self._highwater.has_clock:
+            raise UsageError("`now` needs serve(..., clock_drift=PERCENT)")
+        return int(self._highwater.request.get("now", 0))
+
+    # Effects
+
+    def send(self, to: int, kind: str, /, **fields: Any) -> None:
+        """Sends a message with a copy of `fields`."""
+        self.__send([to], kind, fields)
+
+    def broadcast(self, kind: str, /, **fields: Any) -> None:
+        """Sends a message to all `peers`."""
+        self.__send(self.peers, kind, fields)
+
+    def __send(self, receivers: list[int], kind: str, fields: dict[str, Any]) -> None:
+        message = {
+            "kind": kind,
+            "epoch": self.epoch_of(kind, fields),
+            "summary": self.message_summary(kind, fields),
+        }
+        if fields:
+            message.update(body=encode(fields), text=fields_text(fields))
+        for to in receivers:
+            if to not in range(self._highwater.request["nodes"] + 1):
+                raise ValueError(f"there is no node {to!r}")
+            self._highwater.add(send={"to": to, **message})
+
+    def set_timer(self, name: str, ticks: int) -> None:
+        """Sets or restarts a timer, which fires once. Without clocks, it may fire at any moment."""
+        self._highwater.add(set_timer={"name": name, "ticks": ticks})
+
+    def cancel_timer(self, name: str) -> None:
+        """Cancels a timer, if it is set."""
+        self._highwater.add(cancel_timer=name)
+
+    def save(self, disk: Any, file: str | None = None) -> None:
+        """Replaces the content of the disk or of one file. An I/O error stops the node."""
+        if not self.try_save(disk, file):
+            self.stop()
+
+    def sync(self, file: str | None = None) -> None:
+        """Makes the writes so far survive a power loss. An I/O error stops the node."""
+        if not self.try_sync(file):
+            self.stop()
+
+    def try_save(self, disk: Any, file: str | None = None) -> bool:
+        """Like `save`, but returns False after an I/O error, which leaves the disk as it was."""
+        return self._highwater.use_disk(save={"disk": encode(disk), "file": file, "checked": True})
+
+    def try_sync(self, file: str | None = None) -> bool:
+        """Like `sync`, but returns False after an I/O error, which loses the unsynced writes."""
+        return self._highwater.use_disk(sync={"file": file, "checked": True})
+
+    def stop(self) -> NoReturn:
+        """Ends the node as a crash does. The messages and answers of this step never leave."""
+        self._highwater.effects.append("stop")
+        raise Stopped
+
+    def choose(self, options: Iterable[T]) -> T:
+        """One of `options`; Highwater tries each. A step may have up to 256 outcomes."""
+        if not self.chooses:
+            raise UsageError(f"`choose` needs `chooses = True` in class {type(self).__name__}")
+        listed: list[T] = (
+            sorted(options, key=order) if isinstance(options, set | frozenset) else list(options)
+        )
+        if not listed:
+            raise ValueError("`choose` needs at least one option")
+        step = self._highwater
+        step.add(choose=len(listed))
+        step.choice, index = divmod(step.choice, len(listed))
+        return listed[index]
+
+    def acknowledge(self, value: int) -> None:
+        """Tells the client that its write is committed."""
+        self._highwater.add(acknowledge=value)
+
+    def refuse_write(self, value: int) -> None:
+        """Tells the client that its write has no effect."""
+        self._highwater.add(refuse_write=value)
+
+    def answer_log(self, read: int, values: Iterable[int]) -> None:
+        """Answers a read with all committed values."""
+        self._highwater.add(answer_log={"read": read, "values": list(values)})
+
+    def answer_value(self, read: int, value: int | None) -> None:
+        """Answers a read with the last committed value, or None if there is none."""
+        self._highwater.add(answer_value={"read": read, "value": value})
+
+    def refuse_read(self, read: int) -> None:
+        """Refuses a read."""
+        self._highwater.add(refuse_read=read)

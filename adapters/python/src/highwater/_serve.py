@@ -1,0 +1,138 @@
+"""The entry point of a program."""
+
+import json
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from typing import Literal, NoReturn
+
+from ._declarations import Claim, Option, Rule, UsageError
+from ._failure import failure
+from ._host import Corrupt, Host, Json, Tear
+from ._node import Node
+from ._pipes import pipes
+
+CALLS = {
+    "except": 'serve(..., excepted={"NAME": reason})',
+    "no_log": "def view(self): return None",
+    "recovering": "Node.is_recovering",
+    "tear": "serve(..., tear=function)",
+    "corrupt": "serve(..., corrupt=function)",
+}
+
+
+def serve(
+    replica: type[Node],
+    name: str,
+    *,
+    nodes: int = 3,
+    fewest_nodes: int | None = None,
+    controller: type[Node] | None = None,
+    rules: Mapping[str, str | Rule] | None = None,
+    options: Mapping[str, Option] | None = None,
+    claims: Sequence[Claim] | None = None,
+    excepted: Mapping[str, str] | None = None,
+    faults: str | None = None,
+    serving_while_down: int | Literal["minority"] | None = None,
+    clock_drift: int | None = None,
+    files: tuple[str, str] | None = None,
+    tear: Tear | None = None,
+    corrupt: Corrupt | None = None,
+    reports_state: bool = True,
+    seeds: int = 0,
+    steps: tuple[int, int] | None = None,
+    recovery_ticks: int | None = None,
+    epoch: str | None = None,
+    version: str | None = None,
+) -> None:
+    """Runs nodes for Highwater until standard input ends.
+
+    Args:
+        replica: The class of the nodes 1 to `nodes`.
+        name: The model's name in reports and findings.
+        nodes: The number of replicas, from 1 to 8.
+        fewest_nodes: Lets a search draw smaller clusters, down to this size.
+        controller: The class of the node CONTROLLER.
+        rules: Guards by name, each with its description. Nodes read them from `config`.
+        options: Command-line options by name. Nodes read them from `config`.
+        claims: The properties to check; "linearizable" by default. A replica that defines `view`
+            always claims "log".
+        excepted: Invariants that do not apply, each with the reason.
+        faults: The default of `--faults`.
+        serving_while_down: Claims that clients are served while this many nodes are down.
+        clock_drift: Gives nodes clocks, whose speeds differ by up to this percentage.
+        files: Divides a replica's disk into two files, which are synced separately.
+        tear: Takes a disk before and after a write, and returns its possible torn contents.
+        corrupt: Takes a disk, and returns its possible corrupted contents.
+        reports_state: If False, nodes may hold any object, but `explore` and `live` do not work.
+        seeds: The number of seeds for `Node.seed`. It needs `reports_state=False`.
+        steps: The minimum and maximum length of a run of `search`.
+        recovery_ticks: The minimum time that recovery gets after faults have stopped.
+        epoch: The protocol's word for an epoch, such as "term".
+        version: The version of the code, which findings record.
+    """
+    if sys.stdin.isatty():
+        sys.exit(f"Run these nodes with: highwater search --program 'python3 {sys.argv[0]}'")
+    options = options or {}
+    implied = {
+        "linearizable": claims is None,
+        "log": replica.view is not Node.view,
+        "electable": controller and controller.electable is not Node.electable,
+        "torn-writes": tear,
+        "corruption": corrupt,
+    }
+    hello = {
+        "protocol": "highwater-node/1",
+        "name": name,
+        "version": version,
+        "nodes": nodes,
+        "fewest_nodes": fewest_nodes,
+        "replica": role(replica),
+        "controller": controller and role(controller),
+        "reports_state": reports_state,
+        "seeds": seeds,
+        "rules": [
+            {"name": key, **asdict(Rule(it) if isinstance(it, str) else it)}
+            for key, it in (rules or {}).items()
+        ],
+        "options": [
+            {"name": key, "help": it.help, "default": it.default, "min": it.min, "max": it.max}
+            for key, it in options.items()
+        ],
+        "claims": [*(claims or ()), *(claim for claim, holds in implied.items() if holds)],
+        "except": dict(excepted or {}),
+        "faults": faults,
+        "serving_while_down": serving_while_down,
+        "clock_drift": clock_drift,
+        "files": files,
+        "steps": steps,
+        "recovery_ticks": recovery_ticks,
+        "epoch": epoch,
+        "calls": CALLS,
+    }
+    run(Host(hello, replica, controller, options, tear, corrupt))
+
+
+def role(node: type[Node]) -> Json:
+    return {"actions": [asdict(action) for action in node.actions], "chooses": node.chooses}
+
+
+def refuse(value: object) -> NoReturn:
+    raise UsageError(
+        f"a view, timer or answer has a {type(value).__name__}: see help(highwater.Node)"
+    )
+
+
+def run(host: Host) -> None:
+    requests, replies = pipes()
+    dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False, default=refuse).encode
+    for line in requests:
+        try:
+            reply = host.answer(json.loads(line.decode()))
+            if reply is None:
+                continue
+            text = dumps(reply)
+        except (Exception, SystemExit, UsageError) as error:  # noqa: BLE001
+            text = dumps(failure(error))
+        replies.write(f"{text}\n".encode())
+        replies.flush()
