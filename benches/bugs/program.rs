@@ -22,6 +22,12 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
         // The folder and the flags of `.ci/real-code`, so that these workspaces share what they can.
         cargo.args(["--manifest-path", &manifest, "--target-dir", "target/real-code"]);
         cargo.env("RUSTFLAGS", "--cfg tokio_unstable");
+    } else if Path::new(&format!("examples/{name}/go.mod")).exists() {
+        // The table passes the result to `highwater` by `--program=`.
+        if !Command::new(format!("examples/{name}/build")).arg("target/go").status()?.success() {
+            return Err(format!("go cannot build {name}").into());
+        }
+        cargo.args(["--bin", "highwater"]);
     } else {
         cargo.args(["--example", name]);
     }
@@ -39,6 +45,8 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
 pub(crate) fn search(program: &Path, arguments: &[String], seed: u64) -> Result<Option<Finding>> {
     let out = tempfile::tempdir()?;
     let mut command = Command::new(program);
+    // With a shell in between, the processor time of the nodes would not count.
+    let arguments = arguments.iter().map(|it| it.replace("--program=", "--program=exec "));
     command.arg("search").args(arguments).args(["--seed", &seed.to_string()]);
     command.args(["--threads", "1", "--json", "--out"]).arg(out.path());
     let (started, before) = (Instant::now(), processor_seconds(UsageWho::RUSAGE_CHILDREN));

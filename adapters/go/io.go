@@ -1,0 +1,164 @@
+package highwater
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+)
+
+// IO is a node's access to the network, its disk, its timers and its clients.
+// A node gets the same IO in every step. It may keep it, for use in its own steps.
+type IO struct {
+	id     ID
+	nodes  int
+	config map[string]any
+	random *rand.Rand
+	host   *host
+	step   stepState
+}
+
+// stepState is reset before each step.
+type stepState struct {
+	circumstances
+	effects []byte
+	stopped bool
+}
+
+type object = map[string]any
+
+func (io *IO) emit(name string, argument any) {
+	io.step.effects = fmt.Appendf(io.step.effects, `{"%s":%s},`, name, encode(argument))
+}
+
+// ID returns the ID of this node.
+func (io *IO) ID() ID { return io.id }
+
+// Nodes returns all replicas.
+func (io *IO) Nodes() []ID { return io.replicasExcept(Controller) }
+
+// Peers returns all replicas but this one.
+func (io *IO) Peers() []ID { return io.replicasExcept(io.id) }
+
+func (io *IO) replicasExcept(omitted ID) []ID {
+	ids := make([]ID, 0, io.nodes)
+	for id := ID(1); id <= ID(io.nodes); id++ {
+		if id != omitted {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// Majority returns the size of the smallest majority of replicas.
+func (io *IO) Majority() int { return io.nodes/2 + 1 }
+
+// Rule reports whether a declared [Rule] is enabled.
+func (io *IO) Rule(name string) bool { return setting[bool](io, "Rule", name) }
+
+// Number returns the value of a declared [Number].
+func (io *IO) Number(name string) int { return int(setting[float64](io, "Number", name)) }
+
+// Text returns the value of a declared [Text].
+func (io *IO) Text(name string) string { return setting[string](io, "Text", name) }
+
+func setting[T any](io *IO, kind, name string) T {
+	value, ok := io.config[name].(T)
+	if !ok {
+		panic(usageError(fmt.Sprintf("there is no %s %q; declare it in the Model", kind, name)))
+	}
+	return value
+}
+
+// Rand returns random numbers that depend on the run's seed, the node, and its disk at the start.
+func (io *IO) Rand() *rand.Rand { return io.random }
+
+// Choose returns a number from 0 to n-1 that Highwater picks. It needs [Role.Chooses].
+// The choices of one step may have 256 outcomes in all.
+func (io *IO) Choose(n int) int {
+	if n < 1 || n > 256 {
+		panic("Choose needs 1 to 256 options")
+	}
+	io.emit("choose", n)
+	chosen := io.step.Choice % n
+	io.step.Choice /= n
+	return chosen
+}
+
+// Now returns the node's clock, on which a tick is a millisecond. It needs [Model.ClockDrift].
+func (io *IO) Now() time.Duration {
+	if io.host.model.ClockDrift == nil {
+		panic(usageError("Now needs a clock; set Model.ClockDrift"))
+	}
+	return time.Duration(io.step.Now) * time.Microsecond
+}
+
+// ScratchDir returns a temporary folder, which all nodes of this process share.
+func (io *IO) ScratchDir() string { return io.host.scratch }
+
+// Message is an outgoing message. Only Kind is required.
+type Message struct {
+	Kind string `json:"kind"`
+	// Body is encoded by encoding/json, so only exported fields arrive.
+	Body any `json:"body,omitempty"`
+	// Epoch is the sender's epoch, or 0 for none.
+	Epoch uint64 `json:"epoch,omitempty"`
+	// Text stands for the body in scenario files, and Summary in pictures.
+	Text    string `json:"text,omitempty"`
+	Summary string `json:"summary,omitempty"`
+}
+
+// Send sends a message. A message to this node itself travels like any other.
+func (io *IO) Send(to ID, message Message) {
+	if to > ID(io.nodes) || to == Controller && io.host.model.Controller == nil {
+		panic(fmt.Sprintf("there is no node %d", to))
+	}
+	io.emit("send", struct {
+		To ID `json:"to"`
+		Message
+	}{to, message})
+}
+
+// Broadcast sends a message to all [IO.Peers].
+func (io *IO) Broadcast(message Message) {
+	for _, peer := range io.Peers() {
+		io.Send(peer, message)
+	}
+}
+
+// SetTimer starts or restarts a timer, which fires once. Without [Model.ClockDrift]
+// it may fire at any moment. With 0 ticks it stands for work in progress.
+func (io *IO) SetTimer(name string, ticks uint16) {
+	io.emit("set_timer", struct {
+		Name  string `json:"name"`
+		Ticks uint16 `json:"ticks"`
+	}{name, ticks})
+}
+
+// CancelTimer cancels a timer, if it is set.
+func (io *IO) CancelTimer(name string) { io.emit("cancel_timer", name) }
+
+// Stop ends the node after this step, as a crash does. The step's messages and
+// answers never leave, and its further writes fail.
+func (io *IO) Stop() {
+	io.step.effects = append(io.step.effects, `"stop",`...)
+	io.step.stopped = true
+}
+
+// Acknowledge tells the client that its write has succeeded.
+func (io *IO) Acknowledge(value Value) { io.emit("acknowledge", value) }
+
+// RefuseWrite tells the client that its write will never take effect.
+func (io *IO) RefuseWrite(value Value) { io.emit("refuse_write", value) }
+
+// RefuseRead tells the client that its read has failed.
+func (io *IO) RefuseRead(read Read) { io.emit("refuse_read", read) }
+
+// AnswerValue answers a read with the last written value, or 0 for none.
+func (io *IO) AnswerValue(read Read, value Value) {
+	io.emit("answer_value", object{"read": read, "value": value.orNull()})
+}
+
+// AnswerLog answers a read with all written values, in order.
+func (io *IO) AnswerLog(read Read, values []Value) {
+	io.emit("answer_log", object{"read": read, "values": orEmpty(values)})
+}

@@ -1,0 +1,65 @@
+package highwater
+
+import (
+	"encoding/json"
+	"fmt"
+)
+
+// ID identifies a node. Replicas count from 1.
+type ID = uint64
+
+// Controller is the ID of the controller.
+const Controller ID = 0
+
+// Value is a value that a client writes. Values count from 1, and 0 is none.
+type Value uint64
+
+// Read identifies a client's read.
+type Read uint64
+
+// Node is a running replica or controller. A panic violates `no-panic`.
+//
+// If it is an io.Closer, it is closed when Highwater discards it.
+type Node interface {
+	// Receive handles a message.
+	Receive(io *IO, from ID, kind string, body Data)
+	// View is called after each step, and must not change the node.
+	View() View
+}
+
+// TimeoutHandler is a node that sets timers.
+type TimeoutHandler interface{ Timeout(io *IO, timer string) }
+
+// Writer is a node that takes clients' writes.
+type Writer interface{ Write(io *IO, value Value) }
+
+// Reader is a node that takes clients' reads.
+type Reader interface{ Read(io *IO, read Read) }
+
+// Actor is a node with [Role.Actions]. Only [Action.WithPeer] gives peer a meaning.
+type Actor interface {
+	Act(io *IO, action string, peer ID)
+}
+
+// Data is the JSON of a message's body or of a disk.
+type Data []byte
+
+// Decode unmarshals the data, and reports whether there was any.
+// It panics if the data does not fit the target.
+func (d Data) Decode(target any) bool {
+	if len(d) == 0 || string(d) == "null" {
+		return false
+	}
+	if err := json.Unmarshal(d, target); err != nil {
+		panic(fmt.Errorf("cannot decode %s: %w", d, err))
+	}
+	return true
+}
+
+func encode(value any) []byte {
+	data, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return data
+}

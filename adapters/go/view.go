@@ -1,0 +1,98 @@
+package highwater
+
+// View is the part of a node's state that invariants and pictures use.
+type View struct {
+	// Log is nil for a node without one.
+	Log *Log `json:"-"`
+	// Summary is a short text for reports.
+	Summary string `json:"summary,omitempty"`
+	// Recovering marks a node that has yet to restore lost data.
+	Recovering bool `json:"recovering,omitempty"`
+	// Electable is for a controller under the claim [Electable].
+	Electable []ID `json:"electable,omitzero"`
+}
+
+// Log is a replica's log.
+type Log struct {
+	Epoch uint64 `json:"epoch"`
+	Leads bool   `json:"leads,omitempty"`
+	// Snapshot stands for the entries before Entries.
+	Snapshot Snapshot `json:"-"`
+	Entries  []Entry  `json:"-"`
+	// Committed is the number of committed entries, including the snapshot's.
+	Committed uint64 `json:"committed"`
+	// Applied is for the claim [AppliedValues].
+	Applied *Applied `json:"-"`
+	// ISR and MinInsync go together, and exclude Quorum.
+	ISR       []ID `json:"isr,omitzero"`
+	MinInsync int  `json:"min_insync,omitempty"`
+	// Quorum is the number of replicas that commit an entry, if not a majority.
+	Quorum int `json:"quorum,omitempty"`
+	// Voters, OutgoingVoters and Learners are for changing membership.
+	Voters         []ID `json:"voters,omitempty"`
+	OutgoingVoters []ID `json:"outgoing_voters,omitempty"`
+	Learners       []ID `json:"learners,omitempty"`
+}
+
+// Entry is an entry of a log. Its Value is 0 if no client wrote it.
+type Entry struct {
+	Epoch uint64
+	Value Value
+}
+
+// Snapshot is a number of compacted entries, with the epoch of the last one.
+type Snapshot struct{ Epoch, Entries uint64 }
+
+// Applied is a number of applied entries, with the values among them.
+type Applied struct {
+	Entries uint64
+	Values  []Value
+}
+
+// wireLog adds the fields that the protocol has as arrays.
+type wireLog struct {
+	Log
+	Entries  [][2]any  `json:"entries"`
+	Snapshot [2]uint64 `json:"snapshot,omitzero"`
+	Applied  []any     `json:"applied,omitempty"`
+}
+
+func (l *Log) wire() *wireLog {
+	if l == nil {
+		return nil
+	}
+	w := &wireLog{Log: *l, Entries: make([][2]any, len(l.Entries))}
+	w.Snapshot = [2]uint64{l.Snapshot.Epoch, l.Snapshot.Entries}
+	for i, entry := range l.Entries {
+		w.Entries[i] = [2]any{entry.Epoch, entry.Value.orNull()}
+	}
+	if l.Applied != nil {
+		w.Applied = []any{l.Applied.Entries, orEmpty(l.Applied.Values)}
+	}
+	if l.MinInsync > 0 {
+		w.ISR = orEmpty(l.ISR)
+	}
+	return w
+}
+
+func (v View) encode() []byte {
+	return encode(struct {
+		View
+		Log *wireLog `json:"log,omitempty"`
+	}{v, v.Log.wire()})
+}
+
+func (v Value) orNull() any {
+	if v == 0 {
+		return nil
+	}
+	return v
+}
+
+// orEmpty keeps a nil slice from becoming null.
+func orEmpty[T any](list []T) []T {
+	if list == nil {
+		return []T{}
+	}
+	return list
+}
