@@ -53,6 +53,19 @@ fn groups_have_their_smallest_losses_and_remedies() {
 }
 
 #[test]
+fn every_format_says_that_answers_assume_timely_metadata() {
+    let folder = Folder::new();
+    let options = "--replication-factor 3 --min-insync-replicas 2 --require lag+crash";
+    let text = folder.run(&format!("risk {options} --html page.html"), 0);
+    assert!(text.starts_with("MET"), "{text}");
+    let line = "assume timely metadata: see docs/kafka.md#a-lost-record-with-safe-settings";
+    for output in [text, folder.read("page.html"), folder.risk(options, 0)["limits"].to_string()] {
+        assert!(output.contains(line), "{output}");
+    }
+    assert!(include_str!("../../docs/kafka.md").contains("## A lost record with safe settings"));
+}
+
+#[test]
 fn a_replica_that_is_out_counts_as_failed() {
     let report = Folder::new().risk(DEGRADED, 0);
     assert_eq!(sets(&group(&report, "events-1")["losses"]), ["power-loss", "disk-loss"]);

@@ -26,7 +26,11 @@ pub(crate) fn html(Output { report, answers, actions, details }: &Output<'_>) ->
     body += &section("Assumed", words::assumptions(cluster));
     body.extend(details.iter().map(|details| of_group(cluster, details)));
     body += &section("Prices", words::prices(report.groups.iter()));
-    let limits = [words::bounds(report), format!("Not modelled: {}.", words::NOT_MODELLED)];
+    let limits = [
+        words::bounds(report),
+        words::TIMELY_METADATA.into(),
+        format!("Not modelled: {}.", words::NOT_MODELLED),
+    ];
     body += &section("Limits", cluster.notes.iter().cloned().chain(limits));
     document("Risks of a Kafka cluster", &body)
 }

@@ -53,6 +53,7 @@ pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) ->
         "acks": cluster.settings.acks.name(),
         "assumed": assumptions.collect::<Vec<_>>(),
         "notes": cluster.notes,
+        "limits": [words::TIMELY_METADATA],
         "not_checked": cluster.too_large,
         "exempt": cluster.exempt,
         "stop": stop,

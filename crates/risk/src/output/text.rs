@@ -72,6 +72,7 @@ pub(crate) fn text(output: &Output<'_>, shown: usize, all: bool) -> String {
     if !report.groups.is_empty() {
         text += &wrapped(&words::bounds(report), 2);
     }
+    text += &wrapped(words::TIMELY_METADATA, 2);
     if let Some(saved) = shown().flat_map(|it| &it.saved).next() {
         let file = printable(&shell_quoted(&saved.loss.to_string_lossy()));
         text += &format!("Each loss is a scenario, as in: {} replay {file}\n", typed());

@@ -10,6 +10,10 @@ use std::collections::BTreeSet;
 pub(super) const NOT_MODELLED: &str = "the loss of the controllers' quorum, compaction, transactions, tiered storage, \
     and ZooKeeper's differences";
 
+/// An assumption of the model, and the loss that it hides.
+pub(super) const TIMELY_METADATA: &str =
+    "All answers assume timely metadata: see docs/kafka.md#a-lost-record-with-safe-settings.";
+
 /// Each assumption with its hint; equal hints in a row are given once.
 pub(super) fn assumptions(cluster: &Cluster) -> Vec<String> {
     let runs = cluster.assumptions.chunk_by(|one, two| one.hint == two.hint);

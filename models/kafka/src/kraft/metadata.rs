@@ -33,12 +33,25 @@ impl KraftState {
         self.updates(own).any(|known| known == offset)
     }
 
+    /// Whether the record at `offset` makes a leader forget its pending ISR change. Kafka's `Partition.makeLeader` skips
+    /// only lower partition epochs, so it applies a record that the leader knows from an `AlterPartition` response.
+    pub(super) fn forgets_proposal(&self, own: BrokerId, offset: u8) -> bool {
+        let (broker, record) = (self.broker(own), &self.metadata[usize::from(offset) - 1]);
+        self.settings.rules.applies_equal_epoch()
+            && broker.is_pending()
+            && record.leader == Some(own)
+            && record.partition_epoch == broker.known.partition_epoch
+    }
+
     pub(super) fn update(&mut self, own: BrokerId, offset: u8) {
+        let forgets_proposal = self.forgets_proposal(own, offset);
         let record = self.metadata[usize::from(offset) - 1];
         let broker = self.broker_mut(own);
         broker.metadata_length = offset;
         let old = broker.known;
-        if record.partition_epoch <= old.partition_epoch {
+        if forgets_proposal {
+            broker.proposed = None;
+        } else if record.partition_epoch <= old.partition_epoch {
             return;
         }
         let is_replica = record.replicas.contains(own);

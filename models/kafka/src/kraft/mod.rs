@@ -6,7 +6,8 @@
 //! and the shortest counterexamples are the same as TLC's (`tests/kafka/kraft.rs`).
 //!
 //! Some parts of Kafka are additions to the published models: observations of clients besides acknowledged values
-//! (`consumers.rs`, `producers.rs`), lagging followers (`lag.rs`), and leaders that may lack records (`recovery.rs`).
+//! (`consumers.rs`, `producers.rs`), lagging followers (`lag.rs`), leaders that may lack records (`recovery.rs`), and
+//! leaders that forget a pending ISR change (`metadata.rs`).
 //! Each is disabled by default; the states are then exactly those of the published models.
 
 mod additions;

@@ -1,7 +1,6 @@
 //! The published models as a [`Model`].
 
 use crate::kraft::preset::Preset;
-use crate::kraft::rules::Rules;
 use crate::kraft::settings::{KraftModel, KraftSettings, View};
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
@@ -69,8 +68,7 @@ impl Model for KraftModel {
     fn corrected_variants(&self) -> Vec<Self> {
         let presets = Preset::ALL.into_iter().filter(|&preset| preset >= self.settings.preset);
         let under = |preset: Preset| {
-            let rules = Rules::of(preset).with_clients(self.settings.rules.has_clients());
-            let rules = rules.with_replaced_disks(self.settings.rules.replaces_disks());
+            let rules = self.settings.rules.with_protections_of(preset);
             KraftSettings { preset, rules, ..self.settings }
         };
         presets.map(|preset| Self { settings: under(preset) }).collect()

@@ -96,8 +96,23 @@ pub(super) fn parameters() -> Vec<Parameter<KraftModel>> {
             },
         )
         .usually("never"),
+        equal_epoch(),
         disks(),
     ]
+}
+
+fn equal_epoch() -> Parameter<KraftModel> {
+    Parameter::choice(
+        "equal_epoch",
+        "Handle a metadata record of the leader's own partition epoch: `skip` it, as in the published models, or \
+         `apply` it and forget a pending ISR change, as in Kafka",
+        &["skip", "apply"],
+        |it: &KraftModel| if it.settings.rules.applies_equal_epoch() { "apply" } else { "skip" },
+        |it: &mut KraftModel, choice| {
+            it.settings.rules = it.settings.rules.with_equal_epoch_applied(choice == "apply");
+        },
+    )
+    .usually("skip")
 }
 
 fn disks() -> Parameter<KraftModel> {

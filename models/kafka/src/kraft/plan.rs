@@ -64,6 +64,13 @@ impl<'m> PlanBuilder<'m> {
             if !state.is_enabled(step) {
                 continue;
             }
+            if let Step::ReceiveMetadataUpdate { broker, offset } = step
+                && state.forgets_proposal(broker, offset)
+            {
+                let why = "a metadata record would have to arrive while an ISR change is pending; \
+                           examples/kafka/lost_record.py shows that on a real cluster";
+                return Err(Unplayable { operation: number, why: why.into() });
+            }
             let actions = builder.actions(&state, step);
             let actions = actions.map_err(|why| Unplayable { operation: number, why })?;
             if !builder.take(&mut state, step, actions) {

@@ -174,12 +174,13 @@ impl Protection {
     }
 }
 
-/// The enabled protections, whether clients are enabled, and how a real broker loses its log.
+/// The enabled protections, and options that the published models lack.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Rules {
     protections: u32,
     has_clients: bool,
     replaces_disks: bool,
+    applies_equal_epoch: bool,
 }
 
 impl Rules {
@@ -192,7 +193,12 @@ impl Rules {
             }
             number += 1;
         }
-        Self { protections: bits, has_clients: false, replaces_disks: false }
+        Self {
+            protections: bits,
+            has_clients: false,
+            replaces_disks: false,
+            applies_equal_epoch: false,
+        }
     }
 
     /// Enables or disables clients.
@@ -214,6 +220,22 @@ impl Rules {
 
     pub(super) const fn replaces_disks(self) -> bool {
         self.replaces_disks
+    }
+
+    /// Chooses whether a leader applies a metadata record of its own partition epoch, as Kafka does. It then forgets a
+    /// pending ISR change. The published models skip such a record.
+    #[must_use]
+    pub const fn with_equal_epoch_applied(self, applies_equal_epoch: bool) -> Self {
+        Self { applies_equal_epoch, ..self }
+    }
+
+    pub(super) const fn applies_equal_epoch(self) -> bool {
+        self.applies_equal_epoch
+    }
+
+    /// The same options, with all protections of a published model.
+    pub(super) const fn with_protections_of(self, preset: Preset) -> Self {
+        Self { protections: Self::of(preset).protections, ..self }
     }
 
     /// Whether the protection is enabled.
