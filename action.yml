@@ -11,6 +11,10 @@ inputs:
     description: |
       The folder of your own crate, whose `main` calls `Lab::main`. Its program runs in place of `highwater`, in that folder.
     default: ""
+  program:
+    description: |
+      The shell command that starts your own nodes, as in `python3 replica.py`. It is passed as `--program`.
+    default: ""
   accept-undecided:
     description: Pass if nothing is violated but not all was checked, as when --for has ended an exploration
     default: "false"
@@ -44,6 +48,7 @@ runs:
       env:
         ARGUMENTS: ${{ inputs.arguments }}
         CRATE: ${{ inputs.crate }}
+        PROGRAM: ${{ inputs.program }}
         ACCEPT_UNDECIDED: ${{ inputs.accept-undecided }}
       run: bash "$GITHUB_ACTION_PATH/.ci/action-run"
 

@@ -6,6 +6,7 @@ mod engines;
 mod kafka;
 mod manual;
 mod pictures;
+mod programs;
 mod protocols;
 mod risk;
 

@@ -10,6 +10,8 @@ struct Kind {
     /// The example that has it, or `highwater`.
     program: &'static str,
     model: &'static str,
+    /// The arguments of `programs/raw.py`, if `--program` takes the place of `--model`.
+    raw: Option<&'static str>,
     /// The options with which it has a bug.
     broken: &'static str,
     /// The options with which `replay --regression` has that bug, and those with which it is fixed.
@@ -29,7 +31,7 @@ const fn built_in(
     fixed: &'static str,
     refuses: &'static [(&'static str, &'static str)],
 ) -> Kind {
-    Kind { program: "highwater", model, broken: "", tested: ["", fixed], refuses }
+    Kind { program: "highwater", model, raw: None, broken: "", tested: ["", fixed], refuses }
 }
 
 const fn own(
@@ -37,7 +39,11 @@ const fn own(
     broken: &'static str,
     refuses: &'static [(&'static str, &'static str)],
 ) -> Kind {
-    Kind { program, model, broken, tested: [broken, ""], refuses }
+    Kind { program, model, raw: None, broken, tested: [broken, ""], refuses }
+}
+
+const fn hosted(raw: &'static str, refuses: &'static [(&'static str, &'static str)]) -> Kind {
+    Kind { raw: Some(raw), ..own(("highwater", "raw"), "--without leader-reads", refuses) }
 }
 
 /// Defines a test for each kind, so that they run side by side.
@@ -69,6 +75,8 @@ kinds! {
     nodes_with_snapshots_and_clocks: own(("snapshots", "snapshots"), "--without sync-snapshot-first", &[NO_LIVE, ("explore", "clocks")]);
     nodes_with_hostile_texts: own(("user-program", "courier"), "--without sync-first", &[NO_LIVENESS]);
     real_nodes: own(("user-program", "one-copy"), "--without synced", &[NO_LIVENESS, NO_STATES]);
+    program_with_states: hosted("states", &[]);
+    program_with_instances: hosted("instances", &[("live", "cannot be explored"), NO_STATES]);
     real_system: own(("user-program", "queue"), "--without bounded", &[NO_LIVENESS, NO_STATES, NO_PROFILES]);
 }
 
@@ -84,7 +92,7 @@ const OF_MODELS: &[(&str, &[i32])] = &[
     ("corpus generate inputs --sequences 20", &[0]),
 ];
 
-/// The commands that take a finding. They all exit with 0.
+/// The commands that take a finding. They exit with 0, but `--program` refuses `--rust-test`.
 const OF_FINDINGS: &[&str] = &[
     "replay FILE",
     "replay FILE --trace --html page.html",
@@ -119,6 +127,9 @@ impl Session {
     fn output(&self, line: &str) -> (i32, String) {
         let mut command = limited(&self.program);
         command.args(line.split_whitespace()).current_dir(&self.folder);
+        if let Some(arguments) = self.kind.raw {
+            command.args(["--program", &crate::programs::raw(arguments)]);
+        }
         let output = command.env("CLICOLOR_FORCE", "1").env_remove("NO_COLOR").output().unwrap();
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         let mut pieces = text.split("\u{1b}[");
@@ -145,7 +156,8 @@ impl Session {
     }
 
     fn run_everything(&self) {
-        let model = format!("--model {}", self.kind.model);
+        let is_rust = self.kind.raw.is_none();
+        let model = if is_rust { format!("--model {}", self.kind.model) } else { String::new() };
         for (line, codes) in OF_MODELS {
             self.run(&format!("{line} {model}"), codes);
         }
@@ -157,7 +169,8 @@ impl Session {
         }
         let file = self.find_and_fix(&model);
         for line in OF_FINDINGS {
-            self.run(&line.replace("FILE", &file), &[0]);
+            let code = if is_rust || !line.ends_with("--rust-test") { 0 } else { 2 };
+            self.run(&line.replace("FILE", &file), &[code]);
         }
         let nightly = |budget| {
             self.output(&format!(

@@ -64,6 +64,45 @@ fn a_violation_is_in_the_summary_with_its_diagram() {
 }
 
 #[test]
+fn the_input_program_also_draws_the_diagrams() {
+    let job = tempfile::tempdir().unwrap();
+    let mut run = step(&job, "action-run");
+    run.env("ARGUMENTS", "search --without leader-reads");
+    let (code, _, summary) = ended(&job, run.env("PROGRAM", crate::programs::raw("states")));
+    assert!(code == 1 && summary.contains("\nsequenceDiagram\n"), "{code} {summary}");
+    assert_eq!(ended(&job, run.env("CRATE", ".")).0, 2);
+}
+
+#[test]
+fn kafkas_settings_stay_last_and_replays_get_its_folder() {
+    // It records its arguments, and saves a finding.
+    const MOCK: &str = r#"#!/bin/sh
+echo "$*" >>../calls
+while [ $# -gt 0 ]; do
+  [ "$1" != --out ] || { mkdir -p "$2"; cp "$FINDING" "$2/bug.json"; echo "$2/bug.json"; }
+  shift
+done
+exit 1"#;
+    for (given, run, replay) in [
+        ("search --kafka k -- a=1", "search --kafka k --out OUT -- a=1", "replay --kafka k"),
+        ("--kafka=k nightly -- a=1", "nightly --kafka=k --out OUT -- a=1", "replay --kafka=k"),
+        ("play f --out o --kafka k", "play f --out o --kafka k", "replay"),
+    ] {
+        let job = tempfile::tempdir().unwrap();
+        let [mock, finding] = ["bin/highwater", "finding"].map(|it| job.path().join(it));
+        fs::create_dir(job.path().join("bin")).unwrap();
+        fs::write(&mock, MOCK).unwrap();
+        fs::set_permissions(mock, fs::Permissions::from_mode(0o755)).unwrap();
+        fs::write(&finding, r#"  "format": "highwater-scenario/1", "invariant": "x""#).unwrap();
+        let mut step = step(&job, "action-run");
+        let (_, outputs, _) = ended(&job, step.env("ARGUMENTS", given).env("FINDING", finding));
+        let calls = fs::read_to_string(job.path().join("calls")).unwrap();
+        let calls = calls.replace(artifact(&outputs).to_str().unwrap(), "OUT");
+        assert_eq!(calls, format!("{run}\n{replay} OUT/bug.json --mermaid\n"));
+    }
+}
+
+#[test]
 fn a_violated_liveness_property_is_named() {
     let (code, _, summary) = run("live --operations write=1,isolate=1,heal=1,tick", false);
     let sentence = "\nreplicas-come-back is broken: the run can go on for ever\n";

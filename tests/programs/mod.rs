@@ -1,0 +1,39 @@
+//! Nodes in a child process. `raw.py` speaks the protocol without a library, and has a flaw on request.
+
+mod misbehaviour;
+mod replayed_controller;
+mod verdicts;
+
+use crate::support::command::{Folder, Printed, limited};
+use crate::support::files::project;
+use assert_cmd::Command;
+use highwater_base::text::shell_quoted;
+use std::sync::LazyLock;
+
+/// Nodes that report their state, and nodes that do not.
+const KINDS: [&str; 2] = ["states", "instances"];
+
+/// The shell command that starts `raw.py` with these arguments.
+pub(crate) fn raw(arguments: &str) -> String {
+    // The wrapper of a version manager takes ten times as long to start as the interpreter.
+    static PYTHON: LazyLock<String> = LazyLock::new(|| {
+        limited("python3")
+            .args(["-c", "import sys; print(sys.executable)"])
+            .assert()
+            .success()
+            .text()
+    });
+    let file = project("tests/programs/raw.py");
+    format!(
+        "{} -S {} {arguments}",
+        shell_quoted(PYTHON.trim()),
+        shell_quoted(file.to_str().unwrap())
+    )
+}
+
+/// `highwater LINE --program 'raw.py KIND FLAW'`.
+fn hosted(folder: &Folder, line: &str, kind: &str, flaw: &str) -> Command {
+    let mut command = folder.command(line);
+    command.args(["--program", &raw(&format!("{kind} {flaw}"))]);
+    command
+}
