@@ -5,6 +5,9 @@ use highwater::{async_primary, family, isr_fetch, kip, raft, validate, wal};
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
+    if let Some(exit) = highwater_program::main() {
+        return exit;
+    }
     Lab::new()
         .named(
             "highwater",
@@ -42,13 +45,17 @@ const KAFKA: System = System {
 
 const EXAMPLES: &str = "\
 highwater conform corpus/reference/minidist-isr.jsonl.gz
+highwater search --program COMMAND    check your own nodes, in any language
+highwater search --kafka DIR          check Apache Kafka's own code
 highwater ablate                      is every rule of the hardened protocol needed?
 highwater ladder                      how Kafka's replication was broken and fixed";
 
 const SEARCH: &str = "\
 highwater search --variant hardened --for 10m
 highwater search --profile power-loss --weights fsync=9,read=0 --ops 5..100
-highwater search --model kip:101 --replicas 2 --max-leader-epoch 2";
+highwater search --model kip:101 --replicas 2 --max-leader-epoch 2
+highwater search --program 'python3 replica.py'
+highwater search --kafka kafka_2.13-4.4.0 -- min.insync.replicas=1";
 
 const EXPLORE: &str = "\
 highwater explore --invariant committed-prefix-agreement

@@ -60,10 +60,12 @@ pub fn brief(text: &str) -> String {
     if with_types.len() <= LINE { with_types } else { cut(&message.text(false), TWO_LINES) }
 }
 
-/// The name of a message: its text up to the first bracket.
+/// The name of a message: its `Debug` text up to the fields. Any other text, such as a summary, stays whole.
 pub fn name(text: &str) -> &str {
     let name = text.split(['(', '{', '[']).next().unwrap_or(text).trim_end();
-    if name.is_empty() { text } else { name }
+    let is_prose =
+        name.contains(' ') || [" [", " ("].iter().any(|it| text[name.len()..].starts_with(it));
+    if name.is_empty() || is_prose { text } else { name }
 }
 
 /// The fields of `after` that differ from those of `before`, as in `saved.term: 2`. `None` unless both are lists of the

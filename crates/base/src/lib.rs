@@ -10,6 +10,7 @@ pub mod memory;
 pub mod page;
 pub mod panics;
 pub mod parallel;
+pub mod process_group;
 pub mod sort;
 pub mod stop;
 #[doc(hidden)]

@@ -58,6 +58,11 @@ pub struct Panic {
 }
 
 impl Panic {
+    /// A failure of code in another language, at a place such as `replica.py, line 7`.
+    pub fn foreign(message: String, place: Option<&str>) -> Self {
+        Self { message, place: place.map_or(String::new(), |place| format!(" at {place}")) }
+    }
+
     /// Goes on with the panic, as if it had begun on this thread.
     ///
     /// # Panics

@@ -1,4 +1,4 @@
-//! Compiles the driver against the user's Kafka, and caches the classes.
+//! Compiles a Java program against the user's Kafka, and caches the classes.
 
 use crate::Error;
 use crate::java::{Jdk, class_path};
@@ -8,7 +8,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, io};
 
-const SOURCES: [(&str, &str); 22] = [
+/// The files of a Java program, each with its name.
+pub type Sources<'s> = &'s [(&'s str, &'s str)];
+
+pub const DRIVER: Sources<'_> = &[
     ("Answer.java", include_str!("../java/Answer.java")),
     ("Archive.java", include_str!("../java/Archive.java")),
     ("Batches.java", include_str!("../java/Batches.java")),
@@ -41,9 +44,9 @@ fn cache() -> Option<PathBuf> {
 }
 
 /// A name derived from the JDK, the sources and the jars, so that any change requires a new compilation.
-fn name(jdk: &Jdk, jars: &[PathBuf]) -> io::Result<String> {
+fn name(jdk: &Jdk, program: Sources<'_>, jars: &[PathBuf]) -> io::Result<String> {
     let mut hasher = DefaultHasher::new();
-    SOURCES.hash(&mut hasher);
+    program.hash(&mut hasher);
     for file in [&jdk.java, &jdk.javac].into_iter().chain(jars) {
         let metadata = file.metadata()?;
         (file, metadata.len(), metadata.modified()?).hash(&mut hasher);
@@ -53,22 +56,34 @@ fn name(jdk: &Jdk, jars: &[PathBuf]) -> io::Result<String> {
 
 /// The folder with the compiled driver: in the cache, or in `folder` if the cache cannot be written. Compiles it if it
 /// is missing.
-pub fn driver(jdk: &Jdk, kafka: &Path, jars: &[PathBuf], folder: &Path) -> Result<PathBuf, Error> {
-    let cached = cache().map(|cache| driver_in(jdk, kafka, jars, &cache));
+pub fn driver(
+    jdk: &Jdk,
+    program: Sources<'_>,
+    kafka: &Path,
+    jars: &[PathBuf],
+    folder: &Path,
+) -> Result<PathBuf, Error> {
+    let cached = cache().map(|cache| driver_in(jdk, program, kafka, jars, &cache));
     if let Some(cached @ (Ok(_) | Err(Error::Compiler { .. }))) = cached {
         return cached;
     }
     let folder = std::path::absolute(folder)
         .map_err(|reason| Error::File { path: folder.to_owned(), reason })?;
-    driver_in(jdk, kafka, jars, &folder)
+    driver_in(jdk, program, kafka, jars, &folder)
 }
 
-fn driver_in(jdk: &Jdk, kafka: &Path, jars: &[PathBuf], kept: &Path) -> Result<PathBuf, Error> {
+fn driver_in(
+    jdk: &Jdk,
+    program: Sources<'_>,
+    kafka: &Path,
+    jars: &[PathBuf],
+    kept: &Path,
+) -> Result<PathBuf, Error> {
     let at = |path: &Path| {
         let path = path.to_owned();
         move |reason| Error::File { path, reason }
     };
-    let driver = kept.join(name(jdk, jars).map_err(at(kafka))?);
+    let driver = kept.join(name(jdk, program, jars).map_err(at(kafka))?);
     if driver.is_dir() {
         return Ok(driver);
     }
@@ -76,7 +91,7 @@ fn driver_in(jdk: &Jdk, kafka: &Path, jars: &[PathBuf], kept: &Path) -> Result<P
     let new = driver.with_extension(std::process::id().to_string());
     let sources = new.join("sources");
     fs::create_dir_all(&sources).map_err(at(&sources))?;
-    let compiled = compile(jdk, kafka, jars, &sources, &new.join("classes"));
+    let compiled = compile(jdk, program, kafka, jars, &sources, &new.join("classes"));
     let named = compiled.and_then(|()| fs::rename(&new, &driver).map_err(at(&driver)));
     if named.is_err() {
         // A leftover folder is harmless.
@@ -87,6 +102,7 @@ fn driver_in(jdk: &Jdk, kafka: &Path, jars: &[PathBuf], kept: &Path) -> Result<P
 
 fn compile(
     jdk: &Jdk,
+    program: Sources<'_>,
     kafka: &Path,
     jars: &[PathBuf],
     sources: &Path,
@@ -96,7 +112,7 @@ fn compile(
     javac.args(["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-XX:-UsePerfData"]);
     javac.args(["--release", "17", "-proc:none", "-nowarn", "-encoding", "UTF-8", "-cp"]);
     javac.arg(class_path(jars.iter().map(|jar| jar.as_os_str()))).arg("-d").arg(classes);
-    for (name, source) in SOURCES {
+    for (name, source) in program {
         let file = sources.join(name);
         fs::write(&file, source).map_err(|reason| Error::File { path: file.clone(), reason })?;
         javac.arg(file);
@@ -112,7 +128,7 @@ fn compile(
 }
 
 /// Options for a program that runs for about a minute, and whose standard output contains only its answers.
-const OPTIONS: [&str; 7] = [
+pub const OPTIONS: [&str; 7] = [
     "-XX:TieredStopAtLevel=1",
     "-XX:+UseSerialGC",
     "-XX:-UsePerfData",

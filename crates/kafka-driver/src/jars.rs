@@ -40,7 +40,7 @@ pub fn jars(kafka: &Path) -> Result<Vec<PathBuf>, Error> {
     Ok(jars)
 }
 
-fn name(jar: &Path) -> String {
+pub(crate) fn name(jar: &Path) -> String {
     jar.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 

@@ -6,8 +6,10 @@
 mod compiled;
 mod jars;
 mod java;
+mod nodes;
 
 pub use jars::jars;
+pub use nodes::nodes;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -81,7 +83,7 @@ pub enum Error {
 pub fn command(kafka: &Path, folder: &Path) -> Result<Command, Error> {
     let jars = jars(kafka)?;
     let jdk = java::find()?;
-    let driver = compiled::driver(&jdk, kafka, &jars, folder)?;
+    let driver = compiled::driver(&jdk, compiled::DRIVER, kafka, &jars, folder)?;
     let classes = driver.join("classes");
     // Kafka's jars come first: nodes have only these in their class path, and a class archive can be shared only
     // between class paths that begin alike.

@@ -236,7 +236,7 @@ impl<N: Node> Checked for Nodes<N> {
             evidence.in_words(&Spelling::of_evidence(&self.setup)).replace("an ALL_ISR ", "a ");
         let words = picture::with_own_epochs(&self.setup, &words.replace("ALL_ISR ", ""));
         checks::hint(&self.setup, evidence)
-            .map_or(words.clone(), |hint| format!("{words}.\n{hint}"))
+            .map_or(words.clone(), |hint| format!("{words}.\n{}", self.setup.reworded(hint)))
     }
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {

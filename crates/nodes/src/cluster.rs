@@ -16,7 +16,8 @@ pub struct Cluster<N: Node> {
 
 impl<N: Node> Cluster<N> {
     pub(crate) fn start(model: &Nodes<N>, start: usize, story: Option<&mut Story>) -> Option<Self> {
-        let trail = model.setup.replica.is_replayed.then(|| Trail::new(model, start));
+        let is_watched = model.setup.replica.is_replayed || model.setup.hosted.is_some();
+        let trail = is_watched.then(|| Trail::new(model, start));
         let begin = || World::start(model.simulator(), start, story);
         let world = match &trail {
             Some(trail) => trail.watch(begin),

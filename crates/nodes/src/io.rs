@@ -221,7 +221,10 @@ impl<'s, N: Node> Io<'s, N> {
     /// If there are no options, if [`Node::CHOOSES`] is false, or if one step has more than 256 outcomes.
     #[track_caller]
     pub fn choose<T>(&mut self, options: impl IntoIterator<Item = T>) -> T {
-        assert!(N::CHOOSES, "`choose` needs `const CHOOSES: bool = true;` in the `impl Node`");
+        assert!(
+            self.context.setup.role(self.id()).chooses,
+            "`choose` needs `const CHOOSES: bool = true;` in the `impl Node`"
+        );
         let mut options: Vec<_> = options.into_iter().collect();
         assert!(!options.is_empty(), "`choose` needs at least one option");
         let effects = &mut *self.context.effects;

@@ -50,6 +50,7 @@ mod faults;
 mod follow;
 mod fuzz;
 mod generate;
+mod hosted;
 mod in_memory;
 mod io;
 mod liveness;
@@ -80,6 +81,8 @@ pub use faults::{Fault, Limit};
 pub use fuzz::mutate;
 #[doc(inline)]
 pub use highwater_engine::symmetry::{Id, Unordered, Value};
+#[doc(hidden)]
+pub use hosted::Hosted;
 #[doc(hidden)]
 pub use in_memory::Plain;
 pub use io::Io;

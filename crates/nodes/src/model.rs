@@ -56,7 +56,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(N::LENGTHS)
+        Some(self.setup.lengths.clone())
     }
 
     fn parameters() -> Vec<Parameter<Self>> {
@@ -90,7 +90,7 @@ impl<N: Node> Model for Nodes<N> {
 
     /// Only real code has a seed that a search draws.
     fn own_parameters(&self) -> Vec<Parameter<Self>> {
-        let is_real = self.setup.replica.is_replayed;
+        let is_real = self.setup.seeds > 0;
         let scoped = |one: Parameter<Self>| {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
         };
@@ -183,10 +183,8 @@ impl<N: Node> Model for Nodes<N> {
     fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         let setup = &self.setup;
         if !setup.renames_nodes && setup.renamed_values == 0 {
-            return Err(format!(
-                "{} does not declare a symmetry; call `Nodes::symmetric`",
-                self.name()
-            ));
+            let why = setup.reworded("does not declare a symmetry; call `Nodes::symmetric`");
+            return Err(format!("{} {why}", self.name()));
         }
         let symmetry = Symmetry::nodes(setup.nodes).and_values(setup.renamed_values);
         let mut renamings = symmetry.renamings(self.name())?;

@@ -106,6 +106,9 @@ impl<N: Node> Nodes<N> {
             offered: u32::MAX,
             fewest: None,
             seed: 0,
+            seeds: if replica.is_replayed { u32::MAX } else { 0 },
+            lengths: N::LENGTHS,
+            hosted: None,
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
         Self { config: Arc::new(config), setup, factories }
@@ -135,6 +138,22 @@ impl<N: Node> Nodes<N> {
     {
         self.setup.controller = Some(role::<C>());
         self.factories.controller = Some(InMemory::<C>::down);
+        self
+    }
+
+    /// Like [`Nodes::with_controller`], for a controller that wraps real code, as the nodes of [`Nodes::replayed`] do.
+    ///
+    /// # Panics
+    /// Unless the nodes are replayed too.
+    #[must_use]
+    #[track_caller]
+    pub fn with_replayed_controller<C>(mut self) -> Self
+    where
+        C: Node<Config = N::Config, Message = N::Message>,
+    {
+        assert!(self.setup.replica.is_replayed, "a replayed controller needs `Nodes::replayed`");
+        self.setup.controller = Some(Role { is_replayed: true, ..role::<C>() });
+        self.factories.controller = Some(Replayed::<C>::down);
         self
     }
 
@@ -347,7 +366,7 @@ impl<N: Node> Nodes<N> {
                 }
                 _ => continue,
             };
-            return Err(format!("{} {why}", fault.name()));
+            return Err(format!("{} {}", fault.name(), self.setup.reworded(why)));
         }
         Ok(())
     }

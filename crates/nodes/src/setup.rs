@@ -10,6 +10,7 @@ use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_invariants::PropertyId;
 use std::any::Any;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// Number of bytes of a message's text that pictures look at. A message may carry a whole log.
@@ -59,7 +60,15 @@ pub(crate) struct Setup {
     pub fewest: Option<usize>,
     /// The seed of real code.
     pub seed: u32,
+    /// Number of seeds that a search draws from; 0 if the nodes take none.
+    pub seeds: u32,
+    /// The number of steps in a run of `search`.
+    pub lengths: RangeInclusive<u32>,
+    /// For nodes in another process: [`Hosted::wording`](crate::Hosted::wording).
+    pub hosted: Option<Wording>,
 }
+
+pub(crate) type Wording = &'static [(&'static str, &'static str)];
 
 pub(crate) type Electable = fn(&dyn Any) -> Option<Set<Id>>;
 
@@ -103,6 +112,20 @@ pub(crate) struct LogAccess {
 }
 
 impl Setup {
+    /// Whether most steps go to another process.
+    #[inline]
+    pub const fn is_slow(&self) -> bool {
+        self.hosted.is_some() && self.replica.is_replayed
+    }
+
+    /// Advice that names Rust's calls, with those of the nodes' own language.
+    pub fn reworded(&self, advice: &str) -> String {
+        self.hosted
+            .unwrap_or_default()
+            .iter()
+            .fold(advice.to_owned(), |text, (rust, own)| text.replace(rust, own))
+    }
+
     /// Number of nodes, with the controller.
     #[inline]
     pub fn hosts(&self) -> usize {

@@ -1,6 +1,6 @@
 //! The driver: a program that controls the system. Requests and answers are JSON, one object a line.
 
-use crate::process_group::Group;
+use highwater_base::process_group::Group;
 use highwater_base::text::printable;
 use serde_json::{Map, Value, json};
 use std::fmt;
@@ -72,7 +72,7 @@ impl<'g> Driver<'g> {
     ) -> Result<Self, DriverError> {
         let file = File::create(&log).map_err(|error| unwritable(&log, &error))?;
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(file);
-        let mut group = Group::start(&mut command).map_err(|error| {
+        let mut group = Group::start(&mut command, None).map_err(|error| {
             let program = Path::new(command.get_program()).display();
             DriverError::NotStarted(format!("the driver {program} cannot be started: {error}"))
         })?;

@@ -13,7 +13,6 @@ mod judge;
 mod logs;
 mod options;
 mod page;
-mod process_group;
 mod report;
 mod roles;
 mod run;

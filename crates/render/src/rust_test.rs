@@ -10,6 +10,10 @@ impl Picture {
         // The Rust compiler rejects characters that change the direction of text. In JSON they occur only inside
         // strings, where they can be escaped.
         self.scenario = escape_bidi(&self.scenario);
+        // Nodes in another language have their own kind of test.
+        if typed().starts_with("highwater --") {
+            return self;
+        }
         // The default names a type that is private to the user's program, and need not have a default value.
         let model = model.in_rust();
         let is_guess = model.ends_with("::default()") && !model.starts_with("highwater::");

@@ -187,6 +187,11 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     if name != "report" && draws(innermost) {
         given = given.for_sequences(lab)?;
     }
+    if let ("search" | "explore" | "live" | "ablate" | "nightly", Ok(Some(out))) =
+        (name, matches.try_get_one::<std::path::PathBuf>("out"))
+    {
+        highwater_engine::system::save_unfinished_in(out);
+    }
     match name {
         "search" => parsed::<Search>(matches).of(lab, &given),
         "explore" => parsed::<Explore>(matches).of(lab, given),

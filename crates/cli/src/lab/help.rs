@@ -4,7 +4,7 @@
 
 use crate::lab::Lab;
 use clap::Command;
-use highwater_base::text::program;
+use highwater_base::text::{program, typed};
 
 /// Options that select the model and the checks.
 pub(crate) const WHAT: &str = "What to run";
@@ -38,7 +38,9 @@ impl Lab {
 
 /// Replaces the placeholder by the program's name.
 fn with_program(text: &str) -> String {
-    text.replace(&format!("{PROGRAM} "), &format!("{} ", program()))
+    // `highwater --program` needs that option in each example.
+    let name = if program() == PROGRAM { typed() } else { program() };
+    text.replace(&format!("{PROGRAM} "), &format!("{name} "))
 }
 
 /// Joins the lines of each paragraph, because help is wrapped to the terminal's width.

@@ -122,7 +122,11 @@ impl Lab {
                 || ScenarioError::new(file, Place::default(), "this program has no models");
             return first.ok_or_else(no_model);
         };
-        Err(highwater_engine::scenario::error_at(file, text, "model", self.unknown_model(unknown)))
+        let mut why = self.unknown_model(unknown);
+        if self.name == Some("highwater") {
+            why.push_str(". A finding of --program or --kafka needs that option again");
+        }
+        Err(highwater_engine::scenario::error_at(file, text, "model", why))
     }
 }
 

@@ -32,7 +32,12 @@ fn unless_nondeterministic(command: impl FnOnce() -> Result<Exit, Failed>) -> Re
 impl Lab {
     /// Runs the command line of this process.
     pub fn main(self) -> ExitCode {
-        let exit = unless_nondeterministic(|| self.run(std::env::args_os().collect()));
+        self.main_with(std::env::args_os().collect())
+    }
+
+    /// Runs this command line, whose first word is the program.
+    pub fn main_with(self, arguments: Vec<std::ffi::OsString>) -> ExitCode {
+        let exit = unless_nondeterministic(|| self.run(arguments));
         exit.unwrap_or_else(|failed| {
             output::error(&failed.0);
             failed.1

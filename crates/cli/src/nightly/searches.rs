@@ -125,7 +125,10 @@ fn keep_findings<M: Checked>(
     stage: &str,
 ) -> Result<(), NightlyError> {
     let plan = journal.plan;
-    let shrunk = shrink_all::<M, _>(source, plan.seed, &results.groups, || true, || ());
+    let (groups, started) =
+        (crate::report::worth_shrinking(&results.groups, source.is_slow()), Instant::now());
+    let is_in_time = || !source.is_slow() || started.elapsed() < plan.duration / 16;
+    let shrunk = shrink_all::<M, _>(source, plan.seed, &groups, is_in_time, || ());
     let shrunk = match shrunk {
         Ok(shrunk) => shrunk,
         Err((target, candidate)) => {

@@ -23,6 +23,7 @@ pub use coverage::{coverage_json, coverage_text, not_covered};
 pub use explore::ExploreReport;
 pub(crate) use explore::UNBOUNDED;
 pub use finding::Finding;
+pub(crate) use finding::worth_shrinking;
 pub(crate) use fixed::fixed_in_words;
 pub use merge::{Shard, merge};
 pub(crate) use next::next_steps;

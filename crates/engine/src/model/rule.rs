@@ -14,7 +14,7 @@ pub struct Rule<M> {
     note: String,
     is_on: Box<IsOn<M>>,
     switch_off: Box<Switch<M>>,
-    /// Only a rule that is stored in a field can be enabled.
+    /// Not every rule can be enabled.
     switch_on: Option<Box<Switch<M>>>,
 }
 
@@ -44,6 +44,12 @@ impl<M> Rule<M> {
     ) -> Self {
         let (is_on, switch_off) = (Box::new(is_on), Box::new(switch_off));
         Self { name, statement, note: String::new(), is_on, switch_off, switch_on: None }
+    }
+
+    /// Lets `--with` enable a rule of [`Rule::of`].
+    #[must_use]
+    pub fn enabled_by(self, switch_on: impl Fn(&mut M) + Send + Sync + 'static) -> Self {
+        Self { switch_on: Some(Box::new(switch_on)), ..self }
     }
 
     /// This rule, for a type that contains the model.
@@ -106,7 +112,7 @@ impl<M> Rule<M> {
         without
     }
 
-    /// The model with the rule enabled, if the rule is stored in a field.
+    /// The model with the rule enabled, if it can be.
     pub(super) fn enabled_in(&self, mut model: M) -> M {
         if let Some(switch_on) = &self.switch_on {
             switch_on(&mut model);

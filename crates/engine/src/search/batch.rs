@@ -23,6 +23,11 @@ pub trait Source<M: Model>: Sync {
         self.draw(seed, index, Vec::new())
     }
 
+    /// Whether a sequence takes milliseconds. A search then looks more often whether it should stop.
+    fn is_slow(&self) -> bool {
+        false
+    }
+
     /// Runs the sequences of `range`, in order: the hot loop of a search.
     #[doc(hidden)]
     fn run(&self, job: &Job, range: Range<u64>) -> Batch

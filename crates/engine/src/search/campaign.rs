@@ -9,6 +9,8 @@ use crate::workers::{Lost, Team, share_of};
 use highwater_base::parallel;
 use highwater_types::{PropertyId, Selection};
 use std::ops::Range;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 /// Number of sequences in a batch: the unit of work of a thread. An interrupted search keeps all sequences before the
 /// first one that was not run.
@@ -18,6 +20,9 @@ const BATCH_SEQUENCES: u64 = 128;
 const FIRST_ROUND_SEQUENCES: u64 = 512;
 /// Maximum number of sequences in a round.
 const ROUND_SEQUENCES_MAX: u64 = 8192;
+
+/// Number of sequences in each round of a [slow](Source::is_slow) source. Each of them is a batch.
+const SLOW_ROUND_SEQUENCES: u64 = 64;
 
 /// Maximum number of rounds that each worker runs before they exchange results.
 const ROUNDS_MAX: usize = 64;
@@ -114,7 +119,7 @@ impl<S> Campaign<'_, S> {
     {
         let mut results = self.empty_results::<M>();
         while results.ended == Ended::Complete && results.range.end < self.range.end {
-            let round = self.round::<M>(self.next_round(results.range.end), &proceed);
+            let round = self.round::<M>(self.next_round::<M>(results.range.end), &proceed);
             self.take(round, &mut results);
             on_progress(&results);
         }
@@ -142,8 +147,8 @@ impl<S> Campaign<'_, S> {
             let mut rounds = Vec::new();
             let mut end = results.range.end;
             while end < self.range.end && rounds.len() < rounds_of_each * workers.size() {
-                rounds.push(self.next_round(end));
-                end = self.next_round(end).end;
+                rounds.push(self.next_round::<M>(end));
+                end = self.next_round::<M>(end).end;
             }
             let own = rounds[share_of(workers, rounds.len())].iter();
             let own: Vec<_> = own.map(|round| self.round::<M>(round.clone(), &proceed)).collect();
@@ -168,8 +173,12 @@ impl<S> Campaign<'_, S> {
         }
     }
 
-    fn next_round(&self, start: u64) -> Range<u64> {
-        start..self.range.end.min(round_end(start))
+    fn next_round<M: Checked>(&self, start: u64) -> Range<u64>
+    where
+        S: Source<M>,
+    {
+        let short_end = start.saturating_add(SLOW_ROUND_SEQUENCES - start % SLOW_ROUND_SEQUENCES);
+        start..self.range.end.min(if self.source.is_slow() { short_end } else { round_end(start) })
     }
 
     /// Runs the sequences of a round, and merges them in order, up to the first that was not run.
@@ -179,14 +188,26 @@ impl<S> Campaign<'_, S> {
     {
         let Self { source, seed, selection, check_determinism, .. } = *self;
         let job = Job { seed, selection, check_determinism };
-        let end = range.end;
-        let starts: Vec<u64> = range.step_by(BATCH_SEQUENCES as usize).collect();
-        let batch_of = |start: u64| start..end.min(start + BATCH_SEQUENCES);
-        let batches: Vec<Option<Batch>> = parallel::map(starts.len(), |number| {
-            proceed().then(|| source.run(&job, batch_of(starts[number])))
+        let (end, size) = (range.end, if source.is_slow() { 1 } else { BATCH_SEQUENCES });
+        let starts: Vec<u64> = range.step_by(size as usize).collect();
+        let batch_of = |start: u64| start..end.min(start + size);
+        // Batches begin in order, so little is lost at a time limit, and a slow search ends at its first violation.
+        let (next, last) = (AtomicUsize::new(0), AtomicUsize::new(usize::MAX));
+        let batches: Vec<_> = starts.iter().map(|_| OnceLock::new()).collect();
+        parallel::map(starts.len(), |_| {
+            let number = next.fetch_add(1, Relaxed);
+            if number < last.load(Relaxed) && proceed() {
+                let batch =
+                    batches[number].get_or_init(|| source.run(&job, batch_of(starts[number])));
+                if source.is_slow() && batch.groups.len() >= self.stop.kinds() {
+                    last.fetch_min(number, Relaxed);
+                }
+            }
         });
+        let batches =
+            batches.into_iter().map(OnceLock::into_inner).take(last.into_inner().saturating_add(1));
         let mut round = Round { batch: Batch::new::<M>(), is_complete: true };
-        for (batch, start) in batches.into_iter().zip(starts) {
+        for (batch, start) in batches.zip(starts) {
             let Some(batch) = batch else {
                 round.is_complete = false;
                 break;

@@ -30,6 +30,11 @@ pub trait Guide<M: Model>: Sync {
         None
     }
 
+    /// [`Source::is_slow`].
+    fn is_slow(&self) -> bool {
+        false
+    }
+
     /// [`Guide::begin`] for sequence `index` of `seed`. `dice` are those of its ancestor, if it has one.
     fn begin_sequence<'m>(
         &'m self,
@@ -66,6 +71,10 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
             }
         });
         Scenario { model: model.clone(), start, operations }
+    }
+
+    fn is_slow(&self) -> bool {
+        self.0.is_slow()
     }
 
     fn run(&self, job: &Job, range: Range<u64>) -> Batch

@@ -159,6 +159,10 @@ impl<M: Model, S: Source<M> + Send + ?Sized> Source<M> for Box<S> {
         (**self).draw_carefully(seed, index)
     }
 
+    fn is_slow(&self) -> bool {
+        (**self).is_slow()
+    }
+
     fn run(&self, job: &Job, range: Range<u64>) -> Batch
     where
         M: Checked,

@@ -73,7 +73,7 @@ pub use history::{History, USUAL_CAUSES, nondeterminism};
 pub use model::seed_parameter;
 pub use model::{Observed, Real};
 #[doc(hidden)]
-pub use watchdog::Trail;
+pub use watchdog::{Trail, abandon_step, save_unfinished_in, step_limit};
 
 use crate::machine::Declared;
 use crate::model::{Kind, Operation};

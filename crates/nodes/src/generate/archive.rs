@@ -16,6 +16,9 @@ const CANDIDATES: usize = 16;
 /// Going on from a place makes it as common as so many visits do.
 const VISITS_PER_CHOICE: u64 = 8;
 
+/// A new way to a window replaces the known one, unless it is so many steps longer than the shortest.
+const DETOUR: u32 = 8;
+
 #[derive(Default)]
 pub(super) struct Archive {
     /// By family, so that one with many places does not crowd out the others.
@@ -34,7 +37,9 @@ struct Known {
 
 impl Archive {
     pub fn learn(&mut self, sequence: u64, Visit { place, scout, scenes, steps }: Visit) {
-        let way = Leg { sequence, scout, scenes: scenes.into() };
+        let is_window = place.is_some_and(|it| it.family() == Family::Window as usize);
+        let way =
+            Leg { sequence, scout, scenes: scenes.into(), cut: if is_window { steps } else { 0 } };
         let Some(place) = place else {
             self.panic.get_or_insert(way);
             return;
@@ -44,9 +49,10 @@ impl Archive {
         let Some(known) = all.get_mut(number) else {
             return all.push(Known { way, steps, visits: VISITS_PER_CHOICE });
         };
-        known.visits += 1;
-        if steps < known.steps {
-            (known.way, known.steps) = (way, steps);
+        // A window says little about the state. So a common one is worth trying too, and its shortest way may be a dead end.
+        known.visits += u64::from(!is_window);
+        if steps < known.steps + if is_window { DETOUR } else { 0 } {
+            (known.way, known.steps) = (way, steps.min(known.steps));
         }
     }
 
@@ -56,6 +62,9 @@ impl Archive {
             return self.panic.take();
         }
         let mut families = vec![Family::State, Family::Request, Family::Message, Family::Message];
+        if !self.known[Family::Window as usize].is_empty() {
+            families.extend([Family::Window; 12]);
+        }
         let optional = [Family::Voters, Family::Lease].into_iter();
         families.extend(optional.filter(|&family| !self.known[family as usize].is_empty()));
         let family = dice.pick(&families);

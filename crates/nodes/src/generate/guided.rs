@@ -5,8 +5,9 @@
 
 use super::Strategy;
 use super::lineage::Lineages;
-use super::places::{Place, Places};
+use super::places::{Family, Place, Places};
 use super::scenes::Scenes;
+use super::windows::Windows;
 use crate::Step;
 use crate::standing::Standings;
 use crate::world::{Effects, Simulator, World};
@@ -24,6 +25,8 @@ pub(super) struct Leg {
     /// From 1; 0 for the sequence itself.
     pub scout: u8,
     pub scenes: u32,
+    /// If not 0, it ends in mid-scene, after this step of the run.
+    pub cut: u32,
 }
 
 /// The legs of a run. Only the last one is new.
@@ -56,6 +59,8 @@ struct Walker<'m> {
     standings: Standings,
     /// Number of steps at the last look.
     looked: Option<u32>,
+    /// Only for slow nodes, where they cost nothing in comparison.
+    windows: Option<Box<Windows>>,
 }
 
 impl Walker<'_> {
@@ -64,8 +69,25 @@ impl Walker<'_> {
         self.scenes.restyle(Dice::new(!self.seed ^ u64::from(scout) << 56, sequence));
     }
 
-    fn step(&mut self, world: &World) -> Option<Step> {
-        self.scenes.play(world).inspect(|step| self.places.before(self.simulator, world, step))
+    /// The next step of the scene. In a `new` leg, adds the places of the last one to `visits`.
+    fn step(&mut self, world: &World, new: Option<Leg>, visits: &mut Vec<Visit>) -> Option<Step> {
+        let (simulator, Scenes { steps, length, .. }) = (self.simulator, &self.scenes);
+        let new = new.filter(|leg| *steps < length - length / 8 && leg.scenes <= u8::MAX.into());
+        if let Some((windows, Leg { scout, scenes, .. })) = self.windows.as_mut().zip(new) {
+            let first = visits.len();
+            windows.after(simulator, world, |digest| {
+                let place = Some(Place::new(Family::Window, digest));
+                if visits[first..].iter().all(|it| it.place != place) {
+                    visits.push(Visit { place, scout, scenes: scenes as u8, steps: *steps });
+                }
+            });
+        }
+        let step = self.scenes.play(world)?;
+        self.places.before(simulator, world, &step);
+        if let Some(windows) = &mut self.windows {
+            windows.before(simulator, world, &step, new.is_some());
+        }
+        Some(step)
     }
 
     /// Looks at the state after a scene. Adds its places to `visits`, if the scene is `new` and a run can go on there.
@@ -93,14 +115,14 @@ impl Walker<'_> {
     fn scout(&self, world: &World, sequence: u64, visits: &mut Vec<Visit>) {
         let mut copy = world.clone();
         for scout in 1..=SCOUTS {
-            let (mut walker, mut leg) = (self.clone(), Leg { sequence, scout, scenes: 0 });
+            let (mut walker, mut leg) = (self.clone(), Leg { sequence, scout, scenes: 0, cut: 0 });
             copy.clone_from(world);
             walker.begin(leg);
             let walked = caught(|| {
                 while leg.scenes <= u32::from(scout % 2) {
                     leg.scenes += 1;
                     walker.scenes.plan(&copy, &walker.standings);
-                    while let Some(step) = walker.step(&copy) {
+                    while let Some(step) = walker.step(&copy, Some(leg), visits) {
                         if copy
                             .apply(self.simulator, &step, &mut Effects::default(), None)
                             .is_halted()
@@ -141,7 +163,15 @@ impl<'m> Continued<'m> {
     ) -> Self {
         let (scenes, shortest) = (Scenes::idle(simulator, options), *options.operations.start());
         let (places, standings, looked, visits) = Default::default();
-        let walker = Walker { simulator, seed, scenes, places, standings, looked };
+        let walker = Walker {
+            simulator,
+            seed,
+            scenes,
+            places,
+            standings,
+            looked,
+            windows: simulator.is_slow().then(Box::default),
+        };
         Self { walker, script, shortest, leg: 0, begun: 0, visits, lineages: None }
     }
 
@@ -156,10 +186,13 @@ impl Strategy for Continued<'_> {
         let Self { walker, script: Script(legs), shortest, leg, begun, visits, lineages } = self;
         let last = legs.len() - 1;
         loop {
-            if let Some(step) = walker.step(world) {
+            let new = (*leg == last && *begun > 0).then_some(Leg { scenes: *begun, ..legs[last] });
+            if legs[*leg].cut > 0 && legs[*leg].cut == walker.scenes.steps {
+                walker.scenes.interrupt();
+            }
+            if let Some(step) = walker.step(world, new, visits) {
                 return Some(step);
             }
-            let new = (*leg == last && *begun > 0).then_some(Leg { scenes: *begun, ..legs[last] });
             walker.look(world, new, visits);
             let is_done = *begun >= legs[*leg].scenes;
             if walker.scenes.is_over()

@@ -18,6 +18,9 @@ const KEPT: usize = 32;
 /// Number of new scenes in a run.
 const SCENES: RangeInclusive<u32> = 1..=4;
 
+/// Number of sequences in a generation of slow runs, as in their rounds.
+const SLOW_GENERATION: u64 = 64;
+
 /// A seed, and the number of a sequence.
 type Sequence = (u64, u64);
 
@@ -44,6 +47,7 @@ struct Plan {
     earlier: u32,
     scout: u8,
     scenes: u8,
+    cut: u32,
     new_scenes: u8,
 }
 
@@ -66,6 +70,7 @@ impl Lineages {
     pub fn script(
         &self,
         (seed, index): Sequence,
+        is_slow: bool,
         is_guided: &dyn Fn(u64) -> bool,
         repeat: &dyn Fn(Script) -> Vec<Visit>,
     ) -> Script {
@@ -73,7 +78,7 @@ impl Lineages {
         let mut lineage = locked(&shared);
         while lineage.plans.len() as u64 <= index - lineage.first {
             let Some(missing) = lineage.next_missing() else {
-                lineage.breed(seed, is_guided);
+                lineage.breed(seed, is_slow, is_guided);
                 continue;
             };
             let script = lineage.script(missing);
@@ -93,11 +98,11 @@ impl Lineages {
 impl Lineage {
     fn script(&self, sequence: u64) -> Script {
         let plan = |sequence: u64| self.plans[(sequence - self.first) as usize];
-        let last = Leg { sequence, scout: 0, scenes: plan(sequence).new_scenes.into() };
+        let last = Leg { sequence, scout: 0, scenes: plan(sequence).new_scenes.into(), cut: 0 };
         let before = |leg: &Leg| {
-            let Plan { earlier, scout, scenes, .. } = plan(leg.sequence);
+            let Plan { earlier, scout, scenes, cut, .. } = plan(leg.sequence);
             let sequence = self.first + u64::from(earlier);
-            (scenes > 0).then_some(Leg { sequence, scout, scenes: scenes.into() })
+            (scenes > 0).then_some(Leg { sequence, scout, scenes: scenes.into(), cut })
         };
         let mut legs: Vec<_> = std::iter::successors(Some(last), before).collect();
         legs.reverse();
@@ -119,18 +124,24 @@ impl Lineage {
     }
 
     /// Learns from the latest generation, and chooses the next.
-    fn breed(&mut self, seed: u64, is_guided: &dyn Fn(u64) -> bool) {
+    fn breed(&mut self, seed: u64, is_slow: bool, is_guided: &dyn Fn(u64) -> bool) {
         for (sequence, visits) in std::mem::take(&mut self.visits) {
             visits.into_iter().flatten().for_each(|visit| self.archive.learn(sequence, visit));
         }
         let start = self.first + self.plans.len() as u64;
-        let (mut dice, end) = (Dice::new(seed, !start), next_stop(start.saturating_add(1)));
+        let end = if is_slow {
+            start.saturating_add(SLOW_GENERATION)
+        } else {
+            next_stop(start.saturating_add(1))
+        };
+        let mut dice = Dice::new(seed, !start);
         // The last round has the last number too.
         for sequence in (start..end).chain((end == u64::MAX).then_some(end)) {
             let mut plan = Plan::default();
             if is_guided(sequence) {
                 plan.new_scenes = dice.within(&SCENES) as u8;
-                if let Some(Leg { sequence, scout, scenes }) = self.archive.choose(&mut dice) {
+                if let Some(Leg { sequence, scout, scenes, cut }) = self.archive.choose(&mut dice) {
+                    plan.cut = cut;
                     (plan.earlier, plan.scout, plan.scenes) =
                         ((sequence - self.first) as u32, scout, scenes as u8);
                 }

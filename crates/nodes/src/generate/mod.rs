@@ -6,6 +6,7 @@ mod lineage;
 mod places;
 mod scenes;
 mod steps;
+mod windows;
 
 use crate::setup::Setup;
 use crate::world::{Simulator, World};
@@ -61,6 +62,9 @@ impl Turn {
         match options.profile.map(|profile| profile.name) {
             Some("scenes") => &[Self::Scenes],
             Some("guided") => &[Self::Guided],
+            None if options.weights.is_empty() && simulator.is_slow() => {
+                &[Self::Steps, Self::Scenes, Self::Guided, Self::Guided, Self::Guided]
+            }
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
             None if options.weights.is_empty() && simulator.factories.simulation.is_none() => {
                 &[Self::Steps, Self::Scenes, Self::Guided, Self::Steps, Self::Guided]
@@ -92,7 +96,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             lineages: Lineages::default(),
             starts,
             fewest,
-            draws_seed: model.setup.replica.is_replayed && !fixed.contains("system_seed"),
+            draws_seed: model.setup.seeds > 0 && !fixed.contains("system_seed"),
         }))
     })
 }
@@ -172,7 +176,7 @@ impl<N: Node> Generator<N> {
     /// The script of a guided sequence.
     fn script(&self, seed: u64, index: u64) -> Script {
         let is_guided = &|index| self.turn(index) == Turn::Guided;
-        self.lineages.script((seed, index), is_guided, &|script| {
+        self.lineages.script((seed, index), self.is_slow(), is_guided, &|script| {
             let mut dice = Dice::new(seed, script.ancestor());
             let model = &*self.model(&mut dice);
             let start = self.start(model, &mut dice);
@@ -200,7 +204,7 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
                 dice.within(&(fewest as u32..=setup.nodes as u32)) as usize;
         }
         if self.draws_seed {
-            model.to_mut().setup.seed = dice.below(u32::MAX);
+            model.to_mut().setup.seed = dice.below(setup.seeds);
         }
         model
     }
@@ -211,6 +215,10 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
         dice: Dice,
     ) -> (usize, impl FnMut(&Cluster<N>) -> Option<Step>) {
         self.begin_sequence(model, dice, (0, 0))
+    }
+
+    fn is_slow(&self) -> bool {
+        self.model.setup.is_slow()
     }
 
     fn ancestor(&self, seed: u64, index: u64) -> Option<u64> {

@@ -5,10 +5,9 @@
 
 use crate::standing::{Facts, Standing, Standings, mixed};
 use crate::world::{Effects, Simulator, World};
-use crate::{Answer, Id, MessageName, Step};
+use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;
 use highwater_invariants::{LeaderEpoch, MAX_NODES};
-use std::fmt::{self, Write};
 
 /// What a place consists of.
 #[derive(Clone, Copy)]
@@ -23,10 +22,12 @@ pub(super) enum Family {
     Voters,
     /// With clocks: a leader that would answer a read at once, and how far others have gone without it.
     Lease,
+    /// A kind of step, with a kind of message that is late for its node.
+    Window,
 }
 
 impl Family {
-    pub const COUNT: usize = 5;
+    pub const COUNT: usize = 6;
 }
 
 /// A digest, with its family in the last three bits.
@@ -34,7 +35,7 @@ impl Family {
 pub(super) struct Place(u64);
 
 impl Place {
-    const fn new(family: Family, digest: u64) -> Self {
+    pub const fn new(family: Family, digest: u64) -> Self {
         Self(digest << 3 | family as u64)
     }
 
@@ -50,8 +51,8 @@ impl Place {
 /// What a run remembers about its messages.
 #[derive(Clone, Default)]
 pub(super) struct Places {
-    /// By the number of a message: the epoch of its sender, and its kind, or 0 if nobody has asked for that.
-    sent: Vec<(LeaderEpoch, u32)>,
+    /// By the number of a message: the epoch of its sender.
+    sent: Vec<LeaderEpoch>,
     /// For each host, the first message after its last restart.
     restarted: [u64; MAX_NODES + 1],
 }
@@ -67,9 +68,9 @@ impl Places {
     /// Takes the messages that a scene has left in flight.
     pub fn after_scene(&mut self, world: &World, standings: &Standings) {
         let (wire, known) = (&world.shared.wire, self.sent.len());
-        self.sent.resize(wire.next_id().0 as usize, Default::default());
+        self.sent.resize(wire.next_id().0 as usize, LeaderEpoch::default());
         for message in wire.messages().filter(|it| it.id.0 as usize >= known) {
-            self.sent[message.id.0 as usize].0 = standings.of(message.from).epoch;
+            self.sent[message.id.0 as usize] = standings.of(message.from).epoch;
         }
     }
 
@@ -96,14 +97,11 @@ impl Places {
             visit_leases(simulator, world, standings, &mut visit);
         }
         for message in wire.messages() {
-            let (epoch, kind) = &mut self.sent[message.id.0 as usize];
-            if *kind == 0 {
-                *kind = kind_of(wire.content(message));
-            }
+            let (epoch, kind) = (self.sent[message.id.0 as usize], wire.content(message).kind());
             let has_restarted = |node: Id| message.id.0 < self.restarted[simulator.place(node)];
             let now = standings.of(message.from).epoch;
-            let ends = [*epoch < now, *epoch > now, has_restarted(message.to)];
-            let word = ends.iter().fold(u64::from(*kind), |word, &it| word << 1 | u64::from(it));
+            let ends = [epoch < now, epoch > now, has_restarted(message.to)];
+            let word = ends.iter().fold(u64::from(kind), |word, &it| word << 1 | u64::from(it));
             visit(Place::new(Family::Message, state ^ mixed(word)));
         }
     }
@@ -158,39 +156,4 @@ fn visit_leases(
             visit(Place::of_numbers(Family::Lease, &numbers));
         }
     }
-}
-
-/// A digest of the names with a capital letter at the beginning of a message's text: those of its variant and its
-/// envelopes. Never 0.
-fn kind_of(message: &MessageName) -> u32 {
-    const BYTES_MAX: u32 = 80;
-
-    #[derive(Default)]
-    struct Names {
-        digest: u64,
-        bytes: u32,
-        is_in_name: bool,
-    }
-
-    impl Write for Names {
-        fn write_str(&mut self, text: &str) -> fmt::Result {
-            for byte in text.bytes() {
-                self.is_in_name =
-                    byte.is_ascii_uppercase() || self.is_in_name && byte.is_ascii_lowercase();
-                // Numbers do not count, so that their length does not move the end.
-                self.bytes += u32::from(!byte.is_ascii_digit());
-                if self.is_in_name {
-                    self.digest = self.digest.rotate_left(7) ^ u64::from(byte);
-                } else if byte == b'[' || self.bytes > BYTES_MAX {
-                    // The rest is never formatted.
-                    return Err(fmt::Error);
-                }
-            }
-            Ok(())
-        }
-    }
-
-    let mut names = Names::default();
-    let _ = write!(names, "{message:?}");
-    (mixed(names.digest) >> 32) as u32 | 1
 }

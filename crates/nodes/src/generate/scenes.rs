@@ -76,6 +76,8 @@ pub(super) struct Scenes<'m> {
     active: Id,
     /// Number of scenes since the last step.
     empty: u32,
+    /// Whether the last scene was cut short, directly after a rare step.
+    is_interrupted: bool,
 }
 
 impl<'m> Scenes<'m> {
@@ -111,6 +113,7 @@ impl<'m> Scenes<'m> {
             late: Vec::new(),
             active: Id::new(0),
             empty: 0,
+            is_interrupted: false,
         }
     }
 
@@ -188,6 +191,37 @@ impl<'m> Scenes<'m> {
         Some(Step::Duplicate { from, to, message: message.clone() })
     }
 
+    /// Ends the scene here. The next one mostly uses the moment.
+    pub fn interrupt(&mut self) {
+        self.moves.clear();
+        self.is_interrupted = true;
+    }
+
+    /// Draws anew which messages are late, and does one thing to the node that has taken the last step.
+    fn plan_in_window(&mut self, world: &World, leader: Id) {
+        let (wire, node, dice) = (&world.shared.wire, self.active, &mut self.dice);
+        if !self.simulator.is_fifo() {
+            self.first_fresh = MessageId(0);
+            self.late = wire.messages().filter(|_| dice.chance(1, 2)).map(|it| it.id).collect();
+        }
+        match dice.below(6) {
+            0 => {
+                let kind = dice.pick(&[step::CRASH, step::POWER_LOSS]);
+                self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
+            }
+            1 | 2 => {
+                let waiting: Vec<_> = wire.messages().filter(|it| it.to == node).collect();
+                self.moves.extend(pick(dice, &waiting).map(|it| Move::Late(it.id)));
+            }
+            3 => self.moves.push_back(Move::At(step::TIMEOUT, node)),
+            _ => {}
+        }
+        if dice.chance(1, 2) {
+            self.moves.push_back(Move::At(step::WRITE, leader));
+        }
+        self.moves.push_back(Move::Talk(dice.pick(&[0, 3, 60, 60])));
+    }
+
     /// Draws the next scene.
     pub fn plan(&mut self, world: &World, standings: &Standings) {
         let (setup, wire) = (self.simulator.setup, &world.shared.wire);
@@ -197,11 +231,14 @@ impl<'m> Scenes<'m> {
         if self.empty >= EMPTY_MAX - RESTYLES {
             self.restyle(self.dice.clone());
         }
-        if self.dice.chance(1, self.splits_one_in) {
+        if self.is_interrupted || self.dice.chance(1, self.splits_one_in) {
             self.split(leaders.last().copied());
         }
         let any = self.any_node();
         let leader = pick(&mut self.dice, &leaders).copied().unwrap_or(any);
+        if std::mem::take(&mut self.is_interrupted) && self.dice.chance(3, 4) {
+            return self.plan_in_window(world, leader);
+        }
         let outside = (setup.all() - self.side).first().unwrap_or(any);
         let node = self.dice.pick(&[any, self.active, leader, outside]);
         // On a FIFO link, a late message would block all others.

@@ -1,5 +1,6 @@
 //! The operations of a run.
 
+mod kind;
 mod names;
 mod spelling;
 

@@ -8,6 +8,7 @@ use std::any::Any;
 use std::borrow::Cow;
 use std::fmt::{self, Debug};
 use std::hash::{Hash, Hasher};
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 
 /// A message in a [`Step`](crate::Step). Files have its `Debug` text.
@@ -15,11 +16,17 @@ use std::sync::{Arc, OnceLock};
 /// If no such message is in flight, the step takes the most similar one that begins with the same word. So a scenario
 /// goes on after an epoch or a field has changed, and `"Append"` is enough in a handwritten one.
 pub struct MessageName {
-    content: Arc<dyn Content>,
+    shared: Arc<Shared<dyn Content>>,
     /// Whether it was the oldest of its link when the step was offered. Fairness needs that.
     pub(crate) is_oldest: bool,
     /// Whether it is a duplicate in flight on a FIFO link, and so outside the link's order.
     pub(crate) is_copy: bool,
+}
+
+struct Shared<C: ?Sized> {
+    /// [`MessageName::kind`], or 0 until somebody asks.
+    kind: AtomicU32,
+    content: C,
 }
 
 /// A message of any type, or its text.
@@ -97,35 +104,50 @@ impl Content for Text {
 }
 
 impl MessageName {
-    pub(crate) fn of<M: Eq + Hash + Debug + Send + Sync + 'static>(message: M) -> Self {
-        Self { content: Arc::new(Stamped::new(message)), is_oldest: false, is_copy: false }
-    }
-
-    pub(crate) fn by_text<M: Debug + Send + Sync + 'static>(message: M) -> Self {
+    fn new(content: impl Content) -> Self {
         Self {
-            content: Arc::new(ByText(message, OnceLock::new())),
+            shared: Arc::new(Shared { kind: AtomicU32::new(0), content }),
             is_oldest: false,
             is_copy: false,
         }
     }
 
+    pub(crate) fn of<M: Eq + Hash + Debug + Send + Sync + 'static>(message: M) -> Self {
+        Self::new(Stamped::new(message))
+    }
+
+    pub(crate) fn by_text<M: Debug + Send + Sync + 'static>(message: M) -> Self {
+        Self::new(ByText(message, OnceLock::new()))
+    }
+
     pub(crate) fn of_text(text: String) -> Self {
-        Self { content: Arc::new(Text(text)), is_oldest: false, is_copy: false }
+        Self::new(Text(text))
+    }
+
+    /// A number that messages of one kind share.
+    #[inline]
+    pub(crate) fn kind(&self) -> u32 {
+        let kind = &self.shared.kind;
+        if kind.load(Relaxed) == 0 {
+            kind.store(super::kind::kind_of(self), Relaxed);
+        }
+        kind.load(Relaxed)
     }
 
     /// The message; `None` if the step was read from a file.
     pub(crate) fn get<M: 'static>(&self) -> Option<&M> {
-        self.content.message()?.downcast_ref()
+        self.shared.content.message()?.downcast_ref()
     }
 
     pub(crate) fn digest(&self, is_renamed: bool) -> u128 {
-        self.content.digest(is_renamed)
+        self.shared.content.digest(is_renamed)
     }
 
     /// Whether both are messages, and equal.
     #[inline]
     pub(crate) fn is_message(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.content, &other.content) || self.content.equals(&*other.content)
+        Arc::ptr_eq(&self.shared, &other.shared)
+            || self.shared.content.equals(&other.shared.content)
     }
 
     /// How much this message resembles `text`; `None` if it begins with another word. Numbers count last, because they
@@ -150,14 +172,14 @@ impl MessageName {
 impl Clone for MessageName {
     #[inline]
     fn clone(&self) -> Self {
-        Self { content: Arc::clone(&self.content), ..*self }
+        Self { shared: Arc::clone(&self.shared), ..*self }
     }
 
     /// Most messages of two states are the same ones, and counting a reference is slow.
     #[inline]
     fn clone_from(&mut self, other: &Self) {
-        if !Arc::ptr_eq(&self.content, &other.content) {
-            self.content = Arc::clone(&other.content);
+        if !Arc::ptr_eq(&self.shared, &other.shared) {
+            self.shared = Arc::clone(&other.shared);
         }
         (self.is_oldest, self.is_copy) = (other.is_oldest, other.is_copy);
     }
@@ -165,7 +187,8 @@ impl Clone for MessageName {
 
 impl PartialEq for MessageName {
     fn eq(&self, other: &Self) -> bool {
-        let has_text = || self.content.message().and(other.content.message()).is_none();
+        let has_text =
+            || self.shared.content.message().and(other.shared.content.message()).is_none();
         self.is_message(other) || has_text() && format!("{self:?}") == format!("{other:?}")
     }
 }
@@ -179,7 +202,7 @@ impl Hash for MessageName {
 
 impl Debug for MessageName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}", self.content)
+        write!(f, "{:?}", &self.shared.content)
     }
 }
 

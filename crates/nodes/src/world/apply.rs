@@ -109,6 +109,7 @@ impl World {
                 require(self.shared.down.remove(&node), "the node is up")?;
                 self.hosts[setup.place(node)].down_log = DownLog::default();
                 self.shared.disks.iter_mut().for_each(|disks| _ = disks.stopped.remove(&node));
+                effects.is_restart = true;
                 (node, Input::Start, choice)
             }
             Step::Wait { ticks } => return self.wait(setup, ticks, story),

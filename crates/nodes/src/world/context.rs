@@ -36,6 +36,7 @@ pub(crate) struct Effects {
     pub outcomes: usize,
     /// Whether the node has ended its own process.
     pub has_stopped: bool,
+    pub is_restart: bool,
     /// Number of writes and syncs, and whether one has failed.
     pub disk_operations: usize,
     pub has_io_error: bool,
@@ -51,6 +52,7 @@ impl Default for Effects {
             sent: None,
             outcomes: 1,
             has_stopped: false,
+            is_restart: false,
             disk_operations: 0,
             has_io_error: false,
         }

@@ -29,6 +29,10 @@ impl<M: Checked> Source<AnyModel> for AnySource<M> {
         self.wrap(self.0.draw_carefully(seed, index))
     }
 
+    fn is_slow(&self) -> bool {
+        self.0.is_slow()
+    }
+
     fn run(&self, job: &Job, range: Range<u64>) -> Batch {
         self.0.run(job, range)
     }

@@ -227,7 +227,7 @@ function drawScenario(picture) {
   const texts = [
     ['command', `${picture.program} replay ${/^[\w./:-]+$/.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`}`],
     ['scenario', picture.scenario],
-    ['Rust test', picture.rust_test.join(picture.scenario)],
+    ...(picture.rust_test[0] ? [['Rust test', picture.rust_test.join(picture.scenario)]] : []),
   ];
   fill(
     'scenario',

@@ -103,7 +103,7 @@ impl<'r, M: Checked> Findings<'r, M> {
         let mut causes = vec![0; findings.len()];
         for number in order {
             let (file, finding) = findings[number];
-            let picture = Picture::of(&finding.file);
+            let picture = super::progress::explaining(|| Picture::of(&finding.file));
             let (cause, is_new) = self.causes.of(&picture);
             causes[number] = cause;
             if is_new && cause == 0 {

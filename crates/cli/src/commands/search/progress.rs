@@ -16,14 +16,31 @@ pub(super) fn of_search(sequences: u64, duration: Option<Duration>) -> ProgressB
 
 /// Progress of shrinking this number of findings.
 pub(super) fn of_shrinking(findings: u64) -> ProgressBar {
-    styled(ProgressBar::new(findings), "{bar:30} {pos} of {len} findings shrunk")
+    ticking(styled(
+        ProgressBar::new(findings),
+        "{spinner} {elapsed} {pos} of {len} findings shrunk",
+    ))
+}
+
+/// Shows that a finding is being explained, for as long as `work` takes.
+pub(crate) fn explaining<T>(work: impl FnOnce() -> T) -> T {
+    let _bar = ticking(styled(
+        ProgressBar::new_spinner(),
+        "{spinner} {elapsed} looking for rules that prevent it",
+    ));
+    work()
+}
+
+fn ticking(bar: ProgressBar) -> ProgressBar {
+    if !bar.is_hidden() {
+        bar.enable_steady_tick(Duration::from_millis(200));
+    }
+    bar
 }
 
 /// Progress of disabling rules in turn.
 pub(crate) fn of_ablation(rules: u64) -> ProgressBar {
-    let bar = styled(ProgressBar::new(rules), "{spinner} {elapsed} {pos} of {len} rules, {msg}");
-    bar.enable_steady_tick(Duration::from_millis(200));
-    bar
+    ticking(styled(ProgressBar::new(rules), "{spinner} {elapsed} {pos} of {len} rules, {msg}"))
 }
 
 /// Shows the current progress.

@@ -9,7 +9,7 @@ use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
     CandidateResult, Finding, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
-    coverage_json, not_covered, survey, unmet_claims,
+    coverage_json, not_covered, survey, unmet_claims, worth_shrinking,
 };
 use highwater_engine::model::{Checked, Scope};
 use highwater_engine::run::{caught, difference_of_runs};
@@ -98,6 +98,7 @@ impl<M: Checked> SearchRun<'_, M> {
         } else {
             results.groups.gravest(&GRAVE)
         };
+        let groups = worth_shrinking(&groups, source.is_slow());
         let mut shrunk = pool.install(|| found.shrunk(&groups))?;
         let certificates = pool.install(|| self.certify_all(&mut shrunk))?;
         let (groups, saved, unsaved) = self.save(&groups, &shrunk);
@@ -162,6 +163,15 @@ impl<M: Checked> SearchRun<'_, M> {
     ) -> Result<Vec<Shrunk<M>>, Failed> {
         let Self { search, source, .. } = self;
         let number = groups.iter().map(|(_, group)| group.candidates.len()).sum::<usize>();
+        for (target, group) in
+            groups.iter().filter(|(_, it)| source.is_slow() && !it.candidates.is_empty())
+        {
+            eprintln!(
+                "sequence {} violates {}; shrinking",
+                group.candidates[0].sequence,
+                target.property.name()
+            );
+        }
         let progress = progress::of_shrinking(number as u64);
         let shrunk = shrink_all(&**source, search.seed, groups, proceed, || progress.inc(1));
         progress.finish_and_clear();

@@ -1,0 +1,53 @@
+package org.apache.kafka.controller;
+
+import static org.apache.kafka.controller.Reflection.proxy;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.util.KafkaScheduler;
+import org.apache.kafka.server.util.timer.Timer;
+import org.apache.kafka.server.util.timer.TimerTask;
+
+/** A node's time, with the tasks of Kafka's scheduler and timers. It moves only when a step says so. */
+final class Clock implements Time {
+    private record Task(long due, long period, Runnable work) {}
+
+    private static final ScheduledFuture<?> NO_FUTURE = proxy(ScheduledFuture.class, it -> {});
+
+    private final List<Task> tasks = new ArrayList<>();
+    private long now = 1_000_000_000L;
+
+    final Timer timer = proxy(Timer.class, it -> later(((TimerTask) it[0]).delayMs, -1, (Runnable) it[0]));
+    final KafkaScheduler scheduler = new KafkaScheduler(1, true, "") {
+        @Override public ScheduledFuture<?> schedule(String name, Runnable work, long delay, long period) {
+            later(delay, period, work);
+            return NO_FUTURE;
+        }
+    };
+
+    @Override public long milliseconds() { return now; }
+    @Override public long nanoseconds() { return now * 1_000_000; }
+    @Override public void sleep(long ms) { now += ms; }
+
+    public void waitObject(Object on, Supplier<Boolean> until, long deadline) {
+        throw new LinkageError("a step waits");
+    }
+
+    void later(long delay, long period, Runnable work) { tasks.add(new Task(now + delay, period, work)); }
+
+    /** Moves the clock, and runs each task that is due, once. Returns whether one of them may have written a file. */
+    boolean pass(long ms) {
+        now += ms;
+        var due = tasks.stream().filter(it -> it.due <= now).sorted(Comparator.comparingLong(Task::due)).toList();
+        tasks.removeIf(it -> it.due <= now);
+        for (Task it : due) {
+            if (it.period > 0 && it.period < Long.MAX_VALUE) later(it.period, it.period, it.work);
+            it.work.run();
+        }
+        return !due.stream().allMatch(it -> it.work instanceof TimerTask);
+    }
+}

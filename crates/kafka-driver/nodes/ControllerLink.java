@@ -1,0 +1,77 @@
+package org.apache.kafka.controller;
+
+import static org.apache.kafka.controller.Reflection.proxy;
+
+import java.io.IOException;
+import org.apache.kafka.common.message.AlterPartitionRequestData;
+import org.apache.kafka.common.message.AlterPartitionResponseData;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AlterPartitionResponse;
+import org.apache.kafka.server.common.ControllerRequestCompletionHandler;
+import org.apache.kafka.server.common.NodeToControllerChannelManager;
+
+/** A broker's requests to the controller. It stands for BrokerLifecycleManager, whose event queue has its own thread. */
+final class ControllerLink {
+    long epoch = -1, previousEpoch = -1;
+    boolean serves, leaves, mayStop;
+    private final BrokerNode broker;
+    /** The AlterPartition request in flight. */
+    private AbstractRequest alter;
+    private ControllerRequestCompletionHandler onAltered;
+    private String awaited;
+    private int age;
+
+    final NodeToControllerChannelManager channel = proxy(NodeToControllerChannelManager.class, it -> {
+        alter = ((AbstractRequest.Builder<?>) it[0]).build();
+        onAltered = (ControllerRequestCompletionHandler) it[1];
+        sendAlter();
+    });
+
+    ControllerLink(BrokerNode broker) { this.broker = broker; }
+
+    /** Whether the broker has seen the record of its own registration. */
+    boolean isCaughtUp() { return epoch >= 0 && broker.applied > epoch; }
+
+    void tick() {
+        contact(true);
+        if (alter != null && ++age > 1) sendAlter();
+    }
+
+    void contact(boolean isRetry) {
+        int incarnation = broker.directory.incarnation, offset = broker.applied - 1;
+        if (epoch < 0) {
+            String summary = (previousEpoch < 0 ? "after an unclean stop" : "after a clean stop")
+                + (isRetry ? ", again" : "");
+            broker.step.send(Step.CONTROLLER, "BrokerRegistration", summary, "" + incarnation)
+                .put("incarnation", incarnation).put("previous", previousEpoch).put("retry", isRetry);
+        } else {
+            String summary = leaves ? "shutting down" : serves ? "running" : isCaughtUp() ? "ready" : "starting";
+            broker.step.send(Step.CONTROLLER, "BrokerHeartbeat", summary, incarnation + "@" + offset)
+                .put("incarnation", incarnation)
+                .put("epoch", epoch).put("offset", offset).put("ready", isCaughtUp()).put("serves", serves)
+                    .put("leaves", leaves);
+        }
+    }
+
+    void receive(Step step) throws IOException {
+        if (step.name.equals("BrokerRegistrationResponse")) {
+            if (epoch < 0) epoch = step.body.get("epoch").asLong();
+        } else if (step.name.equals("BrokerHeartbeatResponse")) {
+            mayStop = step.body.get("stop").asBoolean();
+            serves = true;
+        } else if (alter != null && step.correlation().equals(awaited)) {
+            alter = null;
+            onAltered.onComplete(step.asResponse(new AlterPartitionResponse(Step.read(new AlterPartitionResponseData(),
+                step.body))));
+        }
+    }
+
+    private void sendAlter() {
+        awaited = broker.nextCorrelation();
+        age = 0;
+        var it = ((AlterPartitionRequestData) alter.data()).topics().get(0).partitions().get(0);
+        var isr = it.newIsrWithEpochs().stream().map(member -> member.brokerId()).toList();
+        String summary = "ISR " + isr + ", partition epoch " + it.partitionEpoch();
+        broker.step.send(Step.CONTROLLER, "AlterPartition", summary, awaited, alter.data(), alter.version());
+    }
+}

@@ -1,0 +1,109 @@
+package org.apache.kafka.controller;
+
+import static org.apache.kafka.controller.Reflection.call;
+import static org.apache.kafka.controller.Reflection.get;
+import static org.apache.kafka.controller.Reflection.inside;
+import static org.apache.kafka.controller.Reflection.make;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import kafka.server.BlockingSend;
+import kafka.server.FailedPartitions;
+import kafka.server.RemoteLeaderEndPoint;
+import kafka.server.ReplicaFetcherThread;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.FetchSessionHandler;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.server.network.BrokerEndPoint;
+
+/** Runs the loop of Kafka's ReplicaFetcherThread in two halves: up to the request, and from the response on. */
+final class Fetcher implements BlockingSend {
+    /** Number of ticks after which a request times out. */
+    private static final int PATIENCE = 2;
+
+    final ReplicaFetcherThread thread;
+    boolean backsOff;
+    private final BrokerNode broker;
+    private final BrokerEndPoint leader;
+    /** The responses for this fetch so far. Handling one may need a further request; then it is handled anew. */
+    private final List<ClientResponse> responses = new ArrayList<>();
+    private Object fetch;
+    private String awaited;
+    private int age, taken;
+
+    Fetcher(BrokerNode broker, BrokerEndPoint leader, FailedPartitions failed) {
+        this.broker = broker;
+        this.leader = leader;
+        var endPoint = make(RemoteLeaderEndPoint.class, BrokerNode.VERSION_BY_NAME, "", this, broker.directory.config,
+            new FetchSessionHandler(Release.logContext(), leader.id()), broker.replicas, Release.QUOTA,
+                broker.epochSupplier);
+        thread = Release.fetcherThread(broker.replicas, endPoint, failed);
+        broker.fetchers.add(this);
+    }
+
+    @Override public BrokerEndPoint brokerEndPoint() { return leader; }
+    @Override public void initiateClose() {}
+    @Override public void close() { broker.fetchers.remove(this); }
+
+    @Override public ClientResponse sendRequest(AbstractRequest.Builder<? extends AbstractRequest> builder) {
+        if (taken < responses.size()) return responses.get(taken++);
+        ask(builder.build());
+        throw new NotLeaderOrFollowerException("there is no response yet");
+    }
+
+    private void ask(AbstractRequest request) {
+        awaited = broker.nextCorrelation();
+        age = 0;
+        if (request.data() instanceof FetchRequestData data) {
+            var it = data.topics().get(0).partitions().get(0);
+            // As with records that are as large as replica.fetch.max.bytes.
+            if (broker.settings.hasSmallFetches()) it.setPartitionMaxBytes(1);
+            String summary = "offset " + it.fetchOffset() + ", leader epoch " + it.currentLeaderEpoch();
+            broker.step.send(leader.id(), "Fetch", summary, awaited, data, request.version());
+            broker.step.sentIn(it.currentLeaderEpoch());
+        } else if (request.data() instanceof ListOffsetsRequestData data) {
+            boolean isLatest = data.topics().get(0).partitions().get(0)
+                .timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP;
+            broker.step.send(leader.id(), "ListOffsets", isLatest ? "latest" : "earliest", awaited, data,
+                request.version());
+        } else {
+            broker.step.answer.put("error", "a fetcher's " + request.apiKey() + " is not simulated");
+        }
+    }
+
+    void tick() {
+        backsOff = false;
+        if (++age > PATIENCE) awaited = null;
+    }
+
+    void begin() {
+        if (awaited != null || backsOff) return;
+        responses.clear();
+        call(thread, "maybeTruncate");
+        Object states = Release.fetchStates(call(get(thread, "partitionStates"), "partitionStateMap"));
+        fetch = inside(call(call(thread.leader(), "buildFetch", states), "result"));
+        if (fetch != null) ask(Reflection.<FetchRequest.Builder>call(fetch, "fetchRequest").build());
+    }
+
+    void resume(Step step) throws IOException {
+        if (!step.correlation().equals(awaited)) return;
+        responses.add(step.asResponse(step.name.equals("FetchResponse")
+            ? make(FetchResponse.class, Step.read(new FetchResponseData(), step.body))
+            : new ListOffsetsResponse(Step.read(new ListOffsetsResponseData(), step.body))));
+        awaited = null;
+        taken = 0;
+        backsOff = step.body.get("failed").asBoolean();
+        call(thread, "processFetchRequest", call(fetch, "partitionData"), call(fetch, "fetchRequest"));
+        call(thread, "completeDelayedFetchRequests");
+    }
+}

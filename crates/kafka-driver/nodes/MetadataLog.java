@@ -1,0 +1,158 @@
+package org.apache.kafka.controller;
+
+import static org.apache.kafka.controller.Reflection.call;
+import static org.apache.kafka.controller.Reflection.make;
+import static org.apache.kafka.controller.Settings.PARTITION;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.metadata.BrokerRegistrationChangeRecord;
+import org.apache.kafka.common.metadata.ClearElrRecord;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.metadata.BrokerHeartbeatReply;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.VersionRange;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.timeline.SnapshotRegistry;
+
+/** Kafka's control managers. It stands for QuorumController and its Raft log: each record is committed at once. */
+final class MetadataLog {
+    static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, PARTITION.topic());
+    private static final long SESSION_MS = 9000;
+    private static final Map<String, VersionRange> FEATURES =
+        new TreeMap<>(QuorumFeatures.defaultSupportedFeatureMap(true));
+    private static final Map<Settings, MetadataLog> INITIAL = new HashMap<>();
+
+    final List<ApiMessageAndVersion> records = new ArrayList<>();
+    final ClusterControlManager cluster;
+    ReplicationControlManager replication;
+    private final FeatureControlManager features;
+    private final ConfigurationControlManager configs;
+    private final Clock clock = new Clock();
+
+    static MetadataLog initial(Settings settings) { return INITIAL.computeIfAbsent(settings, MetadataLog::new); }
+
+    /** All brokers are registered and unfenced, and the topic exists. */
+    MetadataLog(Settings settings) {
+        var registry = new SnapshotRegistry(Release.logContext());
+        features = new FeatureControlManager.Builder().setSnapshotRegistry(registry)
+            .setQuorumFeatures(make(QuorumFeatures.class, Step.CONTROLLER, FEATURES, List.of(Step.CONTROLLER))).build();
+        cluster = new ClusterControlManager.Builder().setClusterId(Settings.CLUSTER).setTime(clock)
+            .setSnapshotRegistry(registry)
+            .setBrokerShutdownHandler((id, isClean, out) -> replication.handleBrokerShutdown(id, isClean, out))
+            .setSessionTimeoutNs(SESSION_MS * 1_000_000).setFeatureControlManager(features).build();
+        configs = new ConfigurationControlManager.Builder().setSnapshotRegistry(registry).setFeatureControl(features)
+            .setKafkaConfigSchema(KafkaRaftServer.configSchema()).build();
+        replication = new ReplicationControlManager.Builder().setSnapshotRegistry(registry)
+            .setConfigurationControl(configs)
+            .setClusterControl(cluster).setFeatureControl(features).build();
+        cluster.activate();
+        enable("metadata.version", MetadataVersion.latestProduction().featureLevel());
+        enable(Settings.ELR, Short.parseShort(settings.values().get(Settings.ELR)));
+        for (int id : settings.ids()) {
+            long epoch = register(id, 1, -1);
+            heartbeat(new BrokerHeartbeatRequestData().setBrokerId(id).setBrokerEpoch(epoch)
+                .setCurrentMetadataOffset(records.size() - 1));
+        }
+        var topic = new CreateTopicsRequestData.CreatableTopic().setName(TOPIC.name()).setNumPartitions(-1)
+            .setReplicationFactor((short) -1);
+        topic.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment().setBrokerIds(settings.ids()));
+        var request = new CreateTopicsRequestData();
+        request.topics().add(topic);
+        var created = Release.createTopics(replication, context((short) 7), request);
+        // Kafka has drawn a random id.
+        created.records().forEach(it -> call(it.message(), "setTopicId", PARTITION.topicId()));
+        commit(created);
+        for (String name : List.of(Settings.MIN_INSYNC, Settings.UNCLEAN, Settings.FLUSH)) configure(name,
+            settings.values().get(name));
+    }
+
+    static ControllerRequestContext context(short version) {
+        return new ControllerRequestContext(new RequestHeaderData().setRequestApiVersion(version),
+            KafkaPrincipal.ANONYMOUS, OptionalLong.empty());
+    }
+
+    PartitionRegistration partition() { return replication.getPartition(PARTITION.topicId(), 0); }
+
+    private void enable(String feature, short level) {
+        var record = new FeatureLevelRecord().setName(feature).setFeatureLevel(level);
+        commit(ControllerResult.of(List.of(new ApiMessageAndVersion(record, (short) 0)), null));
+    }
+
+    void configure(String name, String value) {
+        ApiError error = commit(Release.alterConfig(configs, Map.of(name, Map.entry(AlterConfigOp.OpType.SET, value))));
+        if (error.isFailure()) throw new LinkageError(error.messageWithFallback());
+    }
+
+    <T> T commit(ControllerResult<T> result) {
+        for (var versioned : result.records()) {
+            ApiMessage record = versioned.message();
+            if (record instanceof RegisterBrokerRecord it) cluster.replay(it, records.size());
+            else if (record instanceof BrokerRegistrationChangeRecord it) cluster.replay(it);
+            else if (record instanceof FeatureLevelRecord it) features.replay(it);
+            else if (record instanceof ConfigRecord it) configs.replay(it);
+            else if (record instanceof TopicRecord it) replication.replay(it);
+            else if (record instanceof PartitionRecord it) replication.replay(it);
+            else if (record instanceof PartitionChangeRecord it) replication.replay(it);
+            else if (record instanceof ClearElrRecord it) replication.replay(it);
+            else throw new LinkageError(record + " is not simulated");
+            records.add(versioned);
+        }
+        return result.response();
+    }
+
+    long register(int id, int incarnation, long previousEpoch) {
+        var request = new BrokerRegistrationRequestData().setBrokerId(id).setClusterId(Settings.CLUSTER)
+            .setIncarnationId(new Uuid(id, incarnation)).setPreviousBrokerEpoch(previousEpoch)
+                .setLogDirs(List.of(Settings.directory(id)));
+        // Only a name: no socket is ever opened.
+        request.listeners().add(new BrokerRegistrationRequestData.Listener().setName("PLAINTEXT")
+            .setHost(id + ".invalid").setPort(1));
+        FEATURES.forEach((name, range) -> request.features().add(
+            new BrokerRegistrationRequestData.Feature().setName(name).setMinSupportedVersion(range.min())
+                .setMaxSupportedVersion(range.max())));
+        return commit(cluster.registerBroker(request, records.size(), features.finalizedFeatures(Long.MAX_VALUE),
+            true)).epoch();
+    }
+
+    BrokerHeartbeatReply heartbeat(BrokerHeartbeatRequestData request) {
+        int id = request.brokerId(), before = records.size();
+        cluster.trackBrokerHeartbeat(id, request.brokerEpoch());
+        var reply = commit(replication.processBrokerHeartbeat(request, cluster.registerBrokerRecordOffset(id)
+            .getAsLong()));
+        if (reply.inControlledShutdown() && records.size() > before) {
+            cluster.heartbeatManager().maybeUpdateControlledShutdownOffset(id, records.size() - 1);
+        }
+        return reply;
+    }
+
+    /** Moves a broker's last contact into the past. The clock stands still, so that each session is a timer of its own. */
+    void expire(int id) {
+        long epoch = cluster.registration(id).epoch();
+        if (!cluster.heartbeatManager().hasValidSession(id, epoch)) return;
+        clock.sleep(-2 * SESSION_MS);
+        cluster.trackBrokerHeartbeat(id, epoch);
+        clock.sleep(2 * SESSION_MS);
+    }
+}

@@ -1,0 +1,32 @@
+package org.slf4j.impl;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.ILoggerFactory;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.SubstituteLogger;
+
+/** Takes the place of Kafka's logging, and keeps only the errors. SLF4J finds it by its name. */
+public final class StaticLoggerBinder {
+    public static final Queue<Throwable> ERRORS = new ConcurrentLinkedQueue<>();
+
+    public static StaticLoggerBinder getSingleton() { return new StaticLoggerBinder(); }
+
+    public String getLoggerFactoryClassStr() { return "highwater"; }
+
+    public ILoggerFactory getLoggerFactory() {
+        return name -> new SubstituteLogger(name, null, true) {
+            @Override public boolean isErrorEnabled() { return true; }
+            @Override public void error(String text) { ERRORS.add(new Exception("Kafka logs the error: " + text)); }
+            @Override public void error(String text, Throwable cause) { error(text, new Object[] {cause}); }
+            @Override public void error(String text, Object one) { error(text, new Object[] {one}); }
+            @Override public void error(String text, Object one, Object other) { error(text, new Object[] {one, other}); }
+
+            @Override public void error(String text, Object... arguments) {
+                var line = MessageFormatter.arrayFormat(text, arguments);
+                if (line.getThrowable() == null) error(line.getMessage());
+                else ERRORS.add(line.getThrowable());
+            }
+        };
+    }
+}

@@ -1,0 +1,122 @@
+//! Takes `--program` and `--kafka` from the command line. The other options are known only once the program runs.
+
+use highwater_base::text::shell_quoted;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The commands that work on a model. `play` has a `--kafka` of its own.
+const COMMANDS: [&str; 11] = [
+    "search", "explore", "live", "replay", "shrink", "ui", "ablate", "list", "report", "nightly",
+    "corpus",
+];
+
+/// Options that cannot be obeyed, with the reason.
+const REFUSED: [(&str, &str); 5] = [
+    (
+        "--checkpoint",
+        "a checkpoint cannot tell whether the program has changed; leave the option out",
+    ),
+    ("--resume", "a checkpoint cannot tell whether the program has changed; explore anew"),
+    (
+        "--hosts",
+        "the processes cannot tell whether they have the same program; use --threads or --shard",
+    ),
+    ("--rust-test", "the nodes are not written in Rust; use `replay --regression`"),
+    ("--symmetry", "the nodes of a program cannot be renamed; leave the option out"),
+];
+
+/// Where the nodes come from.
+pub(crate) enum Source {
+    /// A command of the shell.
+    Program(OsString),
+    /// The folder of Apache Kafka.
+    Kafka(PathBuf),
+}
+
+impl Source {
+    /// The beginning of the commands that reports suggest.
+    pub fn typed(&self) -> String {
+        let (option, value) = match self {
+            Self::Program(command) => ("program", command.to_string_lossy()),
+            Self::Kafka(folder) => ("kafka", folder.to_string_lossy()),
+        };
+        format!("highwater --{option} {}", shell_quoted(&value))
+    }
+
+    pub fn command(&self, scratch: &Path) -> Result<Command, String> {
+        match self {
+            Self::Kafka(folder) => highwater_kafka_driver::nodes(folder, scratch),
+            Self::Program(line) => {
+                let [shell, option] = if cfg!(windows) { ["cmd", "/C"] } else { ["/bin/sh", "-c"] };
+                let mut command = Command::new(shell);
+                // Otherwise each Python process has its own order of sets.
+                command.arg(option).arg(line).env("PYTHONHASHSEED", "0");
+                // Tells a library to guard the standard output at once.
+                command.env("HIGHWATER_NODE", "1");
+                Ok(command)
+            }
+        }
+    }
+}
+
+pub(crate) struct Invocation {
+    pub source: Source,
+    /// The rest of the command line.
+    pub arguments: Vec<OsString>,
+}
+
+impl Invocation {
+    /// `None` if the command line is for the built-in models.
+    pub fn parse(all: Vec<OsString>) -> Result<Option<Self>, String> {
+        let (mut words, mut arguments, mut sources) =
+            (all.into_iter().peekable(), Vec::new(), Vec::new());
+        while let Some(word) = words.next_if(|it| it != "--") {
+            let (option @ ("--program" | "--kafka"), value) = split(&word) else {
+                arguments.push(word);
+                continue;
+            };
+            let value =
+                value.map(OsString::from).or_else(|| words.next()).filter(|it| !it.is_empty());
+            sources.push(match (option, value) {
+                ("--program", Some(command)) => Ok(Source::Program(command)),
+                ("--program", None) => {
+                    Err("--program needs a command, as in --program 'python3 replica.py'")
+                }
+                (_, Some(folder)) => Ok(Source::Kafka(folder.into())),
+                (_, None) => {
+                    Err("--kafka needs the folder of an unpacked Apache Kafka, or of its jars")
+                }
+            });
+        }
+        let takes_model = arguments.get(1).is_some_and(|it| COMMANDS.iter().any(|name| it == name));
+        let Some(source) = sources.pop().filter(|_| takes_model).transpose()? else {
+            return Ok(None);
+        };
+        if !sources.is_empty() {
+            return Err("give only one --program or --kafka".into());
+        }
+        if let Some((option, why)) =
+            REFUSED.iter().find(|(option, _)| arguments.iter().any(|it| split(it).0 == *option))
+        {
+            return Err(format!("{option}: {why}"));
+        }
+        if matches!(source, Source::Kafka(_)) && words.next().is_some() {
+            if ["replay", "shrink"].iter().any(|it| arguments[1] == *it) {
+                return Err(
+                    "a scenario file has its own settings of Kafka; change them there".into()
+                );
+            }
+            let settings: Vec<_> = words.by_ref().collect();
+            arguments.extend(["--settings".into(), settings.join(" ".as_ref())]);
+        }
+        arguments.extend(words);
+        Ok(Some(Self { source, arguments }))
+    }
+}
+
+/// An option, and the value after its `=`.
+fn split(word: &OsString) -> (&str, Option<&str>) {
+    let word = word.to_str().unwrap_or_default();
+    word.split_once('=').map_or((word, None), |(option, value)| (option, Some(value)))
+}

@@ -1,0 +1,48 @@
+//! The answers to earlier steps. Runs repeat each other's beginnings, and shrinking repeats nearly everything.
+
+use crate::child::locked;
+use crate::reply::Reply;
+use foldhash::HashMap;
+use std::sync::{Arc, Mutex};
+
+const SHARDS: usize = 32;
+
+/// The memory of all answers, roughly.
+const BYTES_MAX: usize = 256 << 20;
+
+#[derive(Default)]
+pub(crate) struct Cache([Mutex<Shard>; SHARDS]);
+
+/// When `young` is full it replaces `old`, so an answer stays for as long as it is used.
+#[derive(Default)]
+struct Shard {
+    young: HashMap<u128, Arc<Reply>>,
+    old: HashMap<u128, Arc<Reply>>,
+    bytes: usize,
+    hits: u64,
+}
+
+impl Cache {
+    /// An answer, and whether it belongs to the sample that is asked for again: the first ones, then fewer and fewer.
+    pub fn get(&self, key: u128) -> Option<(Arc<Reply>, bool)> {
+        let mut shard = locked(&self.0[key as usize % SHARDS]);
+        let young = shard.young.get(&key).cloned();
+        let reply = young.or_else(|| shard.old.remove(&key).inspect(|it| shard.insert(key, it)))?;
+        shard.hits += 1;
+        Some((reply, shard.hits.is_multiple_of((shard.hits / 8).next_power_of_two().min(512))))
+    }
+
+    pub fn insert(&self, key: u128, reply: &Arc<Reply>) {
+        locked(&self.0[key as usize % SHARDS]).insert(key, reply);
+    }
+}
+
+impl Shard {
+    fn insert(&mut self, key: u128, reply: &Arc<Reply>) {
+        self.bytes += 2 * size_of::<Reply>() + 3 * reply.line.len();
+        self.young.insert(key, Arc::clone(reply));
+        if self.bytes > BYTES_MAX / SHARDS / 2 {
+            (self.old, self.bytes) = (std::mem::take(&mut self.young), 0);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+//! One process of the program: its pipes, and its limits of time and memory.
+
+use crate::arguments::Source;
+use crate::failure::excerpt;
+use crate::hello::PROTOCOL;
+use highwater_base::process_group::Group;
+use highwater_engine::system::step_limit;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+use std::collections::VecDeque;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::process::{ChildStderr, ChildStdin, ChildStdout, Stdio};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::thread::{JoinHandle, sleep, spawn};
+use std::time::Duration;
+
+const LINE_MAX: u64 = 16 << 20;
+const MEMORY_VARIABLE: &str = "HIGHWATER_PROGRAM_MIB";
+const MEMORY_MIB: u64 = 4096;
+/// If it is set, the program's standard error is passed on.
+const STDERR_VARIABLE: &str = "HIGHWATER_STDERR";
+/// Number of bytes of standard error that are kept.
+const ERRORS_MAX: usize = 2000;
+const LOOKS_PER_SECOND: u32 = 4;
+
+/// Why there is no answer.
+pub(crate) enum Silence {
+    Died(String),
+    Limit(String),
+}
+
+pub(crate) struct Child {
+    input: ChildStdin,
+    output: BufReader<ChildStdout>,
+    watched: Arc<Mutex<Watched>>,
+    errors: Arc<Mutex<VecDeque<u8>>>,
+    listener: JoinHandle<()>,
+    /// Its last answer.
+    pub line: String,
+    _scratch: tempfile::TempDir,
+}
+
+struct Watched {
+    /// The process, or the limit for which it was killed.
+    group: Result<Group, String>,
+    /// The number of looks since an answer has been awaited.
+    waiting: Option<u64>,
+}
+
+pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Child {
+    /// Starts a process, and reads its answer to `hello`.
+    pub fn start(source: &Source) -> Result<Self, String> {
+        // Nodes that use real files sync them thousands of times a second.
+        let scratch = tempfile::TempDir::with_prefix_in("highwater-", "/dev/shm")
+            .or_else(|_| tempfile::TempDir::with_prefix("highwater-"))
+            .map_err(|why| format!("cannot make a temporary folder: {why}"))?;
+        let mut command = source.command(scratch.path())?;
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let mut group = Group::start(&mut command, Some(scratch.path()))
+            .map_err(|why| format!("cannot start {}: {why}", command.get_program().display()))?;
+        let process = group.program();
+        let pipes = process.stdin.take().zip(process.stdout.take()).zip(process.stderr.take());
+        let ((input, output), stderr) = pipes.expect("all three are pipes");
+        let (watched, errors) =
+            (Arc::new(Mutex::new(Watched { group: Ok(group), waiting: None })), Arc::default());
+        let (weak, kept) = (Arc::downgrade(&watched), Arc::clone(&errors));
+        spawn(move || watch(&weak));
+        let listener = spawn(move || listen(stderr, &kept));
+        let hello = json!({"op": "hello", "protocol": PROTOCOL, "scratch": scratch.path().to_string_lossy()});
+        let (output, line) = (BufReader::new(output), String::new());
+        let mut child = Self { input, output, watched, errors, listener, line, _scratch: scratch };
+        child.send(&format!("{hello}\n"));
+        match child.receive() {
+            Ok(()) => Ok(child),
+            Err(Silence::Died(why) | Silence::Limit(why)) => {
+                Err(format!("the program does not answer hello: it {why}{}", child.last_errors()))
+            }
+        }
+    }
+
+    /// A failure shows in the next [`Child::receive`].
+    pub fn send(&mut self, lines: &str) {
+        locked(&self.watched).waiting = Some(0);
+        let _ = self.input.write_all(lines.as_bytes());
+    }
+
+    /// Reads the next answer into `line`.
+    pub fn receive(&mut self) -> Result<(), Silence> {
+        let mut bytes = std::mem::take(&mut self.line).into_bytes();
+        bytes.clear();
+        locked(&self.watched).waiting = Some(0);
+        let _ = self.output.by_ref().take(LINE_MAX).read_until(b'\n', &mut bytes);
+        locked(&self.watched).waiting = None;
+        match bytes.last() {
+            Some(b'\n') => {}
+            _ if bytes.len() as u64 == LINE_MAX => {
+                return Err(Silence::Limit("gives an answer beyond the limit of 16 MiB".into()));
+            }
+            _ => return Err(self.cause_of_end()),
+        }
+        self.line = String::from_utf8(bytes)
+            .unwrap_or_else(|it| String::from_utf8_lossy(it.as_bytes()).into());
+        Ok(())
+    }
+
+    fn cause_of_end(&self) -> Silence {
+        // Its status and its last words come shortly after the end of its output.
+        for left in (0..1000).rev() {
+            match &mut locked(&self.watched).group {
+                Err(limit) => return Silence::Limit(limit.clone()),
+                Ok(group) => {
+                    if let Ok(Some(status)) = group.program().try_wait()
+                        && (self.listener.is_finished() || left == 0)
+                    {
+                        return Silence::Died(format!("has ended ({status})"));
+                    }
+                }
+            }
+            sleep(Duration::from_millis(2));
+        }
+        Silence::Died("has closed its standard output".into())
+    }
+
+    /// Its last answer, which was to `step`.
+    pub fn parse<T: DeserializeOwned>(&self, step: &str) -> Result<T, String> {
+        if !self.line.trim_start().starts_with('{') {
+            return Err(self.complaint(
+                step,
+                "it is not a JSON object; print only to standard error",
+                0,
+            ));
+        }
+        serde_json::from_str(&self.line).map_err(|why| {
+            let again = serde_path_to_error::deserialize::<_, T>(
+                &mut serde_json::Deserializer::from_str(&self.line),
+            );
+            self.complaint(
+                step,
+                &again.err().map_or(why.to_string(), |it| it.to_string()),
+                why.column(),
+            )
+        })
+    }
+
+    /// Describes what is wrong with its last answer, at byte `place`.
+    pub fn complaint(&self, step: &str, why: &str, place: usize) -> String {
+        // Its words on the other pipe may still be under way.
+        sleep(Duration::from_millis(100));
+        let (step, answer) = (excerpt(step, 0), excerpt(&self.line, place));
+        format!(
+            "the program's answer breaks {PROTOCOL}: {why}\n  step:   {step}\n  answer: {answer}{}",
+            self.last_errors()
+        )
+    }
+
+    fn last_errors(&self) -> String {
+        let text = String::from_utf8_lossy(locked(&self.errors).make_contiguous()).into_owned();
+        let last = text.lines().skip(text.lines().count().saturating_sub(12));
+        let last: String = last.map(|line| format!("\n  {line}")).collect();
+        if last.is_empty() { last } else { format!("\nIts standard error ends with:{last}") }
+    }
+}
+
+fn listen(mut stderr: ChildStderr, kept: &Mutex<VecDeque<u8>>) {
+    let (mut buffer, is_shown) = ([0; 8192], std::env::var_os(STDERR_VARIABLE).is_some());
+    while let Ok(length @ 1..) = stderr.read(&mut buffer) {
+        if is_shown {
+            let _ = std::io::stderr().write_all(&buffer[..length]);
+        }
+        let mut kept = locked(kept);
+        kept.extend(&buffer[..length]);
+        let surplus = kept.len().saturating_sub(ERRORS_MAX);
+        kept.drain(..surplus);
+    }
+}
+
+/// Kills the process at a limit. It counts its own looks, so that time in which everything is suspended does not count.
+fn watch(watched: &Weak<Mutex<Watched>>) {
+    let (seconds, too_slow) = step_limit();
+    let mib = std::env::var(MEMORY_VARIABLE)
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(MEMORY_MIB);
+    loop {
+        sleep(Duration::from_secs(1) / LOOKS_PER_SECOND);
+        let Some(watched) = watched.upgrade() else { return };
+        let Watched { group, waiting } = &mut *locked(&watched);
+        *waiting = waiting.map(|looks| looks + 1);
+        if *waiting > Some(seconds.saturating_mul(LOOKS_PER_SECOND.into())) {
+            *group = Err(too_slow.clone());
+        } else if group.as_ref().is_ok_and(|it| it.memory() >> 20 > mib) {
+            *group = Err(format!(
+                "takes more than {mib} MiB of memory. If it needs that, raise {MEMORY_VARIABLE}"
+            ));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! A program's description of its nodes.
+
+use crate::json::{Name, Text};
+use serde::Deserialize;
+use serde_json::Value as Json;
+use std::collections::BTreeMap;
+
+pub(crate) const PROTOCOL: &str = "highwater-node/1";
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Hello {
+    pub protocol: String,
+    pub name: Name,
+    pub version: Option<Text>,
+    pub nodes: usize,
+    pub fewest_nodes: Option<usize>,
+    #[serde(default)]
+    pub replica: Role,
+    pub controller: Option<Role>,
+    #[serde(default)]
+    pub reports_state: bool,
+    #[serde(default)]
+    pub seeds: u32,
+    #[serde(default)]
+    pub rules: Vec<Rule>,
+    #[serde(default)]
+    pub options: Vec<Setting>,
+    #[serde(default)]
+    pub claims: Vec<Claim>,
+    #[serde(default)]
+    pub except: BTreeMap<String, Text>,
+    pub faults: Option<String>,
+    pub serving_while_down: Option<Json>,
+    pub clock_drift: Option<u8>,
+    pub files: Option<[Name; 2]>,
+    pub steps: Option<[u32; 2]>,
+    pub recovery_ticks: Option<u32>,
+    pub epoch: Option<Text>,
+    #[serde(default)]
+    pub calls: Calls,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Role {
+    pub actions: Vec<Action>,
+    pub chooses: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Action {
+    pub name: Name,
+    #[serde(default)]
+    pub with_peer: bool,
+    /// An option that must not be 0.
+    pub needs: Option<Name>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Rule {
+    pub name: Name,
+    pub help: Text,
+    /// Whether it is off unless `--with` names it.
+    #[serde(default)]
+    pub off: bool,
+}
+
+/// An option: a number from `min` to `max`, or a text.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Setting {
+    pub name: Name,
+    pub help: Text,
+    pub default: Json,
+    #[serde(default)]
+    pub min: u32,
+    pub max: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Claim {
+    Clients,
+    Linearizable,
+    Log,
+    AppliedValues,
+    Electable,
+    RefusingBelowMinInsync,
+    CatchingUpWithoutWrites,
+    WithoutReads,
+    TornWrites,
+    Corruption,
+}
+
+/// How the program's library writes the declarations that reports suggest.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Calls {
+    /// With `NAME` for the invariant.
+    pub except: Option<Text>,
+    pub no_log: Option<Text>,
+    pub recovering: Option<Text>,
+    pub tear: Option<Text>,
+    pub corrupt: Option<Text>,
+}

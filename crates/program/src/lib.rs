@@ -1,0 +1,48 @@
+//! Nodes in any language. A child process hosts them, and answers one line of JSON for each step.
+//!
+//! To the simulator they are ordinary nodes (`node`), whose state is either what the program reports, or the list of
+//! their steps. A step that was seen before is answered from a `cache`. Any other goes to a free `child` of the
+//! `program`, which first repeats the earlier steps if it has no instance in that state.
+
+mod arguments;
+mod cache;
+mod child;
+mod config;
+mod failure;
+mod hello;
+mod json;
+mod model;
+mod node;
+mod program;
+mod reply;
+
+use arguments::Invocation;
+use highwater_cli::lab::{Exit, Lab, Registration};
+use highwater_engine::model::{Model, with_rule};
+use program::Program;
+use std::process::ExitCode;
+
+/// Runs the command line of this process, if it has `--program` or `--kafka` in place of `--model`.
+pub fn main() -> Option<ExitCode> {
+    let invocation = Invocation::parse(std::env::args_os().collect()).transpose()?;
+    Some(invocation.and_then(run).unwrap_or_else(|why| failure::end(Exit::BadInput, &why)))
+}
+
+fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String> {
+    highwater_base::text::call_program("highwater", &source.typed());
+    let repeats_all = arguments.iter().any(|it| it == "--check-determinism");
+    let program = Program::start(source, repeats_all)?;
+    let model =
+        model::of(&program.hello).map_err(|why| format!("the program's answer to hello: {why}"))?;
+    let strict = model
+        .own_rules()
+        .iter()
+        .fold(model.clone(), |it, rule| with_rule(&it, rule.name()).unwrap_or(it));
+    let exit = Lab::new()
+        .guest(Registration { strict, ..Registration::new(model) }.lively())
+        .main_with(arguments);
+    if let Some(why) = program.stop().filter(|_| exit == Exit::Clean.into()) {
+        failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));
+    }
+    Ok(exit)
+}

@@ -1,0 +1,152 @@
+//! Makes the model that a program has described.
+
+use crate::config::{self, Config};
+use crate::hello::{Calls, Claim, Hello, Role};
+use crate::json::Text;
+use crate::node::{Disk, Remote};
+use crate::program::{Question, program};
+use highwater_base::panics::caught;
+use highwater_base::text::lasting;
+use highwater_engine::model::Model;
+use highwater_engine::symmetry::digest;
+use highwater_nodes::{Action, Hosted, Limit, Nodes, Value};
+
+pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
+    check(hello)?;
+    let mut model = Nodes::new(hello.nodes, Config::usual());
+    if hello.controller.is_some() {
+        model = model.with_controller::<Remote>();
+    }
+    model = hello.claims.iter().copied().fold(model, claiming);
+    model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
+    model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
+    if let Some(files) = hello.files {
+        model = model.with_files(files.map(|it| it.0), |disk| &mut disk.0[1]);
+    }
+    if let Some(nodes) = &hello.serving_while_down {
+        let number = nodes.as_u64().and_then(|it| it.try_into().ok()).map(Limit::AtMost);
+        let limit = number.or((nodes == "minority").then_some(Limit::Minority));
+        model = model.serving_while_down(
+            limit.ok_or("serving_while_down: give a number of nodes, or \"minority\"")?,
+        );
+    }
+    for (name, reason) in &hello.except {
+        let unknown =
+            |_| format!("except: there is no invariant {name:?}; `list invariants` names them");
+        model = caught(|| model.except(name, reason.0)).map_err(unknown)?;
+    }
+    let mut hosted = Hosted::default();
+    hosted.roles = [Some(&hello.replica), hello.controller.as_ref()]
+        .map(|it| it.map(role).unwrap_or_default());
+    (hosted.reports_state, hosted.seeds) = (hello.reports_state, hello.seeds);
+    hosted.lengths = hello.steps.map(|[min, max]| min..=max);
+    hosted.epoch = hello.epoch.map(|it| it.0);
+    hosted.wording = wording(&hello.calls).leak();
+    hosted.describe(&mut model);
+    if let Some(faults) = &hello.faults {
+        for parameter in Nodes::parameters().iter().filter(|it| it.name() == "faults") {
+            parameter.set_text(&mut model, faults).map_err(|why| format!("faults: {why}"))?;
+        }
+    }
+    Ok(model)
+}
+
+fn check(hello: &Hello) -> Result<(), String> {
+    let claims = |claim| hello.claims.contains(&claim);
+    let actions = hello.controller.iter().chain([&hello.replica]).flat_map(|role| &role.actions);
+    let is_option = |name| hello.options.iter().any(|it| it.name == name);
+    let demands = [
+        ((1..=8).contains(&hello.nodes), "nodes: give 1 to 8"),
+        (
+            hello.fewest_nodes.is_none_or(|it| (1..=hello.nodes).contains(&it)),
+            "fewest_nodes: give 1 to `nodes`",
+        ),
+        (
+            hello.steps.is_none_or(|[min, max]| 0 < min && min <= max && max <= 100_000),
+            "steps: give a minimum and a maximum from 1 to 100,000",
+        ),
+        (
+            hello.controller.is_some() || !claims(Claim::Electable),
+            "claims: `electable` needs a controller",
+        ),
+        (
+            hello.seeds == 0 || !hello.reports_state,
+            "seeds: nodes that report their state use `choose` instead",
+        ),
+        (
+            hello.files.is_none_or(|[one, other]| one != other),
+            "files: the two need different names",
+        ),
+        (
+            hello.files.is_none() || !claims(Claim::TornWrites) && !claims(Claim::Corruption),
+            "files: only a disk with one file can be damaged",
+        ),
+        (actions.filter_map(|it| it.needs).all(is_option), "actions: `needs` must name an option"),
+        (
+            !hello.rules.iter().any(|it| is_option(it.name)),
+            "rules: a rule has the name of an option",
+        ),
+    ];
+    if let Some(&(_, why)) = demands.iter().find(|(holds, _)| !holds) {
+        return Err(why.into());
+    }
+    hello.options.iter().try_for_each(|it| {
+        config::check(it, &it.default).map_err(|why| format!("the default of {}: {why}", it.name.0))
+    })
+}
+
+fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
+    match claim {
+        Claim::Clients => model.with_clients(),
+        Claim::Linearizable => model.linearizable(),
+        Claim::Log => model.with_log_invariants(),
+        Claim::AppliedValues => model.with_state_machine(<[Value]>::to_vec),
+        Claim::Electable => model.with_electable::<Remote>(),
+        Claim::RefusingBelowMinInsync => model.refusing_below_min_insync(),
+        Claim::CatchingUpWithoutWrites => model.catching_up_without_writes(),
+        Claim::WithoutReads => model.without_reads(),
+        Claim::TornWrites => model.with_torn_writes(Limit::All, |before, disk| {
+            damaged(&format!(
+                r#""op":"tear","before":{},"disk":{disk}"#,
+                before.cloned().unwrap_or_default()
+            ))
+        }),
+        Claim::Corruption => model.with_corruption(Limit::Minority, |disk| {
+            damaged(&format!(r#""op":"corrupt","disk":{disk}"#))
+        }),
+    }
+}
+
+fn damaged(step: &str) -> Vec<Disk> {
+    let question = Question {
+        key: digest(&step),
+        step: &step,
+        has_instance: false,
+        before: None,
+        flaw: &|_| None,
+    };
+    program().step(question).disks.iter().map(|it| Disk([Some(it.clone()), None])).collect()
+}
+
+fn role(role: &Role) -> (&'static [Action], bool) {
+    let actions = role.actions.iter().map(|it| {
+        if it.with_peer { Action::WithPeer(it.name.0) } else { Action::Alone(it.name.0) }
+    });
+    (actions.collect::<Vec<_>>().leak(), role.chooses)
+}
+
+/// Each call of Rust that reports suggest, with that of the program's library, or else the protocol's field.
+fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
+    let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
+    let mut all = vec![
+        ("LogView::none()", or(calls.no_log, r#""log": null"#)),
+        ("Node::is_recovering", or(calls.recovering, "view.recovering")),
+        ("Nodes::with_torn_writes", or(calls.tear, r#""claims": ["torn-writes"]"#)),
+        ("Nodes::with_corruption", or(calls.corrupt, r#""claims": ["corruption"]"#)),
+    ];
+    for name in ["epoch-order", "catch-up", "follower-hw"] {
+        let own = or(calls.except, r#""except": {"NAME": reason}"#).replace("NAME", name);
+        all.push((lasting(format!(".except({name:?}, reason)")), lasting(own)));
+    }
+    all
+}

@@ -1,0 +1,299 @@
+//! A node of the program, as the simulator sees it.
+
+use crate::config::Config;
+use crate::hello::Claim;
+use crate::json::{Name, NodeNumber, Opaque};
+use crate::program::{Link, Question, program};
+use crate::reply::{Effect, Message, Reply, Sent, View, values};
+use highwater_engine::collections::Set;
+use highwater_engine::symmetry::digest;
+use highwater_nodes::{Answer, Electing, Hosted, Id, Io, LogNode, LogView, Node, Request};
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+/// The content of a disk: of its one file, or of its two.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Disk(pub [Option<Opaque>; 2]);
+
+impl fmt::Display for Disk {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [first, second] = self.0.each_ref().map(|it| Opaque::or_null(it.as_ref()));
+        match program().hello.files {
+            None => f.write_str(first),
+            Some([one, other]) => write!(f, r#"{{"{}":{first},"{}":{second}}}"#, one.0, other.0),
+        }
+    }
+}
+
+impl fmt::Debug for Disk {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Opaque::new(&self.to_string()).fmt(f)
+    }
+}
+
+#[derive(Hash)]
+enum Input {
+    Start(Disk),
+    Receive(Id, Arc<Message>),
+    Timeout(&'static str),
+    Request(Request),
+    Act(&'static str, Id),
+}
+
+/// All that a step depends on, besides the earlier steps of an instance.
+#[derive(Hash)]
+struct Step {
+    input: Input,
+    /// The node, the number of nodes, the seed and the configuration. An instance remembers them.
+    cluster: Option<(Id, usize, u32, Opaque)>,
+    state: Option<Opaque>,
+    circumstances: (Option<u64>, u8, u8),
+    /// Tells an instance that restarts with an empty disk from its earlier ones.
+    new_disk: Option<u64>,
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.input {
+            Input::Start(disk)
+                if self.cluster.as_ref().is_some_and(|it| it.0 == Id::CONTROLLER) =>
+            {
+                write!(f, r#""op":"start","disk":{}"#, Opaque::or_null(disk.0[0].as_ref()))
+            }
+            Input::Start(disk) => write!(f, r#""op":"start","disk":{disk}"#),
+            Input::Receive(from, message) => {
+                let (from, kind, body) =
+                    (NodeNumber(*from), message.kind.0, Opaque::or_null(message.body.as_ref()));
+                write!(f, r#""op":"receive","from":{from},"kind":"{kind}","body":{body}"#)
+            }
+            Input::Timeout(name) => write!(f, r#""op":"timeout","name":"{name}""#),
+            Input::Request(Request::Write(value)) => {
+                write!(f, r#""op":"write","value":{}"#, value.index() + 1)
+            }
+            Input::Request(Request::Read(read)) => {
+                write!(f, r#""op":"read","read":{}"#, serde_json::json!(read))
+            }
+            Input::Act(name, peer) => {
+                write!(f, r#""op":"act","name":"{name}","peer":{}"#, NodeNumber(*peer))
+            }
+        }?;
+        if let Some((id, nodes, seed, config)) = &self.cluster {
+            write!(
+                f,
+                r#","id":{},"nodes":{nodes},"seed":{seed},"config":{config}"#,
+                NodeNumber(*id)
+            )?;
+        }
+        let (clock, choice, failing) = self.circumstances;
+        for (name, number) in [
+            ("now", clock.unwrap_or(0)),
+            ("choice", choice.into()),
+            ("failing", failing.into()),
+            ("new_disk", self.new_disk.unwrap_or(0)),
+        ] {
+            if number > 0 {
+                write!(f, r#","{name}":{number}"#)?;
+            }
+        }
+        self.state.iter().try_for_each(|state| write!(f, r#","state":{state}"#))
+    }
+}
+
+/// A replica or the controller: the state that it has reported, or else its steps.
+#[derive(Clone, Default)]
+pub(crate) struct Remote {
+    state: Option<Opaque>,
+    last: Option<Arc<Link>>,
+    view: Arc<View>,
+}
+
+impl Hash for Remote {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.state, self.last.as_ref().map(|link| link.key)).hash(hasher);
+    }
+}
+
+impl fmt::Debug for Remote {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.state {
+            Some(state) => write!(f, "Remote {state:?}"),
+            None => f.write_str(self.view.summary.as_deref().unwrap_or("up")),
+        }
+    }
+}
+
+impl Remote {
+    fn step(&mut self, input: Input, io: &mut Io<'_, Self>) {
+        let (id, is_start) = (io.id(), matches!(input, Input::Start(_)));
+        let cluster = self
+            .last
+            .is_none()
+            .then(|| (id, io.nodes().count(), Hosted::seed(io), io.config().json.clone()));
+        let new_disk = Hosted::restart(io)
+            .filter(|_| !program().hello.reports_state && Hosted::disk(io).is_none());
+        let step = Step {
+            new_disk,
+            input,
+            cluster,
+            state: self.state.clone(),
+            circumstances: Hosted::circumstances(io),
+        };
+        let (before, has_instance) = (self.last.as_deref(), !program().hello.reports_state);
+        let key = digest(&(before.map(|link| link.key), &step));
+        let flaw = &|reply: &Reply| flaw(reply, id, is_start);
+        let reply = program().step(Question { key, step: &step, has_instance, before, flaw });
+        reply.effects.iter().for_each(|effect| perform(effect, io));
+        if let Some(view) = &reply.view {
+            self.view = Arc::clone(view);
+        }
+        self.state.clone_from(&reply.state);
+        if has_instance {
+            self.last =
+                Some(Arc::new(Link { before: self.last.take(), key, step: Box::new(step), reply }));
+        }
+    }
+}
+
+/// Where an answer contradicts what the program has declared.
+fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
+    let hello = &program().hello;
+    let controller = hello.controller.as_ref().filter(|_| id == Id::CONTROLLER);
+    let files = hello.files.filter(|_| controller.is_none());
+    let is_file = |file: &Name| files.is_some_and(|files| files.contains(file));
+    let of_effect = |effect: &Effect| match effect {
+        Effect::Choose(_) if !controller.unwrap_or(&hello.replica).chooses => {
+            Some("choose: the node must declare `chooses`")
+        }
+        Effect::Save { file: None, .. } if files.is_some() => {
+            Some("save: it must name one of the declared `files`")
+        }
+        Effect::Save { file: Some(file), .. } | Effect::Sync { file: Some(file), .. }
+            if !is_file(file) =>
+        {
+            Some("file: it is not among the declared `files` of replicas")
+        }
+        _ => None,
+    };
+    let is_up = !reply.effects.iter().any(|it| matches!(it, Effect::Stop));
+    let why = match &reply.view {
+        _ if is_up && reply.state.is_some() != hello.reports_state => {
+            Some("state: give it if, and only if, hello has `reports_state`")
+        }
+        None if is_up && is_start => Some("view: a start needs one"),
+        Some(view)
+            if controller.is_some()
+                && view.electable.is_some() != hello.claims.contains(&Claim::Electable) =>
+        {
+            Some("view.electable: give it if, and only if, hello has the claim `electable`")
+        }
+        _ => reply.effects.iter().find_map(of_effect),
+    };
+    why.map(str::to_owned)
+}
+
+fn perform(effect: &Effect, io: &mut Io<'_, Remote>) {
+    match *effect {
+        Effect::Send(Sent(to, ref message)) => io.send(to, Arc::clone(message)),
+        Effect::SetTimer { name, ticks } => io.set_timer(name.0, ticks),
+        Effect::CancelTimer(name) => io.cancel_timer(name.0),
+        Effect::Save { ref disk, file, checked } => {
+            let mut whole = Hosted::disk(io).cloned().unwrap_or_default();
+            let is_second = program().hello.files.is_some_and(|files| Some(files[1]) == file);
+            whole.0[usize::from(is_second)] = Some(disk.clone());
+            if io.try_save(whole).is_err() && !checked {
+                io.stop();
+            }
+        }
+        Effect::Sync { file, checked } => {
+            let synced = match file {
+                Some(file) => io.try_sync_file(file.0),
+                None => io.try_sync(),
+            };
+            if synced.is_err() && !checked {
+                io.stop();
+            }
+        }
+        Effect::Stop => io.stop(),
+        Effect::Choose(options) => _ = io.choose(0..options),
+        Effect::Acknowledge(value) => io.answer(Request::Write(value.0), Answer::Done),
+        Effect::RefuseWrite(value) => io.answer(Request::Write(value.0), Answer::Refused),
+        Effect::RefuseRead(read) => io.answer(Request::Read(read), Answer::Refused),
+        Effect::AnswerValue { read, value } => {
+            io.answer(Request::Read(read), Answer::Value(value.map(|it| it.0)));
+        }
+        Effect::AnswerLog { read, values: ref all } => {
+            io.answer(Request::Read(read), Answer::Log(values(all)));
+        }
+    }
+}
+
+impl Node for Remote {
+    type Config = Config;
+    type Message = Arc<Message>;
+    type Disk = Disk;
+
+    fn start(disk: Option<Disk>, io: &mut Io<Self>) -> Self {
+        let mut node = Self::default();
+        node.step(Input::Start(disk.unwrap_or_default()), io);
+        node
+    }
+
+    fn receive(&mut self, from: Id, message: Arc<Message>, io: &mut Io<Self>) {
+        self.step(Input::Receive(from, message), io);
+    }
+
+    fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
+        self.step(Input::Timeout(timer), io);
+    }
+
+    fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        self.step(Input::Request(request), io);
+    }
+
+    fn act(&mut self, action: &'static str, peer: Id, io: &mut Io<Self>) {
+        self.step(Input::Act(action, peer), io);
+    }
+
+    fn has_action(config: &Config, action: &str) -> bool {
+        let hello = &program().hello;
+        let mut all =
+            hello.controller.iter().chain([&hello.replica]).flat_map(|role| &role.actions);
+        all.any(|it| it.name.0 == action && it.needs.is_none_or(|option| config.get(option.0) != 0))
+    }
+
+    fn is_recovering(&self) -> bool {
+        self.view.recovering
+    }
+
+    fn clock_drift(_config: &Config) -> Option<u8> {
+        program().hello.clock_drift
+    }
+
+    fn summary(&self) -> Option<String> {
+        self.view.summary.clone()
+    }
+
+    fn message_summary(message: &Arc<Message>) -> Option<String> {
+        message
+            .summary
+            .as_ref()
+            .map(|summary| format!("{} {summary}", message.kind.0).trim_end().to_owned())
+    }
+}
+
+impl LogNode for Remote {
+    fn log(&self) -> LogView {
+        self.view.log.as_ref().map_or_else(LogView::none, |log| log.0.clone())
+    }
+
+    fn epoch_of(message: &Arc<Message>) -> Option<u64> {
+        message.epoch.map(u64::from)
+    }
+}
+
+impl Electing for Remote {
+    fn electable(&self) -> Set<Id> {
+        self.view.electable.unwrap_or_default().0
+    }
+}

@@ -1,0 +1,247 @@
+//! The running program: it answers steps from the cache, or by one of its processes.
+
+use crate::arguments::Source;
+use crate::cache::Cache;
+use crate::child::{Child, Silence, locked};
+use crate::failure::{self, require_same};
+use crate::hello::{Hello, PROTOCOL};
+use crate::reply::Reply;
+use highwater_base::panics::Panic;
+use highwater_cli::lab::Exit;
+use highwater_engine::system::abandon_step;
+use std::collections::{BTreeSet, VecDeque};
+use std::fmt::{Display, Write};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::thread::ThreadId;
+
+/// Number of instances that a process keeps.
+const INSTANCES_MAX: usize = 48;
+
+/// Number of bytes that are sent before the answers are read. They fit into any pipe, so both sides never wait at once.
+const UNREAD_MAX: usize = 4096;
+
+/// A process has one program, because a model declares its rules and options without an object.
+static PROGRAM: OnceLock<Program> = OnceLock::new();
+
+pub(crate) struct Program {
+    pub hello: Hello,
+    greeting: String,
+    source: Source,
+    /// Whether every cached answer is asked for again.
+    repeats_all: bool,
+    cache: Cache,
+    /// The processes that no thread uses at the moment, each after its last thread.
+    idle: Mutex<Vec<(ThreadId, Box<Host>)>>,
+    limit: OnceLock<String>,
+    /// The texts of the failures so far.
+    failures: Mutex<BTreeSet<String>>,
+}
+
+/// A step of a node that does not report its state, after all its earlier ones.
+pub(crate) struct Link {
+    pub before: Option<Arc<Self>>,
+    /// A digest of all those steps.
+    pub key: u128,
+    pub step: Box<dyn Display + Send + Sync>,
+    pub reply: Arc<Reply>,
+}
+
+impl Drop for Link {
+    /// A recursion as deep as a long run would overflow the stack.
+    fn drop(&mut self) {
+        let mut next = self.before.take();
+        while let Some(mut link) = next.and_then(Arc::into_inner) {
+            next = link.before.take();
+        }
+    }
+}
+
+/// What the program is asked.
+#[derive(Clone, Copy)]
+pub(crate) struct Question<'q> {
+    /// A digest of all that the answer depends on.
+    pub key: u128,
+    /// The fields of the line, without its braces.
+    pub step: &'q dyn Display,
+    /// Whether it is for an instance, and the earlier steps of that.
+    pub has_instance: bool,
+    pub before: Option<&'q Link>,
+    /// Finds what is wrong with a well-formed answer.
+    pub flaw: &'q dyn Fn(&Reply) -> Option<String>,
+}
+
+/// A process with its instances.
+struct Host {
+    child: Child,
+    /// The key of each instance's last step, and its number. The one that was used last is at the back.
+    instances: VecDeque<(u128, u64)>,
+    started: u64,
+}
+
+pub(crate) fn program() -> &'static Program {
+    PROGRAM.get().expect("the model is made after the program has started")
+}
+
+impl Program {
+    pub fn start(source: Source, repeats_all: bool) -> Result<&'static Self, String> {
+        let child = Child::start(&source)?;
+        let hello: Hello = child.parse("hello")?;
+        if hello.protocol != PROTOCOL {
+            return Err(child.complaint(
+                "hello",
+                "protocol: it is another one; use the library of this release",
+                0,
+            ));
+        }
+        let (greeting, (cache, limit, failures)) = (child.line.clone(), Default::default());
+        let idle = Mutex::new(vec![(std::thread::current().id(), Host::new(child))]);
+        Ok(PROGRAM.get_or_init(|| Self {
+            hello,
+            greeting,
+            source,
+            repeats_all,
+            cache,
+            idle,
+            limit,
+            failures,
+        }))
+    }
+
+    /// Ends all processes. Returns the limit that a step has exceeded, if one has.
+    pub fn stop(&self) -> Option<&String> {
+        locked(&self.idle).clear();
+        self.limit.get()
+    }
+
+    /// The answer to a step.
+    ///
+    /// # Panics
+    /// If the node fails in it.
+    pub fn step(&self, question: Question<'_>) -> Arc<Reply> {
+        let reply = self.answer(question);
+        if let Some(why) = &reply.error {
+            failure::end(Exit::BadInput, why);
+        }
+        if let Some(why) = &reply.limit {
+            abandon_step(why);
+            self.limit.get_or_init(|| why.clone());
+        }
+        if let Some(why) = reply.failed.as_ref().or(reply.limit.as_ref()) {
+            Panic::foreign(why.replace('\n', ", "), reply.at.as_deref()).raise();
+        }
+        reply
+    }
+
+    pub fn answer(&self, question: Question<'_>) -> Arc<Reply> {
+        let (reply, is_doubted) = self.cache.get(question.key).map_or_else(
+            || {
+                let reply = Arc::new(self.ask(question));
+                self.cache.insert(question.key, &reply);
+                // A process can also be killed from outside, so a new failure counts only if it happens again.
+                let has_failed =
+                    reply.failed.clone().is_some_and(|it| locked(&self.failures).insert(it));
+                (reply, has_failed)
+            },
+            |(reply, is_sampled)| (reply, is_sampled || self.repeats_all),
+        );
+        if is_doubted && reply.limit.is_none() {
+            let again = self.ask(question);
+            if again.limit.is_some() {
+                return Arc::new(again);
+            }
+            require_same(&question.step.to_string(), &reply.line, &again.line);
+        }
+        reply
+    }
+
+    fn ask(&self, question: Question<'_>) -> Reply {
+        let thread = std::thread::current().id();
+        let mut host = self.host_for(thread);
+        match host.ask(question) {
+            Ok(reply) => {
+                locked(&self.idle).push((thread, host));
+                reply
+            }
+            Err(Silence::Limit(why)) => Reply { limit: Some(why), ..Reply::default() },
+            Err(Silence::Died(why)) => {
+                let why = format!("the program {why}; HIGHWATER_STDERR=1 shows what it prints");
+                Reply { line: why.as_str().into(), failed: Some(why), ..Reply::default() }
+            }
+        }
+    }
+
+    /// The thread's last process has its instances. A new one starts only if all are busy.
+    fn host_for(&self, thread: ThreadId) -> Box<Host> {
+        let mut idle = locked(&self.idle);
+        if !idle.is_empty() {
+            let place = idle.iter().position(|(last, _)| *last == thread);
+            return idle.remove(place.unwrap_or(0)).1;
+        }
+        drop(idle);
+        let child =
+            Child::start(&self.source).unwrap_or_else(|why| failure::end(Exit::BadInput, &why));
+        require_same("hello", &self.greeting, &child.line);
+        Host::new(child)
+    }
+}
+
+impl Host {
+    fn new(child: Child) -> Box<Self> {
+        Box::new(Self { child, instances: VecDeque::new(), started: 0 })
+    }
+
+    fn ask(&mut self, question: Question<'_>) -> Result<Reply, Silence> {
+        let Question { key, step, has_instance, before, flaw } = question;
+        let mut lines = String::with_capacity(512);
+        if has_instance {
+            let instance = self.instance_after(before)?;
+            self.instances.push_back((key, instance));
+            if self.instances.len() > INSTANCES_MAX
+                && let Some((_, oldest)) = self.instances.pop_front()
+            {
+                let _ = writeln!(lines, r#"{{"op":"forget","instance":{oldest}}}"#);
+            }
+            let _ = writeln!(lines, r#"{{{step},"instance":{instance}}}"#);
+        } else {
+            let _ = writeln!(lines, "{{{step}}}");
+        }
+        self.child.send(&lines);
+        self.child.receive()?;
+        let line = lines.lines().next_back().unwrap_or_default();
+        let reply = self.child.parse::<Reply>(line).and_then(|reply| {
+            let flaw = flaw(&reply).filter(|_| reply.failed.is_none() && reply.error.is_none());
+            flaw.map_or(Ok(reply), |why| Err(self.child.complaint(line, &why, 0)))
+        });
+        let reply = reply.unwrap_or_else(|why| failure::end(Exit::BadInput, &why));
+        Ok(Reply { line: self.child.line.as_str().into(), ..reply })
+    }
+
+    /// Takes the instance that has had the most of these steps, or a new one, and gives it the rest.
+    fn instance_after(&mut self, last: Option<&Link>) -> Result<u64, Silence> {
+        let mut missed = Vec::new();
+        let kept = std::iter::successors(last, |link| link.before.as_deref()).find_map(|link| {
+            let place = self.instances.iter().rposition(|&(key, _)| key == link.key);
+            missed.extend(place.is_none().then_some(link));
+            self.instances.remove(place?)
+        });
+        self.started += u64::from(kept.is_none());
+        let instance = kept.map_or(self.started, |(_, instance)| instance);
+        let line = |link: &Link| format!("{{{},\"instance\":{instance}}}\n", link.step);
+        let mut missed = missed.into_iter().rev().map(|link| (link, line(link))).peekable();
+        while let Some((first, mut lines)) = missed.next() {
+            let mut sent = vec![first];
+            while let Some((link, line)) =
+                missed.next_if(|(_, line)| lines.len() + line.len() <= UNREAD_MAX)
+            {
+                lines.push_str(&line);
+                sent.push(link);
+            }
+            self.child.send(&lines);
+            for (link, line) in sent.into_iter().zip(lines.lines()) {
+                self.child.receive()?;
+                require_same(line, &link.reply.line, &self.child.line);
+            }
+        }
+        Ok(instance)
+    }
+}

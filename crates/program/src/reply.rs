@@ -1,0 +1,186 @@
+//! A program's answer to a step.
+
+use crate::json::{Name, NodeNumber, Opaque, ValueNumber};
+use highwater_engine::collections::Set;
+use highwater_nodes::{Id, LogView, Read, Value};
+use serde::{Deserialize, Deserializer};
+use std::fmt;
+use std::sync::Arc;
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Reply {
+    pub effects: Vec<Effect>,
+    /// `None` if it has not changed.
+    #[serde(deserialize_with = "shared_view")]
+    pub view: Option<Arc<View>>,
+    pub state: Option<Opaque>,
+    /// An exception or a failed assertion, and its place.
+    pub failed: Option<String>,
+    pub at: Option<String>,
+    /// The answer to `tear` and `corrupt`.
+    pub disks: Vec<Opaque>,
+    /// The program cannot do what it is asked for. That is no violation.
+    pub error: Option<String>,
+    /// The limit that the program has exceeded instead of answering.
+    #[serde(skip)]
+    pub limit: Option<String>,
+    /// The answer as it came, to compare it with a later one.
+    #[serde(skip)]
+    pub line: Box<str>,
+}
+
+fn shared_view<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Arc<View>>, D::Error> {
+    Option::deserialize(from).map(|view| view.map(Arc::new))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub(crate) enum Effect {
+    Send(Sent),
+    SetTimer {
+        name: Name,
+        ticks: u16,
+    },
+    CancelTimer(Name),
+    Save {
+        disk: Opaque,
+        file: Option<Name>,
+        #[serde(default)]
+        checked: bool,
+    },
+    Sync {
+        file: Option<Name>,
+        #[serde(default)]
+        checked: bool,
+    },
+    Stop,
+    Choose(u16),
+    Acknowledge(ValueNumber),
+    RefuseWrite(ValueNumber),
+    RefuseRead(Read),
+    AnswerValue {
+        read: Read,
+        value: Option<ValueNumber>,
+    },
+    AnswerLog {
+        read: Read,
+        values: Vec<ValueNumber>,
+    },
+}
+
+#[derive(Deserialize)]
+#[serde(from = "SendFields")]
+pub(crate) struct Sent(pub Id, pub Arc<Message>);
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct SendFields {
+    to: NodeNumber,
+    kind: Name,
+    body: Option<Opaque>,
+    epoch: Option<u32>,
+    text: Option<Box<str>>,
+    summary: Option<Box<str>>,
+}
+
+impl From<SendFields> for Sent {
+    fn from(SendFields { to, kind, body, epoch, text, summary }: SendFields) -> Self {
+        Self(to.0, Arc::new(Message { body, kind, epoch, text, summary }))
+    }
+}
+
+#[derive(PartialEq, Eq, Hash)]
+pub(crate) struct Message {
+    pub body: Option<Opaque>,
+    pub kind: Name,
+    pub epoch: Option<u32>,
+    /// Stands for the body in files, and `summary` in pictures.
+    text: Option<Box<str>>,
+    pub summary: Option<Box<str>>,
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.kind.0)?;
+        match (&self.text, &self.body) {
+            (Some(text), _) => write!(f, " {text}"),
+            (None, Some(body)) => write!(f, " {body:?}"),
+            (None, None) => Ok(()),
+        }
+    }
+}
+
+/// What a node shows of itself.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct View {
+    pub log: Option<Log>,
+    pub summary: Option<String>,
+    pub recovering: bool,
+    pub electable: Option<Replicas>,
+}
+
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(try_from = "Vec<NodeNumber>")]
+pub(crate) struct Replicas(pub Set<Id>);
+
+impl TryFrom<Vec<NodeNumber>> for Replicas {
+    type Error = &'static str;
+
+    fn try_from(nodes: Vec<NodeNumber>) -> Result<Self, Self::Error> {
+        let nodes: Set<_> = nodes.iter().map(|it| it.0).collect();
+        if nodes.contains(&Id::CONTROLLER) { Err("replicas count from 1") } else { Ok(Self(nodes)) }
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(try_from = "LogFields")]
+pub(crate) struct Log(pub LogView);
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct LogFields {
+    epoch: u32,
+    entries: Vec<(u32, Option<ValueNumber>)>,
+    committed: usize,
+    #[serde(default)]
+    leads: bool,
+    isr: Option<Replicas>,
+    min_insync: Option<usize>,
+    quorum: Option<usize>,
+    snapshot: Option<(u32, u16)>,
+    applied: Option<(usize, Vec<ValueNumber>)>,
+    voters: Option<Replicas>,
+    outgoing_voters: Option<Replicas>,
+    learners: Option<Replicas>,
+}
+
+impl TryFrom<LogFields> for Log {
+    type Error = &'static str;
+
+    fn try_from(it: LogFields) -> Result<Self, Self::Error> {
+        let entries = it.entries.iter().map(|&(epoch, value)| (epoch, value.map(|it| it.0)));
+        let log = LogView::new(it.epoch, entries, it.committed).leading(it.leads);
+        let mut log = match (it.isr, it.min_insync, it.quorum) {
+            (None, None, None) => log,
+            (Some(isr), Some(minimum), None) => log.with_isr(isr.0, minimum),
+            (None, None, Some(quorum)) => log.with_quorum(quorum),
+            _ => return Err("give isr and min_insync together, or quorum alone"),
+        };
+        if let Some((epoch, entries)) = it.snapshot {
+            log = log.after_snapshot(epoch, entries.into());
+        }
+        if let Some((entries, applied)) = it.applied {
+            log = log.with_applied(entries, values(&applied));
+        }
+        for voters in it.voters.into_iter().chain(it.outgoing_voters) {
+            log = log.with_voters(voters.0);
+        }
+        Ok(Self(it.learners.into_iter().fold(log, |log, nodes| log.with_learners(nodes.0))))
+    }
+}
+
+pub(crate) fn values(numbers: &[ValueNumber]) -> Vec<Value> {
+    numbers.iter().map(|it| it.0).collect()
+}
