@@ -241,6 +241,37 @@ jobs:
           path: out
           if-no-files-found: warn
 
+  kafka-code:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+
+      - name: Install stable Rust
+        run: |
+          rustup toolchain install stable --profile minimal
+          rustup default stable
+
+      - name: Search Kafka's own code
+        env:
+          DURATION: ${{ inputs.duration || '40m' }}
+          SEED: ${{ github.run_id }}
+        run: |
+          mvn --quiet --file crates/kafka-driver/pom.xml dependency:copy-dependencies "-DoutputDirectory=$PWD/jars"
+          cargo run --release -- nightly --kafka jars --out out --for "$DURATION" --seed "$SEED"
+
+      - name: Show the summary
+        if: always()
+        run: if [ -f out/summary.md ]; then cat out/summary.md >> "$GITHUB_STEP_SUMMARY"; fi
+
+      - name: Keep what was found
+        if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: kafka-code
+          path: out
+          if-no-files-found: warn
+
   risk:
     runs-on: ubuntu-latest
     timeout-minutes: 300

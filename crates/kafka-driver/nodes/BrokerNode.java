@@ -219,13 +219,15 @@ final class BrokerNode implements Host.Node {
         step.effects.add("stop");
     }
 
-    private void show() {
-        ObjectNode view = step.answer.putObject("view"), log = view.putObject("log").put("epoch", 0)
-            .put("committed", 0);
+    private void show() throws IOException {
+        ObjectNode view = step.answer.putObject("view"), log = view.putObject("log");
         log.set("entries", directory.entries);
         if (!link.serves) view.put("summary", "starting");
         Partition partition = partition();
-        if (partition == null) return;
+        if (partition == null) {
+            log.put("epoch", 0).put("committed", directory.checkpointedHw());
+            return;
+        }
         log.put("epoch", partition.getLeaderEpoch()).put("committed", partition.localLogOrException().highWatermark());
         if (!link.serves || !partition.isLeader()) return;
         var state = partition.partitionState();

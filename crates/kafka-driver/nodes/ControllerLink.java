@@ -10,7 +10,7 @@ import org.apache.kafka.common.requests.AlterPartitionResponse;
 import org.apache.kafka.server.common.ControllerRequestCompletionHandler;
 import org.apache.kafka.server.common.NodeToControllerChannelManager;
 
-/** A broker's requests to the controller. It stands for BrokerLifecycleManager, whose event queue has its own thread. */
+/** A broker's requests to the controller. It stands for BrokerLifecycleManager, which has its own thread. */
 final class ControllerLink {
     long epoch = -1, previousEpoch = -1;
     boolean serves, leaves, mayStop;

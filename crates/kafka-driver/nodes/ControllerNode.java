@@ -42,7 +42,7 @@ final class ControllerNode implements Host.Node {
         switch (step.name) {
             case "start" -> {
                 if (!step.line.get("disk").isNull() || step.line.has("new_disk")) {
-                    step.answer.put("error", "--faults: Kafka's controller stands for a whole quorum, and cannot restart");
+                    step.answer.put("error", "--faults: Kafka's controller stands for a quorum, and cannot restart");
                 }
                 step.effect("save").put("disk", true);
                 step.effect("sync");

@@ -92,6 +92,13 @@ final class LogDirectory {
         save(step, SEGMENTS, content);
     }
 
+    /** The HW with which Kafka will load the log: the last number of its checkpoint. */
+    int checkpointedHw() throws IOException {
+        Path file = path.resolve("replication-offset-checkpoint");
+        String[] words = ("0 " + (Files.exists(file) ? Files.readString(file) : "")).split("\\s+");
+        return Math.min(Integer.parseInt(words[words.length - 1]), entries.size());
+    }
+
     private List<String> names(String folder) {
         return Stream.ofNullable(path.resolve(folder).toFile().list()).flatMap(Arrays::stream).sorted()
             .map(folder::concat).toList();

@@ -147,7 +147,7 @@ final class MetadataLog {
         return reply;
     }
 
-    /** Moves a broker's last contact into the past. The clock stands still, so that each session is a timer of its own. */
+    /** Moves a broker's last contact into the past. The clock stands still, so each session has its own timer. */
     void expire(int id) {
         long epoch = cluster.registration(id).epoch();
         if (!cluster.heartbeatManager().hasValidSession(id, epoch)) return;

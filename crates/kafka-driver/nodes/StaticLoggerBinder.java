@@ -20,7 +20,7 @@ public final class StaticLoggerBinder {
             @Override public void error(String text) { ERRORS.add(new Exception("Kafka logs the error: " + text)); }
             @Override public void error(String text, Throwable cause) { error(text, new Object[] {cause}); }
             @Override public void error(String text, Object one) { error(text, new Object[] {one}); }
-            @Override public void error(String text, Object one, Object other) { error(text, new Object[] {one, other}); }
+            @Override public void error(String text, Object one, Object two) { error(text, new Object[] {one, two}); }
 
             @Override public void error(String text, Object... arguments) {
                 var line = MessageFormatter.arrayFormat(text, arguments);
