@@ -115,7 +115,7 @@ fn a_search_reports_its_sizes() {
         .and(contains("\n  controller_elect_leader          1          1 ")),
     );
     highwater(&["search", "--model", "kip:async-isr", "--sequences", "1"], 0).stdout(contains(
-        "configuration: replicas 3, max offset 2, max version 2, hw over both\nclean: ",
+        "configuration: replicas 3, max offset 2, max version 2, hw over both\n1 invariant tested",
     ));
     highwater(&["search", "--invariant", "committed-prefix-agreement"], 1)
         .stdout(contains("\n1 invariant tested, "));

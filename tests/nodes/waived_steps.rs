@@ -129,7 +129,7 @@ fn violated(model: &Nodes<Puppet>, cues: &[Cue]) -> Vec<&'static str> {
             Crash(node) => take(Step::Crash { node }),
             Restart(node) => take(Step::Restart { node, choice }),
             Ask(node) => {
-                take(Step::Read { node, read: serde_json::from_value(1.into()).unwrap(), choice })
+                take(Step::Read { node, read: serde_json::from_value(1.into()).unwrap(), choice });
             }
         }
     }

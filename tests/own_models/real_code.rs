@@ -112,7 +112,10 @@ fn a_fixed_number_of_nodes_is_not_drawn() {
 
 #[test]
 fn a_step_that_never_ends_is_reported_with_its_run() {
-    let texts = ["`take`, of queue", "has not ended in 1 s", "highwater-scenario/2"];
-    let limit = [("HIGHWATER_STEP_SECONDS", "1")];
-    expect_with(&limit, "search --model queue --without returns", 3, &texts);
+    let texts = ["`take`, of queue", "has not ended in 1 s", "The run is saved as"];
+    let (limit, out) = ([("HIGHWATER_STEP_SECONDS", "1")], tempfile::tempdir().unwrap());
+    let search = format!("search --model queue --without returns --out {}", out.path().display());
+    expect_with(&limit, &search, 3, &texts);
+    let saved = std::fs::read_dir(&out).unwrap().next().unwrap().unwrap().path();
+    assert!(std::fs::read_to_string(saved).unwrap().contains("highwater-scenario/2"));
 }

@@ -12,7 +12,7 @@ use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 
 /// The hint for an exploration that does not end.
-pub(crate) const UNBOUNDED: &str = "if the states never end, bound them with --operations, or those of a state machine with `in_bounds`";
+pub(crate) const UNBOUNDED: &str = "if the states never end, bound them with --operations, or those of a state machine with `StateMachine::in_bounds`";
 
 /// Maximum number of levels whose sizes are printed.
 const LEVELS_SHOWN: usize = 200;
