@@ -54,6 +54,7 @@ final class ControllerNode implements Host.Node {
             case "elect-preferred" -> log.commit(log.replication.maybeBalancePartitionLeaders());
             case "reassign" -> prefer(step.line.get("peer").asInt());
             case "change-min-insync" -> {
+                if (settings.has("wait-for-leader") && !log.partition().hasLeader()) break;
                 hasRaisedMinimum = !hasRaisedMinimum;
                 int minimum = Integer.parseInt(settings.values().get(Settings.MIN_INSYNC));
                 log.configure(Settings.MIN_INSYNC, "" + (minimum + (hasRaisedMinimum ? 1 : 0)));

@@ -44,6 +44,8 @@ public final class Host {
          "rules": [
            {"name": "keep-pending-isr", "off": true,
             "help": "Not in Kafka: a leader with a pending ISR change skips a record of its own partition epoch."},
+           {"name": "wait-for-leader", "off": true,
+            "help": "Not in Kafka: min.insync.replicas cannot be changed while the partition has no leader."},
            {"name": "register-first", "help": "Assumed: a broker applies no metadata before it is registered."},
            {"name": "ordered-registration",
             "help": "Assumed: a registration does not arrive after that of the broker's next process."}]}""";
