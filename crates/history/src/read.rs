@@ -25,8 +25,14 @@ impl From<Problem> for Stop {
     }
 }
 
-/// Number of bytes read between two checks of memory.
-const MEMORY_STEP: usize = 1 << 20;
+/// Number of bytes read between two checks of memory, at most.
+const MEMORY_STEP: u64 = 1 << 20;
+
+/// Number of bytes read before the first check.
+const UNCHECKED: usize = 1 << 13;
+
+/// The most memory that a byte of text can take. If `ulimit -v` leaves no room for a heap, each allocation takes a page.
+const GROWTH_MAX: u64 = 1024;
 
 /// Reads a file, or standard input. Passes each operation to `take` when it returns. At the end, passes those that
 /// never returned. Returns whether memory suffices for the operations and for checking them.
@@ -68,13 +74,15 @@ fn each_of_text(
 ) -> Result<(), Stop> {
     let mut pairs = Pairs::new(workload);
     let mut keywords = Keywords::default();
-    let mut looked = text.len();
+    let mut next_check = text.len().saturating_sub(UNCHECKED);
     let mut add = |fields: Option<Fields>, left: usize| {
-        if looked - left >= MEMORY_STEP {
-            looked = left;
+        if left < next_check {
             if !memory::has_room(2) {
                 return Err(Stop::NoMemory);
             }
+            let step =
+                memory::available().map_or(MEMORY_STEP, |it| MEMORY_STEP.min(it / GROWTH_MAX));
+            next_check = left.saturating_sub(step as usize);
         }
         let event =
             fields.map(|fields| fields.event(workload, &mut keywords)).transpose()?.flatten();
