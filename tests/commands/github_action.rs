@@ -119,6 +119,15 @@ fn an_undecided_run_fails_unless_accepted() {
 }
 
 #[test]
+fn a_stop_has_a_verdict_that_is_not_folded_away() {
+    let described = project("corpus/described");
+    let files = format!("{0}/topics.txt {0}/endpoints.txt", described.display());
+    let (code, outputs, summary) = run(&format!("risk {files} --stop-rack east"), false);
+    assert!(code == 1 && outputs.starts_with("verdict=violated\n"), "{code} {outputs}");
+    assert!(summary.split("<details").next().unwrap().contains("\nNOT SAFE"), "{summary}");
+}
+
+#[test]
 fn an_error_is_in_the_summary() {
     let (code, outputs, summary) = run("search --model rfat", true);
     assert!(code == 2 && outputs.starts_with("verdict=\n"), "{code} {outputs}");

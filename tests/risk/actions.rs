@@ -49,38 +49,54 @@ fn remedies_fit_the_present_state() {
     );
 }
 
-/// Runs the printed commands with tools that record their arguments.
-#[test]
-fn commands_run_in_a_shell_in_a_safe_order() {
+/// Runs the printed commands in a shell that stops at an error. Each of Kafka's tools is the function `tool`.
+fn paste(tool: &str) -> std::process::Output {
     let folder = Folder::new();
-    let report = folder.risk("topics.txt endpoints.txt --out it's", 0);
+    let broker = |id| format!("All configs for broker {id} are:\n  {USUAL} sensitive=false\n");
+    folder.write("brokers", (1..=4).map(broker).collect::<String>());
+    folder.write("features", folder.read("features.txt").replace("Level: 1 ", "Level: 0 "));
+    let report = folder.risk("topics.txt endpoints.txt brokers features --out it's", 0);
     let commands: Vec<_> =
         each(&report["summary"]["actions"]).flat_map(|it| texts(&it["commands"])).collect();
-    let tool = r#"tool() {
-        case $* in
-          *--list) echo 'No partition reassignments found.' ;;
-          *--describe*) echo '  min.insync.replicas=2 sensitive=false' ;;
-          *--execute*) cat "$6" ;;
-          *) echo "$*" ;;
-        esac
-    }"#;
     let script = format!("{tool}\n{}", commands.join("\n").replace("kafka-", "tool "));
     let mut shell = crate::support::command::limited("sh");
-    let output =
-        shell.args(["-ec", &script]).env("BOOTSTRAP", "B").current_dir(&folder.0).output().unwrap();
+    shell.args(["-ec", &script]).env("BOOTSTRAP", "B").current_dir(&folder.0).output().unwrap()
+}
+
+#[test]
+fn commands_run_in_a_shell_in_a_safe_order() {
+    let output = paste(
+        r#"tool() {
+            case $* in
+              *--execute*) cat "$6" ;;
+              *--verify*) grep -o '"topic"' "$6" | sed 's/.*/Reassignment of a partition is completed./' ;;
+              *) echo "$*" ;;
+            esac
+        }"#,
+    );
     assert!(output.status.success(), "{output:?}");
     let printed = String::from_utf8(output.stdout).unwrap();
-    let assignment: Value = printed.lines().next().unwrap().parse().unwrap();
+    let assignment: Value = printed.lines().find_map(|it| it.parse().ok()).expect(&printed);
     assert_eq!(
         assignment["partitions"][0],
         json!({"topic": "events", "partition": 0, "replicas": [1, 4, 3]})
     );
     let order = [
+        "unclean.leader.election.enable=false",
+        "\"partitions\"",
         "min.insync.replicas=2 --topic=events",
-        "--entity-default --alter --add-config min.insync.replicas=2",
+        "min.insync.replicas=2 --entity-type brokers --entity-default",
         "upgrade --feature",
     ];
-    assert!(order.map(|words| printed.find(words).expect(&printed)).is_sorted());
+    assert!(order.map(|words| printed.find(words).expect(&printed)).is_sorted(), "{printed}");
+}
+
+#[test]
+fn a_tool_that_fails_ends_the_wait_and_the_script() {
+    let output = paste(r#"tool() { case $* in *--verify*) return 1 ;; *) echo "$*" ;; esac; }"#);
+    let printed = String::from_utf8(output.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(1), "{printed}");
+    assert!(printed.lines().last().unwrap().contains("--execute"), "{printed}");
 }
 
 #[test]
@@ -89,7 +105,16 @@ fn a_run_removes_only_unchanged_files_of_the_last() {
     folder.run("risk topics.txt --all --out o", 0);
     let changed = "o/orders-0.all-power-loss.json";
     folder.write(changed, folder.read(changed) + " ").write("o/mine.json", "{}");
+    let count = |kind: &str| {
+        let files = std::fs::read_dir(folder.0.path().join("o")).unwrap();
+        files
+            .filter(|it| it.as_ref().unwrap().path().extension().is_some_and(|it| it == kind))
+            .count()
+    };
+    let plans = count("txt");
     folder.run("risk topics.txt features.txt --topic orders --out o", 0);
-    assert_eq!(std::fs::read_dir(folder.0.path().join("o")).unwrap().count(), 2);
+    assert_eq!(count("json"), 2);
+    // `--verify` needs the plan of a running reassignment.
+    assert!(plans > 0 && count("txt") >= plans);
     assert!(folder.read(changed).ends_with(' ') && folder.read("o/mine.json") == "{}");
 }

@@ -19,7 +19,8 @@ fn pasted_files_give_the_same_answer() {
     let each_line = |text: &str, form: &str| {
         text.lines().map(|line| form.replace("{}", line)).collect::<String>()
     };
-    let forms: [&dyn Fn(&str) -> String; 8] = [
+    let forms: [&dyn Fn(&str) -> String; 9] = [
+        &|text| format!("{text}pod \"kafka-client\" deleted\n(base) ops@k1 kafka (main) % "),
         &|text| text.replace('\t', "    "),
         &|text| each_line(text, "{}\n").replace('\t', " ").replace(" \n", "\n"),
         &|text| format!("\u{feff}{}", text.replace('\n', "\r\n")),
@@ -124,7 +125,8 @@ fn old_tools_and_gaps_get_the_weaker_assumption() {
     let report = folder.write("old", old).write("versions", versions).risk("old versions", 0);
     let defaults =
         ["min.insync.replicas=1", "unclean.leader.election.enable=false", "flush.messages=never"];
-    assert_eq!(assumed(&report), [&["version=2.8", "acks=all"][..], &defaults].concat());
+    let quorum = ["the controllers=keep their quorum"];
+    assert_eq!(assumed(&report), [&["version=2.8", "acks=all"][..], &defaults, &quorum].concat());
     assert_eq!(report["groups"][0]["losses"][0]["words"], "rack r 1 (0,1) loses power");
 
     let report = folder.risk("topics.txt", 0);
@@ -136,7 +138,7 @@ fn old_tools_and_gaps_get_the_weaker_assumption() {
     );
     assert_eq!(
         assumed(&folder.risk("topics.txt features.txt --acks -1", 0)),
-        [&["the listed Configs=hold on all nodes"], &defaults[1..]].concat()
+        [&["the listed Configs=hold on all nodes"], &defaults[1..], &quorum].concat()
     );
 }
 

@@ -2,10 +2,13 @@
 
 mod actions;
 mod answers;
+mod comfort;
+mod harmless;
 mod inputs;
 mod message_orders;
 mod precedence;
 mod quorum;
+mod truth;
 mod unsettled;
 
 use crate::support::command::command;
@@ -52,7 +55,21 @@ impl Folder {
     }
 
     fn risk(&self, options: &str, code: i32) -> Value {
-        serde_json::from_str(&self.run(&format!("risk --json {options}"), code)).unwrap()
+        let text = self.run(&format!("risk --json {options}"), code);
+        // Progress may follow.
+        serde_json::Deserializer::from_str(&text).into_iter().next().unwrap().unwrap()
+    }
+
+    /// The report, whatever its verdict; `None` if the broker of `--stop` is not described.
+    fn any_verdict(&self, options: &str) -> Option<Value> {
+        let line = format!("risk --json --threads 1 {options}");
+        let output = command().current_dir(&self.0).args(line.split_whitespace()).output().unwrap();
+        let error = String::from_utf8(output.stderr).unwrap();
+        assert!(
+            !output.stdout.is_empty() || error.contains("--stop: no broker"),
+            "{options}: {error}"
+        );
+        serde_json::from_slice(&output.stdout).ok()
     }
 }
 

@@ -4,13 +4,13 @@ use crate::analysis::{FAILURES_MAX, Failure, Failures, Harm, SUMMARIZED};
 use crate::cluster::{Cluster, Given};
 use crate::input::Facts;
 use crate::output::{self, Output};
-use crate::report::{Group, Report};
+use crate::progress::Progress;
+use crate::report::{Group, Report, effort};
 use crate::requirement::{Answers, Requirement};
 use clap::{Args, value_parser};
 use highwater_base::sort;
 use highwater_base::text::printable;
 use highwater_cli::lab::{Command, Exit, Failed, Lab, Pages, print, print_json, thread_pool};
-use indicatif::{ProgressBar, ProgressStyle};
 use std::path::PathBuf;
 
 /// Show which failures lose a Kafka cluster's data, and which setting prevents that
@@ -94,21 +94,25 @@ impl Command for Risk {
 /// The number of groups that the text shows without `--all`.
 const GROUPS_SHOWN: usize = 5;
 
+/// The [effort] up to which `--json` and `--html` explore in full.
+const EFFORT_MAX: usize = 100;
+
 impl Risk {
     fn answer(&self, cluster: &Cluster, requirements: &[Requirement]) -> Result<Exit, Failed> {
         let required = requirements.iter().map(|it| it.failures.len()).max().unwrap_or_default();
-        let style = ProgressStyle::with_template("{bar:30} {pos} of {len} cases explored");
-        let progress = ProgressBar::new(0).with_style(style.expect("the template is valid"));
+        let progress = Progress::new();
         // The verdicts need few failures, so they come first.
         let answers =
             Answers::new(&Report::new(cluster, Some(0), required, &progress)?, requirements);
         if !self.json {
-            progress.suspend(|| print(&output::verdicts(cluster, &answers)))?;
+            progress.bar.suspend(|| print(&output::verdicts(cluster, &answers)))?;
         }
 
         let is_whole = self.all || self.json || self.html.is_some() || cluster.is_imagined;
-        // Each further failure takes some twenty times as long, so only groups that are shown get more.
-        let is_summary = !is_whole && self.failures.is_none();
+        // Each further failure takes some twenty times as long, so only the worst groups get more.
+        let is_summary = !self.all && !cluster.is_imagined && self.failures.is_none();
+        let is_summary =
+            is_summary && (!is_whole || effort(cluster.partitions.iter()) > EFFORT_MAX);
         let bound = if is_summary { Some(SUMMARIZED) } else { self.failures };
         let mut report = Report::new(cluster, bound, required, &progress)?;
         let fails = |group: &Group<'_>| {
@@ -125,10 +129,11 @@ impl Risk {
                 .count();
         }
         if is_summary {
-            shown = report.deepen(shown, &progress)?.min(GROUPS_SHOWN);
+            let deep = if is_whole { report.affordable(EFFORT_MAX).max(shown) } else { shown };
+            shown = report.deepen(deep, &progress)?.min(GROUPS_SHOWN);
         }
         report.find_remedies(if is_whole { report.groups.len() } else { shown }, &progress);
-        progress.finish_and_clear();
+        progress.bar.finish_and_clear();
 
         let output = Output::save(&report, &answers, &self.out, is_whole).map_err(|error| {
             format!(

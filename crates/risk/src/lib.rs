@@ -6,6 +6,7 @@ mod cluster;
 mod command;
 mod input;
 mod output;
+mod progress;
 mod report;
 mod requirement;
 

@@ -2,10 +2,10 @@
 
 use crate::analysis::{Analysis, Failures, Harm, Remedy, SUMMARIZED, Situation, Way};
 use crate::cluster::{Cluster, Partition};
+use crate::progress::Progress;
 use highwater_base::{parallel, sort};
 use highwater_kafka::apache::{Acks, Replicas, Settings};
-use indicatif::ProgressBar;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) struct Report<'c> {
     pub(crate) cluster: &'c Cluster,
@@ -37,13 +37,19 @@ const fn usual_bound(settings: Settings) -> u8 {
     }
 }
 
+/// The number of distinct situations with four or more replicas. Each takes a few tenths of a second in full.
+pub(crate) fn effort<'c>(partitions: impl Iterator<Item = &'c Partition>) -> usize {
+    let large = partitions.filter(|it| it.replicas() > 3);
+    large.map(|it| (&it.situation, it.room)).collect::<BTreeSet<_>>().len()
+}
+
 impl<'c> Report<'c> {
     /// Analyses each distinct situation once, up to `bound` failures, and at least up to `required`.
     pub(crate) fn new(
         cluster: &'c Cluster,
         bound: Option<u8>,
         required: u8,
-        progress: &ProgressBar,
+        progress: &Progress,
     ) -> Result<Self, String> {
         let usual = Settings { min_insync_replicas: 2, acks: Acks::All, ..cluster.settings };
         let usual =
@@ -53,8 +59,16 @@ impl<'c> Report<'c> {
         Ok(report)
     }
 
+    /// The number of first groups that this [effort] suffices for.
+    pub(crate) fn affordable(&self, most: usize) -> usize {
+        let rests = self.groups.iter().scan(most, |rest, group| {
+            rest.checked_sub(effort(group.partitions.iter().copied())).inspect(|&it| *rest = it)
+        });
+        rests.count()
+    }
+
     /// Analyses the first groups again with the usual bounds, which may split them. Returns their new number.
-    pub(crate) fn deepen(&mut self, count: usize, progress: &ProgressBar) -> Result<usize, String> {
+    pub(crate) fn deepen(&mut self, count: usize, progress: &Progress) -> Result<usize, String> {
         let partitions = self.groups.drain(..count).flat_map(|group| group.partitions).collect();
         let deeper = self.grouped(partitions, None, progress)?;
         let count = deeper.len();
@@ -66,7 +80,7 @@ impl<'c> Report<'c> {
         &self,
         partitions: Vec<&'c Partition>,
         bound: Option<u8>,
-        progress: &ProgressBar,
+        progress: &Progress,
     ) -> Result<Vec<Group<'c>>, String> {
         let mut alike: BTreeMap<_, Vec<&Partition>> = BTreeMap::new();
         for partition in partitions {
@@ -77,7 +91,7 @@ impl<'c> Report<'c> {
         }
         let mut alike: Vec<_> = alike.into_values().collect();
         sort::by_key(&mut alike, |partitions| place(partitions[0]));
-        progress.inc_length(alike.len() as u64);
+        progress.expect(alike.len());
         let analysed = parallel::map(alike.len(), |number| {
             let partitions: Vec<&'c Partition> = alike[number].clone();
             let situation = &partitions[0].situation;
@@ -88,9 +102,11 @@ impl<'c> Report<'c> {
                     "the model cannot reach the described state of {name}; describe the topic again"
                 )
             })?;
-            progress.inc(1);
-            let is_usual =
-                !situation.settings.unclean_elections && analysis.is_as_safe_as(&self.usual);
+            progress.advance();
+            // Without eligible leader replicas, two failures also harm the usual setup. But it has two copies until then.
+            let is_usual = !situation.settings.unclean_elections
+                && situation.settings.min_isr() > 1
+                && analysis.is_as_safe_as(&self.usual);
             Ok::<_, String>(Group { partitions, analysis, is_usual, remedies: Default::default() })
         });
 
@@ -112,8 +128,8 @@ impl<'c> Report<'c> {
     }
 
     /// Finds the remedies of the first groups.
-    pub(crate) fn find_remedies(&mut self, count: usize, progress: &ProgressBar) {
-        progress.inc_length(count as u64);
+    pub(crate) fn find_remedies(&mut self, count: usize, progress: &Progress) {
+        progress.expect(count);
         let found = parallel::map(count, |number| {
             let group = &self.groups[number];
             let Partition { situation, room, .. } = group.example();
@@ -121,7 +137,7 @@ impl<'c> Report<'c> {
                 let ways = group.analysis.ways(harm).iter();
                 ways.map(|way| Remedy::smallest(situation, *room, harm, way)).collect()
             });
-            progress.inc(1);
+            progress.advance();
             remedies
         });
         self.groups.iter_mut().zip(found).for_each(|(group, found)| group.remedies = found);
@@ -159,7 +175,7 @@ impl<'c> Group<'c> {
 
     /// The ids of these replicas of the example.
     pub(crate) fn ids(&self, replicas: Replicas) -> Vec<u32> {
-        replicas.iter().map(|at| self.example().brokers[usize::from(at)]).collect()
+        self.example().ids(replicas)
     }
 
     /// The ways to a harm with their remedies; none unless the group is shown.

@@ -1,9 +1,10 @@
 //! The answers to `--stop`, `--require` and `--require-writes`.
 
-use crate::analysis::{Failures, Harm, Remedy};
+use crate::analysis::{Change, Failures, Harm, Remedy};
 use crate::cluster::Partition;
 use crate::report::Report;
 use highwater_base::parallel;
+use highwater_kafka::apache::Acks;
 
 /// Failures that must not do a harm to any partition.
 #[derive(Clone, Copy)]
@@ -17,6 +18,8 @@ pub(crate) struct Answer<'c> {
     /// The worst first.
     pub(crate) failing: Vec<&'c Partition>,
     pub(crate) loses_quorum: bool,
+    /// The partitions that go on taking writes with `acks=1`, while their consumers get none of them.
+    pub(crate) stalled: Vec<&'c Partition>,
     /// The reason why only a failure would be certain.
     pub(crate) unknown: Option<&'static str>,
     /// If no setting meets the requirement: the nearest one that can be met.
@@ -31,22 +34,32 @@ pub(crate) struct Answers<'c> {
     pub(crate) requirements: Vec<Answer<'c>>,
 }
 
-const NO_QUORUM: &str = "the state of the controllers' quorum is not known; give the output of \
-    kafka-metadata-quorum.sh describe --replication";
-
 impl<'c> Answer<'c> {
     fn new(report: &Report<'c>, requirement: Requirement) -> Self {
         let (cluster, Requirement { failures, harm }) = (report.cluster, requirement);
-        let quorum =
-            if harm == Harm::Outage { cluster.loses_quorum(failures) } else { Some(false) };
+        let quorum = if harm == Harm::Outage { cluster.loses_quorum(failures) } else { Ok(false) };
         Self {
             requirement,
             failing: report.harmed(harm, failures).collect(),
-            loses_quorum: quorum == Some(true),
-            unknown: cluster.unknown.or(quorum.is_none().then_some(NO_QUORUM)),
+            loses_quorum: quorum == Ok(true),
+            stalled: if harm == Harm::Outage { stalled(report, failures) } else { Vec::new() },
+            unknown: cluster.unknown.or(quorum.err()),
             nearest: None,
         }
     }
+}
+
+fn stalled<'c>(report: &Report<'c>, failures: Failures) -> Vec<&'c Partition> {
+    let stalls = report.groups.iter().filter(|group| {
+        let situation = &group.example().situation;
+        // Consumers get new records exactly while writes with `acks=all` would succeed.
+        let refusals = || Remedy(vec![Change::AcksAll]).leaves(situation, Harm::Outage, failures);
+        situation.for_writes.acks == Acks::Leader
+            && situation.holds_high_watermark()
+            && !group.analysis.suffers(Harm::Outage, failures)
+            && refusals().is_none_or(|ways| !ways.is_empty())
+    });
+    stalls.flat_map(|group| &group.partitions).copied().collect()
 }
 
 /// Whether all these requirements are met; `None` if that is unknown.
@@ -62,6 +75,7 @@ impl<'c> Answers<'c> {
         let of_stop = |harm| {
             let mut answer = Answer::new(report, Requirement { failures: Failures::NONE, harm });
             answer.failing.retain(|it| it.loses_member());
+            answer.stalled.retain(|it| it.loses_member());
             answer
         };
         let waits = |it: &&Partition| !it.loses_member() && !it.situation.stopping.is_empty();
@@ -87,9 +101,11 @@ fn nearest(report: &Report<'_>, Requirement { failures, harm }: Requirement) -> 
         let Partition { situation, room, .. } = failing[number].example();
         Remedy::strongest(situation, *room, harm, failures).leaves(situation, harm, failures)
     });
-    let can_be_met = |&set: &Failures| {
-        !left.iter().flatten().flatten().any(|way| way.failures.is_within(set))
-            && (harm == Harm::Loss || report.cluster.loses_quorum(set) != Some(true))
-    };
-    (!can_be_met(&failures)).then(|| failures.milder().find(can_be_met).unwrap_or_default())
+    let can_be_met =
+        |&set: &Failures| !left.iter().flatten().flatten().any(|way| way.failures.is_within(set));
+    // A lost quorum is no matter of settings, and the verdict names it.
+    let keeps_quorum =
+        |&set: &Failures| harm == Harm::Loss || report.cluster.loses_quorum(set) != Ok(true);
+    let mut milder = failures.milder().filter(keeps_quorum);
+    (!can_be_met(&failures)).then(|| milder.find(can_be_met).unwrap_or_default())
 }

@@ -54,6 +54,7 @@ DESCRIPTIONS = {
     "features": f"kafka-features.sh {SERVER} describe",
     "quorum": f"kafka-metadata-quorum.sh {SERVER} describe --replication",
     "configs": f"kafka-configs.sh {SERVER} --describe --entity-type topics",
+    "brokers": f"kafka-configs.sh {SERVER} --describe --all --entity-type brokers",
 }
 
 
@@ -71,6 +72,7 @@ class Cluster:
     def __init__(self, jars: Path, out: Path, scratch: Path) -> None:
         self.out = out
         self.scratch = scratch
+        self.transcript = out / "commands.log"
         self.running: dict[int, subprocess.Popen[bytes]] = {}
         self.addresses: dict[int, str] = {}
         with ExitStack() as sockets:
@@ -101,7 +103,7 @@ class Cluster:
             check=False,
         )
         transcript = f"$ {command}\n{done.stdout}{done.stderr}"
-        with (self.out / "commands.log").open("a") as log:
+        with self.transcript.open("a") as log:
             log.write(transcript)
         if done.returncode != 0:
             sys.exit(f"FAILED: exit code {done.returncode}\n{transcript}")
@@ -238,6 +240,32 @@ def compare(cluster: Cluster, report: Any) -> dict[str, bool]:
     return checks
 
 
+def apply(cluster: Cluster, report: Any) -> None:
+    """Runs the printed commands, with the throttle that the manual allows."""
+    for action in report["summary"]["actions"]:
+        print(f"- applying: {action['words']}", flush=True)
+        for command in action["commands"]:
+            cluster.shell(command.replace("--execute", "--execute --throttle 10000000"))
+
+
+def set_minimum_of_one(cluster: Cluster, topic: str) -> None:
+    change = "--alter --add-config min.insync.replicas=1"
+    cluster.shell(f"kafka-configs.sh {SERVER} {change} --topic {topic}")
+
+
+def stays_offline(cluster: Cluster) -> bool:
+    """Changes the minimum of one offline topic, and starts all brokers."""
+    set_minimum_of_one(cluster, "inheriting")
+    cluster.start(1, 2)
+
+    def offline() -> list[str]:
+        return [row["Topic"] for row in cluster.partitions() if row["Leader"] == "none"]
+
+    wait_for("the other topics to have leaders", lambda: set(offline()) <= {"inheriting"})
+    time.sleep(10)
+    return offline() == ["inheriting"]
+
+
 def run(cluster: Cluster, highwater: Path) -> dict[str, dict[str, bool]]:
     """The results of the checks before and after the remedies."""
     cluster.create()
@@ -247,13 +275,19 @@ def run(cluster: Cluster, highwater: Path) -> dict[str, dict[str, bool]]:
     cluster.start(1, 2)
     wait_for("all replicas to be in sync", cluster.is_in_sync)
 
-    for action in report["summary"]["actions"]:
-        print(f"- applying: {action['words']}", flush=True)
-        for command in action["commands"]:
-            cluster.shell(command)
+    apply(cluster, report)
+    # For this topic, `risk` has no command until its minimum fits its one replica.
+    set_minimum_of_one(cluster, "one-replica")
+    apply(cluster, ask_risk(cluster, highwater, "between"))
 
     report = ask_risk(cluster, highwater, "after")
+    described = "".join(file.read_text() for file in (cluster.out / "after").glob("*.txt"))
     after = compare(cluster, report)
+    after["a throttle was set"] = "throttle limit was set" in cluster.transcript.read_text()
+    after["no throttle remains"] = not re.search(
+        r"throttled\.(replicas=\d|rate=10000000)", described
+    )
+    after["a new minimum leaves an offline partition without a leader"] = stays_offline(cluster)
     after["eligible leader replicas are on"] = report["eligible_leader_replicas"]
     after["no action remains"] = not report["summary"]["actions"]
     after["every group is usual"] = all(group["usual"] for group in report["groups"])

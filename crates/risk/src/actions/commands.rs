@@ -4,116 +4,112 @@ use crate::analysis::{Change, Remedy};
 use crate::cluster::{Cluster, Partition, topics_of};
 use highwater_base::text::shell_quoted;
 use serde_json::json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_64;
 
 const SERVER: &str = "--bootstrap-server \"$BOOTSTRAP\"";
 
-/// More topics go into a file.
-const INLINE_MAX: usize = 6;
+/// Topics whose names have more letters together go into a file.
+const INLINE_MAX: usize = 70;
 
 pub(crate) struct Commands<'c> {
     cluster: &'c Cluster,
     folder: &'c Path,
-    /// Number of replicas on each running broker.
+    /// Number of replicas on each broker that may get new ones.
     loads: BTreeMap<u32, usize>,
     /// The files that the commands read.
     pub(crate) files: BTreeMap<PathBuf, String>,
 }
 
+/// The commands of a remedy.
+#[derive(Default)]
+pub(crate) struct Script {
+    pub(crate) commands: Vec<String>,
+    /// The new brokers of each partition, if it reassigns them.
+    pub(super) assignment: Vec<Vec<u32>>,
+}
+
+impl Script {
+    /// The brokers that get their first replicas.
+    pub(crate) fn fills(&self, cluster: &Cluster) -> BTreeSet<u32> {
+        self.assignment.iter().flatten().copied().filter(|id| cluster.empty.contains(id)).collect()
+    }
+}
+
 impl<'c> Commands<'c> {
     pub(crate) fn new(cluster: &'c Cluster, folder: &'c Path) -> Self {
-        let mut loads: BTreeMap<_, _> = cluster.up.iter().map(|&id| (id, 0)).collect();
-        for &id in cluster.partitions.iter().flat_map(|it| &it.brokers) {
-            loads.entry(id).and_modify(|load| *load += 1);
-        }
-        Self { cluster, folder, loads, files: BTreeMap::new() }
+        Self { cluster, folder, loads: cluster.loads(), files: BTreeMap::new() }
     }
 
-    /// The commands that apply a remedy to partitions: new replicas first, since a setting may need them.
-    /// Producers, upgrades and repairs have none.
-    pub(crate) fn of(
-        &mut self,
-        Remedy(changes): &Remedy,
-        partitions: &[&Partition],
-    ) -> Vec<String> {
-        let (mut replicas, mut settings, mut all) = (None, Vec::new(), Vec::new());
-        for &change in changes.iter().filter(|_| !self.cluster.is_imagined) {
+    /// The commands that apply a remedy without an [obstacle](super::Obstacle): new replicas first, since a setting may
+    /// need them. Producers and upgrades have none, and neither has a remedy that must wait for a repair.
+    pub(crate) fn of(&mut self, Remedy(changes): &Remedy, partitions: &[&Partition]) -> Script {
+        let (mut replicas, mut settings, mut script) = (None, Vec::new(), Script::default());
+        if self.cluster.is_imagined || changes.contains(&Change::Restore) {
+            return script;
+        }
+        for &change in changes {
             match change {
-                Change::Spread => replicas = replicas.max(Some(0)),
+                Change::Spread(_) => replicas = replicas.max(Some(0)),
                 Change::AddReplica(count) => replicas = Some(count.into()),
-                Change::EnableElr => all.extend(self.enable_elr()),
+                Change::EnableElr => script.commands.extend(self.enable_elr()),
                 Change::Restore | Change::AcksAll | Change::Upgrade => {}
                 _ => settings.push(change.name()),
             }
         }
-        all.extend(replicas.into_iter().flat_map(|count| self.reassign(partitions, count)));
-        if !settings.is_empty() {
-            let settings = settings.join(",");
-            let alter =
-                format!("kafka-configs.sh {SERVER} --alter --add-config {settings} --topic");
-            // A name has only letters, digits and `._-`.
-            all.push(match &topics_of(partitions)[..] {
-                [topic] => format!("{alter}={topic}"),
-                few if few.len() <= INLINE_MAX => {
-                    format!("printf '%s\\n' {} | xargs -I % {alter}=%", few.join(" "))
-                }
-                many => format!("xargs -I % {alter}=% < {}", self.file("topics", many.join("\n"))),
-            });
+        if let Some(count) = replicas {
+            let mut loads = self.loads.clone();
+            let place = |it: &&Partition| self.cluster.place(it, count, &mut loads);
+            script.assignment = partitions.iter().map(place).collect();
+            script.commands.extend(self.reassign(partitions, &script.assignment));
         }
-        all
+        if !settings.is_empty() {
+            script.commands.push(self.configure(&settings.join(","), &topics_of(partitions)));
+        }
+        script
+    }
+
+    fn configure(&mut self, settings: &str, topics: &[String]) -> String {
+        let alter = format!("kafka-configs.sh {SERVER} --alter --add-config {settings} --topic");
+        // A name has only letters, digits and `._-`.
+        match topics {
+            _ if topics.join(" ").len() > INLINE_MAX => {
+                format!("xargs -I % {alter}=% < {}", self.file("topics", topics.join("\n")))
+            }
+            [topic] => format!("{alter}={topic}"),
+            few => format!("printf '%s\\n' {} | xargs -I % {alter}=%", few.join(" ")),
+        }
     }
 
     /// Kafka would take the cluster's `min.insync.replicas` from the controller's file, and ignore the brokers' from then on.
-    fn enable_elr(&self) -> Vec<String> {
-        let configs = format!("kafka-configs.sh {SERVER} --entity-type brokers");
-        let ids: Vec<_> = self.loads.keys().map(u32::to_string).collect();
-        // The files may be outdated or overridden, so this asks the brokers.
-        let setting = format!(
-            "setting=$(for id in {}; do {configs} --entity-name $id --describe --all; done | \
-             awk '$1 ~ /^min.insync.replicas=/ {{ print $1 }}' | sort | tail -n 1 | grep .)",
-            ids.join(" ")
-        );
-        vec![
-            format!("{setting} && {configs} --entity-default --alter --add-config \"$setting\""),
+    fn enable_elr(&self) -> [String; 2] {
+        let minimum = self.cluster.minimums.iter().flatten().next();
+        let setting =
+            Change::MinInsyncReplicas(*minimum.expect("or else there is an obstacle")).name();
+        [
+            format!(
+                "kafka-configs.sh {SERVER} --alter --add-config {setting} --entity-type brokers --entity-default"
+            ),
             format!("kafka-features.sh {SERVER} upgrade --feature {}", Change::EnableElr.name()),
         ]
     }
 
-    /// Gives partitions at least `count` replicas, in as many racks as possible, and waits for that.
-    fn reassign(&mut self, partitions: &[&Partition], count: usize) -> [String; 2] {
-        let (mut loads, rack_of) =
-            (self.loads.clone(), |id: &u32| self.cluster.brokers[id].as_ref());
-        let assignment = |partition: &&Partition| {
-            let mut replicas = Vec::new();
-            while replicas.len() < count.max(partition.brokers.len()) {
-                let cost = |id: &u32| {
-                    let neighbours = replicas
-                        .iter()
-                        .filter(|&it| rack_of(id).is_some() && rack_of(it) == rack_of(id));
-                    (neighbours.count(), (!partition.brokers.contains(id)).then(|| loads[id]))
-                };
-                let free = partition
-                    .brokers
-                    .iter()
-                    .chain(loads.keys())
-                    .copied()
-                    .filter(|id| !replicas.contains(id));
-                let Some(best) = free.min_by_key(cost) else { break };
-                loads
-                    .entry(best)
-                    .and_modify(|load| *load += usize::from(!partition.brokers.contains(&best)));
-                replicas.push(best);
-            }
-            json!({"topic": partition.topic, "partition": partition.number, "replicas": replicas})
-        };
-        let all: Vec<_> = partitions.iter().map(assignment).collect();
+    /// Starts a reassignment, waits while it runs, and fails unless it is complete. `--verify` also removes a throttle.
+    fn reassign(&mut self, partitions: &[&Partition], assignment: &[Vec<u32>]) -> [String; 3] {
+        let entry = |(it, replicas): (&&Partition, _)| json!({"topic": it.topic, "partition": it.number, "replicas": replicas});
+        let all: Vec<_> = partitions.iter().zip(assignment).map(entry).collect();
         let file = self.file("assignment", json!({"version": 1, "partitions": all}).to_string());
-        let tool = format!("kafka-reassign-partitions.sh {SERVER}");
+        let tool = |mode| {
+            format!(
+                "kafka-reassign-partitions.sh {SERVER} --{mode} --reassignment-json-file {file}"
+            )
+        };
+        let verify = tool("verify");
         [
-            format!("{tool} --execute --reassignment-json-file {file}"),
-            format!("until {tool} --list | grep -q '^No partition'; do sleep 5; done"),
+            tool("execute"),
+            format!("while {verify} | grep 'in progress'; do sleep 5; done"),
+            format!("{verify} | grep -c 'is complete' | grep -qx {}", all.len()),
         ]
     }
 

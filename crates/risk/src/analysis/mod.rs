@@ -6,7 +6,7 @@ mod search;
 mod situation;
 
 pub(crate) use failures::{FAILURES_MAX, Failure, Failures, Harm};
-pub(crate) use remedy::{Change, Remedy, Room};
+pub(crate) use remedy::{Change, Remedy, Room, USUAL_REPLICAS};
 pub(crate) use search::Way;
 pub(crate) use situation::{Observed, Situation, replayed};
 

@@ -9,11 +9,24 @@ use highwater_kafka::apache::{Acks, REPLICAS_MAX, Settings, Version};
 /// What the cluster has to spare for a partition.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Room {
-    /// Number of running brokers without one of its replicas, up to 2.
+    /// Number of brokers that can take a new replica, up to 2.
     pub(crate) brokers: usize,
-    /// Number of racks with a running broker.
+    /// Number of racks with a broker that can take replicas.
     pub(crate) racks: usize,
+    /// The most of its replicas in one rack, if they were spread as far as possible.
+    pub(crate) per_rack: u8,
 }
+
+impl Room {
+    /// The change that spreads the replicas, if some rack has more than it must.
+    pub(crate) fn spread(self, situation: &Situation) -> Option<Change> {
+        let is_crowded = situation.racks.iter().any(|rack| rack.len() > self.per_rack);
+        is_crowded.then_some(Change::Spread(self.per_rack))
+    }
+}
+
+/// The number of replicas that the things to do lead to.
+pub(crate) const USUAL_REPLICAS: u8 = 3;
 
 /// A change of a setting, or of the assignment.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -28,8 +41,8 @@ pub(crate) enum Change {
     /// To the newest release, with eligible leader replicas.
     Upgrade,
     Flush,
-    /// A rack for each replica.
-    Spread,
+    /// To at most so many replicas in a rack.
+    Spread(u8),
     /// To this replication factor; the new replica is in a rack of its own.
     AddReplica(u8),
 }
@@ -51,7 +64,8 @@ impl Change {
             Self::EnableElr => "eligible.leader.replicas.version=1".into(),
             Self::Upgrade => format!("Kafka {} with eligible leader replicas", Version::NEWEST),
             Self::Flush => "flush.messages=1".into(),
-            Self::Spread => "a rack for each replica".into(),
+            Self::Spread(1) => "a rack for each replica".into(),
+            Self::Spread(most) => format!("at most {most} replicas in a rack"),
             Self::AddReplica(count) => format!("replication factor {count}"),
         }
     }
@@ -66,13 +80,13 @@ impl Change {
             Self::EnableElr => "more work for the controller",
             Self::Upgrade => "an upgrade",
             Self::Flush => "a sync for each write",
-            Self::Spread => "traffic between racks",
+            Self::Spread(_) => "traffic between racks",
             Self::AddReplica(_) => "disk space and traffic",
         }
     }
 
     pub(crate) const fn is_setting(self) -> bool {
-        !matches!(self, Self::Restore | Self::Spread | Self::AddReplica(_))
+        !matches!(self, Self::Restore | Self::Spread(_) | Self::AddReplica(_))
     }
 }
 
@@ -100,7 +114,11 @@ impl Remedy {
                         (settings.version, settings.elr) = (Version::NEWEST, Some(true));
                     }
                     Change::Flush => settings.flushes = true,
-                    Change::Spread => racks.clear(),
+                    Change::Spread(most) => {
+                        let all: Vec<_> = settings.replicas().iter().collect();
+                        let full = all.chunks(most.into()).filter(|rack| rack.len() > 1);
+                        *racks = full.map(|rack| rack.iter().copied().collect()).collect();
+                    }
                     Change::AddReplica(count) => {
                         (settings.replication_factor, observed.isr) = (
                             count,
@@ -113,10 +131,6 @@ impl Remedy {
         changed
     }
 
-    pub(crate) fn stops_writes_now(&self, situation: &Situation) -> bool {
-        situation.accepts_writes() && !self.applied_to(situation).accepts_writes()
-    }
-
     /// The smallest sets within `failures` that still do the harm; `None` if that is unknown.
     pub(crate) fn leaves(
         &self,
@@ -127,7 +141,7 @@ impl Remedy {
         smallest_ways(&self.applied_to(situation), harm, &|set| set.is_within(failures))
     }
 
-    /// All changes that help against a harm, but for another replica and for `min.insync.replicas=1`.
+    /// All changes that help against a harm, but for `min.insync.replicas=1`. Only writes get more than three replicas.
     pub(crate) fn strongest(
         situation: &Situation,
         room: Room,
@@ -136,7 +150,18 @@ impl Remedy {
     ) -> Self {
         let last =
             |all: Vec<Change>| all.into_iter().rfind(|&it| it != Change::LowerMinInsyncReplicas(1));
-        Self(choices(situation, room, harm, failures).into_iter().filter_map(last).collect())
+        let replicas = situation.settings.replication_factor;
+        let spare = if harm == Harm::Outage { room.brokers as u8 } else { 0 };
+        let count = (replicas + spare).clamp(USUAL_REPLICAS, REPLICAS_MAX);
+        // A new replica is taken to have a rack of its own.
+        let has_rack = room.racks >= count.into() || !failures.iter().any(Failure::is_of_rack);
+        let mut changes = Vec::from_iter(situation.is_degraded().then_some(Change::Restore));
+        if count > replicas && (has_rack || replicas < USUAL_REPLICAS) {
+            changes.push(Change::AddReplica(if has_rack { count } else { USUAL_REPLICAS }));
+        }
+        let grown = Self(changes.clone()).applied_to(situation);
+        changes.extend(choices(&grown, room, harm, failures).into_iter().filter_map(last));
+        Self(changes)
     }
 
     /// All remedies with the fewest changes. Against a loss, another replica is tried only if nothing else helps.
@@ -218,7 +243,7 @@ fn choices(situation: &Situation, room: Room, harm: Harm, failures: Failures) ->
         let lower = (1..=replication_factor).rev().filter(|&count| count < settings.min_isr());
         choices.push(lower.map(Change::LowerMinInsyncReplicas).collect());
     }
-    let can_spread = room.racks >= replication_factor.into() && !situation.racks.is_empty();
-    choices.push(when(can_spread && failures.iter().any(Failure::is_of_rack), Change::Spread));
+    let is_of_rack = failures.iter().any(Failure::is_of_rack);
+    choices.push(Vec::from_iter(room.spread(situation).filter(|_| is_of_rack)));
     choices
 }

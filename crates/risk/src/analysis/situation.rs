@@ -76,10 +76,32 @@ impl Situation {
         Self { settings, ..self.clone() }
     }
 
-    /// Whether the ISR is large enough for writes, before any stop.
-    pub(crate) fn accepts_writes(&self) -> bool {
-        let (Observed { leader, isr, .. }, settings) = (self.observed, self.for_writes);
-        leader.is_some() && (settings.acks == Acks::Leader || isr.len() >= settings.min_isr())
+    /// The number of replicas that are in sync with a leader.
+    pub(crate) fn members(&self) -> u8 {
+        self.observed.leader.map_or(0, |_| self.observed.isr.len())
+    }
+
+    /// The number of replicas that are in sync, and stay so after the operator's stops.
+    pub(crate) fn staying(&self) -> u8 {
+        self.observed.leader.map_or(0, |_| self.observed.isr.minus(self.stopping).len())
+    }
+
+    /// Whether writes succeed with an ISR of this size.
+    pub(crate) fn accepts_writes(&self, members: u8) -> bool {
+        members > 0
+            && (self.for_writes.acks == Acks::Leader || members >= self.for_writes.min_isr())
+    }
+
+    /// Whether new records reach consumers with an ISR of this size.
+    pub(crate) fn serves_consumers(&self, members: u8) -> bool {
+        let is_held = self.holds_high_watermark() && members < self.for_writes.min_isr();
+        self.accepts_writes(members) && !is_held
+    }
+
+    /// From Kafka 3.7, the HW stands still below `min.insync.replicas` (KAFKA-15583). That release also caps the setting at
+    /// the number of replicas.
+    pub(crate) fn holds_high_watermark(&self) -> bool {
+        self.for_writes.caps_min_isr()
     }
 
     /// The states that the partition may be in, after the operator's stops.

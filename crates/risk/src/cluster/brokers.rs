@@ -12,20 +12,11 @@ impl Cluster {
         given: &Given,
         lines: impl Iterator<Item = &'l PartitionLine> + Clone,
     ) -> Result<(), String> {
-        for config in facts
-            .configs
-            .iter()
-            .filter(|config| config.rack.is_some() && config.roles != Some((false, true)))
-        {
-            if let Some(broker) = config.broker {
-                let rack = self.brokers.entry(broker).or_default();
-                *rack = rack.take().or_else(|| config.rack.clone());
-            }
+        let replicas: BTreeSet<_> = lines.clone().flat_map(|it| &it.replicas).copied().collect();
+        for &broker in &replicas {
+            self.brokers.entry(broker).or_default();
         }
-        let racks = given.racks(!facts.topics.is_empty())?;
-        self.brokers.extend(racks.into_iter().map(|(id, rack)| (id, Some(rack))));
-        let replicas = lines.clone().flat_map(|line| &line.replicas);
-        replicas.for_each(|&broker| _ = self.brokers.entry(broker).or_default());
+        self.find_racks(facts, given)?;
         for (name, topic) in &facts.topics {
             let led = topic.partitions.values().filter(|partition| partition.leader.is_some());
             if let Some(id) = led.flat_map(|it| &it.isr).find(|id| facts.fenced.contains(id)) {
@@ -35,38 +26,81 @@ impl Cluster {
                 ));
             }
         }
+        let mut lagging = BTreeSet::<u32>::new();
         for line in lines {
-            let in_sync = |id: &&u32| line.leader.is_some() && line.isr.contains(id);
-            self.up.extend(line.replicas.iter().filter(in_sync));
+            self.is_moving |= line.adding.is_some();
+            if line.leader.is_some() {
+                self.up.extend(&line.isr);
+                let is_new = |id| line.adding.iter().flatten().any(|it| it == id);
+                lagging.extend(
+                    line.replicas.iter().filter(|id| !line.isr.contains(id) && !is_new(*id)),
+                );
+            }
         }
+        self.may_hide_move = facts.topics.values().any(|topic| {
+            topic.durability.is_none()
+                && topic.partitions.values().any(|it| it.isr.len() < it.replicas.len())
+        });
         self.up.extend(facts.brokers.keys().filter(|id| !facts.fenced.contains(id)));
         // Most lists leave out the fenced brokers.
         let absent =
             self.brokers.keys().filter(|id| !facts.brokers.is_empty() && !self.up.contains(id));
         self.down = absent.copied().collect();
         self.find_quorum(facts);
-        self.find_stopping(given)
+        self.find_stopping(given)?;
+        self.empty = &self.up - &replicas;
+        self.targets = &(&self.up - &self.stopping) - &lagging;
+        Ok(())
+    }
+
+    /// Gives each node its rack. One that is only a controller does not become a broker by that.
+    fn find_racks(&mut self, facts: &Facts, given: &Given) -> Result<(), String> {
+        let files = || facts.configs.iter().filter_map(|it| Some((it.broker?, it)));
+        let having = |role: fn((bool, bool)) -> bool| {
+            files().filter(move |(_, it)| it.roles.is_some_and(role)).map(|(id, _)| id)
+        };
+        let voters = facts.voters.keys().chain(facts.configs.iter().flat_map(|it| &it.voters));
+        let controllers = voters.chain(facts.controllers.keys()).copied().chain(having(|it| it.1));
+        let brokers: BTreeSet<_> = self.brokers.keys().copied().chain(having(|it| it.0)).collect();
+        self.quorum.dedicated =
+            controllers.filter(|id| !brokers.contains(id)).map(|id| (id, None)).collect();
+
+        let listed = facts.controllers.iter().map(|(&id, rack)| (id, rack.clone()));
+        let found = listed.chain(files().map(|(id, it)| (id, it.rack.clone())));
+        let found = found.filter_map(|(id, rack)| Some((id, rack?, false)));
+        let given = given.racks(!facts.topics.is_empty())?;
+        for (id, rack, overrides) in found.chain(given.into_iter().map(|(id, it)| (id, it, true))) {
+            let known = self.quorum.dedicated.get_mut(&id);
+            let known = known.unwrap_or_else(|| self.brokers.entry(id).or_default());
+            if overrides || known.is_none() {
+                *known = Some(rack);
+            }
+        }
+        Ok(())
+    }
+
+    /// The brokers and the controllers, each with its rack if that is known.
+    pub(super) fn nodes(&self) -> impl Iterator<Item = (u32, Option<&str>)> + Clone {
+        self.brokers.iter().chain(&self.quorum.dedicated).map(|(&id, rack)| (id, rack.as_deref()))
     }
 
     fn find_stopping(&mut self, given: &Given) -> Result<(), String> {
-        if let Some(unknown) = given
-            .stop
-            .iter()
-            .find(|id| !self.brokers.contains_key(id) && !self.quorum.voters.contains(id))
-        {
+        if let Some(unknown) = given.stop.iter().find(|&&id| self.nodes().all(|it| it.0 != id)) {
             let known = self.brokers.keys().map(u32::to_string).collect::<Vec<_>>().join(", ");
             return Err(format!("--stop: no broker {unknown}; expected one of {known}"));
         }
         self.stopping.extend(&given.stop);
         for rack in &given.stop_rack {
             self.require_racks("--stop-rack")?;
-            let racks = self.racks();
+            let racks: BTreeSet<_> = self.nodes().filter_map(|(_, rack)| rack).collect();
             if !racks.contains(&**rack) {
                 let expected = expected(rack, racks);
                 return Err(printable(&format!("--stop-rack: no rack {rack}; {expected}")));
             }
-            let is_in_rack = |(_, its): &(&u32, &Option<String>)| its.as_ref() == Some(rack);
-            self.stopping.extend(self.brokers.iter().filter(is_in_rack).map(|(id, _)| id));
+            let stopped: Vec<_> =
+                self.nodes().filter(|it| it.1 == Some(rack)).map(|it| it.0).collect();
+            self.stopping.extend(stopped);
+            self.quorum.stops_rack = true;
         }
         Ok(())
     }

@@ -3,6 +3,7 @@
 mod brokers;
 mod given;
 mod notes;
+mod placement;
 mod precedence;
 mod quorum;
 mod release;
@@ -31,7 +32,20 @@ pub(crate) struct Cluster {
     /// The brokers that are known to run, and those that are known to be fenced.
     pub(crate) up: BTreeSet<u32>,
     pub(crate) down: BTreeSet<u32>,
+    /// The brokers without a replica of any described topic: new ones, or those that are drained for their removal.
+    pub(crate) empty: BTreeSet<u32>,
+    /// The brokers that may get new replicas.
+    targets: BTreeSet<u32>,
+    /// Whether a reassignment is running, also of a topic that is left out.
+    pub(crate) is_moving: bool,
+    /// `kcat` shows a replica that is being added only as out of sync.
+    pub(crate) may_hide_move: bool,
     pub(crate) quorum: quorum::Quorum,
+    /// Whether only the columns of the topics hint at the version, and at eligible leader replicas.
+    pub(crate) is_version_guessed: bool,
+    pub(crate) is_elr_guessed: bool,
+    /// The values of `min.insync.replicas` on the brokers, if all of them have shown theirs.
+    pub(crate) minimums: Option<BTreeSet<u8>>,
     /// Whether the controller may obey `unclean.leader.election.enable`, and whether it surely does.
     elects_uncleanly: [bool; 2],
     /// The topics that are left out, in order.
@@ -53,6 +67,11 @@ pub(crate) struct Partition {
     pub(crate) brokers: Vec<u32>,
     /// Whether the racks of all its brokers are known.
     pub(crate) has_racks: bool,
+    /// Whether the input shows its `min.insync.replicas`.
+    pub(crate) has_minimum: bool,
+    pub(crate) minimum_depends_on_place: bool,
+    /// The replicas that a running reassignment adds; `None` if there is none.
+    pub(crate) adding: Option<Replicas>,
     pub(crate) situation: Situation,
     pub(crate) room: Room,
 }
@@ -71,11 +90,28 @@ impl Partition {
         format!("{}-{}", self.topic, self.number)
     }
 
-    /// The brokers that lack in its ISR; all, if it has no leader.
-    pub(crate) fn missing(&self) -> impl Iterator<Item = u32> {
+    /// Its replication factor.
+    pub(crate) const fn replicas(&self) -> u8 {
+        self.situation.settings.replication_factor
+    }
+
+    /// The ids of these replicas.
+    pub(crate) fn ids(&self, replicas: Replicas) -> Vec<u32> {
+        replicas.iter().map(|at| self.brokers[usize::from(at)]).collect()
+    }
+
+    /// The replicas that lack in its ISR; all, if it has no leader.
+    pub(crate) fn missing(&self) -> Replicas {
         let Observed { leader, isr, .. } = self.situation.observed;
-        let all = self.brokers.iter().zip(0..);
-        all.filter(move |&(_, at)| leader.is_none() || !isr.contains(at)).map(|(&id, _)| id)
+        self.situation.settings.replicas().minus(leader.map_or(Replicas::NONE, |_| isr))
+    }
+
+    /// The brokers that a clean election can choose, while it has no leader.
+    pub(crate) fn awaited(&self) -> Vec<u32> {
+        let Observed { leader, isr, elr, last_leader, .. } = self.situation.observed;
+        let all = [isr.or(elr), last_leader.into_iter().collect()].into_iter();
+        let first = all.filter(|_| leader.is_none()).find(|it| !it.is_empty());
+        self.ids(first.unwrap_or_default())
     }
 
     /// Whether the operator is about to stop a working member of its ISR.
@@ -114,12 +150,10 @@ impl Cluster {
             replicas.entry(name).or_default().extend(&line.replicas);
         }
         let topics = cluster.settings_of(&replicas, (facts, given), acks);
-        let racks = cluster.up.iter().filter_map(|id| cluster.brokers[id].as_ref());
-        let racks = if is_imagined { usize::MAX } else { racks.collect::<BTreeSet<_>>().len() };
+        let racks = cluster.targets_by_rack();
         for (name, number, line) in lines {
-            let spare = cluster.up.iter().filter(|id| !line.replicas.contains(id));
-            let brokers = if is_imagined { 2 } else { spare.take(2).count() };
-            cluster.add((name, number), line, topics[name].settings, Room { brokers, racks });
+            let room = cluster.room(&line.replicas, &racks);
+            cluster.add((name, number), line, &topics[name], room);
         }
         if cluster.partitions.iter().any(|it| it.situation.is_degraded()) {
             cluster.assume(
@@ -133,10 +167,21 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// The brokers that are not known to be down, but lack in some ISR.
+    /// The brokers that are not known to be down, but lack in some ISR. A new replica needs its time, and without a
+    /// leader even a running broker cannot be in sync.
     pub(crate) fn out_of_sync(&self) -> BTreeSet<u32> {
-        let out = self.partitions.iter().flat_map(Partition::missing);
+        let out = self.partitions.iter().flat_map(|it| {
+            let mut ids = it.ids(it.missing().minus(it.adding.unwrap_or_default()));
+            ids.retain(|id| it.situation.observed.leader.is_some() || !self.up.contains(id));
+            ids
+        });
         out.filter(|id| !self.down.contains(id)).collect()
+    }
+
+    /// All partitions of a topic.
+    pub(crate) fn topic(&self, name: &str) -> &[Partition] {
+        let rest = &self.partitions[self.partitions.partition_point(|it| *it.topic < *name)..];
+        &rest[..rest.partition_point(|it| it.topic == name)]
     }
 
     fn assume(&mut self, name: &'static str, value: impl std::fmt::Display, hint: &'static str) {
@@ -171,7 +216,7 @@ impl Cluster {
             replicas,
             elr: None,
             last_known_elr: Vec::new(),
-            is_reassigning: false,
+            adding: None,
             has_observers: false,
         }))
     }
@@ -180,7 +225,7 @@ impl Cluster {
         &mut self,
         (topic, number): (&str, u32),
         line: &PartitionLine,
-        settings: [Settings; 2],
+        &topics::Topic { settings, has_minimum, minimum_depends_on_place, .. }: &topics::Topic,
         room: Room,
     ) {
         if line.replicas.len() > REPLICAS_MAX.into() {
@@ -225,6 +270,9 @@ impl Cluster {
             number,
             brokers,
             has_racks,
+            has_minimum,
+            minimum_depends_on_place,
+            adding: line.adding.as_deref().map(these),
             situation,
             room,
         });

@@ -27,7 +27,7 @@ impl Cluster {
         );
         note("A reassignment is running, and its end is not modelled", &|name, _| {
             let topic = facts.topics.get(name);
-            topic.is_some_and(|topic| topic.partitions.values().any(|it| it.is_reassigning))
+            topic.is_some_and(|topic| topic.partitions.values().any(|it| it.adding.is_some()))
         });
         note(
             "Observers outside the ISR count as no replicas, and their promotion is not modelled",
@@ -51,7 +51,7 @@ impl Cluster {
         }
         if facts.configs.iter().any(|config| config.roles == Some((true, true))) {
             self.notes.push(
-                "Brokers are controllers too; only --stop and --require-writes count their quorum."
+                "Brokers are controllers too; the details of partitions ignore their quorum."
                     .into(),
             );
         }

@@ -53,6 +53,41 @@ pub(super) struct Inherited {
     is_uniform: bool,
     /// Whether some broker is taken to be like the described ones.
     pub(super) is_guessed: bool,
+    /// Whether the voters are known, and the value of each.
+    pub(super) knows_controllers: bool,
+    /// Whether a file counts, although a dynamic value of its broker could override it.
+    pub(super) trusts_files: bool,
+}
+
+/// The described nodes that may be controllers, with `None` for files without an id; and all voters, if they are known.
+fn controllers(facts: &Facts) -> (BTreeSet<Option<u32>>, BTreeSet<u32>) {
+    let voters = facts.voter_ids();
+    let has_dedicated = facts.configs.iter().any(|it| it.roles == Some((false, true)));
+    let may_control = |config: &&Config| {
+        let mut same =
+            facts.configs.iter().filter(|it| it.broker.is_some() && it.broker == config.broker);
+        match (config.roles.or_else(|| same.find_map(|it| it.roles)), config.broker) {
+            (Some((_, is_controller)), _) => is_controller,
+            (None, Some(id)) if !voters.is_empty() => voters.contains(&id),
+            // With ZooKeeper, any broker may be the controller.
+            (None, id) => id.is_none() || !has_dedicated,
+        }
+    };
+    let is_of_node =
+        |it: &&Config| matches!(it.origin, Origin::File | Origin::Broker | Origin::Overrides);
+    (
+        facts.configs.iter().filter(is_of_node).filter(may_control).map(|it| it.broker).collect(),
+        voters,
+    )
+}
+
+/// The values of `min.insync.replicas` on these brokers, if each has shown its own while it ran.
+pub(super) fn shown_minimums(facts: &Facts, ids: &BTreeSet<u32>) -> Option<BTreeSet<u8>> {
+    let of_broker = |&id: &u32| {
+        let mut shown = facts.configs.iter().filter(|it| it.origin == Origin::Broker);
+        shown.rfind(|it| it.broker == Some(id))?.durability.min_insync_replicas
+    };
+    ids.iter().map(of_broker).collect()
 }
 
 impl Inherited {
@@ -83,22 +118,33 @@ impl Inherited {
             ])
         };
         let any_broker = of_nodes(&|it| it.roles.is_none_or(|(broker, _)| broker));
-        // Without roles, any broker may be the controller.
-        let may_control = |it: &Config| it.roles.is_none_or(|(_, controller)| controller);
-        let mut controllers = of_nodes(&may_control);
-        let is_controller = |id| {
-            facts
-                .configs
-                .iter()
-                .any(|it| it.origin == Origin::File && it.broker == id && may_control(it))
+        let of_node = |id: u32| {
+            let is_own = |it: &Config| it.broker == Some(id);
+            first(&[from(Origin::Overrides, &is_own), of_nodes(&is_own)])
         };
-        controllers.extend(from(Origin::Overrides, &|it| is_controller(it.broker)));
+        let (may_control, voters) = controllers(facts);
+        let mut controllers: Values = may_control
+            .iter()
+            .flat_map(|&id| match id {
+                Some(id) => of_node(id),
+                None => of_nodes(&|it| it.broker.is_none() && it.roles.is_none_or(|roles| roles.1)),
+            })
+            .collect();
+        if controllers.is_empty() {
+            controllers = from(Origin::Cluster, &|_| true);
+        }
+        let knows_controllers =
+            !voters.is_empty() && voters.iter().all(|&id| !of_node(id).is_empty());
+        let is_asked = |id: &u32| {
+            let is_live = |it: &Config| matches!(it.origin, Origin::Broker | Origin::Overrides);
+            facts.configs.iter().any(|it| it.broker == Some(*id) && is_live(it))
+        };
+        let trusts_files = !from(Origin::File, &|_| true).is_empty() && !ids.iter().all(is_asked);
 
         let is_uniform = has_elr && setting == Setting::MinInsyncReplicas;
         let (mut brokers, mut is_guessed) = (BTreeMap::new(), false);
         for &id in ids {
-            let is_own = |it: &Config| it.broker == Some(id);
-            let own = first(&[from(Origin::Overrides, &is_own), of_nodes(&is_own)]);
+            let own = of_node(id);
             is_guessed |= own.is_empty() && any_broker.iter().any(Option::is_some) && !is_uniform;
             let values = if is_uniform {
                 // The cluster's value came from the controller's file, which may lack what the brokers' files have.
@@ -112,7 +158,15 @@ impl Inherited {
             };
             brokers.insert(id, values);
         }
-        Self { setting, brokers, controllers, is_uniform, is_guessed }
+        Self {
+            setting,
+            brokers,
+            controllers,
+            is_uniform,
+            is_guessed,
+            knows_controllers,
+            trusts_files,
+        }
     }
 
     /// Whether all brokers are described.
@@ -148,9 +202,11 @@ impl Inherited {
             _ => {
                 // It may come from a broker without a replica.
                 let is_explained = |value: &Option<u8>| {
+                    // `Configs:` omits a default, which `--describe --all` shows.
+                    let shown = value.or(Some(self.setting.default()));
                     (own.is_some() || value.is_none())
                         && !self.is_guessed
-                        && self.brokers.values().any(|it| it.contains(value))
+                        && self.brokers.values().any(|it| it.contains(value) || it.contains(&shown))
                 };
                 let listed = listed.filter(|value| !is_explained(value));
                 let mut values: Values = replicas

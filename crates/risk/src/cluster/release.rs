@@ -54,6 +54,7 @@ impl Cluster {
                 "--eligible-leader-replicas, or kafka-features.sh describe",
             );
         }
+        (self.is_version_guessed, self.is_elr_guessed) = (known.is_none(), elr.is_none());
         (self.settings.version, self.settings.elr) = (version, Some(elr.unwrap_or(assumed)));
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! The selected topics, and the settings of each.
 
-use crate::cluster::precedence::{Inherited, Setting};
+use crate::cluster::precedence::{Inherited, Setting, shown_minimums};
 use crate::cluster::{Cluster, Given, some_of};
 use crate::input::{Config, Durability, Facts, Origin};
 use highwater_base::text::printable;
@@ -15,6 +15,10 @@ const INTERNAL: [&str; 4] =
 pub(super) struct Topic {
     /// The least durable of its possible settings, and those that stop writes first.
     pub(super) settings: [Settings; 2],
+    /// Whether the input shows its `min.insync.replicas`.
+    pub(super) has_minimum: bool,
+    /// Whether its `min.insync.replicas` may change when its replicas move.
+    pub(super) minimum_depends_on_place: bool,
     /// For notes.
     pub(super) features: Durability,
 }
@@ -81,6 +85,7 @@ impl Cluster {
         let ids = self.brokers.keys().copied().collect();
         let inherited =
             Setting::ALL.map(|it| Inherited::new(it, facts, &ids, self.settings.has_elr()));
+        self.minimums = shown_minimums(facts, &ids);
         let (mut described, mut of_brokers) = (BTreeMap::new(), Durability::default());
         for config in
             facts.configs.iter().filter(|it| it.origin != Origin::Other && it.is_of_server())
@@ -101,6 +106,7 @@ impl Cluster {
                 .get(name)
                 .and_then(|it| it.durability)
                 .or(config.and_then(|it| it.answered));
+            let mut has_minimum = true;
             let [min_isr, unclean, flushes] = Setting::ALL.map(|setting| {
                 if let Some(value) = setting.of(given.durability()) {
                     return [value; 2];
@@ -111,17 +117,27 @@ impl Cluster {
                 let numbers = || values.iter().map(|it| it.unwrap_or(default));
                 let range = [numbers().min(), numbers().max()].map(|it| it.unwrap_or(default));
                 gaps.defaults.extend((values == [None].into()).then_some(setting));
+                gaps.lacks_own |= own.is_none() && listed.is_none() && !self.is_imagined;
                 gaps.is_guessed |= inherited.is_guessed && !is_own;
                 gaps.trusts_list |= inherited.is_unknown() && !is_own && range[1] != default;
                 let is_known =
                     listed.is_some() || is_own || own.is_some() && inherited.is_complete();
-                gaps.lacks_min_isr |=
-                    setting == Setting::MinInsyncReplicas && !is_known && !self.is_imagined;
+                has_minimum &=
+                    setting != Setting::MinInsyncReplicas || is_known || self.is_imagined;
+                gaps.trusts_files |= inherited.trusts_files && !is_own && !self.is_imagined;
+                if setting == Setting::UncleanElections && !is_own && !inherited.knows_controllers {
+                    gaps.defaults.extend((range[1] == default).then_some(setting));
+                }
                 if range[0] != range[1] {
                     gaps.differing.entry(setting).or_default().push(name.to_owned());
                 }
                 range
             });
+            gaps.lacks_min_isr |= !has_minimum;
+            let on =
+                |ids| inherited[Setting::MinInsyncReplicas as usize].of_topic(ids, own, listed);
+            let minimum_depends_on_place = given.durability().min_insync_replicas.is_none()
+                && (on(&ids) != on(replicas) || min_isr[0] != min_isr[1]);
             let acks = match name {
                 "__consumer_offsets" => [of_offsets.unwrap_or(Acks::All), Acks::All],
                 _ if INTERNAL.contains(&name) => [Acks::All; 2],
@@ -140,6 +156,8 @@ impl Cluster {
                 name,
                 Topic {
                     settings,
+                    has_minimum,
+                    minimum_depends_on_place,
                     features: Durability { flushes: Some(flushes[0] == 1), ..features },
                 },
             );
@@ -153,6 +171,20 @@ impl Cluster {
             self.assume("all brokers", "have the given settings", "a server.properties of each");
         } else if gaps.trusts_list {
             self.assume("the listed Configs", "hold on all nodes", "a server.properties of each");
+        }
+        if gaps.lacks_own {
+            self.assume(
+                "the topics",
+                "have no settings of their own",
+                "kafka-topics.sh --describe",
+            );
+        }
+        if gaps.trusts_files {
+            self.assume(
+                "the files",
+                "are not overridden",
+                "kafka-configs.sh --describe --all --entity-type brokers",
+            );
         }
         for (name, value) in gaps.defaults.into_iter().map(Setting::words) {
             self.assume(name, value, "the default, where not set");
@@ -185,6 +217,8 @@ struct Gaps {
     differing: BTreeMap<Setting, Vec<String>>,
     is_guessed: bool,
     trusts_list: bool,
+    trusts_files: bool,
+    lacks_own: bool,
     lacks_min_isr: bool,
     ignores_unclean: bool,
 }

@@ -2,6 +2,7 @@
 
 use crate::input::Reader;
 use crate::input::fields::number;
+use crate::input::noise::is_variable;
 
 impl Reader<'_> {
     /// Whether the line belongs to a list of brokers.
@@ -15,30 +16,31 @@ impl Reader<'_> {
             self.row(&words)
         } else if let Some((_, node)) = line.split_once(" (id: ").filter(|_| line.contains(") -> "))
         {
-            node_in(node).map(Some)
+            node_in(node)
         } else {
             // The versions of one API, as in `Produce(0): 0 to 9 [usable: 9],`, or the end of their list.
             return Ok(line == ")" || words[0].ends_with("):"));
         };
-        if let Some((id, rack)) = broker.map_err(|why| self.error(&why))? {
-            let rack = (!["", "null"].contains(&&*rack)).then_some(rack);
-            let known = self.facts.brokers.insert(id, rack.clone()).flatten();
-            if known.is_some() && known != rack {
-                return Err(
-                    self.error(&format!("broker {id} had another rack before; give one list"))
-                );
-            }
-            if words[0] == id.to_string() {
-                self.facts.hosts.insert(id, words[1].into());
-            }
-            self.facts.fenced.extend(is_fenced.then_some(id));
-            self.has_facts = true;
+        let (id, rack) = broker.map_err(|why| self.error(&why))?;
+        let rack = (!["", "null"].contains(&&*rack) && !is_variable(&rack)).then_some(rack);
+        self.has_facts = true;
+        if words.last() == Some(&"controller") {
+            self.facts.controllers.insert(id, rack);
+            return Ok(true);
         }
+        let known = self.facts.brokers.insert(id, rack.clone()).flatten();
+        if known.is_some() && known != rack {
+            return Err(self.error(&format!("broker {id} had another rack before; give one list")));
+        }
+        if words[0] == id.to_string() {
+            self.facts.hosts.insert(id, words[1].into());
+        }
+        self.facts.fenced.extend(is_fenced.then_some(id));
         Ok(true)
     }
 
-    /// The id and the rack in a row of the table; `None` for a controller.
-    fn row(&self, words: &[&str]) -> Result<Option<(u32, String)>, String> {
+    /// The id and the rack in a row of the table.
+    fn row(&self, words: &[&str]) -> Result<(u32, String), String> {
         // The rack comes after id, host and port. It may be missing, or have spaces.
         let has_racks = self.columns.get(3).is_some_and(|column| column == "RACK");
         let after = self.columns.len().saturating_sub(3 + usize::from(has_racks));
@@ -47,8 +49,7 @@ impl Reader<'_> {
         if end < 3 || !words[end..].iter().all(is_state) {
             return Err(format!("the row is cut off; expected {}", self.columns.join(" ")));
         }
-        let is_broker = words[end..].last() != Some(&"controller");
-        Ok(is_broker.then_some((number("ID", words[0])?, words[3..end].join(" "))))
+        Ok((number("ID", words[0])?, words[3..end].join(" ")))
     }
 }
 

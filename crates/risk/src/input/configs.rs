@@ -2,6 +2,7 @@
 
 use crate::input::Reader;
 use crate::input::fields::number;
+use crate::input::noise::is_variable;
 use highwater_base::text::printable;
 use highwater_kafka::apache::Acks;
 
@@ -121,6 +122,8 @@ impl Config {
         self.has_client_key |= ["bootstrap.servers", "acks"].contains(&key);
         match key {
             _ if ["", "null"].contains(&value) => return Ok(false),
+            "broker.rack" | "process.roles" | "default.replication.factor"
+                if is_variable(value) => {}
             // Kafka generates the id if it is -1.
             "node.id" | "broker.id" => self.broker = value.parse().ok().or(self.broker),
             "broker.rack" => self.rack = Some(value.into()),
@@ -184,8 +187,19 @@ impl Reader<'_> {
                 config.answered.get_or_insert_default().set(&key, described.unwrap_or(value));
             return answered.map(|_| true).map_err(|why| self.error(&why));
         }
+        let is_of_broker = config.origin == Origin::Broker;
         let is_fact = config.set(&key, described.unwrap_or(value), &place);
         self.has_facts |= is_fact.map_err(|why| self.error(&why))?;
+        // The controllers have the cluster's value too, even if this broker overrides it.
+        let of_cluster = source.and_then(|it| it.split_once("DYNAMIC_DEFAULT_BROKER_CONFIG:"));
+        if let Some((_, rest)) = of_cluster.filter(|_| is_of_broker)
+            && let Some((key, value)) =
+                rest.split([',', '}']).next().and_then(|it| it.split_once('='))
+        {
+            let mut config = Config { origin: Origin::Cluster, ..Config::default() };
+            config.durability.set(key, value).map_err(|why| self.error(&why))?;
+            self.facts.configs.push(config);
+        }
         Ok(true)
     }
 

@@ -32,6 +32,11 @@ pub(crate) struct Facts {
     pub(crate) hosts: BTreeMap<u32, String>,
     /// The described controllers, each with whether it is behind, if that is known.
     pub(crate) voters: BTreeMap<u32, Option<bool>>,
+    /// The leader of the controllers, and whether `--status` says that some follower is behind.
+    pub(crate) quorum_leader: Option<u32>,
+    pub(crate) has_lagging_voter: bool,
+    /// The listed controllers, each with its rack if it has one.
+    pub(crate) controllers: BTreeMap<u32, Option<String>>,
     /// Properties files and described settings.
     pub(crate) configs: Vec<Config>,
     /// The release that runs. It may be newer than the finalized `metadata.version`.

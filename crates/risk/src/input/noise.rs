@@ -21,7 +21,7 @@ pub(super) fn is_comment(line: &str) -> bool {
 
 /// Whether the line says nothing about a cluster. An error message does: the output may be incomplete.
 pub(super) fn is_noise(line: &str) -> bool {
-    const BEGINNINGS: [&str; 15] = [
+    const BEGINNINGS: [&str; 18] = [
         "```",
         "--",
         "SLF4J",
@@ -32,6 +32,9 @@ pub(super) fn is_noise(line: &str) -> bool {
         "Defaulted container ",
         "Defaulting container ",
         "Unable to use a TTY",
+        "If you don't see a command prompt",
+        "All commands and output from this session",
+        "Session ended, resume using",
         "at ",
         "Caused by: ",
         "Last login: ",
@@ -45,8 +48,17 @@ pub(super) fn is_noise(line: &str) -> bool {
     };
     let is_prompt = |word: &str| word.ends_with(['$', '#', '%', '>']);
     let is_command = line.contains("kafka-") && line.contains(" --");
+    let is_farewell = ["exit", "logout"].contains(&line)
+        || line.starts_with("pod \"") && line.contains("\" deleted")
+        || line.starts_with("Connection to ") && line.ends_with(" closed.");
     BEGINNINGS.iter().any(|beginning| line.starts_with(beginning))
         || first_words().any(is_level)
-        || first_words().take(3).any(is_prompt)
+        || first_words().any(is_prompt)
         || is_command
+        || is_farewell
+}
+
+/// Whether a value has a variable that a shell, a template or Kafka would replace.
+pub(super) fn is_variable(value: &str) -> bool {
+    value.contains('$') || value.contains("{{") || value.starts_with('%') && value.ends_with('%')
 }

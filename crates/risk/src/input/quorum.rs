@@ -6,15 +6,8 @@ use crate::input::fields::number;
 /// A voter that has not caught up for this long counts as down. Kafka's leader gives up on its quorum after 3 seconds.
 const BEHIND_MILLIS: u64 = 3000;
 
-const OF_STATUS: [&str; 7] = [
-    "ClusterId:",
-    "LeaderId:",
-    "LeaderEpoch:",
-    "HighWatermark:",
-    "MaxFollowerLag:",
-    "MaxFollowerLagTimeMs:",
-    "CurrentObservers:",
-];
+const OF_STATUS: [&str; 5] =
+    ["ClusterId:", "LeaderEpoch:", "HighWatermark:", "MaxFollowerLag:", "CurrentObservers:"];
 
 pub(super) struct Table {
     columns: usize,
@@ -42,6 +35,12 @@ impl Reader<'_> {
                     let id = number("CurrentVoters", id).map_err(|why| self.error(&why))?;
                     self.facts.voters.entry(id).or_default();
                 }
+            }
+            ["LeaderId:", id] => self.facts.quorum_leader = id.parse().ok(),
+            // It is -1 if the leader has never heard of some follower.
+            ["MaxFollowerLagTimeMs:", millis] => {
+                self.facts.has_lagging_voter |=
+                    !millis.parse::<u64>().is_ok_and(|it| it <= BEHIND_MILLIS);
             }
             [first, ..] if OF_STATUS.contains(&first) => {}
             [id, ..] if self.quorum.is_some() && id.parse::<u32>().is_ok() => {

@@ -28,7 +28,8 @@ pub(crate) struct PartitionLine {
     /// `None` if the tool or the cluster is too old to tell.
     pub(crate) elr: Option<Vec<u32>>,
     pub(crate) last_known_elr: Vec<u32>,
-    pub(crate) is_reassigning: bool,
+    /// The replicas that a running reassignment adds; `None` if there is none.
+    pub(crate) adding: Option<Vec<u32>>,
     /// Whether it has observers of Confluent. They are among the `replicas` only while they are in the ISR.
     pub(crate) has_observers: bool,
 }
@@ -161,7 +162,7 @@ fn partition_in(line: &str) -> Result<(&str, u32, PartitionLine), String> {
         isr: brokers("Isr", rest)?,
         elr: column("Elr").map(|list| brokers("Elr", list)).transpose()?,
         last_known_elr: brokers("LastKnownElr", column("LastKnownElr").unwrap_or_default())?,
-        is_reassigning: column("Adding Replicas").is_some(),
+        adding: column("Adding Replicas").map(|it| brokers("Adding Replicas", it)).transpose()?,
         has_observers: !observers.is_empty(),
     };
     partition.replicas.retain(|id| !observers.contains(id) || partition.isr.contains(id));

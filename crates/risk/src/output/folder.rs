@@ -1,5 +1,5 @@
 //! The folder of a run's files. It lists them, so that the next run removes these, and nothing that a user has added
-//! or changed.
+//! or changed. The files of commands stay: a reassignment needs its plan until it is verified or cancelled.
 
 use highwater_base::files::{files_in, name_of, replace, save_beside};
 use std::collections::BTreeSet;
@@ -21,9 +21,15 @@ fn line(file: &Path, content: &[u8]) -> String {
 impl<'p> Folder<'p> {
     pub(super) fn emptied(path: &'p Path) -> io::Result<Self> {
         if let Ok(list) = fs::read_to_string(path.join(LIST)) {
+            // Earlier releases list the files of commands too.
+            let is_scenario =
+                |name: &&str| Path::new(name).extension().is_some_and(|it| it == "json");
             let lines: BTreeSet<_> = list.split_inclusive('\n').collect();
-            let names: BTreeSet<_> =
-                list.lines().filter_map(|it| Some(it.split_once(' ')?.1)).collect();
+            let names: BTreeSet<_> = list
+                .lines()
+                .filter_map(|it| Some(it.split_once(' ')?.1))
+                .filter(is_scenario)
+                .collect();
             for file in files_in(path)?.iter().filter(|file| names.contains(&*name_of(file))) {
                 if lines.contains(&*line(file, &fs::read(file)?)) {
                     fs::remove_file(file)?;
@@ -40,8 +46,7 @@ impl<'p> Folder<'p> {
         Ok(file)
     }
 
-    pub(super) fn put(&mut self, file: &Path, content: &str) -> io::Result<()> {
-        self.list += &line(file, content.as_bytes());
+    pub(super) fn keep(&self, file: &Path, content: &str) -> io::Result<()> {
         fs::create_dir_all(self.path)?;
         replace(file, content.as_bytes())
     }

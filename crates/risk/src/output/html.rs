@@ -50,10 +50,11 @@ fn with_script(words: &str, commands: &[String]) -> String {
     format!("<li>{}{}</li>", escaped(words), if commands.is_empty() { "" } else { &script })
 }
 
-fn of_group(cluster: &Cluster, Details { group, saved, commands }: &Details<'_>) -> String {
+fn of_group(cluster: &Cluster, details: &Details<'_>) -> String {
+    let Details { group, saved, remedies } = details;
     let (mut rows, class) = (String::new(), if group.is_usual { "" } else { " class=\"bad\"" });
     for (((failures, remedies), way), saved) in
-        words::ways(cluster, group, Harm::Loss).iter().zip(&group.analysis.losses).zip(saved)
+        words::ways(cluster, details, Harm::Loss).iter().zip(&group.analysis.losses).zip(saved)
     {
         rows += &format!(
             "<tr><td{class}>loses data</td><td><details><summary>{}</summary><ol>{}</ol><p class=\"note\">{}</p>\
@@ -72,12 +73,13 @@ fn of_group(cluster: &Cluster, Details { group, saved, commands }: &Details<'_>)
         )
     };
     rows.extend(
-        words::ways(cluster, group, Harm::Outage).iter().map(|(way, it)| row("no writes", way, it)),
+        words::ways(cluster, details, Harm::Outage)
+            .iter()
+            .map(|(way, it)| row("no writes", way, it)),
     );
     rows.extend(words::survives(group).map(|failures| row("survives", &failures, "")));
-    let commands = commands.iter().filter(|(_, commands)| !commands.is_empty());
-    let mut scripts: String =
-        commands.map(|(remedy, it)| with_script(&words::advice(group, remedy), it)).collect();
+    let scripted = remedies.values().filter(|it| !it.commands.is_empty());
+    let mut scripts: String = scripted.map(|it| with_script(&it.words, &it.commands)).collect();
     if !scripts.is_empty() {
         scripts = format!("<details><summary>Commands</summary><ul>{scripts}</ul></details>");
     }

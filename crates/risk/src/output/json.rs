@@ -1,5 +1,6 @@
 //! The report for programs.
 
+use crate::actions::Obstacle;
 use crate::analysis::{Change, Failure, Failures, Harm, Remedy, Way};
 use crate::cluster::Partition;
 use crate::output::scenarios::{Saved, steps};
@@ -18,6 +19,7 @@ pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) ->
             "met": are_met([answer]),
             "failing": named(&answer.failing),
             "stops_quorum": answer.loses_quorum,
+            "stops_consumers": named(&answer.stalled),
             "nearest": answer.nearest.map(names),
         })
     };
@@ -28,11 +30,15 @@ pub(crate) fn json(Output { report, answers, actions, details }: &Output<'_>) ->
             "loses_records": named(&records.failing),
             "stops_writes": named(&writes.failing),
             "stops_quorum": writes.loses_quorum,
+            "stops_consumers": named(&writes.stalled),
             "waiting": named(&answers.waiting),
         })
     });
     let counts = |harm| {
-        summary::counts(report, harm).into_iter().map(|(name, _, it)| (name, it)).collect::<Value>()
+        summary::counts(report, harm)
+            .into_iter()
+            .map(|(name, _, it)| (name, it.len()))
+            .collect::<Value>()
     };
     let verdicts = summary::verdicts(cluster, answers).into_iter().map(|(_, words)| words);
     let actions = actions.iter().map(|it| json!({"words": it.words, "commands": it.commands}));
@@ -66,15 +72,16 @@ fn names(failures: Failures) -> Vec<&'static str> {
     failures.iter().map(Failure::name).collect()
 }
 
-fn of_group(report: &Report<'_>, Details { group, saved, commands }: &Details<'_>) -> Value {
+fn of_group(report: &Report<'_>, Details { group, saved, remedies }: &Details<'_>) -> Value {
     let (example, analysis) = (group.example(), &group.analysis);
     let (settings, observed) = (example.situation.settings, example.situation.observed);
     let remedy = |remedy: &Remedy| {
         let change = |change: &Change| json!({"change": change.name(), "price": change.price()});
         json!({
             "changes": remedy.0.iter().map(change).collect::<Vec<_>>(),
-            "stops_writes_now": remedy.stops_writes_now(&example.situation),
-            "commands": commands[remedy],
+            "stops_writes_now": remedies[remedy].obstacle == Some(Obstacle::StopsWrites),
+            "obstacle": remedies[remedy].obstacle.map(Obstacle::advice),
+            "commands": remedies[remedy].commands,
         })
     };
     let way = |harm, (way, remedies): (&Way, &[Remedy])| {

@@ -12,8 +12,9 @@ pub(crate) use html::html;
 pub(crate) use json::json;
 pub(crate) use text::{text, verdicts};
 
-use crate::actions::{self, Action, Commands};
+use crate::actions::{self, Action, Commands, Obstacle};
 use crate::analysis::{Harm, Remedy};
+use crate::cluster::brokers_in_words;
 use crate::report::{Group, Report};
 use crate::requirement::Answers;
 use folder::Folder;
@@ -36,7 +37,15 @@ struct Details<'r> {
     group: &'r Group<'r>,
     /// One for each loss.
     saved: Vec<Saved>,
-    commands: BTreeMap<&'r Remedy, Vec<String>>,
+    remedies: BTreeMap<&'r Remedy, Advice>,
+}
+
+/// A remedy for all partitions of a group.
+struct Advice {
+    /// Its changes, with what an operator must know before applying it.
+    words: String,
+    obstacle: Option<Obstacle>,
+    commands: Vec<String>,
 }
 
 impl<'r> Output<'r> {
@@ -55,13 +64,25 @@ impl<'r> Output<'r> {
                 .remedied(Harm::Loss)
                 .map(|loss| scenarios::save(report, group, loss, &mut folder));
             let saved = saved.collect::<io::Result<_>>()?;
-            let ways =
-                group.remedied(Harm::Loss).chain(group.remedied(Harm::Outage)).filter(|_| is_whole);
-            let remedies = ways.flat_map(|(_, remedies)| remedies);
-            let commands = remedies.map(|it| (it, commands.of(it, &group.partitions))).collect();
-            details.push(Details { group, saved, commands });
+            let ways = group.remedied(Harm::Loss).chain(group.remedied(Harm::Outage));
+            let mut remedies = BTreeMap::new();
+            for remedy in ways.flat_map(|(_, remedies)| remedies) {
+                remedies.entry(remedy).or_insert_with(|| {
+                    let obstacle = Obstacle::of(report.cluster, remedy, &group.partitions);
+                    let script = (is_whole && obstacle.is_none())
+                        .then(|| commands.of(remedy, &group.partitions));
+                    let script = script.unwrap_or_default();
+                    let mut words = words::advice(report.cluster, group, remedy, obstacle);
+                    let filled = script.fills(report.cluster);
+                    if !filled.is_empty() {
+                        words += &format!(" (fills the empty {})", brokers_in_words(filled));
+                    }
+                    Advice { words, obstacle, commands: script.commands }
+                });
+            }
+            details.push(Details { group, saved, remedies });
         }
-        commands.files.iter().try_for_each(|(path, content)| folder.put(path, content))?;
+        commands.files.iter().try_for_each(|(path, content)| folder.keep(path, content))?;
         folder.close()?;
         Ok(Self { report, answers, actions, details })
     }

@@ -81,7 +81,7 @@ pub(super) fn save(
     let remedies = remedies.iter().map(|remedy| {
         let (settings, changes) = (remedy.applied_to(&situation).settings, words::remedy(remedy));
         let stem = format!("{stem}.with-{}", changes.replace(" + ", "+").replace([' ', '='], "-"));
-        (!remedy.0.iter().any(|it| [Change::Spread, Change::Restore].contains(it)))
+        (!remedy.0.iter().any(|it| matches!(it, Change::Spread(_) | Change::Restore)))
             .then(|| write(&stem, format!("{name}; with {changes}"), settings))
             .transpose()
     });

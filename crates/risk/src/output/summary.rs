@@ -1,8 +1,8 @@
 //! The first lines of a report: the verdicts, the state of the brokers, and the partitions at risk.
 
 use crate::analysis::Failure::{self, Any, DiskLoss, RackPowerLoss, Unreachable};
-use crate::analysis::{Failures, Harm};
-use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of};
+use crate::analysis::{Failures, Harm, Situation};
+use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of, topics_of};
 use crate::report::Report;
 use crate::requirement::{Answer, Answers, are_met};
 use highwater_base::text::counted;
@@ -12,12 +12,13 @@ use std::collections::BTreeSet;
 pub(super) fn verdicts(cluster: &Cluster, answers: &Answers<'_>) -> Vec<(bool, String)> {
     let mut verdicts = Vec::new();
     if let Some(stop) = &answers.stop {
-        let stopped = brokers_in_words(cluster.stopping.iter().copied());
+        let stopped = stopped(cluster);
         verdicts.push(verdict("SAFE", &format!("stopping {stopped} now"), stop));
         let warning = |names| {
             (false, format!("WARNING: without writes, and waiting for {stopped}: {names}."))
         };
         verdicts.extend(named(&answers.waiting).map(warning));
+        verdicts.extend(stalls(&stop[1]));
     }
     for answer in &answers.requirements {
         let failures = format!("`{}`", answer.requirement.failures);
@@ -33,11 +34,29 @@ pub(super) fn verdicts(cluster: &Cluster, answers: &Answers<'_>) -> Vec<(bool, S
             };
         }
         verdicts.push((is_good, words));
+        verdicts.extend(stalls(answer));
     }
     if !cluster.exempt.is_empty() {
         verdicts.push((true, format!("Exempt, and not checked: {}.", some_of(&cluster.exempt))));
     }
     verdicts
+}
+
+fn stopped(cluster: &Cluster) -> String {
+    let (controllers, brokers): (Vec<u32>, Vec<u32>) =
+        cluster.stopping.iter().partition(|id| cluster.quorum.dedicated.contains_key(id));
+    let noun = if controllers.len() > 1 { "controllers" } else { "controller" };
+    let all = [
+        (!brokers.is_empty()).then(|| brokers_in_words(brokers)),
+        (!controllers.is_empty()).then(|| format!("{noun} {}", list(controllers))),
+    ];
+    all.into_iter().flatten().collect::<Vec<_>>().join(" and ")
+}
+
+fn stalls(answer: &Answer<'_>) -> Option<(bool, String)> {
+    let names = named(&answer.stalled)?;
+    let why = "the ISR is below min.insync.replicas";
+    Some((false, format!("WARNING: consumers of {names} then get no new records: {why}.")))
 }
 
 fn named(partitions: &[&Partition]) -> Option<String> {
@@ -65,9 +84,12 @@ fn verdict(good: &str, subject: &str, answers: &[Answer<'_>]) -> (bool, String) 
     }
 }
 
-/// The numbers of partitions that some failures can harm, each after its name in JSON and its words. Those that were not
-/// checked are left out.
-pub(super) fn counts(report: &Report<'_>, harm: Harm) -> Vec<(&'static str, &'static str, usize)> {
+/// The partitions that some failures can harm, each after its name in JSON and its words. Failures that were not checked
+/// are left out.
+pub(super) fn counts<'c>(
+    report: &Report<'c>,
+    harm: Harm,
+) -> Vec<(&'static str, &'static str, Vec<&'c Partition>)> {
     let all: &[(_, _, &[Failure])] = match harm {
         Harm::Loss => &[
             ("now", "without a failure", &[]),
@@ -92,7 +114,14 @@ pub(super) fn counts(report: &Report<'_>, harm: Harm) -> Vec<(&'static str, &'st
     let checked = all.iter().filter(|(.., failures)| is_checked(failures));
     checked
         .map(|&(name, words, set)| {
-            (name, words, report.harmed(harm, set.iter().copied().collect()).count())
+            let failures = set.iter().copied().collect();
+            let harmed =
+                if harm == Harm::Outage && report.cluster.loses_quorum(failures) == Ok(true) {
+                    report.cluster.partitions.iter().collect()
+                } else {
+                    report.harmed(harm, failures).collect()
+                };
+            (name, words, harmed)
         })
         .collect()
 }
@@ -107,11 +136,23 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
         "After the stop, partitions that"
     };
     for (harm, verb) in [(Harm::Loss, "can lose records"), (Harm::Outage, "refuse writes")] {
-        let counts =
-            counts(report, harm).into_iter().filter(|&(name, _, count)| name != "now" || count > 0);
-        let counts: Vec<_> = counts.map(|(_, words, count)| format!("{count} {words}")).collect();
+        let mut counts = counts(report, harm);
+        counts.retain(|(name, _, harmed)| *name != "now" || !harmed.is_empty());
+        // Only the mildest harmful failures name their topics, so that the line stays short.
+        let mildest = counts.iter().position(|(.., harmed)| !harmed.is_empty());
+        let words = |(at, (_, words, harmed)): (usize, &(_, _, Vec<&Partition>))| {
+            let topics =
+                (Some(at) == mildest && !cluster.is_imagined).then(|| some_of(&topics_of(harmed)));
+            format!(
+                "{} {words}{}",
+                harmed.len(),
+                topics.map_or(String::new(), |it| format!(" ({it})"))
+            )
+        };
+        let counts: Vec<_> = counts.iter().enumerate().map(words).collect();
         lines.push(format!("{subject} {verb}: {}.", counts.join(", ")));
     }
+    lines.extend(quorum(cluster));
     let subject = match cluster.partitions.len() - report.unusual().count() {
         0 => return lines,
         all if all == cluster.partitions.len() => "All partitions are".into(),
@@ -126,6 +167,21 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
     lines
 }
 
+/// The mildest failure that stops the controllers' quorum.
+fn quorum(cluster: &Cluster) -> Option<String> {
+    let all: [(&[Failure], _); 4] = [
+        (&[], "by the stop"),
+        (&[DiskLoss], "if one broker goes down"),
+        (&[RackPowerLoss], "if a rack goes down"),
+        (&[DiskLoss, DiskLoss], "if two brokers go down"),
+    ];
+    let loses = |set: &[Failure]| cluster.loses_quorum(set.iter().copied().collect()) == Ok(true);
+    let (_, when) = all.into_iter().find(|(set, _)| loses(set))?;
+    Some(format!(
+        "The controllers lose their quorum {when}, and without it any partition can refuse writes."
+    ))
+}
+
 fn size(cluster: &Cluster) -> String {
     let topics: BTreeSet<_> = cluster.partitions.iter().map(|it| &it.topic).collect();
     let racks = match cluster.racks().len() {
@@ -133,11 +189,12 @@ fn size(cluster: &Cluster) -> String {
         count => format!(" in {}", counted(count as u64, "rack")),
     };
     format!(
-        "{} of {}, {}{racks}. Kafka {} {} eligible leader replicas, acks={}.",
+        "{} of {}, {}{racks}. Kafka {}{} {} eligible leader replicas, acks={}.",
         counted(cluster.partitions.len() as u64, "partition"),
         counted(topics.len() as u64, "topic"),
         counted(cluster.brokers.len() as u64, "broker"),
         cluster.settings.version,
+        if cluster.is_version_guessed { " (a guess)" } else { "" },
         if cluster.settings.has_elr() { "with" } else { "without" },
         cluster.settings.acks.name(),
     )
@@ -154,6 +211,21 @@ fn health(cluster: &Cluster) -> String {
         1 => Some(format!("{noun} {} is {state}.", list(ids))),
         _ => Some(format!("{noun}s {} are {state}.", list(ids))),
     };
-    let sentences: Vec<_> = all.into_iter().filter_map(sentence).collect();
+    let those = |is_meant: &dyn Fn(&Situation) -> bool| {
+        named(&cluster.partitions.iter().filter(|it| is_meant(&it.situation)).collect::<Vec<_>>())
+    };
+    let outages = [
+        ("OFFLINE, without a leader", those(&|it| it.members() == 0)),
+        ("OFFLINE for writes", those(&|it| it.members() > 0 && !it.accepts_writes(it.members()))),
+        (
+            "OFFLINE for consumers of new records",
+            those(&|it| it.accepts_writes(it.members()) && !it.serves_consumers(it.members())),
+        ),
+    ];
+    let outages =
+        outages.into_iter().filter_map(|(state, names)| Some(format!("{state}: {}.", names?)));
+    let mut sentences: Vec<_> = outages.chain(all.into_iter().filter_map(sentence)).collect();
+    sentences.extend(cluster.quorum.has_unnamed_laggard.then(|| "A controller is behind.".into()));
+    sentences.extend(cluster.is_moving.then(|| "A reassignment is running.".into()));
     if sentences.is_empty() { "All brokers are in sync.".into() } else { sentences.join(" ") }
 }

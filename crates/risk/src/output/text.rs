@@ -80,10 +80,11 @@ pub(crate) fn text(output: &Output<'_>, shown: usize, all: bool) -> String {
     text
 }
 
-fn of_group(cluster: &Cluster, Details { group, commands, .. }: &Details<'_>, all: bool) -> String {
+fn of_group(cluster: &Cluster, details: &Details<'_>, all: bool) -> String {
+    let Details { group, remedies, .. } = details;
     let mut lines = Vec::new();
     let harms = [("LOSES DATA", Harm::Loss), ("no writes ", Harm::Outage)];
-    let harms = harms.map(|(name, harm)| (name, words::ways(cluster, group, harm)));
+    let harms = harms.map(|(name, harm)| (name, words::ways(cluster, details, harm)));
     let lengths = harms.iter().flat_map(|(_, ways)| ways).map(|(way, _)| way.len());
     let aligned = lengths.filter(|&it| it <= ALIGNED_MAX).max().unwrap_or(0);
     for (name, ways) in harms {
@@ -101,9 +102,8 @@ fn of_group(cluster: &Cluster, Details { group, commands, .. }: &Details<'_>, al
     let mut text = "\n".to_owned()
         + &wrapped(&format!("{} {}", words::title(group), words::settings(group)), 0);
     text.extend(lines.iter().map(|line| wrapped(line, 19)));
-    for (remedy, commands) in commands.iter().filter(|(_, commands)| all && !commands.is_empty()) {
-        text +=
-            &(wrapped(&format!("  for {}:", words::advice(group, remedy)), 4) + &script(commands));
+    for advice in remedies.values().filter(|it| all && !it.commands.is_empty()) {
+        text += &(wrapped(&format!("  for {}:", advice.words), 4) + &script(&advice.commands));
     }
     text
 }

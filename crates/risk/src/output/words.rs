@@ -1,7 +1,9 @@
 //! The sentences that the text and the page share.
 
+use crate::actions::Obstacle;
 use crate::analysis::{Change, Failure, Failures, Harm, Remedy, Way};
-use crate::cluster::{Cluster, brokers_in_words, list, some_of, topics_of};
+use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of, topics_of};
+use crate::output::Details;
 use crate::report::{Group, Report};
 use highwater_base::text::{counted, harmless, printable};
 use highwater_kafka::apache::{Acks, Replicas, Step};
@@ -136,7 +138,8 @@ pub(super) fn way(cluster: &Cluster, group: &Group<'_>, way: &Way) -> String {
 }
 
 /// The smallest sets of failures that do a harm, each with its remedies. A power loss of all always stops writes.
-pub(super) fn ways(cluster: &Cluster, group: &Group<'_>, harm: Harm) -> Vec<(String, String)> {
+pub(super) fn ways(cluster: &Cluster, details: &Details<'_>, harm: Harm) -> Vec<(String, String)> {
+    let group = details.group;
     let is_obvious = |way: &Way| {
         harm == Harm::Outage && way.failures.iter().any(|it| it == Failure::AllPowerLoss)
     };
@@ -144,7 +147,7 @@ pub(super) fn ways(cluster: &Cluster, group: &Group<'_>, harm: Harm) -> Vec<(Str
         harm == Harm::Outage && way.events.is_empty() && !group.example().loses_member()
     };
     let words = |(it, all)| {
-        (if is_now(it) { "now".into() } else { way(cluster, group, it) }, remedies(group, all))
+        (if is_now(it) { "now".into() } else { way(cluster, group, it) }, remedies(details, all))
     };
     group.remedied(harm).filter(|(way, _)| !is_obvious(way)).map(words).collect()
 }
@@ -154,27 +157,50 @@ pub(super) fn remedy(remedy: &Remedy) -> String {
 }
 
 /// A remedy for a group, with what an operator must know before applying it.
-pub(super) fn advice(group: &Group<'_>, remedy: &Remedy) -> String {
+pub(super) fn advice(
+    cluster: &Cluster,
+    group: &Group<'_>,
+    remedy: &Remedy,
+    obstacle: Option<Obstacle>,
+) -> String {
     let example = group.example();
-    let replicas = remedy.applied_to(&example.situation).settings.replication_factor;
-    let stops_writes = remedy.stops_writes_now(&example.situation);
+    let grown = remedy.applied_to(&example.situation).settings.replication_factor;
+    // A setting is for the whole topic, whose other partitions may have fewer replicas.
+    let fewest = || {
+        let topics = topics_of(&group.partitions);
+        let all = topics.iter().flat_map(|topic| cluster.topic(topic));
+        let is_other = |it: &&Partition| {
+            group
+                .partitions
+                .binary_search_by_key(&(&it.topic, it.number), |it| (&it.topic, it.number))
+                .is_err()
+        };
+        all.filter(is_other).map(Partition::replicas).fold(grown, u8::min)
+    };
     let words = |&change: &Change| match change {
-        Change::Restore => format!("bring {} back", brokers_in_words(example.missing())),
-        Change::MinInsyncReplicas(count) if count == replicas && !stops_writes => {
+        Change::Restore => {
+            let mut ids = example.ids(example.missing());
+            if example.situation.observed.leader.is_none()
+                && !ids.iter().all(|id| cluster.up.contains(id))
+            {
+                ids.retain(|id| !cluster.up.contains(id));
+            }
+            format!("bring {} back", brokers_in_words(ids))
+        }
+        Change::MinInsyncReplicas(count)
+            if obstacle != Some(Obstacle::StopsWrites) && count >= fewest() =>
+        {
             change.name() + " (each restart stops writes)"
         }
         Change::LowerMinInsyncReplicas(_) => change.name() + " (risks records)",
-        Change::EnableElr | Change::Upgrade => {
-            change.name() + " (first set the cluster's min.insync.replicas)"
-        }
         _ => change.name(),
     };
     remedy.0.iter().map(words).collect::<Vec<_>>().join(" + ")
-        + if stops_writes { " (STOPS WRITES NOW)" } else { "" }
+        + &obstacle.map_or(String::new(), |it| format!(" ({})", it.mark()))
 }
 
-fn remedies(group: &Group<'_>, remedies: &[Remedy]) -> String {
-    let all: Vec<_> = remedies.iter().map(|remedy| advice(group, remedy)).collect();
+fn remedies(details: &Details<'_>, remedies: &[Remedy]) -> String {
+    let all: Vec<_> = remedies.iter().map(|remedy| &*details.remedies[remedy].words).collect();
     if all.is_empty() { "no setting helps".into() } else { all.join(" or ") }
 }
 
@@ -208,7 +234,7 @@ pub(super) fn bounds(report: &Report<'_>) -> String {
     let most = counted(bounds.last().copied().unwrap_or_default(), "failure");
     let least = bounds.first().filter(|_| bounds.len() > 1);
     let least = least.map_or(String::new(), |least| {
-        format!(" (down to {least} for partitions that are not shown, or have many replicas)")
+        format!(" (down to {least} for safer partitions, or those with many replicas)")
     });
     format!(
         "Checked: every order of up to {most}{least}. Any other loss needs more or worse failures. A change prevents \

@@ -199,9 +199,14 @@ impl Settings {
         self.elr.unwrap_or(self.version >= Version::ENABLES_ELR)
     }
 
+    /// Whether `min.insync.replicas` counts only up to the number of replicas.
+    pub fn caps_min_isr(self) -> bool {
+        self.version >= Version::CAPS_MIN_ISR
+    }
+
     /// The size of the ISR that a write with `acks=all` needs.
     pub fn min_isr(self) -> u8 {
-        if self.version >= Version::CAPS_MIN_ISR {
+        if self.caps_min_isr() {
             self.min_insync_replicas.min(self.replication_factor)
         } else {
             self.min_insync_replicas

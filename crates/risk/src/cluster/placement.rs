@@ -1,0 +1,65 @@
+//! Where new replicas can go.
+
+use crate::analysis::Room;
+use crate::cluster::{Cluster, Partition};
+use highwater_base::sort;
+use std::collections::BTreeMap;
+
+impl Cluster {
+    /// For each known rack, the number of its brokers that may get new replicas.
+    pub(super) fn targets_by_rack(&self) -> Vec<usize> {
+        let mut racks = BTreeMap::new();
+        for rack in self.targets.iter().filter_map(|id| self.brokers[id].as_ref()) {
+            *racks.entry(rack).or_default() += 1;
+        }
+        racks.into_values().collect()
+    }
+
+    pub(super) fn room(&self, replicas: &[u32], racks: &[usize]) -> Room {
+        if self.is_imagined {
+            return Room { brokers: 2, racks: usize::MAX, per_rack: 1 };
+        }
+        let spare = self.targets.iter().filter(|id| !replicas.contains(id));
+        let fits =
+            |&most: &usize| racks.iter().map(|&it| it.min(most)).sum::<usize>() >= replicas.len();
+        let per_rack = (1..replicas.len()).find(fits).unwrap_or(replicas.len()) as u8;
+        Room { brokers: spare.take(2).count(), racks: racks.len(), per_rack }
+    }
+
+    /// The number of replicas on each broker that may get new ones.
+    pub(crate) fn loads(&self) -> BTreeMap<u32, usize> {
+        let mut loads: BTreeMap<_, _> = self.targets.iter().map(|&id| (id, 0)).collect();
+        for &id in self.partitions.iter().flat_map(|it| &it.brokers) {
+            loads.entry(id).and_modify(|load| *load += 1);
+        }
+        loads
+    }
+
+    /// At least `count` brokers for a partition, in as many racks as possible. The leader stays, because a change of it
+    /// can lose records with `acks=1`. So does any replica whose rack is not known.
+    pub(crate) fn place(
+        &self,
+        partition: &Partition,
+        count: usize,
+        loads: &mut BTreeMap<u32, usize>,
+    ) -> Vec<u32> {
+        let (old, rack_of) = (&partition.brokers, |id: &u32| self.brokers[id].as_ref());
+        let mut new = partition.ids(partition.situation.observed.leader.into_iter().collect());
+        while new.len() < count.max(old.len()) {
+            let cost = |id: &u32| {
+                let is_neighbour = |it: &&u32| rack_of(id).is_some() && rack_of(it) == rack_of(id);
+                let is_new = !old.contains(id);
+                // An unknown rack may be any of the others.
+                let may_crowd = is_new && rack_of(id).is_none();
+                let neighbours = new.iter().filter(is_neighbour).count();
+                (may_crowd, neighbours, is_new.then(|| (self.empty.contains(id), loads[id])))
+            };
+            let free = old.iter().chain(loads.keys()).copied().filter(|id| !new.contains(id));
+            let Some(best) = free.min_by_key(cost) else { break };
+            loads.entry(best).and_modify(|load| *load += usize::from(!old.contains(&best)));
+            new.push(best);
+        }
+        sort::by_key(&mut new, |id| old.iter().position(|it| it == id).unwrap_or(old.len()));
+        new
+    }
+}
