@@ -169,7 +169,9 @@ impl Operator<'_> {
             (self.before, self.words) =
                 (self.cluster.clone(), action["words"].as_str().unwrap().into());
             let commands = texts(&action["commands"]);
-            commands.iter().for_each(|command| self.paste(command, true));
+            for command in &commands {
+                self.paste(command, true);
+            }
             if self.words.starts_with("Set acks=all") {
                 self.set_acks();
             }
@@ -202,7 +204,9 @@ impl Operator<'_> {
         // The text marks a remedy that fills a broker; JSON has only its commands.
         (self.before, self.words) = (self.cluster.clone(), "a remedy that fills the empty".into());
         for script in &scripts {
-            script.iter().for_each(|command| self.paste(command, false));
+            for command in script {
+                self.paste(command, false);
+            }
             self.cluster = self.before.clone();
         }
         scripts.len()

@@ -122,7 +122,7 @@ impl Cluster {
                 isr.extend(isr.is_empty().then_some(replicas[0]));
                 let size = replicas.len() as u32;
                 let target = (size < used && dice.chance(1, 12)).then(|| ring(1, size + 1));
-                replicas.extend(target.iter().flat_map(|it| it.last()));
+                replicas.extend(target.iter().filter_map(|it| it.last()));
                 Partition { replicas, isr, target }
             };
             let partitions = (0..2).map(partition).collect();
@@ -232,7 +232,9 @@ impl Cluster {
             );
             files.push((format!("{kind}.{id}"), text));
         }
-        files.iter().for_each(|(name, text)| _ = folder.write(name, text));
+        for (name, text) in &files {
+            folder.write(name, text);
+        }
         move |kinds| {
             let names = files.iter().map(|(name, _)| name.as_str());
             names
