@@ -258,7 +258,10 @@ jobs:
           SEED: ${{ github.run_id }}
         run: |
           mvn --quiet --file crates/kafka-driver/pom.xml dependency:copy-dependencies "-DoutputDirectory=$PWD/jars"
-          cargo run --release -- nightly --kafka jars --out out --for "$DURATION" --seed "$SEED"
+          # In an empty folder: corpus/ and fuzz/ belong to the built-in models.
+          mkdir empty
+          cd empty
+          cargo run --release -- nightly --kafka ../jars --out ../out --for "$DURATION" --seed "$SEED"
 
       - name: Show the summary
         if: always()
