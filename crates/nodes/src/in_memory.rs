@@ -88,6 +88,10 @@ impl<N: Plain> Process for InMemory<N> {
         self.node.as_ref()?.summary()
     }
 
+    fn shape(&self) -> Option<u64> {
+        Some(crate::shape::shape(&self.node))
+    }
+
     fn is_recovering(&self) -> bool {
         self.node.as_ref().is_some_and(N::is_recovering)
     }

@@ -64,6 +64,7 @@ mod recovery;
 mod replayed;
 mod reschedule;
 mod setup;
+mod shape;
 mod simplify;
 mod simulation;
 mod standing;

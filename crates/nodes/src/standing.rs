@@ -1,9 +1,9 @@
 //! Abstract states: a few facts about each node, whatever its name and the numbers of its epochs and offsets.
 
-use crate::world::{Simulator, World};
+use crate::world::{Service, Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
-use highwater_invariants::{LeaderEpoch, MAX_NODES};
+use highwater_invariants::{LeaderEpoch, MAX_NODES, NodeSet};
 
 /// What an abstract state needs of a node.
 #[derive(Clone, Copy, Debug, Default)]
@@ -14,6 +14,8 @@ pub(crate) struct Standing {
     pub committed: u32,
     pub compacted: u32,
     pub voters: Set<Id>,
+    /// Empty unless the node has an ISR.
+    pub isr: NodeSet,
     /// The epoch of its last entry.
     pub last: LeaderEpoch,
     is_down: bool,
@@ -31,18 +33,32 @@ impl Standing {
             committed: committed.0,
             compacted: log.compacted() as u32,
             voters: log.members().unwrap_or_default().voters(),
+            isr: log.isr,
             last,
             is_down,
         }
     }
 
-    /// Without a log, the requests that a node has taken and not answered stand for its entries.
+    pub fn of_node(simulator: Simulator<'_>, world: &World, node: Id) -> Self {
+        let log = world.log(simulator, node);
+        let standing = log.map(|log| Self::of(&log, world.shared.down.contains(&node)));
+        standing.unwrap_or_else(|| Self::without_log(world, node))
+    }
+
+    /// Without a log, a node's answers to clients stand for it.
     pub fn without_log(world: &World, node: Id) -> Self {
-        let taken = || world.shared.clients.taken().filter(|&(_, at)| at == node);
-        let [writes, reads] =
-            [true, false].map(|is_write| taken().any(|(it, _)| it.value().is_some() == is_write));
-        let is_down = world.shared.down.contains(&node);
-        Self { leads: reads, entries: writes.into(), is_down, ..Self::default() }
+        let shared = &world.shared;
+        let Service { serves, turn, writes } = shared.services.of(node);
+        let is_writing = shared.clients.taken().any(|(it, at)| at == node && it.value().is_some());
+        let is_down = shared.down.contains(&node);
+        Self {
+            epoch: LeaderEpoch(turn.into()),
+            leads: serves && !is_down,
+            entries: u32::from(writes) + u32::from(is_writing),
+            committed: writes.into(),
+            is_down,
+            ..Self::default()
+        }
     }
 }
 
@@ -57,9 +73,7 @@ impl Standings {
     pub fn new(simulator: Simulator<'_>, world: &World) -> Self {
         let mut standings = Self::default();
         for node in Id::all(simulator.nodes) {
-            let is_down = world.shared.down.contains(&node);
-            let standing = world.log(simulator, node).map(|log| Standing::of(&log, is_down));
-            standings.set(node, standing.unwrap_or_else(|| Standing::without_log(world, node)));
+            standings.set(node, Standing::of_node(simulator, world, node));
         }
         standings
     }
@@ -82,16 +96,19 @@ impl Standings {
 
     /// Compares each node with the others.
     pub fn facts(&self) -> Facts {
-        let mut most = Standing::default();
+        let (mut most, mut outside_isr) = (Standing::default(), 0);
         for it in self.all() {
             (most.epoch, most.last) = (most.epoch.max(it.epoch), most.last.max(it.last));
             (most.entries, most.committed) =
                 (most.entries.max(it.entries), most.committed.max(it.committed));
             (most.compacted, most.voters) =
                 (most.compacted.max(it.compacted), most.voters | it.voters);
+            if !it.isr.is_empty() {
+                outside_isr |= !it.isr.bits();
+            }
         }
         let mut facts = Facts::default();
-        for (it, bits) in self.all().iter().zip(&mut facts.0) {
+        for (index, (it, bits)) in self.all().iter().zip(&mut facts.0).enumerate() {
             let all = [
                 true,
                 it.leads,
@@ -100,6 +117,7 @@ impl Standings {
                 it.entries == 0,
                 it.committed == most.committed,
                 it.committed == 0,
+                outside_isr >> index & 1 == 1,
                 // The coarse facts end here.
                 it.entries > it.committed,
                 it.entries == most.entries,
@@ -111,7 +129,7 @@ impl Standings {
                 it.entries < most.compacted,
                 it.voters != most.voters,
             ];
-            *bits = all.iter().rev().fold(0, |bits, &fact| bits << 1 | u16::from(fact));
+            *bits = all.iter().rev().fold(0, |bits, &fact| bits << 1 | u32::from(fact));
         }
         facts
     }
@@ -119,15 +137,15 @@ impl Standings {
 
 /// Facts about each replica, a bit each.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Facts([u16; MAX_NODES]);
+pub(crate) struct Facts([u32; MAX_NODES]);
 
 impl Facts {
     /// Only the first facts.
     pub fn coarse(self) -> Self {
-        Self(self.0.map(|bits| bits & 0x7f))
+        Self(self.0.map(|bits| bits & 0xff))
     }
 
-    pub fn of(self, node: Id) -> u16 {
+    pub fn of(self, node: Id) -> u32 {
         self.0.get(node.index()).copied().unwrap_or_default()
     }
 

@@ -28,6 +28,13 @@ pub trait Source<M: Model>: Sync {
         false
     }
 
+    /// The first sequence that may depend on sequence `index`. A search starts it only after that one has ended.
+    #[doc(hidden)]
+    fn generation_end(&self, index: u64) -> u64 {
+        let _ = index;
+        u64::MAX
+    }
+
     /// Runs the sequences of `range`, in order: the hot loop of a search.
     #[doc(hidden)]
     fn run(&self, job: &Job, range: Range<u64>) -> Batch

@@ -186,11 +186,36 @@ impl<S> Campaign<'_, S> {
     where
         S: Source<M>,
     {
+        let mut round = Round { batch: Batch::new::<M>(), is_complete: true };
+        let mut start = range.start;
+        while start < range.end {
+            let end = range.end.min(self.source.generation_end(start));
+            self.add_generation::<M>(start..end, proceed, &mut round);
+            start = range.start + round.batch.tally.sequences;
+            if start < end || round.batch.unsound.is_some() {
+                break;
+            }
+        }
+        round
+    }
+
+    /// Runs sequences that do not depend on each other, in parallel.
+    fn add_generation<M: Checked>(
+        &self,
+        range: Range<u64>,
+        proceed: &(impl Fn() -> bool + Sync),
+        round: &mut Round,
+    ) where
+        S: Source<M>,
+    {
         let Self { source, seed, selection, check_determinism, .. } = *self;
         let job = Job { seed, selection, check_determinism };
-        let (end, size) = (range.end, if source.is_slow() { 1 } else { BATCH_SEQUENCES });
+        // A small generation has small batches, to keep the threads busy.
+        let size =
+            ((source.generation_end(range.start) - range.start) / 64).clamp(4, BATCH_SEQUENCES);
+        let (end, size) = (range.end, if source.is_slow() { 1 } else { size });
         let starts: Vec<u64> = range.step_by(size as usize).collect();
-        let batch_of = |start: u64| start..end.min(start + size);
+        let batch_of = |start: u64| start..end.min(start.saturating_add(size));
         // Batches begin in order, so little is lost at a time limit, and a slow search ends at its first violation.
         let (next, last) = (AtomicUsize::new(0), AtomicUsize::new(usize::MAX));
         let batches: Vec<_> = starts.iter().map(|_| OnceLock::new()).collect();
@@ -206,7 +231,6 @@ impl<S> Campaign<'_, S> {
         });
         let batches =
             batches.into_iter().map(OnceLock::into_inner).take(last.into_inner().saturating_add(1));
-        let mut round = Round { batch: Batch::new::<M>(), is_complete: true };
         for (batch, start) in batches.zip(starts) {
             let Some(batch) = batch else {
                 round.is_complete = false;
@@ -218,7 +242,6 @@ impl<S> Campaign<'_, S> {
                 break;
             }
         }
-        round
     }
 
     /// Adds the next round, and notes whether it was the last one.
@@ -259,7 +282,7 @@ pub fn next_stop(sequence: u64) -> u64 {
 /// Number of consecutive sequences that may learn from each other.
 const LINEAGE_SEQUENCES: u64 = 32 * ROUND_SEQUENCES_MAX;
 
-/// The first sequence of the lineage of `sequence`. A sequence may depend on those of earlier rounds in its lineage, and
+/// The first sequence of the lineage of `sequence`. A sequence may depend on those of earlier generations in its lineage, and
 /// on no others. So a search that begins within a lineage may have to draw its earlier sequences too.
 pub const fn lineage_of(sequence: u64) -> u64 {
     // The first rounds are together this much shorter than two full ones.

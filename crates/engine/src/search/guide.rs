@@ -35,6 +35,12 @@ pub trait Guide<M: Model>: Sync {
         false
     }
 
+    /// [`Source::generation_end`].
+    fn generation_end(&self, index: u64) -> u64 {
+        let _ = index;
+        u64::MAX
+    }
+
     /// [`Guide::begin`] for sequence `index` of `seed`. `dice` are those of its ancestor, if it has one.
     fn begin_sequence<'m>(
         &'m self,
@@ -75,6 +81,10 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
 
     fn is_slow(&self) -> bool {
         self.0.is_slow()
+    }
+
+    fn generation_end(&self, index: u64) -> u64 {
+        self.0.generation_end(index)
     }
 
     fn run(&self, job: &Job, range: Range<u64>) -> Batch

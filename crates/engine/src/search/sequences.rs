@@ -163,6 +163,10 @@ impl<M: Model, S: Source<M> + Send + ?Sized> Source<M> for Box<S> {
         (**self).is_slow()
     }
 
+    fn generation_end(&self, index: u64) -> u64 {
+        (**self).generation_end(index)
+    }
+
     fn run(&self, job: &Job, range: Range<u64>) -> Batch
     where
         M: Checked,

@@ -95,7 +95,7 @@ impl<E: Copy> Scheduler<E> {
 
     /// Iterates over the scheduled events in order of time.
     #[inline]
-    pub fn iter(&self) -> impl Iterator<Item = &Due<E>> {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Due<E>> + ExactSizeIterator {
         self.waiting().iter()
     }
 

@@ -1,221 +1,95 @@
-//! Scenes with feedback: a run repeats the scenes that have led to a rare place, and adds a few.
-//!
-//! Getting there costs more than going on. So scouts first try other scenes from there, on a copy of the cluster and
-//! without checks. Later runs check the ways that they find.
+//! A guided run: it repeats the prefix of its script, and then mutates it by appending scenes.
 
 use super::Strategy;
-use super::lineage::Lineages;
-use super::places::{Family, Place, Places};
+use super::coverage::Coverage;
+use super::features::{Hit, Hits};
 use super::scenes::Scenes;
-use super::windows::Windows;
+use super::script::{Script, Segment};
 use crate::Step;
-use crate::standing::Standings;
-use crate::world::{Effects, Simulator, World};
-use highwater_base::dice::Dice;
-use highwater_base::panics::caught;
+use crate::world::{Simulator, World};
 use highwater_engine::search::SequenceOptions;
 
-/// Number of scouts of a run. Each tries one scene or two.
-const SCOUTS: u8 = 16;
-
-/// Some scenes, drawn by the dice of one sequence or of one of its scouts.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Leg {
-    pub sequence: u64,
-    /// From 1; 0 for the sequence itself.
-    pub scout: u8,
-    pub scenes: u32,
-    /// If not 0, it ends in mid-scene, after this step of the run.
-    pub cut: u32,
-}
-
-/// The legs of a run. Only the last one is new.
-#[derive(Clone, Debug)]
-pub(super) struct Script(pub Vec<Leg>);
-
-impl Script {
-    pub fn ancestor(&self) -> u64 {
-        self.0[0].sequence
-    }
-}
-
-/// A place that a run has reached, with its last leg up to there, and the number of all its steps.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Visit {
-    /// `None` for a panic.
-    pub place: Option<Place>,
-    pub scout: u8,
-    pub scenes: u8,
-    pub steps: u32,
-}
-
-/// Scenes in legs.
-#[derive(Clone)]
-struct Walker<'m> {
-    simulator: Simulator<'m>,
-    seed: u64,
-    scenes: Scenes<'m>,
-    places: Places,
-    standings: Standings,
-    /// Number of steps at the last look.
-    looked: Option<u32>,
-    /// Only for slow nodes, where they cost nothing in comparison.
-    windows: Option<Box<Windows>>,
-}
-
-impl Walker<'_> {
-    fn begin(&mut self, Leg { sequence, scout, .. }: Leg) {
-        // The dice of the sequence itself draw its model.
-        self.scenes.restyle(Dice::new(!self.seed ^ u64::from(scout) << 56, sequence));
-    }
-
-    /// The next step of the scene. In a `new` leg, adds the places of the last one to `visits`.
-    fn step(&mut self, world: &World, new: Option<Leg>, visits: &mut Vec<Visit>) -> Option<Step> {
-        let (simulator, Scenes { steps, length, .. }) = (self.simulator, &self.scenes);
-        let new = new.filter(|leg| *steps < length - length / 8 && leg.scenes <= u8::MAX.into());
-        if let Some((windows, Leg { scout, scenes, .. })) = self.windows.as_mut().zip(new) {
-            let first = visits.len();
-            windows.after(simulator, world, |digest| {
-                let place = Some(Place::new(Family::Window, digest));
-                if visits[first..].iter().all(|it| it.place != place) {
-                    visits.push(Visit { place, scout, scenes: scenes as u8, steps: *steps });
-                }
-            });
-        }
-        let step = self.scenes.play(world)?;
-        self.places.before(simulator, world, &step);
-        if let Some(windows) = &mut self.windows {
-            windows.before(simulator, world, &step, new.is_some());
-        }
-        Some(step)
-    }
-
-    /// Looks at the state after a scene. Adds its places to `visits`, if the scene is `new` and a run can go on there.
-    fn look(&mut self, world: &World, new: Option<Leg>, visits: &mut Vec<Visit>) {
-        let Scenes { steps, length, .. } = self.scenes;
-        if self.looked.replace(steps) == Some(steps) {
-            return;
-        }
-        self.standings = Standings::new(self.simulator, world);
-        self.places.after_scene(world, &self.standings);
-        if let Some(Leg { scout, scenes, .. }) = new.filter(|_| steps < length - length / 8)
-            && let Ok(scenes) = scenes.try_into()
-        {
-            let first = visits.len();
-            self.places.visit(self.simulator, (world, &self.standings), |place| {
-                let place = Some(place);
-                if visits[first..].iter().all(|it| it.place != place) {
-                    visits.push(Visit { place, scout, scenes, steps });
-                }
-            });
-        }
-    }
-
-    /// Tries other legs from here.
-    fn scout(&self, world: &World, sequence: u64, visits: &mut Vec<Visit>) {
-        let mut copy = world.clone();
-        for scout in 1..=SCOUTS {
-            let (mut walker, mut leg) = (self.clone(), Leg { sequence, scout, scenes: 0, cut: 0 });
-            copy.clone_from(world);
-            walker.begin(leg);
-            let walked = caught(|| {
-                while leg.scenes <= u32::from(scout % 2) {
-                    leg.scenes += 1;
-                    walker.scenes.plan(&copy, &walker.standings);
-                    while let Some(step) = walker.step(&copy, Some(leg), visits) {
-                        if copy
-                            .apply(self.simulator, &step, &mut Effects::default(), None)
-                            .is_halted()
-                        {
-                            return;
-                        }
-                    }
-                    walker.look(&copy, Some(leg), visits);
-                }
-            });
-            if walked.is_err() {
-                let (scenes, steps) = (leg.scenes as u8, walker.scenes.steps);
-                visits.push(Visit { place: None, scout, scenes, steps });
-            }
-        }
-    }
-}
-
-/// A run by a script.
-pub(super) struct Continued<'m> {
-    walker: Walker<'m>,
+pub(super) struct GuidedRun<'m> {
     script: Script,
-    /// Number of steps before which it does not end.
-    shortest: u32,
-    /// The current leg, and the number of its scenes that have begun.
-    leg: usize,
+    scenes: Scenes<'m>,
+    coverage: Coverage<'m>,
+    /// Number of segments that have begun. The one after the prefix is new.
+    segments: usize,
+    /// Number of scenes that have begun in this segment.
     begun: u32,
-    pub visits: Vec<Visit>,
-    lineages: Option<&'m Lineages>,
+    /// Number of steps before which the run does not end.
+    shortest: u32,
+    hits: Hits,
+    report: Option<Box<dyn FnOnce(Vec<Hit>) + 'm>>,
 }
 
-impl<'m> Continued<'m> {
-    pub fn new(
-        simulator: Simulator<'m>,
-        options: &'m SequenceOptions,
-        seed: u64,
-        script: Script,
-    ) -> Self {
-        let (scenes, shortest) = (Scenes::idle(simulator, options), *options.operations.start());
-        let (places, standings, looked, visits) = Default::default();
-        let walker = Walker {
-            simulator,
-            seed,
-            scenes,
-            places,
-            standings,
-            looked,
-            windows: simulator.is_slow().then(Box::default),
-        };
-        Self { walker, script, shortest, leg: 0, begun: 0, visits, lineages: None }
+impl<'m> GuidedRun<'m> {
+    pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, script: Script) -> Self {
+        Self {
+            script,
+            scenes: Scenes::idle(simulator, options),
+            coverage: Coverage::new(simulator),
+            segments: 0,
+            begun: 0,
+            shortest: *options.operations.start(),
+            hits: Hits::default(),
+            report: None,
+        }
     }
 
-    /// Hands its visits over when it ends, so that it need not be repeated for them.
-    pub fn reporting_to(self, lineages: &'m Lineages) -> Self {
-        Self { lineages: Some(lineages), ..self }
+    /// Hands its hits over when it ends, so that it need not be repeated for them.
+    pub fn reporting(self, report: Box<dyn FnOnce(Vec<Hit>) + 'm>) -> Self {
+        Self { report: Some(report), ..self }
     }
-}
 
-impl Strategy for Continued<'_> {
-    fn next(&mut self, world: &World) -> Option<Step> {
-        let Self { walker, script: Script(legs), shortest, leg, begun, visits, lineages } = self;
-        let last = legs.len() - 1;
-        loop {
-            let new = (*leg == last && *begun > 0).then_some(Leg { scenes: *begun, ..legs[last] });
-            if legs[*leg].cut > 0 && legs[*leg].cut == walker.scenes.steps {
-                walker.scenes.interrupt();
+    pub fn take_hits(&mut self) -> Vec<Hit> {
+        std::mem::take(&mut self.hits.all)
+    }
+
+    /// Begins the next segment, if the last one has ended. Returns whether the current one is new.
+    fn advance(&mut self, world: &World) -> bool {
+        let Self { script, scenes, segments, .. } = self;
+        let has_ended =
+            |index| script.prefix.get(index).is_some_and(|it: &Segment| scenes.steps >= it.until);
+        if segments.checked_sub(1).is_none_or(has_ended) {
+            if *segments == script.prefix.len() {
+                self.coverage.end_prefix(world);
             }
-            if let Some(step) = walker.step(world, new, visits) {
+            scenes.interrupt(script.rng(*segments));
+            (*segments, self.begun) = (*segments + 1, 0);
+        }
+        *segments > script.prefix.len()
+    }
+}
+
+impl Strategy for GuidedRun<'_> {
+    fn next(&mut self, world: &World) -> Option<Step> {
+        let is_new = self.advance(world);
+        let Scenes { steps, length, .. } = self.scenes;
+        // A run that is nearly over is no use as a prefix.
+        let has_features = is_new && steps < length - length / 8;
+        let mut hits = (has_features && self.begun > 0).then_some(&mut self.hits);
+        if let Some(hits) = &mut hits {
+            hits.steps = steps;
+            self.coverage.after_step(world, hits);
+        }
+        loop {
+            if let Some(step) = self.scenes.play(world) {
+                self.coverage.before_step(world, &step, has_features);
                 return Some(step);
             }
-            walker.look(world, new, visits);
-            let is_done = *begun >= legs[*leg].scenes;
-            if walker.scenes.is_over()
-                || is_done && *leg == last && walker.scenes.steps >= *shortest
-            {
+            if let Some(hits) = hits.take() {
+                self.coverage.after_scene(world, hits);
+            }
+            let is_done =
+                is_new && self.begun >= self.script.new_scenes() && steps >= self.shortest;
+            if is_done || self.scenes.is_over() {
                 break;
             }
-            if is_done && *leg < last {
-                (*leg, *begun) = (*leg + 1, 0);
-            }
-            if *begun == 0 {
-                // Real code would have to be replayed for each scout.
-                if *leg == last && !walker.simulator.replica.is_replayed {
-                    walker.scout(world, legs[last].sequence, visits);
-                }
-                walker.begin(legs[*leg]);
-            }
-            *begun += 1;
-            walker.scenes.plan(world, &walker.standings);
+            self.begun += 1;
+            self.scenes.plan(world, self.coverage.standings(world));
         }
-        if let Some(lineages) = lineages.take() {
-            lineages.report((walker.seed, legs[last].sequence), std::mem::take(visits));
-        }
+        self.report.take()?(self.take_hits());
         None
     }
 }

@@ -1,26 +1,40 @@
-//! Random runs of a cluster. No strategy is best for all bugs, so the runs of a search take turns.
+//! Random runs of a cluster. No strategy is best for all bugs, so the runs of a search take turns:
+//!
+//! * [`steps`] draws each step alone, with weights and slow links of the run's own.
+//! * [`scenes`] lets one thing happen, and then lets some nodes talk while other messages wait.
+//! * [`guided`] is a coverage-guided fuzzer, in the manner of Go-Explore (Ecoffet and others, Nature 2021).
+//!
+//! The fuzzer computes coverage [`features`] from each step, such as "this kind of message made the node truncate its
+//! log". None of them names a protocol. The [`corpus`] keeps the shortest run to each feature. A guided run repeats
+//! one that is short and has a rare feature, and mutates it by appending scenes. Many bugs need a fault or a late
+//! message directly after a rare step, so the prefix ends at that very step, and the first new scene often strikes there.
+//!
+//! A run is stored as a [`script`] of RNG seeds. The corpus changes only between [`generations`] of runs, which makes
+//! a search deterministic.
 
-mod archive;
+mod corpus;
+mod coverage;
+mod features;
+mod generations;
 mod guided;
-mod lineage;
-mod places;
+mod rng;
 mod scenes;
+mod script;
 mod steps;
-mod windows;
 
-use crate::setup::Setup;
 use crate::world::{Simulator, World};
-use crate::{Cluster, Id, Node, Nodes, Step, simplify};
-use guided::{Continued, Script};
+use crate::{Cluster, Node, Nodes, Step, simplify};
+use features::Hit;
+use generations::Generations;
+use guided::GuidedRun;
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
-use highwater_engine::collections::Set;
 use highwater_engine::model::{Kind, Model, run_near, starts_of};
 use highwater_engine::search::{Guide, Guided, Profile, SequenceOptions, Sequences};
 use highwater_invariants::MAX_NODES;
 use highwater_sim::profiles;
-use lineage::Lineages;
 use scenes::Scenes;
+use script::Script;
 use std::borrow::Cow;
 use steps::Steps;
 
@@ -62,12 +76,10 @@ impl Turn {
         match options.profile.map(|profile| profile.name) {
             Some("scenes") => &[Self::Scenes],
             Some("guided") => &[Self::Guided],
-            None if options.weights.is_empty() && simulator.is_slow() => {
-                &[Self::Steps, Self::Scenes, Self::Guided, Self::Guided, Self::Guided]
-            }
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
             None if options.weights.is_empty() && simulator.factories.simulation.is_none() => {
-                &[Self::Steps, Self::Scenes, Self::Guided, Self::Steps, Self::Guided]
+                use Turn::{Guided, Scenes, Steps};
+                &[Steps, Scenes, Guided, Steps, Guided, Guided, Guided, Guided, Guided, Guided]
             }
             _ => &[Self::Steps],
         }
@@ -93,7 +105,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             model: counting,
             options: options.clone(),
             turns: Turn::all(model.simulator(), options),
-            lineages: Lineages::default(),
+            generations: Generations::default(),
             starts,
             fewest,
             draws_seed: model.setup.seeds > 0 && !fixed.contains("system_seed"),
@@ -110,48 +122,11 @@ pub(crate) fn near<N: Node>(model: &Nodes<N>, given: (usize, &[Step]), index: u6
     simplify::with_new_numbers(run_near(model, given, &mut Dice::new(0, index), next))
 }
 
-/// Draws the choice of an offered step. Sometimes it also lengthens a wait or delays an I/O error beyond what is
-/// offered: code may compare its clock with any duration, and a step may make any number of writes.
-#[inline]
-fn vary(setup: &Setup, world: &World, mut step: Step, dice: &mut Dice) -> Step {
-    match &mut step {
-        Step::Wait { ticks } if dice.chance(1, 4) => {
-            *ticks =
-                (u16::MAX >> dice.pick(&[0, 0, 0, 1, 2, 3, 4, 6, 8])).min(world.slack_ticks(setup));
-        }
-        Step::IoError { after, .. } if dice.chance(1, 3) => {
-            let end = dice.pick(&[8, 8, 16, 16, 64, 255]);
-            *after = dice.below(end) as u8;
-        }
-        _ => {}
-    }
-    setup.draw_choice(step, dice)
-}
-
-/// The next timer of these nodes by a true clock. Each may be late by half its length, as timers of elections are.
-fn next_timer(setup: &Setup, world: &World, nodes: Set<Id>, dice: &mut Dice) -> Option<Step> {
-    let mut next = None;
-    for node in nodes.iter().filter(|&node| world.runs(node)) {
-        for (index, timer) in world.hosts[setup.place(node)].timers.set.iter().enumerate() {
-            if !world.can_fire(setup, node, timer) {
-                continue;
-            }
-            let due = timer.due + u64::from(dice.below(1 + u32::from(timer.ticks) / 2));
-            next = next.filter(|&(earlier, _, _)| earlier <= due).or(Some((due, node, index)));
-        }
-    }
-    // With clocks, a timer of another node may have to fire first.
-    if next.is_none() && world.shared.clocks.is_some() && nodes != setup.all() {
-        return next_timer(setup, world, setup.all(), dice);
-    }
-    next.map(|(_, node, index)| world.timeout(setup, node, index))
-}
-
 struct Generator<N: Node> {
     model: Nodes<N>,
     options: SequenceOptions,
     turns: &'static [Turn],
-    lineages: Lineages,
+    generations: Generations,
     /// Number of initial states, for each number of nodes.
     starts: [usize; MAX_NODES + 1],
     /// The smallest number of nodes, if that number is drawn.
@@ -164,47 +139,49 @@ impl<N: Node> Generator<N> {
         self.turns[(index % self.turns.len() as u64) as usize]
     }
 
-    fn start(&self, model: &Nodes<N>, dice: &mut Dice) -> usize {
+    fn start(&self, model: &Nodes<N>, rng: &mut Dice) -> usize {
         let starts = self.starts[model.setup.nodes];
         if let Ok(starts) = starts.try_into() {
-            return dice.below(starts) as usize;
+            return rng.below(starts) as usize;
         }
-        let [high, low] = [(); 2].map(|()| u64::from(dice.below(u32::MAX)));
+        let [high, low] = [(); 2].map(|()| u64::from(rng.below(u32::MAX)));
         (high << 32 | low) as usize % starts
     }
 
     /// The script of a guided sequence.
     fn script(&self, seed: u64, index: u64) -> Script {
         let is_guided = &|index| self.turn(index) == Turn::Guided;
-        self.lineages.script((seed, index), self.is_slow(), is_guided, &|script| {
-            let mut dice = Dice::new(seed, script.ancestor());
-            let model = &*self.model(&mut dice);
-            let start = self.start(model, &mut dice);
-            let mut run = Continued::new(model.simulator(), &self.options, seed, script);
-            // The search itself reports a panic.
-            let _ = caught(|| {
-                let mut cluster = Cluster::start(model, start, None)?;
-                loop {
-                    let step = run.next(&cluster.world)?;
-                    if model.apply(&mut cluster, &step).is_halted() {
-                        return Some(());
-                    }
+        self.generations.script((seed, index), is_guided, &|script| self.hits_of(script))
+    }
+
+    /// Repeats a guided run for its features, without the engine's checks.
+    fn hits_of(&self, script: Script) -> Vec<Hit> {
+        let mut rng = Dice::new(script.seed, script.ancestor());
+        let model = &*self.model(&mut rng);
+        let start = self.start(model, &mut rng);
+        let mut run = GuidedRun::new(model.simulator(), &self.options, script);
+        // The search itself reports a panic.
+        let _ = caught(|| {
+            let mut cluster = Cluster::start(model, start, None)?;
+            loop {
+                let step = run.next(&cluster.world)?;
+                if model.apply(&mut cluster, &step).is_halted() {
+                    return Some(());
                 }
-            });
-            run.visits
-        })
+            }
+        });
+        run.take_hits()
     }
 }
 
 impl<N: Node> Guide<Nodes<N>> for Generator<N> {
-    fn model(&self, dice: &mut Dice) -> Cow<'_, Nodes<N>> {
+    fn model(&self, rng: &mut Dice) -> Cow<'_, Nodes<N>> {
         let (mut model, setup) = (Cow::Borrowed(&self.model), &self.model.setup);
         if let Some(fewest) = self.fewest.filter(|&fewest| fewest < setup.nodes) {
-            model.to_mut().setup.nodes =
-                dice.within(&(fewest as u32..=setup.nodes as u32)) as usize;
+            model.to_mut().setup.nodes = rng.within(&(fewest as u32..=setup.nodes as u32)) as usize;
         }
         if self.draws_seed {
-            model.to_mut().setup.seed = dice.below(setup.seeds);
+            model.to_mut().setup.seed = rng.below(setup.seeds);
         }
         model
     }
@@ -212,13 +189,17 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     fn begin<'m>(
         &'m self,
         model: &'m Nodes<N>,
-        dice: Dice,
+        rng: Dice,
     ) -> (usize, impl FnMut(&Cluster<N>) -> Option<Step>) {
-        self.begin_sequence(model, dice, (0, 0))
+        self.begin_sequence(model, rng, (0, 0))
     }
 
     fn is_slow(&self) -> bool {
         self.model.setup.is_slow()
+    }
+
+    fn generation_end(&self, index: u64) -> u64 {
+        if self.turns.contains(&Turn::Guided) { generations::end(index) } else { u64::MAX }
     }
 
     fn ancestor(&self, seed: u64, index: u64) -> Option<u64> {
@@ -228,17 +209,19 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     fn begin_sequence<'m>(
         &'m self,
         model: &'m Nodes<N>,
-        mut dice: Dice,
+        mut rng: Dice,
         (seed, index): (u64, u64),
     ) -> (usize, impl FnMut(&Cluster<N>) -> Option<Step>) {
         let (start, simulator, options) =
-            (self.start(model, &mut dice), model.simulator(), &self.options);
+            (self.start(model, &mut rng), model.simulator(), &self.options);
         let mut strategy: Box<dyn Strategy> = match self.turn(index) {
-            Turn::Steps => Box::new(Steps::new(simulator, options, dice)),
-            Turn::Scenes => Box::new(Scenes::new(simulator, options, dice)),
+            Turn::Steps => Box::new(Steps::new(simulator, options, rng)),
+            Turn::Scenes => Box::new(Scenes::new(simulator, options, rng)),
             Turn::Guided => {
-                let run = Continued::new(simulator, options, seed, self.script(seed, index));
-                Box::new(run.reporting_to(&self.lineages))
+                let script = self.script(seed, index);
+                let run = GuidedRun::new(simulator, options, script);
+                let report = move |hits| self.generations.report((seed, index), hits);
+                Box::new(run.reporting(Box::new(report)))
             }
         };
         (start, move |cluster: &Cluster<N>| strategy.next(&cluster.world))

@@ -3,8 +3,9 @@
 //!
 //! So a run gets far in one direction, while a part of the cluster stays in the past.
 
+use super::Strategy;
+use super::rng::{next_timer, pick, vary, weighted};
 use super::steps::WEIGHT_MAX;
-use super::{Strategy, next_timer, vary};
 use crate::standing::Standings;
 use crate::step::{self, KINDS};
 use crate::world::{InFlight, Simulator, World};
@@ -30,8 +31,17 @@ const EMPTY_MAX: u32 = 64;
 /// Number of the last of those that each try a new style.
 const RESTYLES: u32 = 16;
 
+/// The faults that stop a node. A scene restarts it at once.
+const STOPS: [Kind; 6] = [
+    step::CRASH,
+    step::POWER_LOSS,
+    step::UNEVEN_POWER_LOSS,
+    step::LOSE_DISK,
+    step::TORN_WRITE,
+    step::CORRUPTION,
+];
+
 /// A part of a scene.
-#[derive(Clone)]
 enum Move {
     /// Any step of this kind at this node.
     At(Kind, Id),
@@ -49,11 +59,10 @@ enum Move {
     Copied(Step),
 }
 
-#[derive(Clone)]
 pub(super) struct Scenes<'m> {
     simulator: Simulator<'m>,
     options: &'m SequenceOptions,
-    dice: Dice,
+    rng: Dice,
     /// Number of steps so far.
     pub steps: u32,
     /// Number of steps at which the run ends.
@@ -81,13 +90,13 @@ pub(super) struct Scenes<'m> {
 }
 
 impl<'m> Scenes<'m> {
-    pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, dice: Dice) -> Self {
+    pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
         let mut scenes = Self::idle(simulator, options);
-        scenes.restyle(dice);
+        scenes.restyle(rng);
         // It takes many steps to get far.
         let (min, max) = (*options.operations.start(), *options.operations.end());
-        scenes.length = scenes.dice.within(&(min.midpoint(max)..=max));
-        if scenes.dice.chance(2, 3) {
+        scenes.length = scenes.rng.within(&(min.midpoint(max)..=max));
+        if scenes.rng.chance(2, 3) {
             scenes.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None });
         }
         scenes
@@ -99,7 +108,7 @@ impl<'m> Scenes<'m> {
         Self {
             simulator,
             options,
-            dice: Dice::new(0, 0),
+            rng: Dice::new(0, 0),
             steps: 0,
             length: *options.operations.end(),
             weights: [0; KINDS],
@@ -118,7 +127,7 @@ impl<'m> Scenes<'m> {
     }
 
     /// Draws how often each thing happens from now on.
-    pub fn restyle(&mut self, mut dice: Dice) {
+    pub fn restyle(&mut self, mut rng: Dice) {
         let (setup, weights) = (self.simulator.setup, &mut self.weights);
         let has = |fault| setup.faults.has(fault);
         let stops = [Fault::Crash, Fault::PowerLoss, Fault::LoseDisk].map(has);
@@ -135,19 +144,19 @@ impl<'m> Scenes<'m> {
             (step::LOSE_DISK, of_stop * u32::from(stops[2])),
         ];
         for (kind, weight) in usual {
-            weights[kind.0] = weight * dice.pick(&[0, 1, 2, 4]);
+            weights[kind.0] = weight * rng.pick(&[0, 1, 2, 4]);
         }
         for kind in step::OPTIONAL.filter(|&kind| self.simulator.declares(Kind(kind))) {
-            weights[kind] = dice.pick(&[0, 0, 3, 12]);
+            weights[kind] = rng.pick(&[0, 0, 3, 12]);
         }
         weights[step::DELIVER.0] += 6;
         for &(kind, weight) in &self.options.weights {
             weights[kind.0] = weight.min(WEIGHT_MAX);
         }
-        self.keeps_copies = has(Fault::Duplicate) && dice.chance(1, 2);
-        self.holds_one_in = dice.pick(&[1, 2, 4]);
-        self.splits_one_in = dice.pick(&[2, 4, 8]);
-        self.dice = dice;
+        self.keeps_copies = has(Fault::Duplicate) && rng.chance(1, 4);
+        self.holds_one_in = rng.pick(&[1, 2, 4]);
+        self.splits_one_in = rng.pick(&[2, 4, 8]);
+        self.rng = rng;
     }
 
     /// The next step of this scene; `None` at its end.
@@ -164,7 +173,7 @@ impl<'m> Scenes<'m> {
             }
             (self.steps, self.active) = (self.steps + 1, step.node().unwrap_or(self.active));
             self.empty = 0;
-            return Some(vary(&self.simulator, world, step, &mut self.dice));
+            return Some(vary(&self.simulator, world, step, &mut self.rng));
         }
         None
     }
@@ -191,35 +200,38 @@ impl<'m> Scenes<'m> {
         Some(Step::Duplicate { from, to, message: message.clone() })
     }
 
-    /// Ends the scene here. The next one mostly uses the moment.
-    pub fn interrupt(&mut self) {
+    /// Ends the scene here, and draws the next ones with another RNG. The first mostly uses the moment.
+    pub fn interrupt(&mut self, rng: Dice) {
+        self.restyle(rng);
         self.moves.clear();
-        self.is_interrupted = true;
+        self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
     }
 
     /// Draws anew which messages are late, and does one thing to the node that has taken the last step.
     fn plan_in_window(&mut self, world: &World, leader: Id) {
-        let (wire, node, dice) = (&world.shared.wire, self.active, &mut self.dice);
+        let (wire, node, rng) = (&world.shared.wire, self.active, &mut self.rng);
         if !self.simulator.is_fifo() {
             self.first_fresh = MessageId(0);
-            self.late = wire.messages().filter(|_| dice.chance(1, 2)).map(|it| it.id).collect();
+            self.late = wire.messages().filter(|_| rng.chance(1, 2)).map(|it| it.id).collect();
         }
-        match dice.below(6) {
+        match rng.below(6) {
             0 => {
-                let kind = dice.pick(&[step::CRASH, step::POWER_LOSS]);
+                let stops: SmallVec<[_; STOPS.len()]> =
+                    STOPS.into_iter().filter(|&it| self.simulator.declares(it)).collect();
+                let kind = pick(rng, &stops).copied().unwrap_or(step::CRASH);
                 self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
             }
             1 | 2 => {
                 let waiting: Vec<_> = wire.messages().filter(|it| it.to == node).collect();
-                self.moves.extend(pick(dice, &waiting).map(|it| Move::Late(it.id)));
+                self.moves.extend(pick(rng, &waiting).map(|it| Move::Late(it.id)));
             }
             3 => self.moves.push_back(Move::At(step::TIMEOUT, node)),
             _ => {}
         }
-        if dice.chance(1, 2) {
+        if rng.chance(1, 2) {
             self.moves.push_back(Move::At(step::WRITE, leader));
         }
-        self.moves.push_back(Move::Talk(dice.pick(&[0, 3, 60, 60])));
+        self.moves.push_back(Move::Talk(rng.pick(&[0, 3, 60, 60])));
     }
 
     /// Draws the next scene.
@@ -229,77 +241,68 @@ impl<'m> Scenes<'m> {
         self.empty += 1;
         // This style has nothing left to do, but another may.
         if self.empty >= EMPTY_MAX - RESTYLES {
-            self.restyle(self.dice.clone());
+            self.restyle(self.rng.clone());
         }
-        if self.is_interrupted || self.dice.chance(1, self.splits_one_in) {
+        if self.is_interrupted || self.rng.chance(1, self.splits_one_in) {
             self.split(leaders.last().copied());
         }
         let any = self.any_node();
-        let leader = pick(&mut self.dice, &leaders).copied().unwrap_or(any);
-        if std::mem::take(&mut self.is_interrupted) && self.dice.chance(3, 4) {
+        let leader = pick(&mut self.rng, &leaders).copied().unwrap_or(any);
+        if std::mem::take(&mut self.is_interrupted) {
             return self.plan_in_window(world, leader);
         }
         let outside = (setup.all() - self.side).first().unwrap_or(any);
-        let node = self.dice.pick(&[any, self.active, leader, outside]);
+        let node = self.rng.pick(&[any, self.active, leader, outside]);
         // On a FIFO link, a late message would block all others.
-        if self.dice.chance(1, self.holds_one_in) && !setup.is_fifo() {
+        if self.rng.chance(1, self.holds_one_in) && !setup.is_fifo() {
             self.first_fresh = wire.next_id();
             self.late.clear();
         }
-        let (mut rest, mut kind) = (self.dice.below(self.weights.iter().sum()), 0);
-        while kind + 1 < KINDS && rest >= self.weights[kind] {
-            rest -= self.weights[kind];
-            kind += 1;
-        }
-        let stopped = world.shared.stopped().into_iter().filter(|_| self.dice.chance(1, 2));
+        let kind = weighted(&mut self.rng, &self.weights).unwrap_or(KINDS - 1);
+        let stopped = world.shared.stopped().into_iter().filter(|_| self.rng.chance(1, 2));
         self.moves.extend(stopped.map(|node| Move::At(step::RESTART, node)));
         // A read that is wrongly served shows only at a leader that lags.
         let committed = standings.all().iter().map(|it| it.committed).max();
         for &leader in leaders.iter().filter(|&&it| Some(standings.of(it).committed) < committed) {
-            self.moves.extend(self.dice.chance(1, 2).then_some(Move::At(step::READ, leader)));
+            self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::READ, leader)));
         }
         match Kind(kind) {
             // The next scene meets a leader that has not done anything yet.
-            step::TIMEOUT if setup.log.is_some() && self.dice.chance(1, 3) => {
+            step::TIMEOUT if setup.log.is_some() && self.rng.chance(1, 3) => {
                 let epoch = leaders.last().map(|&leader| standings.of(leader).epoch);
                 return self.moves.extend([
                     Move::At(step::TIMEOUT, node),
                     Move::Election { steps: ELECTION_MAX, epoch },
                 ]);
             }
-            step::WAIT if self.dice.chance(2, 3) => {
-                (0..=self.dice.below(3))
+            step::WAIT if self.rng.chance(2, 3) => {
+                (0..=self.rng.below(3))
                     .for_each(|_| self.moves.extend([Move::Timer, Move::Talk(60)]));
             }
             step::TICK => self.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None }),
             step::WRITE => self.moves.push_back(Move::At(step::WRITE, leader)),
-            kind @ (step::CRASH
-            | step::POWER_LOSS
-            | step::UNEVEN_POWER_LOSS
-            | step::LOSE_DISK
-            | step::TORN_WRITE
-            | step::CORRUPTION) => {
+            kind if STOPS.contains(&kind) => {
                 self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
             }
             step::DELIVER => self.plan_late(world, node),
             kind => self.moves.push_back(Move::At(kind, node)),
         }
-        if Kind(kind) != step::TICK && self.dice.chance(1, 4) {
+        if Kind(kind) != step::TICK && self.rng.chance(1, 4) {
             self.plan_late(world, node);
         }
-        self.moves.push_back(Move::Talk(self.dice.pick(&[0, 0, 1, 2, 3, 5, 60, 60, 60, 60])));
+        self.moves.push_back(Move::Talk(self.rng.pick(&[0, 0, 1, 2, 3, 5, 60, 60, 60, 60])));
     }
 
     /// Delivers any one message, or the oldest ones that wait for a node.
     fn plan_late(&mut self, world: &World, node: Id) {
         let wire = &world.shared.wire;
         let waiting = wire.len() as u32;
-        if self.dice.chance(1, 2) {
-            let one = wire.messages().nth(self.dice.below(waiting) as usize);
+        if self.rng.chance(1, 2) {
+            let one = wire.messages().nth(self.rng.below(waiting) as usize);
             self.moves.extend(one.map(|it| Move::Late(it.id)));
         } else {
-            let some = self.dice.below(1 + waiting);
-            let oldest = wire.messages().take(self.dice.pick(&[waiting, some]) as usize);
+            let some = self.rng.below(1 + waiting);
+            let oldest = wire.messages().take(self.rng.pick(&[waiting, some]) as usize);
             self.moves.extend(oldest.filter(|it| it.to == node).map(|it| Move::Late(it.id)));
         }
     }
@@ -308,20 +311,20 @@ impl<'m> Scenes<'m> {
     fn split(&mut self, leader: Option<Id>) {
         self.side = self.simulator.all();
         let minority = ((self.simulator.nodes - 1) / 2).max(1);
-        for round in 0..if self.dice.chance(1, 4) { 0 } else { minority } {
+        for round in 0..if self.rng.chance(1, 4) { 0 } else { minority } {
             let any = self.any_node();
-            let out = leader.filter(|_| round == 0 && self.dice.chance(1, 2)).unwrap_or(any);
+            let out = leader.filter(|_| round == 0 && self.rng.chance(1, 2)).unwrap_or(any);
             self.side.remove(&out);
         }
     }
 
     fn any_node(&mut self) -> Id {
-        self.simulator.id(self.dice.below(self.simulator.hosts() as u32) as usize)
+        self.simulator.id(self.rng.below(self.simulator.hosts() as u32) as usize)
     }
 
     /// The nodes that take themselves for leaders, the latest last.
     fn leaders(&self, standings: &Standings) -> SmallVec<[Id; MAX_NODES]> {
-        let nodes = Id::all(if self.simulator.log.is_some() { self.simulator.nodes } else { 0 });
+        let nodes = Id::all(self.simulator.nodes);
         let mut leaders: SmallVec<_> = nodes.filter(|&node| standings.of(node).leads).collect();
         leaders.sort_unstable_by_key(|&node| (standings.of(node).epoch, node));
         leaders
@@ -331,7 +334,7 @@ impl<'m> Scenes<'m> {
         match planned {
             Move::Copied(step) => Some(step),
             Move::At(kind, node) => self.at(world, kind, node),
-            Move::Timer => next_timer(&self.simulator, world, self.side, &mut self.dice),
+            Move::Timer => next_timer(&self.simulator, world, self.side, &mut self.rng),
             Move::Election { steps, epoch } => {
                 let rest = Move::Election { steps: steps.checked_sub(1)?, epoch };
                 let log = Some(self.active)
@@ -368,7 +371,12 @@ impl<'m> Scenes<'m> {
         write: &mut Option<(Request, Id)>,
     ) -> Option<Step> {
         let clients = &world.shared.clients;
-        if write.is_some_and(|(write, _)| clients.waiting().all(|it| it != write)) {
+        let (has_log, services) = (self.simulator.log.is_some(), &world.shared.services);
+        // Without a log, only a refusal shows that a node does not lead.
+        if let Some((_, asked)) =
+            write.take_if(|(write, _)| clients.waiting().all(|it| it != *write))
+            && (has_log || services.of(asked).serves)
+        {
             return None;
         }
         let leader = self
@@ -376,17 +384,16 @@ impl<'m> Scenes<'m> {
             .into_iter()
             .rfind(|it| self.side.contains(it));
         // The protocol may have no leader.
-        let is_overdue =
-            write.is_none() && (self.simulator.log.is_none() || steps < 2 * PROGRESS_MAX / 3);
-        match leader
-            .or_else(|| self.side.first().filter(|_| is_overdue))
-            .filter(|_| self.simulator.has_writes)
-        {
+        let is_overdue = write.is_none()
+            && if has_log { steps < 2 * PROGRESS_MAX / 3 } else { self.rng.chance(2, 3) };
+        let replicas = self.side - [Id::CONTROLLER].into();
+        let any = replicas.iter().nth(self.rng.below(replicas.len() as u32) as usize);
+        match leader.or(any.filter(|_| is_overdue)).filter(|_| self.simulator.has_writes) {
             Some(node) if write.is_none_or(|(_, asked)| asked != node) => {
                 *write = Some((Request::Write(clients.next_value()?), node));
                 self.at(world, step::WRITE, node)
             }
-            _ => next_timer(&self.simulator, world, self.side, &mut self.dice),
+            _ => next_timer(&self.simulator, world, self.side, &mut self.rng),
         }
     }
 
@@ -398,14 +405,14 @@ impl<'m> Scenes<'m> {
             Step::Drift { slow } => [slow, self.simulator.all() - slow].contains(&[node].into()),
             _ => step.node().is_none_or(|it| it == node),
         });
-        pick(&mut self.dice, &candidates).cloned()
+        pick(&mut self.rng, &candidates).cloned()
     }
 
     /// A timer of 0 ticks, or a fresh message, within the side.
     fn talk(&mut self, world: &World) -> Option<Step> {
-        let Self { simulator, side, first_fresh, late, dice, .. } = self;
+        let Self { simulator, side, first_fresh, late, rng, .. } = self;
         if world.simulation.is_some() {
-            return dice.chance(7, 8).then_some(Step::Tick);
+            return rng.chance(7, 8).then_some(Step::Tick);
         }
         for node in side.iter().filter(|&node| world.runs(node)) {
             let timers = &world.hosts[simulator.place(node)].timers.set;
@@ -426,7 +433,7 @@ impl<'m> Scenes<'m> {
                 ready.push(it);
             }
         }
-        let &one = pick(dice, &ready)?;
+        let &one = pick(rng, &ready)?;
         // A step takes the oldest equal message. If that is a late one, this one takes its place.
         let mut older = wire.between(one.from, one.to).take_while(|it| it.place < one.place);
         let is_equal = |it| wire.content(it).is_message(wire.content(one));
@@ -447,8 +454,4 @@ impl Strategy for Scenes<'_> {
         }
         None
     }
-}
-
-fn pick<'a, T>(dice: &mut Dice, all: &'a [T]) -> Option<&'a T> {
-    all.get(dice.below(all.len() as u32) as usize)
 }

@@ -4,7 +4,8 @@
 //! the kind of its next step first, and then a step of that kind. Each run has its own weights (swarm testing), and its
 //! own priorities among links, which change a few times (as in PCT).
 
-use super::{MIXES, Strategy, next_timer, vary};
+use super::rng::{next_timer, vary, weighted};
+use super::{MIXES, Strategy};
 use crate::step::{self, KINDS};
 use crate::world::{InFlight, Simulator, World};
 use crate::{Id, Step};
@@ -29,7 +30,7 @@ const ALL_FAST: [Set<Id>; MAX_NODES + 1] = [Set::new(); MAX_NODES + 1];
 /// The random decisions of one run.
 pub(super) struct Steps<'m> {
     simulator: Simulator<'m>,
-    dice: Dice,
+    rng: Dice,
     /// Number of steps that are left.
     length: u32,
     weights: [u32; KINDS],
@@ -47,10 +48,10 @@ pub(super) struct Steps<'m> {
 }
 
 impl<'m> Steps<'m> {
-    pub fn new(simulator: Simulator<'m>, options: &SequenceOptions, mut dice: Dice) -> Self {
+    pub fn new(simulator: Simulator<'m>, options: &SequenceOptions, mut rng: Dice) -> Self {
         let mut weights = WEIGHTS;
         for (name, weight) in
-            options.profile.unwrap_or_else(|| dice.pick(&super::PROFILES[..MIXES])).weights
+            options.profile.unwrap_or_else(|| rng.pick(&super::PROFILES[..MIXES])).weights
         {
             let kind = Step::NAMES.iter().position(|kind| kind == name);
             weights[kind.expect("profiles name kinds of steps")] = *weight;
@@ -59,11 +60,11 @@ impl<'m> Steps<'m> {
         let (usual, declared) = weights.split_at_mut(step::OPTIONAL.start);
         let (progress, rest) = usual.split_at_mut(step::WRITE.0);
         let (optional, repairs) = rest.split_at_mut(step::HEAL.0 - step::WRITE.0);
-        swarm(optional, 5, &mut dice);
-        progress.iter_mut().chain(repairs).for_each(|weight| *weight *= dice.pick(&[1, 2, 4]));
+        swarm(optional, 5, &mut rng);
+        progress.iter_mut().chain(repairs).for_each(|weight| *weight *= rng.pick(&[1, 2, 4]));
         for (weight, kind) in declared.chunks_mut(1).zip(step::OPTIONAL) {
             if simulator.declares(Kind(kind)) {
-                swarm(weight, 3, &mut dice);
+                swarm(weight, 3, &mut rng);
             } else {
                 weight.fill(0);
             }
@@ -73,28 +74,27 @@ impl<'m> Steps<'m> {
         }
         Self {
             simulator,
-            length: dice.within(&options.operations),
+            length: rng.within(&options.operations),
             weights,
             slow: ALL_FAST,
-            changes_one_in: dice.pick(&[0, 8, 16, 32]),
-            early_one_in: dice.pick(&[1, 2, 4, 16]),
+            changes_one_in: rng.pick(&[0, 8, 16, 32]),
+            early_one_in: rng.pick(&[1, 2, 4, 16]),
             active: Id::new(0),
             candidates: Vec::with_capacity(32),
             ready: Vec::with_capacity(32),
             working: Vec::new(),
-            dice,
+            rng,
         }
     }
 
     /// Makes one node slow, or some links. Their messages wait, and arrive when they are stale.
     fn change_priorities(&mut self) {
-        let Self { simulator, dice, slow, .. } = self;
+        let Self { simulator, rng, slow, .. } = self;
         let node =
-            dice.chance(1, 2).then(|| simulator.id(dice.below(simulator.hosts() as u32) as usize));
+            rng.chance(1, 2).then(|| simulator.id(rng.below(simulator.hosts() as u32) as usize));
         for from in simulator.ids() {
-            let is_slow = |&to: &Id| {
-                node.map_or_else(|| dice.chance(1, 3), |node| from == node || to == node)
-            };
+            let is_slow =
+                |&to: &Id| node.map_or_else(|| rng.chance(1, 3), |node| from == node || to == node);
             slow[from.index()] = simulator.ids().filter(is_slow).collect();
         }
     }
@@ -103,24 +103,18 @@ impl<'m> Steps<'m> {
         let mut weights = self.weights;
         // The more messages wait, the sooner one arrives.
         weights[step::DELIVER.0] *= 1 + (world.shared.wire.len() as u32 / BACKLOG).min(8);
-        let mut total: u32 = weights.iter().sum();
-        while total > 0 {
-            let (mut rest, mut kind) = (self.dice.below(total), 0);
-            while rest >= weights[kind] {
-                rest -= weights[kind];
-                kind += 1;
-            }
+        while let Some(kind) = weighted(&mut self.rng, &weights) {
             let step = match Kind(kind) {
                 step::DELIVER => self.delivery(world),
-                step::TIMEOUT if !self.dice.chance(1, self.early_one_in) => {
-                    next_timer(&self.simulator, world, self.simulator.all(), &mut self.dice)
+                step::TIMEOUT if !self.rng.chance(1, self.early_one_in) => {
+                    next_timer(&self.simulator, world, self.simulator.all(), &mut self.rng)
                 }
                 kind => self.any(world, kind),
             };
             if step.is_some() {
                 return step;
             }
-            total -= std::mem::take(&mut weights[kind]);
+            weights[kind] = 0;
         }
         None
     }
@@ -143,7 +137,7 @@ impl<'m> Steps<'m> {
                 work.map(|index| (setup.id(place), index)).filter(|&(node, _)| world.runs(node)),
             );
         }
-        let index = self.dice.below((self.ready.len() + self.working.len()) as u32) as usize;
+        let index = self.rng.below((self.ready.len() + self.working.len()) as u32) as usize;
         match index.checked_sub(self.ready.len()) {
             None => Some(world.delivery(self.ready[index])),
             Some(index) => {
@@ -154,7 +148,7 @@ impl<'m> Steps<'m> {
 
     /// Any step of a kind. Requests prefer a leader, and faults the active node.
     fn any(&mut self, world: &World, kind: Kind) -> Option<Step> {
-        let Self { simulator, dice, candidates, active, .. } = self;
+        let Self { simulator, rng, candidates, active, .. } = self;
         candidates.clear();
         world.offer_kind(*simulator, kind, candidates);
         let is_request =
@@ -173,11 +167,11 @@ impl<'m> Steps<'m> {
             _ => step.node() == Some(*active),
         };
         let prefers =
-            if is_request { dice.chance(7, 8) } else { kind != step::TIMEOUT && dice.chance(1, 3) };
+            if is_request { rng.chance(7, 8) } else { kind != step::TIMEOUT && rng.chance(1, 3) };
         if prefers && candidates.iter().any(is_preferred) {
             candidates.retain(is_preferred);
         }
-        let index = dice.below(candidates.len() as u32) as usize;
+        let index = rng.below(candidates.len() as u32) as usize;
         (!candidates.is_empty()).then(|| candidates.swap_remove(index))
     }
 }
@@ -185,7 +179,7 @@ impl<'m> Steps<'m> {
 impl Strategy for Steps<'_> {
     fn next(&mut self, world: &World) -> Option<Step> {
         self.length = self.length.checked_sub(1)?;
-        if self.changes_one_in > 0 && self.dice.chance(1, self.changes_one_in) {
+        if self.changes_one_in > 0 && self.rng.chance(1, self.changes_one_in) {
             self.change_priorities();
         }
         let step = self.draw(world).or_else(|| {
@@ -194,6 +188,6 @@ impl Strategy for Steps<'_> {
             self.draw(world)
         })?;
         self.active = step.node().unwrap_or(self.active);
-        Some(vary(&self.simulator, world, step, &mut self.dice))
+        Some(vary(&self.simulator, world, step, &mut self.rng))
     }
 }

@@ -1,6 +1,5 @@
 //! The operations of a run.
 
-mod kind;
 mod names;
 mod spelling;
 

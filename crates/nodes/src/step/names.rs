@@ -1,5 +1,6 @@
 //! Messages and timers as steps name them: by content, so that a name survives the removal of earlier steps.
 
+use crate::shape::{kind_by_text, kind_by_variant};
 use highwater_base::debug_text::beginning_of;
 use highwater_engine::symmetry::digest;
 use highwater_invariants::Stamped;
@@ -35,11 +36,20 @@ trait Content: Any + Debug + Send + Sync {
     fn message(&self) -> Option<&dyn Any>;
     fn equals(&self, other: &dyn Content) -> bool;
     fn digest(&self, is_renamed: bool) -> u128;
+
+    /// The kind, if it is known without the text.
+    fn kind(&self) -> Option<u32> {
+        None
+    }
 }
 
 impl<M: Eq + Hash + Debug + Send + Sync + 'static> Content for Stamped<M> {
     fn message(&self) -> Option<&dyn Any> {
         Some(&**self)
+    }
+
+    fn kind(&self) -> Option<u32> {
+        kind_by_variant(&**self)
     }
 
     fn equals(&self, other: &dyn Content) -> bool {
@@ -129,7 +139,7 @@ impl MessageName {
     pub(crate) fn kind(&self) -> u32 {
         let kind = &self.shared.kind;
         if kind.load(Relaxed) == 0 {
-            kind.store(super::kind::kind_of(self), Relaxed);
+            kind.store(self.shared.content.kind().unwrap_or_else(|| kind_by_text(self)), Relaxed);
         }
         kind.load(Relaxed)
     }

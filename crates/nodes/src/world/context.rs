@@ -147,6 +147,7 @@ impl Context<'_> {
             if let Some(story) = &mut self.story {
                 tell::answer(self.setup.place(self.id), request, &answer, story);
             }
+            self.shared.services.note(id, &answer);
             self.effects.answers.push((id, request, answer));
         }
     }

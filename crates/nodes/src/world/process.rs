@@ -35,6 +35,11 @@ pub(crate) trait Process: Any + Debug + Send + Sync {
     /// [`Node::summary`](crate::Node::summary), if it is up.
     fn summary(&self) -> Option<String>;
 
+    /// The node's [shape](crate::shape::shape), if it is plain data.
+    fn shape(&self) -> Option<u64> {
+        None
+    }
+
     /// [`Node::is_recovering`](crate::Node::is_recovering), if it is up.
     fn is_recovering(&self) -> bool {
         false

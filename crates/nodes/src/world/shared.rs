@@ -2,6 +2,7 @@
 
 use crate::clients::Clients;
 use crate::world::clocks::Clocks;
+use crate::world::services::Services;
 use crate::world::wire::Wire;
 use crate::{Fault, Id};
 use highwater_engine::collections::Set;
@@ -19,12 +20,13 @@ pub(crate) struct Shared {
     pub without_disk: Set<Id>,
     /// The time, for schedulers only: it limits no step, and is no part of the identity.
     pub now: u64,
+    pub services: Services,
     pub clocks: Option<Box<Clocks>>,
     /// `None` until a disk fails or a node stops itself.
     pub disks: Option<Box<Disks>>,
 }
 
-clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now } copied {} cloned { wire, clients, clocks, disks });
+clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now, services } copied {} cloned { wire, clients, clocks, disks });
 
 /// The faults of disks so far.
 #[derive(Clone, Debug, Default)]

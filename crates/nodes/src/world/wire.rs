@@ -1,7 +1,9 @@
 //! The simulator's network, used without its clock: a step decides which message arrives next.
 
 use crate::{Id, MessageName};
-use highwater_engine::sim::{Message, MessageId, Network, NetworkFault, Slot, Slots, Untraced};
+use highwater_engine::sim::{
+    Message, MessageId, Network, NetworkFault, Slot, Slots, Tick, Untraced,
+};
 use highwater_invariants::{NodeId, NodeSet, clone_in_place};
 use std::fmt;
 
@@ -37,6 +39,15 @@ pub(crate) struct InFlight {
     slot: Slot,
 }
 
+impl InFlight {
+    #[inline]
+    fn new((place, (_, message)): (usize, (Tick, &Message<Slot>))) -> Self {
+        let &Message { id, source, destination, payload } = message;
+        let (from, to) = (Id::new(source.index()), Id::new(destination.index()));
+        Self { place, id, from, to, slot: payload }
+    }
+}
+
 impl Wire {
     #[inline]
     pub fn len(&self) -> usize {
@@ -45,11 +56,13 @@ impl Wire {
 
     #[inline]
     pub fn messages(&self) -> impl Iterator<Item = InFlight> {
-        self.network.messages().enumerate().map(|(place, (_, message))| {
-            let &Message { id, source, destination, payload } = message;
-            let (from, to) = (Id::new(source.index()), Id::new(destination.index()));
-            InFlight { place, id, from, to, slot: payload }
-        })
+        self.network.messages().enumerate().map(InFlight::new)
+    }
+
+    /// The messages in reverse order.
+    #[inline]
+    pub fn newest(&self) -> impl Iterator<Item = InFlight> {
+        self.network.messages().enumerate().rev().map(InFlight::new)
     }
 
     /// The messages of one link, the oldest first.

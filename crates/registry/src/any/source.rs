@@ -33,6 +33,10 @@ impl<M: Checked> Source<AnyModel> for AnySource<M> {
         self.0.is_slow()
     }
 
+    fn generation_end(&self, index: u64) -> u64 {
+        self.0.generation_end(index)
+    }
+
     fn run(&self, job: &Job, range: Range<u64>) -> Batch {
         self.0.run(job, range)
     }

@@ -1,0 +1,84 @@
+//! The corpus: for each coverage feature, the shortest known run that reaches it.
+
+use super::features::{Family, Feature, Hit};
+use super::rng::weighted;
+use super::script::Segment;
+use highwater_base::dice::Dice;
+use std::collections::HashMap;
+use std::hash::{BuildHasherDefault, Hasher};
+
+/// One run in this number has no prefix.
+const NEW_ONE_IN: u32 = 16;
+
+/// A run continues the best of this number of random entries.
+const CANDIDATES: usize = 32;
+
+/// Continuing from a feature makes it as common as this number of hits do.
+const HITS_PER_USE: u32 = 4;
+
+#[derive(Default)]
+pub(super) struct Corpus {
+    /// By family, so that one with many features does not crowd out the others.
+    entries: [Vec<Entry>; Family::WEIGHTS.len()],
+    indices: HashMap<Feature, u32, BuildHasherDefault<Unhashed>>,
+}
+
+struct Entry {
+    /// The last segment of the run.
+    run: Segment,
+    /// How common the feature is. A run counts once.
+    hits: u32,
+    /// The last sequence that has reached it.
+    latest: u64,
+}
+
+impl Corpus {
+    pub fn add(&mut self, sequence: u64, Hit { feature, steps }: Hit) {
+        let run = Segment { sequence, until: steps };
+        let entries = &mut self.entries[feature.family()];
+        let index = *self.indices.entry(feature).or_insert(entries.len() as u32);
+        let Some(entry) = entries.get_mut(index as usize) else {
+            return entries.push(Entry { run, hits: 1, latest: sequence });
+        };
+        entry.hits += u32::from(std::mem::replace(&mut entry.latest, sequence) != sequence);
+        if steps < entry.run.until {
+            entry.run = run;
+        }
+    }
+
+    /// The last segment of a short run to a rare feature; `None` for a run without a prefix.
+    pub fn choose(&mut self, rng: &mut Dice) -> Option<Segment> {
+        if rng.chance(1, NEW_ONE_IN) {
+            return None;
+        }
+        let mut weights = Family::WEIGHTS;
+        for (weight, entries) in weights.iter_mut().zip(&self.entries) {
+            *weight *= u32::from(!entries.is_empty());
+        }
+        let entries = &mut self.entries[weighted(rng, &weights)?];
+        let candidates = (0..CANDIDATES).map(|_| rng.below(entries.len() as u32) as usize);
+        // The offsets keep one hit or one step from making a great difference.
+        let cost = |it: &Entry| (u64::from(it.hits) + 2) * (u64::from(it.run.until) + 4);
+        let best = candidates.min_by_key(|&index| cost(&entries[index]))?;
+        entries[best].hits += HITS_PER_USE;
+        Some(entries[best].run)
+    }
+}
+
+/// A feature is a digest already.
+#[derive(Default)]
+struct Unhashed(u64);
+
+impl Hasher for Unhashed {
+    fn finish(&self) -> u64 {
+        self.0 ^ self.0 >> 32
+    }
+
+    fn write(&mut self, _bytes: &[u8]) {
+        unreachable!("a feature is one word")
+    }
+
+    fn write_u64(&mut self, word: u64) {
+        self.0 = word;
+    }
+}

@@ -1,0 +1,238 @@
+//! Computes the coverage features of a run from its steps and states.
+
+use super::features::{Family, Hits};
+use crate::shape::words;
+use crate::standing::{Facts, Standing, Standings, mixed};
+use crate::world::{Effects, InFlight, Simulator, World};
+use crate::{Answer, Id, Step};
+use highwater_base::panics::caught;
+use highwater_engine::collections::Set;
+use highwater_engine::model::Operation;
+use highwater_invariants::MAX_NODES;
+
+/// Watches all steps of a run. Only new ones, after the prefix, have features.
+pub(super) struct Coverage<'m> {
+    simulator: Simulator<'m>,
+    standings: Standings,
+    /// The nodes whose standing may be out of date.
+    changed: Set<Id>,
+    nodes: [Watched; MAX_NODES + 1],
+    /// For each link: the number of the next message when its last one arrived, and the kind of that one.
+    arrived: [[(u32, u32); MAX_NODES + 1]; MAX_NODES + 1],
+    /// The input of the last step, if that is new.
+    input: Option<Input>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Watched {
+    /// Known only after the prefix.
+    shape: u64,
+    /// The numbers of the first messages after its last restart, in its epoch, and of its last step.
+    restarted: u32,
+    advanced: u32,
+    sent: u32,
+}
+
+#[derive(Clone, Copy)]
+struct Input {
+    node: Id,
+    kind: u64,
+    staleness: u64,
+}
+
+impl<'m> Coverage<'m> {
+    pub fn new(simulator: Simulator<'m>) -> Self {
+        let (standings, nodes, arrived, input) = Default::default();
+        Self { simulator, standings, changed: simulator.all(), nodes, arrived, input }
+    }
+
+    /// Brings the standings up to date, and returns them.
+    pub fn standings(&mut self, world: &World) -> &Standings {
+        for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
+            let standing = Standing::of_node(self.simulator, world, node);
+            if standing.epoch != self.standings.of(node).epoch {
+                let watched = &mut self.nodes[node.index()];
+                watched.advanced = watched.sent;
+            }
+            self.standings.set(node, standing);
+        }
+        &self.standings
+    }
+
+    pub fn end_prefix(&mut self, world: &World) {
+        self.standings(world);
+        for node in self.simulator.all() {
+            self.nodes[node.index()].shape = self.shape(world, node);
+        }
+    }
+
+    /// Of code that is no plain Rust data, only the summary is known.
+    fn shape(&self, world: &World, node: Id) -> u64 {
+        let process = &world.hosts[self.simulator.place(node)].process;
+        let shape = process.shape().filter(|_| self.simulator.hosted.is_none());
+        shape.or_else(|| process.summary().map(|summary| words(&summary))).unwrap_or(0)
+    }
+
+    pub fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
+        let (simulator, wire) = (self.simulator, &world.shared.wire);
+        // Without logs, a node's standing depends on the answers of others.
+        if simulator.log.is_none() || world.simulation.is_some() {
+            self.changed = simulator.all();
+        }
+        let node = step.node().filter(|_| !matches!(step, Step::Duplicate { .. }));
+        let (Some(node), next) = (node, wire.next_id().0 as u32) else { return };
+        self.changed.insert(node);
+        self.nodes[node.index()].sent = next;
+        let mut staleness = 0;
+        let kind = match *step {
+            Step::Deliver { from, to, ref message, .. } => {
+                if is_new && let Some(found) = wire.find(from, to, message, simulator.is_fifo()) {
+                    staleness = self.staleness(found);
+                }
+                self.arrived[from.index()][to.index()] = (next, message.kind());
+                message.kind().into()
+            }
+            Step::Timeout { ref timer, .. } => words(timer.as_str()),
+            Step::Act { ref action, .. } => words(action),
+            _ => step.kind().0 as u64,
+        };
+        if let Step::Restart { .. } = step {
+            self.nodes[node.index()].restarted = next;
+        }
+        self.input = is_new.then_some(Input { node, kind, staleness });
+    }
+
+    /// Adds the features of the last step.
+    pub fn after_step(&mut self, world: &World, hits: &mut Hits) {
+        let Some(Input { node, kind: input, staleness }) = self.input.take() else { return };
+        let (before, after) = (self.standings.of(node), self.standings(world).of(node));
+        let (wire, shape) = (&world.shared.wire, self.shape(world, node));
+        let watched = &mut self.nodes[node.index()];
+        let reshaped = shape.wrapping_sub(std::mem::replace(&mut watched.shape, shape));
+        let (change, first_sent) = (change(&before, &after), u64::from(watched.sent));
+        let kind = |it| u64::from(wire.content(it).kind());
+        let sent = wire.newest().take_while(|it| it.id.0 >= first_sent);
+        let sent = sent.fold(0, |kinds, it| kinds | 1 << (mixed(kind(it)) >> 58));
+        if (reshaped, change, sent) == (0, 0, 0) || !world.runs(node) {
+            return;
+        }
+        hits.add(Family::Transition, &[input, staleness, sent, change, reshaped]);
+        for late in wire.messages().filter(|&it| it.to == node && self.is_overtaken(world, it)) {
+            hits.add(Family::Overtaken, &[input, sent, change, kind(late)]);
+        }
+        if (reshaped, change) != (0, 0) {
+            for other in self.simulator.ids().filter(|&other| other != node) {
+                let of_other = self.nodes[other.index()].shape;
+                hits.add(Family::Pair, &[shape, of_other, self.relation(node, other)]);
+            }
+        }
+    }
+
+    /// Adds the features of the state after a scene.
+    pub fn after_scene(&mut self, world: &World, hits: &mut Hits) {
+        let (facts, wire) = (self.standings(world).facts(), &world.shared.wire);
+        let Self { simulator, standings, .. } = &*self;
+        hits.add(Family::State, &[facts.state()]);
+        if standings.all().iter().any(|it| !it.voters.is_empty()) {
+            add_voters(standings, facts.coarse(), hits);
+        }
+        // Real code would have to be replayed for each trial.
+        if world.shared.clocks.is_some() && !simulator.replica.is_replayed {
+            add_leases(*simulator, world, standings, hits);
+        }
+        let state = facts.coarse().state();
+        for message in wire.messages() {
+            let kind = wire.content(message).kind().into();
+            hits.add(Family::Message, &[state, kind, self.staleness(message)]);
+        }
+    }
+
+    /// How the logs of two nodes compare.
+    fn relation(&self, one: Id, other: Id) -> u64 {
+        let counts = |one: Id, other: Id| {
+            let it = self.standings.of(one);
+            it.isr.contains(other.into()) || it.voters.contains(&other)
+        };
+        let [a, b] = [one, other].map(|node| self.standings.of(node));
+        let facts = bits([a.leads, b.leads, counts(one, other), counts(other, one)]);
+        let orders = [a.epoch.cmp(&b.epoch), a.entries.cmp(&b.entries), a.last.cmp(&b.last)];
+        orders.into_iter().fold(facts, |word, order| word << 2 | (order as i8 + 1) as u64)
+    }
+
+    /// What has happened at the ends of a message since it was sent.
+    fn staleness(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
+        let [from, to] = [from, to].map(|node| self.nodes[node.index()]);
+        bits([from.advanced, from.restarted, to.restarted].map(|first| id.0 < first.into()))
+    }
+
+    /// Whether a message of another kind has arrived on the link since this one was sent.
+    fn is_overtaken(&self, world: &World, message: InFlight) -> bool {
+        let (next, kind) = self.arrived[message.from.index()][message.to.index()];
+        u64::from(next) > message.id.0 && kind != world.shared.wire.content(message).kind()
+    }
+}
+
+fn bits<const N: usize>(facts: [bool; N]) -> u64 {
+    facts.into_iter().fold(0, |bits, fact| bits << 1 | u64::from(fact))
+}
+
+/// What a step has done to a node's log.
+fn change(before: &Standing, after: &Standing) -> u64 {
+    bits([
+        after.epoch != before.epoch,
+        after.leads != before.leads,
+        after.entries > before.entries,
+        after.entries < before.entries,
+        after.last != before.last,
+        after.committed > before.committed,
+        after.compacted > before.compacted,
+        after.compacted > before.committed,
+        after.voters != before.voters,
+        after.isr.len() > before.isr.len(),
+        after.isr.len() < before.isr.len(),
+    ])
+}
+
+fn add_voters(standings: &Standings, facts: Facts, hits: &mut Hits) {
+    let nodes =
+        || Id::all(standings.all().len()).map(|node| (facts.of(node) as usize, standings.of(node)));
+    // A node whose last entry is committed has no change under way.
+    for (of_one, one) in
+        nodes().filter(|(_, it)| it.entries > it.committed && !it.voters.is_empty())
+    {
+        let later = nodes().filter(|(_, it)| it.last > one.last).count();
+        for (of_other, other) in nodes().filter(|(_, it)| it.voters != one.voters) {
+            let [all, fewer, more] =
+                [one.voters, one.voters - other.voters, other.voters - one.voters]
+                    .map(|it| it.len());
+            let is_settled = usize::from(other.entries == other.committed);
+            let numbers = [of_one, of_other, all, fewer, more, later, is_settled];
+            hits.add(Family::Voters, &numbers.map(|it| it as u64));
+        }
+    }
+}
+
+fn add_leases(simulator: Simulator<'_>, world: &World, standings: &Standings, hits: &mut Hits) {
+    let Some(read) = world.shared.clients.next_read() else { return };
+    for node in Id::all(simulator.nodes).filter(|&node| standings.of(node).leads) {
+        let leader = standings.of(node);
+        let later = |holds: &dyn Fn(&Standing) -> bool| {
+            standings.all().iter().filter(|it| it.epoch > leader.epoch && holds(it)).count()
+        };
+        let (step, mut effects) = (Step::Read { node, read, choice: 0 }, Effects::default());
+        if later(&|_| true) > 0 {
+            let _ = caught(|| world.clone().apply(simulator, &step, &mut effects, None));
+        }
+        if effects.answers.iter().any(|(_, _, answer)| *answer != Answer::Refused) {
+            let numbers = [
+                simulator.nodes,
+                leader.voters.len(),
+                later(&|_| true),
+                later(&|it| it.entries >= leader.entries),
+                later(&|it| it.leads),
+                later(&|it| it.committed > leader.committed),
+            ];
+            hits.add(Family::Lease, &numbers.map(|it| it as u64));
+        }
+    }
+}

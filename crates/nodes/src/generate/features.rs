@@ -1,0 +1,63 @@
+//! Coverage features, and those that one run has reached.
+//!
+//! A state has several features, such as one for each kind of message in flight. If all kinds together made one feature,
+//! nearly every state would have a new one.
+
+use crate::standing::mixed;
+
+/// What a feature consists of.
+#[derive(Clone, Copy)]
+pub(super) enum Family {
+    /// The abstract state.
+    State,
+    /// A coarser one, with a kind of message in flight, and what has happened at its ends since it was sent.
+    Message,
+    /// Two nodes that know different voters.
+    Voters,
+    /// With clocks: a leader that would answer a read at once, and how far others have gone without it.
+    Lease,
+    /// A kind of input, with the kinds of messages that the node has sent, and the change of its log and its shape.
+    Transition,
+    /// Such a step, with a kind of message to that node which a later one has overtaken.
+    Overtaken,
+    /// The shapes of two nodes, and how their logs compare.
+    Pair,
+}
+
+impl Family {
+    /// How often a run continues from a feature of each family.
+    pub const WEIGHTS: [u32; 7] = [1, 2, 2, 2, 1, 1, 2];
+}
+
+/// A digest, with its family in the last three bits.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) struct Feature(u64);
+
+impl Feature {
+    pub const fn family(self) -> usize {
+        (self.0 & 7) as usize
+    }
+}
+
+/// A feature that a run has reached, after this number of steps.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Hit {
+    pub feature: Feature,
+    pub steps: u32,
+}
+
+/// The hits of a run, in order.
+#[derive(Default)]
+pub(super) struct Hits {
+    pub all: Vec<Hit>,
+    /// Number of steps so far.
+    pub steps: u32,
+}
+
+impl Hits {
+    #[inline]
+    pub fn add(&mut self, family: Family, parts: &[u64]) {
+        let digest = parts.iter().fold(0, |digest, part| mixed(digest ^ part));
+        self.all.push(Hit { feature: Feature(digest << 3 | family as u64), steps: self.steps });
+    }
+}

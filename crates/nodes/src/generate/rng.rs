@@ -1,0 +1,65 @@
+//! Random decisions that the strategies share.
+
+use crate::setup::Setup;
+use crate::world::World;
+use crate::{Id, Step};
+use highwater_base::dice::Dice;
+use highwater_engine::collections::Set;
+
+/// The index of a weight, drawn in proportion to it; `None` if all are 0.
+#[inline]
+pub(super) fn weighted(rng: &mut Dice, weights: &[u32]) -> Option<usize> {
+    let (drawn, mut sum) = (rng.below(weights.iter().sum()), 0);
+    weights.iter().position(|&weight| {
+        sum += weight;
+        drawn < sum
+    })
+}
+
+/// One of these, unless there is none.
+#[inline]
+pub(super) fn pick<'a, T>(rng: &mut Dice, all: &'a [T]) -> Option<&'a T> {
+    all.get(rng.below(all.len() as u32) as usize)
+}
+
+/// Draws the choice of an offered step. Sometimes it also lengthens a wait or delays an I/O error beyond what is
+/// offered: code may compare its clock with any duration, and a step may make any number of writes.
+#[inline]
+pub(super) fn vary(setup: &Setup, world: &World, mut step: Step, rng: &mut Dice) -> Step {
+    match &mut step {
+        Step::Wait { ticks } if rng.chance(1, 4) => {
+            *ticks =
+                (u16::MAX >> rng.pick(&[0, 0, 0, 1, 2, 3, 4, 6, 8])).min(world.slack_ticks(setup));
+        }
+        Step::IoError { after, .. } if rng.chance(1, 3) => {
+            let end = rng.pick(&[8, 8, 16, 16, 64, 255]);
+            *after = rng.below(end) as u8;
+        }
+        _ => {}
+    }
+    setup.draw_choice(step, rng)
+}
+
+/// The next timer of these nodes by a true clock. Each may be late by half its length, as timers of elections are.
+pub(super) fn next_timer(
+    setup: &Setup,
+    world: &World,
+    nodes: Set<Id>,
+    rng: &mut Dice,
+) -> Option<Step> {
+    let mut next = None;
+    for node in nodes.iter().filter(|&node| world.runs(node)) {
+        for (index, timer) in world.hosts[setup.place(node)].timers.set.iter().enumerate() {
+            if !world.can_fire(setup, node, timer) {
+                continue;
+            }
+            let due = timer.due + u64::from(rng.below(1 + u32::from(timer.ticks) / 2));
+            next = next.filter(|&(earlier, _, _)| earlier <= due).or(Some((due, node, index)));
+        }
+    }
+    // With clocks, a timer of another node may have to fire first.
+    if next.is_none() && world.shared.clocks.is_some() && nodes != setup.all() {
+        return next_timer(setup, world, setup.all(), rng);
+    }
+    next.map(|(_, node, index)| world.timeout(setup, node, index))
+}

@@ -1,0 +1,38 @@
+//! What clients have seen of each node. In a model without logs, a search infers leaders and their progress from it.
+
+use crate::{Answer, Id};
+use highwater_invariants::MAX_NODES;
+
+/// For schedulers only: it limits no step, and is no part of the identity.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Services {
+    nodes: [Service; MAX_NODES + 1],
+    /// The node that has acknowledged the last write.
+    latest: Option<Id>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Service {
+    /// Whether its last answer was no refusal.
+    pub serves: bool,
+    /// At its last acknowledgement: how often the acknowledging node had changed, and the number of acknowledged writes.
+    pub turn: u8,
+    pub writes: u16,
+}
+
+impl Services {
+    pub fn of(&self, node: Id) -> Service {
+        self.nodes[node.index()]
+    }
+
+    pub fn note(&mut self, node: Id, answer: &Answer) {
+        if *answer == Answer::Done {
+            let before = self.latest.replace(node);
+            let Service { turn, writes, .. } = before.map(|it| self.of(it)).unwrap_or_default();
+            let turn = turn.saturating_add(u8::from(before != Some(node)));
+            self.nodes[node.index()] = Service { serves: true, turn, writes: writes + 1 };
+        } else {
+            self.nodes[node.index()].serves = *answer != Answer::Refused;
+        }
+    }
+}
