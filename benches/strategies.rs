@@ -86,7 +86,7 @@ fn main() {
     model.settings.rules = Rules::of(Variant::Hardened);
     let strategies = strategies();
     let names = strategies.iter().map(|(name, _)| format!(" {name} |"));
-    println!("| guard |{}\n|-|{}", names.collect::<String>(), "-:|".repeat(strategies.len()));
+    println!("| rule |{}\n|-|{}", names.collect::<String>(), "-:|".repeat(strategies.len()));
     let mut sums = vec![(0, 0); strategies.len()];
     for rule in IsrModel::rules().iter().filter(|rule| rule.is_on(&model) == Some(true)) {
         let rules = rule.taken_from(&model).settings.rules;

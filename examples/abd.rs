@@ -132,5 +132,5 @@ pub(crate) fn model() -> Nodes<Replica> {
 }
 
 pub(crate) fn main() -> ExitCode {
-    Lab::new().lively(model()).main()
+    Lab::new().model_with_liveness(model()).main()
 }

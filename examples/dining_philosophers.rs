@@ -115,7 +115,7 @@ impl StateMachine for DiningPhilosophers {
     }
 }
 
-impl Lively for DiningPhilosophers {
+impl Liveness for DiningPhilosophers {
     const PROMISES: &'static [Promise<Self>] = &[
         // Promises to those in a special position: the first, who starts with both forks, and the two neighbours.
         always_eventually("the-first-eats", |_, table: &Table| !table.is_hungry[0]),
@@ -134,5 +134,5 @@ impl Lively for DiningPhilosophers {
 }
 
 fn main() -> ExitCode {
-    Lab::new().lively(DiningPhilosophers { philosophers: 5 }).main()
+    Lab::new().model_with_liveness(DiningPhilosophers { philosophers: 5 }).main()
 }

@@ -1,4 +1,4 @@
-//! A log with a fixed leader, which commits an entry once a majority has it. `docs/nodes.md` builds this program.
+//! A log with a fixed leader, which commits an entry once a majority has it. `docs/guides/your-protocol.md` builds this program.
 
 use highwater::{nodes::*, prelude::*};
 
@@ -95,5 +95,5 @@ fn model() -> Nodes<Replica> {
 }
 
 fn main() -> ExitCode {
-    Lab::new().lively(model()).main()
+    Lab::new().model_with_liveness(model()).main()
 }

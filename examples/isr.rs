@@ -10,5 +10,5 @@ use highwater::{isr_fetch, prelude::*};
 
 pub(crate) fn main() -> ExitCode {
     // The scenario files of this program have this name.
-    Lab::new().lively(isr_fetch::model().named("isr")).main()
+    Lab::new().model_with_liveness(isr_fetch::model().named("isr")).main()
 }

@@ -78,7 +78,7 @@ impl StateMachine for LaggingReplicas {
     }
 }
 
-impl Lively for LaggingReplicas {
+impl Liveness for LaggingReplicas {
     const PROMISES: &'static [Promise<Self>] = &[
         // This is violated: a replica may leave out one record in every copy.
         always_eventually("the-first-two-are-equal", |_, logs: &List<u8, 6>| logs[0] == logs[1]),
@@ -102,5 +102,5 @@ impl Lively for LaggingReplicas {
 }
 
 fn main() -> ExitCode {
-    Lab::new().lively(LaggingReplicas { replicas: 3, lag: 3 }).main()
+    Lab::new().model_with_liveness(LaggingReplicas { replicas: 3, lag: 3 }).main()
 }

@@ -239,5 +239,5 @@ pub(crate) fn model() -> Nodes<Peer> {
 }
 
 pub(crate) fn main() -> ExitCode {
-    Lab::new().lively(model()).main()
+    Lab::new().model_with_liveness(model()).main()
 }

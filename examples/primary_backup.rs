@@ -1,4 +1,4 @@
-//! A primary and its backup, as `docs/your-own-model.md` builds them: how an acknowledged write is lost.
+//! A primary and its backup, as `docs/guides/state-machine.md` builds them: how an acknowledged write is lost.
 
 use highwater::prelude::*;
 

@@ -129,7 +129,7 @@ impl StateMachine for RaftElection {
     }
 }
 
-impl Lively for RaftElection {
+impl Liveness for RaftElection {
     const PROMISES: &'static [Promise<Self>] =
         &[always_eventually("there-is-a-leader", |_, nodes: &List<Node, 7>| {
             nodes.iter().any(|node| node.role == Role::Leader)
@@ -144,5 +144,7 @@ impl Lively for RaftElection {
 }
 
 fn main() -> ExitCode {
-    Lab::new().lively(RaftElection { nodes: 3, terms_apart: 2, timeouts_apart: true }).main()
+    Lab::new()
+        .model_with_liveness(RaftElection { nodes: 3, terms_apart: 2, timeouts_apart: true })
+        .main()
 }

@@ -95,7 +95,7 @@ impl StateMachine for RingElection {
     }
 }
 
-impl Lively for RingElection {
+impl Liveness for RingElection {
     const PROMISES: &'static [Promise<Self>] = &[leads_to(
         "somebody-wins",
         |_, nodes: &List<Node, 7>| nodes.iter().any(|node| node.standing == Standing::Stands),
@@ -113,5 +113,5 @@ impl Lively for RingElection {
 }
 
 fn main() -> ExitCode {
-    Lab::new().lively(RingElection { nodes: 3 }).main()
+    Lab::new().model_with_liveness(RingElection { nodes: 3 }).main()
 }

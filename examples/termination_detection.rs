@@ -98,7 +98,7 @@ impl StateMachine for TerminationDetection {
     }
 }
 
-impl Lively for TerminationDetection {
+impl Liveness for TerminationDetection {
     const PROMISES: &'static [Promise<Self>] = &[leads_to(
         "termination-is-detected",
         |_, ring: &Ring| ring.has_terminated(),
@@ -111,5 +111,5 @@ impl Lively for TerminationDetection {
 }
 
 fn main() -> ExitCode {
-    Lab::new().lively(TerminationDetection { nodes: 3 }).main()
+    Lab::new().model_with_liveness(TerminationDetection { nodes: 3 }).main()
 }

@@ -1,10 +1,24 @@
 //! Highwater checks protocols, above all replicated logs. Every engine runs the same model: random search, exhaustive
 //! exploration, fuzzing and property tests.
 //!
+//! # Start here
+//!
+//! The manual, in `docs/`, has a guide for each task. These are the items that most programs need:
+//!
+//! | to | use |
+//! |-|-|
+//! | write a protocol as nodes | [`Node`](nodes::Node) and its [`Io`](nodes::Io) |
+//! | check the invariants of its log | [`LogNode`](nodes::LogNode) and [`LogView`](nodes::LogView) |
+//! | make a cluster of them, and choose its faults | [`Nodes`](nodes::Nodes) and [`Fault`](nodes::Fault) |
+//! | declare rules and parameters | [`model!`](declare_model) |
+//! | write any other design | [`StateMachine`](machine::StateMachine) and [`Property`](property::Property) |
+//! | get all commands, or run them in a test | [`Lab`](lab::Lab) |
+//! | write a property test or a fuzz target | [`strategy::check`] and [`fuzz::check`] |
+//! | drive the built-in partition by hand | [`IsrGroup`](isr::IsrGroup) |
+//!
 //! # Your own model
 //!
-//! The guide, `docs/your-own-model.md`, builds one step by step. It depends on `highwater-light`, which has the same
-//! paths without the built-in protocols, and builds faster.
+//! The crate `highwater-light` has these modules without the built-in protocols, and builds faster.
 //!
 //! * [`prelude`]: everything that a model needs, in one import.
 //! * [`nodes`]: a protocol as its nodes, with generated faults, clients, the invariants of a log, and pictures.
@@ -63,7 +77,7 @@ pub use highwater_isr_fetch as isr_fetch;
 #[cfg(feature = "protocols")]
 pub use highwater_kafka::kraft;
 pub use highwater_light::invariants;
-#[doc = include_str!("../docs/traces.md")]
+#[doc = include_str!("../docs/reference/traces.md")]
 #[doc(inline)]
 pub use highwater_light::trace;
 #[doc(hidden)]
@@ -97,5 +111,10 @@ pub mod kafka {
 
 /// The examples of the manual, as tests.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/testing.md")]
+#[doc = include_str!("../docs/reference/testing.md")]
 pub struct Testing;
+
+/// The harness of the guide must compile.
+#[cfg(doctest)]
+#[doc = include_str!("../docs/guides/your-code.md")]
+pub struct YourCode;

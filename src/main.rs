@@ -13,13 +13,13 @@ fn main() -> ExitCode {
             "highwater",
             "A property-based model checker and fuzzer for Kafka-style ISR replication",
         )
-        .guests(highwater_isr::guests())
-        .guest(isr_fetch::registration())
-        .guests(highwater_kafka::guests())
-        .guests([
-            async_primary::guest().into_any(),
-            wal::guest().into_any(),
-            raft::guest().into_any(),
+        .register_all(highwater_isr::registrations())
+        .register(isr_fetch::registration())
+        .register_all(highwater_kafka::registrations())
+        .register_all([
+            async_primary::registration().into_any(),
+            wal::registration().into_any(),
+            raft::registration().into_any(),
         ])
         .system(KAFKA)
         .command::<kip::Ladder>()

@@ -1,4 +1,4 @@
-//! Every test file is run, and `docs/architecture.md` draws the true dependencies of the crates.
+//! Every test file is run, and `docs/internals/architecture.md` draws the true dependencies of the crates.
 
 use crate::support::files::{files, project};
 use std::collections::{BTreeMap, BTreeSet};
@@ -84,7 +84,7 @@ fn the_picture_of_the_crates_is_true() {
         arrows
             .extend(named.iter().filter(|to| !by_another(to)).map(|to| format!("{from} --> {to}")));
     }
-    let page = fs::read_to_string(project("docs/architecture.md")).unwrap();
+    let page = fs::read_to_string(project("docs/internals/architecture.md")).unwrap();
     let drawn = page.lines().map(str::trim).filter(|line| line.contains(" --> "));
     assert_eq!(arrows, drawn.map(str::to_owned).collect());
 }

@@ -1,6 +1,6 @@
 //! Measures how soon `search` finds known bugs: `cargo bench -p highwater-benches --bench bugs -- --help`.
 //!
-//! `docs/performance.md` describes the method. It reads processor time with `getrusage`, so it requires Unix.
+//! `docs/reference/performance.md` describes the method. It reads processor time with `getrusage`, so it requires Unix.
 
 mod peers;
 mod program;

@@ -3,11 +3,11 @@
 
 #![no_main]
 
-use highwater_async_primary::{AsyncPrimaryModel, guest};
+use highwater_async_primary::{AsyncPrimaryModel, registration};
 use highwater_fuzzing::check;
 use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<AsyncPrimaryModel> = LazyLock::new(|| *guest().strict());
+static MODEL: LazyLock<AsyncPrimaryModel> = LazyLock::new(|| *registration().strict());
 
 fuzz_target!(|bytes: &[u8]| check(&*MODEL, bytes));

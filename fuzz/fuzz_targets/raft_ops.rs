@@ -3,10 +3,10 @@
 #![no_main]
 
 use highwater_fuzzing::check;
-use highwater_raft::{RaftModel, guest};
+use highwater_raft::{RaftModel, registration};
 use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<RaftModel> = LazyLock::new(|| *guest().strict());
+static MODEL: LazyLock<RaftModel> = LazyLock::new(|| *registration().strict());
 
 fuzz_target!(|bytes: &[u8]| check(&*MODEL, bytes));

@@ -3,10 +3,10 @@
 #![no_main]
 
 use highwater_fuzzing::check;
-use highwater_wal::{WalModel, guest};
+use highwater_wal::{WalModel, registration};
 use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<WalModel> = LazyLock::new(|| *guest().strict());
+static MODEL: LazyLock<WalModel> = LazyLock::new(|| *registration().strict());
 
 fuzz_target!(|bytes: &[u8]| check(&*MODEL, bytes));

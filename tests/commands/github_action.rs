@@ -174,11 +174,11 @@ fn the_headline_fits_the_command_and_files_are_kept() {
 
 #[test]
 fn the_workflow_of_the_guide_runs_a_users_program() {
-    let guide = include_str!("../../docs/testing.md");
+    let guide = include_str!("../../docs/reference/testing.md");
     let input = |name| guide.lines().find_map(|line| line.trim().strip_prefix(name)).unwrap();
     let job = tempfile::tempdir().unwrap();
     let mut install = step(&job, "action-install");
-    // As `cargo add` writes it in docs/nodes.md.
+    // As `cargo add` writes it in docs/guides/your-protocol.md.
     let dependency = r#"highwater = { version = "0.1.0", path = "../highwater/crates/light", package = "highwater-light" }"#;
     fs::write(job.path().join("repository/Cargo.toml"), dependency).unwrap();
     // A real build takes minutes.

@@ -39,7 +39,7 @@ fn findings_have_the_given_parameters() {
 
 #[test]
 fn other_parameters_are_drawn_so_that_they_fit() {
-    let registered = isr::guest().into_any();
+    let registered = isr::registration().into_any();
     let mut model = IsrModel::default();
     (model.settings.nodes, model.settings.min_insync_replicas) = (4, 4);
     let mut model = AnyModel::new(model);

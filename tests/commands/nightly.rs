@@ -17,11 +17,11 @@ use predicates::str::contains;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-struct Place {
+struct Folder {
     folder: tempfile::TempDir,
 }
 
-impl Place {
+impl Folder {
     /// A folder with a corpus and a fuzz crate, and scripts for `cargo` and `gh`.
     fn new() -> Self {
         let place = Self { folder: tempfile::tempdir().unwrap() };
@@ -131,7 +131,7 @@ const NOTHING_FOUND: &str = "echo '#2 DONE cov: 77 ft: 99 corp: 3/9b' >&2\n\
 
 #[test]
 fn a_clean_night_reports_its_stages() {
-    let place = Place::new();
+    let place = Folder::new();
     place.script("cargo", NOTHING_FOUND);
     let out = place.complete_nightly("out", "1", &[]).code(0).stderr("");
     let printed = out.text();
@@ -162,7 +162,7 @@ fn a_clean_night_reports_its_stages() {
 
 #[test]
 fn totals_of_clean_nights_add_up() {
-    let place = Place::new();
+    let place = Folder::new();
     let night = |seed: &str| {
         let output =
             place.complete_nightly("out", seed, &["--no-fuzz"]).code(0).get_output().clone();
@@ -192,7 +192,7 @@ fn totals_of_clean_nights_add_up() {
 
 #[test]
 fn violations_are_shrunk_and_saved_once() {
-    let place = Place::new();
+    let place = Folder::new();
     let printed = place.complete_nightly("out", "1", broken()).code(1).text();
     let lines: Vec<_> = printed.lines().collect();
     assert!(lines.len() <= 50 && !printed.contains('<'), "{printed}");
@@ -222,7 +222,7 @@ fn violations_are_shrunk_and_saved_once() {
 
 #[test]
 fn fuzz_findings_become_scenarios() {
-    let place = Place::new();
+    let place = Folder::new();
     std::fs::write(place.path("violating"), violating()).unwrap();
     // Finds operations that violate something, and bytes on which another target panics.
     place.script(
@@ -253,7 +253,7 @@ fn fuzz_findings_become_scenarios() {
 fn fuzz_targets_use_all_threads() {
     // Each target waits until all three have begun, for at most `tries` tries, and reports how many had.
     let begun = |threads: &str, tries: &str| {
-        let place = Place::new();
+        let place = Folder::new();
         place.script(
             "cargo",
             r#"case "$*" in *" build "*) exit 0;; esac
@@ -281,7 +281,7 @@ fn fuzz_targets_use_all_threads() {
 
 #[test]
 fn a_missing_stage_makes_a_night_incomplete() {
-    let place = Place::new();
+    let place = Folder::new();
     place.script("cargo", "echo 'error: no such command: `fuzz`' >&2; exit 101");
     place.nightly(&["--variant", "hardened"]).assert().code(3).stdout(
         contains("incomplete: hardened")
@@ -304,7 +304,7 @@ fn a_missing_stage_makes_a_night_incomplete() {
 
 #[test]
 fn a_changed_regression_is_a_finding() {
-    let place = Place::new();
+    let place = Folder::new();
     let file = place.path("corpus/regressions/published-recovery-replica-stays-out.json");
     let content = std::fs::read_to_string(&file).unwrap();
     std::fs::write(&file, content.replace("\"published\"", "\"hardened\"")).unwrap();
@@ -319,7 +319,7 @@ fn a_changed_regression_is_a_finding() {
 
 #[test]
 fn bad_input_is_refused_before_anything_runs() {
-    let place = Place::new();
+    let place = Folder::new();
     let refused = |arguments: &[&str], reason: &str| {
         place.highwater(arguments).assert().code(2).stderr(contains(reason));
     };
@@ -349,7 +349,7 @@ fn bad_input_is_refused_before_anything_runs() {
 
 #[test]
 fn shards_search_disjoint_sequences_and_merge() {
-    let place = Place::new();
+    let place = Folder::new();
     for shard in ["1/2", "2/2"] {
         let out = format!("out-{}", &shard[..1]);
         let arguments = [broken(), &["--shard", shard]].concat();
@@ -390,7 +390,7 @@ fn shards_search_disjoint_sequences_and_merge() {
 
 #[test]
 fn missing_shards_and_corpora_are_not_clean() {
-    let place = Place::new();
+    let place = Folder::new();
     place.complete_nightly("out", "1", &["--no-fuzz", "--shard", "2/4"]).code(0);
     place.highwater(&["report", "nightly", "out/summary.json"]).assert().code(3).stdout(
         contains("# Highwater nightly: incomplete")
@@ -421,7 +421,7 @@ fn missing_shards_and_corpora_are_not_clean() {
 
 #[test]
 fn findings_of_earlier_nights_are_not_repeated() {
-    let place = Place::new();
+    let place = Folder::new();
     place.script("cargo", NOTHING_FOUND);
     std::fs::create_dir_all(place.path("out/artifacts/isr_ops")).unwrap();
     std::fs::write(place.path("out/artifacts/isr_ops/crash-old"), violating()).unwrap();
@@ -430,7 +430,7 @@ fn findings_of_earlier_nights_are_not_repeated() {
 
 #[test]
 fn each_new_signature_opens_one_issue() {
-    let place = Place::new();
+    let place = Folder::new();
     place.complete_nightly("out", "1", broken()).code(1);
     let signatures: Vec<_> =
         place.result().findings.into_iter().map(|finding| finding.signature).collect();

@@ -111,7 +111,7 @@ impl Model for Counter {
     }
 }
 
-impl Lively for Counter {
+impl Liveness for Counter {
     const PROMISES: &'static [Promise<Self>] = &[eventually("it-is-20", |_, count| *count == 20)];
 
     fn fairness(&self) -> Vec<Fairness<Self>> {

@@ -5,7 +5,7 @@ use crate::support::files::copy_of;
 use assert_cmd::Command;
 use highwater::explore::{Bounds, Checkpoint};
 use highwater::isr::{IsrModel, Rules, Settings, Variant};
-use highwater::live::{Ended, LiveReport, Lively, report, report_with};
+use highwater::live::{Ended, LiveReport, Liveness, report, report_with};
 use highwater::model::{Checked, Model, without};
 use highwater_base::test_size::sized;
 use predicates::str::contains;
@@ -25,7 +25,7 @@ fn bounds() -> Bounds {
     Bounds::parse::<IsrModel>(BOUNDS).unwrap()
 }
 
-fn go_on_with<M: Lively + Checked>(
+fn go_on_with<M: Liveness + Checked>(
     checkpoint: &Checkpoint,
     (model, bounds): (&M, &Bounds),
     go_on: &dyn Fn(usize) -> bool,
@@ -34,7 +34,7 @@ fn go_on_with<M: Lively + Checked>(
 }
 
 /// Interrupts the check repeatedly after a number of steps, and returns the number of interruptions.
-fn in_several_goes<M: Lively + Checked>(
+fn in_several_goes<M: Liveness + Checked>(
     of: (&M, &Bounds),
     asked_max: usize,
 ) -> (usize, LiveReport) {

@@ -119,10 +119,10 @@ fn an_invalid_goal_is_refused_with_a_reason() {
     assert!(Goal::parse("HW >= two").unwrap_err().contains("\"two\""));
 }
 
-/// `docs/explorer.md` is correct.
+/// `docs/reference/explorer.md` is correct.
 #[test]
 fn the_tour_of_the_explorer_is_correct() {
-    const TOUR: &str = include_str!("../../docs/explorer.md");
+    const TOUR: &str = include_str!("../../docs/reference/explorer.md");
     let file = project("corpus/regressions/kip-101-strong-isr.json");
     let file = ScenarioFile::read(&KipModel::of(Preset::Kip101), &file).unwrap();
     let eighth = going_on(&file, Some(8), &[]).unwrap();

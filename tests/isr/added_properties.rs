@@ -29,7 +29,7 @@ fn hardened(hw: Hw) -> IsrModel {
 }
 
 fn lab(model: IsrModel) -> Lab {
-    Lab::new().guest(model.with_properties::<Mine>().registration())
+    Lab::new().register(model.with_properties::<Mine>().registration())
 }
 
 /// Searches for a violation, and replays it. Returns the report and the scenario file.
@@ -76,7 +76,7 @@ fn true_properties_are_clean_and_add_no_states() {
 /// The report shows what is forwarded: the generator, shrinking, pictures and the preventing rule.
 #[test]
 fn a_built_in_violation_is_reported_as_without_properties() {
-    let built_in = violation(&Lab::new().guests(highwater::isr::guests()));
+    let built_in = violation(&Lab::new().register_all(highwater::isr::registrations()));
     assert_eq!(violation(&lab(IsrModel::default())), built_in);
 }
 

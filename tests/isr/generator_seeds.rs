@@ -1,6 +1,6 @@
 //! Sequence *i* of seed *s* is the same on every machine and in every version, since findings are named by both.
 
-use highwater::isr::{Generator, Operation, Profile, guest};
+use highwater::isr::{Generator, Operation, Profile, registration};
 use highwater::model::{Kind, Operation as _};
 use highwater::scenario::ScenarioFile;
 use highwater::search::Source;
@@ -67,7 +67,7 @@ fn profiles_draw_their_own_operations() {
     assert!(failing.contains("crash") && !failing.contains("isolate"));
     assert!(kinds(Profile::Partitions).contains("isolate"));
     assert!(!kinds(Profile::Partitions).contains("crash"));
-    let searches = guest().sequences.profiles.iter().map(|profile| profile.name);
+    let searches = registration().sequences.profiles.iter().map(|profile| profile.name);
     let in_words = Profile::ALL.map(|profile| format!("{profile:?}"));
     let in_words = in_words.map(|name| name.replace("PowerLoss", "Power-loss").to_lowercase());
     assert_eq!(searches.collect::<Vec<_>>(), in_words, "searches have them in the same order");

@@ -241,10 +241,10 @@ fn switching_off_any_rule_of_kip_320_is_caught() {
 }
 
 /// The number of operations after which each specification violates a property that only `kip:320` has; see
-/// `docs/kafka.md`.
+/// `docs/reference/kafka.md`.
 #[test]
 fn only_kip_320_protects_consumers() {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/kafka.md");
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/kafka.md");
     let page = std::fs::read_to_string(page).unwrap();
     let small = [(3, 1), (2, 2), (3, 1), (3, 1), (3, 1)];
     let larger = [(2, 2), (3, 2), (3, 2), (3, 2), (3, 2)];

@@ -14,7 +14,7 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
-const SCENARIO_FILES: &str = include_str!("../../docs/scenario-files.md");
+const SCENARIO_FILES: &str = include_str!("../../docs/reference/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
     // `.ci/run` runs these four.
@@ -24,16 +24,18 @@ const README: &[(Ends, &str)] = &[
     (Elsewhere, "cargo install --path . --locked"),
     (Slow(&With(0)), "highwater nightly --out out --for 40m"),
     (Excerpt(1), "highwater search --html pages"),
-    (Excerpt(0), "highwater risk corpus/described/*s.txt"),
-    (
-        Excerpt(1),
-        "cargo run --release --example raft -- search --without commit-own-term --out figure-8",
-    ),
-    (
-        With(1),
-        "cargo run --release --example raft -- replay --regression figure-8 --without commit-own-term",
-    ),
-    (With(0), "cargo run --release --example raft -- replay --regression figure-8"),
+];
+
+const TUTORIAL: &[(Ends, &str)] = &[
+    (Elsewhere, "cargo install --path . --locked"),
+    (Excerpt(1), "highwater search --html pages"),
+    (Excerpt(1), "highwater replay findings --with match-before-join"),
+    (Excerpt(1), "highwater replay --regression findings"),
+    (Excerpt(0), "highwater replay --regression findings --variant hardened"),
+    (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
+    (Elsewhere, "cargo install cargo-fuzz --locked"),
+    (Elsewhere, "cargo fuzz run --sanitizer none isr_ops"),
+    (With(0), "highwater nightly --out out --for 10m --no-fuzz --regression findings"),
 ];
 
 const PRODUCTION_LOGS: &[(Ends, &str)] = &[
@@ -111,6 +113,9 @@ const TESTING: &[(Ends, &str)] = &[
     (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
     // It runs for minutes, so `tests/engines/confidence.rs` tests a shorter one.
     (Elsewhere, "highwater search --calibrate 1000"),
+];
+
+const OWN_TESTS: &[(Ends, &str)] = &[
     (Elsewhere, ".ci/mutants invariants"),
     (Elsewhere, ".ci/mutants isr --shard 0/8 --sharding round-robin"),
     (Elsewhere, ".ci/mutants protocol --shard 0/6 --sharding round-robin"),
@@ -148,18 +153,21 @@ const SEVERAL_MACHINES: &[(Ends, &str)] = &[
     (With(1), "highwater report merge a.json b.json"),
 ];
 
-const RISK: &[(Ends, &str)] = &[
+const YOUR_CLUSTER: &[(Ends, &str)] = &[
     (
         Excerpt(0),
         "highwater risk corpus/described/topics.txt corpus/described/endpoints.txt corpus/described/features.txt",
     ),
     (Excerpt(1), "highwater risk corpus/described/topics-broker-4-down.txt --stop 3"),
+    (With(0), "highwater risk corpus/described/*s.txt --all"),
+    (Excerpt(0), "highwater replay findings/risk/orders-0.lag+crash+power-loss.json"),
+];
+
+const RISK: &[(Ends, &str)] = &[
     (
         Excerpt(1),
         "highwater risk corpus/described/*s.txt --require rack-power-loss --require any --require-writes any",
     ),
-    (With(0), "highwater risk corpus/described/*s.txt --all"),
-    (Excerpt(0), "highwater replay findings/risk/orders-0.lag+crash+power-loss.json"),
     (With(1), "highwater explore --model kafka --min-insync-replicas 2 --failures 3"),
 ];
 
@@ -233,27 +241,34 @@ fn commands_of_the_readme_print_what_it_shows() {
 }
 
 #[test]
+fn commands_of_the_tutorial_print_what_it_shows() {
+    check("docs/start/tutorial.md", TUTORIAL);
+}
+
+#[test]
 fn commands_about_production_logs_print_what_their_page_shows() {
-    check("docs/production-logs.md", PRODUCTION_LOGS);
+    check("docs/reference/production-logs.md", PRODUCTION_LOGS);
 }
 
 #[test]
 fn commands_of_the_reference_print_what_it_shows() {
-    check("docs/commands.md", COMMANDS);
+    check("docs/reference/commands.md", COMMANDS);
 }
 
 #[test]
 fn commands_of_the_page_on_testing_print_what_it_shows() {
-    check("docs/testing.md", TESTING);
+    check("docs/reference/testing.md", TESTING);
+    check("docs/internals/tests.md", OWN_TESTS);
 }
 
 #[test]
 fn commands_about_clusters_and_clients_print_what_their_pages_show() {
-    check("docs/traces.md", TRACES);
-    check("docs/histories.md", HISTORIES);
-    check("docs/several-machines.md", SEVERAL_MACHINES);
-    check("docs/explorer.md", EXPLORER);
-    check("docs/risk.md", RISK);
+    check("docs/reference/traces.md", TRACES);
+    check("docs/reference/histories.md", HISTORIES);
+    check("docs/reference/several-machines.md", SEVERAL_MACHINES);
+    check("docs/reference/explorer.md", EXPLORER);
+    check("docs/reference/risk.md", RISK);
+    check("docs/guides/your-cluster.md", YOUR_CLUSTER);
 }
 
 /// Replaces a file that a fuzzer found.

@@ -8,10 +8,16 @@ use crate::support::{example, page};
 
 type Commands = &'static [(Ends, &'static str)];
 
+/// The page of the reference on the example of each guide, and its commands.
+const REFERENCES: [(&str, &str, Commands); 2] = [
+    ("docs/reference/state-machines.md", "primary_backup", FUZZING),
+    ("docs/reference/nodes.md", "fixed_leader", MORE_OF_NODES),
+];
+
 /// A page, the example that it builds, and its commands.
 const GUIDES: [(&str, &str, Commands); 2] = [
-    ("docs/your-own-model.md", "primary_backup", COMMANDS),
-    ("docs/nodes.md", "fixed_leader", OF_NODES),
+    ("docs/guides/state-machine.md", "primary_backup", COMMANDS),
+    ("docs/guides/your-protocol.md", "fixed_leader", OF_NODES),
 ];
 
 /// `.ci/light` builds a crate with this dependency.
@@ -32,6 +38,9 @@ const OF_NODES: Commands = &[
     (Slow(&With(0)), "cargo run --release -- explore"),
     (With(0), "cargo run --release -- live"),
     (Elsewhere, "cargo run --release -- ui"),
+];
+
+const MORE_OF_NODES: Commands = &[
     (Excerpt(0), "cargo run --release -- search --sequences 2000"),
     (
         Slow(&With(0)),
@@ -50,6 +59,9 @@ const COMMANDS: Commands = &[
     (With(0), "cargo run --release -- ablate"),
     // `tests/browser/ui.mjs` tests `ui`.
     (Elsewhere, "cargo run --release -- ui --without wait-for-backup"),
+];
+
+const FUZZING: Commands = &[
     (Elsewhere, "cargo +nightly fuzz init"),
     (
         Elsewhere,
@@ -60,7 +72,7 @@ const COMMANDS: Commands = &[
 
 #[test]
 fn commands_print_the_output_in_the_guides() {
-    for (guide, example, commands) in GUIDES {
+    for (guide, example, commands) in GUIDES.into_iter().chain(REFERENCES) {
         let folder = tempfile::tempdir().unwrap();
         // The path at which Cargo puts the program of the reader's crate.
         let program = format!("target/release/{}", example.replace('_', "-"));

@@ -2,4 +2,5 @@
 
 mod commands;
 mod guide;
+mod links;
 mod protocol_pages;

@@ -1,4 +1,4 @@
-//! `docs/protocols.md` and `docs/kafka.md` are correct: their commands have the stated exit codes, and each rule
+//! `docs/reference/protocols.md` and `docs/reference/kafka.md` are correct: their commands have the stated exit codes, and each rule
 //! prevents the described failure.
 
 use crate::support::files::project;
@@ -11,8 +11,8 @@ use highwater::raft::RaftRule;
 use highwater::wal::WalRule;
 use serde_json::Value;
 
-const PROTOCOLS: &str = "docs/protocols.md";
-const KAFKA: &str = "docs/kafka.md";
+const PROTOCOLS: &str = "docs/reference/protocols.md";
+const KAFKA: &str = "docs/reference/kafka.md";
 
 const COMMANDS_OF_PROTOCOLS: &[(Ends, &str)] = &[
     (With(0), "highwater list rules --model wal"),

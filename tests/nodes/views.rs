@@ -1,4 +1,4 @@
-//! Snapshots, applied state and voters, on scripted views. Naive checkers follow `docs/production-logs.md`.
+//! Snapshots, applied state and voters, on scripted views. Naive checkers follow `docs/reference/production-logs.md`.
 
 use highwater::model::Checked;
 use highwater::run::{Run, Scenario};

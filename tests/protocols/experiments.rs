@@ -94,9 +94,9 @@ fn a_protocol_that_refuses_all_writes_is_detected() {
 
 #[test]
 fn protocols_with_all_rules_pass_property_tests() {
-    strategy::check(async_primary::guest().strict(), 1..=30);
-    strategy::check(wal::guest().strict(), 1..=30);
-    strategy::check(raft::guest().strict(), 1..=30);
+    strategy::check(async_primary::registration().strict(), 1..=30);
+    strategy::check(wal::registration().strict(), 1..=30);
+    strategy::check(raft::registration().strict(), 1..=30);
 }
 
 #[test]

@@ -58,11 +58,15 @@ fn every_format_says_that_answers_assume_timely_metadata() {
     let options = "--replication-factor 3 --min-insync-replicas 2 --require lag+crash";
     let text = folder.run(&format!("risk {options} --html page.html"), 0);
     assert!(text.starts_with("MET"), "{text}");
-    let line = "assume timely metadata: see docs/kafka.md#a-lost-record-with-safe-settings";
+    let line =
+        "assume timely metadata: see docs/reference/kafka.md#a-lost-record-with-safe-settings";
     for output in [text, folder.read("page.html"), folder.risk(options, 0)["limits"].to_string()] {
         assert!(output.contains(line), "{output}");
     }
-    assert!(include_str!("../../docs/kafka.md").contains("## A lost record with safe settings"));
+    assert!(
+        include_str!("../../docs/reference/kafka.md")
+            .contains("## A lost record with safe settings")
+    );
 }
 
 #[test]

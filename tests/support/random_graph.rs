@@ -69,7 +69,7 @@ impl Properties for Random {
     const PROPERTIES: &'static [Property<Self>] = &[];
 }
 
-impl Lively for Random {
+impl Liveness for Random {
     const PROMISES: &'static [Promise<Self>] = &[
         eventually("eventually", THEN),
         always_eventually("always-eventually", THEN),

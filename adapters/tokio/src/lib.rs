@@ -1,4 +1,4 @@
-//! Runs tokio code under Highwater's faults and invariants. The guide is `docs/real-code.md`.
+//! Runs tokio code under Highwater's faults and invariants. The guide is `docs/reference/real-code.md`.
 //!
 //! * [`Service`]: code whose network is a trait. Each node gets a paused runtime, and each message is a step.
 //! * `tcp::Server`, with the feature `turmoil`: code that talks TCP, under that simulator.

@@ -1,7 +1,7 @@
 //! Compares logs offset by offset, and determines which of several versions is the latest.
 
 use crate::batch::Batch;
-use crate::finding::{Finding, Kind, Place};
+use crate::finding::{FileOffset, Finding, Kind};
 use crate::report::ReplicaReport;
 
 /// The compared unit: a batch, or one record of it.
@@ -14,7 +14,7 @@ pub(super) struct Entry {
     /// The data that compaction depends on; `None` for a batch.
     pub(super) record: Option<Keyed>,
     pub(super) batch: Batch,
-    pub(super) place: Place,
+    pub(super) place: FileOffset,
 }
 
 /// The part of a record that compaction depends on.
@@ -28,7 +28,7 @@ pub(super) struct Keyed {
 
 impl Entry {
     /// A whole batch as one entry.
-    pub(super) fn of_batch(batch: Batch, place: Place) -> Self {
+    pub(super) fn of_batch(batch: Batch, place: FileOffset) -> Self {
         let Batch { base_offset: offset, last_offset: last, crc, .. } = batch;
         Self { offset, last, content: crc.into(), record: None, batch, place }
     }

@@ -5,9 +5,9 @@ use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
 
-/// A place in a file.
+/// A position in a file of a broker.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Place {
+pub struct FileOffset {
     /// The broker that the file belongs to.
     pub broker: Arc<str>,
     /// The file.
@@ -16,7 +16,7 @@ pub struct Place {
     pub byte: u64,
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for FileOffset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // The caller knows the broker's folder.
         let mut parts = self.file.iter().rev().take(2).map(std::ffi::OsStr::to_string_lossy);
@@ -127,7 +127,7 @@ pub struct Finding {
     /// The first affected offset.
     pub offset: Option<i64>,
     /// The places in files.
-    pub places: Vec<Place>,
+    pub places: Vec<FileOffset>,
 }
 
 impl Finding {
@@ -135,7 +135,7 @@ impl Finding {
         Self { kind, words, offset: None, places: Vec::new() }
     }
 
-    pub(super) fn at(self, offset: i64, places: impl IntoIterator<Item = Place>) -> Self {
+    pub(super) fn at(self, offset: i64, places: impl IntoIterator<Item = FileOffset>) -> Self {
         Self { offset: Some(offset), places: places.into_iter().collect(), ..self }
     }
 

@@ -8,7 +8,6 @@ mod account;
 mod agreement;
 mod align;
 mod aside;
-mod base64;
 mod batch;
 mod checkpoint;
 mod codec;
@@ -16,6 +15,7 @@ mod compacted;
 mod finding;
 mod folder;
 mod holes;
+mod id;
 mod keys;
 mod log;
 mod loss;
@@ -29,7 +29,9 @@ mod text;
 mod topics;
 
 pub use batch::{Batch, HEADER_BYTES};
-pub use finding::{Finding, Kind, Place};
+#[doc(hidden)]
+pub use finding::FileOffset as Place;
+pub use finding::{FileOffset, Finding, Kind};
 pub use folder::{Folder, NotAFolder, PartitionName};
 pub use metadata::{Life, Moment, RECORD_TYPES, RecordType};
 pub use report::{PartitionReport, ReplicaReport, Report};

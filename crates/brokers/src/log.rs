@@ -1,7 +1,7 @@
 //! Reads the log of one replica: its segments in order, one batch at a time.
 
 use crate::batch::{Batch, Next, read_batch};
-use crate::finding::Place;
+use crate::finding::FileOffset;
 use highwater_base::sort;
 use std::fs::File;
 use std::io::{self, BufReader};
@@ -14,9 +14,9 @@ const PIECE_BYTES: usize = 256 << 10;
 /// The next item of a log.
 #[derive(Clone, Debug)]
 pub(super) enum Read {
-    Batch(Batch, Place),
+    Batch(Batch, FileOffset),
     /// The file ends within a batch, or continues with invalid data. Contains the reason.
-    Damaged(&'static str, Place),
+    Damaged(&'static str, FileOffset),
     End,
 }
 
@@ -100,7 +100,7 @@ impl Log {
                 continue;
             };
             let broker = self.broker.clone();
-            let place = Place { broker, file: path.clone(), byte: *position };
+            let place = FileOffset { broker, file: path.clone(), byte: *position };
             let damaged = match read_batch(file, &mut self.buffer, &mut on_records)? {
                 Next::Batch(batch) => {
                     *position += batch.bytes;

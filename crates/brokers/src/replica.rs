@@ -3,7 +3,7 @@
 use crate::align::{Entry, Side};
 use crate::batch::Batch;
 use crate::checkpoint;
-use crate::finding::{Finding, Kind, Place};
+use crate::finding::{FileOffset, Finding, Kind};
 use crate::folder::{Folder, METADATA_LOG, PartitionName, topic_id};
 use crate::log::{Log, Read, last_batch};
 use crate::metadata::snapshots;
@@ -53,7 +53,7 @@ struct Damage {
     offset: i64,
     /// The description.
     words: String,
-    place: Place,
+    place: FileOffset,
 }
 
 impl<'f> Replica<'f> {
@@ -135,7 +135,7 @@ impl<'f> Replica<'f> {
     }
 
     /// Checks a batch, and its order after the previous ones.
-    fn check(&mut self, batch: &Batch, place: &Place) {
+    fn check(&mut self, batch: &Batch, place: &FileOffset) {
         let Self { report, last_epoch, .. } = self;
         let offset = batch.base_offset;
         let name = report.broker.clone();
@@ -201,7 +201,7 @@ impl<'f> Replica<'f> {
     }
 
     /// Notes damage. If the data was not flushed, the log ends here, because the broker truncates it on startup.
-    fn note_damage(&mut self, offset: i64, words: String, place: Place) {
+    fn note_damage(&mut self, offset: i64, words: String, place: FileOffset) {
         self.damage.push(Damage { offset, words, place });
         if self.recovery_point.is_some_and(|flushed| offset >= flushed) {
             self.end();

@@ -2,7 +2,7 @@
 
 use crate::{Bug, Fuzzed};
 use highwater_engine::model::Checked;
-use highwater_engine::scenario::{Place, ScenarioFile};
+use highwater_engine::scenario::{Location, ScenarioFile};
 use std::path::Path;
 
 /// Parses `bytes` as a scenario file of a model. A valid file must stay the same when written and parsed again. The
@@ -25,7 +25,7 @@ pub fn fuzz<M: Checked>(model: &M, bytes: &[u8]) -> Result<Fuzzed, Bug> {
             }
         }
         Err(error) => {
-            if error.place == Place::default() {
+            if error.place == Location::default() {
                 return Err(format!("an error without a place: {error}"));
             }
             if error.reason.trim().is_empty() {

@@ -1,7 +1,7 @@
 //! Reads golden runs.
 
 use flate2::read::MultiGzDecoder;
-use highwater_engine::scenario::{Place, ScenarioError};
+use highwater_engine::scenario::{Location, ScenarioError};
 use serde::Deserialize;
 use serde_json::Value;
 use std::io::Read;
@@ -59,7 +59,7 @@ impl Golden {
             error
         })?;
         json.end().map_err(|error| {
-            let place = Place { line_and_column: (number, error.column()), path: String::new() };
+            let place = Location { line_and_column: (number, error.column()), path: String::new() };
             ScenarioError::new(
                 file,
                 place,
@@ -90,7 +90,7 @@ impl Golden {
         path: &str,
         reason: &str,
     ) -> ScenarioError {
-        let place = Place { line_and_column: (number, 1), path: path.into() };
+        let place = Location { line_and_column: (number, 1), path: path.into() };
         ScenarioError::new(file, place, format!("run {:?}: {reason}", self.name))
     }
 }
@@ -109,14 +109,14 @@ impl GoldenFile {
         let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { unzip(file, &bytes)? } else { bytes };
         let text = String::from_utf8(bytes).map_err(|error| {
             let index = error.utf8_error().valid_up_to();
-            ScenarioError::new(file, Place::of_byte(error.as_bytes(), index), "not UTF-8")
+            ScenarioError::new(file, Location::of_byte(error.as_bytes(), index), "not UTF-8")
         })?;
         let text = match text.strip_prefix('\u{feff}') {
             Some(rest) => rest.to_owned(),
             None => text,
         };
         if text.trim().is_empty() {
-            return Err(ScenarioError::new(file, Place::default(), "the file is empty"));
+            return Err(ScenarioError::new(file, Location::default(), "the file is empty"));
         }
         Ok(Self(text))
     }
@@ -142,7 +142,7 @@ fn unzip(file: &Path, bytes: &[u8]) -> Result<Vec<u8>, ScenarioError> {
     MultiGzDecoder::new(bytes).read_to_end(&mut plain).map_err(|error| {
         let reason =
             format!("corrupt or truncated gzip after {} plain bytes: {error}", plain.len());
-        ScenarioError::new(file, Place::default(), reason)
+        ScenarioError::new(file, Location::default(), reason)
     })?;
     Ok(plain)
 }

@@ -164,12 +164,12 @@ impl Form {
 type Add<'a> = dyn FnMut(Option<Fields>, usize) -> Result<(), Stop> + 'a;
 
 /// The position in a text that is read once.
-struct Place<'t> {
+struct Cursor<'t> {
     rest: &'t str,
     line: usize,
 }
 
-impl<'t> Place<'t> {
+impl<'t> Cursor<'t> {
     const fn start(text: &'t str) -> Self {
         Self { rest: text, line: 1 }
     }
@@ -183,7 +183,7 @@ impl<'t> Place<'t> {
 }
 
 fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
-    let mut place = Place::start(text);
+    let mut place = Cursor::start(text);
     loop {
         place.go_to(place.rest.trim_start_matches(is_between));
         let mut values = serde_json::Deserializer::from_str(place.rest).into_iter::<Map<_, _>>();
@@ -209,7 +209,7 @@ fn of_json(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
 }
 
 fn of_edn(text: &str, add: &mut Add<'_>) -> Result<(), Stop> {
-    let mut place = Place::start(text);
+    let mut place = Cursor::start(text);
     loop {
         place.go_to(place.rest.trim_start_matches(is_between));
         if place.rest.starts_with(';') {

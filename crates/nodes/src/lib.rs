@@ -1,5 +1,5 @@
 //! A protocol as its nodes: you write what one [`Node`] does, and [`Nodes`] adds a network, disks, faults, clients,
-//! invariants and pictures. The guide is `docs/nodes.md`.
+//! invariants and pictures. The guide is `docs/guides/your-protocol.md`.
 //!
 //! ```
 //! use highwater::{nodes::*, prelude::*};

@@ -1,12 +1,12 @@
 //! Fairness for nodes: messages arrive, timers fire, and faults end.
 
 use crate::{Node, Nodes, Step};
-use highwater_engine::live::{Fairness, Lively, Promise, weakly};
+use highwater_engine::live::{Fairness, Liveness, Promise, weakly};
 
 /// Timers must never run out, or every protocol that needs them would seem stuck.
 pub(crate) const BOUNDS: &str = "deliver,timeout,restart,write=1,read=1,drop+crash=1";
 
-impl<N: Node> Lively for Nodes<N> {
+impl<N: Node> Liveness for Nodes<N> {
     const PROMISES: &'static [Promise<Self>] = N::PROMISES;
 
     /// Fairness to the oldest message of each link is fairness to every message, and so for timers.

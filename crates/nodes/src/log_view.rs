@@ -14,6 +14,16 @@ use std::panic::RefUnwindSafe;
 const COMPACTED_MAX: usize = 1 << 20;
 
 /// A node's log, and what the node knows about it. The invariants and the pictures see nothing else of a replica.
+///
+/// The leader of epoch 2 has a client's value of epoch 1, which is committed, and a blank entry of its own:
+///
+/// ```
+/// use highwater::nodes::{Id, LogView, Value};
+///
+/// let entries = [(1, Some(Value::new(0))), (2, None)];
+/// let leader = LogView::new(2, entries, 1).leading(true).with_isr([Id::new(0), Id::new(1)], 2);
+/// assert_ne!(leader, LogView::new(2, entries, 1));
+/// ```
 #[derive(PartialEq, Eq, Debug, Default)]
 pub struct LogView {
     /// From offset 1. Blank ones stand for those in a snapshot.

@@ -12,6 +12,55 @@ use std::ops::RangeInclusive;
 ///
 /// Each call is one atomic step. Its messages and answers leave the node after its writes and syncs, whatever their
 /// order in the code. A step is deterministic: it uses no system clock, no random numbers and no `HashMap`.
+///
+/// The [crate's page](crate) has a node with a disk and clients. This one only answers pings:
+///
+/// ```
+/// use highwater::{nodes::*, prelude::*};
+///
+/// model! {
+///     struct Pings {
+///         /// A node replies to each ping.
+///         reply: bool,
+///     }
+/// }
+///
+/// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+/// enum Message {
+///     Ping,
+///     Pong,
+/// }
+///
+/// /// The peers that have replied.
+/// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+/// struct Peer(Set<Id>);
+///
+/// impl Node for Peer {
+///     type Config = Pings;
+///     type Message = Message;
+///     type Disk = ();
+///
+///     const PROPERTIES: &'static [Property<Nodes<Self>>] =
+///         &[always("only-peers-reply", |_, cluster: &Cluster<Self>| {
+///             cluster.nodes().all(|(id, node)| !node.0.contains(&id))
+///         })];
+///
+///     fn start(_disk: Option<()>, io: &mut Io<Self>) -> Self {
+///         io.broadcast(Message::Ping);
+///         Peer(Set::new())
+///     }
+///
+///     fn receive(&mut self, from: Id, message: Message, io: &mut Io<Self>) {
+///         match message {
+///             Message::Ping if io.config().reply => io.send(from, Message::Pong),
+///             Message::Ping => {}
+///             Message::Pong => _ = self.0.insert(from),
+///         }
+///     }
+/// }
+///
+/// Lab::new().model(Nodes::<Peer>::new(3, Pings { reply: true })).check_search(100, "findings");
+/// ```
 pub trait Node: Sized + 'static {
     /// The protocol's parameters and rules, declared by `model!`. Its name is the model's name.
     type Config: Declared;

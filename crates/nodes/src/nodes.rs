@@ -14,6 +14,17 @@ use std::sync::Arc;
 
 /// A cluster of nodes of the type `N`, with a network, disks, faults and clients. It is a
 /// [`Model`](highwater_engine::model::Model), so every engine and command runs it.
+///
+/// [`Nodes::new`] makes one, and further methods declare its checks and the faults that it survives:
+///
+/// ```
+/// use highwater::{isr_fetch, nodes::*, prelude::*};
+///
+/// let model: Nodes<_> = isr_fetch::model()
+///     .surviving(Fault::Crash, Limit::Minority)
+///     .without_faults([Fault::Duplicate]);
+/// Lab::new().model(model).check_search(1000, "findings");
+/// ```
 pub struct Nodes<N: Node> {
     pub(crate) config: Arc<N::Config>,
     pub(crate) setup: Setup,
@@ -60,7 +71,7 @@ impl<N: Node> Nodes<N> {
     }
 
     /// Like [`Nodes::new`], for nodes that wrap real code: they need not be `Clone`, `Hash`, `Debug` or `Send`. The
-    /// engines get back to a state by replaying a node's steps, and cannot explore. See `docs/real-code.md`.
+    /// engines get back to a state by replaying a node's steps, and cannot explore. See `docs/guides/your-code.md`.
     ///
     /// # Panics
     /// Unless there are 1 to 8 nodes.

@@ -2,7 +2,7 @@
 //!
 //! A driver, which is a program in any language, controls the system. This module starts it (`driver`), follows the
 //! [`Plan`](highwater_registry::plan::Plan) of a scenario and observes the system (`run`), records answers to clients
-//! (`clients`), and reaches a verdict (`judge`). It knows no model. docs/drivers.md describes the protocol.
+//! (`clients`), and reaches a verdict (`judge`). It knows no model. docs/reference/drivers.md describes the protocol.
 
 mod clients;
 mod downtime;

@@ -39,7 +39,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         .iter()
         .fold(model.clone(), |it, rule| with_rule(&it, rule.name()).unwrap_or(it));
     let exit = Lab::new()
-        .guest(Registration { strict, ..Registration::new(model) }.lively())
+        .register(Registration { strict, ..Registration::new(model) }.with_liveness())
         .main_with(arguments);
     if let Some(why) = program.stop().filter(|_| exit == Exit::Clean.into()) {
         failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));

@@ -13,7 +13,7 @@ pub use Registration as Guest;
 use crate::any::{AnyCodec, AnyModel};
 use crate::plan::{Plan, Playable, Unplayable, by_operations};
 use highwater_engine::explore::{Bounds, Checkpoint};
-use highwater_engine::live::{self, Ended, Hunt, Hunted, LiveReport, Lively};
+use highwater_engine::live::{self, Ended, Hunt, Hunted, LiveReport, Liveness};
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioError;
@@ -189,11 +189,21 @@ impl<M: Checked> Registration<M> {
         Self { codec: Box::new(codec), targets, ..self }
     }
 
-    /// Enables `live`, for a model with liveness properties.
+    /// The former name of [`Registration::with_liveness`].
+    #[doc(hidden)]
     #[must_use]
     pub fn lively(self) -> Self
     where
-        M: Lively,
+        M: Liveness,
+    {
+        self.with_liveness()
+    }
+
+    /// Enables `live`, for a model with liveness properties.
+    #[must_use]
+    pub fn with_liveness(self) -> Self
+    where
+        M: Liveness,
     {
         let checks = LivenessChecks {
             fairness: Box::new(|model: &M| live::names_of(&model.fairness())),

@@ -78,7 +78,7 @@ pub enum Ack {
 #[serde(tag = "op", rename_all = "kebab-case")]
 #[expect(
     missing_docs,
-    reason = "the fields are those of the protocol, which docs/drivers.md explains"
+    reason = "the fields are those of the protocol, which docs/reference/drivers.md explains"
 )]
 pub enum Action {
     /// A producer sends a value, to `node` or to the leader.

@@ -118,7 +118,7 @@ impl<R: ProtocolRule> Rules<R> {
         let whole = Self::of(Variant::from_name(name).ok_or_else(unknown)?);
         parts.try_fold(whole, |rules, off| {
             let row = R::ALL.iter().find(|&&(rule, name, ..)| name == off && whole.has(rule));
-            let unknown = || format!("{name} has no guard {off:?}; see highwater list rules");
+            let unknown = || format!("{name} has no rule {off:?}; see highwater list rules");
             Ok(rules.without(row.ok_or_else(unknown)?.0))
         })
     }

@@ -9,7 +9,7 @@ use highwater_invariants::{InvariantId, PropertyId};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A line: the index of its file, and its line number, from 1.
-pub type Place = (usize, usize);
+pub type FileLine = (usize, usize);
 
 /// Two lines that contradict each other.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -17,9 +17,9 @@ pub struct Contradiction {
     /// The violated property.
     pub property: PropertyId,
     /// The line at which the violation was found.
-    pub place: Place,
+    pub place: FileLine,
     /// The line that it contradicts.
-    pub other: Place,
+    pub other: FileLine,
     /// The contradiction, as text.
     pub words: String,
 }
@@ -40,7 +40,7 @@ struct Record {
     key: String,
     value: String,
     write: Option<u32>,
-    place: Place,
+    place: FileLine,
 }
 
 impl Record {
@@ -105,16 +105,16 @@ struct Seen<'t> {
     /// The written record for each epoch and offset.
     written: BTreeMap<(u32, u32), Record>,
     /// The committed record for each offset, and the line that reports it.
-    committed: BTreeMap<u32, (Record, Place)>,
+    committed: BTreeMap<u32, (Record, FileLine)>,
     /// Acknowledged writes, and the lines that report them.
-    acknowledged: Vec<(u32, Place)>,
+    acknowledged: Vec<(u32, FileLine)>,
     /// Writes that wait for all in-sync replicas.
     waits_for_all: BTreeSet<u32>,
     found: Across,
 }
 
 impl<'t> Seen<'t> {
-    fn test(&mut self, property: PropertyId, fails: Option<(Place, Place, String)>) {
+    fn test(&mut self, property: PropertyId, fails: Option<(FileLine, FileLine, String)>) {
         *self.found.tested.entry(property.name()).or_default() += 1;
         let is_known = |found: &Contradiction| found.property == property;
         if let Some((place, other, words)) = fails
@@ -124,7 +124,7 @@ impl<'t> Seen<'t> {
         }
     }
 
-    fn look_at(&mut self, place: Place, line: &'t Line) {
+    fn look_at(&mut self, place: FileLine, line: &'t Line) {
         match line {
             Line::Append { node, offset, epoch, key, value, write } => {
                 let (key, value) = (key.clone(), value.clone());
@@ -178,7 +178,7 @@ impl<'t> Seen<'t> {
         }
     }
 
-    fn commit(&mut self, offset: u32, record: Record, place: Place) {
+    fn commit(&mut self, offset: u32, record: Record, place: FileLine) {
         let fails = match self.committed.get(&offset) {
             None => {
                 self.committed.insert(offset, (record, place));

@@ -26,7 +26,9 @@ mod search;
 mod text;
 mod traced;
 
-pub use across::{Across, Contradiction, Place, across};
+#[doc(hidden)]
+pub use across::FileLine as Place;
+pub use across::{Across, Contradiction, FileLine, across};
 pub use by_pictures::ByPictures;
 pub use ending::{Ending, Fit, FitLimits, Found};
 pub use file::{Trace, TraceError, written};

@@ -68,7 +68,7 @@ pub(super) fn header(mut fields: Fields) -> Result<Header, String> {
         }
         None => {
             return Err(format!(
-                "expected {{\"format\": {FORMAT:?}, \"nodes\": [...]}} in the first line; docs/traces.md describes its fields"
+                "expected {{\"format\": {FORMAT:?}, \"nodes\": [...]}} in the first line; docs/reference/traces.md describes its fields"
             ));
         }
     }

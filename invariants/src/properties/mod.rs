@@ -40,7 +40,30 @@ use highwater_types::canonical::{Canonical, Sink};
 use highwater_types::property::{Findings, PropertyId, Selection};
 use std::fmt::Debug;
 
-/// A requirement that must hold for a partition at all times.
+/// A requirement that must hold for a partition at all times. The crate's README says where to list a new one.
+///
+/// ```
+/// use highwater_invariants::checker::Finding;
+/// use highwater_invariants::properties::Invariant;
+/// use highwater_invariants::{Event, Evidence, Ledger, View};
+///
+/// struct IsrIsNotEmpty;
+///
+/// impl Invariant for IsrIsNotEmpty {
+///     type Ghost = ();
+///     const NAME: &'static str = "isr-is-not-empty";
+///     const STATEMENT: &'static str = "a partition with a leader has a member in its ISR";
+///     const CHECKS_STATES: bool = true;
+///
+///     fn check<V: View>((): &mut (), _: &Ledger, _: Event, view: &V, tested: &mut u64) -> Result<(), Finding> {
+///         *tested += u64::from(view.leader().is_some());
+///         if view.leader().is_some() && view.isr().is_empty() {
+///             return Err(Evidence::new("empty-isr", "there is a leader, but the ISR is empty").into());
+///         }
+///         Ok(())
+///     }
+/// }
+/// ```
 pub trait Invariant {
     /// Memory besides the ledger. `()` for most invariants.
     type Ghost: Default + Clone + Debug + Canonical;

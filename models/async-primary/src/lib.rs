@@ -39,7 +39,9 @@ pub use compat::{Guards, Recorder, Refusal, Trace, TraceEvent};
 pub use configuration::{AsyncPrimaryConfiguration, Settings as AsyncPrimarySettings};
 pub use events::{Event as AsyncPrimaryEvent, RejectReason};
 pub use highwater_sim::{Fault as ConfigurationError, Variant};
-pub use model::{AsyncPrimaryModel, guest};
+#[doc(hidden)]
+pub use model::registration as guest;
+pub use model::{AsyncPrimaryModel, registration};
 pub use operation::Op as AsyncPrimaryOperation;
 pub use packet::{EntryMode, ShownPacket};
 pub use primary::{AsyncPrimaryCluster, GoldenAsyncPrimary};

@@ -136,7 +136,7 @@ const VARIANTS: &[(&str, &str)] = &[
 
 /// The model `async` with its variants, profiles and golden runs.
 #[inline]
-pub fn guest() -> Registration<AsyncPrimaryModel> {
+pub fn registration() -> Registration<AsyncPrimaryModel> {
     let hardened = Settings { rules: Rules::of(Variant::Hardened), ..Settings::DEFAULTS };
     Registration::new(AsyncPrimaryModel::default())
         .with_description("a primary that acknowledges at once, and replicas that follow it (models/async-primary/src/PROTOCOL.md)")

@@ -1,7 +1,7 @@
 //! Checks, liveness properties, notices and traces of the partition.
 
 use crate::{IsrModel, Observed, Offers, Operation, Outcome, Partition};
-use highwater_engine::live::{Fairness, Lively, Promise, eventually_always, leads_to, weakly};
+use highwater_engine::live::{Fairness, Liveness, Promise, eventually_always, leads_to, weakly};
 use highwater_engine::model;
 use highwater_engine::model::{Checked, Words};
 use highwater_engine::panel::{Notices, Story};
@@ -132,7 +132,7 @@ impl Traced for IsrModel {
 }
 
 /// These promises hold if time continues without further faults. Writes may continue.
-impl Lively for IsrModel {
+impl Liveness for IsrModel {
     const PROMISES: &'static [Promise<Self>] = &[
         leads_to(
             "writes-are-answered",

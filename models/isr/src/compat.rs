@@ -351,7 +351,7 @@ impl Weights {
 }
 
 #[doc(hidden)]
-#[deprecated(note = "use the profiles of `guest()`, and `Generator::overrides`")]
+#[deprecated(note = "use the profiles of `registration()`, and `Generator::overrides`")]
 impl Profile {
     pub const fn name(self) -> &'static str {
         ["calm", "partitions", "elections", "power-loss", "chaos"][self as usize]

@@ -46,7 +46,7 @@ impl IsrModel {
 }
 
 impl<P: IsrProperties> Extended<P> {
-    /// The model with the variants of `isr`, for `Lab::guest`.
+    /// The model with the variants of `isr`, for `Lab::register`.
     pub fn registration(self) -> Registration<Self> {
         described(self.isr, IsrModel::with_properties)
     }

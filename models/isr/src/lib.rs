@@ -59,7 +59,9 @@ pub use protocol::partition::Partition;
 pub use protocol::payload::ShownPayload;
 pub use protocol::pending::WriteReason;
 pub use protocol::state::CatchUpMode;
-pub use registration::{TARGETS, guest};
+#[doc(hidden)]
+pub use registration::registration as guest;
+pub use registration::{TARGETS, registration};
 pub use settings::{ConfigurationError, GroupBuilder, Settings};
 
 // The released path of everything above is `highwater_isr::isr`.
@@ -69,6 +71,9 @@ pub extern crate self as isr;
 /// The model of this crate for a lab. Inline, so that only programs which call it compile its engines.
 #[doc(hidden)]
 #[inline]
-pub fn guests() -> Vec<highwater_registry::Registration<highwater_registry::any::AnyModel>> {
-    vec![guest().into_any()]
+pub fn registrations() -> Vec<highwater_registry::Registration<highwater_registry::any::AnyModel>> {
+    vec![registration().into_any()]
 }
+
+#[doc(hidden)]
+pub use registrations as guests;

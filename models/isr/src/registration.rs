@@ -56,7 +56,7 @@ pub(super) fn described<M: Checked>(model: IsrModel, wrap: fn(IsrModel) -> M) ->
 
 /// The model `isr`, with its variants, profiles and fuzz targets.
 #[inline]
-pub fn guest() -> Registration<IsrModel> {
+pub fn registration() -> Registration<IsrModel> {
     let sequences = Sequences::drawn_with_fixed(PROFILES, |model, options, fixed| {
         Box::new(generator(model, options, fixed))
     });
@@ -65,6 +65,6 @@ pub fn guest() -> Registration<IsrModel> {
         .fuzzed(IsrBytes, TARGETS)
         .with_reference::<GoldenGroup>()
         .traced()
-        .lively()
+        .with_liveness()
         .playable()
 }

@@ -10,10 +10,13 @@ use highwater_registry::any::AnyModel;
 /// The models of this crate, with their metadata for commands. Inline, so that only programs that call it compile the
 /// engines for these models.
 #[inline]
-pub fn guests() -> Vec<Registration<AnyModel>> {
-    let kip = kip::Preset::ALL.into_iter().map(|preset| kip::guest(preset).into_any());
-    let kraft = kraft::Preset::ALL.into_iter().map(|preset| kraft::guest(preset).into_any());
+pub fn registrations() -> Vec<Registration<AnyModel>> {
+    let kip = kip::Preset::ALL.into_iter().map(|preset| kip::registration(preset).into_any());
+    let kraft = kraft::Preset::ALL.into_iter().map(|preset| kraft::registration(preset).into_any());
     kip.chain(kraft)
         .chain([kip::async_isr().into_any(), apache::registration().into_any()])
         .collect()
 }
+
+#[doc(hidden)]
+pub use registrations as guests;

@@ -64,7 +64,9 @@ pub use group::{Member, RaftGroup, RaftGroup as RaftState, RaftTrace, Role};
 pub use highwater_sim::{EntryId, Fault as RaftConfigurationError, Index, Variant as RaftVariant};
 pub use history::{Entry, History, Said, Term, Write};
 pub use message::{Append, Appended, Message, ReadContext, ShownMessage};
-pub use model::{RaftModel, guest, sequences};
+#[doc(hidden)]
+pub use model::registration as guest;
+pub use model::{RaftModel, registration, sequences};
 pub use operation::Op as RaftOperation;
 pub use promises::Promises;
 pub use properties::Promise;

@@ -104,7 +104,7 @@ const VARIANTS: &[(&str, &str)] = &[
 
 /// The model `raft` with its variants, profiles and golden runs.
 #[inline]
-pub fn guest() -> Registration<RaftModel> {
+pub fn registration() -> Registration<RaftModel> {
     // Short appends make every rule necessary.
     let settings = Settings {
         append_entries_max: 1,

@@ -44,7 +44,9 @@ pub use configuration::{Settings as WalSettings, WalConfiguration};
 pub use events::{Event as WalEvent, WalRejectReason};
 pub use group::{WalGroup, WalNode, WalSyncMode, WalTrace};
 pub use highwater_sim::{Fault as WalConfigurationError, Offers, Variant as WalVariant};
-pub use model::{WalModel, guest};
+#[doc(hidden)]
+pub use model::registration as guest;
+pub use model::{WalModel, registration};
 pub use operation::{Op as WalOperation, WalAck};
 pub use payload::ShownPayload;
 pub use primary::{GoldenWal, WalCluster};

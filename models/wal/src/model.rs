@@ -120,7 +120,7 @@ const PROFILES: &[Profile] = profiles! {
 
 /// The model `wal` with its variants, profiles and golden runs.
 #[inline]
-pub fn guest() -> Registration<WalModel> {
+pub fn registration() -> Registration<WalModel> {
     Registration::new(WalModel::default())
         .with_description("log shipping with synchronous standbys, and promotion by hand (models/wal/src/PROTOCOL.md)")
         .with_strict_variant(WalModel::of(Variant::Hardened))

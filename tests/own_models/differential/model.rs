@@ -321,7 +321,7 @@ impl Properties for Table {
     ];
 }
 
-impl Lively for Table {
+impl Liveness for Table {
     const PROMISES: &'static [Promise<Self>] = &[
         eventually("eventually", |it, state| it.is(GOAL, 30, state)),
         always_eventually("always-eventually", |it, state| it.is(GOAL, 31, state)),

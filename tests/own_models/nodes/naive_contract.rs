@@ -1,4 +1,4 @@
-//! The clients' contract of `docs/nodes.md`, checked naively on a complete run. It sees only what a reader of the
+//! The clients' contract of `docs/reference/nodes.md`, checked naively on a complete run. It sees only what a reader of the
 //! pictures sees.
 
 use highwater::nodes::{Node, Nodes, Step};

@@ -27,7 +27,9 @@ pub fn run() -> ExitCode {
         return main();
     }
     let register = register::Register { write_back: true, sync_before_ack: true };
-    let lab = Lab::new().lively(mistakes::Counter::default()).lively(mistakes::Tasks { tasks: 3 });
+    let lab = Lab::new()
+        .model_with_liveness(mistakes::Counter::default())
+        .model_with_liveness(mistakes::Tasks { tasks: 3 });
     let queue = highwater::system::Real::<real::Running>::new(real::SOUND);
     let lab = lab.model(mistakes::Token).model(register).model(queue).model(real::one_copy());
     lab.model(courier::model(courier::SOUND)).main()

@@ -144,7 +144,7 @@ impl StateMachine for Counter {
     }
 }
 
-impl Lively for Counter {
+impl Liveness for Counter {
     const PROMISES: &'static [Promise<Self>] =
         &[eventually_always("ends-without-a-flag", |it, state: &State| {
             state.count > it.at && !(state.not_hashed || state.neither)
@@ -198,7 +198,7 @@ impl StateMachine for Tasks {
     }
 }
 
-impl Lively for Tasks {
+impl Liveness for Tasks {
     const PROMISES: &'static [Promise<Self>] =
         &[eventually("all-finish", |it, done: &u128| done.count_ones() == u32::from(it.tasks))];
 

@@ -1,8 +1,8 @@
-//! `docs/real-clusters.md` must explain every finding, and list for every record type whether it is read.
+//! `docs/reference/data-folders.md` must explain every finding, and list for every record type whether it is read.
 
 use highwater_brokers::{Kind, RECORD_TYPES};
 
-const PAGE: &str = include_str!("../../../../docs/real-clusters.md");
+const PAGE: &str = include_str!("../../../../docs/reference/data-folders.md");
 
 /// The text between two headings.
 fn section<'p>(from: &str, to: &str) -> &'p str {

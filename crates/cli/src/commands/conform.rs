@@ -4,7 +4,7 @@ use crate::lab::output::{print, print_json};
 use crate::lab::{Exit, Failed, Lab};
 use clap::Args;
 use highwater_base::text::expected;
-use highwater_engine::scenario::{Place, ScenarioError};
+use highwater_engine::scenario::{Location, ScenarioError};
 use highwater_golden::{Conformance, FailedRun, GoldenFile};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
@@ -54,19 +54,19 @@ fn compare(
     on_run: &(dyn Fn() + Sync),
 ) -> Result<Conformance, ScenarioError> {
     let lines = GoldenFile::read(file)?;
-    let known: Vec<_> = lab.guests.iter().filter_map(|registered| registered.golden).collect();
+    let known: Vec<_> = lab.models.iter().filter_map(|registered| registered.golden).collect();
     let format = lines.format();
     let meant = known.iter().find(|(known, _)| format.as_deref() == Some(known));
     if let Some(format) = format.as_ref().filter(|_| meant.is_none()) {
         let expected = expected(format, known.iter().map(|(known, _)| *known));
         let reason = format!("unknown format {format:?}; {expected}");
-        return Err(ScenarioError::new(file, Place::default(), reason));
+        return Err(ScenarioError::new(file, Location::default(), reason));
     }
     // If the file names no format, the first model's reader reports the exact error.
     let Some((_, conform)) = meant.or(known.first()) else {
         return Err(ScenarioError::new(
             file,
-            Place::default(),
+            Location::default(),
             "there is no model to compare with",
         ));
     };

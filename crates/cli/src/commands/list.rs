@@ -98,7 +98,7 @@ fn nothing_to_list() -> Failed {
 /// model is among them.
 fn merged(lab: &Lab, what: Listing) -> Vec<Row> {
     let mut rows: Vec<(Row, Vec<usize>)> = Vec::new();
-    for (model, registered) in lab.guests.iter().enumerate() {
+    for (model, registered) in lab.models.iter().enumerate() {
         for row in rows_of(registered, what) {
             match rows.iter_mut().find(|(known, _)| *known == row) {
                 Some((_, of)) => of.push(model),
@@ -119,12 +119,12 @@ fn merged(lab: &Lab, what: Listing) -> Vec<Row> {
 fn families(lab: &Lab, of: &[usize]) -> String {
     let mut names: Vec<String> = Vec::new();
     for &model in of {
-        let family = lab.guests[model].family();
-        let is_of_family = |member: &usize| lab.guests[*member].family() == family;
-        let mut all = (0..lab.guests.len()).filter(is_of_family);
+        let family = lab.models[model].family();
+        let is_of_family = |member: &usize| lab.models[*member].family() == family;
+        let mut all = (0..lab.models.len()).filter(is_of_family);
         let is_whole = all.all(|member| of.contains(&member));
         let name =
-            if is_whole { family.trim_start_matches("the ") } else { lab.guests[model].name() };
+            if is_whole { family.trim_start_matches("the ") } else { lab.models[model].name() };
         if names.iter().all(|known| known != name) {
             names.push(name.to_owned());
         }

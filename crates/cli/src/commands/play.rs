@@ -66,7 +66,7 @@ pub(crate) struct Play {
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
 
-    /// Program that controls the system, as described in docs/drivers.md; its own arguments come last, after --
+    /// Program that controls the system, as described in docs/reference/drivers.md; its own arguments come last, after --
     #[arg(long, value_name = "PROGRAM")]
     driver: Option<PathBuf>,
 

@@ -48,7 +48,7 @@ impl AnyRegistration {
     }
 
     /// Whether it has liveness properties.
-    pub(crate) fn is_lively(&self) -> bool {
+    pub(crate) fn has_liveness(&self) -> bool {
         self.living.is_some()
     }
 

@@ -87,7 +87,7 @@ fn clap(
         .after_help(AFTER_HELP)
         .subcommand(own(new("search", Search::augment_args), Base::Usual)?)
         .subcommand(own(new("explore", Explore::augment_args), Base::Explored)?);
-    if lab.guests.iter().any(AnyRegistration::is_lively) {
+    if lab.models.iter().any(AnyRegistration::has_liveness) {
         command = command.subcommand(own(new("live", Live::augment_args), Base::Explored)?);
     }
     command = command
@@ -120,7 +120,7 @@ fn clap(
     for (name, feature) in features::MISSING.iter().filter(|(name, _)| !is_own(name)) {
         command = command.subcommand(features::placeholder(name, feature));
     }
-    if lab.guests.iter().any(|registered| registered.golden.is_some()) {
+    if lab.models.iter().any(|registered| registered.golden.is_some()) {
         command = command.subcommand(new("conform", Conform::augment_args));
     }
     let added = |one: &dyn AnyCommand| {
@@ -143,7 +143,7 @@ fn asks_for_help(error: &clap::Error) -> bool {
 /// options.
 fn help(lab: &Lab, arguments: &[OsString]) -> Result<Exit, Failed> {
     let named = named_in(arguments).and_then(|name| lab.registered_as(name));
-    let shown = named.or(lab.guests.first());
+    let shown = named.or(lab.models.first());
     let options = options(lab, shown.map(AnyRegistration::name));
     let command = lab.with_help(clap(lab, &options, arguments, Extent::Whole)?);
     let command = match shown {

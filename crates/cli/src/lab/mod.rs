@@ -63,7 +63,9 @@ pub(crate) mod start;
 pub(crate) mod workers;
 
 pub use exit::{Exit, Failed};
-pub use highwater_registry::{Guest, Registration};
+#[doc(hidden)]
+pub use highwater_registry::Guest;
+pub use highwater_registry::Registration;
 pub use options::thread_pool;
 pub use output::{print, print_json, width};
 pub use pages::Pages;

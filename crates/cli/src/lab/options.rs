@@ -86,9 +86,9 @@ pub(crate) fn options(lab: &Lab, shown: Option<&str>) -> Vec<ModelOption> {
     let is_shown = |registered: &AnyRegistration| Some(registered.name()) == shown;
     // The shown model comes first, because models share options, and the first one provides the help.
     let (first, others): (Vec<_>, Vec<_>) =
-        lab.guests.iter().partition(|registered| is_shown(registered));
-    let guests = first.into_iter().chain(others);
-    guests.flat_map(|registered| options_of(registered, is_shown(registered))).collect()
+        lab.models.iter().partition(|registered| is_shown(registered));
+    let models = first.into_iter().chain(others);
+    models.flat_map(|registered| options_of(registered, is_shown(registered))).collect()
 }
 
 /// A model's parameters as options, with their help if `is_shown`.
@@ -129,7 +129,7 @@ pub(crate) fn with_model_options(
     options: &[ModelOption],
     base: Base,
 ) -> Result<clap::Command, Failed> {
-    let first = lab.guests.first().map_or("none", |registered| registered.name());
+    let first = lab.models.first().map_or("none", |registered| registered.name());
     let model = Arg::new(MODEL)
         .long(MODEL)
         .value_name("MODEL")
@@ -138,7 +138,7 @@ pub(crate) fn with_model_options(
     let mut command = command.arg(model);
     let taken: Vec<_> =
         command.get_arguments().filter_map(Arg::get_long).map(str::to_owned).collect();
-    if lab.guests.iter().any(AnyRegistration::has_rules) {
+    if lab.models.iter().any(AnyRegistration::has_rules) {
         let without = Arg::new(WITHOUT)
             .long(WITHOUT)
             .value_name("RULES")
@@ -266,7 +266,7 @@ impl ModelArguments {
     /// The selected model.
     pub(crate) fn registered<'l>(&self, lab: &'l Lab) -> Result<&'l AnyRegistration, Failed> {
         let Some(name) = &self.model else {
-            return lab.guests.first().ok_or_else(|| Failed::from("there is no model"));
+            return lab.models.first().ok_or_else(|| Failed::from("there is no model"));
         };
         lab.registered_as(name)
             .ok_or_else(|| Failed::from(format!("--model: {}", lab.unknown_model(name))))

@@ -4,9 +4,9 @@ use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::{Exit, Failed};
 use clap::{ArgMatches, Args};
 use highwater_base::text::expected;
-use highwater_engine::live::Lively;
+use highwater_engine::live::Liveness;
 use highwater_engine::model::Checked;
-use highwater_engine::scenario::{Heading, Place, ScenarioError, ScenarioFile, text_in};
+use highwater_engine::scenario::{Heading, Location, ScenarioError, ScenarioFile, text_in};
 use highwater_registry::Registration;
 use highwater_registry::any::AnyModel;
 use serde_json::Value;
@@ -14,11 +14,19 @@ use std::marker::PhantomData;
 use std::path::Path;
 
 /// A program with all commands, for the models that are registered with it.
+///
+/// In `main`, end with [`Lab::main`], as the [module](crate::lab) shows. In a test, search the models:
+///
+/// ```
+/// use highwater::{isr_fetch, prelude::*};
+///
+/// Lab::new().model(isr_fetch::model()).check_search(1000, "findings");
+/// ```
 #[derive(Default)]
 pub struct Lab {
     pub(crate) name: Option<&'static str>,
     pub(crate) about: &'static str,
-    pub(crate) guests: Vec<AnyRegistration>,
+    pub(crate) models: Vec<AnyRegistration>,
     pub(crate) commands: Vec<Box<dyn AnyCommand>>,
     pub(crate) systems: Vec<System>,
     pub(crate) examples: Vec<(&'static str, &'static str)>,
@@ -39,26 +47,50 @@ impl Lab {
     /// Registers a model. The first one is the default for `--model`.
     #[must_use]
     pub fn model<M: Checked>(self, model: M) -> Self {
-        self.guest(Registration::new(model))
+        self.register(Registration::new(model))
     }
 
-    /// Registers a model with liveness properties.
+    /// Registers a model with liveness properties, which adds the command `live`.
     #[must_use]
-    pub fn lively<M: Checked + Lively>(self, model: M) -> Self {
-        self.guest(Registration::new(model).lively())
+    pub fn model_with_liveness<M: Checked + Liveness>(self, model: M) -> Self {
+        self.register(Registration::new(model).with_liveness())
     }
 
-    /// Registers a model with extra metadata.
+    /// Registers a model with its variants, fuzz targets and other metadata.
     #[must_use]
-    pub fn guest<M: Checked>(self, guest: Registration<M>) -> Self {
-        self.guests([guest.into_any()])
+    pub fn register<M: Checked>(self, model: Registration<M>) -> Self {
+        self.register_all([model.into_any()])
     }
 
     /// Registers several models of any type.
     #[must_use]
-    pub fn guests(mut self, guests: impl IntoIterator<Item = Registration<AnyModel>>) -> Self {
-        self.guests.extend(guests.into_iter().map(AnyRegistration));
+    pub fn register_all(
+        mut self,
+        models: impl IntoIterator<Item = Registration<AnyModel>>,
+    ) -> Self {
+        self.models.extend(models.into_iter().map(AnyRegistration));
         self
+    }
+
+    /// The former name of [`Lab::model_with_liveness`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn lively<M: Checked + Liveness>(self, model: M) -> Self {
+        self.model_with_liveness(model)
+    }
+
+    /// The former name of [`Lab::register`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn guest<M: Checked>(self, model: Registration<M>) -> Self {
+        self.register(model)
+    }
+
+    /// The former name of [`Lab::register_all`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn guests(self, models: impl IntoIterator<Item = Registration<AnyModel>>) -> Self {
+        self.register_all(models)
     }
 
     /// Adds a command.
@@ -84,12 +116,12 @@ impl Lab {
 
     /// The model with this name.
     pub(crate) fn registered_as(&self, name: &str) -> Option<&AnyRegistration> {
-        self.guests.iter().find(|guest| guest.name() == name)
+        self.models.iter().find(|model| model.name() == name)
     }
 
     /// The error for an unknown model name, with suggestions.
     pub(crate) fn unknown_model(&self, name: &str) -> String {
-        let known = self.guests.iter().map(AnyRegistration::name);
+        let known = self.models.iter().map(AnyRegistration::name);
         format!("unknown model {name:?}; {}", expected(name, known))
     }
 
@@ -111,15 +143,15 @@ impl Lab {
     ) -> Result<&AnyRegistration, ScenarioError> {
         let text = highwater_engine::scenario::text_of(file, bytes)?;
         let heading = Heading::of(text);
-        if let Some(guest) = self.guests.iter().find(|guest| guest.has_written(&heading)) {
-            return Ok(guest);
+        if let Some(model) = self.models.iter().find(|model| model.has_written(&heading)) {
+            return Ok(model);
         }
         let unknown = heading.model.as_ref().and_then(Value::as_str);
         let Some(unknown) = unknown else {
             // The file names no model: the first model's parser reports the exact error.
-            let first = self.guests.first();
+            let first = self.models.first();
             let no_model =
-                || ScenarioError::new(file, Place::default(), "this program has no models");
+                || ScenarioError::new(file, Location::default(), "this program has no models");
             return first.ok_or_else(no_model);
         };
         let mut why = self.unknown_model(unknown);

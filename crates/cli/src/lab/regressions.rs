@@ -20,8 +20,8 @@ impl Lab {
     /// model is faulty, or if there is no model.
     #[track_caller]
     pub fn check_search(&self, sequences: u64, folder: impl AsRef<Path>) {
-        assert!(!self.guests.is_empty(), "there is no model; register one with `Lab::model`");
-        for registered in &self.guests {
+        assert!(!self.models.is_empty(), "there is no model; register one with `Lab::model`");
+        for registered in &self.models {
             let model = &registered.model;
             check::require_usable(model);
             let (source, lengths) =

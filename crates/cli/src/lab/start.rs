@@ -48,7 +48,7 @@ impl Lab {
     /// The first error in the definitions of the models, if any. Engines rely on correct definitions.
     fn flaw(&self) -> Option<String> {
         let mut names = BTreeSet::new();
-        self.guests.iter().find_map(|registered| {
+        self.models.iter().find_map(|registered| {
             let name = registered.name();
             if !names.insert(name) {
                 return Some(format!("two models are called {name}"));

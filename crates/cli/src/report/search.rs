@@ -162,7 +162,7 @@ impl SearchResult {
         let unseen = if self.options["until_covered"].is_null() {
             seen.unseen(self.sequences)
         } else {
-            seen.unseen_at_a_look(self.sequences)
+            seen.unseen_for_stopping(self.sequences)
         };
         Some(Confidence::of(clean, seen, unseen))
     }

@@ -27,7 +27,7 @@ use crate::explore::error::Result;
 use crate::explore::expand::{Expanded, Hit, first};
 use crate::explore::expander::Task;
 use crate::explore::explored::{Extent, Progress};
-use crate::explore::paths::Place;
+use crate::explore::paths::Position;
 use crate::explore::tree::Tree;
 use crate::explore::visited::Visited;
 use crate::explore::worker_group::WorkerGroup;
@@ -79,7 +79,7 @@ pub(super) struct Frontier<'e> {
     counts: Counts,
     counterexamples: Vec<CounterexampleId>,
     /// The positions of the counterexamples.
-    places: Vec<Place>,
+    places: Vec<Position>,
     /// The reason why no result can be trusted, if there is one. It is the same for all workers.
     unsound: Option<String>,
 }
@@ -218,7 +218,7 @@ impl Frontier<'_> {
                 continue;
             }
             known.push(hit.property);
-            let place = Place { level: self.level, state: hit.state, choice: hit.choice };
+            let place = Position { level: self.level, state: hit.state, choice: hit.choice };
             let confirmed = self.plan.erased.confirm(&self.path_to(place)?, hit);
             match (self.workers.first_of_all(confirmed.as_ref().err().cloned())?, confirmed) {
                 (None, Ok(counterexample)) => {

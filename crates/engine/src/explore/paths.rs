@@ -16,7 +16,7 @@ pub(super) const NO_CHOICE: Choice = Choice::MAX;
 
 /// The position of a violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(super) struct Place {
+pub(super) struct Position {
     pub(super) level: usize,
     pub(super) state: usize,
     pub(super) choice: Option<Choice>,

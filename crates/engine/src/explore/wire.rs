@@ -4,26 +4,14 @@ use crate::explore::fingerprint::Fingerprint;
 
 /// Appends a number, seven bits to a byte (LEB128).
 #[inline]
-pub(super) fn write_number(bytes: &mut Vec<u8>, mut number: usize) {
-    while number >= 0x80 {
-        bytes.push(number as u8 | 0x80);
-        number >>= 7;
-    }
-    bytes.push(number as u8);
+pub(super) fn write_number(bytes: &mut Vec<u8>, number: usize) {
+    leb128::write::unsigned(bytes, number as u64).expect("a vector takes any bytes");
 }
 
 /// Takes a number from the front of `bytes`.
 #[inline]
 pub(super) fn read_number(bytes: &mut &[u8]) -> usize {
-    let (mut number, mut shift) = (0, 0);
-    loop {
-        let byte = *bytes.split_off_first().expect("a number is complete");
-        number |= usize::from(byte & 0x7f) << shift;
-        if byte < 0x80 {
-            return number;
-        }
-        shift += 7;
-    }
+    leb128::read::unsigned(bytes).expect("a number is complete") as usize
 }
 
 /// Appends `content` after its length.

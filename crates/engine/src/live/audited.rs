@@ -2,7 +2,7 @@
 
 use crate::audit::{Arrival, Audited, Effect, Sample, audit};
 use crate::explore::Used;
-use crate::live::promise::{Lively, condition_bits};
+use crate::live::promise::{Liveness, condition_bits};
 use crate::live::steps::{Steps, Taken};
 use crate::live::store::{StateStore, identity_of};
 use crate::model::{Model, Words};
@@ -10,7 +10,7 @@ use highwater_base::parallel;
 use std::convert::Infallible;
 use std::fmt;
 
-impl<M: Lively> Steps<'_, M> {
+impl<M: Liveness> Steps<'_, M> {
     /// Audits the states that were found with this number of steps. Returns the first broken requirement.
     pub fn audit(&self, store: &StateStore<'_, M>, steps: usize) -> Option<String> {
         if self.model.overlooks().is_some() {
@@ -43,7 +43,7 @@ impl<M: Lively> Steps<'_, M> {
     }
 }
 
-impl<M: Lively> Audited for Steps<'_, M> {
+impl<M: Liveness> Audited for Steps<'_, M> {
     type Model = M;
     type Node = (<M as Model>::State, Used);
 

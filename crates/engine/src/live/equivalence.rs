@@ -1,11 +1,11 @@
 //! Checks that states with the same [`Model::identify_future`] are equivalent.
 
-use crate::live::promise::{Lively, condition_bits};
+use crate::live::promise::{Liveness, condition_bits};
 use crate::model::{Model, Words};
 
 /// Describes how two states with the same encoding differ: in a promise, an offered operation, or a successor. `None`
 /// if they do not differ within one step. If no such pair of states differs within one step, none ever differs.
-pub fn what_differs<M: Lively>(model: &M, first: &M::State, second: &M::State) -> Option<String> {
+pub fn what_differs<M: Liveness>(model: &M, first: &M::State, second: &M::State) -> Option<String> {
     let (here, there) = (condition_bits(model, first), condition_bits(model, second));
     if here != there {
         return Some(format!(

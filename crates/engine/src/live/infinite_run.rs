@@ -4,7 +4,7 @@
 
 use crate::live::fair::{Fairness, Strength};
 use crate::live::promise::{
-    Kind, Lively, condition_bits, first_object, has_step_property, step_violations,
+    Kind, Liveness, condition_bits, first_object, has_step_property, step_violations,
 };
 use crate::live::{Lasso, Promise};
 use crate::model::{Model, Outcome, Words};
@@ -25,7 +25,7 @@ pub(super) struct InfiniteRun<M: Model> {
 /// The search for a cycle ends after this many fair steps without a repeated state.
 const STEPS_MAX: usize = 10_000;
 
-impl<M: Lively> InfiniteRun<M> {
+impl<M: Liveness> InfiniteRun<M> {
     /// Returns `None` if a limit of the model ends the run, no state repeats, or the cycle is not fair (an operation
     /// that fairness requires is enabled again and again, but never taken).
     pub fn of(scenario: &Scenario<M>, fairness: &[Fairness<M>]) -> Option<Self> {

@@ -3,14 +3,14 @@
 use crate::explore::{Bounds, Checkpoint, CheckpointError, INITIAL, Identity};
 use crate::live::observation::Piece;
 use crate::live::outcome::{Kept, names_of};
-use crate::live::{Fairness, Lively};
+use crate::live::{Fairness, Liveness};
 use crate::model::Words;
 
 /// Its notes are the results of the decided promises, in order.
 pub(super) type Journal = crate::explore::Journal<Vec<Kept>>;
 
 /// Opens the journal in the folder of a checkpoint, to begin or to resume.
-pub(super) fn open<M: Lively>(
+pub(super) fn open<M: Liveness>(
     checkpoint: &Checkpoint,
     model: &M,
     bounds: &Bounds,

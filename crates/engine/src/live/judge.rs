@@ -2,7 +2,7 @@
 
 use crate::live::graph::Graph;
 use crate::live::lasso::{Asked, Interrupted, Step, cycle, fair_component_while, shortest_path};
-use crate::live::promise::{Kind, Lively, first_object, step_bit};
+use crate::live::promise::{Kind, Liveness, first_object, step_bit};
 use crate::live::states::StateGraph;
 use crate::model::Model;
 
@@ -34,13 +34,13 @@ pub struct Lasso<M: Model> {
 ///
 /// # Panics
 /// If there is no such promise, or these are not the states of this model.
-pub fn judge<M: Lively>(model: &M, states: &StateGraph<M>, promise: usize) -> Judged<M> {
+pub fn judge<M: Liveness>(model: &M, states: &StateGraph<M>, promise: usize) -> Judged<M> {
     let judged = judge_while(model, states, promise, &|| true);
     judged.unwrap_or_else(|Interrupted| unreachable!("this search cannot be interrupted"))
 }
 
 /// Like [`judge`], until `proceed` returns false.
-pub(super) fn judge_while<M: Lively>(
+pub(super) fn judge_while<M: Liveness>(
     model: &M,
     states: &StateGraph<M>,
     promise: usize,
@@ -61,7 +61,7 @@ pub(super) fn judge_while<M: Lively>(
 }
 
 /// Decides a promise for one of its objects.
-fn judge_of<M: Lively>(
+fn judge_of<M: Liveness>(
     model: &M,
     states: &StateGraph<M>,
     (promise, object): (usize, usize),

@@ -1,11 +1,11 @@
 //! Liveness: does something good eventually happen in every fair infinite run?
 //!
-//! A model declares liveness properties and fairness conditions ([`Lively`]). [`StateGraph`] has all states and
+//! A model declares liveness properties and fairness conditions ([`Liveness`]). [`StateGraph`] has all states and
 //! steps, and [`judge`] looks there for a *lasso*: a path to a cycle that is fair and violates a property. For models
 //! with too many states, [`hunt`] looks for lassos at random.
 //!
 //! ```
-//! use highwater::live::{Fairness, Lively, Promise, always_eventually, weakly};
+//! use highwater::live::{Fairness, Liveness, Promise, always_eventually, weakly};
 //! use highwater::model::{Model, Outcome};
 //!
 //! /// A light with a switch.
@@ -21,7 +21,7 @@
 //!     fn apply(&self, is_on: &mut bool, (): &()) -> Outcome { *is_on = !*is_on; Outcome::Applied(()) }
 //! }
 //!
-//! impl Lively for Light {
+//! impl Liveness for Light {
 //!     const PROMISES: &'static [Promise<Self>] = &[always_eventually("it-is-lit", |_, is_on| *is_on)];
 //!
 //!     fn fairness(&self) -> Vec<Fairness<Self>> {
@@ -58,8 +58,10 @@ pub use lasso::{Asked, fair_component};
 pub use outcome::Kept;
 #[doc(hidden)]
 pub use outcome::names_of;
+#[doc(hidden)]
+pub use promise::Liveness as Lively;
 pub use promise::{
-    Lively, Promise, always_eventually, eventually, eventually_always, eventually_every_step,
+    Liveness, Promise, always_eventually, eventually, eventually_always, eventually_every_step,
     leads_to, leads_to_each,
 };
 #[doc(hidden)]

@@ -5,7 +5,7 @@ use crate::model::Model;
 use crate::property::Transition;
 
 /// A model with liveness properties.
-pub trait Lively: Model {
+pub trait Liveness: Model {
     /// The liveness properties, at most 32; [`leads_to_each`] counts once for each of its objects.
     const PROMISES: &'static [Promise<Self>];
 
@@ -117,7 +117,7 @@ impl<M: Model> Promise<M> {
 }
 
 /// Evaluates the conditions of all promises: two bits for each object of each promise, in order.
-pub(super) fn condition_bits<M: Lively>(model: &M, state: &M::State) -> u64 {
+pub(super) fn condition_bits<M: Liveness>(model: &M, state: &M::State) -> u64 {
     const {
         assert!(
             first_object::<M>(M::PROMISES.len()) <= 32,
@@ -137,7 +137,7 @@ pub(super) fn condition_bits<M: Lively>(model: &M, state: &M::State) -> u64 {
 
 /// One bit for each promise about steps whose condition is false for this step. These bits are always 0 in
 /// [`condition_bits`], so the two masks can be combined.
-pub(super) fn step_violations<M: Lively>(model: &M, step: &Transition<'_, M>) -> u64 {
+pub(super) fn step_violations<M: Liveness>(model: &M, step: &Transition<'_, M>) -> u64 {
     let all = M::PROMISES.iter().enumerate().filter(|(_, promise)| match promise.kind {
         Kind::EventuallyEveryStep(holds) => !holds(model, step),
         _ => false,
@@ -146,12 +146,12 @@ pub(super) fn step_violations<M: Lively>(model: &M, step: &Transition<'_, M>) ->
 }
 
 /// The bit of a promise in [`step_violations`].
-pub(super) const fn step_bit<M: Lively>(promise: usize) -> u64 {
+pub(super) const fn step_bit<M: Liveness>(promise: usize) -> u64 {
     2 << (2 * first_object::<M>(promise))
 }
 
 /// Whether any promise is about steps.
-pub(super) const fn has_step_property<M: Lively>() -> bool {
+pub(super) const fn has_step_property<M: Liveness>() -> bool {
     let (mut number, mut has_one) = (0, false);
     while number < M::PROMISES.len() {
         has_one |= matches!(M::PROMISES[number].kind, Kind::EventuallyEveryStep(_));
@@ -161,7 +161,7 @@ pub(super) const fn has_step_property<M: Lively>() -> bool {
 }
 
 /// The index of a promise's first object among the objects of all promises.
-pub(super) const fn first_object<M: Lively>(promise: usize) -> usize {
+pub(super) const fn first_object<M: Liveness>(promise: usize) -> usize {
     let (mut place, mut number) = (0, 0);
     while number < promise {
         place += M::PROMISES[number].objects();

@@ -3,7 +3,7 @@
 
 use crate::live::infinite_run::InfiniteRun;
 use crate::live::outcome::{fairness_in_words, in_json, in_words, names_of};
-use crate::live::{Fairness, Kept, Lively};
+use crate::live::{Fairness, Kept, Liveness};
 use crate::model::{Checked, Fixed};
 use crate::run::{Failure, Phase, Scenario, caught};
 use crate::search::Source;
@@ -57,7 +57,7 @@ type IsFair<'f> = &'f (dyn Fn(&str) -> bool + Sync);
 ///
 /// # Panics
 /// If the model is not deterministic. Shrinking runs each lasso again, and relies on the same result.
-pub fn hunt<M: Lively + Checked>(
+pub fn hunt<M: Liveness + Checked>(
     model: &M,
     source: &(impl Source<M> + ?Sized),
     options: Hunt,
@@ -71,7 +71,7 @@ pub fn hunt<M: Lively + Checked>(
 ///
 /// # Panics
 /// As [`hunt`].
-pub fn hunt_with_fixed<M: Lively + Checked>(
+pub fn hunt_with_fixed<M: Liveness + Checked>(
     model: &M,
     source: &(impl Source<M> + ?Sized),
     fixed: &Fixed,
@@ -134,13 +134,13 @@ pub fn hunt_with_fixed<M: Lively + Checked>(
     }
 }
 
-fn fair<M: Lively>(model: &M, is_fair: IsFair<'_>) -> Vec<Fairness<M>> {
+fn fair<M: Liveness>(model: &M, is_fair: IsFair<'_>) -> Vec<Fairness<M>> {
     let mut fairness = model.fairness();
     fairness.retain(|one| is_fair(&one.name));
     fairness
 }
 
-fn continuation<M: Lively>(
+fn continuation<M: Liveness>(
     scenario: &Scenario<M>,
     is_fair: IsFair<'_>,
     proceed: &dyn Fn() -> bool,
@@ -165,13 +165,13 @@ struct ByLasso<'f, M> {
 }
 
 /// A violation of this promise, as the shrinker expects it.
-fn failure_of<M: Lively>(promise: usize, operation: usize) -> Failure {
+fn failure_of<M: Liveness>(promise: usize, operation: usize) -> Failure {
     let property = PropertyId::new(promise, M::PROMISES[promise].name, "");
     let violation = Violation { property, evidence: Evidence::told("lasso", String::new()) };
     Failure { violation, operation, phase: Phase::Operations }
 }
 
-impl<M: Lively + Checked> Judge<M> for ByLasso<'_, M> {
+impl<M: Liveness + Checked> Judge<M> for ByLasso<'_, M> {
     fn failure(&self, scenario: &Scenario<M>, _: &Target) -> Option<Failure> {
         let (model, fixed) = self.kept;
         if !fixed.are_equal_in(model, &scenario.model) {
@@ -186,7 +186,7 @@ impl<M: Lively + Checked> Judge<M> for ByLasso<'_, M> {
 }
 
 /// Shrinks a scenario that breaks a promise.
-fn shrunk<M: Lively + Checked>(
+fn shrunk<M: Liveness + Checked>(
     promise: usize,
     scenario: &Scenario<M>,
     fixed: &Fixed,

@@ -3,7 +3,7 @@
 use crate::explore::{Bounds, Checkpoint};
 use crate::live::judge::judge_while;
 use crate::live::outcome::{fairness_in_words, in_json, in_words, names_of};
-use crate::live::{Ended, Judged, Kept, Lively, Promise, StateGraph, journal};
+use crate::live::{Ended, Judged, Kept, Liveness, Promise, StateGraph, journal};
 use crate::model::Checked;
 use serde_json::{Value, json};
 
@@ -32,7 +32,7 @@ pub struct LiveReport {
 ///
 /// # Errors
 /// If it was interrupted: see [`StateGraph::new`].
-pub fn report<M: Lively + Checked>(
+pub fn report<M: Liveness + Checked>(
     model: &M,
     bounds: &Bounds,
     is_fair: &dyn Fn(&str) -> bool,
@@ -45,7 +45,7 @@ pub fn report<M: Lively + Checked>(
 ///
 /// # Errors
 /// If it was interrupted, or if the checkpoint cannot be written, is damaged, or is of another exploration.
-pub fn report_with<M: Lively + Checked>(
+pub fn report_with<M: Liveness + Checked>(
     checkpoint: Option<&Checkpoint>,
     model: &M,
     bounds: &Bounds,

@@ -6,7 +6,7 @@ use crate::live::graph::{Edge, Graph};
 use crate::live::journal::{self, Journal};
 use crate::live::lasso::Asked;
 use crate::live::observation::{Piece, StateRecord, StepRecord};
-use crate::live::promise::{Lively, first_object, has_step_property};
+use crate::live::promise::{Liveness, first_object, has_step_property};
 use crate::live::steps::{Steps, panicked};
 use crate::live::store::{PathCache, StateStore};
 use highwater_base::panics::caught;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// All reachable states of a model, and all steps between them.
 #[derive(Debug)]
-pub struct StateGraph<M: Lively> {
+pub struct StateGraph<M: Liveness> {
     /// The steps.
     pub graph: Graph,
     /// The initial states.
@@ -54,7 +54,7 @@ const PIECES: usize = 64;
 const NARROW_LEVELS_MIN: usize = 64;
 const ANCHOR_EVERY: usize = 8;
 
-impl<M: Lively> StateGraph<M> {
+impl<M: Liveness> StateGraph<M> {
     /// Visits all states that are reachable within `bounds`, on the current rayon pool. `proceed` receives the number
     /// of states found, and returns whether to continue. The numbering of states does not depend on threads.
     ///
@@ -220,7 +220,7 @@ impl<M: Lively> StateGraph<M> {
 }
 
 /// The error for too many fairness conditions. They share the bits of [`Edge::fair`] with promises about steps.
-fn too_many<M: Lively>(conditions: usize) -> Option<String> {
+fn too_many<M: Liveness>(conditions: usize) -> Option<String> {
     let taken = if has_step_property::<M>() { 2 * first_object::<M>(M::PROMISES.len()) } else { 0 };
     let most = 64_usize.saturating_sub(taken);
     (conditions > most).then(|| {

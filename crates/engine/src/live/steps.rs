@@ -4,14 +4,14 @@ use crate::audit::{NOT_REPEATABLE, changed_by_refusal};
 use crate::explore::{Bounds, Used};
 use crate::live::fair::Fairness;
 use crate::live::observation::{Piece, StateRecord, StepRecord};
-use crate::live::promise::{Lively, condition_bits, has_step_property, step_violations};
+use crate::live::promise::{Liveness, condition_bits, has_step_property, step_violations};
 use crate::live::store::{PathCache, StateStore, identity_of};
 use crate::model::{Identity, Outcome, Words};
 use crate::property::Transition;
 use highwater_base::panics::caught;
 
 /// A model within bounds, under fairness conditions.
-pub(super) struct Steps<'s, M: Lively> {
+pub(super) struct Steps<'s, M: Liveness> {
     pub model: &'s M,
     pub bounds: &'s Bounds,
     pub fairness: &'s [Fairness<M>],
@@ -24,7 +24,7 @@ pub(super) struct Taken {
     pub is_halted: bool,
 }
 
-impl<M: Lively> Steps<'_, M> {
+impl<M: Liveness> Steps<'_, M> {
     /// Observes the states with these numbers, and their steps.
     ///
     /// # Errors

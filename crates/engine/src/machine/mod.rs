@@ -58,7 +58,7 @@ use std::ops::RangeInclusive;
 /// ```
 ///
 /// The struct is declared with [`model!`](crate::declare_model!), which turns its fields into options. Further
-/// abilities are separate traits; implement those that you need: [`Lively`](crate::live::Lively), [`Drawn`],
+/// abilities are separate traits; implement those that you need: [`Liveness`](crate::live::Liveness), [`Drawn`],
 /// [`Shrinkable`], [`Reducible`], [`Recurring`]. The larger trait [`Model`] has all of these abilities and more, such
 /// as answers of operations.
 pub trait StateMachine: Declared {

@@ -40,7 +40,7 @@ impl Facts {
             kinds,
             statements: M::Operation::statements(),
             classes: M::classes(),
-            says_of_class: M::says_of_class,
+            says_of_class: M::describe_class,
             branches: M::branches(),
             usual_bounds: M::usual_bounds(),
             former_formats: M::former_formats(),

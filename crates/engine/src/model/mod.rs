@@ -52,7 +52,6 @@ mod parameter;
 mod rule;
 mod starts;
 
-#[doc(hidden)]
 pub use checked::Checked;
 pub use configure::without;
 #[doc(hidden)]
@@ -274,6 +273,12 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
     }
 
     /// A description, in one sentence, of a class that is not a kind of operations.
+    fn describe_class(class: Class) -> &'static str {
+        Self::says_of_class(class)
+    }
+
+    /// The former name of [`Model::describe_class`].
+    #[doc(hidden)]
     fn says_of_class(class: Class) -> &'static str {
         let _ = class;
         ""

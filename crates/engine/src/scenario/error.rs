@@ -1,7 +1,7 @@
 //! Errors in files: the file, the place and the reason.
 
 use crate::scenario::json_error::{json_reason, path_in_words};
-use crate::scenario::place::Place;
+use crate::scenario::location::Location;
 use highwater_base::input;
 use highwater_base::text::printable;
 use std::io::ErrorKind;
@@ -14,14 +14,14 @@ pub struct ScenarioError {
     /// The file, or `standard input`.
     pub file: PathBuf,
     /// The place of the error in the file.
-    pub place: Place,
+    pub place: Location,
     /// The reason.
     pub reason: String,
 }
 
 impl ScenarioError {
     /// An error in `file`.
-    pub fn new(file: &Path, place: Place, reason: impl Into<String>) -> Self {
+    pub fn new(file: &Path, place: Location, reason: impl Into<String>) -> Self {
         Self { file: input::name(file).to_owned(), place, reason: reason.into() }
     }
 
@@ -30,7 +30,7 @@ impl ScenarioError {
         // These errors are about the content: the file itself was readable.
         let is_read = matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::FileTooLarge);
         let reason = if is_read { error.to_string() } else { format!("cannot be read: {error}") };
-        Self::new(file, Place::default(), reason)
+        Self::new(file, Location::default(), reason)
     }
 
     /// Wraps an error of the JSON parser, with its place.
@@ -38,7 +38,7 @@ impl ScenarioError {
         let path = path_in_words(error.path());
         let inner = error.into_inner();
         // For the first character of a line, the parser reports column 0.
-        let place = Place { line_and_column: (inner.line(), inner.column().max(1)), path };
+        let place = Location { line_and_column: (inner.line(), inner.column().max(1)), path };
         Self::new(file, place, json_reason(&inner))
     }
 }

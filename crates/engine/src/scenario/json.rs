@@ -1,7 +1,7 @@
 //! Strict JSON parsing: anything ambiguous or unexpected is an error.
 
 use crate::scenario::error::ScenarioError;
-use crate::scenario::place::Place;
+use crate::scenario::location::Location;
 use highwater_base::input;
 use serde::de::{self, Deserialize, DeserializeOwned, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
@@ -23,13 +23,13 @@ pub fn text_in(file: &Path) -> Result<String, ScenarioError> {
 /// Decodes the text of a file, which must be UTF-8 and not empty.
 pub fn text_of<'b>(file: &Path, bytes: &'b [u8]) -> Result<&'b str, ScenarioError> {
     let text = std::str::from_utf8(bytes).map_err(|error| {
-        let place = Place::of_byte(bytes, error.valid_up_to());
+        let place = Location::of_byte(bytes, error.valid_up_to());
         ScenarioError::new(file, place, "not UTF-8")
     })?;
     // Editors on Windows begin a file with a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if text.trim().is_empty() {
-        return Err(ScenarioError::new(file, Place::of_byte(bytes, 0), "the file is empty"));
+        return Err(ScenarioError::new(file, Location::of_byte(bytes, 0), "the file is empty"));
     }
     Ok(text)
 }
@@ -40,7 +40,8 @@ pub fn parse_json<T: DeserializeOwned>(file: &Path, text: &str) -> Result<T, Sce
     let value = serde_path_to_error::deserialize(&mut json)
         .map_err(|error| ScenarioError::json(file, error))?;
     json.end().map_err(|error| {
-        let place = Place { line_and_column: (error.line(), error.column()), path: String::new() };
+        let place =
+            Location { line_and_column: (error.line(), error.column()), path: String::new() };
         ScenarioError::new(
             file,
             place,

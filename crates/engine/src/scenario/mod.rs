@@ -56,7 +56,7 @@ mod expectation;
 mod heading;
 mod json;
 mod json_error;
-mod place;
+mod location;
 mod read;
 mod write;
 
@@ -67,7 +67,9 @@ pub use heading::Heading;
 pub use json::OPERATIONS_MAX;
 #[doc(hidden)]
 pub use json::{parse_json, text_in, text_of};
-pub use place::Place;
+pub use location::Location;
+#[doc(hidden)]
+pub use location::Location as Place;
 #[doc(hidden)]
 pub use read::{error_at, property_named};
 #[doc(hidden)]

@@ -6,7 +6,7 @@ use crate::scenario::diagnosis::{of_a_namesake, wrong_type};
 use crate::scenario::error::ScenarioError;
 use crate::scenario::json::{Unambiguous, parse_json, text_in, text_of};
 use crate::scenario::json_error::in_words_of_json;
-use crate::scenario::place::{Path, Place};
+use crate::scenario::location::{Location, Path};
 use crate::scenario::{Expectation, FORMAT, Found, ScenarioFile};
 use highwater_types::PropertyId;
 use serde_json::{Map, Value};
@@ -29,7 +29,7 @@ const FIELDS: [(&str, &str); 10] = [
 
 /// An error at a top-level field.
 pub fn error_at(file: &path::Path, text: &str, field: &str, reason: String) -> ScenarioError {
-    ScenarioError::new(file, Place::in_json(text, &Path::field(field)), reason)
+    ScenarioError::new(file, Location::in_json(text, &Path::field(field)), reason)
 }
 
 /// The place of an error, and its description.
@@ -56,7 +56,7 @@ impl<M: Checked> ScenarioFile<M> {
         resolved.map_err(|problem| {
             let namesake = text.parse().ok().and_then(|json| of_a_namesake(model, &json));
             let (path, reason) = namesake.map_or(problem, |why| (Path::field("model"), why));
-            ScenarioError::new(file, Place::in_json(text, &path), reason)
+            ScenarioError::new(file, Location::in_json(text, &path), reason)
         })
     }
 }
@@ -80,8 +80,11 @@ impl Fields {
         };
         // The format comes first: another version can have other fields.
         let format = fields.remove("format");
-        let missing =
-            || format!("missing field \"format\", expected {FORMAT:?}: see docs/scenario-files.md");
+        let missing = || {
+            format!(
+                "missing field \"format\", expected {FORMAT:?}: see docs/reference/scenario-files.md"
+            )
+        };
         let format = format.ok_or_else(|| (Path::default(), missing()))?;
         let former = formats.iter().find(|former| format == former.name).copied();
         if format != FORMAT && former.is_none() {

@@ -37,7 +37,7 @@ pub enum Stop {
     /// Never before the end.
     AtEnd,
     /// After the first round with `kinds` kinds of violations, or when at most `unseen_of_billion` of a billion further
-    /// sequences would show new behaviour ([`Seen::unseen_at_a_look`](crate::search::Seen::unseen_at_a_look)).
+    /// sequences would show new behaviour ([`Seen::unseen_for_stopping`](crate::search::Seen::unseen_for_stopping)).
     WhenCovered {
         /// Number of kinds of violations.
         kinds: usize,
@@ -269,7 +269,7 @@ impl<S> Campaign<'_, S> {
 /// Whether the search has seen enough. Checking after every round raises the chance of stopping too early, so this uses
 /// a wider confidence interval.
 fn is_covered(tally: &Tally, unseen_of_billion: u32) -> bool {
-    let unseen = tally.seen.unseen_at_a_look(tally.sequences);
+    let unseen = tally.seen.unseen_for_stopping(tally.sequences);
     unseen.is_some_and(|unseen| unseen.at_most * 1e9 <= f64::from(unseen_of_billion))
 }
 

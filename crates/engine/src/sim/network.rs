@@ -65,7 +65,9 @@ impl<P: Copy> Network<P> {
 
     /// The messages in flight, the next to arrive first, each with the tick at which it is due.
     #[inline]
-    pub fn messages(&self) -> impl DoubleEndedIterator<Item = (Tick, &Message<P>)> + ExactSizeIterator {
+    pub fn messages(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (Tick, &Message<P>)> + ExactSizeIterator {
         self.scheduler.iter().map(|due| (due.due, &due.event))
     }
 

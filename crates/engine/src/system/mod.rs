@@ -1,4 +1,4 @@
-//! The trait [`System`]: real code that can only be started and stepped. The guide is `docs/real-code.md`.
+//! The trait [`System`]: real code that can only be started and stepped. See `docs/reference/real-code.md`.
 //!
 //! ```
 //! use highwater::prelude::*;
@@ -60,7 +60,7 @@ mod watchdog;
 ///
 /// Each [`System`], each node of `Nodes::replayed` and each simulation then runs its steps on a thread of
 /// its own. There, std and the crate `getrandom` (0.2 to 0.4) get bytes that depend only on the run's `system_seed`, the
-/// node and its number of starts. All other threads get the kernel's. The guide is `docs/real-code.md`.
+/// node and its number of starts. All other threads get the kernel's. See `docs/reference/real-code.md`.
 ///
 /// It defines the C functions `getrandom` and `syscall`. It compiles only for Linux with a dynamically linked glibc, on
 /// x86-64 and ARM64.

@@ -1,4 +1,4 @@
-//! Whose setting counts. `docs/risk.md` has the rules, with their places in Kafka's source.
+//! Whose setting counts. `docs/reference/risk.md` has the rules, with their places in Kafka's source.
 //!
 //! Each node that reads a setting takes the first of: the topic's, its own dynamic one, the cluster's dynamic one, its
 //! file's, and the default. The files rarely tell all of that, so the result is the set of possible values.

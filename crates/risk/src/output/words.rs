@@ -13,8 +13,7 @@ pub(super) const NOT_MODELLED: &str = "the loss of the controllers' quorum, comp
     and ZooKeeper's differences";
 
 /// An assumption of the model, and the loss that it hides.
-pub(super) const TIMELY_METADATA: &str =
-    "All answers assume timely metadata: see docs/kafka.md#a-lost-record-with-safe-settings.";
+pub(super) const TIMELY_METADATA: &str = "All answers assume timely metadata: see docs/reference/kafka.md#a-lost-record-with-safe-settings.";
 
 /// Each assumption with its hint; equal hints in a row are given once.
 pub(super) fn assumptions(cluster: &Cluster) -> Vec<String> {

@@ -65,7 +65,6 @@ impl Default for Generator {
             overrides: Vec::new(),
             rules: Rules::default(),
             operations: 5..=40,
-            // This value was found to work best.
             swarm: Some(5),
         }
     }

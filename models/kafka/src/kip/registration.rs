@@ -5,7 +5,7 @@ use highwater_registry::Registration;
 
 /// The model of a specification.
 #[inline]
-pub fn guest(preset: Preset) -> Registration<KipModel> {
+pub fn registration(preset: Preset) -> Registration<KipModel> {
     let statement = format!("{} ({})", preset.statement(), preset.module());
     Registration::new(KipModel::of(preset))
         .with_description(statement)

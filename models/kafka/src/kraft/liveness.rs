@@ -8,11 +8,11 @@ use crate::kraft::settings::{Recovery, VALUES_MAX};
 use crate::kraft::state::KraftState;
 use crate::kraft::step::Step;
 use highwater_engine::live::{
-    Fairness, Lively, Promise, always_eventually, leads_to, leads_to_each, weakly,
+    Fairness, Liveness, Promise, always_eventually, leads_to, leads_to_each, weakly,
 };
 use highwater_engine::model::Operation;
 
-impl Lively for KraftModel {
+impl Liveness for KraftModel {
     const PROMISES: &'static [Promise<Self>] = &[
         leads_to_each(
             "brokers-run",

@@ -5,7 +5,7 @@ use highwater_registry::Registration;
 
 /// A published model.
 #[inline]
-pub fn guest(preset: Preset) -> Registration<KraftModel> {
+pub fn registration(preset: Preset) -> Registration<KraftModel> {
     let model = KraftModel::of(preset);
     // With fewer kinds of faults, random runs reach the situations that some rules protect from.
     let settings = KraftSettings { no_data_loss_shutdowns: 0, leader_shrinks: 0, ..model.settings };
@@ -13,6 +13,6 @@ pub fn guest(preset: Preset) -> Registration<KraftModel> {
         .with_strict_variant(KraftModel { settings })
         .with_description(preset.statement())
         .with_family("the models kraft:...")
-        .lively()
+        .with_liveness()
         .playable()
 }

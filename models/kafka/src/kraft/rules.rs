@@ -2,7 +2,7 @@
 
 use crate::kraft::preset::Preset;
 
-/// A protection. Its absence causes a bug that Kafka had, or that a proposal prevents.
+/// A rule. Its absence causes a bug that Kafka had, or that a proposal prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Protection {
     /// KIP-497.
@@ -42,7 +42,7 @@ pub enum Protection {
 }
 
 impl Protection {
-    /// All protections.
+    /// All rules.
     pub const ALL: [Self; 17] = [
         Self::MaximalIsr,
         Self::BrokerEpochs,
@@ -137,7 +137,7 @@ impl Protection {
         }
     }
 
-    /// Whether this published model has the protection.
+    /// Whether this published model has the rule.
     pub const fn is_of(self, preset: Preset) -> bool {
         match self {
             Self::MaximalIsr
@@ -174,7 +174,7 @@ impl Protection {
     }
 }
 
-/// The enabled protections, and options that the published models lack.
+/// The enabled rules, and options that the published models lack.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Rules {
     protections: u32,
@@ -184,7 +184,7 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// All protections of a published model, without clients.
+    /// All rules of a published model, without clients.
     pub const fn of(preset: Preset) -> Self {
         let (mut bits, mut number) = (0, 0);
         while number < Protection::ALL.len() {
@@ -233,18 +233,18 @@ impl Rules {
         self.applies_equal_epoch
     }
 
-    /// The same options, with all protections of a published model.
+    /// The same options, with all rules of a published model.
     pub(super) const fn with_protections_of(self, preset: Preset) -> Self {
         Self { protections: Self::of(preset).protections, ..self }
     }
 
-    /// Whether the protection is enabled.
+    /// Whether the rule is enabled.
     #[inline]
     pub const fn has(self, protection: Protection) -> bool {
         self.protections & 1 << protection as u32 != 0
     }
 
-    /// Disables a protection.
+    /// Disables a rule.
     #[must_use]
     pub const fn without(self, protection: Protection) -> Self {
         Self { protections: self.protections & !(1 << protection as u32), ..self }

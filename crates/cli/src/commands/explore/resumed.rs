@@ -24,7 +24,7 @@ pub(crate) fn with_model_of(
     let (Some(folder), Some(origin)) = (folder, origin_of(folder)?) else { return Ok(given) };
     let (folder, there) = (folder.display(), origin.model());
     if lab.registered_as(there).is_none() {
-        let known: Vec<_> = lab.guests.iter().map(AnyRegistration::name).collect();
+        let known: Vec<_> = lab.models.iter().map(AnyRegistration::name).collect();
         let known = known.join(", ");
         return Err(Failed::from(format!(
             "{folder}: belongs to the model {there:?}, which this program does not have; it has {known}"

@@ -54,7 +54,7 @@ pub(super) struct GeneratedOptions {
     #[arg(help_heading = GENERATED, long, default_value = "0", value_name = "N", value_parser = parse::seed, allow_negative_numbers = true)]
     seed: u64,
 
-    /// Never take these steps, as in lose-power,cut; see docs/drivers.md
+    /// Never take these steps, as in lose-power,cut; see docs/reference/drivers.md
     #[arg(help_heading = GENERATED, long, value_name = "STEPS", value_delimiter = ',', value_parser = parse::name)]
     leave_out: Vec<String>,
 

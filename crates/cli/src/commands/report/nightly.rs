@@ -58,7 +58,7 @@ fn read(file: &Path) -> Result<NightlyResult, ScenarioError> {
     let refused = |place: &str, reason: String| {
         Err(ScenarioError::new(
             file,
-            highwater_engine::scenario::Place { path: place.into(), ..Default::default() },
+            highwater_engine::scenario::Location { path: place.into(), ..Default::default() },
             reason,
         ))
     };

@@ -120,7 +120,7 @@ pub(super) fn answer(
 }
 
 fn start(lab: &Lab, runs: &[Opened]) -> String {
-    let models = lab.guests.iter().map(|registered| {
+    let models = lab.models.iter().map(|registered| {
         let scenario = walked::beginning(registered, &ModelArguments::default());
         let scenario = scenario.map(|scenario| scenario.to_json()).unwrap_or_default();
         json!({"name": registered.name(), "scenario": scenario})

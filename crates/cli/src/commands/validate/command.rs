@@ -18,7 +18,7 @@ enum Input {
     /// Check that the replicas in Kafka brokers' data folders agree on committed records
     #[command(after_help = "\
 Stop each broker, and copy every folder in its log.dirs. Pass these copies, and copies of the controllers' folders.
-Folders with the same node.id count as disks of one broker. Nothing in them is changed. docs/real-clusters.md explains
+Folders with the same node.id count as disks of one broker. Nothing in them is changed. docs/reference/data-folders.md explains
 every finding.
 
 Exit code 0 if the replicas agree, 1 if not, 2 if a folder belongs to no broker or if the folders cannot be checked

@@ -12,7 +12,7 @@ use crate::explore::exploration::Limits;
 use crate::explore::frontier::Frontier;
 use crate::explore::frontier::restore::Notes;
 use crate::explore::origin::Origin;
-use crate::explore::paths::{Choice, Place};
+use crate::explore::paths::{Choice, Position};
 use crate::explore::tree::Tree;
 use highwater_base::panics::caught;
 use std::path::Path;
@@ -32,7 +32,7 @@ pub(super) fn first_difference(
     let disk_tree = DiskTree::open(folder.join("ways"), origin.digest(), progress.disk_tree)?;
     let saved = Tree::Disk(disk_tree);
     let frontier = first_levels(plan, saved.levels())?;
-    let is_known = |place: &Place| place.level + 1 >= saved.levels() || notes.has(place);
+    let is_known = |place: &Position| place.level + 1 >= saved.levels() || notes.has(place);
     if let Some(place) = frontier.places.iter().find(|place| !is_known(place)) {
         let (path, operation) = words(&frontier, *place);
         let what = operation.map_or(path.clone(), |operation| format!("{path}, `{operation}`"));
@@ -83,7 +83,7 @@ fn difference(frontier: &Frontier<'_>, saved: &Tree) -> Result<Option<String>> {
             return Ok(Some("its initial states differ".into()));
         };
         let (path, operation) =
-            words(frontier, Place { level, state: step.0, choice: Some(step.1) });
+            words(frontier, Position { level, state: step.0, choice: Some(step.1) });
         let operation =
             operation.map_or("an operation".into(), |operation| format!("`{operation}`"));
         return Ok(Some(if here.get(same) == Some(&step) {
@@ -96,13 +96,13 @@ fn difference(frontier: &Frontier<'_>, saved: &Tree) -> Result<Option<String>> {
 }
 
 /// Describes the path to a state and the operation there, if there is one.
-fn words(frontier: &Frontier<'_>, place: Place) -> (String, Option<String>) {
+fn words(frontier: &Frontier<'_>, place: Position) -> (String, Option<String>) {
     let operations = |place| {
         let path = frontier.path_to(place).ok()?;
         // This panics if the model no longer offers an operation.
         caught(|| frontier.plan.erased.in_words(&path)).ok()
     };
-    let path = operations(Place { choice: None, ..place }).unwrap_or_default();
+    let path = operations(Position { choice: None, ..place }).unwrap_or_default();
     let path = match path.as_slice() {
         [] => "at the beginning".into(),
         path => format!("after `{}`", path.join("`, `")),

@@ -9,7 +9,7 @@ use crate::explore::error::Result;
 use crate::explore::expand::{AnyNode, Expanded};
 use crate::explore::expander::{Expand, Task, Work};
 use crate::explore::frontier::Frontier;
-use crate::explore::paths::{Choice, Paths, Place};
+use crate::explore::paths::{Choice, Paths, Position};
 use crate::explore::tree::Tree;
 use crate::explore::wire::{read_all, read_number, write_number};
 use highwater_base::parallel;
@@ -139,7 +139,7 @@ impl<'e> Frontier<'e> {
     }
 
     /// The path from an initial state to a violation. All workers must ask together.
-    pub(super) fn path_to(&self, place: Place) -> Result<Vec<Choice>> {
+    pub(super) fn path_to(&self, place: Position) -> Result<Vec<Choice>> {
         let (mut path, mut state) = (Vec::from_iter(place.choice), place.state);
         for level in (0..=place.level).rev() {
             let edge = self.edges_to(level, &[state])?[0];

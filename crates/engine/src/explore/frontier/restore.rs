@@ -5,7 +5,7 @@ use crate::explore::counts::Counts;
 use crate::explore::error::Result;
 use crate::explore::expander::Task;
 use crate::explore::frontier::Frontier;
-use crate::explore::paths::Place;
+use crate::explore::paths::Position;
 use crate::explore::tree::Tree;
 use highwater_base::stop;
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ const PIECE: usize = 1024;
 #[derive(Serialize, Deserialize)]
 pub(super) struct Notes {
     counts: Counts,
-    violations: Vec<Place>,
+    violations: Vec<Position>,
 }
 
 impl Notes {
@@ -31,7 +31,7 @@ impl Notes {
     }
 
     /// Whether a violation was found at this place.
-    pub(super) fn has(&self, place: &Place) -> bool {
+    pub(super) fn has(&self, place: &Position) -> bool {
         self.violations.contains(place)
     }
 }

@@ -96,7 +96,7 @@ pub(super) struct Segment<N> {
 
 /// Slot and stored number of a fingerprint.
 #[derive(Clone, Copy, Debug)]
-struct Place<N> {
+struct Address<N> {
     slot: usize,
     number: N,
 }
@@ -168,13 +168,13 @@ impl<N: Number> Segment<N> {
 
     /// The home slot of a fingerprint. The argument is its two words, without the bits that select the segment.
     #[inline]
-    fn home(&self, (word, rest): (u64, u64)) -> Place<N> {
+    fn home(&self, (word, rest): (u64, u64)) -> Address<N> {
         let (slot, remainder) = self.shape.home(word);
         let mut remainder = N::from(remainder);
         if self.bits.1 > 0 {
             remainder = remainder << self.bits.1 | N::from(rest >> (64 - self.bits.1));
         }
-        Place { slot, number: self.step + self.step - N::from(1) - remainder }
+        Address { slot, number: self.step + self.step - N::from(1) - remainder }
     }
 
     /// Prefetches the home slot of a fingerprint, and the next cache line, because it may be a few slots from its home.
@@ -193,13 +193,13 @@ impl<N: Number> Segment<N> {
 
     /// The slot of a fingerprint, or the place to insert it.
     #[inline]
-    fn find(&self, mut place: Place<N>) -> Result<usize, Place<N>> {
+    fn find(&self, mut place: Address<N>) -> Result<usize, Address<N>> {
         loop {
             let there = self.get(place.slot);
             if there <= place.number {
                 return if there == place.number { Ok(place.slot) } else { Err(place) };
             }
-            place = Place { slot: place.slot + 1, number: place.number + self.step };
+            place = Address { slot: place.slot + 1, number: place.number + self.step };
         }
     }
 
@@ -232,7 +232,7 @@ impl<N: Number> Segment<N> {
     }
 
     /// Inserts a fingerprint at its place and moves the following ones; fails if one would be too far from home.
-    fn put(&mut self, place: Place<N>) -> bool {
+    fn put(&mut self, place: Address<N>) -> bool {
         let beyond = self.step << DISTANCE_BITS;
         let (mut slot, mut moved) = (place.slot, place.number);
         while moved < beyond {
@@ -268,7 +268,7 @@ impl<N: Number> Segment<N> {
         let mut copy = Self::new(size, self.bits);
         let mut free = 0;
         for fingerprint in self.iter() {
-            let Place { slot: home, number } = copy.home(fingerprint);
+            let Address { slot: home, number } = copy.home(fingerprint);
             let slot = free.max(home);
             if slot - home > FURTHEST {
                 return None;

@@ -22,7 +22,7 @@ pub const CONFIDENCE: f64 = 0.95;
 const DEVIATIONS: f64 = 1.96;
 
 /// Number of sequences between two checks of whether enough was seen.
-const LOOK_SEQUENCES: u64 = 512;
+const CHECK_SEQUENCES: u64 = 512;
 
 /// The weight of the prior, in behaviours. The prior assumes that doubling the number of sequences halves the estimate.
 const FEW: f64 = 5.0;
@@ -55,12 +55,18 @@ impl Seen {
     /// The estimate for a search that stops as soon as enough was seen. Repeated checks increase the chance of a wrong
     /// result, so the interval is wider: all checks of a search together have the confidence of a single
     /// [`Seen::unseen`].
-    pub fn unseen_at_a_look(&self, sequences: u64) -> Option<Unseen> {
+    pub fn unseen_for_stopping(&self, sequences: u64) -> Option<Unseen> {
         // Check number k may be wrong once in 20 k (k + 1) times, which adds up to once in 20.
-        let look = (sequences / LOOK_SEQUENCES + 1) as f64;
-        let wrong = (1.0 - CONFIDENCE) / (look * (look + 1.0));
+        let check = (sequences / CHECK_SEQUENCES + 1) as f64;
+        let wrong = (1.0 - CONFIDENCE) / (check * (check + 1.0));
         // The probability of a larger deviation is below `wrong` for a normal distribution.
         self.unseen_within(sequences, (-2.0 * wrong.ln()).sqrt())
+    }
+
+    /// The former name of [`Seen::unseen_for_stopping`].
+    #[doc(hidden)]
+    pub fn unseen_at_a_look(&self, sequences: u64) -> Option<Unseen> {
+        self.unseen_for_stopping(sequences)
     }
 
     fn unseen_within(&self, sequences: u64, deviations: f64) -> Option<Unseen> {
@@ -169,8 +175,8 @@ mod tests {
         let seen = Seen::default();
         let [once, soon, late] = [
             seen.unseen(512).unwrap().at_most * 512.0,
-            seen.unseen_at_a_look(512).unwrap().at_most * 512.0,
-            seen.unseen_at_a_look(1 << 20).unwrap().at_most * f64::from(1 << 20),
+            seen.unseen_for_stopping(512).unwrap().at_most * 512.0,
+            seen.unseen_for_stopping(1 << 20).unwrap().at_most * f64::from(1 << 20),
         ];
         assert!(once < soon && soon < late, "{once} {soon} {late}");
         assert_eq!(seen.unseen(512).unwrap().halved_by, 512, "a bound that nothing is above");

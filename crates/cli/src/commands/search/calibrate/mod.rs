@@ -67,7 +67,7 @@ impl Search {
         self.require_obeyed_by_calibration()?;
         interrupt::listen()?;
         let meant = if given.is_plain() { None } else { Some(given.registered(lab)?) };
-        let all = || lab.guests.iter().collect();
+        let all = || lab.models.iter().collect();
         let pool = thread_pool(self.threads)?;
         let mut rows = Vec::new();
         for registered in meant.map_or_else(all, |registered| vec![registered]) {

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 /// The traces to check, and the output options.
 #[derive(Args, Debug)]
 pub(in crate::commands::validate) struct TraceCommand {
-    /// Traces of one cluster (format: docs/traces.md), in one file or one per node, plain or gzip; `-` is standard
+    /// Traces of one cluster (format: docs/reference/traces.md), in one file or one per node, plain or gzip; `-` is standard
     /// input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -168,7 +168,7 @@ fn to_text(
         Ending::TooMany => {
             format!(
                 "undecided: {limit} after {states} states, and no run of {model} found that produces this trace; allow more, \
-                 or log the model's operations too (docs/traces.md)\n"
+                 or log the model's operations too (docs/reference/traces.md)\n"
             )
         }
         Ending::Stops { line, state, allowed } => {
