@@ -1,6 +1,6 @@
 """Show on four real processes that Kafka loses an acknowledged record with safe settings.
 
-docs/kafka.md explains the five steps. A control run with timely metadata comes first.
+docs/reference/kafka.md explains both races. A control run, which loses nothing, comes first.
 Needs Java and `pip install confluent-kafka`.
 Exit codes: 0 if nothing is lost, 1 if the record is lost, 2 for bad input, 3 if inconclusive.
 """
@@ -19,7 +19,7 @@ import confluent_kafka as kafka
 from cluster import BROKERS, CONTROLLER, NODES, Cluster
 from confluent_kafka.admin import AdminClient
 from confluent_kafka.cimpl import NewTopic
-from relays import ALTER_PARTITION, FETCH, Message
+from relays import ALTER_PARTITION, BROKER_HEARTBEAT, FETCH, Message
 
 TOPIC_SETTINGS = {
     "min.insync.replicas": "2",
@@ -42,6 +42,7 @@ STARTED = time.monotonic()
 FETCHES_OF_2 = "fetch requests of broker 2"
 METADATA_TO_1 = "metadata records for broker 1"
 EXPANSION = "the AlterPartition request that adds broker 2"
+HEARTBEATS_OF_2 = "heartbeats of broker 2"
 V2_TO_2 = "fetch responses with v2 for broker 2"
 V2_TO_3 = "fetch responses with v2 for broker 3"
 
@@ -138,7 +139,9 @@ class Schedule:
     def gate_of(self, message: Message) -> str | None:
         if message.is_request and message.api_key == ALTER_PARTITION:
             self.isr_requests += 1
-            return EXPANSION if self.isr_requests > 1 else None
+            return EXPANSION if self.isr_requests == 2 else None
+        if message.is_request and (message.api_key, message.client_id) == (BROKER_HEARTBEAT, "2"):
+            return HEARTBEATS_OF_2
         if message.api_key != FETCH:
             return None
         match message.client_id, message.is_request:
@@ -192,6 +195,50 @@ def shrink_and_expand(topic: Topic, delays_metadata: bool) -> bool:
     return "v2" in topic.acknowledged
 
 
+def retry_expansion(topic: Topic, fences_follower: bool) -> bool:
+    """Lets a retry overtake the expansion. Returns whether v2 is acknowledged without broker 2."""
+    cluster, gates, schedule = topic.cluster, topic.cluster.gates, Schedule(delays_metadata=False)
+
+    def wait_for_brokers(brokers: list[int]) -> None:
+        def is_reached() -> bool:
+            time.sleep(0.2)
+            return sorted(topic.admin.list_topics(topic.name, 10).brokers) == brokers
+
+        wait_for(f"the unfenced brokers {brokers}", is_reached)
+        say(f"the unfenced brokers are {brokers}")
+
+    topic.write("v0")
+    gates.gate_of = schedule.gate_of
+    gates.closed.update([FETCHES_OF_2, EXPANSION, V2_TO_2])
+    # The fetch of broker 2 that waits at the leader must expire first.
+    time.sleep(2)
+    topic.write("v1")
+    topic.wait_for_isr([1, 3])
+    gates.closed.remove(FETCHES_OF_2)
+    wait_for(EXPANSION, lambda: schedule.isr_requests > 1)
+    say("broker 2 has reached the HW, and the leader asks to add it")
+    if fences_follower:
+        gates.closed.add(HEARTBEATS_OF_2)
+        wait_for_brokers([1, 3])
+    wait_for("the retry", lambda: schedule.isr_requests > 2)
+    say("the request has timed out, and the leader has sent it again")
+
+    topic.send("v2")
+    try:
+        topic.wait_for_ack("v2", seconds=4)
+    except TimeoutError:
+        say("v2 is not acknowledged without broker 2")
+    gates.closed.discard(HEARTBEATS_OF_2)
+    wait_for_brokers(BROKERS)
+    gates.closed.remove(EXPANSION)
+    topic.wait_for_isr(BROKERS)
+    return "v2" in topic.acknowledged
+
+
+# Each takes a topic, and whether to run the race or its control.
+RACES = {"late-metadata": shrink_and_expand, "late-request": retry_expansion}
+
+
 def fail_over(topic: Topic) -> None:
     """Runs step 5, and brings the old leader back."""
     cluster = topic.cluster
@@ -207,23 +254,23 @@ def fail_over(topic: Topic) -> None:
     say(f"the controller has logged {'an' if is_unclean else 'no'} unclean election")
 
 
-def loses_record(cluster: Cluster) -> bool:
+def loses_record(cluster: Cluster, name: str) -> bool:
     for node in NODES:
         cluster.format(node)
     for node in NODES:
         cluster.start(node)
     wait_for("the start", lambda: all(cluster.has_logged(n, "Kafka Server started") for n in NODES))
 
-    say("CONTROL: timely metadata")
+    say("CONTROL")
     control = Topic(cluster, "control")
-    if shrink_and_expand(control, delays_metadata=False):
+    if RACES[name](control, False):
         raise RuntimeError("the control acknowledged v2 without broker 2")
     cluster.gates.closed.clear()
     control.wait_for_ack("v2")
 
-    say("RACE: late metadata")
+    say(f"RACE: {name}")
     race = Topic(cluster, "race")
-    if not shrink_and_expand(race, delays_metadata=True):
+    if not RACES[name](race, True):
         return False
     fail_over(race)
     return not any("v2" in race.on_disk(broker) for broker in BROKERS)
@@ -233,12 +280,13 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("jars", type=Path, help="the jars of crates/kafka-driver/pom.xml")
     parser.add_argument("folder", type=Path, help="a new folder for the nodes' data and output")
+    parser.add_argument("--race", choices=RACES, default="late-metadata", help="the race to run")
     arguments = parser.parse_args()
     jars, folder = arguments.jars, arguments.folder
     # The script reads the nodes' output, which slf4j-simple writes without any configuration.
     for pattern in "kafka_*.jar", "slf4j-simple-*.jar":
         if not any(jars.glob(pattern)):
-            parser.error(f"{jars}: no {pattern}; get the jars with Maven, as docs/kafka.md shows")
+            parser.error(f"{jars}: no {pattern}; get the jars with Maven, as docs/reference/kafka.md shows")
     try:
         folder.mkdir(parents=True)
     except OSError as error:
@@ -248,7 +296,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     try:
         with contextlib.closing(Cluster(jars, folder.resolve())) as cluster:
-            is_lost = loses_record(cluster)
+            is_lost = loses_record(cluster, arguments.race)
     except (OSError, RuntimeError, kafka.KafkaException) as error:
         say(f"INCONCLUSIVE: {error}; see {folder}/*.log")
         return 3

@@ -11,6 +11,7 @@ from threading import Thread
 HOST = "127.0.0.1"
 FETCH = 1
 ALTER_PARTITION = 56
+BROKER_HEARTBEAT = 63
 # API key, API version, correlation id, and the length of the client id that follows.
 REQUEST_HEADER = struct.Struct(">hhih")
 

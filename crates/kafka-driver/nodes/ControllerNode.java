@@ -28,6 +28,8 @@ final class ControllerNode implements Host.Node {
     private final MetadataLog log;
     /** For each broker: its latest process that has made contact, and the number of records that this has confirmed. */
     private final int[] incarnation = new int[9], confirmed = new int[9];
+    /** For each broker: the correlation of its latest AlterPartition request that has arrived. */
+    private final int[][] latestRequest = new int[9][2];
     private boolean hasRaisedMinimum;
 
     ControllerNode(Settings settings) {
@@ -113,6 +115,9 @@ final class ControllerNode implements Host.Node {
     }
 
     private void alterPartition(Step step) throws IOException {
+        int[] number = Arrays.stream(step.correlation().split("\\.")).mapToInt(Integer::parseInt).toArray();
+        if (Arrays.compare(number, latestRequest[step.from()]) > 0) latestRequest[step.from()] = number;
+        else if (settings.has("ordered-isr-requests")) return;
         try {
             var request = Step.read(new AlterPartitionRequestData(), step.body);
             var data = log.commit(log.replication.alterPartition(MetadataLog.context(step.version()), request));

@@ -44,6 +44,8 @@ public final class Host {
          "rules": [
            {"name": "keep-pending-isr", "off": true,
             "help": "Not in Kafka: a leader with a pending ISR change skips a record of its own partition epoch."},
+           {"name": "ordered-isr-requests", "off": true,
+            "help": "Not in Kafka: the controller drops an AlterPartition request that a later one has overtaken."},
            {"name": "wait-for-leader", "off": true,
             "help": "Not in Kafka: min.insync.replicas cannot be changed while the partition has no leader."},
            {"name": "register-first", "help": "Assumed: a broker applies no metadata before it is registered."},
