@@ -127,8 +127,11 @@ fn a_failed_recovery_shows_what_repeats_and_what_differs() {
 #[test]
 fn each_cause_is_reported_once() {
     let causes = |without: &str| {
-        let line =
-            format!("search --model courier --keep-going --sequences 1600 --without {without}");
+        // Two causes end in the same kind of violation, of which only a few runs are shrunk. With this seed, those
+        // runs have both.
+        let line = format!(
+            "search --model courier --keep-going --seed 1 --sequences 1600 --without {without}"
+        );
         let folder = tempfile::tempdir().unwrap();
         let text = run(&folder, &line, 1);
         let files = std::fs::read_dir(folder.path().join("findings")).unwrap().count();

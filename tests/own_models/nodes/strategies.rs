@@ -44,7 +44,7 @@ fn threads_and_shards_do_not_change_a_search() {
     let whole = on(1, 0..2000);
     assert!(!whole.groups.is_empty());
     assert_eq!(on(3, 0..2000), whole);
-    // The second shard has to repeat guided runs of two generations.
+    // The second shard has to repeat the guided runs of all earlier generations.
     let (mut first, second) = (on(2, 0..1601), on(3, 1601..2000));
     first.tally.add(&second.tally);
     first.groups.add(&second.groups);
@@ -70,7 +70,7 @@ fn guided_runs_continue_earlier_ones() {
         let later = guided.draw(0, *index, Vec::new()).operations;
         first.iter().any(|earlier| earlier[..12] == later[..12])
     };
-    // Some begin anew, and some follow a scout from the beginning.
+    // Some begin anew, and some have a shorter prefix.
     assert!((512..612).filter(continues).count() > 5);
 }
 
@@ -110,7 +110,7 @@ fn bounds_count_only_independent_runs() {
     let model = raft::model();
     let seen = |profile| search(&model, &usual(&model, profile), 0..100, Stop::AtEnd).tally.seen;
     let mixed = seen("");
-    assert_eq!([&seen("scenes"), &mixed].map(|it| it.independent(100)), [100, 60]);
+    assert_eq!([&seen("scenes"), &mixed].map(|it| it.independent(100)), [100, 30]);
     assert_eq!(seen("guided").unseen(100), None);
     assert_eq!(Seen::try_from(String::from(mixed.clone())), Ok(mixed));
 }
