@@ -197,7 +197,7 @@ def shrink_and_expand(topic: Topic, delays_metadata: bool) -> bool:
 
 def retry_expansion(topic: Topic, fences_follower: bool) -> bool:
     """Lets a retry overtake the expansion. Returns whether v2 is acknowledged without broker 2."""
-    cluster, gates, schedule = topic.cluster, topic.cluster.gates, Schedule(delays_metadata=False)
+    gates, schedule = topic.cluster.gates, Schedule(delays_metadata=False)
 
     def wait_for_brokers(brokers: list[int]) -> None:
         def is_reached() -> bool:
@@ -286,7 +286,9 @@ def main() -> int:
     # The script reads the nodes' output, which slf4j-simple writes without any configuration.
     for pattern in "kafka_*.jar", "slf4j-simple-*.jar":
         if not any(jars.glob(pattern)):
-            parser.error(f"{jars}: no {pattern}; get the jars with Maven, as docs/reference/kafka.md shows")
+            parser.error(
+                f"{jars}: no {pattern}; get the jars with Maven, as docs/reference/kafka.md shows"
+            )
     try:
         folder.mkdir(parents=True)
     except OSError as error:
