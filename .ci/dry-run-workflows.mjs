@@ -13,8 +13,8 @@ const { parse } = await import(pathToFileURL(path.resolve(yamlModule)));
 const scratch = fs.mkdtempSync(path.join(tmpdir(), "dry-run-"));
 process.on("exit", () => fs.rmSync(scratch, { recursive: true, force: true }));
 
-/** The exit codes with which a step passes. For a step that runs highwater, any verdict passes. */
-const exitCodes = (run) => (/cargo run --release --|action-run/.test(run) ? [0, 1, 3] : [0]);
+/** The exit code of a step. The action searches a model with known bugs, and the shards get a planted finding. */
+const exitCode = (run) => (/report nightly "\$\{summaries|action-run/.test(run) ? 1 : 0);
 
 const STAND_INS = {
   cargo: `case "$*" in
@@ -24,6 +24,14 @@ const STAND_INS = {
       shift 3; printed=$("$HIGHWATER" "$@"); code=$?; echo "$printed"
       [ $code -eq 0 ] || echo "$printed" | grep -qx undecided || { echo "$printed" >&2; exit $code; }
       case "$*" in *" producer.acks=1") exit 1;; esac;;
+    # A night that was too short for a verdict gets more time.
+    "run --release -- nightly "*)
+      shift 3
+      for time in 2s 20s 90s 400s; do
+        "$HIGHWATER" $(echo "$*" | sed "s/--for 1s/--for $time/"); code=$?
+        [ $code -eq 3 ] || break
+      done
+      exit $code;;
     "run --release -- "*) shift 3; exec "$HIGHWATER" "$@";;
     "install cargo-fuzz --locked") ;;
     "test --release --workspace --test own_models differential" | "test --release --workspace --test all play_mocks::a_harmed" | \\
@@ -44,6 +52,7 @@ const STAND_INS = {
       out=\${*#*--output }; out=\${out%% *}/mutants.out
       mkdir -p "$out" && echo 'src/a.rs:1:1: replace a with b' > "$out/missed.txt";;
     "+nightly fuzz build "*) ;;
+    "+nightly fuzz run "*" -runs="*) echo 'VIOLATED on purpose' >&2; echo 'stat::number_of_executed_units: 1' >&2; exit 1;;
     "+nightly fuzz run "*) echo 'stat::number_of_executed_units: 1' >&2;;
     *) echo "cargo: not known here: $*" >&2; exit 64;;
   esac`,
@@ -208,7 +217,7 @@ function runSteps(title, steps, { env, named, shell }, place) {
         ...valuesOf(step.env),
       },
     });
-    if (!exitCodes(step.run).includes(status)) fail(`${own}: exit code ${status}`);
+    if (status !== exitCode(step.run)) fail(`${own}: exit code ${status}`);
     console.log(`${own}: exit code ${status}`);
     hasFailed ||= status !== 0;
     env = { ...env, ...Object.fromEntries(taken(added)) };

@@ -94,13 +94,27 @@ jobs:
           rustup default stable
           cargo install cargo-fuzz --locked
 
+      - name: Restore the corpus of earlier nights
+        uses: actions/cache/restore@v5
+        with:
+          path: fuzz/corpus
+          key: fuzz-corpus-fetch-${{ github.run_id }}
+          restore-keys: fuzz-corpus-fetch-
+
       - name: Search and fuzz isr:fetch
         env:
           DURATION: ${{ inputs.duration || '40m' }}
           SEED: ${{ github.run_id }}
         run: cargo run --release -- nightly --model isr:fetch --out out --for "$DURATION" --seed "$SEED"
 
-      - name: Show the summary, and open an issue for each new signature
+      - name: Save the corpus
+        if: always()
+        uses: actions/cache/save@v5
+        with:
+          path: fuzz/corpus
+          key: fuzz-corpus-fetch-${{ github.run_id }}
+
+      - name: Show the summary, and open an issue for each new cause
         if: always()
         env:
           GH_TOKEN: ${{ github.token }}
@@ -171,15 +185,21 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 
-      - name: Install stable Rust
+      - name: Install stable and nightly Rust, and cargo-fuzz
         run: |
           rustup toolchain install stable --profile minimal
+          rustup toolchain install nightly --profile minimal
           rustup default stable
+          cargo install cargo-fuzz --locked
 
       - name: Count the runs until each known bug is found
         run: |
           printf '# Highwater nightly: known bugs\n\n' >>"$GITHUB_STEP_SUMMARY"
           cargo bench --profile release -p highwater-benches --bench bugs -- --check | tee -a "$GITHUB_STEP_SUMMARY"
+
+      - name: Count the executions until each fuzz target finds each bug
+        if: always()
+        run: bash benches/bugs/fuzz | tee -a "$GITHUB_STEP_SUMMARY"
 
   parsers:
     runs-on: ubuntu-latest
@@ -315,7 +335,7 @@ jobs:
           pattern: nightly-*
           path: shards
 
-      - name: Put the shards together, and open an issue for each new signature
+      - name: Put the shards together, and open an issue for each new cause
         env:
           GH_TOKEN: ${{ github.token }}
         run: |

@@ -129,10 +129,10 @@ class Broker(Member):
             return
         known_offset, known_round = lead.confirmed[sender]
         lead.confirmed[sender] = max(offset, known_offset), max(round, known_round)
-        if offset >= max(self.hw, lead.inherited):
+        if offset == len(self.log):
             lead.caught_up.add(sender)
-            if sender not in lead.isr and not lead.proposed:
-                self.propose(lead.isr | {sender})
+        if offset >= max(self.hw, lead.inherited) and sender not in lead.isr and not lead.proposed:
+            self.propose(lead.isr | {sender})
         self.advance()
         records = self.log[offset:]
         self.send(

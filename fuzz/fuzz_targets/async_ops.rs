@@ -4,10 +4,9 @@
 #![no_main]
 
 use highwater_async_primary::{AsyncPrimaryModel, registration};
-use highwater_fuzzing::check;
-use libfuzzer_sys::fuzz_target;
+use highwater_fuzz::{protocol_target, run_model};
 use std::sync::LazyLock;
 
 static MODEL: LazyLock<AsyncPrimaryModel> = LazyLock::new(|| *registration().strict());
 
-fuzz_target!(|bytes: &[u8]| check(&*MODEL, bytes));
+protocol_target!(|bytes| run_model(&*MODEL, bytes));

@@ -2,11 +2,11 @@
 
 #![no_main]
 
-use highwater_engine::model::{Checked, without};
-use highwater_fuzzing::{Fuzzed, MODEL_VARIABLE, fuzz};
+use highwater_engine::model::without;
+use highwater_fuzzing::MODEL_VARIABLE;
 use highwater_isr_fetch::{Broker, model};
 use highwater_nodes::{Nodes, mutate};
-use libfuzzer_sys::{fuzz_mutator, fuzz_target};
+use libfuzzer_sys::fuzz_mutator;
 use std::sync::LazyLock;
 
 static MODEL: LazyLock<Nodes<Broker>> = LazyLock::new(|| {
@@ -26,15 +26,12 @@ fn from_environment() -> Result<Nodes<Broker>, String> {
     parts.try_fold(model(), |model, rule| without(&model, rule)).map_err(|error| error.to_string())
 }
 
-fuzz_target!(
+highwater_fuzz::protocol_target!(
     init: {
         LazyLock::force(&MODEL);
         highwater_fuzz::plant("corpus/isr_fetch_ops", None);
     },
-    |bytes: &[u8]| -> libfuzzer_sys::Corpus {
-        let scenario = Nodes::usual_codec().decode(&*MODEL, bytes);
-        highwater_fuzz::conclude(scenario.map_or(Ok(Fuzzed::NotAnInput), fuzz))
-    }
+    |bytes| highwater_fuzz::run_model(&*MODEL, bytes)
 );
 
 fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {

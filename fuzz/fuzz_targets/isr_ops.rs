@@ -3,7 +3,7 @@
 #![no_main]
 
 use highwater_isr::{Rules, fuzz};
-use libfuzzer_sys::{fuzz_crossover, fuzz_mutator, fuzz_target};
+use libfuzzer_sys::{fuzz_crossover, fuzz_mutator};
 use std::sync::LazyLock;
 
 static RULES: LazyLock<Rules> = LazyLock::new(|| {
@@ -13,14 +13,12 @@ static RULES: LazyLock<Rules> = LazyLock::new(|| {
     })
 });
 
-fuzz_target!(
+highwater_fuzz::protocol_target!(
     init: {
         LazyLock::force(&RULES);
         highwater_fuzz::plant("corpus/isr_ops", None);
     },
-    |bytes: &[u8]| -> libfuzzer_sys::Corpus {
-        highwater_fuzz::conclude(fuzz::fuzz(bytes, *RULES))
-    }
+    |bytes| fuzz::fuzz(bytes, *RULES)
 );
 
 fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {

@@ -2,11 +2,10 @@
 
 #![no_main]
 
-use highwater_fuzzing::check;
+use highwater_fuzz::{protocol_target, run_model};
 use highwater_raft::{RaftModel, registration};
-use libfuzzer_sys::fuzz_target;
 use std::sync::LazyLock;
 
 static MODEL: LazyLock<RaftModel> = LazyLock::new(|| *registration().strict());
 
-fuzz_target!(|bytes: &[u8]| check(&*MODEL, bytes));
+protocol_target!(|bytes| run_model(&*MODEL, bytes));

@@ -3,9 +3,12 @@
 
 mod arguments;
 mod mutators;
+mod protocol;
 
 pub use arguments::plant;
+pub use highwater_base::text::call_program;
 pub use mutators::{cross, mutate};
+pub use protocol::run_model;
 
 use highwater_fuzzing::{Bug, Fuzzed};
 use libfuzzer_sys::Corpus;

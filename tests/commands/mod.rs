@@ -13,6 +13,7 @@ mod given_options;
 mod help;
 mod interrupt;
 mod nightly;
+mod nightly_causes;
 mod nightly_of_users;
 mod other_rules;
 mod scenario_errors;

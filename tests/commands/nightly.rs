@@ -205,7 +205,7 @@ fn violations_are_shrunk_and_saved_once() {
     assert!(result.findings.len() > sized(1, 5), "{}", result.findings.len());
     for finding in &result.findings {
         let invariant = finding.invariant.as_ref().unwrap();
-        assert!(finding.signature.starts_with(invariant), "{}", finding.signature);
+        assert!(finding.signature.starts_with("prevented-by-"), "{}", finding.signature);
         let file = place.path(finding.file.as_ref().unwrap());
         let found = scenario(&file);
         assert_eq!(found.scenario.operations.len(), finding.operations.len());
@@ -242,11 +242,19 @@ fn fuzz_findings_become_scenarios() {
     let stage = |name: &str| result.stages.iter().find(|stage| stage.name == name).unwrap();
     assert!(stage("fuzz isr_ops").did.contains("1 artifact"));
     let other = result.findings.iter().find(|one| one.stage == "fuzz differential").unwrap();
-    assert_eq!(other.signature, "fuzz-differential-crash-2");
-    assert!(other.explanation.contains("they differ"));
+    assert_eq!(other.signature, "fuzz-differential-x.rs");
+    assert!(
+        other.explanation.contains("they differ")
+            && other.explanation.contains("echo 62797465730a |")
+    );
     assert_eq!(std::fs::read(other.file.as_ref().unwrap()).unwrap(), b"bytes\n");
-    let durability = "acked-durability-acked-not-in-history";
-    assert!(result.findings.iter().any(|one| one.signature == durability && one.count > 0));
+    let durability = result
+        .findings
+        .iter()
+        .find(|one| one.signature == "prevented-by-fence-waiting-writes")
+        .unwrap();
+    assert!(durability.scenario.is_some() && durability.count > 0);
+    assert!(result.findings.iter().all(|one| !one.signature.starts_with("fuzz-isr_ops")));
 }
 
 #[test]
@@ -458,9 +466,7 @@ fn each_new_signature_opens_one_issue() {
     let expected: Vec<_> = signatures.iter().map(|one| format!("Nightly: {one}")).collect();
     assert_eq!(titles.lines().collect::<Vec<_>>(), expected);
     let body = std::fs::read_to_string(place.path("body-2")).unwrap();
-    for part in
-        ["VIOLATED", "highwater replay out/findings/", "\"format\": \"highwater-scenario/2\""]
-    {
+    for part in ["VIOLATED", "\nhighwater replay ", "\"format\": \"highwater-scenario/2\""] {
         assert!(body.contains(part), "{part} is not in\n{body}");
     }
     report();

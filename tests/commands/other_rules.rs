@@ -71,3 +71,14 @@ fn unknown_rules_and_variants_are_refused_with_the_known_ones() {
     }
     Folder::new().run("replay --regression .", 2).stderr(contains("there is no scenario file"));
 }
+
+#[test]
+fn a_search_obeys_with() {
+    let (folder, search) =
+        (Folder::new(), "search --sequences 2000 --invariant committed-on-min-insync --nodes 3");
+    folder.run(search, 1);
+    let result = folder.run(&format!("{search} --with commit-on-min-insync,match-before-append,match-before-join,count-matching --json"), 0).json();
+    assert!(result["options"]["fixed"].get("nodes").is_some(), "{}", result["options"]);
+    folder.run("search --with no-such-rule", 2);
+    folder.run("explore --with epoch-check --without epoch-check", 2);
+}

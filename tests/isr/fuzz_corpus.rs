@@ -136,7 +136,7 @@ fn the_seeds_cover_everything_in_hardened() {
 const CANNOT_BE_REACHED: &[&str] = &["packet rejected: not from the current leader"];
 
 #[test]
-fn a_violation_has_its_scenario_and_a_shrink_command() {
+fn a_violation_has_its_scenario() {
     let published = Rules::of(Variant::Published);
     let mut found = 0;
     for file in regressions() {
@@ -145,9 +145,7 @@ fn a_violation_has_its_scenario_and_a_shrink_command() {
         }
         let bytes = encode(&file.scenario).unwrap();
         let bug = fuzz(&bytes, published).unwrap_err();
-        assert!(bug.contains(
-            "\n  highwater corpus to-scenario ARTIFACT --model isr --variant published --shrink "
-        ));
+        assert!(!bug.contains("as expected"), "{bug}");
         // Only libFuzzer may print this, because programs look for it in the log.
         assert!(!bug.contains("Test unit written to"));
         let start = bug.find("\n{\n").unwrap();

@@ -6,6 +6,7 @@ mod allocation;
 mod arbitrary;
 mod authoritative_reads;
 mod equal_values;
+mod fetch;
 mod fuzz_corpus;
 mod generator_coverage;
 mod generator_seeds;

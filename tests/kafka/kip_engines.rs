@@ -75,7 +75,7 @@ fn searches_are_independent_of_threads_and_shards() {
 }
 
 #[test]
-fn the_command_of_a_fuzz_finding_shrinks_it() {
+fn a_fuzz_finding_is_shrunk() {
     let model = without(&model(Preset::Kip320), "truncation").unwrap();
     let source = Walk::new(model, 20..=40);
     let found = (0..1_000_000).find_map(|index| {
@@ -85,9 +85,10 @@ fn the_command_of_a_fuzz_finding_shrinks_it() {
     });
     let (bytes, bug) = found.expect("a walk fails");
     let folder = Folder::new();
-    folder.write("ARTIFACT", bytes);
-    let line = bug.lines().find_map(|line| line.strip_prefix("  highwater corpus to-scenario "));
-    folder.run(&format!("corpus to-scenario {}", line.unwrap()), 0).stdout(contains(" shrunk to "));
+    folder.write("finding.json", &bug[bug.find("\n{\n").unwrap()..]);
+    folder.run("replay finding.json", 0).stdout(contains("as expected"));
+    let unshrunk = Choices.decode(&model, &bytes).unwrap().verdict().failures[0].operation;
+    assert!(bug.matches(r#"{"op":"#).count() < unshrunk, "{unshrunk} operations: {bug}");
 }
 
 #[test]

@@ -17,6 +17,7 @@ mod differential;
 mod input;
 mod minimize;
 mod records;
+mod report;
 mod target;
 mod target_list;
 
@@ -27,6 +28,8 @@ pub use highwater_engine::bytes::{Choices, Codec};
 pub use input::as_input;
 pub use minimize::minimize;
 pub use records::Records;
+#[doc(hidden)]
+pub use report::OUT_VARIABLE;
 #[doc(hidden)]
 pub use target::MODEL_VARIABLE;
 pub use target::{check, fuzz, fuzz_within};

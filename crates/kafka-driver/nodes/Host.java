@@ -48,8 +48,9 @@ public final class Host {
             "help": "Not in Kafka: the controller drops an AlterPartition request that a later one has overtaken."},
            {"name": "wait-for-leader", "off": true,
             "help": "Not in Kafka: min.insync.replicas cannot be changed while the partition has no leader."},
-           {"name": "register-first", "help": "Assumed: a broker applies no metadata before it is registered."},
-           {"name": "ordered-registration",
+           {"name": "register-first", "workaround": true,
+            "help": "Assumed: a broker applies no metadata before it is registered."},
+           {"name": "ordered-registration", "workaround": true,
             "help": "Assumed: a registration does not arrive after that of the broker's next process."}]}""";
 
     private final Map<Long, Node> instances = new HashMap<>();

@@ -6,10 +6,12 @@ use crate::world::Effects;
 use crate::{
     Cluster, MessageName, Node, Nodes, Step, generate, liveness, picture, recovery, simplify,
 };
+use highwater_base::text::expected;
 use highwater_engine::collections::Set;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{
-    BadOperation, Class, Facts, Kind, Model, Operation, Outcome, Parameter, Rule, Scope, Words,
+    BadOperation, BadParameter, Class, Facts, Kind, Model, Operation, Outcome, Parameter, Rule,
+    Scope, Words, check_parameters,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_engine::run::caught;
@@ -97,8 +99,23 @@ impl<N: Node> Model for Nodes<N> {
         Self::parameters().into_iter().map(scoped).collect()
     }
 
+    fn complete(&mut self) -> Result<(), BadParameter> {
+        check_parameters(self)?;
+        let is_rule = |name: &str| Self::rules().iter().any(|rule| rule.name() == name);
+        if let Some(&name) = N::WORKAROUNDS.iter().find(|name| !is_rule(name)) {
+            let expected = expected(name, Self::rules().iter().map(Rule::name));
+            return Err(BadParameter::new(
+                name,
+                format!("`WORKAROUNDS` has the unknown rule {name:?}; {expected}"),
+            ));
+        }
+        N::check_config(&self.config, self.setup.nodes)
+    }
+
     fn rules() -> Vec<Rule<Self>> {
         let own = N::Config::declared_rules().into_iter();
+        let own = own
+            .map(|it| if N::WORKAROUNDS.contains(&it.name()) { it.workaround(true) } else { it });
         own.map(|one| one.seen_through(Self::config, |it| Arc::make_mut(&mut it.config))).collect()
     }
 
@@ -214,7 +231,7 @@ impl<N: Node> Model for Nodes<N> {
 
     /// A counterexample has a size that the user has asked for: with fewer nodes, most protocols fail for duller reasons.
     fn simpler(&self, simpler: &mut Vec<Self>) {
-        for nodes in self.setup.fewest.unwrap_or(usize::MAX)..self.setup.nodes {
+        for nodes in self.fewest_nodes().unwrap_or(usize::MAX)..self.setup.nodes {
             let mut model = self.clone();
             model.setup.nodes = nodes;
             simpler.push(model);
@@ -233,6 +250,7 @@ impl<N: Node> Model for Nodes<N> {
         let mut model = self.clone();
         let pair = [pair / self.setup.nodes, pair % self.setup.nodes];
         let steps = simplify::without_nodes(&mut model.setup, steps, pair)?;
+        N::check_config(&self.config, model.setup.nodes).ok()?;
         Some((model, steps))
     }
 

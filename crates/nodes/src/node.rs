@@ -4,6 +4,7 @@ use crate::{Action, Cluster, Id, Io, LogView, Nodes, Request};
 use highwater_engine::collections::Set;
 use highwater_engine::live::{Promise, leads_to};
 use highwater_engine::machine::Declared;
+use highwater_engine::model::BadParameter;
 use highwater_engine::property::Property;
 use std::fmt::Debug;
 use std::ops::RangeInclusive;
@@ -91,6 +92,10 @@ pub trait Node: Sized + 'static {
     /// Whether the node calls [`Io::choose`]. Its steps are then tried out to count their outcomes, which takes time.
     const CHOOSES: bool = false;
 
+    /// The rules that only hide a known bug or state an assumption, named as for `--without`. `nightly` does not expect
+    /// a violation without them.
+    const WORKAROUNDS: &'static [&'static str] = &[];
+
     /// Starts the node, also after a crash. `disk` is `None` until the first [`Io::save`], and after the disk is lost.
     fn start(disk: Option<Self::Disk>, io: &mut Io<Self>) -> Self;
 
@@ -119,6 +124,15 @@ pub trait Node: Sized + 'static {
     fn has_action(config: &Self::Config, action: &str) -> bool {
         let _ = (config, action);
         true
+    }
+
+    /// Refuses a configuration that cannot work with this number of nodes.
+    ///
+    /// # Errors
+    /// The parameter that is wrong, and the reason.
+    fn check_config(config: &Self::Config, nodes: usize) -> Result<(), BadParameter> {
+        let _ = (config, nodes);
+        Ok(())
     }
 
     /// Whether the node has restarted, and still needs its peers to get its state back. Until then it counts as down

@@ -361,6 +361,12 @@ impl<N: Node> Nodes<N> {
         self
     }
 
+    /// The smallest size that a search draws, if it draws any. The configuration fits all sizes from there on.
+    pub(crate) fn fewest_nodes(&self) -> Option<usize> {
+        let sizes = (self.setup.fewest?..=self.setup.nodes).rev();
+        sizes.take_while(|&nodes| N::check_config(&self.config, nodes).is_ok()).last()
+    }
+
     /// Refuses faults that could never happen.
     pub(crate) fn check_faults(&self) -> Result<(), String> {
         let Setup { faults, storage, .. } = &self.setup;

@@ -74,8 +74,10 @@ fn with() -> Parameter<Config> {
     let set = move |it: &mut Config, value: &Json| {
         let names: Vec<_> =
             value.as_str().ok_or("give names of rules")?.split_terminator(',').collect();
-        if let Some(other) = names.iter().find(|&&it| optional().all(|(_, name)| name != it)) {
-            return Err(format!("{other:?} is not a rule that is usually off; see `list rules`"));
+        let is_rule =
+            |name| program().hello.rules.iter().any(|it| it.name.0.replace('_', "-") == name);
+        if let Some(other) = names.iter().find(|&&it| !is_rule(it)) {
+            return Err(format!("there is no rule {other:?}; see `list rules`"));
         }
         optional().for_each(|(key, name)| it.set(key, names.contains(&&*name).into()));
         Ok(())
@@ -83,11 +85,12 @@ fn with() -> Parameter<Config> {
     Parameter::new("with", "Enable these rules, which are usually off", get, set).usually("")
 }
 
-fn rule(&hello::Rule { name, help, .. }: &hello::Rule) -> Rule<Config> {
+fn rule(&hello::Rule { name, help, off, workaround }: &hello::Rule) -> Rule<Config> {
     let switch = |is_on: bool| move |it: &mut Config| it.set(name.0, is_on.into());
     let is_on = move |it: &Config| it.get(name.0).as_bool();
     Rule::of(lasting(name.0.replace('_', "-")), help.0, is_on, switch(false))
         .enabled_by(switch(true))
+        .workaround(workaround.unwrap_or(off))
 }
 
 fn parameter(option: &'static Setting) -> Parameter<Config> {

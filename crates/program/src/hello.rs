@@ -66,6 +66,8 @@ pub(crate) struct Rule {
     /// Whether it is off unless `--with` names it.
     #[serde(default)]
     pub off: bool,
+    /// Whether it only hides a known bug or states an assumption; by default, whether it is off.
+    pub workaround: Option<bool>,
 }
 
 /// An option: a number from `min` to `max`, or a text.

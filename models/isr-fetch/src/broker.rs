@@ -2,6 +2,7 @@
 
 use crate::protocol::{End, Epoch, Isr, Log, Message, Partition};
 use highwater_engine::collections::{Map, Set};
+use highwater_engine::model::BadParameter;
 use highwater_nodes::{Answer, Id, Io, LogNode, LogView, Node, Request};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -13,7 +14,7 @@ struct Leader {
     inherited: usize,
     /// For each follower, the offset and the round that it has confirmed.
     confirmed: Map<Id, (usize, u32), 8>,
-    /// The followers that have caught up since the last check of the lag.
+    /// The followers that have fetched at the log's end since the last check of the lag.
     caught_up: Set<Id>,
     round: u32,
     /// Waiting reads, each with its round.
@@ -53,7 +54,16 @@ impl Node for Broker {
     type Message = Message;
     type Disk = Saved;
 
-    const BOUNDS: &'static str = "deliver,write=2";
+    const BOUNDS: &'static str = "deliver=8,write=1,timeout=1,read+power_loss=1,restart";
+
+    fn check_config(&Isr { min_insync, .. }: &Isr, nodes: usize) -> Result<(), BadParameter> {
+        if min_insync <= nodes {
+            return Ok(());
+        }
+        let reason =
+            format!("a minimum of {min_insync} exceeds the number of nodes; give at most {nodes}");
+        Err(BadParameter::new("min_insync", reason))
+    }
 
     fn start(disk: Option<Saved>, io: &mut Io<Self>) -> Self {
         io.set_timer("tick", 3);
@@ -217,12 +227,14 @@ impl Broker {
         };
         let (known, known_round) = leader.confirmed[&from];
         leader.confirmed.insert(from, (offset.max(known), round.max(known_round)));
-        if offset >= self.hw.max(leader.inherited) {
+        // Not the HW: a member that does not advance holds that back itself.
+        if offset == log.len() {
             leader.caught_up.insert(from);
-            if !leader.isr.contains(&from) && leader.proposed.is_none() {
-                let isr = *leader.proposed.insert(leader.isr | Set::from([from]));
-                io.send(Id::CONTROLLER, Message::AlterIsr { epoch, isr });
-            }
+        }
+        let may_join = offset >= self.hw.max(leader.inherited) && leader.proposed.is_none();
+        if may_join && !leader.isr.contains(&from) {
+            let isr = *leader.proposed.insert(leader.isr | Set::from([from]));
+            io.send(Id::CONTROLLER, Message::AlterIsr { epoch, isr });
         }
         let round = leader.round;
         self.serve(io);

@@ -122,7 +122,7 @@ impl Model for IsrModel {
     }
 
     fn usual_bounds() -> &'static str {
-        "write+submit=2,controller_elect=1,crash_losing=1,restart,isolate=1,heal=1,tick"
+        "write+submit=2,read,controller_elect=1,crash_losing=1,restart,isolate=1,heal=1,tick"
     }
 
     /// A refused write refreshes the ISR first, which can remove a follower.

@@ -33,7 +33,7 @@ pub(super) fn parameters() -> Vec<Parameter<IsrModel>> {
         "ack_timeout" = settings.ack_timeout_ticks in 0..=NUMBER_MAX,
             "Ticks after which a waiting write fails", of(Scope::Drawn), in_units_of("ticks");
         "lease_duration" = settings.lease_duration_ticks in i64::MIN..=i64::MAX,
-            "How long a leader without enough ISR members still serves reads",
+            "Ticks until a leader's lease for linearizable reads expires; each tick with enough ISR members renews it",
             of(Scope::Drawn), in_units_of("ticks"), called("lease");
         "seed" = settings.seed in 0..=u64::MAX, "Recorded in traces; has no other effect", of(Scope::Files), quiet();
     });

@@ -126,11 +126,9 @@ fn a_failed_recovery_shows_what_repeats_and_what_differs() {
 
 #[test]
 fn each_cause_is_reported_once() {
-    let causes = |without: &str| {
-        // Two causes end in the same kind of violation, of which only a few runs are shrunk. With this seed, those
-        // runs have both.
+    let causes = |without: &str, seed: u64| {
         let line = format!(
-            "search --model courier --keep-going --seed 1 --sequences 1600 --without {without}"
+            "search --model courier --keep-going --seed {seed} --sequences 1600 --without {without}"
         );
         let folder = tempfile::tempdir().unwrap();
         let text = run(&folder, &line, 1);
@@ -140,9 +138,11 @@ fn each_cause_is_reported_once() {
         assert!(files > count("found ") && text.lines().count() < 100, "{files} files: {text}");
         count("found ")
     };
-    assert_eq!(causes("sync-others"), 1);
-    assert_eq!(causes("sync-others,catch-up"), 2);
-    assert_eq!(causes("calm"), 2, "there are two places that panic");
+    for seed in 0..3 {
+        assert_eq!(causes("sync-others", seed), 1);
+        assert_eq!(causes("sync-others,catch-up", seed), 2);
+        assert_eq!(causes("calm", seed), 2, "there are two places that panic");
+    }
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::nightly::{FuzzPlan, Plan, Project, run_in};
-use crate::report::{Causes, NightlyResult, NightlyVerdict};
+use crate::report::{NightlyResult, NightlyVerdict};
 use clap::Args;
 use configuration::Configuration;
 use highwater_base::files::replace;
@@ -20,7 +20,6 @@ use highwater_registry::any::AnyModel;
 use highwater_render::{Index, IndexEntry, Picture};
 use indicatif::ProgressBar;
 use serde_json::json;
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use text::Text;
@@ -28,14 +27,14 @@ use text::Text;
 /// Run all checks within a time budget, and summarize them
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Replays stored scenarios, searches with every profile, disables each rule in turn, and runs the fuzz targets. Searches
+Replays stored scenarios, searches with every profile, disables each safeguard in turn, and runs the fuzz targets. Searches
 get half of --for, or all if nothing is fuzzed. Disabling rules takes at most as long again as --for (10s if that is
 less), and building fuzz targets takes extra time. A stage that has nothing to check is left out, and the result says so.
 
 It checks the variant with all rules. If that has smaller bounds than `search`, it searches with both.
 
 --out receives summary.md, summary.json (highwater-nightly/1), index.html, findings/ with a shrunk scenario and a page
-for each kind of violation, the logs of the fuzz targets, and artifacts/ of libFuzzer.
+for each cause, the logs of the fuzz targets, and artifacts/ of libFuzzer.
 
 Exit code 0 if all checks are clean, 1 if there are findings, 2 for bad input, 3 if a check could not run (for
 example without cargo-fuzz, unless --no-fuzz is given), 130 if interrupted before anything was found.
@@ -171,10 +170,10 @@ impl Nightly {
         model: &AnyModel,
         lab: &Lab,
     ) -> Result<(), Failed> {
-        let causes = self.write_pages(result, lab)?;
+        self.write_pages(result, lab)?;
         self.write("summary.md", &result.markdown())?;
         self.write("summary.json", &format!("{:#}\n", json!(result)))?;
-        let text = Text::new(result, &causes);
+        let text = Text { result };
         if self.json {
             return print_json(&json!(result));
         }
@@ -185,14 +184,9 @@ impl Nightly {
         print(&text.ending(&self.out))
     }
 
-    /// Writes a page for each finding with a scenario, and an index. Returns the causes of these, by signature.
-    fn write_pages(
-        &self,
-        result: &mut NightlyResult,
-        lab: &Lab,
-    ) -> Result<BTreeMap<String, String>, Failed> {
-        let (mut pages, mut entries, mut causes) = (Pages::default(), Vec::new(), BTreeMap::new());
-        let (mut known, mut names) = (Causes::default(), Vec::new());
+    /// Writes a page for each finding with a scenario, and an index.
+    fn write_pages(&self, result: &mut NightlyResult, lab: &Lab) -> Result<(), Failed> {
+        let (mut pages, mut entries) = (Pages::default(), Vec::new());
         for finding in &mut result.findings {
             let (Some(file), Some(scenario)) = (&finding.file, &finding.scenario) else { continue };
             let path = Path::new(file);
@@ -203,13 +197,10 @@ impl Nightly {
             pages.add(self.out.join(&page), &picture.html())?;
             finding.page = Some(page.clone());
             entries.push(IndexEntry::of(&picture, Some(page)));
-            let (cause, is_new) = known.of(&picture);
-            names.extend(is_new.then(|| text::cause(&picture)));
-            causes.extend(names[cause].clone().map(|name| (finding.signature.clone(), name)));
         }
         let index = Index::of("Highwater nightly", entries);
         pages.add(self.out.join("index.html"), &index.html())?;
-        pages.write().map(|_| causes)
+        pages.write().map(drop)
     }
 
     fn write(&self, name: &str, content: &str) -> Result<(), Failed> {

@@ -155,7 +155,9 @@ impl Search {
         let model = given.configure(registered.model.clone())?;
         let (source, lengths) =
             thread_pool(self.threads)?.install(|| self.source(registered, &model))?;
+        let options = self.drawn.of(registered, &model)?;
         SearchRun {
+            source_of: &|model| self.drawn.length.source(registered, model, options.clone()).0,
             search: self,
             source: Arc::new(source),
             lengths,

@@ -2,10 +2,11 @@
 
 use crate::lab::any::AnyRegistration;
 use crate::lab::help::WHAT;
+use crate::lab::rules::require_apart;
 use crate::lab::{Failed, Lab, parse};
 use clap::{Arg, ArgAction, ArgMatches, Args};
 use highwater_base::text::expected;
-use highwater_engine::model::{Checked, Fixed, Model, Parameter, Scope, without};
+use highwater_engine::model::{Checked, Fixed, Model, Parameter, Scope, with_rule, without};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::scenario::property_named;
 use highwater_registry::any::AnyModel;
@@ -71,6 +72,7 @@ const FITTING_MAX: u32 = 64;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ModelArguments {
     pub(crate) model: Option<String>,
+    pub(crate) with: Vec<String>,
     pub(crate) without: Vec<String>,
     /// Names of options, and their values.
     pub(crate) parameters: Vec<(String, String)>,
@@ -79,6 +81,9 @@ pub(crate) struct ModelArguments {
 }
 
 const MODEL: &str = "model";
+const WITH: &str = "with";
+/// Differs from the id of any parameter.
+const WITH_ID: &str = "with rules";
 const WITHOUT: &str = "without";
 
 /// The parameters of all models as options; with help for one model, if `shown` names one.
@@ -118,7 +123,7 @@ fn with_choices(help: &str, choices: &[&str]) -> String {
     }
 }
 
-/// Adds `--model`, `--without`, and the model `options` that apply to this command. Equal parameters of several
+/// Adds `--model`, `--with`, `--without`, and the model `options` that apply to this command. Equal parameters of several
 /// models share an option.
 ///
 /// # Errors
@@ -139,15 +144,22 @@ pub(crate) fn with_model_options(
     let taken: Vec<_> =
         command.get_arguments().filter_map(Arg::get_long).map(str::to_owned).collect();
     if lab.models.iter().any(AnyRegistration::has_rules) {
-        let without = Arg::new(WITHOUT)
-            .long(WITHOUT)
-            .value_name("RULES")
-            .value_delimiter(',')
-            .value_parser(parse::name)
-            .action(ArgAction::Append)
-            .help_heading(WHAT)
-            .help("Disable these rules of the model; see `list rules`");
-        command = command.arg(without);
+        let rules = |id, long| {
+            Arg::new(id)
+                .long(long)
+                .value_name("RULES")
+                .value_delimiter(',')
+                .value_parser(parse::name)
+                .action(ArgAction::Append)
+                .help_heading(WHAT)
+        };
+        // A program stores its enabled rules in a parameter of this name.
+        if options.iter().all(|option| option.name != WITH) {
+            command = command.arg(rules(WITH_ID, WITH).help("Enable these rules of the model"));
+        }
+        command = command.arg(
+            rules(WITHOUT, WITHOUT).help("Disable these rules of the model; see `list rules`"),
+        );
     }
     let (mut added, draws) = (BTreeSet::new(), draws(command.get_name()));
     for option in options.iter().filter(|option| base.scopes(draws).contains(&option.scope)) {
@@ -216,7 +228,7 @@ impl ModelArguments {
     /// Collects the user's options.
     pub(crate) fn of(matches: &ArgMatches, options: &[ModelOption]) -> Self {
         let text = |id: &str| matches.try_get_one::<String>(id).ok().flatten().cloned();
-        let without = matches.try_get_many::<String>(WITHOUT).ok().flatten();
+        let rules = |id| matches.try_get_many::<String>(id).ok().flatten().into_iter().flatten();
         let mut parameters: Vec<(String, String)> = Vec::new();
         for ModelOption { name, .. } in options {
             let is_new = parameters.iter().all(|(known, _)| known != name);
@@ -226,7 +238,8 @@ impl ModelArguments {
         }
         Self {
             model: text(MODEL),
-            without: without.into_iter().flatten().cloned().collect(),
+            with: rules(WITH_ID).cloned().collect(),
+            without: rules(WITHOUT).cloned().collect(),
             parameters,
             draws: false,
         }
@@ -234,7 +247,11 @@ impl ModelArguments {
 
     /// Whether no model and no model option was given.
     pub(crate) fn is_plain(&self) -> bool {
-        self.model.is_none() && self.without.is_empty() && self.parameters.is_empty()
+        self.model.is_none() && !self.has_options()
+    }
+
+    fn has_options(&self) -> bool {
+        !(self.with.is_empty() && self.without.is_empty() && self.parameters.is_empty())
     }
 
     /// The arguments of a command that draws sequences. Refuses parameters that the sequences would ignore.
@@ -274,8 +291,7 @@ impl ModelArguments {
 
     /// The model with the user's parameters, if there are any.
     pub(crate) fn asked_for<M: Checked>(&self, model: &M) -> Result<Option<M>, Failed> {
-        let is_plain = self.without.is_empty() && self.parameters.is_empty();
-        (!is_plain).then(|| self.configure(model.clone())).transpose()
+        self.has_options().then(|| self.configure(model.clone())).transpose()
     }
 
     /// The model with the user's parameters, which its sequences and shrinking keep. It must have an initial state.
@@ -328,6 +344,13 @@ impl ModelArguments {
                 });
                 set.map_err(|reason| Failed::from(format!("--{option}: {reason}")))?;
             }
+        }
+        let of_program = self.parameters.iter().filter(|(name, _)| name == WITH);
+        let of_program = of_program.flat_map(|(_, rules)| rules.split(','));
+        require_apart(self.with.iter().map(String::as_str).chain(of_program), &self.without)?;
+        for rule in &self.with {
+            model = with_rule(&model, rule)
+                .map_err(|error| Failed::from(format!("--with: {}", error.reason)))?;
         }
         for rule in &self.without {
             model = without(&model, rule)

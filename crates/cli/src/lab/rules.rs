@@ -58,6 +58,17 @@ pub(crate) fn variant_of<M: Model>(model: &M) -> Option<String> {
     variant_parameter(model)?.get(model).as_str().map(str::to_owned)
 }
 
+/// Refuses a rule that is both enabled and disabled.
+pub(crate) fn require_apart<'r>(
+    mut with: impl Iterator<Item = &'r str>,
+    without: &[String],
+) -> Result<(), Failed> {
+    let both = with.find(|rule| without.iter().any(|it| it == rule));
+    both.map_or(Ok(()), |rule| {
+        Err(Failed::from(format!("--with and --without both name {rule}; omit one")))
+    })
+}
+
 impl RuleOptions {
     /// The options that give the rules of `model`.
     pub(crate) fn of(model: &AnyModel) -> Self {
@@ -103,9 +114,7 @@ impl RuleOptions {
         };
         let model = &mut file.scenario.model;
         let (mut title, name) = (model.title(), model.name());
-        if let Some(rule) = self.with.iter().find(|rule| self.without.contains(rule)) {
-            return Err(Failed::from(format!("--with and --without both name {rule}; omit one")));
-        }
+        require_apart(self.with.iter().map(String::as_str), &self.without)?;
         let failed =
             |option: &str, bad: BadParameter| Failed::from(format!("{option}: {}", bad.reason));
         for rule in &self.with {

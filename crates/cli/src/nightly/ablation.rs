@@ -1,10 +1,10 @@
-//! Checks that disabling any rule leads to a violation.
+//! Checks that disabling any safeguard leads to a violation.
 
 use super::Journal;
 use super::searches::nondeterminism;
 use crate::report::{Ending, NightlyFinding};
 use highwater_base::text::typed;
-use highwater_engine::model::{Checked, ablated, rules_on};
+use highwater_engine::model::{Checked, Rule, ablated, rules_on};
 use highwater_engine::search::{Campaign, Ended, SequenceOptions, Stop};
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -12,8 +12,10 @@ use std::time::{Duration, Instant};
 /// Maximum number of sequences for each rule.
 const SEQUENCES_MAX: u64 = 1_000_000;
 
-/// The time limit of the stage in a shorter run. Otherwise it is the run's time budget.
-const TIME_MIN: Duration = Duration::from_secs(10);
+/// The time limit of the stage in a run with this budget.
+pub(super) fn time_limit(budget: Duration) -> Duration {
+    budget.max(Duration::from_secs(10))
+}
 
 /// Disables each rule in turn.
 pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) {
@@ -26,12 +28,17 @@ pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) 
             format!("{} is not clean itself, so ablation would show nothing", plan.model.title());
         return (Ending::LeftOut, why);
     }
-    let rules = rules_on(&plan.model);
+    let (workarounds, rules): (Vec<_>, Vec<_>) =
+        rules_on(&plan.model).into_iter().partition(Rule::is_workaround);
+    let workarounds = match workarounds.iter().map(Rule::name).collect::<Vec<_>>().join(", ") {
+        none if none.is_empty() => none,
+        names => format!("; workarounds stay on: {names}"),
+    };
     if rules.is_empty() {
-        return (Ending::LeftOut, "the model has no rules to disable".into());
+        return (Ending::LeftOut, format!("the model has no rules to disable{workarounds}"));
     }
     let (mut caught, mut out_of_time) = (0, Vec::new());
-    let (started, limit) = (Instant::now(), plan.duration.max(TIME_MIN));
+    let (started, limit) = (Instant::now(), time_limit(plan.duration));
     for (rule, number) in rules.iter().zip(1..) {
         let name = rule.name();
         let without = match ablated(&plan.model, rule) {
@@ -78,7 +85,7 @@ pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) 
         } else {
             let explanation = format!(
                 "{} sequences without the rule {name} violate nothing: either nothing needs it, \
-                 or the checker has a hole. ({name}: {})",
+                 or the checker has a hole. If it only hides a known bug, declare it as a workaround. ({name}: {})",
                 results.tally.sequences,
                 rule.statement()
             );
@@ -95,7 +102,7 @@ pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) 
             });
         }
     }
-    let did = format!("{caught} of {} rules caught", rules.len());
+    let did = format!("{caught} of {} rules caught{workarounds}", rules.len());
     if out_of_time.is_empty() {
         return (Ending::Ran, did);
     }

@@ -30,7 +30,7 @@ fn files<M: Checked>(
 
 /// Checks that every scenario of `regressions/` has its expected result.
 pub(super) fn regressions<M: Checked>(journal: &mut Journal<'_, M>) -> Stage {
-    let (mut number, mut undecided) = (0_u64, 0);
+    let (mut number, mut undecided, mut changed) = (0_u64, 0, Vec::new());
     let folder = journal.plan.corpus.join("regressions");
     for file in files(journal, &folder)? {
         let is_same = |test: &Regression| {
@@ -49,7 +49,7 @@ pub(super) fn regressions<M: Checked>(journal: &mut Journal<'_, M>) -> Stage {
         if replayed.is_as_expected == Some(false) {
             let stem = file.file_stem().unwrap_or_default().to_string_lossy();
             let shown = file.display().to_string();
-            journal.findings.push(NightlyFinding {
+            changed.push(NightlyFinding {
                 command: Some(format!("{} replay {}", typed(), shell_quoted(&shown))),
                 file: Some(shown),
                 ..NightlyFinding::other(
@@ -60,10 +60,17 @@ pub(super) fn regressions<M: Checked>(journal: &mut Journal<'_, M>) -> Stage {
             });
         }
     }
+    let differ = if changed.is_empty() {
+        String::new()
+    } else {
+        format!(", {} not as expected", changed.len())
+    };
+    // One change of the code alters many scenarios.
+    journal.findings.extend(changed.into_iter().reduce(NightlyFinding::merged));
     if number == 0 {
         return Ok(empty(journal, format!("no scenarios to replay in {}", folder.display())));
     }
-    Ok(ended(format!("replayed {}", counted(number, "scenario")), undecided))
+    Ok(ended(format!("replayed {}{differ}", counted(number, "scenario")), undecided))
 }
 
 /// Checks that every input of a folder is clean under this run's rules.
@@ -78,7 +85,7 @@ pub(super) fn inputs<M: Checked>(journal: &mut Journal<'_, M>, folder: &str, sta
         let bytes = std::fs::read(file).map_err(|error| NightlyError::new(file, error))?;
         let input = journal.plan.codec.decode(&journal.plan.model, &bytes);
         let input = input.map_err(|error| NightlyError::new(file, error))?;
-        let verdict = note_if_violating(journal, input, stage)?;
+        let verdict = note_if_violating(journal, input, stage);
         undecided += usize::from(verdict.failures.is_empty() && !verdict.is_clean());
     }
     Ok(ended(format!("ran {}", counted(files.len() as u64, "input")), undecided))
@@ -97,19 +104,19 @@ fn ended(did: String, undecided: usize) -> (Ending, String) {
     }
 }
 
-/// Runs an input with this run's rules; a violation is shrunk and saved.
+/// Runs an input with this run's rules; a violation is shrunk and kept.
 pub(super) fn note_if_violating<M: Checked>(
     journal: &mut Journal<'_, M>,
     input: Scenario<M>,
     stage: &str,
-) -> Result<Verdict, NightlyError> {
+) -> Verdict {
     let input = Scenario { model: input.model.under_rules_of(&journal.plan.model), ..input };
     let verdict = run(&input, input.model.usual());
     for failure in &verdict.failures {
         let shrunk = Shrinker::new(Target::of(failure), || true).shrink(&input);
         if let Some(case) = shrunk {
-            journal.keep(&Finding::new(&case, None), stage, 1)?;
+            journal.violations.add(Finding::new(&case, None), stage, 1);
         }
     }
-    Ok(verdict)
+    verdict
 }

@@ -1,14 +1,16 @@
-//! Opens a GitHub issue for each new signature, with `gh`.
+//! Opens a GitHub issue for each new cause, with `gh`.
 
-use crate::report::{NightlyFinding, NightlyResult};
+use crate::report::{NightlyFinding, NightlyResult, Symptoms};
 use std::io::Write;
 use std::process::{Command, Stdio};
 
 /// The label of issues from nightly runs.
 const LABEL: &str = "highwater-nightly";
 
-/// Opens an issue for each finding whose signature is not in the title of an open issue. Returns the signatures of new
-/// issues.
+/// The beginning of their titles.
+const TITLE: &str = "Nightly: ";
+
+/// Opens an issue for each finding whose cause has no open issue. Returns the signatures of new issues.
 ///
 /// # Errors
 /// If `gh` cannot be run, or fails: its arguments and its output.
@@ -19,16 +21,11 @@ pub fn open_issues(result: &NightlyResult) -> Result<Vec<String>, String> {
     let label = ["label", "create", LABEL, "--force", "--description", "Found by a nightly run"];
     gh(&label, "")?;
     let list = ["issue", "list", "--state", "open", "--label", LABEL, "--limit", "1000"];
-    let titles = gh(&[&list[..], &["--json", "title", "--jq", ".[].title"]].concat(), "")?;
-    let is_known = |finding: &&NightlyFinding| titles.lines().any(|known| known == title(finding));
+    let open =
+        gh(&[&list[..], &["--json", "title,body", "--jq", ".[] | .title, .body"]].concat(), "")?;
     let mut opened = Vec::new();
-    for finding in result.findings.iter().filter(|finding| !is_known(finding)) {
-        let body = format!(
-            "{}\nVariant `{}`, seed {}.\n",
-            finding.markdown_with_scenario(),
-            result.variant,
-            result.seed
-        );
+    for finding in result.findings.iter().filter(|finding| !is_known(finding, &open)) {
+        let body = format!("{}\n{}", result.origin(), finding.markdown_with_scenario());
         let create = ["issue", "create", "--label", LABEL, "--title", &title(finding)];
         gh(&[&create[..], &["--body-file", "-"]].concat(), &body)?;
         opened.push(finding.signature.clone());
@@ -37,7 +34,21 @@ pub fn open_issues(result: &NightlyResult) -> Result<Vec<String>, String> {
 }
 
 fn title(finding: &NightlyFinding) -> String {
-    format!("Nightly: {}", finding.signature)
+    format!("{TITLE}{}", Symptoms::word(&finding.signature))
+}
+
+/// Whether one of the `open` issues, each a title and a body, is about the cause of `finding`.
+fn is_known(finding: &NightlyFinding, open: &str) -> bool {
+    let (own_model, symptoms) =
+        (finding.scenario.as_ref().map(|it| it["model"].to_string()), finding.symptoms());
+    format!("\n{open}").split(&format!("\n{TITLE}")).any(|issue| {
+        let (signature, body) = issue.split_once('\n').unwrap_or((issue, ""));
+        // Models share the names of invariants.
+        let model =
+            body.lines().find_map(|line| line.strip_prefix("  \"model\": ")?.strip_suffix(','));
+        model.zip(own_model.as_ref()).is_none_or(|(model, own)| model == own)
+            && Symptoms::read(signature, body).are_like(&symptoms)
+    })
 }
 
 /// Runs `gh`, and returns its output.

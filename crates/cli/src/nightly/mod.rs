@@ -9,22 +9,23 @@ mod issues;
 mod regression_tests;
 mod searches;
 mod targets;
+mod violations;
 
 pub use highwater_fuzzing::FuzzTarget;
 pub use issues::open_issues;
 
 use crate::regression::Regression;
 use crate::report::{
-    Ending, Finding, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched, Stage,
+    Ending, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched, Stage,
 };
 use highwater_engine::model::Checked;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::Sequences;
 use highwater_fuzzing::Codec;
 use serde_json::Value;
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
+use violations::Violations;
 
 /// The configuration of a nightly run.
 pub struct Plan<'p, M: Checked> {
@@ -108,8 +109,7 @@ struct Journal<'p, M: Checked> {
     stages: Vec<Stage>,
     /// Findings that have no scenario.
     findings: Vec<NightlyFinding>,
-    /// The shortest scenario of each kind of violation.
-    violations: BTreeMap<String, NightlyFinding>,
+    violations: Violations<M>,
     coverage: Vec<Value>,
     searched: Option<Searched>,
 }
@@ -135,25 +135,6 @@ impl<M: Checked> Journal<'_, M> {
     /// The ending of a stage that runs until it is stopped: by its time limit (`Ran`) or by the user (`Interrupted`).
     fn ending(&self) -> Ending {
         if (self.go_on)() { Ending::Ran } else { Ending::Interrupted }
-    }
-
-    /// Records a violation that was found `count` times. Saves the first scenario of each kind, and each shorter one.
-    fn keep(&mut self, finding: &Finding<M>, stage: &str, count: u64) -> Result<(), NightlyError> {
-        let kind = finding.kind_of_violation();
-        let operations = finding.file.scenario.operations.len();
-        let known = self.violations.get_mut(&kind);
-        let met = count + known.as_ref().map_or(0, |known| known.count);
-        if let Some(known) = known
-            && known.operations.len() <= operations
-        {
-            known.count = met;
-            return Ok(());
-        }
-        let folder = self.plan.out.join("findings");
-        let file = finding.save(&folder).map_err(|error| NightlyError::new(folder, error))?;
-        let file = file.display().to_string();
-        self.violations.insert(kind, NightlyFinding::of(finding, &file, stage, met));
-        Ok(())
     }
 }
 
@@ -189,7 +170,7 @@ pub(crate) fn run_in<M: Checked>(
         go_on: &go_on,
         stages: Vec::new(),
         findings: Vec::new(),
-        violations: BTreeMap::new(),
+        violations: Violations::default(),
         coverage: Vec::new(),
         searched: None,
     };
@@ -206,8 +187,11 @@ pub(crate) fn run_in<M: Checked>(
     on_stage("ablation");
     journal.stage("ablation", |journal| Ok(ablation::run(journal)))?;
     targets::run(&mut journal, &mut on_stage)?;
-    let Journal { stages, mut findings, violations, coverage, searched, .. } = journal;
-    findings.extend(violations.into_values());
+    if !journal.violations.is_empty() {
+        on_stage("causes");
+        violations::report(&mut journal)?;
+    }
+    let Journal { stages, findings, coverage, searched, .. } = journal;
     let mut result = NightlyResult {
         format: NIGHTLY_FORMAT.into(),
         // Provisional: `conclude` sets it.

@@ -3,7 +3,7 @@
 use super::Journal;
 use crate::lab::Exit;
 use crate::regression::Regression;
-use crate::report::{Ending, NightlyFinding};
+use crate::report::{Ending, NightlyFinding, Symptoms};
 use highwater_base::files::name_of;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
@@ -25,10 +25,13 @@ pub(super) fn report<M: Checked>(
         let run = test.failing().map(|run| run.text_of_the_expected(TEXT_WIDTH));
         let explanation = format!("{}\n\n{}", test.reason(), run.unwrap_or_default());
         let signature = format!("regression-{}", name(test).trim_end_matches(".json"));
+        // The searches may find the same bug again.
+        let mut symptoms = test.failing().map(Symptoms::of).unwrap_or_default();
+        symptoms.add(Symptoms::named(&signature));
         journal.findings.push(NightlyFinding {
             command: Some(test.command()),
             file: Some(test.file().into()),
-            ..NightlyFinding::other(signature, STAGE, explanation)
+            ..NightlyFinding::other(signature, STAGE, explanation).with_symptoms(&symptoms)
         });
     }
     let (passed, all) = (ended(Exit::Clean).count(), counted(tests.len() as u64, "scenario"));

@@ -37,7 +37,7 @@ pub(super) fn run<M: Checked>(
             let name = format!("search{name}{options}");
             on_stage(&name);
             journal.stage(&name, |journal| {
-                search(journal, model, profile, share, &name, &mut tally)
+                Ok(search(journal, model, profile, share, &name, &mut tally))
             })?;
         }
     }
@@ -48,7 +48,7 @@ pub(super) fn run<M: Checked>(
 }
 
 /// This shard's range of sequence numbers. It has no sequence that depends on one of another shard.
-const fn range((shard, shards): (u64, u64)) -> Range<u64> {
+pub(super) const fn range((shard, shards): (u64, u64)) -> Range<u64> {
     let part = u64::MAX / shards;
     lineage_of((shard - 1) * part)..if shard == shards {
         u64::MAX
@@ -64,7 +64,7 @@ fn search<M: Checked>(
     share: Duration,
     stage: &str,
     tally: &mut Tally,
-) -> Result<(Ending, String), NightlyError> {
+) -> (Ending, String) {
     let plan = journal.plan;
     let options = SequenceOptions { profile, ..SequenceOptions::default() };
     let (source, _) = plan.sequences.source_of_usual_length(model, &options);
@@ -81,9 +81,9 @@ fn search<M: Checked>(
     // All profiles use the same sequence numbers, so this digest tells their sequences apart.
     let search = xxh3_64(format!("{} {stage}", plan.seed).as_bytes());
     tally.add(&Tally { seen: results.tally.seen.of_search(search), ..results.tally.clone() });
-    keep_findings(journal, &results, &source, stage)?;
+    keep_findings(journal, &results, &source, stage);
     if results.tally.sequences == 0 {
-        return Ok((Ending::NotRun, "time ran out before the first sequence".into()));
+        return (Ending::NotRun, "time ran out before the first sequence".into());
     }
     let did = format!(
         "{} sequences, {} operations, {}",
@@ -101,7 +101,7 @@ fn search<M: Checked>(
     }
     // `Interrupted` is the normal end here: by the time limit, or by the user.
     let ending = if results.ended == Ended::Interrupted { journal.ending() } else { Ending::Ran };
-    Ok((ending, did))
+    (ending, did)
 }
 
 /// The finding for a violation that did not recur when its sequence was repeated for shrinking.
@@ -123,7 +123,7 @@ fn keep_findings<M: Checked>(
     results: &Results,
     source: &(impl Source<M> + Send),
     stage: &str,
-) -> Result<(), NightlyError> {
+) {
     let plan = journal.plan;
     let (groups, started) =
         (crate::report::worth_shrinking(&results.groups, source.is_slow()), Instant::now());
@@ -133,7 +133,7 @@ fn keep_findings<M: Checked>(
         Ok(shrunk) => shrunk,
         Err((target, candidate)) => {
             journal.findings.push(nondeterminism(target, candidate, plan.seed, stage));
-            return Ok(());
+            return;
         }
     };
     for one in shrunk {
@@ -144,7 +144,6 @@ fn keep_findings<M: Checked>(
         let count = results.groups.iter().find(is_of_group).map_or(0, |(_, group)| group.count);
         let found = Found { seed: plan.seed, sequence: one.candidate.sequence };
         let finding = Finding::new(&one.case, Some(found));
-        journal.keep(&finding, stage, count)?;
+        journal.violations.add(finding, stage, count);
     }
-    Ok(())
 }

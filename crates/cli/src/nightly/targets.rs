@@ -3,9 +3,9 @@
 use super::{FuzzPlan, Journal, NightlyError, Plan, corpora};
 use crate::report::{Ending, NightlyFinding, Stage};
 use highwater_base::files::{files_in, name_of, replace};
-use highwater_base::text::counted;
+use highwater_base::text::{counted, shell_quoted};
 use highwater_engine::model::Checked;
-use highwater_fuzzing::{FuzzTarget, MODEL_VARIABLE};
+use highwater_fuzzing::{FuzzTarget, MODEL_VARIABLE, OUT_VARIABLE};
 use std::collections::BTreeMap;
 use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
@@ -18,6 +18,8 @@ use std::time::{Duration, Instant};
 const STARTS_MAX: u32 = 4;
 /// Seconds after which libFuzzer calls a single input too slow.
 const INPUT_SECONDS_MAX: u32 = 20;
+/// Maximum size of an input that a finding quotes.
+const QUOTED_BYTES_MAX: usize = 8192;
 
 /// The texts before and after the path prefix in libFuzzer's line about a saved file.
 const ARTIFACT_WRITTEN: [&str; 2] = ["artifact_prefix='", "'; Test unit written to "];
@@ -219,6 +221,8 @@ fn start_target<M: Checked>(
     // Each shard of a night has its own seed.
     cargo.arg(format!("-seed={}", seed_of(night.seed, night.shard.0)));
     cargo.arg("-print_final_stats=1");
+    // The night shrinks the artifacts itself.
+    cargo.env(OUT_VARIABLE, "");
     cargo.env(MODEL_VARIABLE, night.model.title());
     cargo.output().map_err(|error| NightlyError::new("cargo", error))
 }
@@ -247,24 +251,33 @@ fn note<M: Checked>(
     let bytes = std::fs::read(artifact).map_err(|error| NightlyError::new(artifact, error))?;
     if target.takes_operations
         && let Ok(input) = journal.plan.codec.decode(&journal.plan.model, &bytes)
-        && !corpora::note_if_violating(journal, input, stage)?.failures.is_empty()
+        && !corpora::note_if_violating(journal, input, stage).failures.is_empty()
     {
         return Ok(());
     }
-    let name = name_of(artifact);
     let explanation = match log.find("panicked at") {
         Some(start) => log[start..].split("stack backtrace:").next().unwrap_or_default(),
         None => log.lines().rev().find(|line| line.starts_with("SUMMARY")).unwrap_or("no panic"),
     };
+    // Each night has another input, so the finding is named by the place of the panic, or as `timeout` or `oom`.
+    let name = name_of(artifact);
+    let place =
+        explanation.strip_prefix("panicked at ").and_then(|it| it.split_whitespace().next());
+    let place = place.and_then(|it| it.trim_end_matches(':').rsplit('/').next());
+    let signature =
+        format!("fuzz-{}-{}", target.name, place.or(name.split('-').next()).unwrap_or_default());
     let file = artifact.display().to_string();
+    let run = format!("cargo +nightly fuzz run --sanitizer none {}", target.name);
+    let mut explanation = explanation.trim().to_owned();
+    if bytes.len() <= QUOTED_BYTES_MAX {
+        let digits: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+        explanation +=
+            &format!("\n\nWithout the file:\n  echo {digits} | xxd -r -p >input\n  {run} input");
+    }
     journal.findings.push(NightlyFinding {
-        command: Some(format!("cargo +nightly fuzz run --sanitizer none {} {file}", target.name)),
+        command: Some(format!("{run} {}", shell_quoted(&file))),
         file: Some(file),
-        ..NightlyFinding::other(
-            format!("fuzz-{}-{name}", target.name),
-            stage,
-            explanation.trim().into(),
-        )
+        ..NightlyFinding::other(signature, stage, explanation)
     });
     Ok(())
 }

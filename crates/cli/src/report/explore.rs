@@ -139,6 +139,15 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         offered.filter(|&(class, _)| !applied(class)).map(|(_, name)| name).collect()
     }
 
+    /// Classes of operations that the model has, and that the bounds do not allow.
+    fn left_out(&self) -> Vec<&'static str> {
+        let Exploration { model, bounds, .. } = self.exploration;
+        let classes = (0..).map(Class).zip(model.facts().classes);
+        let left_out =
+            classes.filter(|&(it, _)| !bounds.offers(it) && model.excludes(it).is_none());
+        left_out.map(|(_, name)| *name).collect()
+    }
+
     /// Checked properties whose premise never occurred, without reachability properties.
     fn not_tested(&self) -> Vec<&'static str> {
         let must_be_seen = self.exploration.model.must_be_seen();
@@ -296,7 +305,11 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                 } else {
                     "Every state within the bounds was checked."
                 };
-                format!("exhausted: clean{of}, {title}. {all}")
+                let left_out = match self.left_out().join(", ") {
+                    none if none.is_empty() => none,
+                    names => format!("\nLEFT OUT by the bounds, see --operations: {names}"),
+                };
+                format!("exhausted: clean{of}, {title}. {all}{left_out}")
             }
             Extent::Exhausted if self.overlooks().is_some() => format!(
                 "undecided: states that differ only in {} count as one, so some may have been missed, and their \
@@ -387,6 +400,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "never_seen": self.never_seen(),
             "not_checked": self.not_checked(),
             "never_applied": self.never_applied(),
+            "left_out": self.left_out(),
             "undecided": self.undecided(),
             "audited": self.audited(),
             "flaw": explored.unsound,

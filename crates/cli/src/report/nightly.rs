@@ -1,17 +1,14 @@
 //! The result of a nightly run: one structure for JSON, for the Markdown summary and for merging shards.
 
 use crate::report::coverage::has_situations;
-use crate::report::coverage::{
-    coverage_nonsense, coverage_text, not_covered, undecided_in, unmet_claims,
-};
-use crate::report::{Confidence, Finding, NightlyVerdict, Searched};
+use crate::report::coverage::{coverage_nonsense, not_covered, undecided_in, unmet_claims};
+use crate::report::{Cause, Confidence, Finding, NightlyVerdict, Searched, Symptoms};
 use highwater_base::sort;
-use highwater_base::text::{counted, shell_quoted, typed};
+use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::model::Checked;
 use highwater_render::{Picture, TEXT_WIDTH};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
 
 /// The format of a nightly run's JSON.
 pub const NIGHTLY_FORMAT: &str = "highwater-nightly/1";
@@ -36,7 +33,7 @@ pub struct NightlyResult {
     pub shards: Vec<[u64; 2]>,
     /// The stages in order, shard by shard.
     pub stages: Vec<Stage>,
-    /// One per signature.
+    /// One for each cause.
     pub findings: Vec<NightlyFinding>,
     /// The coverage of the searches, one per shard.
     pub coverage: Vec<Value>,
@@ -80,7 +77,7 @@ pub struct Stage {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NightlyFinding {
-    /// Identifies the same finding in different nights.
+    /// Names the cause: the rule that prevents it, the place of a panic, or else the invariant and the kind of violation.
     pub signature: String,
     /// The stage with the shortest scenario of this finding.
     pub stage: String,
@@ -107,6 +104,28 @@ impl NightlyFinding {
     /// A shrunk violation, saved in `file`. Its signature omits the operations, because one bug can shrink to many
     /// scenarios.
     pub fn of<M: Checked>(finding: &Finding<M>, file: &str, stage: &str, count: u64) -> Self {
+        Self::drawn(finding, &Picture::of(&finding.file), file, stage, count)
+    }
+
+    /// The finding of a cause, whose example is saved in `file`.
+    pub(crate) fn of_cause<M: Checked>(
+        cause: &Cause<M>,
+        file: &str,
+        stage: &str,
+        count: u64,
+    ) -> Self {
+        let mut finding = Self::drawn(&cause.example, &cause.picture, file, stage, count);
+        finding.signature = Symptoms::exact_signature(&cause.picture).unwrap_or(finding.signature);
+        finding.with_symptoms(&cause.symptoms)
+    }
+
+    fn drawn<M: Checked>(
+        finding: &Finding<M>,
+        picture: &Picture,
+        file: &str,
+        stage: &str,
+        count: u64,
+    ) -> Self {
         let scenario = &finding.file.scenario;
         let words = |operation| scenario.model.operation_in_words(operation);
         Self {
@@ -115,12 +134,29 @@ impl NightlyFinding {
             count,
             invariant: Some(finding.property.name().into()),
             operations: scenario.operations.iter().map(words).collect(),
-            explanation: Picture::of(&finding.file).text_of_the_expected(TEXT_WIDTH),
+            explanation: picture.text_of_the_expected(TEXT_WIDTH),
             file: Some(file.into()),
             page: None,
             scenario: Some(finding.file.to_value()),
             command: Some(format!("{} replay {}", typed(), shell_quoted(file))),
         }
+    }
+
+    pub(crate) fn symptoms(&self) -> Symptoms {
+        Symptoms::read(&self.signature, &self.explanation)
+    }
+
+    pub(crate) fn with_symptoms(self, symptoms: &Symptoms) -> Self {
+        Self { explanation: symptoms.written_into(&self.signature, &self.explanation), ..self }
+    }
+
+    /// The one with the shorter scenario, with the count and the symptoms of both.
+    pub(crate) fn merged(self, other: Self) -> Self {
+        let (mut symptoms, count) = (self.symptoms(), self.count.saturating_add(other.count));
+        symptoms.add(other.symptoms());
+        let shorter =
+            std::cmp::min_by_key(self, other, |it| (it.scenario.is_none(), it.operations.len()));
+        Self { count, ..shorter.with_symptoms(&symptoms) }
     }
 
     /// A finding without a scenario.
@@ -145,23 +181,16 @@ impl NightlyResult {
         confidence.text_for(&[], self.coverage.iter().any(has_situations))
     }
 
-    /// Keeps the shortest finding of each signature, and sets the overall verdict.
+    /// Keeps the shortest finding of each cause, the most frequent first, and sets the overall verdict.
     pub fn conclude(&mut self) {
-        let mut shortest: BTreeMap<String, NightlyFinding> = BTreeMap::new();
         for finding in std::mem::take(&mut self.findings) {
-            let signature = finding.signature.clone();
-            match shortest.get_mut(&signature) {
-                None => drop(shortest.insert(signature, finding)),
-                Some(known) => {
-                    let count = known.count + finding.count;
-                    if finding.operations.len() < known.operations.len() {
-                        *known = finding;
-                    }
-                    known.count = count;
-                }
-            }
+            let symptoms = finding.symptoms();
+            let is_like = |it: &mut NightlyFinding| it.symptoms().are_like(&symptoms);
+            let merged =
+                self.findings.extract_if(.., is_like).fold(finding, |new, it| it.merged(new));
+            self.findings.push(merged);
         }
-        self.findings = shortest.into_values().collect();
+        sort::by_key(&mut self.findings, |it| (u64::MAX - it.count, it.signature.clone()));
         if !self.findings.is_empty()
             || self.coverage.iter().any(|one| !undecided_in(one).is_empty())
         {
@@ -248,92 +277,4 @@ impl NightlyResult {
         open.dedup();
         open
     }
-
-    /// The summary, as Markdown.
-    pub fn markdown(&self) -> String {
-        let shards = self.shards.iter().map(|[shard, of]| format!("{shard}/{of}"));
-        let shards: Vec<_> = shards.collect();
-        let mut text = format!(
-            "# Highwater nightly: {}\n\nVariant `{}`, seed {}, shard {}.\n\n",
-            self.verdict,
-            self.variant,
-            self.seed,
-            shards.join(", ")
-        );
-        text.push_str("| stage | | what it did | time |\n|---|---|---|---|\n");
-        for stage in &self.stages {
-            let ending = match stage.ending {
-                Ending::Ran => "ran",
-                Ending::LeftOut => "left out",
-                Ending::NotRun => "**NOT RUN**",
-                Ending::Interrupted => "**interrupted**",
-            };
-            let did = stage.did.replace('|', "\\|").replace('\n', " ");
-            let Stage { name, seconds, .. } = stage;
-            text.push_str(&format!("| {name} | {ending} | {did} | {seconds:.1} s |\n"));
-        }
-        let open = self.not_covered();
-        if let (Some(searched), Some(confidence)) = (&self.searched, &self.confidence) {
-            text.push_str(&format!(
-                "\nSearched without a violation: {} in {} of this program.\n\n```text\n{}```\n\n\
-                 Fuzz inputs build on earlier ones, so no such bound holds for them.\n",
-                counted(searched.sequences, "sequence"),
-                counted(searched.nights, "night"),
-                self.in_words(confidence)
-            ));
-        }
-        if !open.is_empty() {
-            text.push_str(&format!("\n**NOT TESTED** by the searches: {}\n", open.join(", ")));
-        }
-        let number = self.findings.len();
-        if number == 0 {
-            text.push_str("\nNo findings.\n");
-        } else {
-            text.push_str(&format!("\n## {}\n", counted(number as u64, "finding")));
-        }
-        for finding in &self.findings {
-            text.push_str(&format!("\n### {}\n\n{}", finding.signature, finding.markdown()));
-        }
-        for coverage in &self.coverage {
-            text.push_str(&format!(
-                "\n<details><summary>What the searches covered</summary>\n\n```text\n{}\n```\n\n</details>\n",
-                coverage_text(coverage).trim_end()
-            ));
-        }
-        text
-    }
-}
-
-impl NightlyFinding {
-    /// The finding as Markdown: an explanation, and how to reproduce it.
-    pub fn markdown(&self) -> String {
-        let times = if self.count == 1 { "once".into() } else { format!("{} times", self.count) };
-        let mut text =
-            format!("Found {times}; this example is from the stage `{}`.\n\n", self.stage);
-        text.push_str(&fenced("text", self.explanation.trim()));
-        if let Some(page) = &self.page {
-            text.push_str(&format!("\nStep by step, in a browser: [{page}]({page})\n"));
-        }
-        if let Some(command) = &self.command {
-            text.push_str(&format!("\nTo reproduce it:\n\n{}", fenced("sh", command)));
-        }
-        text
-    }
-
-    /// The finding as Markdown with its scenario, for readers without access to the file.
-    pub fn markdown_with_scenario(&self) -> String {
-        let mut text = self.markdown();
-        if let Some(scenario) = &self.scenario {
-            let scenario = format!("{scenario:#}");
-            text.push_str(&format!("\nThe scenario:\n\n{}", fenced("json", &scenario)));
-        }
-        text
-    }
-}
-
-/// A Markdown code block with a fence that `content` cannot close.
-fn fenced(language: &str, content: &str) -> String {
-    let longest = content.split(|letter| letter != '`').map(str::len).max().unwrap_or(0);
-    let fence = "`".repeat(3.max(longest + 1));
-    format!("{fence}{language}\n{content}\n{fence}\n")
 }

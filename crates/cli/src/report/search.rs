@@ -244,14 +244,15 @@ impl SearchResult {
     pub fn text(&self) -> String {
         let kind = |one: &FindingResult| one.signature.rsplit_once('-').map(|it| it.0.to_owned());
         let kinds = self.findings.chunk_by(|one, other| kind(one) == kind(other));
-        self.text_by_cause(kinds.map(|findings| findings.iter().collect()).collect())
-    }
-
-    /// Like [`SearchResult::text`], with the findings divided by their causes.
-    pub(crate) fn text_by_cause(&self, mut causes: Vec<Vec<&FindingResult>>) -> String {
-        for findings in &mut causes {
+        let mut kinds: Vec<Vec<_>> = kinds.map(|findings| findings.iter().collect()).collect();
+        for findings in &mut kinds {
             sort::by_key(findings, |finding| size(finding));
         }
+        self.text_by_cause(&kinds)
+    }
+
+    /// Like [`SearchResult::text`], with the findings divided by their causes. Each begins with its example.
+    pub(crate) fn text_by_cause(&self, causes: &[Vec<&FindingResult>]) -> String {
         // Times are optional, so missing ones count as 0.
         let number = |field: &str| self.timing[field].as_f64().unwrap_or(0.0);
         let verdict = format!(
@@ -270,7 +271,7 @@ impl SearchResult {
         let (configuration, asked_for) =
             (self.configuration_in_words(), &self.options["invariants"]);
         if !self.findings.is_empty() {
-            let found = Self::findings_in_words(&causes);
+            let found = Self::findings_in_words(causes);
             return format!(
                 "{found}{}\n{configuration}{verdict}",
                 coverage_in_short(&self.coverage, asked_for)

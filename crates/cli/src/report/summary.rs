@@ -76,8 +76,8 @@ fn lost_writes(gone: &Value) -> String {
     let mut text = String::new();
     if count("ALL_ISR", "writes") > 0 {
         text += &format!(
-            "{} lost every copy, as when all replicas lose power before they sync. No protocol\n  \
-             prevents that, so only serving without them is a violation; service stopped in {} of {}\n",
+            "{} lost every copy, as when all replicas lose power before they sync. The protocol does not\n  \
+             sync before it acknowledges, so only serving without them is a violation; service stopped in {} of {}\n",
             counted(count("ALL_ISR", "writes"), "accepted ALL_ISR write"),
             count("ALL_ISR", "refusing_sequences"),
             counted(count("ALL_ISR", "sequences"), "such sequence"),

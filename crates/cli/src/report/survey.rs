@@ -128,6 +128,7 @@ pub fn of_exploration(result: &Value, pages: &[FindingPage]) -> String {
     let open = [
         ("never_applied", "operations that never applied"),
         ("never_seen", "reachability properties that no state satisfies"),
+        ("left_out", "operations that the bounds left out"),
         ("not_checked", "invariants that were not checked"),
         ("undecided", "invariants on which the checker gave up"),
     ];

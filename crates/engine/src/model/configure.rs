@@ -87,6 +87,8 @@ pub fn with_rule<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
         return Err(BadParameter::new(name, format!("{name} cannot be enabled in {title}")));
     };
     let others = rules.iter().filter(|other| other.name() != name && !is_on(other, model));
-    Ok(others
-        .fold(corrected, |it, other| if is_on(other, &it) { other.taken_from(&it) } else { it }))
+    let mut with = others
+        .fold(corrected, |it, other| if is_on(other, &it) { other.taken_from(&it) } else { it });
+    with.fix_parameters(model.fixed_parameters());
+    Ok(with)
 }

@@ -12,6 +12,7 @@ pub struct Rule<M> {
     name: &'static str,
     statement: &'static str,
     note: String,
+    is_workaround: bool,
     is_on: Box<IsOn<M>>,
     switch_off: Box<Switch<M>>,
     /// Not every rule can be enabled.
@@ -43,7 +44,15 @@ impl<M> Rule<M> {
         switch_off: impl Fn(&mut M) + Send + Sync + 'static,
     ) -> Self {
         let (is_on, switch_off) = (Box::new(is_on), Box::new(switch_off));
-        Self { name, statement, note: String::new(), is_on, switch_off, switch_on: None }
+        Self {
+            name,
+            statement,
+            note: String::new(),
+            is_workaround: false,
+            is_on,
+            switch_off,
+            switch_on: None,
+        }
     }
 
     /// Lets `--with` enable a rule of [`Rule::of`].
@@ -61,7 +70,7 @@ impl<M> Rule<M> {
     where
         M: 'static,
     {
-        let Self { name, statement, note, is_on, switch_off, switch_on } = self;
+        let Self { name, statement, note, is_workaround, is_on, switch_off, switch_on } = self;
         let through = |switch: Box<Switch<M>>| -> Box<Switch<A>> {
             Box::new(move |it| switch(model_mut(it)))
         };
@@ -70,6 +79,7 @@ impl<M> Rule<M> {
             name,
             statement,
             note,
+            is_workaround,
             is_on,
             switch_off: through(switch_off),
             switch_on: switch_on.map(through),
@@ -80,6 +90,18 @@ impl<M> Rule<M> {
     #[must_use]
     pub fn noting(self, note: String) -> Self {
         Self { note, ..self }
+    }
+
+    /// Marks a workaround: a rule that only hides a known bug, or states an assumption. Unlike for a safeguard,
+    /// `nightly` does not expect a violation without it.
+    #[must_use]
+    pub fn workaround(self, is_workaround: bool) -> Self {
+        Self { is_workaround, ..self }
+    }
+
+    /// Whether it is a [workaround](Rule::workaround).
+    pub fn is_workaround(&self) -> bool {
+        self.is_workaround
     }
 
     /// Its name.

@@ -53,6 +53,7 @@
 mod diagnosis;
 mod error;
 mod expectation;
+mod finding;
 mod heading;
 mod json;
 mod json_error;
@@ -62,6 +63,8 @@ mod write;
 
 pub use error::ScenarioError;
 pub use expectation::{Expectation, Found};
+#[doc(hidden)]
+pub use finding::Finding;
 #[doc(hidden)]
 pub use heading::Heading;
 pub use json::OPERATIONS_MAX;

@@ -92,7 +92,7 @@ pub(crate) const fn weight(kind: Kind) -> u32 {
 
 pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
     Sequences::drawn_with_fixed(PROFILES, |model, options, fixed| {
-        let fewest = model.setup.fewest.filter(|_| !fixed.contains("nodes"));
+        let fewest = model.fewest_nodes().filter(|_| !fixed.contains("nodes"));
         let mut starts = [0; MAX_NODES + 1];
         let mut smaller = model.clone();
         for nodes in fewest.unwrap_or(MAX_NODES).min(model.setup.nodes)..=model.setup.nodes {

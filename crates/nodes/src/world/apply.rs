@@ -6,6 +6,7 @@ use crate::world::down_log::DownLog;
 use crate::world::wire::InFlight;
 use crate::world::{Effects, Input, Simulator, World, tell};
 use crate::{Action, Fault, Id, MessageName, Request, Step};
+use highwater_base::text::expected;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Outcome;
 use highwater_engine::panel::Story;
@@ -33,6 +34,10 @@ impl World {
         let tried = self.try_step(simulator, step, effects, story.as_deref_mut());
         if tried.is_ok() && self.simulation.is_some() {
             self.simulate(simulator, Some(step), effects, story);
+        } else if let (Err(why), Some(story)) = (tried, story)
+            && let Some(valid) = self.valid_names(simulator, step)
+        {
+            story.answer(format!("refused: {why}; {valid}"));
         }
         match tried {
             Err(why) => Outcome::Refused(why),
@@ -49,6 +54,22 @@ impl World {
             }
             Ok(()) => Outcome::Applied(()),
         }
+    }
+
+    /// The timers or actions of a step's node, if the step names another one.
+    fn valid_names(&self, simulator: Simulator<'_>, step: &Step) -> Option<String> {
+        let node = step.node().filter(|&node| simulator.has(node))?;
+        let (name, valid): (&str, Vec<_>) = match step {
+            Step::Timeout { timer, .. } => {
+                let timers = &self.hosts[simulator.place(node)].timers;
+                (timer.as_str(), timers.set.iter().map(|it| it.name).collect())
+            }
+            Step::Act { action, .. } => {
+                (action, simulator.actions(node).map(Action::name).collect())
+            }
+            _ => return None,
+        };
+        (!valid.is_empty() && !valid.contains(&name)).then(|| expected(name, valid))
     }
 
     fn try_step(

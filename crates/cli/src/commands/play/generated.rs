@@ -83,6 +83,7 @@ pub(super) fn option_without_effect(
     });
     let of_model = given.model.as_ref().map(|_| "model".into());
     let of_model = of_model.or_else(|| given.without.first().map(|_| "without".into()));
+    let of_model = of_model.or_else(|| given.with.first().map(|_| "with".into()));
     own.or(of_model).or_else(|| given.parameters.first().map(|(name, _)| name.clone()))
 }
 

@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 /// Merge the shards of one nightly run, and open issues for new findings
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Prints the summary of all shards. --open-issues runs `gh`, which must be logged in. It skips findings whose signature is
-in the title of an open issue with the label highwater-nightly.
+Prints the summary of all shards. --open-issues runs `gh`, which must be logged in. It skips findings whose cause has
+an open issue with the label highwater-nightly.
 
 Exit code 0 if all checks are clean, 1 if there are findings, with or without issues, 2 for bad input, 3 if a
 check could not run, 130 if a shard was interrupted and there are no findings.

@@ -36,6 +36,8 @@ pub(super) struct SearchRun<'s, M: Checked> {
     /// The model; sequences may draw some of its parameters.
     pub(super) model: M,
     pub(super) source: Arc<Box<dyn Source<M> + Send>>,
+    /// Makes such a source for the model under other rules.
+    pub(super) source_of: &'s (dyn Fn(&M) -> Box<dyn Source<M> + Send> + Sync),
     /// The numbers of operations in sequences.
     pub(super) lengths: RangeInclusive<u32>,
     /// The checked properties.
@@ -104,7 +106,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let (groups, saved, unsaved) = self.save(&groups, &shrunk);
         let result = self.result(&results, groups, searched);
         let findings = shown(&result, &saved);
-        let next = found.report(&result, &findings)?;
+        let next = pool.install(|| found.report(&result, &findings))?;
         let exit = self.exit(&result, &results)?;
         self.write_pages(&result, &findings)?;
         if search.json {

@@ -1,11 +1,10 @@
 //! Findings: shrunk scenarios, saved under unique names.
 
+use crate::model::Checked;
+use crate::run::Failure;
+use crate::scenario::{Found, ScenarioFile};
+use crate::search::shrink::Case;
 use highwater_base::files::save_beside;
-use highwater_engine::model::Checked;
-use highwater_engine::run::Failure;
-use highwater_engine::scenario::{Found, ScenarioFile};
-use highwater_engine::search::Groups;
-use highwater_engine::search::shrink::Case;
 use highwater_types::PropertyId;
 use std::io::Error;
 use std::path::{Path, PathBuf};
@@ -85,11 +84,4 @@ fn signature_of(kinds: &[&'static str], failure: &Failure) -> String {
     let is_plain = |letter: char| letter.is_alphanumeric() || "-_.".contains(letter);
     let name = failure.property().name().replace(|letter| !is_plain(letter), "-");
     format!("{name}-{kind}-{digest:04x}")
-}
-
-/// The candidates to shrink. A slow run takes minutes, so one of each kind must do.
-pub(crate) fn worth_shrinking(groups: &Groups, is_slow: bool) -> Groups {
-    let firsts: Vec<_> =
-        groups.iter().map(|(target, group)| (target, group.candidates[0])).collect();
-    groups.filtered(&|target, one| !is_slow || firsts.contains(&(target, one)))
 }

@@ -1,0 +1,171 @@
+//! The result of a nightly run as Markdown, for a job's summary and for issues. Their readers do not have its files.
+
+use crate::report::{Ending, NightlyFinding, NightlyResult, Stage, coverage_text};
+use highwater_base::files::name_of;
+use highwater_base::text::{counted, cut, harmless, shell_quoted};
+use serde_json::Value;
+use std::path::Path;
+
+/// Maximum numbers of characters of a finding's parts. GitHub refuses an issue of more than 65,536.
+const EXPLANATION_MAX: usize = 20_000;
+const SCENARIO_MAX: usize = 40_000;
+
+impl NightlyResult {
+    /// The summary, as Markdown: the verdict, the findings with their scenarios, and the stages.
+    pub fn markdown(&self) -> String {
+        let mut text = format!("# Highwater nightly: {}\n\n{}", self.verdict, self.origin());
+        text.push_str(&match self.findings.len() {
+            0 => "\nNo findings.\n".into(),
+            number => format!("\n## {}\n", counted(number as u64, "finding")),
+        });
+        for finding in &self.findings {
+            text.push_str(&format!(
+                "\n### {}\n\n{}",
+                escaped(&finding.signature),
+                finding.markdown_with_scenario()
+            ));
+        }
+        let open = self.not_covered();
+        if !open.is_empty() {
+            text.push_str(&format!(
+                "\n**NOT TESTED** by the searches: {}\n",
+                escaped(&open.join(", "))
+            ));
+        }
+        if let (Some(searched), Some(confidence)) = (&self.searched, &self.confidence) {
+            text.push_str(&format!(
+                "\nSearched without a violation: {} in {} of this program.\n\n```text\n{}```\n\n\
+                 Fuzz inputs build on earlier ones, so no such bound holds for them.\n",
+                counted(searched.sequences, "sequence"),
+                counted(searched.nights, "night"),
+                self.in_words(confidence)
+            ));
+        }
+        text.push_str("\n## Stages\n\n| stage | | what it did | time |\n|---|---|---|---|\n");
+        for Stage { name, ending, did, seconds } in &self.stages {
+            let ending = match ending {
+                Ending::Ran => "ran",
+                Ending::LeftOut => "left out",
+                Ending::NotRun => "**NOT RUN**",
+                Ending::Interrupted => "**interrupted**",
+            };
+            let (name, did) = (escaped(name), escaped(did));
+            text.push_str(&format!("| {name} | {ending} | {did} | {seconds:.1} s |\n"));
+        }
+        for coverage in &self.coverage {
+            let coverage = fenced("text", coverage_text(coverage).trim_end());
+            text.push_str(&folded("What the searches covered", &coverage));
+        }
+        text
+    }
+
+    /// The variant, seed and shards. In a job on GitHub, also links to its commit and its artifacts.
+    pub(crate) fn origin(&self) -> String {
+        let shards: Vec<_> =
+            self.shards.iter().map(|[shard, of]| format!("{shard}/{of}")).collect();
+        let (variant, seed) = (code(&self.variant), self.seed);
+        let mut text = format!("Variant {variant}, seed {seed}, shard {}.", shards.join(", "));
+        let variable = |name| std::env::var(format!("GITHUB_{name}"));
+        if let [Ok(server), Ok(repository), Ok(run)] =
+            ["SERVER_URL", "REPOSITORY", "RUN_ID"].map(variable)
+        {
+            let home = format!("{server}/{repository}");
+            text.extend(
+                variable("SHA").map(|it| format!(" Commit [{it:.8}]({home}/commit/{it}).")),
+            );
+            text.push_str(&format!(" All files are in the [artifacts of this run]({home}/actions/runs/{run}#artifacts)."));
+        }
+        text + "\n"
+    }
+}
+
+impl NightlyFinding {
+    /// The finding as Markdown: an explanation, and how to reproduce it.
+    pub fn markdown(&self) -> String {
+        let command =
+            self.command.as_ref().map(|it| format!("\nTo reproduce it:\n\n{}", fenced("sh", it)));
+        self.description() + &command.unwrap_or_default()
+    }
+
+    /// The finding as Markdown with its scenario, for readers without access to the file.
+    pub fn markdown_with_scenario(&self) -> String {
+        let Some(scenario) = self.scenario.as_ref().map(by_lines) else { return self.markdown() };
+        if scenario.len() > SCENARIO_MAX {
+            return self.markdown() + "\nThe scenario is too long for this page; take its file.\n";
+        }
+        let file = self.file.as_deref().unwrap_or("finding.json");
+        let name = name_of(Path::new(file));
+        let replay = self.command.as_ref().and_then(|it| it.strip_suffix(&shell_quoted(file)));
+        format!(
+            "{}\nTo reproduce it, save the scenario below as {}, and run:\n\n{}{}",
+            self.description(),
+            code(&name),
+            fenced(
+                "sh",
+                &format!("{}{}", replay.unwrap_or("highwater replay "), shell_quoted(&name))
+            ),
+            folded("The scenario", &fenced("json", &scenario)),
+        )
+    }
+
+    fn description(&self) -> String {
+        let times = if self.count == 1 { "once".into() } else { format!("{} times", self.count) };
+        let mut text =
+            format!("Found {times}; this example is from the stage {}.\n\n", code(&self.stage));
+        let explanation = cut(self.explanation.trim(), EXPLANATION_MAX);
+        text.push_str(&fenced(
+            "text",
+            &self.symptoms().written_into(&self.signature, &explanation),
+        ));
+        text.extend(
+            self.page.iter().map(|page| format!("\nStep by step, in a browser: {}\n", code(page))),
+        );
+        text
+    }
+}
+
+/// A scenario with a line for each field and operation, as in its file.
+fn by_lines(scenario: &Value) -> String {
+    let fields = scenario.as_object().into_iter().flatten().map(|(name, value)| match value {
+        Value::Array(all) if name == "operations" => {
+            let lines: Vec<_> = all.iter().map(|it| format!("\n    {it}")).collect();
+            format!("  \"operations\": [{}\n  ]", lines.join(","))
+        }
+        _ => format!("  {}: {value}", Value::from(name.as_str())),
+    });
+    format!("{{\n{}\n}}", fields.collect::<Vec<_>>().join(",\n"))
+}
+
+fn folded(summary: &str, content: &str) -> String {
+    format!("\n<details><summary>{summary}</summary>\n\n{content}\n</details>\n")
+}
+
+/// At least `fewest` backticks, and more than `content` has in a row.
+fn backticks(fewest: usize, content: &str) -> String {
+    let longest = content.split(|letter| letter != '`').map(str::len).max().unwrap_or(0);
+    "`".repeat(fewest.max(longest + 1))
+}
+
+fn fenced(language: &str, content: &str) -> String {
+    let fence = backticks(3, content);
+    format!("{fence}{language}\n{content}\n{fence}\n")
+}
+
+fn code(text: &str) -> String {
+    let (ticks, blank) = (backticks(1, text), if text.contains('`') { " " } else { "" });
+    format!("{ticks}{blank}{}{blank}{ticks}", harmless(text))
+}
+
+/// A text on one line, in which nothing is markup.
+fn escaped(text: &str) -> String {
+    let mut escaped = String::new();
+    for letter in harmless(&text.replace('\n', " ")).chars() {
+        // Within a word, an underscore begins no emphasis.
+        let is_in_word = letter == '_' && escaped.ends_with(char::is_alphanumeric);
+        if r"\`*_[]<>|&~$#".contains(letter) && !is_in_word {
+            escaped.push('\\');
+        }
+        escaped.push(letter);
+    }
+    escaped
+}

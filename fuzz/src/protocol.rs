@@ -1,0 +1,49 @@
+//! The fuzz target of a protocol.
+
+use highwater_engine::model::Checked;
+use highwater_fuzzing::{Bug, Fuzzed, fuzz};
+
+/// Declares a target whose function takes bytes, and returns a `Result<Fuzzed, Bug>`.
+///
+/// After a failure, `cargo fuzz` ends with the `Debug` text of the input, far below the message of the panic. So that
+/// text is the shrunk run and its file, not a list of bytes.
+#[macro_export]
+macro_rules! protocol_target {
+    ($(init: $init:expr,)? |$bytes:ident| $run:expr) => {
+        use libfuzzer_sys::arbitrary::{self, Arbitrary, Unstructured};
+
+        fn run($bytes: &[u8]) -> Result<highwater_fuzzing::Fuzzed, highwater_fuzzing::Bug> {
+            $run
+        }
+
+        struct Input<'a>(&'a [u8]);
+
+        impl<'a> Arbitrary<'a> for Input<'a> {
+            fn arbitrary(rest: &mut Unstructured<'a>) -> arbitrary::Result<Self> {
+                rest.bytes(rest.len()).map(Self)
+            }
+        }
+
+        impl std::fmt::Debug for Input<'_> {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(&run(self.0).err().unwrap_or_else(|| format!("{:?}", self.0)))
+            }
+        }
+
+        libfuzzer_sys::fuzz_target!(
+            init: {
+                $crate::call_program("highwater", "cargo run --release --");
+                $($init;)?
+            },
+            |input: Input<'_>| -> libfuzzer_sys::Corpus { $crate::conclude(run(input.0)) }
+        );
+    };
+}
+
+/// Runs bytes as a scenario of `model`.
+///
+/// # Errors
+/// A violation.
+pub fn run_model<M: Checked>(model: &M, bytes: &[u8]) -> Result<Fuzzed, Bug> {
+    M::usual_codec().decode(model, bytes).map_or(Ok(Fuzzed::NotAnInput), fuzz)
+}
