@@ -35,6 +35,7 @@ const STAND_INS = {
     "run --release -- "*) shift 3; exec "$HIGHWATER" "$@";;
     "install cargo-fuzz --locked") ;;
     "test --release --workspace --test own_models differential" | "test --release --workspace --test all play_mocks::a_harmed" | \\
+    "test --release --workspace --test all same_verdict" | \\
     "test --release -p highwater-brokers never_clean" | "test --release -p highwater-history never_clean" | \\
     "test --release -p highwater-nodes --lib linearizability" | "test --release --workspace --test own_models nodes::log_invariants")
       [ "\${HIGHWATER_CASES%..*}" -lt "\${HIGHWATER_CASES#*..}" ];;

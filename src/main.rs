@@ -1,5 +1,7 @@
 //! The command `highwater`: a lab with this project's models.
 
+mod out_of_memory;
+
 use highwater::lab::{Lab, System};
 use highwater::{async_primary, family, isr_fetch, kip, raft, validate, wal};
 use std::process::ExitCode;

@@ -9,5 +9,6 @@ mod pictures;
 mod programs;
 mod protocols;
 mod risk;
+mod same_verdict;
 
 use highwater_tests as support;

@@ -161,7 +161,8 @@ jobs:
           echo "- linearizability of nodes: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
           export HIGHWATER_CASES=${SEED}00000..${SEED}05000
           cargo test --release --workspace --test own_models nodes::log_invariants
-          echo "- log invariants of nodes: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
+          cargo test --release --workspace --test all same_verdict
+          echo "- log invariants of nodes and traces: seeds $HIGHWATER_CASES" >>"$GITHUB_STEP_SUMMARY"
 
   full-tests:
     runs-on: ubuntu-latest

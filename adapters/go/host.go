@@ -89,8 +89,9 @@ func hello(model Model) []byte {
 	return encode(struct {
 		Protocol string `json:"protocol"`
 		Model
-		Calls object `json:"calls"`
-	}{protocol, model, object{
+		OmitsZeroEpoch bool   `json:"omits_zero_epoch"`
+		Calls          object `json:"calls"`
+	}{protocol, model, true, object{
 		"except":     `Except: map[string]string{"NAME": reason}`,
 		"no_log":     "View{Log: nil}",
 		"recovering": "View.Recovering",

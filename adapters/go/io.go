@@ -100,7 +100,8 @@ type Message struct {
 	Kind string `json:"kind"`
 	// Body is encoded by encoding/json, so only exported fields arrive.
 	Body any `json:"body,omitempty"`
-	// Epoch is the sender's epoch, or 0 for none.
+	// Epoch is the sender's epoch, or 0 for none. From a node in epoch 0, it means that epoch
+	// once a message of this kind has arrived with a later one.
 	Epoch uint64 `json:"epoch,omitempty"`
 	// Text stands for the body in scenario files, and Summary in pictures.
 	Text    string `json:"text,omitempty"`

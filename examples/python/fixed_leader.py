@@ -5,7 +5,7 @@ from highwater import Log, Node, serve
 
 class Replica(Node):
     def start(self, disk):
-        self.log, self.confirmed, self.committed = disk or [], {}, 0
+        self.log, self.confirmed, self.committed = disk or [], dict.fromkeys(self.peers, -1), 0
         if self.id == 1:
             self.set_timer("resend", 4)
 

@@ -7,5 +7,6 @@ mod play_scenarios;
 mod trace_format;
 mod trace_recording;
 mod trace_refinement;
+mod trace_verdicts;
 mod validate_history;
 mod validate_kafka;

@@ -23,6 +23,8 @@ struct Pose {
     /// Whether it acknowledges its last committed value, and whether it answers reads with its whole log.
     acknowledges: bool,
     reads: bool,
+    /// Whether it sends the controller a message.
+    reports: bool,
 }
 
 thread_local! {
@@ -60,6 +62,9 @@ impl Node for Puppet {
     fn act(&mut self, _: &'static str, _: Id, io: &mut Io<Self>) {
         self.0 = NEXT.get();
         io.save(self.0.entries);
+        if self.0.reports {
+            io.send(Id::CONTROLLER, ());
+        }
         if self.0.acknowledges {
             io.answer(Request::Write(Value::new(self.0.committed - 1)), Answer::Done);
         }
@@ -89,8 +94,10 @@ enum Cue {
     Crash(Id),
     Restart(Id),
     Ask(Id),
+    /// Its message reaches the controller.
+    Hear(Id),
 }
-use Cue::{Ask, Crash, Restart, Show, Wipe};
+use Cue::{Ask, Crash, Hear, Restart, Show, Wipe};
 
 const A: Id = Id::new(0);
 const B: Id = Id::new(1);
@@ -128,6 +135,10 @@ fn violated(model: &Nodes<Puppet>, cues: &[Cue]) -> Vec<&'static str> {
                 .for_each(&mut take),
             Crash(node) => take(Step::Crash { node }),
             Restart(node) => take(Step::Restart { node, choice }),
+            Hear(from) => {
+                let message = serde_json::from_value("()".into()).unwrap();
+                take(Step::Deliver { from, to: Id::CONTROLLER, message, choice });
+            }
             Ask(node) => {
                 take(Step::Read { node, read: serde_json::from_value(1.into()).unwrap(), choice });
             }
@@ -163,6 +174,34 @@ fn electable_nodes_need_the_committed_entries_even_while_down() {
     assert_eq!(after_commit(&[electable(2), Wipe(B)]), CLEAN);
     assert_eq!(after_commit(&[electable(3)]), lacks);
     assert_eq!(after_commit(&[electable(2), Crash(B), leads(2, 2, 0)]), lacks);
+}
+
+#[test]
+fn a_loss_is_excused_only_until_the_controller_could_know() {
+    let model = model().with_controller::<Puppet>().with_electable::<Puppet>();
+    let admitted_after = |cues: &[Cue]| {
+        let admitted = Show(Id::CONTROLLER, Pose { isr: 2, ..Pose::default() });
+        violated(&model, &[&[Show(B, has(1, 0)), leads(1, 1, 0)], cues, &[admitted]].concat())
+    };
+    let reports = |entries| Show(B, Pose { reports: true, ..has(entries, 0) });
+    assert_eq!(admitted_after(&[Wipe(B), reports(0)]), CLEAN);
+    assert_eq!(admitted_after(&[reports(1), Wipe(B), Hear(B)]), CLEAN);
+    assert_eq!(admitted_after(&[Wipe(B), reports(1), Hear(B)]), CLEAN);
+    assert_eq!(
+        admitted_after(&[Wipe(B), reports(0), Hear(B)]),
+        ["readmitted-node-lacks-committed-entry"]
+    );
+}
+
+#[test]
+fn an_answer_may_wait_until_the_isr_has_grown() {
+    let answers = Show(B, Pose { acknowledges: true, ..has(1, 1) });
+    let weak = [Show(B, has(1, 0)), leads(1, 1, 1)];
+    assert_eq!(
+        violated(&model(), &[&weak[..], &[answers]].concat()),
+        ["accepted-below-min-insync"]
+    );
+    assert_eq!(violated(&model(), &[&weak[..], &[leads(1, 1, 2), answers]].concat()), CLEAN);
 }
 
 #[test]

@@ -24,7 +24,7 @@ HELLO = {
     "nodes": 3,
     "reports_state": REPORTS_STATE,
     "steps": [10, 20],
-    "claims": ["log", "applied-values"],
+    "claims": [] if FLAW == "no-claims" else ["log", "applied-values"],
     "except": {"stale-epoch-rejection": "there is only one epoch"},
     "rules": [{"name": "leader_reads", "help": "Only the leader reads", "off": FLAW == "rule-off"}],
 }

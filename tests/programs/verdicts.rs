@@ -95,3 +95,19 @@ fn a_scenario_file_starts_no_program() {
     }
     assert!(!folder.path("started").exists());
 }
+
+#[test]
+fn a_search_without_claims_is_undecided() {
+    let folder = Folder::new();
+    let run = |line| hosted(&folder, line, "states", "no-claims").assert();
+    let search = run("search --sequences 20").code(3);
+    assert!(search.text().starts_with("undecided (nothing was checked"), "{}", search.text());
+    assert!(search.errors().contains("NOT CHECKED: the logs"), "{}", search.errors());
+    run("search --sequences 20 --invariant no-panic").code(0);
+    assert!(
+        run("nightly --out out --for 1ms --seed 0 --shard 2/2")
+            .code(3)
+            .text()
+            .contains("no claims")
+    );
+}

@@ -32,12 +32,12 @@ def highwater(tmp_path):
 def search(highwater, tmp_path):
     """Searches one node without clients, given the body of its class."""
 
-    def run(code, body, declarations="", arguments=""):
+    def run(code, body, declarations="", arguments="", command="search --sequences 100"):
         body = textwrap.indent(textwrap.dedent(body).strip(), "    ")
         serve = f"serve(Replica, 'test', nodes=1, claims=[], steps=(5, 20), {declarations})"
         (tmp_path / "replica.py").write_text(
             f"from highwater import *\nclass Replica(Node):\n{body}\n{serve}\n"
         )
-        return highwater(code, f"search --sequences 100 {arguments}", "replica.py")
+        return highwater(code, f"{command} --invariant no-panic {arguments}", "replica.py")
 
     return run

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from highwater._encoding import Decoder, Encoder, EncodingError, decode, encode
-from highwater._text import text
+from highwater._text import Printer, message_texts
 
 Role = enum.IntEnum("Role", "LEADER FOLLOWER")
 Flags = enum.Flag("Flags", "A B")
@@ -47,15 +47,21 @@ def restored(node):
 def test_values_keep_their_types(value):
     assert repr(decode(json.loads(json.dumps(encode(value), allow_nan=False)))) == repr(value)
     assert repr(restored(Box(value)).content) == repr(value)
-    assert " at 0x" not in text(value)
+    assert " at 0x" not in Printer().text(value)
 
 
 @pytest.mark.parametrize("make", [set, frozenset, dict.fromkeys, Counter])
 @pytest.mark.parametrize("keys", [[0, 8, 16], "ab", [None, 1, "a", (1,), Entry(2), Flags.A]])
-def test_insertion_order_does_not_matter(make, keys):
+def test_only_dicts_keep_their_order(make, keys):
     one, other = make(keys), make(reversed(keys))
-    assert json.dumps(encode(one)) == json.dumps(encode(other))
-    assert text(one) == text(other)
+    names = [message_texts({"it": it})[0] for it in (one, other)]
+    assert names[0].split(" as ")[0] == names[1].split(" as ")[0]
+    if isinstance(one, dict):
+        assert list(decode(encode(other))) == list(other)
+        assert names[0] != names[1]
+    else:
+        assert json.dumps(encode(one)) == json.dumps(encode(other))
+        assert names[0] == names[1]
 
 
 @pytest.mark.parametrize("shared", [[], {}, {1: []}, set(), deque(), Box(1), defaultdict(list)])
@@ -72,5 +78,5 @@ def test_aliases_and_cycles_survive(shared):
     [defaultdict(lambda: 0), threading.Lock(), random.Random(), Entries(), iter([]), object()],
 )
 def test_unsupported_values_name_their_place_and_remedy(value):
-    with pytest.raises(EncodingError, match=r"box\.content: .*reports_state=False"):
+    with pytest.raises(EncodingError, match=r"box\.content: .*may hold anything"):
         restored(SimpleNamespace(box=Box(value)))

@@ -17,7 +17,8 @@ def test_instances_may_hold_anything(search):
             self.set_timer("tick", 1)
         def tick(self): assert next(self.numbers) == self.seed
     """
-    assert "reports_state=False" in search(2, body)
+    assert "cannot encode numbers" in search(2, body, command="explore")
+    search(0, body)
     search(0, body, "reports_state=False, seeds=100")
 
 

@@ -173,6 +173,11 @@ impl<N: Node> Checked for Nodes<N> {
         recovery::recover(self.simulator(), &mut (cluster, apply)).err()
     }
 
+    /// The search takes thousands of steps, which is too slow in another process.
+    fn searches_continuations(&self) -> bool {
+        self.setup.hosted.is_none()
+    }
+
     fn near(&self, start: usize, steps: &[Step], index: u64) -> Vec<Step> {
         generate::near(self, (start, steps), index)
     }
@@ -235,8 +240,8 @@ impl<N: Node> Checked for Nodes<N> {
         let words =
             evidence.in_words(&Spelling::of_evidence(&self.setup)).replace("an ALL_ISR ", "a ");
         let words = picture::with_own_epochs(&self.setup, &words.replace("ALL_ISR ", ""));
-        checks::hint(&self.setup, evidence)
-            .map_or(words.clone(), |hint| format!("{words}.\n{}", self.setup.reworded(hint)))
+        let hint = checks::hint(&self.setup, evidence);
+        self.setup.reworded(&hint.map_or(words.clone(), |hint| format!("{words}.\n{hint}")))
     }
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {

@@ -18,6 +18,8 @@ pub struct Hosted {
     pub lengths: Option<RangeInclusive<u32>>,
     /// [`LogNode::EPOCH`](crate::LogNode::EPOCH).
     pub epoch: Option<&'static str>,
+    /// Whether the epoch 0 of a message may stand for none. It then counts only for kinds that have had another epoch.
+    pub is_zero_ambiguous: bool,
     /// Phrases of advice about Rust, each with its replacement.
     pub wording: Wording,
 }
@@ -30,8 +32,9 @@ impl Hosted {
         for (role, (actions, chooses)) in roles.zip(self.roles) {
             *role = Role { actions, chooses, is_replayed: !self.reports_state, ..*role };
         }
-        if let (Some(log), Some(epoch)) = (&mut setup.log, self.epoch) {
-            log.epoch = epoch;
+        if let Some(log) = &mut setup.log {
+            (log.epoch, log.is_zero_ambiguous) =
+                (self.epoch.unwrap_or(log.epoch), self.is_zero_ambiguous);
         }
         setup.lengths = self.lengths.unwrap_or(N::LENGTHS);
         (setup.seeds, setup.hosted) = (self.seeds, Some(self.wording));

@@ -220,6 +220,7 @@ impl<N: Node> Nodes<N> {
         self.setup.log = Some(LogAccess {
             view: |node| node.downcast_ref().map(N::log),
             epoch_of: |message| N::epoch_of(message.get()?),
+            is_zero_ambiguous: false,
             epoch: N::EPOCH,
             epoch_in_words: N::epoch_in_words,
         });

@@ -107,6 +107,8 @@ pub(crate) type View = fn(&dyn Any) -> Option<LogView>;
 pub(crate) struct LogAccess {
     pub view: View,
     pub epoch_of: fn(&MessageName) -> Option<u64>,
+    /// [`Hosted::is_zero_ambiguous`](crate::Hosted::is_zero_ambiguous).
+    pub is_zero_ambiguous: bool,
     pub epoch: &'static str,
     pub epoch_in_words: fn(u64) -> String,
 }

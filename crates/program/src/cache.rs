@@ -32,6 +32,11 @@ impl Cache {
         Some((reply, shard.hits.is_multiple_of((shard.hits / 8).next_power_of_two().min(512))))
     }
 
+    pub fn has(&self, key: u128) -> bool {
+        let shard = locked(&self.0[key as usize % SHARDS]);
+        shard.young.contains_key(&key) || shard.old.contains_key(&key)
+    }
+
     pub fn insert(&self, key: u128, reply: &Arc<Reply>) {
         locked(&self.0[key as usize % SHARDS]).insert(key, reply);
     }

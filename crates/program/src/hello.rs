@@ -20,6 +20,12 @@ pub(crate) struct Hello {
     pub controller: Option<Role>,
     #[serde(default)]
     pub reports_state: bool,
+    /// Whether a program that reports states can keep instances too, and compare the two.
+    #[serde(default)]
+    pub live_objects: bool,
+    /// Whether a message of epoch 0 has no `epoch`.
+    #[serde(default)]
+    pub omits_zero_epoch: bool,
     #[serde(default)]
     pub seeds: u32,
     #[serde(default)]

@@ -3,6 +3,7 @@
 use highwater_base::text::{lasting, printable};
 use highwater_nodes::{Id, Value};
 use serde::{Deserialize, Deserializer};
+use serde_json::Value as Json;
 use serde_json::value::RawValue;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -69,6 +70,23 @@ impl fmt::Debug for Opaque {
             rest = after;
         }
         Ok(())
+    }
+}
+
+/// A value for pictures, without the tags by which a library marks types, as in `{"$tuple": [1, 2]}`.
+pub(crate) fn without_tags(value: Json) -> Json {
+    match value {
+        Json::Object(fields)
+            if fields.len() == 1 && fields.keys().all(|it| it.starts_with('$')) =>
+        {
+            fields.into_values().map(without_tags).next().unwrap_or_default()
+        }
+        Json::Object(fields) => {
+            let own = fields.into_iter().filter(|(name, _)| name != "$");
+            own.map(|(name, it)| (name, without_tags(it))).collect()
+        }
+        Json::Array(all) => all.into_iter().map(without_tags).collect(),
+        other => other,
     }
 }
 

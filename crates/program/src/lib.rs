@@ -9,6 +9,7 @@ mod cache;
 mod child;
 mod config;
 mod failure;
+mod form;
 mod hello;
 mod json;
 mod model;
@@ -30,8 +31,7 @@ pub fn main() -> Option<ExitCode> {
 
 fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String> {
     highwater_base::text::call_program("highwater", &source.typed());
-    let repeats_all = arguments.iter().any(|it| it == "--check-determinism");
-    let program = Program::start(source, repeats_all)?;
+    let program = Program::start(source, &arguments)?;
     let model =
         model::of(&program.hello).map_err(|why| format!("the program's answer to hello: {why}"))?;
     let strict = model

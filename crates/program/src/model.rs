@@ -1,6 +1,7 @@
 //! Makes the model that a program has described.
 
 use crate::config::{self, Config};
+use crate::form::Form;
 use crate::hello::{Calls, Claim, Hello, Role};
 use crate::json::Text;
 use crate::node::{Disk, Remote};
@@ -38,7 +39,8 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     let mut hosted = Hosted::default();
     hosted.roles = [Some(&hello.replica), hello.controller.as_ref()]
         .map(|it| it.map(role).unwrap_or_default());
-    (hosted.reports_state, hosted.seeds) = (hello.reports_state, hello.seeds);
+    (hosted.reports_state, hosted.seeds) = (program().form != Form::Instance, hello.seeds);
+    hosted.is_zero_ambiguous = hello.omits_zero_epoch;
     hosted.lengths = hello.steps.map(|[min, max]| min..=max);
     hosted.epoch = hello.epoch.map(|it| it.0);
     hosted.wording = wording(&hello.calls).leak();
@@ -72,6 +74,10 @@ fn check(hello: &Hello) -> Result<(), String> {
         (
             hello.seeds == 0 || !hello.reports_state,
             "seeds: nodes that report their state use `choose` instead",
+        ),
+        (
+            !hello.omits_zero_epoch || !hello.reports_state,
+            "omits_zero_epoch: nodes that report their state must give epoch 0",
         ),
         (
             hello.files.is_none_or(|[one, other]| one != other),
@@ -139,6 +145,12 @@ fn role(role: &Role) -> (&'static [Action], bool) {
 fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
     let mut all = vec![
+        ("call `without_reads`", r#"add the claim "without-reads""#),
+        ("`LogView::leading`", "`leads` in its log"),
+        (
+            "`LogView::with_applied` needs `Nodes::with_state_machine`",
+            r#"`applied` needs the claim "applied-values""#,
+        ),
         ("LogView::none()", or(calls.no_log, r#""log": null"#)),
         ("Node::is_recovering", or(calls.recovering, "view.recovering")),
         ("Nodes::with_torn_writes", or(calls.tear, r#""claims": ["torn-writes"]"#)),

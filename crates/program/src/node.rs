@@ -1,16 +1,17 @@
 //! A node of the program, as the simulator sees it.
 
 use crate::config::Config;
+use crate::form::Form;
 use crate::hello::Claim;
-use crate::json::{Name, NodeNumber, Opaque};
-use crate::program::{Link, Question, program};
+use crate::json::{Name, NodeNumber, Opaque, without_tags};
+use crate::program::{Link, Program, Question, program};
 use crate::reply::{Effect, Message, Reply, Sent, View, values};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{Answer, Electing, Hosted, Id, Io, LogNode, LogView, Node, Request};
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 
 /// The content of a disk: of its one file, or of its two.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -28,7 +29,8 @@ impl fmt::Display for Disk {
 
 impl fmt::Debug for Disk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        Opaque::new(&self.to_string()).fmt(f)
+        let json = serde_json::from_str(&self.to_string()).map(without_tags);
+        Opaque::new(&json.map_or_else(|_| self.to_string(), |it| it.to_string())).fmt(f)
     }
 }
 
@@ -96,6 +98,9 @@ impl fmt::Display for Step {
                 write!(f, r#","{name}":{number}"#)?;
             }
         }
+        if program().form == Form::InstanceWithState {
+            f.write_str(r#","wants_state":true"#)?;
+        }
         self.state.iter().try_for_each(|state| write!(f, r#","state":{state}"#))
     }
 }
@@ -106,11 +111,14 @@ pub(crate) struct Remote {
     state: Option<Opaque>,
     last: Option<Arc<Link>>,
     view: Arc<View>,
+    /// The configuration that its instance knows.
+    config: Option<Opaque>,
 }
 
 impl Hash for Remote {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.state, self.last.as_ref().map(|link| link.key)).hash(hasher);
+        (&self.state, self.last.as_ref().filter(|_| self.state.is_none()).map(|link| link.key))
+            .hash(hasher);
     }
 }
 
@@ -126,32 +134,66 @@ impl fmt::Debug for Remote {
 impl Remote {
     fn step(&mut self, input: Input, io: &mut Io<'_, Self>) {
         let (id, is_start) = (io.id(), matches!(input, Input::Start(_)));
-        let cluster = self
-            .last
-            .is_none()
-            .then(|| (id, io.nodes().count(), Hosted::seed(io), io.config().json.clone()));
-        let new_disk = Hosted::restart(io)
-            .filter(|_| !program().hello.reports_state && Hosted::disk(io).is_none());
+        let (Program { hello, form, .. }, config) = (program(), &io.config().json);
+        let has_instance = form.has_instance();
+        // The search for the step that a rule would have changed enables it in the middle of a run.
+        let is_new = self.config.as_ref().is_none_or(|known| hello.live_objects && known != config);
+        if is_new && has_instance {
+            self.config = Some(config.clone());
+        }
         let step = Step {
-            new_disk,
+            new_disk: Hosted::restart(io)
+                .filter(|_| !hello.reports_state && Hosted::disk(io).is_none()),
             input,
-            cluster,
-            state: self.state.clone(),
+            cluster: is_new.then(|| (id, io.nodes().count(), Hosted::seed(io), config.clone())),
+            state: self.state.clone().filter(|_| !has_instance),
             circumstances: Hosted::circumstances(io),
         };
-        let (before, has_instance) = (self.last.as_deref(), !program().hello.reports_state);
-        let key = digest(&(before.map(|link| link.key), &step));
-        let flaw = &|reply: &Reply| flaw(reply, id, is_start);
-        let reply = program().step(Question { key, step: &step, has_instance, before, flaw });
-        reply.effects.iter().for_each(|effect| perform(effect, io));
+        let (before, own) = (self.last.as_deref(), digest(&step));
+        let path = digest(&(before.map(|link| link.key), own));
+        let flaw = &|reply: &Reply| {
+            warn_of_unchecked_logs(reply);
+            flaw(reply, id, is_start)
+        };
+        let key = if has_instance { path } else { own };
+        let question = Question { key, step: &step, has_instance, before, flaw };
+        if *form == Form::ComparedState && !is_start {
+            program().compare(question, path);
+        }
+        let reply = program().step(question);
         if let Some(view) = &reply.view {
             self.view = Arc::clone(view);
         }
-        self.state.clone_from(&reply.state);
-        if has_instance {
-            self.last =
-                Some(Arc::new(Link { before: self.last.take(), key, step: Box::new(step), reply }));
+        let may_omit_epoch =
+            hello.omits_zero_epoch && self.view.log.as_ref().is_none_or(|it| it.epoch == 0);
+        for effect in &reply.effects {
+            match effect {
+                Effect::Send(Sent(to, message)) if may_omit_epoch && message.epoch.is_none() => {
+                    io.send(*to, Arc::new(Message { epoch: Some(0), ..Message::clone(message) }));
+                }
+                _ => perform(effect, io),
+            }
         }
+        self.state.clone_from(&reply.state);
+        if *form != Form::State {
+            let link = Link { before: self.last.take(), key: path, step: Box::new(step), reply };
+            self.last = Some(Arc::new(link));
+        }
+    }
+}
+
+/// Says once that views have logs, if no claim checks them.
+fn warn_of_unchecked_logs(reply: &Reply) {
+    use Claim::{AppliedValues, Electable, Log, RefusingBelowMinInsync};
+    static WARNED: Once = Once::new();
+    let checks_logs =
+        |it: &Claim| matches!(it, Log | AppliedValues | Electable | RefusingBelowMinInsync);
+    if reply.view.as_ref().is_some_and(|it| it.log.is_some())
+        && !program().hello.claims.iter().any(checks_logs)
+    {
+        WARNED.call_once(|| {
+            eprintln!("NOT CHECKED: the logs in the nodes' views; add the claim \"log\"");
+        });
     }
 }
 
@@ -176,8 +218,9 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
         _ => None,
     };
     let is_up = !reply.effects.iter().any(|it| matches!(it, Effect::Stop));
+    let is_optional = hello.live_objects && program().form.has_instance();
     let why = match &reply.view {
-        _ if is_up && reply.state.is_some() != hello.reports_state => {
+        _ if is_up && !is_optional && reply.state.is_some() != hello.reports_state => {
             Some("state: give it if, and only if, hello has `reports_state`")
         }
         None if is_up && is_start => Some("view: a start needs one"),
@@ -284,7 +327,7 @@ impl Node for Remote {
 
 impl LogNode for Remote {
     fn log(&self) -> LogView {
-        self.view.log.as_ref().map_or_else(LogView::none, |log| log.0.clone())
+        self.view.log.as_ref().map_or_else(LogView::none, |log| log.view.clone())
     }
 
     fn epoch_of(message: &Arc<Message>) -> Option<u64> {

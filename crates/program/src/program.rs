@@ -4,13 +4,16 @@ use crate::arguments::Source;
 use crate::cache::Cache;
 use crate::child::{Child, Silence, locked};
 use crate::failure::{self, require_same};
+use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
 use crate::reply::Reply;
 use highwater_base::panics::Panic;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
 use std::collections::{BTreeSet, VecDeque};
+use std::ffi::OsString;
 use std::fmt::{Display, Write};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::ThreadId;
 
@@ -25,6 +28,9 @@ static PROGRAM: OnceLock<Program> = OnceLock::new();
 
 pub(crate) struct Program {
     pub hello: Hello,
+    pub form: Form,
+    /// Number of paths that were compared with instances.
+    compared: AtomicU64,
     greeting: String,
     source: Source,
     /// Whether every cached answer is asked for again.
@@ -37,7 +43,7 @@ pub(crate) struct Program {
     failures: Mutex<BTreeSet<String>>,
 }
 
-/// A step of a node that does not report its state, after all its earlier ones.
+/// A step of a node, after all its earlier ones.
 pub(crate) struct Link {
     pub before: Option<Arc<Self>>,
     /// A digest of all those steps.
@@ -83,7 +89,7 @@ pub(crate) fn program() -> &'static Program {
 }
 
 impl Program {
-    pub fn start(source: Source, repeats_all: bool) -> Result<&'static Self, String> {
+    pub fn start(source: Source, arguments: &[OsString]) -> Result<&'static Self, String> {
         let child = Child::start(&source)?;
         let hello: Hello = child.parse("hello")?;
         if hello.protocol != PROTOCOL {
@@ -96,10 +102,12 @@ impl Program {
         let (greeting, (cache, limit, failures)) = (child.line.clone(), Default::default());
         let idle = Mutex::new(vec![(std::thread::current().id(), Host::new(child))]);
         Ok(PROGRAM.get_or_init(|| Self {
+            form: Form::of(&hello, arguments),
+            compared: AtomicU64::new(0),
             hello,
             greeting,
             source,
-            repeats_all,
+            repeats_all: arguments.iter().any(|it| it == "--check-determinism"),
             cache,
             idle,
             limit,
@@ -130,6 +138,30 @@ impl Program {
             Panic::foreign(why.replace('\n', ", "), reply.at.as_deref()).raise();
         }
         reply
+    }
+
+    /// For a sample of paths, lets the program compare a step from a state with the same step of an instance that has
+    /// had the earlier ones. `path` is a digest of them all. A difference ends this process.
+    pub fn compare(&self, question: Question<'_>, path: u128) {
+        let is_new = !self.cache.has(question.key);
+        // At first each new step and many paths to known ones, then fewer and fewer.
+        let one_in = (self.compared.load(Relaxed) / 2048 + 1).pow(2) << if is_new { 0 } else { 4 };
+        let has_failed = || self.answer(question).failed.is_some();
+        if !(path as u64).is_multiple_of(one_in) && !has_failed() || self.cache.has(!path) {
+            return;
+        }
+        self.compared.fetch_add(1, Relaxed);
+        let earlier = std::iter::successors(question.before, |link| link.before.as_deref());
+        let steps =
+            [question.step].into_iter().chain(earlier.map(|link| &*link.step as &dyn Display));
+        let mut steps: Vec<_> = steps.map(|step| format!("{{{step}}}")).collect();
+        steps.reverse();
+        let step = &format!(r#""op":"compare","steps":[{}]"#, steps.join(","));
+        if let Some(why) =
+            &self.answer(Question { key: !path, step, flaw: &|_| None, ..question }).error
+        {
+            failure::end(Exit::BadInput, why);
+        }
     }
 
     pub fn answer(&self, question: Question<'_>) -> Arc<Reply> {

@@ -5,7 +5,9 @@ use highwater_engine::collections::Set;
 use highwater_nodes::{Id, LogView, Read, Value};
 use serde::{Deserialize, Deserializer};
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
+use xxhash_rust::xxh3::xxh3_64;
 
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -90,14 +92,22 @@ impl From<SendFields> for Sent {
     }
 }
 
-#[derive(PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Message {
     pub body: Option<Opaque>,
     pub kind: Name,
     pub epoch: Option<u32>,
     /// Stands for the body in files, and `summary` in pictures.
-    text: Option<Box<str>>,
+    pub text: Option<Box<str>>,
     pub summary: Option<Box<str>>,
+}
+
+impl Hash for Message {
+    /// Begins as an enum does, with its variant: by that, the simulator tells kinds of messages apart.
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_isize(xxh3_64(self.kind.0.as_bytes()) as isize);
+        (self.kind, &self.body, self.epoch, &self.text, &self.summary).hash(hasher);
+    }
 }
 
 impl fmt::Debug for Message {
@@ -136,7 +146,10 @@ impl TryFrom<Vec<NodeNumber>> for Replicas {
 
 #[derive(Deserialize)]
 #[serde(try_from = "LogFields")]
-pub(crate) struct Log(pub LogView);
+pub(crate) struct Log {
+    pub view: LogView,
+    pub epoch: u32,
+}
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -177,7 +190,8 @@ impl TryFrom<LogFields> for Log {
         for voters in it.voters.into_iter().chain(it.outgoing_voters) {
             log = log.with_voters(voters.0);
         }
-        Ok(Self(it.learners.into_iter().fold(log, |log, nodes| log.with_learners(nodes.0))))
+        let view = it.learners.into_iter().fold(log, |log, nodes| log.with_learners(nodes.0));
+        Ok(Self { view, epoch: it.epoch })
     }
 }
 

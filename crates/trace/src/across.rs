@@ -3,6 +3,8 @@
 //! Each file is in its writer's order, and clocks are not trusted. So only order-independent facts are checked: a
 //! record that any node has reported as committed is the only one at its offset, forever.
 
+mod whole;
+
 use crate::file::{Trace, TraceError};
 use crate::line::Line;
 use highwater_invariants::{InvariantId, PropertyId};
@@ -55,6 +57,8 @@ impl Record {
     }
 }
 
+type Election = (u32, Option<(u32, Record)>, FileLine);
+
 #[derive(Default)]
 struct Node {
     /// The records by offset: a file may start in the middle of a log.
@@ -65,6 +69,8 @@ struct Node {
     is_down: bool,
     /// Whether it crashed, and has reported no HW since its restart.
     may_forget: bool,
+    /// The latest epoch in the lines of its own file so far.
+    epoch: u32,
 }
 
 impl Node {
@@ -80,23 +86,40 @@ impl Node {
 /// # Errors
 /// If two files describe the log of the same node.
 pub fn across(traces: &[Trace]) -> Result<Across, TraceError> {
+    across_with_doubt(traces).map(|(found, _)| found)
+}
+
+/// Like [`across`]. Also returns the first acknowledgement that is a violation unless a file lacks lines.
+#[doc(hidden)]
+pub fn across_with_doubt(
+    traces: &[Trace],
+) -> Result<(Across, Option<(FileLine, String)>), TraceError> {
     let mut seen = Seen::default();
-    let mut writers: BTreeMap<&str, usize> = BTreeMap::new();
+    let Some(Trace { header, .. }) = traces.first() else { return Ok(Default::default()) };
+    seen.leaders.extend(header.leader.as_deref().map(|leader| (header.epoch, leader)));
     for (file, trace) in traces.iter().enumerate() {
         for ((_, number), line) in &trace.lines {
             if let Line::Append { node, .. } = line
-                && *writers.entry(node).or_insert(file) != file
+                && *seen.files.entry(node).or_insert(file) != file
             {
-                let other = traces[writers[node.as_str()]].files[0].display();
+                let other = traces[seen.files[node.as_str()]].files[0].display();
                 let reason =
                     format!("{other} also has log events of {node}: expected one file per node");
                 return Err(TraceError { file: trace.files[0].clone(), line: *number, reason });
             }
-            seen.look_at((file, *number), line);
         }
     }
-    seen.compare();
-    Ok(seen.found)
+    let begins_at_zero = |trace: &Trace| {
+        let first = trace.lines.iter().find(|(_, line)| matches!(line, Line::Append { .. }));
+        !matches!(first, Some((_, Line::Append { offset: 1.., .. })))
+    };
+    seen.is_whole = traces.len() == header.nodes.len() && traces.iter().all(begins_at_zero);
+    for (file, trace) in traces.iter().enumerate() {
+        trace.lines.iter().for_each(|((_, number), line)| seen.look_at((file, *number), line));
+    }
+    seen.compare(header.epoch);
+    let doubt = seen.doubt(header).filter(|_| traces.len() >= header.nodes.len());
+    Ok((seen.found, doubt))
 }
 
 #[derive(Default)]
@@ -110,6 +133,20 @@ struct Seen<'t> {
     acknowledged: Vec<(u32, FileLine)>,
     /// Writes that wait for all in-sync replicas.
     waits_for_all: BTreeSet<u32>,
+    /// The number of requests of each write, less its refusals, and the last refusal.
+    attempts: BTreeMap<u32, (i64, Option<FileLine>)>,
+    /// The nodes that have had each record, by epoch and offset.
+    copies: BTreeMap<(u32, u32), BTreeSet<&'t str>>,
+    /// Each node that has taken the record at an offset for committed, with the epoch that it knew of then.
+    claims: BTreeMap<u32, Vec<(&'t str, u32)>>,
+    leaders: BTreeMap<u32, &'t str>,
+    /// The elections that winners have logged themselves: the epoch, the last record of the winner's log after its
+    /// offset, and the line.
+    elections: Vec<Election>,
+    /// The file that has the log of each node.
+    files: BTreeMap<&'t str, usize>,
+    /// Whether each file belongs to one node, and no log begins in its middle.
+    is_whole: bool,
     found: Across,
 }
 
@@ -138,16 +175,22 @@ impl<'t> Seen<'t> {
                     );
                     (place, first.place, words)
                 });
+                first.write = first.write.or(*write);
+                self.copies.entry((*epoch, *offset)).or_default().insert(node);
                 let node = self.nodes.entry(node).or_default();
                 node.truncate(*offset);
-                node.log.insert(*offset, record);
+                node.log.insert(*offset, record.clone());
+                node.epoch = node.epoch.max(*epoch);
+                if *offset < node.high_watermark && !node.may_forget {
+                    self.commit(*offset, record, place);
+                }
                 self.test(InvariantId::EpochOrder, fails);
             }
             Line::Truncate { node, end } => self.nodes.entry(node).or_default().truncate(*end),
             Line::Hw { node: name, end } => {
                 let node = self.nodes.entry(name).or_default();
                 let before = std::mem::replace(&mut node.high_watermark, *end);
-                let may_forget = node.may_forget;
+                let (may_forget, epoch) = (node.may_forget, node.epoch);
                 node.may_forget &= node.is_down;
                 let claims = node.log.range(node.claimed.min(*end)..*end);
                 let claims: Vec<_> =
@@ -162,6 +205,7 @@ impl<'t> Seen<'t> {
                     self.test(InvariantId::HwMonotonicity, fails);
                 }
                 for (offset, record) in claims {
+                    self.claims.entry(offset).or_default().push((name, epoch));
                     self.commit(offset, record, place);
                 }
             }
@@ -170,8 +214,24 @@ impl<'t> Seen<'t> {
                 (node.is_down, node.may_forget) = (true, true);
             }
             Line::Restart { node } => self.nodes.entry(node).or_default().is_down = false,
-            Line::Write { write, ack, .. } if ack != "LEADER" && ack != "1" => {
-                self.waits_for_all.insert(*write);
+            Line::Elect { node, epoch } => {
+                self.leaders.insert(*epoch, node);
+                let is_free = || self.is_whole && self.files.values().all(|&it| it != place.0);
+                if self.files.get(&**node).map_or_else(is_free, |&it| it == place.0) {
+                    let node = self.nodes.entry(node).or_default();
+                    node.epoch = node.epoch.max(*epoch);
+                    let last = node.log.last_key_value().map(|(offset, it)| (*offset, it.clone()));
+                    self.elections
+                        .extend((last.is_some() || self.is_whole).then_some((*epoch, last, place)));
+                }
+            }
+            Line::Write { write, ack, .. } => {
+                self.attempts.entry(*write).or_default().0 += 1;
+                self.waits_for_all.extend((ack != "LEADER" && ack != "1").then_some(*write));
+            }
+            Line::Refuse { write } => {
+                let (open, refusal) = self.attempts.entry(*write).or_default();
+                (*open, *refusal) = (*open - 1, Some(place));
             }
             Line::Ack { write, accepted: true } => self.acknowledged.push((*write, place)),
             _ => {}
@@ -195,51 +255,5 @@ impl<'t> Seen<'t> {
             Some(_) => None,
         };
         self.test(InvariantId::CommittedPrefixAgreement, fails);
-    }
-
-    /// The checks that need all files.
-    fn compare(&mut self) {
-        let mut fails = Vec::new();
-        // A later leader must have all records that were committed before.
-        for ((epoch, offset), record) in &self.written {
-            if let Some((committed, other)) = self.committed.get(offset)
-                && *epoch > committed.epoch
-            {
-                let words = format!(
-                    "{} is written at offset {offset}, where {} is committed",
-                    record.in_words(),
-                    committed.in_words()
-                );
-                fails.push((
-                    InvariantId::CommittedPrefixAgreement,
-                    Some((record.place, *other, words)),
-                ));
-            }
-        }
-        let writes = self
-            .written
-            .iter()
-            .filter_map(|((_, offset), record)| Some((record.write?, (offset, record))));
-        let of_write: BTreeMap<_, _> = writes.collect();
-        for (write, place) in
-            self.acknowledged.iter().filter(|(write, _)| self.waits_for_all.contains(write))
-        {
-            let Some(&(offset, record)) = of_write.get(write) else { continue };
-            let committed = self.committed.get(offset);
-            let lost = committed.filter(|(committed, _)| !committed.is(record)).map(
-                |(committed, other)| {
-                    let words = format!(
-                        "{} was acknowledged at offset {offset}, where {} is committed",
-                        record.in_words(),
-                        committed.in_words()
-                    );
-                    (*place, *other, words)
-                },
-            );
-            fails.push((InvariantId::AckedDurability, lost));
-        }
-        for (property, fails) in fails {
-            self.test(property, fails);
-        }
     }
 }

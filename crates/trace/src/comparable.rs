@@ -11,7 +11,9 @@ use std::rc::Rc;
 pub(super) struct Pairs {
     keys: Vec<(String, String)>,
     /// Several values of the model may stand for the same value of the trace.
-    values: HashMap<String, String>,
+    values: HashMap<Rc<str>, Rc<str>>,
+    /// Earlier values, which copies share.
+    settled: Rc<HashMap<Rc<str>, Rc<str>>>,
     /// From each of these writes of the model on, the trace's numbers are greater by this much. Usually both count up,
     /// so the list stays short.
     shifts: Vec<(u32, u32)>,
@@ -111,12 +113,15 @@ impl ComparableLine {
             }
         }
         let (Some(value), Some(called)) = (&self.value, &told.value) else { return true };
-        if let Some(known) = pairs.values.get(value) {
-            return known == called;
+        if let Some(known) = pairs.values.get(&**value).or_else(|| pairs.settled.get(&**value)) {
+            return **known == **called;
         }
         let pairs = Rc::make_mut(pairs);
         pairs.note((value, called));
-        pairs.values.insert(value.clone(), called.clone());
+        pairs.values.insert(value.as_str().into(), called.as_str().into());
+        if pairs.values.len().pow(2) > pairs.settled.len() {
+            Rc::make_mut(&mut pairs.settled).extend(pairs.values.drain());
+        }
         true
     }
 }

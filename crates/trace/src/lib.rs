@@ -28,7 +28,7 @@ mod traced;
 
 #[doc(hidden)]
 pub use across::FileLine as Place;
-pub use across::{Across, Contradiction, FileLine, across};
+pub use across::{Across, Contradiction, FileLine, across, across_with_doubt};
 pub use by_pictures::ByPictures;
 pub use ending::{Ending, Fit, FitLimits, Found};
 pub use file::{Trace, TraceError, written};

@@ -1,14 +1,18 @@
 //! The state of a partition, reconstructed from a trace.
 
+mod clients;
+mod commits;
+
 use crate::line::{Header, Line};
 use crate::names::TraceNames;
 use arrayvec::ArrayVec;
+use clients::Write;
+use commits::Commits;
+use highwater_invariants::vocabulary::commit::WeakCommits;
 use highwater_invariants::{
-    AckLevel, Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View,
-    WriteId,
+    Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View, WriteId,
 };
-use highwater_sim::read_level_named;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The state of a partition after some lines of its trace.
 #[derive(Clone, Debug)]
@@ -26,9 +30,17 @@ pub struct Mirror {
     losing: NodeSet,
     /// Nodes that crashed, and have reported no HW since their restart. A HW need not be on disk, so it may go back.
     forgetting: NodeSet,
-    /// Nodes that forgot their HW, and have not learned again what was committed.
-    relearning: NodeSet,
+    /// Whether a model has recorded the trace. Its answers are never late, and all its nodes know the current epoch.
+    is_simulated: bool,
+    commits: Commits,
     writes: BTreeMap<WriteId, Write>,
+    /// The outcomes of writes that a later line could contradict.
+    refused: BTreeSet<WriteId>,
+    committed_writes: BTreeMap<WriteId, (Offset, Entry)>,
+    /// A write that is both refused and committed, until a checker takes it.
+    pub(super) refused_commit: Option<(Offset, Entry)>,
+    /// Why the last line may or may not be a violation.
+    doubt: Option<&'static str>,
     /// An append below `min.insync.replicas`, whose step may yet report that the ISR has grown.
     deferred_append: Option<Event>,
     revision: u64,
@@ -42,6 +54,14 @@ pub(super) struct Replica {
     /// `None` if the trace does not report it.
     pub durable: Option<Vec<Entry>>,
     pub belief: Option<Belief>,
+    /// The latest epoch that its lines show it to know of.
+    epoch: LeaderEpoch,
+    /// Its revision when the last packet arrived.
+    revision_at_packet: Option<u64>,
+    /// The ISR when it last led, unless it has learned of a later epoch.
+    led_with: Option<NodeSet>,
+    /// The entries that it has lost in crashes. It may have confirmed them before.
+    lost: BTreeMap<Offset, Entry>,
     revision: u64,
     rewrites: u64,
     /// Value of `rewrites` when the log last became durable.
@@ -58,14 +78,6 @@ impl Replica {
         durable.extend_from_slice(&self.log[known..end]);
         self.rewrites_at_sync = self.rewrites;
     }
-}
-
-/// A write of a client.
-#[derive(Clone, Copy, Debug)]
-struct Write {
-    ack: AckLevel,
-    /// The last append: offset and entry.
-    appended: Option<(Offset, Entry)>,
 }
 
 /// The events of a line: at most two.
@@ -86,7 +98,7 @@ impl Mirror {
         let leader = header.leader.as_deref().map(|leader| called.node_of(leader)).transpose()?;
         let isr = header.isr.as_deref().map_or(Ok(all), |isr| called.nodes_of(isr))?;
         let durable = header.tells_syncs.then(Vec::new);
-        let replica = Replica { durable, ..Replica::default() };
+        let replica = Replica { durable, epoch: LeaderEpoch(header.epoch), ..Replica::default() };
         Ok(Self {
             alive: all,
             leader,
@@ -99,7 +111,12 @@ impl Mirror {
             tells_steps: header.tells_steps,
             losing: NodeSet::EMPTY,
             forgetting: NodeSet::EMPTY,
-            relearning: NodeSet::EMPTY,
+            is_simulated: header.tells_commits && header.model.is_some(),
+            commits: Commits::new(isr),
+            refused: BTreeSet::new(),
+            committed_writes: BTreeMap::new(),
+            refused_commit: None,
+            doubt: None,
             writes: BTreeMap::new(),
             deferred_append: None,
             revision: 0,
@@ -115,57 +132,22 @@ impl Mirror {
         let nodes_of =
             |names: &[String]| called.nodes_of(names).map_err(|_| "there is no such node");
         let mut events = Events::new();
+        self.doubt = None;
         match line {
-            Line::Append { node, offset, epoch, key, value, write } => {
-                let node = node_of(node)?;
-                if *offset != self.log_end_offset(node).0 {
-                    return Err("the log does not end at this offset");
-                }
-                let offset = Offset(*offset + 1);
-                let (key, value) = called.record_of(key, value).ok_or(UNKNOWN)?;
-                let entry = Entry::new(LeaderEpoch(*epoch), key, value);
-                let write = write.map(WriteId);
-                // Only the leader reports the number of the write; followers copy the same record.
-                let entry =
-                    write.map_or_else(|| self.copied(offset, entry), |write| entry.of_write(write));
-                self.change(node, |replica| replica.log.push(entry));
-                let leads = self.leader == Some(node);
-                let asked = write
-                    .filter(|_| leads)
-                    .and_then(|write| Some((write, self.writes.get_mut(&write)?)));
-                if let Some((write, asked)) = asked.filter(|(_, asked)| asked.appended.is_none()) {
-                    asked.appended = Some((offset, entry));
-                    let appended = Event::WriteAppended { write, offset, entry };
-                    events.extend(self.report_or_defer(appended));
-                }
-            }
-            Line::Truncate { node, end } => {
-                let node = node_of(node)?;
-                let before = self.log_end_offset(node).0;
-                if *end > before {
-                    return Err("the log does not go that far");
-                }
-                // Implementations also report truncations that remove nothing.
-                self.change(node, |replica| {
-                    replica.log.truncate(*end as usize);
-                    replica.rewrites += u64::from(*end < before);
-                });
-                events.extend(self.repeat_crash(node));
-            }
-            Line::Sync { node, end } => {
-                let node = node_of(node)?;
-                if *end > self.log_end_offset(node).0 {
-                    return Err("the log does not go that far");
-                }
-                self.change(node, |replica| replica.sync(*end as usize));
+            Line::Append { .. } | Line::Truncate { .. } | Line::Sync { .. } => {
+                events = self.take_log(line, called)?;
             }
             Line::Hw { node, end } => {
                 events = self.take_high_watermark(node_of(node)?, Offset(*end));
             }
-            Line::Commit { end } => events.extend(self.commit(Offset(*end))),
-            Line::Isr { isr } => self.isr = nodes_of(isr)?,
+            Line::Commit { end } => events.extend(self.commit(None, Offset(*end))),
+            Line::Isr { isr } => {
+                self.isr = nodes_of(isr)?;
+                self.review_commits(..);
+            }
             Line::Elect { node, epoch } => {
                 let node = node_of(node)?;
+                self.learn(node, LeaderEpoch(*epoch));
                 // If nodes vote, a node may learn of its election only after a later election.
                 if LeaderEpoch(*epoch) >= self.epoch {
                     (self.leader, self.epoch) = (Some(node), LeaderEpoch(*epoch));
@@ -179,7 +161,7 @@ impl Mirror {
             Line::Crash { node, lost_unsynced } => {
                 let node = node_of(node)?;
                 self.alive.remove(node);
-                if !self.tells_steps {
+                if !self.is_simulated {
                     self.forgetting.insert(node);
                 }
                 if *lost_unsynced && !self.tells_steps {
@@ -207,11 +189,103 @@ impl Mirror {
             Line::Write { .. } | Line::Refuse { .. } | Line::Ack { .. } | Line::Read { .. } => {
                 events.extend(self.take_client(line, called)?);
             }
-            line => events.push(said(line, called)?),
+            line => events.extend(Some(said(line, called)?).filter(|&it| self.is_judged(it))),
         }
         self.report_deferred(line, &mut events);
+        self.note_demand(line);
         self.revision += 1;
         Ok(events)
+    }
+
+    /// Handles a change of a log.
+    fn take_log(&mut self, line: &Line, called: &TraceNames) -> Result<Events, Misfit> {
+        let node_of = |name: &String| called.node_of(name).map_err(|_| "there is no such node");
+        let mut events = Events::new();
+        match line {
+            Line::Append { node, offset, epoch, key, value, write } => {
+                let node = node_of(node)?;
+                if *offset != self.log_end_offset(node).0 {
+                    return Err("the log does not end at this offset");
+                }
+                let offset = Offset(*offset + 1);
+                let (key, value) = called.record_of(key, value).ok_or(UNKNOWN)?;
+                let entry = Entry::new(LeaderEpoch(*epoch), key, value);
+                let write = write.map(WriteId);
+                // Only the leader reports the number of the write; followers copy the same record.
+                let entry =
+                    write.map_or_else(|| self.copied(offset, entry), |write| entry.of_write(write));
+                self.change(node, |replica| {
+                    replica.log.push(entry);
+                    replica.lost.remove(&offset);
+                });
+                self.learn(node, LeaderEpoch(*epoch));
+                self.review_commits(offset..=offset);
+                events
+                    .extend(write.and_then(|write| self.note_append(node, write, (offset, entry))));
+            }
+            Line::Truncate { node, end } => {
+                let node = node_of(node)?;
+                let before = self.log_end_offset(node).0;
+                if *end > before {
+                    return Err("the log does not go that far");
+                }
+                // Implementations also report truncations that remove nothing.
+                let is_loss = !self.is_simulated && !self.alive.contains(node);
+                self.change(node, |replica| {
+                    let removed =
+                        (*end + 1..).map(Offset).zip(replica.log[*end as usize..].iter().copied());
+                    replica.lost.extend(removed.filter(|_| is_loss));
+                    replica.log.truncate(*end as usize);
+                    replica.rewrites += u64::from(*end < before);
+                });
+                events.extend(self.repeat_crash(node));
+            }
+            Line::Sync { node, end } => {
+                let node = node_of(node)?;
+                if *end > self.log_end_offset(node).0 {
+                    return Err("the log does not go that far");
+                }
+                self.change(node, |replica| replica.sync(*end as usize));
+            }
+            _ => {}
+        }
+        Ok(events)
+    }
+
+    /// Why the last line may or may not be a violation.
+    #[doc(hidden)]
+    pub const fn doubt(&self) -> Option<&'static str> {
+        self.doubt
+    }
+
+    fn learn(&mut self, node: NodeId, epoch: LeaderEpoch) {
+        let replica = &mut self.replicas[node.index()];
+        if epoch > replica.epoch {
+            (replica.epoch, replica.led_with) = (epoch, None);
+        }
+    }
+
+    /// Whether the checkers get this event. A node need not reject the packet of another epoch before it knows of a
+    /// later one.
+    fn is_judged(&mut self, event: Event) -> bool {
+        let (Event::PacketArrived(packet) | Event::PacketHandled(packet)) = event else {
+            return true;
+        };
+        self.learn(packet.receiver, packet.leader_epoch);
+        let (replica, epoch) = (&mut self.replicas[packet.receiver.index()], packet.leader_epoch);
+        let is_judged = self.is_simulated || epoch < replica.epoch || epoch == self.epoch;
+        if matches!(event, Event::PacketArrived(_)) {
+            replica.revision_at_packet = Some(replica.revision);
+        } else if replica.revision_at_packet.take().is_some_and(|it| it != replica.revision)
+            && !is_judged
+            && epoch < self.epoch
+        {
+            self.doubt = Some(
+                "stale-epoch-rejection: the node obeys an earlier leader, and no line shows whether it knew of the \
+                 new one. Log a `fetch` of the new epoch when it learns of it; if it could not know, omit this one",
+            );
+        }
+        is_judged
     }
 
     /// The append to report now. The lines of one step are in no certain order, so an `isr` line may yet admit this one.
@@ -235,75 +309,6 @@ impl Mirror {
         }
     }
 
-    /// Handles a node's new HW.
-    fn take_high_watermark(&mut self, node: NodeId, end: Offset) -> Events {
-        let mut events = Events::new();
-        let is_forgotten =
-            self.forgetting.contains(node) && end < self.applied_high_watermark(node);
-        self.change(node, |replica| replica.high_watermark = end);
-        if is_forgotten {
-            self.relearning.insert(node);
-            events.push(Event::Crashed { node, lost_unfsynced: true });
-        } else {
-            events.extend(self.repeat_crash(node));
-        }
-        if self.alive.contains(node) {
-            self.forgetting.remove(node);
-        }
-        if end >= self.committed {
-            self.relearning.remove(node);
-        }
-        if !self.tells_commits
-            && self.live_leader() == Some(node)
-            && !self.relearning.contains(node)
-        {
-            events.extend(self.commit(end));
-        }
-        events
-    }
-
-    /// Handles a client's request or answer.
-    fn take_client(&mut self, line: &Line, called: &TraceNames) -> Result<Option<Event>, Misfit> {
-        let value_of = |value: &String| called.value_of(value).ok_or(UNKNOWN);
-        Ok(Some(match line {
-            Line::Write { write, key, value, ack } => {
-                let write = WriteId(*write);
-                let (key, value) = called.record_of(key, value).ok_or(UNKNOWN)?;
-                let ack = ack_level(ack).ok_or("ack is LEADER or ALL_ISR")?;
-                if self.writes.contains_key(&write) {
-                    return Err("another write has this number");
-                }
-                self.writes.insert(write, Write { ack, appended: None });
-                Event::WriteSubmitted { write, key, value, ack }
-            }
-            Line::Refuse { write } => {
-                let write = WriteId(*write);
-                self.writes.remove(&write).ok_or("nobody asked for this write")?;
-                Event::WriteRefused { write }
-            }
-            Line::Ack { write, accepted } => {
-                let (write, accepted) = (WriteId(*write), *accepted);
-                let &Write { ack, appended } =
-                    self.writes.get(&write).ok_or("nobody asked for this write")?;
-                let Some((offset, entry)) = appended else {
-                    // A failed write may be appended later.
-                    let misfit = "it was accepted, and no leader appended it";
-                    return if accepted { Err(misfit) } else { Ok(None) };
-                };
-                self.writes.remove(&write);
-                Event::WriteAnswered { write, ack, accepted, offset, entry }
-            }
-            Line::Read { level, node, key, value, end } => Event::ReadServed {
-                level: read_level_named(level).ok_or("level is LOCAL, LEADER or LINEARIZABLE")?,
-                node: called.node_of(node).map_err(|_| "there is no such node")?,
-                key: called.key_of(key).ok_or(UNKNOWN)?,
-                value: value.as_ref().map(value_of).transpose()?,
-                offset: Offset(*end),
-            },
-            _ => return Ok(None),
-        }))
-    }
-
     /// Repeats the crash event when a further line reports lost data.
     fn repeat_crash(&self, node: NodeId) -> Option<Event> {
         self.losing.contains(node).then_some(Event::Crashed { node, lost_unfsynced: true })
@@ -318,30 +323,10 @@ impl Mirror {
         same.find(|other| other.write().is_some()).copied().unwrap_or(entry)
     }
 
-    /// Whether a client waits for the answer to this write.
-    pub(super) fn waits_for(&self, write: u32) -> bool {
-        self.writes.contains_key(&WriteId(write))
-    }
-
-    /// Whether a write satisfies its ack level, so that it can be acknowledged.
-    pub(super) fn is_kept(&self, write: u32) -> bool {
-        let write = self.writes.get(&WriteId(write));
-        write.is_none_or(|write| match (write.ack, write.appended) {
-            (_, None) => false,
-            (AckLevel::Leader, Some(_)) => true,
-            (_, Some((offset, _))) => self.committed >= offset,
-        })
-    }
-
     fn change(&mut self, node: NodeId, change: impl FnOnce(&mut Replica)) {
         let replica = &mut self.replicas[node.index()];
         change(replica);
         replica.revision += 1;
-    }
-
-    fn commit(&mut self, end: Offset) -> Option<Event> {
-        let from = std::mem::replace(&mut self.committed, end);
-        (end > from).then_some(Event::HighWatermarkAdvanced { from })
     }
 }
 
@@ -375,15 +360,6 @@ fn said(line: &Line, called: &TraceNames) -> Result<Event, Misfit> {
         }
         _ => Event::OperationEnded,
     })
-}
-
-/// The ack level with this name. The values of Kafka's `acks` are names too.
-fn ack_level(name: &str) -> Option<AckLevel> {
-    match name {
-        "LEADER" | "1" => Some(AckLevel::Leader),
-        "ALL_ISR" | "all" | "-1" => Some(AckLevel::AllIsr),
-        _ => None,
-    }
 }
 
 /// Traces do not report the data derived from a log.
@@ -430,6 +406,20 @@ impl View for Mirror {
 
     fn belief(&self, node: NodeId) -> Option<Belief> {
         self.replicas[node.index()].belief
+    }
+
+    fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
+        self.entry(node, offset) == Some(entry)
+            || self.replicas[node.index()].lost.get(&offset) == Some(&entry)
+    }
+
+    fn weak_commits(&self) -> Option<&WeakCommits> {
+        (!self.is_simulated).then_some(&self.commits.weak)
+    }
+
+    fn witness(&self) -> Option<NodeId> {
+        let reaches = |&member: &NodeId| self.log_end_offset(member) >= self.committed;
+        self.commits.node.or(self.live_leader()).or_else(|| self.live_isr().iter().find(reaches))
     }
 
     fn revision(&self) -> Option<u64> {

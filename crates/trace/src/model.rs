@@ -7,8 +7,8 @@ use crate::names::TraceNames;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_invariants::{
-    Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, INVARIANTS, InvariantId, Names,
-    NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
+    Canonical, Checker, Entry, Event, Evidence, Fact, Findings, GENERAL, INVARIANTS, InvariantId,
+    Names, NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
 };
 use std::sync::Arc;
 
@@ -203,6 +203,15 @@ impl Checked for TraceModel {
             Ok(events) => events,
             Err(misfit) => return Outcome::Refused(misfit),
         };
+        if let Some((offset, entry)) = mirror.refused_commit.take() {
+            let evidence = Evidence::new(
+                "refused-write-committed",
+                "the write {entry} was refused, but it is committed at offset {@offset}",
+            )
+            .with("entry", Fact::Entry(Some(entry)))
+            .with("offset", Fact::Offset(offset));
+            checker.report(InvariantId::MinInsyncAdmission, evidence, findings);
+        }
         let mut watch = Watch { checker, findings };
         for event in events {
             watch.observe(event, mirror);

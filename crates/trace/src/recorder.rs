@@ -77,10 +77,23 @@ impl<'n> Recorder<'n> {
 
     /// Starts with the state in `view`, and writes only later events.
     pub fn from_now_on(names: &'n dyn Names, view: &impl View) -> Self {
-        let mut recorder = Self { names, seen: Seen::of(view), lines: Vec::new() };
-        recorder.compare(None, view);
-        recorder.lines.clear();
-        recorder
+        let nodes = view.nodes().iter().map(|node| {
+            // A model that packs its logs shows only single entries.
+            let mut log = view.log(node).to_vec();
+            let packed = log.len() as u32 + 1..=view.log_end_offset(node).0;
+            log.extend(packed.filter_map(|offset| view.entry(node, Offset(offset))));
+            SeenNode {
+                revision: view.node_revision(node),
+                rewrites: view.log_rewrites(node),
+                log,
+                high_watermark: view.applied_high_watermark(node),
+                durable: view.durable(node).map(<[Entry]>::to_vec),
+                belief: view.belief(node),
+            }
+        });
+        let seen =
+            Seen { committed: view.high_watermark(), nodes: nodes.collect(), ..Seen::of(view) };
+        Self { names, seen, lines: Vec::new() }
     }
 
     fn name(&self, node: NodeId) -> String {

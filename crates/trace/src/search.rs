@@ -27,6 +27,9 @@ use std::rc::Rc;
 /// Cost of trying operations that an exploration would not offer.
 const UNUSUAL: i64 = 3;
 
+/// Number of lines from which the states that a search keeps, each with all logs, take much memory.
+const LONG: usize = 1000;
+
 /// Number of visited states between two checks of memory.
 const MEMORY_STEP: usize = 64;
 
@@ -156,6 +159,11 @@ impl<'a, M: Checked, S: Tracer<M>> Search<'a, M, S> {
         {
             return Ok(found);
         }
+        if self.told.lines.len() >= LONG
+            && let Some(found) = self.follow_greedily(limits.states)?
+        {
+            return Ok(found);
+        }
         let mut queue = Queue::<M>::new();
         let (mut seen, mut steps) = (HashSet::new(), Steps::<M>(Vec::new()));
         let mut furthest = Furthest::nowhere();
@@ -245,6 +253,32 @@ impl<'a, M: Checked, S: Tracer<M>> Search<'a, M, S> {
             }
         }
         Ok(None)
+    }
+
+    /// Always takes the first operation that explains more lines, and keeps no other state. That is enough for a trace
+    /// without faults.
+    fn follow_greedily(&self, states_max: usize) -> Result<Option<(usize, Ending)>, String> {
+        let Some(mut now) = self.beginnings()?.into_iter().next() else { return Ok(None) };
+        let (mut operations, mut furthest) = (Vec::new(), Furthest::nowhere());
+        while now.position.next < self.told.lines.len() {
+            let offered = self.named(&now).map_or_else(
+                || Vec::from_iter(self.model.operations(&now.state)),
+                |it| vec![it.clone()],
+            );
+            let next =
+                offered.into_iter().find_map(|it| match self.step(&now, &it, &mut furthest) {
+                    Step::Fits(next) if next.position.next > now.position.next => Some((it, next)),
+                    _ => None,
+                });
+            let Some((operation, next)) = next.filter(|_| operations.len() < states_max) else {
+                return Ok(None);
+            };
+            operations.push(operation);
+            now = next;
+        }
+        let states = operations.len();
+        let scenario = Scenario { model: self.model.clone(), start: now.start, operations };
+        Ok(Some((states, Ending::Fits(Found::of(scenario, &self.told.invariants)))))
     }
 
     /// A hash of a reached state, its position in the trace, and its names.

@@ -5,6 +5,7 @@ use crate::InvariantId;
 use crate::checker::Finding;
 use crate::digest::Digest;
 use crate::ledger::Ledger;
+use crate::vocabulary::commit::Commit;
 use crate::vocabulary::{
     AckLevel, Entry, Event, Evidence, Fact, NodeId, NodeSet, Offset, View, WriteId, entry_at,
 };
@@ -14,6 +15,8 @@ use std::collections::BTreeSet;
 /// An `ALL_ISR` write is appended, and later accepted, only while the ISR has at least `min.insync.replicas` members.
 /// When it is accepted, all of them are alive and have this entry, and the high watermark includes it. A write refused
 /// at admission does not change the log.
+///
+/// For nodes and traces, the ISR and the copies are those at the commit of the entry.
 #[derive(Debug)]
 pub struct MinInsyncAdmission;
 
@@ -72,7 +75,7 @@ impl Invariant for MinInsyncAdmission {
     #[inline]
     fn check<V: View>(
         ghost: &mut Submissions,
-        _ledger: &Ledger,
+        ledger: &Ledger,
         event: Event,
         view: &V,
         tested: &mut u64,
@@ -95,6 +98,14 @@ impl Invariant for MinInsyncAdmission {
                 match ghost.log.take() {
                     Some((submitted, leader, before)) if submitted == write => {
                         *tested += 1;
+                        // While an answer travels, the leader may append other writes, or be deposed.
+                        let mut new = view.log(leader).iter().skip(before.entries);
+                        if view.weak_commits().is_some()
+                            && !V::IS_DISTRIBUTED
+                            && new.all(|it| it.write().is_some_and(|it| it != write))
+                        {
+                            return Ok(());
+                        }
                         refused_without_trace(before, LogIdentity::of(view, leader), leader)
                     }
                     _ => Ok(()),
@@ -122,7 +133,16 @@ impl Invariant for MinInsyncAdmission {
                 ack: AckLevel::AllIsr, accepted: true, offset, entry, ..
             } => {
                 *tested += 1;
-                accepted_rightly(offset, entry, view)
+                match view
+                    .weak_commits()
+                    .filter(|_| entry_at(ledger.history(), offset) == Some(entry))
+                {
+                    Some(weak) => weak
+                        .0
+                        .get(&offset)
+                        .map_or(Ok(()), |&it| Err(weakly_committed(offset, it).into())),
+                    None => accepted_rightly(offset, entry, view),
+                }
             }
             _ => Ok(()),
         }
@@ -183,6 +203,33 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
         return Err(accepted("accepted-above-hw", sentence).into());
     }
     Ok(())
+}
+
+#[cold]
+fn weakly_committed(offset: Offset, Commit { node, entry, demand, copies }: Commit) -> Evidence {
+    let (kind, sentence) = if demand.isr.is_empty() {
+        (
+            "accepted-without-quorum",
+            "the write {entry} at offset {@offset} was accepted, but {node} committed it while only {holders} had it, fewer than the quorum of {min}",
+        )
+    } else if demand.isr.len() < demand.minimum {
+        (
+            "accepted-below-min-insync",
+            "the write {entry} at offset {@offset} was accepted, but {node} committed it with the ISR {isr}, fewer than min.insync.replicas = {min}",
+        )
+    } else {
+        (
+            "accepted-without-isr-member",
+            "the write {entry} at offset {@offset} was accepted, but {node} committed it with the ISR {isr} while only {holders} had it",
+        )
+    };
+    Evidence::new(kind, sentence)
+        .with("entry", Fact::Entry(Some(entry)))
+        .with("offset", Fact::Offset(offset))
+        .with("node", Fact::Node(node))
+        .with("isr", Fact::Nodes(demand.isr))
+        .with("holders", Fact::Nodes(copies))
+        .with("min", Fact::Count(demand.minimum as u64))
 }
 
 #[cold]

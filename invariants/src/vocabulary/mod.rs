@@ -1,6 +1,8 @@
 //! Types with which a model describes itself to a checker: a [`View`] of the partition, an [`Event`] for each change,
 //! and [`Evidence`] that shows a violation.
 
+#[doc(hidden)]
+pub mod commit;
 mod event;
 mod observer;
 #[doc(hidden)]

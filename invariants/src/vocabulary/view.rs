@@ -1,5 +1,6 @@
 //! The partition as a checker sees it.
 
+use crate::vocabulary::commit::WeakCommits;
 use crate::vocabulary::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, Table, entry_at};
 
 /// A node's own belief about the partition.
@@ -86,6 +87,13 @@ pub trait View {
     #[inline]
     fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
         entry_at(self.log(node), offset) == Some(entry) || self.lossy().contains(node)
+    }
+
+    /// The commits with too few copies, if answers can be late. `None` if a write is answered as it is committed.
+    #[doc(hidden)]
+    #[inline]
+    fn weak_commits(&self) -> Option<&WeakCommits> {
+        None
     }
 
     /// In a distributed view, the number of committed entries that [`View::catching_up`] must get.

@@ -2,7 +2,7 @@
 
 use super::{isr, raft};
 use highwater::model::{Checked, Model, without};
-use highwater::nodes::{Fault, Limit, Node, Nodes, Step};
+use highwater::nodes::{Cluster, Fault, Id, Limit, Node, Nodes, Step};
 use highwater::panel::{Look, Panel, Story};
 use highwater::run::{Phase, Scenario};
 use highwater::search::SequenceOptions;
@@ -30,6 +30,11 @@ struct Naive {
     seen: BTreeMap<(usize, i64), String>,
     /// A node, an index and an entry that the node had there when it crashed, and has not had since.
     lost: BTreeSet<(usize, usize, Entry)>,
+    /// The messages that each node had in flight to the controller at its last crash.
+    unheard: BTreeMap<usize, Vec<String>>,
+    /// The nodes that became electable after the controller had another message from them, and all electable ones.
+    readmitted: BTreeSet<usize>,
+    electable: String,
     /// The first operation that violates each invariant.
     violated: BTreeMap<&'static str, usize>,
 }
@@ -60,6 +65,12 @@ impl Naive {
         let electable =
             controller.map_or("", |actor| actor.cells[0].1.split_once("isr:").unwrap().1);
         for (node, actor) in panel.actors[..self.replicas.len()].iter().enumerate() {
+            let is_new = electable.contains(&actor.name) && !self.electable.contains(&actor.name);
+            self.readmitted.extend((is_new && !self.unheard.contains_key(&node)).then_some(node));
+            let is_strict = electable.contains(&actor.name) && self.readmitted.contains(&node);
+            if is_strict && !self.replicas[node].log.starts_with(&self.committed) {
+                self.violated.entry("electable-has-committed").or_insert(number);
+            }
             for (invariant, applies) in [
                 ("committed-prefix-agreement", has_leader && actor.looks.has(Look::Member)),
                 ("electable-has-committed", electable.contains(&actor.name)),
@@ -68,6 +79,23 @@ impl Naive {
                     self.violated.entry(invariant).or_insert(number);
                 }
             }
+        }
+        self.electable = electable.into();
+    }
+
+    fn note_news<N: Node>(&mut self, step: &Step, cluster: &Cluster<N>) {
+        match step {
+            Step::Crash { node } | Step::PowerLoss { node, .. } | Step::LoseDisk { node } => {
+                let own = cluster.messages().filter(|it| (it.0, it.1) == (*node, Id::CONTROLLER));
+                self.unheard.insert(node.index(), own.map(|it| format!("{:?}", it.2)).collect());
+                self.readmitted.remove(&node.index());
+            }
+            Step::Deliver { from, to: Id::CONTROLLER, message, .. } => {
+                self.unheard.retain(|&node, old| {
+                    node != from.index() || old.contains(&format!("{message:?}"))
+                });
+            }
+            _ => {}
         }
     }
 
@@ -182,6 +210,7 @@ fn compare<N: Node>(scenario: &Scenario<Nodes<N>>) -> BTreeSet<&'static str> {
             &panel,
             &answers.map(|it| it.kind.in_words(&it.values)).collect::<Vec<_>>(),
         );
+        naive.note_news(step, &state);
         naive.check_members(number, &panel);
         if !naive.violated.is_empty() {
             break;

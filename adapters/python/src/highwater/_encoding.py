@@ -1,10 +1,11 @@
-"""Python values as canonical JSON, which does not depend on the order of a dict or set.
+"""Python values as JSON. Dicts keep their order; sets and attributes are sorted.
 
 A type that JSON lacks is written as `{"$tuple": [1, 2]}`, and an object as `{"$": "Class", ...}`.
 In a node's state, mutable values are numbered in order of appearance, from 0 for the node. A second
 reference to one is `{"$ref": NUMBER}`. Messages and disks have a copy instead.
 """
 
+import logging
 import math
 from collections import Counter, OrderedDict, defaultdict, deque
 from enum import Enum
@@ -27,8 +28,8 @@ class EncodingError(UsageError):
     def __str__(self) -> str:
         return (
             f"cannot encode {self.path.lstrip('.') or 'a value'}: {self.args[0]}. Use built-in "
-            "collections, and classes and functions from the top level of a module. With "
-            "serve(..., reports_state=False), a node's attributes may hold anything"
+            "collections, and classes and functions from the top level of a module. In "
+            "`search` and `replay`, a node's attributes may hold anything"
         )
 
 
@@ -61,7 +62,7 @@ def slots_of(kind: type[Any]) -> list[str]:
 
 def attributes(value: Any) -> dict[str, Any]:
     slots = {it: getattr(value, it) for it in slots_of(value.__class__) if hasattr(value, it)}
-    return slots | getattr(value, "__dict__", {})
+    return dict(sorted((slots | getattr(value, "__dict__", {})).items()))
 
 
 def is_frozen(kind: type) -> bool:
@@ -78,7 +79,7 @@ def order(key: Any) -> tuple[Any, ...]:
     if isinstance(key, tuple):
         return 2, [order(it) for it in key]
     if is_frozen(type(key)):
-        return 3, name_of(key.__class__), [order(it) for _, it in sorted(attributes(key).items())]
+        return 3, name_of(key.__class__), [order(it) for it in attributes(key).values()]
     return 4, repr(encode(key))
 
 
@@ -90,9 +91,9 @@ class Encoder:
 
     def fields(self, fields: dict[str, Any]) -> dict[str, Any]:
         encoded = {}
-        for name in sorted(fields):
+        for name, value in fields.items():
             try:
-                encoded[name] = self.value(fields[name])
+                encoded[name] = self.value(value)
             except EncodingError as error:
                 error.path = f".{name}{error.path}"
                 raise
@@ -127,6 +128,8 @@ class Encoder:
             return {"$namedtuple": [name_of(kind), *self.items(value)]}
         if isinstance(value, type | FunctionType):
             return {"$name": name_of(value)}
+        if isinstance(value, logging.Logger):
+            return {"$logger": value.name}
         return self.instance(value) if is_frozen(kind) else self.mutable(value)
 
     def mutable(self, value: Any) -> Any:
@@ -140,9 +143,8 @@ class Encoder:
         if kind is dict and all(type(key) is str and key[:1] != "$" for key in value):
             return self.fields(value)
         if kind in MAPPINGS.values():
-            keys = value if kind is OrderedDict else sorted(value, key=order)
             factory = [self.value(value.default_factory)] if kind is defaultdict else []
-            return {f"${kind.__name__}": factory + [self.items((it, value[it])) for it in keys]}
+            return {f"${kind.__name__}": factory + [self.items(it) for it in value.items()]}
         if kind is set:
             return {"$set": self.items(sorted(value, key=order))}
         if kind is deque:
@@ -220,6 +222,8 @@ class Decoder:
                 value = self.share(bytearray.fromhex(data))
             case "$name":
                 value = resolve(data)
+            case "$logger":
+                value = logging.getLogger(data)
             case "$enum":
                 kind, member = resolve(data[0]), data[1]
                 value = kind[member] if isinstance(member, str) else kind(member)

@@ -3,22 +3,29 @@
 import re
 import sysconfig
 import traceback
+from functools import cache
 from pathlib import Path
 
 from ._declarations import UsageError
+
+LIBRARIES = ("<", *map(sysconfig.get_path, ("stdlib", "purelib", "platlib")))
+
+
+@cache
+def is_ours(file: str) -> bool:
+    return Path(file).parent == Path(__file__).parent
+
+
+def place(file: str, line: int | None) -> str:
+    return f"{Path(file).name}, line {line}"
 
 
 def failure(error: BaseException) -> dict[str, str | None]:
     """Describes an exception at its innermost frame in the user's code."""
     traceback.print_exception(error)
-    frames = [
-        it
-        for it in traceback.extract_tb(error.__traceback__)
-        if Path(it.filename).parent != Path(__file__).parent
-    ]
-    libraries = ("<", *map(sysconfig.get_path, ("stdlib", "purelib", "platlib")))
-    frames = [it for it in frames if not it.filename.startswith(libraries)] or frames
-    at = f"{Path(frames[-1].filename).name}, line {frames[-1].lineno}" if frames else None
+    frames = [it for it in traceback.extract_tb(error.__traceback__) if not is_ours(it.filename)]
+    frames = [it for it in frames if not it.filename.startswith(LIBRARIES)] or frames
+    at = place(frames[-1].filename, frames[-1].lineno) if frames else None
     if isinstance(error, UsageError):
         return {"error": f"{at}: {error}" if at else str(error)}
     # An address would make the answer differ between runs.

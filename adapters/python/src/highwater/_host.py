@@ -6,8 +6,11 @@ from types import SimpleNamespace
 from typing import Any
 
 from ._declarations import Option, UsageError
-from ._encoding import Decoder, Encoder, attributes, decode, encode
-from ._node import CONTROLLER, Log, Node, Step, Stopped
+from ._encoding import Decoder, Encoder, EncodingError, attributes, decode, encode
+from ._guard import Guard
+from ._lines import executed, fork
+from ._node import CONTROLLER, Log, Node, Step, Stopped, call
+from ._text import Printer
 
 Json = dict[str, Any]
 Tear = Callable[[Any, Any], Iterable[Any]]
@@ -22,12 +25,15 @@ class Host:
     options: Mapping[str, Option]
     tear: Tear | None
     corrupt: Corrupt | None
+    guard: Guard
     instances: dict[int, tuple[Node, Json]] = field(default_factory=dict)
 
     def answer(self, request: Json) -> Json | None:
         match request["op"]:
             case "start" | "receive" | "timeout" | "write" | "read" | "act":
-                return self.step(request)
+                return self.step(self.node_for(request), request)
+            case "compare":
+                return self.compare(request["steps"])
             case "hello":
                 return self.hello
             case "forget":
@@ -52,6 +58,7 @@ class Host:
         instance = request.get("instance")
         if instance is not None and request["op"] != "start":
             node, cluster = self.instances[instance]
+            cluster["config"] = request.get("config", cluster["config"])
             request.update(cluster)
             return node
         role = self.controller if self.controller and request["id"] == CONTROLLER else self.replica
@@ -64,19 +71,62 @@ class Host:
             )
         return node
 
-    def step(self, request: Json) -> Json:
-        node = self.node_for(request)
-        config = SimpleNamespace(**request["config"])
-        step = node._highwater = Step(request, config, self.hello["clock_drift"] is not None)
+    def step(self, node: Node, request: Json) -> Json:
+        config, roles = SimpleNamespace(**request["config"]), (self.controller, self.replica)
+        step = node._highwater = Step(request, config, self.hello["clock_drift"] is not None, roles)
         try:
-            handle(node, request)
+            self.guard.run(lambda: handle(node, request))
         except Stopped:
             return {"effects": step.effects}
-        reply: Json = {"effects": step.effects}
-        if self.hello["reports_state"]:
-            reply["state"] = Encoder(node).fields(attributes(node))
-        reply["view"] = view_of(node)
+        view = view_of(node)
+        reply: Json = {"effects": step.effects, "view": view}
+        is_blank = self.hello["reports_state"] and "log" not in view and view["summary"] is None
+        needs_state = "instance" not in request
+        if needs_state or is_blank or "wants_state" in request:
+            try:
+                state = Encoder(node).fields(attributes(node))
+            except EncodingError:
+                if needs_state:
+                    raise
+                return reply
+            if needs_state or "wants_state" in request:
+                reply["state"] = state
+            if is_blank:
+                view["summary"] = Printer().fields(attributes(node))[2:-2]
         return reply
+
+    def compare(self, steps: list[Json]) -> Json:
+        """Takes the last step with a node that has had all others, and with a rebuilt one."""
+
+        def live() -> Node:
+            node = self.node_for(steps[0])
+            for step in steps[:-1]:
+                self.step(node, step | {"instance": None})
+            return node
+
+        def outcome(node: Node) -> str:
+            try:
+                return repr(self.step(node, steps[-1]))
+            except Exception as error:  # noqa: BLE001
+                return type(error).__name__
+
+        def lines(node: Node) -> list[str]:
+            return executed(lambda: outcome(node), self.guard.files.values())
+
+        try:
+            is_same = outcome(live()) == outcome(self.node_for(steps[-1]))
+        except Exception:  # noqa: BLE001
+            is_same = False
+        if is_same:
+            return {}
+        if len(steps) > 2 and (earlier := self.compare(steps[:-1])):
+            return earlier
+        at = fork(lines(live()), lines(self.node_for(steps[-1])))
+        return {
+            "error": f"{at}: this step differs for a node that is rebuilt from its attributes, so "
+            "`explore` and `live` cannot judge this code; `search` can. The usual causes are a "
+            "comparison with a constant object (use an Enum), a cache, and the order of a set"
+        }
 
 
 def handle(node: Node, request: Json) -> None:
@@ -84,19 +134,21 @@ def handle(node: Node, request: Json) -> None:
     role = type(node)
     match request["op"]:
         case "receive":
-            role.receive(node, request["from"], request["kind"], decode(request["body"]) or {})
+            call(
+                role.receive, node, request["from"], request["kind"], decode(request["body"]) or {}
+            )
         case "timeout":
-            role.timeout(node, request["name"])
+            call(role.timeout, node, request["name"])
         case "write":
-            role.write(node, request["value"])
+            call(role.write, node, request["value"])
         case "read":
-            role.read(node, request["read"])
+            call(role.read, node, request["read"])
         case "start":
             role.__init__(node)
-            role.start(node, decode(request["disk"]))
+            call(role.start, node, decode(request["disk"]))
         case "act":
             action = next(it for it in role.actions if it.name == request["name"])
-            getattr(role, action.name)(node, *([request["peer"]] if action.with_peer else []))
+            call(getattr(role, action.name), node, *([request["peer"]] if action.with_peer else []))
 
 
 def view_of(node: Node) -> Json:

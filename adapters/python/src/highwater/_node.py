@@ -1,12 +1,14 @@
 """The class that users extend."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, ClassVar, NoReturn, TypeVar
+from typing import Any, ClassVar, Generic, NoReturn, TypeVar, cast
 
 from ._declarations import Action, UsageError
 from ._encoding import encode, order
-from ._text import fields_text
+from ._failure import place
+from ._text import message_texts
 
 T = TypeVar("T")
 
@@ -46,8 +48,10 @@ class Stopped(BaseException):
 class Step:
     """The input and the effects of one step."""
 
-    def __init__(self, request: dict[str, Any], config: Any, has_clock: bool) -> None:
-        self.request, self.config, self.has_clock = request, config, has_clock
+    def __init__(
+        self, request: dict[str, Any], config: Any, has_clock: bool, roles: "Roles"
+    ) -> None:
+        self.request, self.config, self.has_clock, self.roles = request, config, has_clock, roles
         self.effects: list[Any] = []
         self.choice: int = request.get("choice", 0)
         self.until_failure: int = request.get("failing", 0)
@@ -59,6 +63,35 @@ class Step:
         self.effects.append(effect)
         self.until_failure -= 1
         return self.until_failure != 0
+
+
+Roles = tuple[type["Node"] | None, type["Node"]]
+"""The classes of the controller and of the replicas."""
+
+
+class Given(Generic[T]):
+    """A property of every node. Assigning to it is a wrong use, not a bug of the protocol."""
+
+    def __init__(self, getter: Callable[[Any], T]) -> None:
+        self.getter, self.__doc__ = getter, getter.__doc__
+
+    def __get__(self, node: object, role: type | None = None) -> T:
+        return cast(T, self) if node is None else self.getter(node)
+
+    def __set__(self, node: object, value: object) -> NoReturn:
+        raise UsageError(f"`{self.getter.__name__}` belongs to highwater.Node; use another name")
+
+
+def call(handler: Callable[..., Any], /, *arguments: Any, **fields: Any) -> None:
+    """Calls a handler, and refuses one whose body would not run."""
+    if (result := handler(*arguments, **fields)) is not None:
+        for name in ("cr_code", "gi_code", "ag_code"):
+            if code := getattr(result, name, None):
+                raise UsageError(
+                    f"{place(code.co_filename, code.co_firstlineno)}: `{code.co_name}` is async "
+                    "or a generator, but a step cannot wait. Use a plain method, and a timer or "
+                    "a message to go on"
+                )
 
 
 class Node:
@@ -83,11 +116,11 @@ class Node:
 
     def receive(self, sender: int, kind: str, fields: dict[str, Any]) -> None:
         """Handles a message. The default calls `on_KIND(sender, **fields)`."""
-        getattr(self, f"on_{kind}")(sender, **fields)
+        call(getattr(self, f"on_{kind}"), sender, **fields)
 
     def timeout(self, name: str) -> None:
         """Handles a timer. The default calls the method `name`."""
-        getattr(self, name)()
+        call(getattr(self, name))
 
     def write(self, value: int) -> None:
         """Handles a client's write. Any node may answer it, at once, later or never."""
@@ -118,7 +151,10 @@ class Node:
         return None
 
     def epoch_of(self, kind: str, fields: dict[str, Any]) -> int | None:
-        """A message's epoch, if a node of a later epoch must ignore it."""
+        """A message's epoch, if a node of a later epoch must ignore it.
+
+        If the sender gives None, the receiver's class is asked, without the receiver's attributes.
+        """
         return None
 
     def message_summary(self, kind: str, fields: dict[str, Any]) -> str | None:
@@ -127,37 +163,38 @@ class Node:
 
     # Surroundings
 
-    @property
+    @Given
     def id(self) -> int:
         """This node's number."""
         return int(self._highwater.request["id"])
 
-    @property
+    @Given
     def nodes(self) -> list[int]:
         """All replicas."""
         return list(range(1, self._highwater.request["nodes"] + 1))
 
-    @property
+    @Given
     def peers(self) -> list[int]:
         """All other replicas."""
-        return [node for node in self.nodes if node != self.id]
+        own = self.id
+        return [node for node in self.nodes if node != own]
 
-    @property
+    @Given
     def majority(self) -> int:
         """The size of the smallest majority of replicas."""
         return len(self.nodes) // 2 + 1
 
-    @property
+    @Given
     def config(self) -> Any:
         """The rules and options, as attributes."""
         return self._highwater.config
 
-    @property
+    @Given
     def seed(self) -> int:
         """A seed for random numbers under `serve(..., seeds=N)`, or else 0."""
         return int(self._highwater.request.get("seed", 0))
 
-    @property
+    @Given
     def now(self) -> int:
         """The node's clock in microseconds. A tick is 1,000 of them."""
         if not self._highwater.has_clock:
@@ -175,17 +212,25 @@ class Node:
         self.__send(self.peers, kind, fields)
 
     def __send(self, receivers: list[int], kind: str, fields: dict[str, Any]) -> None:
-        message = {
-            "kind": kind,
-            "epoch": self.epoch_of(kind, fields),
-            "summary": self.message_summary(kind, fields),
-        }
+        step, epoch = self._highwater, self.epoch_of(kind, fields)
+        message = {"kind": kind, "summary": self.message_summary(kind, fields)}
         if fields:
-            message.update(body=encode(fields), text=fields_text(fields))
+            message["body"] = encode(fields)
+            message["text"], ordered = message_texts(fields)
+            if message["summary"] is None:
+                message["summary"] = ordered
         for to in receivers:
-            if to not in range(self._highwater.request["nodes"] + 1):
-                raise ValueError(f"there is no node {to!r}")
-            self._highwater.add(send={"to": to, **message})
+            role = step.roles[to != CONTROLLER]
+            if to not in range(step.request["nodes"] + 1) or not role:
+                raise ValueError(f"there is no node {to!r}; replicas count from 1")
+            own = epoch
+            if epoch is None and role.epoch_of is not type(self).epoch_of:
+                receiver = role.__new__(role)
+                receiver._highwater = step
+                # It may be written for the fields of its own role's messages only.
+                with suppress(LookupError, AttributeError):
+                    own = receiver.epoch_of(kind, fields)
+            step.add(send={"to": to, "epoch": own, **message})
 
     def set_timer(self, name: str, ticks: int) -> None:
         """Sets or restarts a timer, which fires once. Without clocks, it may fire at any moment."""

@@ -8,6 +8,7 @@ from typing import Literal, NoReturn
 
 from ._declarations import Claim, Option, Rule, UsageError
 from ._failure import failure
+from ._guard import Guard
 from ._host import Corrupt, Host, Json, Tear
 from ._node import Node
 from ._pipes import pipes
@@ -64,7 +65,7 @@ def serve(
         files: Divides a replica's disk into two files, which are synced separately.
         tear: Takes a disk before and after a write, and returns its possible torn contents.
         corrupt: Takes a disk, and returns its possible corrupted contents.
-        reports_state: If False, nodes may hold any object, but `explore` and `live` do not work.
+        reports_state: If False, attributes are never encoded, so `explore` and `live` do not work.
         seeds: The number of seeds for `Node.seed`. It needs `reports_state=False`.
         steps: The minimum and maximum length of a run of `search`.
         recovery_ticks: The minimum time that recovery gets after faults have stopped.
@@ -90,6 +91,7 @@ def serve(
         "replica": role(replica),
         "controller": controller and role(controller),
         "reports_state": reports_state,
+        "live_objects": True,
         "seeds": seeds,
         "rules": [
             {"name": key, **asdict(Rule(it) if isinstance(it, str) else it)}
@@ -110,7 +112,8 @@ def serve(
         "epoch": epoch,
         "calls": CALLS,
     }
-    run(Host(hello, replica, controller, options, tear, corrupt))
+    guard = Guard(filter(None, (replica, controller)))
+    run(Host(hello, replica, controller, options, tear, corrupt, guard))
 
 
 def role(node: type[Node]) -> Json:

@@ -289,6 +289,11 @@ pub(super) fn not_covered_of(coverage: &Value, asked_for: &Value) -> Vec<String>
     not_covered(coverage).into_iter().filter(is_asked_for).collect()
 }
 
+/// Whether only a panic could have failed a sequence.
+pub(super) fn has_no_invariants(coverage: &Value) -> bool {
+    fields(&coverage["invariants"]).next().is_none()
+}
+
 /// Whether some operation was applied, and not refused.
 pub(crate) fn has_applied(coverage: &Value) -> bool {
     fields(&coverage["operations"]).any(|(_, counts)| counts["applied"] != 0)

@@ -1,7 +1,7 @@
 //! The result of a nightly run: one structure for JSON, for the Markdown summary and for merging shards.
 
-use crate::report::coverage::has_situations;
 use crate::report::coverage::{coverage_nonsense, not_covered, undecided_in, unmet_claims};
+use crate::report::coverage::{has_no_invariants, has_situations};
 use crate::report::{Cause, Confidence, Finding, NightlyVerdict, Searched, Symptoms};
 use highwater_base::sort;
 use highwater_base::text::{shell_quoted, typed};
@@ -273,6 +273,9 @@ impl NightlyResult {
     pub fn not_covered(&self) -> Vec<String> {
         let mut open: Vec<_> = self.coverage.iter().flat_map(not_covered).collect();
         open.extend(self.coverage.iter().flat_map(unmet_claims));
+        if self.coverage.iter().any(has_no_invariants) {
+            open.push("everything but panics: the model has no claims or properties".into());
+        }
         sort::ascending(&mut open);
         open.dedup();
         open

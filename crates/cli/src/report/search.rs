@@ -1,7 +1,8 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
 use crate::report::coverage::{
-    coverage_in_short, coverage_nonsense, coverage_text, has_applied, has_situations, undecided_in,
+    coverage_in_short, coverage_nonsense, coverage_text, has_applied, has_no_invariants,
+    has_situations, undecided_in,
 };
 use crate::report::summary::summary;
 use crate::report::{Confidence, SearchVerdict, fixed_in_words};
@@ -179,9 +180,11 @@ impl SearchResult {
         format!("configuration: {}\n", constants.collect::<Vec<_>>().join(", "))
     }
 
-    /// Whether the user deselected all invariants.
+    /// Whether the user deselected all invariants, or the model has none.
     fn checked_nothing(&self) -> bool {
-        self.options["invariants"].as_array().is_some_and(|names| names.as_slice() == ["none"])
+        self.options["invariants"].as_array().is_some_and(|names| {
+            names.as_slice() == ["none"] || names.is_empty() && has_no_invariants(&self.coverage)
+        })
     }
 
     /// Whether a limit of the model has ended every sequence.
@@ -209,7 +212,10 @@ impl SearchResult {
         if self.verdict == SearchVerdict::Undecided && self.was_always_refused() {
             return " (every operation was refused)".into();
         }
-        if self.checked_nothing() {
+        if self.checked_nothing() && has_no_invariants(&self.coverage) {
+            let why = " (nothing was checked: give the model claims or properties, or pass --invariant no-panic)";
+            if self.findings.is_empty() { why.into() } else { String::new() }
+        } else if self.checked_nothing() {
             " (nothing was checked)".into()
         } else if undecided.is_empty() {
             String::new()

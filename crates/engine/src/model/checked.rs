@@ -256,7 +256,14 @@ pub trait Checked: Model {
         ghost: &Self::Ghost,
         property: Option<PropertyId>,
     ) -> bool {
-        continuation::can_violate(self, &(state.clone(), ghost.clone()), property)
+        self.searches_continuations()
+            && continuation::can_violate(self, &(state.clone(), ghost.clone()), property)
+    }
+
+    /// Whether [`Checked::can_violate`] searches at all.
+    #[doc(hidden)]
+    fn searches_continuations(&self) -> bool {
+        true
     }
 
     /// Run number `index` among those that resemble the given one: see [`run_near`](crate::model::run_near).

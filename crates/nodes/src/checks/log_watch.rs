@@ -1,6 +1,7 @@
 //! Translates the steps of nodes into the events of a partition, for its invariants.
 
 use crate::checks::commits::Commit;
+use crate::checks::electable::Electable;
 use crate::checks::logs::Logs;
 use crate::checks::quorums::Quorums;
 use crate::checks::stated::{APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT};
@@ -9,7 +10,7 @@ use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::recovery::Recovered;
 use crate::setup::Part;
 use crate::world::{Effects, Simulator, World};
-use crate::{Answer, Id, LogView, Request, Step, Value};
+use crate::{Answer, Id, LogView, MessageName, Request, Step, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Words;
 use highwater_engine::symmetry::digest;
@@ -35,7 +36,9 @@ pub(super) struct LogWatch {
     /// The nodes whose applied state has changed in this step.
     applying: Set<Id>,
     /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
-    electable: Option<NodeSet>,
+    electable: Option<Electable>,
+    /// Where epoch 0 may stand for none: the kinds of messages that have had another one.
+    kinds_with_epochs: Vec<u32>,
     /// The revision of the logs in which the ISR and those nodes were last checked.
     compared: Option<u64>,
     /// Under `except("follower-hw")`: the nodes whose HW is from an earlier epoch than their own.
@@ -44,7 +47,7 @@ pub(super) struct LogWatch {
     pub has_reconfigured: bool,
 }
 
-clone_in_place!(LogWatch: copied {} cloned { logs, checker, awaits_commit, reported, quorums, checks_applied, applying,
+clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, quorums, checks_applied, applying,
     electable, compared, with_old_hw, has_reconfigured });
 
 const ACK: AckLevel = AckLevel::AllIsr;
@@ -69,7 +72,8 @@ impl LogWatch {
             quorums: Quorums::default(),
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
-            electable: selection.contains(ELECTABLE).then_some(NodeSet::EMPTY),
+            electable: selection.contains(ELECTABLE).then(Electable::default),
+            kinds_with_epochs: Vec::new(),
             compared: None,
             with_old_hw: NodeSet::EMPTY,
             has_reconfigured: false,
@@ -163,17 +167,21 @@ impl LogWatch {
         self.has_reconfigured |= has_reconfigured;
     }
 
-    /// Asks the controller whom it may elect. While it is down, it elects nobody.
     fn look_at_controller(&mut self, simulator: Simulator<'_>, world: &World) {
-        let Some((electable, ask)) = self.electable.as_mut().zip(simulator.electable) else {
-            return;
-        };
-        let before = std::mem::take(electable);
-        world.hosts[simulator.nodes].process.inspect(&mut |controller| {
-            let nodes = ask(controller).expect("`with_electable` needs the type of the controller");
-            *electable = nodes.iter().map(NodeId::from).collect::<NodeSet>().and(self.logs.nodes());
-        });
-        self.compared.take_if(|_| *electable != before);
+        if self.electable.as_mut().is_some_and(|it| it.ask(simulator, world)) {
+            self.compared = None;
+        }
+    }
+
+    /// The epoch of a delivered message, if a node of a later epoch must ignore it.
+    #[inline]
+    fn epoch_of(&mut self, simulator: Simulator<'_>, message: &MessageName) -> Option<u64> {
+        let log = simulator.log?;
+        let epoch = (log.epoch_of)(message)?;
+        if log.is_zero_ambiguous && !self.kinds_with_epochs.contains(&message.kind()) {
+            self.kinds_with_epochs.push((epoch > 0).then(|| message.kind())?);
+        }
+        Some(epoch)
     }
 
     /// Checks that the ISR and the electable nodes have the committed entries.
@@ -183,14 +191,21 @@ impl LogWatch {
         if std::mem::replace(compared, logs.revision()) == logs.revision() {
             return;
         }
-        if let Some(evidence) =
-            replicas::lacking(logs, checker.ledger().history(), logs.isr(), replicas::IN_ISR)
-        {
+        // A leader cannot know that a member has lost an entry in a crash.
+        let has_had = |node, offset, entry| logs.has_had(node, offset, entry);
+        if let Some(evidence) = replicas::lacking(
+            logs,
+            checker.ledger().history(),
+            logs.isr(),
+            has_had,
+            replicas::IN_ISR,
+        ) {
             checker.report(PropertyId::CommittedPrefixAgreement, evidence, findings);
         }
-        let (Some(nodes), history) = (*electable, checker.ledger().history()) else { return };
-        findings.tested[ELECTABLE.index()] += u64::from(!nodes.is_empty() && !history.is_empty());
-        if let Some(evidence) = replicas::lacking(logs, history, nodes, replicas::ELECTABLE) {
+        let (Some(known), history) = (&*electable, checker.ledger().history()) else { return };
+        findings.tested[ELECTABLE.index()] +=
+            u64::from(!history.is_empty() && !known.nodes().is_empty());
+        if let Some(evidence) = known.lacking(logs, history) {
             *electable = None;
             findings.violations.push(Violation { property: ELECTABLE, evidence });
         }
@@ -272,7 +287,7 @@ impl LogWatch {
                 Some(Event::Crashed { node, lost_unfsynced: true })
             }
             Step::Deliver { from, .. } => {
-                let leader_epoch = epoch_of((simulator.log?.epoch_of)(effects.message.as_ref()?)?);
+                let leader_epoch = epoch_of(self.epoch_of(simulator, effects.message.as_ref()?)?);
                 let source = from.into();
                 let packet = Packet { source, receiver: node, source_leader: source, leader_epoch };
                 (!packet.has_authority(&self.logs)).then(|| {
@@ -302,7 +317,11 @@ impl LogWatch {
             Id::all(simulator.nodes).for_each(|id| self.look(simulator, world, id, findings));
         } else if let Some(id) = id {
             self.look(simulator, world, id, findings);
-        } else if step.node().is_some() {
+        }
+        if let Some(electable) = &mut self.electable {
+            electable.note(world, (step, effects), &self.logs);
+        }
+        if step.node() == Some(Id::CONTROLLER) {
             self.look_at_controller(simulator, world);
         }
         if let Some(event) = afterwards {
@@ -382,6 +401,10 @@ impl LogWatch {
             digest(&(Id::new(node.index()), offset, entry.leader_epoch(), value_in(entry)))
         });
         lost.reduce(u128::wrapping_add).into_iter().for_each(|sum| words.write_u128(sum));
+        if let Some(losers) = self.electable.as_ref().and_then(|it| it.digest(renaming.is_some())) {
+            words.write_u128(losers);
+        }
+        self.logs.weak.0.keys().for_each(|offset| words.word(!u64::from(offset.0)));
         if self.logs.has_voters {
             words.write_u128(self.quorums.digest());
         }

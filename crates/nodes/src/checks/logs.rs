@@ -2,6 +2,7 @@
 
 use crate::log_view::final_members;
 use crate::{Id, LogView};
+use highwater_invariants::vocabulary::commit::{Demand, WeakCommits};
 use highwater_invariants::vocabulary::entry_at;
 use highwater_invariants::{
     Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
@@ -33,11 +34,12 @@ pub(super) struct Logs {
     pub exempt: NodeSet,
     /// The number of committed entries that the others must get.
     pub target: usize,
+    pub weak: WeakCommits,
     revision: u64,
 }
 
 clone_in_place!(Logs:
-    plain { alive, has_truncated, epoch, leader, high_watermark, witness, serving, has_voters, exempt, target, revision } copied { lost } each { replicas } cloned {});
+    plain { alive, has_truncated, epoch, leader, high_watermark, witness, serving, has_voters, exempt, target, revision } copied { lost } each { replicas } cloned { weak });
 
 #[derive(Debug, Default)]
 struct Replica {
@@ -63,6 +65,7 @@ impl Logs {
             serving: None,
             has_voters: false,
             exempt: if catch_up { NodeSet::EMPTY } else { NodeSet::first(nodes) },
+            weak: WeakCommits::default(),
             revision: 0,
         }
     }
@@ -93,17 +96,45 @@ impl Logs {
         if log.leads {
             self.epoch = self.epoch.max(Some(log.epoch));
         }
+        let committed = self.high_watermark;
         if log.committed > self.high_watermark {
             (self.high_watermark, self.witness) = (log.committed, Some(node));
         }
         self.revision += 1;
-        *self.replicas[node.index()] = Replica { log, revision: self.revision };
+        let replica = Replica { log, revision: self.revision };
+        let before = std::mem::replace(&mut *self.replicas[node.index()], replica).log;
         let leads = |&node: &NodeId| self.of(node).leads && Some(self.of(node).epoch) == self.epoch;
         let mut leaders = [node].into_iter().chain(self.nodes().iter()).filter(leads);
         let first = leaders.next();
         // If two lead in one epoch, the sound one must not hide the other.
         let rival = leaders.find(|&other| Some(other) != first && self.lacks_committed(other));
         self.leader = rival.or(first);
+        if self.high_watermark > committed || !self.weak.0.is_empty() {
+            self.note_commits(node, &before, committed);
+        }
+    }
+
+    /// Notes the commits of a step of `node`, `before` which it had this view, and so much was `committed`.
+    fn note_commits(&mut self, node: NodeId, before: &LogView, committed: Offset) {
+        let mut weak = std::mem::take(&mut self.weak);
+        let (after, leader) = (self.of(node), self.leader.map(|it| self.of(it)));
+        let views = match (before.leads, after.leads) {
+            (true, true) => [before, after],
+            (true, false) => [before; 2],
+            (false, true) => [after; 2],
+            (false, false) => [leader.filter(|it| it.quorum.is_some()).unwrap_or(after); 2],
+        };
+        weak.0.extend(WeakCommits::among(self, node, committed, views.map(|it| self.demand(it))));
+        if let Some(leader) = leader {
+            weak.review(self, ..=leader.committed, self.demand(leader));
+        }
+        self.weak = weak;
+    }
+
+    fn demand(&self, log: &LogView) -> Demand {
+        let isr = log.isr.and(self.nodes());
+        let quorum = || log.quorum.unwrap_or_else(|| self.with_log().len() / 2 + 1);
+        Demand { isr, minimum: if self.has_voters && isr.is_empty() { 1 } else { quorum() } }
     }
 
     pub fn with_log(&self) -> NodeSet {
@@ -143,12 +174,9 @@ impl View for Logs {
     }
 
     fn min_insync_replicas(&self) -> usize {
-        if self.has_voters && self.isr().is_empty() {
-            return 1;
-        }
         // A node without a log only passes on the answer of another.
         let serving = self.leader().filter(|&node| !self.of(node).is_absent).or(self.leader);
-        serving.and_then(|node| self.of(node).quorum).unwrap_or(self.with_log().len() / 2 + 1)
+        self.demand(serving.map_or(&LogView::none(), |node| self.of(node))).minimum
     }
 
     fn high_watermark(&self) -> Offset {
@@ -186,6 +214,10 @@ impl View for Logs {
 
     fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
         self.entry(node, offset) == Some(entry) || self.lost.contains(&(node, offset, entry))
+    }
+
+    fn weak_commits(&self) -> Option<&WeakCommits> {
+        Some(&self.weak)
     }
 
     fn witness(&self) -> Option<NodeId> {

@@ -1,6 +1,7 @@
 //! The built-in checks: the invariants of a log, linearizability, and recovery.
 
 mod commits;
+mod electable;
 mod hints;
 mod linearizability;
 mod log_watch;

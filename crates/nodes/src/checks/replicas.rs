@@ -18,12 +18,18 @@ pub(super) const ELECTABLE: Wording = (
     "{committed} was committed at offset {@offset}, but {node} has {found} there, and the controller may elect any of {nodes}",
 );
 
-/// The first of `nodes` that lacks a committed entry. One that it has lost in a crash is excused: the others cannot know.
+pub(super) const READMITTED: Wording = (
+    "readmitted-node-lacks-committed-entry",
+    "{committed} was committed at offset {@offset}, and {node} has lost it in a crash; the controller has heard from it since, and yet made it electable",
+);
+
+/// The first of `nodes` for which `has` is false of a committed entry.
 #[inline]
 pub(super) fn lacking(
     logs: &Logs,
     history: &[Entry],
     nodes: NodeSet,
+    has: impl Fn(NodeId, Offset, Entry) -> bool,
     (kind, sentence): Wording,
 ) -> Option<Evidence> {
     let mut suspects = nodes
@@ -31,8 +37,7 @@ pub(super) fn lacking(
         .filter(|&node| !logs.log(node).starts_with(history) && !logs.of(node).is_absent);
     suspects.find_map(|node| {
         let mut entries = (1..).map(Offset).zip(history);
-        let (offset, &committed) =
-            entries.find(|&(offset, &entry)| !logs.has_had(node, offset, entry))?;
+        let (offset, &committed) = entries.find(|&(offset, &entry)| !has(node, offset, entry))?;
         let evidence = Evidence::new(kind, sentence)
             .with("node", Fact::Node(node))
             .with("nodes", Fact::Nodes(nodes))

@@ -49,7 +49,7 @@ pub(super) const LEADER_BEFORE_COMMIT: PropertyId = PropertyId::new(
 pub(super) const ELECTABLE: PropertyId = PropertyId::new(
     PropertyId::StrongIsr.index(),
     "electable-has-committed",
-    "every node that the controller may elect has every committed entry, except those that it has lost in a crash",
+    "every node that the controller may elect has every committed entry, except those that it has lost in a crash before the controller could know",
 );
 
 /// The first number of a model's own properties. It must not grow, or released models would lack room for theirs.

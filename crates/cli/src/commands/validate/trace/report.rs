@@ -6,7 +6,7 @@ use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Run, Scenario};
 use highwater_engine::scenario::ScenarioFile;
 use highwater_render::Picture;
-use highwater_trace::{Across, Trace, TraceError, TraceModel, across};
+use highwater_trace::{Across, Line, Trace, TraceError, TraceModel, across_with_doubt};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -40,6 +40,8 @@ pub struct TraceReport {
     pub misfits: Vec<Remark>,
     /// The checked properties, each with the number of times its premise occurred.
     pub tested: Vec<(&'static str, u64)>,
+    /// Lines that may or may not be violations.
+    doubts: Vec<Remark>,
     /// Whether the trace has several files, between which there is no certain order.
     is_of_several: bool,
     scenario: Scenario<TraceModel>,
@@ -59,7 +61,10 @@ impl TraceReport {
             Ok([trace]) => return Self::of(trace),
             Err(several) => several,
         };
-        let Across { contradictions, tested } = across(&traces)?;
+        let (Across { contradictions, mut tested }, doubt) = across_with_doubt(&traces)?;
+        for main in &PropertyId::GENERAL[..5] {
+            tested.entry(main.name()).or_default();
+        }
         let files: Vec<_> = traces.iter().map(|trace| trace.files[0].clone()).collect();
         let violations = contradictions.into_iter().map(|found| {
             let (other, line) = found.other;
@@ -74,6 +79,12 @@ impl TraceReport {
             lines: merged.lines.len(),
             violations,
             misfits: Vec::new(),
+            doubts: Vec::from_iter(doubt.map(|((file, line), words)| Remark {
+                file: files[file].clone(),
+                line,
+                property: None,
+                words,
+            })),
             tested: tested.into_iter().collect(),
             is_of_several: true,
             scenario: merged.into_scenario()?,
@@ -88,38 +99,78 @@ impl TraceReport {
         let model = &scenario.model;
         let selection = model.usual();
         let mut run = Run::of(&scenario, selection);
-        let (mut violations, mut misfits) = (Vec::new(), Vec::new());
-        for (line, (file, number)) in scenario.operations.iter().zip(places) {
+        let [mut violations, mut misfits, mut doubts] = [const { Vec::new() }; 3];
+        let is_end = |line: &Line| matches!(line, Line::Step { .. } | Line::Tick {});
+        let end = Line::Step { operation: None };
+        let is_open = model.header.tells_steps && !scenario.operations.last().is_none_or(is_end);
+        let closing = places.last().filter(|_| is_open).map(|place| (&end, place));
+        // Why a violation from here on proves nothing.
+        let mut caveat = None;
+        for (index, (line, &(file, number))) in
+            scenario.operations.iter().zip(&places).chain(closing).enumerate()
+        {
             let remark = |property, words| {
                 let file = files[file].clone();
                 Remark { file, line: number, property, words }
             };
-            if let Outcome::Refused(why) = run.apply(line) {
-                let why = model.misfit_in_words(run.state(), line, why);
-                misfits.push(remark(None, why));
+            let known = run.failures().len();
+            if index == places.len() {
+                caveat.get_or_insert("the trace ends within this step");
             }
-            for failure in &run.failures()[violations.len()..] {
-                let words = model.explain(&failure.violation.evidence);
-                violations.push(remark(Some(failure.property().name()), words));
+            if let Outcome::Refused(why) = run.apply(line) {
+                misfits.push(remark(None, model.misfit_in_words(run.state(), line, why)));
+                if matches!(line, Line::Append { .. } | Line::Truncate { .. } | Line::Write { .. })
+                {
+                    caveat.get_or_insert("lines that do not fit were skipped");
+                }
+            }
+            let is_wanted =
+                doubts.is_empty() && selection.contains(PropertyId::StaleEpochRejection);
+            doubts.extend(
+                run.state().doubt().filter(|_| is_wanted).map(|why| remark(None, why.into())),
+            );
+            for failure in &run.failures()[known..] {
+                let (name, words) =
+                    (failure.property().name(), model.explain(&failure.violation.evidence));
+                match caveat {
+                    None => violations.push(remark(Some(name), words)),
+                    Some(caveat) => {
+                        doubts.push(remark(None, format!("{name}: {words}; but {caveat}")));
+                    }
+                }
             }
         }
         let verdict = run.verdict();
         let checked = model.properties().into_iter().filter(|&one| selection.contains(one));
         let tested = checked.map(|one| (one.name(), verdict.tested[one.index()])).collect();
         let lines = scenario.operations.len();
-        Ok(Self { lines, violations, misfits, tested, is_of_several: false, scenario, selection })
+        // A picture must not show a violation that proves nothing.
+        let selection =
+            if violations.is_empty() && !doubts.is_empty() { Selection::NONE } else { selection };
+        Ok(Self {
+            lines,
+            violations,
+            misfits,
+            doubts,
+            tested,
+            is_of_several: false,
+            scenario,
+            selection,
+        })
     }
 
-    /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit.
+    /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit or cannot be judged.
     pub fn verdict(&self) -> &'static str {
         let seen = self.tested.iter().filter(|&&(_, times)| times > 0).count();
-        let is_incomplete = !self.misfits.is_empty() || !self.tests_main_invariant();
+        let is_incomplete =
+            !self.misfits.is_empty() || !self.doubts.is_empty() || !self.tests_main_invariant();
         Evidence { is_violated: !self.violations.is_empty(), is_incomplete, seen }.verdict()
     }
 
     /// Whether the trace is undecided only because it tests too little.
     pub fn tests_nothing(&self) -> bool {
-        self.misfits.is_empty() && self.violations.is_empty() && !self.tests_main_invariant()
+        [&self.misfits, &self.doubts, &self.violations].into_iter().all(Vec::is_empty)
+            && !self.tests_main_invariant()
     }
 
     /// Whether one of the five main invariants was tested. If the trace selects none of them, any other counts.
@@ -142,6 +193,9 @@ impl TraceReport {
             let what = property
                 .map_or("DOES NOT FIT".to_owned(), |property| format!("VIOLATED {property}"));
             text.push_str(&format!("{}:{line}: {what}: {words}\n", file.display()));
+        }
+        for Remark { file, line, words, .. } in &self.doubts {
+            text.push_str(&format!("{}:{line}: UNDECIDED {words}\n", file.display()));
         }
         let untested = self.tested.iter().filter(|(_, times)| *times == 0).map(|(name, _)| *name);
         let untested: Vec<_> = untested.collect();
@@ -182,6 +236,7 @@ impl TraceReport {
             "lines": self.lines,
             "violations": remarks(&self.violations),
             "misfits": remarks(&self.misfits),
+            "undecided": remarks(&self.doubts),
             "tested": tested.collect::<serde_json::Map<_, _>>(),
         })
     }

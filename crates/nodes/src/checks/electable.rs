@@ -1,0 +1,100 @@
+//! `electable-has-committed`, and the end of its waiver for entries that a node has lost in a crash.
+
+use crate::checks::logs::Logs;
+use crate::checks::replicas;
+use crate::world::{Effects, Simulator, World};
+use crate::{Id, MessageName, Step};
+use highwater_engine::collections::Set;
+use highwater_engine::symmetry::digest;
+use highwater_invariants::{Entry, Evidence, NodeId, NodeSet, View};
+
+/// The nodes that the controller may elect, and what it could know of their losses.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Electable {
+    /// As the controller last named them.
+    named: Set<Id>,
+    /// While it is down, it elects nobody.
+    is_up: bool,
+    /// The nodes that lack lost entries.
+    losers: Vec<Loser>,
+}
+
+#[derive(Clone, Debug)]
+struct Loser {
+    node: Id,
+    /// Its messages to the controller that were in flight at its crash; `None` once another one has arrived.
+    earlier: Option<Vec<MessageName>>,
+    /// Whether it was made electable after that.
+    is_readmitted: bool,
+}
+
+impl Electable {
+    #[inline]
+    pub fn nodes(&self) -> NodeSet {
+        self.named.iter().filter(|_| self.is_up).map(NodeId::from).collect()
+    }
+
+    /// Notes losses, and news of them. `logs` are those after the step.
+    #[inline]
+    pub fn note(&mut self, world: &World, (step, effects): (&Step, &Effects), logs: &Logs) {
+        if logs.lost.is_empty() {
+            return self.losers.clear();
+        }
+        let has_lost = |id: Id| logs.lost.iter().any(|&(node, ..)| node == id.into());
+        let crashed = step.node().filter(|_| step.is_crash() || effects.has_stopped);
+        self.losers.retain(|it| has_lost(it.node) && Some(it.node) != crashed);
+        if let Some(node) =
+            step.node().filter(|&id| has_lost(id) && self.losers.iter().all(|it| it.node != id))
+        {
+            let wire = &world.shared.wire;
+            let earlier = wire.messages().filter(|it| (it.from, it.to) == (node, Id::CONTROLLER));
+            let earlier = Some(earlier.map(|it| wire.content(it).clone()).collect());
+            self.losers.push(Loser { node, earlier, is_readmitted: false });
+        }
+        if let (&Step::Deliver { from, to: Id::CONTROLLER, .. }, Some(message)) =
+            (step, &effects.message)
+            && let Some(loser) = self.losers.iter_mut().find(|it| it.node == from)
+        {
+            loser.earlier.take_if(|all| !all.iter().any(|it| it.is_message(message)));
+        }
+    }
+
+    /// Asks the controller whom it may elect. Returns whether that has changed.
+    pub fn ask(&mut self, simulator: Simulator<'_>, world: &World) -> bool {
+        let Some(ask) = simulator.electable else { return false };
+        let before = (self.named, std::mem::take(&mut self.is_up));
+        world.hosts[simulator.nodes].process.inspect(&mut |controller| {
+            let nodes = ask(controller).expect("`with_electable` needs the type of the controller");
+            (self.named, self.is_up) = (nodes & Id::all(simulator.nodes).collect(), true);
+        });
+        for loser in &mut self.losers {
+            loser.is_readmitted |=
+                loser.earlier.is_none() && (self.named - before.0).contains(&loser.node);
+        }
+        before != (self.named, self.is_up)
+    }
+
+    /// The first electable node that lacks a committed entry without an excuse.
+    #[inline]
+    pub fn lacking(&self, logs: &Logs, history: &[Entry]) -> Option<Evidence> {
+        let readmitted = self.losers.iter().filter(|it| it.is_readmitted);
+        let readmitted: NodeSet = readmitted.map(|it| NodeId::from(it.node)).collect();
+        let (nodes, has) =
+            (self.nodes(), |node, offset, entry| logs.entry(node, offset) == Some(entry));
+        let has_had = |node, offset, entry| logs.has_had(node, offset, entry);
+        replicas::lacking(logs, history, nodes, has_had, replicas::ELECTABLE).or_else(|| {
+            replicas::lacking(logs, history, nodes.and(readmitted), has, replicas::READMITTED)
+        })
+    }
+
+    /// The identity, under the renaming that is in force; `None` without losses.
+    pub fn digest(&self, is_renamed: bool) -> Option<u128> {
+        let each = self.losers.iter().map(|Loser { node, earlier, is_readmitted }| {
+            let earlier = earlier
+                .as_ref()
+                .map(|all| all.iter().map(|it| it.digest(is_renamed)).fold(0, u128::wrapping_add));
+            digest(&(node, earlier, is_readmitted, self.named.contains(node)))
+        });
+        each.reduce(u128::wrapping_add)
+    }
+}

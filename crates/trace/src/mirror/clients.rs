@@ -1,0 +1,120 @@
+//! The requests and answers of clients.
+
+use super::{Mirror, Misfit, UNKNOWN};
+use crate::line::Line;
+use crate::names::TraceNames;
+use highwater_invariants::{AckLevel, Entry, Event, KeyId, NodeId, Offset, ValueId, WriteId};
+use highwater_sim::read_level_named;
+
+/// A write of a client.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Write {
+    record: (KeyId, ValueId),
+    ack: AckLevel,
+    /// The first append: offset and entry.
+    appended: Option<(Offset, Entry)>,
+}
+
+impl Mirror {
+    /// Handles a client's request or answer.
+    pub(super) fn take_client(
+        &mut self,
+        line: &Line,
+        called: &TraceNames,
+    ) -> Result<Option<Event>, Misfit> {
+        let value_of = |value: &String| called.value_of(value).ok_or(UNKNOWN);
+        Ok(Some(match line {
+            Line::Write { write, key, value, ack } => {
+                let write = WriteId(*write);
+                let (key, value) = called.record_of(key, value).ok_or(UNKNOWN)?;
+                let ack = ack_level(ack).ok_or("ack is LEADER or ALL_ISR")?;
+                if let Some(known) = self.writes.get(&write) {
+                    let is_retry = (known.record, known.ack) == ((key, value), ack);
+                    return if is_retry { Ok(None) } else { Err("another write has this number") };
+                }
+                self.refused.remove(&write);
+                if self
+                    .committed_writes
+                    .get(&write)
+                    .is_some_and(|(_, it)| (it.key(), it.value()) != (key, value))
+                {
+                    self.committed_writes.remove(&write);
+                }
+                self.writes.insert(write, Write { record: (key, value), ack, appended: None });
+                Event::WriteSubmitted { write, key, value, ack }
+            }
+            Line::Refuse { write } => {
+                let write = WriteId(*write);
+                self.writes.remove(&write).ok_or("nobody asked for this write")?;
+                self.refused.insert(write);
+                self.refused_commit = self.committed_writes.get(&write).copied();
+                Event::WriteRefused { write }
+            }
+            Line::Ack { write, accepted } => {
+                let (write, accepted) = (WriteId(*write), *accepted);
+                let &Write { ack, appended, .. } =
+                    self.writes.get(&write).ok_or("nobody asked for this write")?;
+                // After a retry, the answer is about the copy that was committed.
+                let Some((offset, entry)) = self.committed_writes.get(&write).copied().or(appended)
+                else {
+                    // A failed write may be appended later.
+                    let misfit = "it was accepted, and no leader appended it";
+                    return if accepted { Err(misfit) } else { Ok(None) };
+                };
+                self.writes.remove(&write);
+                if accepted {
+                    self.committed_writes.remove(&write);
+                }
+                Event::WriteAnswered { write, ack, accepted, offset, entry }
+            }
+            Line::Read { level, node, key, value, end } => Event::ReadServed {
+                level: read_level_named(level).ok_or("level is LOCAL, LEADER or LINEARIZABLE")?,
+                node: called.node_of(node).map_err(|_| "there is no such node")?,
+                key: called.key_of(key).ok_or(UNKNOWN)?,
+                value: value.as_ref().map(value_of).transpose()?,
+                offset: Offset(*end),
+            },
+            _ => return Ok(None),
+        }))
+    }
+
+    /// Whether a client waits for the answer to this write.
+    pub(crate) fn waits_for(&self, write: u32) -> bool {
+        self.writes.contains_key(&WriteId(write))
+    }
+
+    /// Whether a write satisfies its ack level, so that it can be acknowledged.
+    pub(crate) fn is_kept(&self, write: u32) -> bool {
+        let write = self.writes.get(&WriteId(write));
+        write.is_none_or(|write| match (write.ack, write.appended) {
+            (_, None) => false,
+            (AckLevel::Leader, Some(_)) => true,
+            (_, Some((offset, _))) => self.committed >= offset,
+        })
+    }
+
+    /// Notes an append that names its write. Returns the event, if it is a leader's first one.
+    pub(super) fn note_append(
+        &mut self,
+        node: NodeId,
+        write: WriteId,
+        (offset, entry): (Offset, Entry),
+    ) -> Option<Event> {
+        let leads = self.leader == Some(node);
+        let has_led = !self.is_simulated && self.replicas[node.index()].led_with.is_some();
+        let asked =
+            self.writes.get_mut(&write).filter(|it| (leads || has_led) && it.appended.is_none())?;
+        asked.appended = Some((offset, entry));
+        // A deposed leader admits writes by an ISR that the trace does not show.
+        self.report_or_defer(leads.then_some(Event::WriteAppended { write, offset, entry })?)
+    }
+}
+
+/// The ack level with this name. The values of Kafka's `acks` are names too.
+fn ack_level(name: &str) -> Option<AckLevel> {
+    match name {
+        "LEADER" | "1" => Some(AckLevel::Leader),
+        "ALL_ISR" | "all" | "-1" => Some(AckLevel::AllIsr),
+        _ => None,
+    }
+}

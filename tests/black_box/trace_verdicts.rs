@@ -1,0 +1,91 @@
+//! Verdicts of traces that the generated runs of `same_verdict` do not have.
+
+use crate::support::command::{Folder, Printed, executable, limited};
+use serde_json::{Value, json};
+
+fn trace(header: Value, lines: &[Value]) -> String {
+    let mut whole = json!({"format": "highwater-trace/1", "nodes": [1, 2, 3], "min_insync_replicas": 2, "leader": 1, "epoch": 1});
+    if let (Value::Object(whole), Value::Object(own)) = (&mut whole, header) {
+        whole.extend(own);
+    }
+    [&whole].into_iter().chain(lines).map(|line| format!("{line}\n")).collect()
+}
+
+/// A write at this offset, from its request to its answer, which so many nodes append.
+fn write(offset: u32, copies: u32) -> Vec<Value> {
+    let appends = (1..=copies).map(|node| json!({"event": "append", "node": node, "offset": offset, "epoch": 1, "value": offset, "write": offset}));
+    let commits = (1..=copies).map(|node| json!({"event": "hw", "node": node, "end": offset + 1}));
+    let request = json!({"event": "write", "write": offset, "value": offset, "ack": "ALL_ISR"});
+    [request]
+        .into_iter()
+        .chain(appends)
+        .chain(commits)
+        .chain([json!({"event": "ack", "write": offset, "accepted": true})])
+        .collect()
+}
+
+#[track_caller]
+fn require(files: &[String], code: i32, words: &str) {
+    let folder = Folder::new();
+    let files = (0..).zip(files).map(|(number, it)| folder.write(&format!("{number}"), it));
+    let printed = folder.command("validate trace").args(files).assert().code(code).text();
+    assert!(printed.contains(words) && printed.contains("VIOLATED") == (code == 1), "{printed}");
+}
+
+#[test]
+fn without_an_isr_a_write_needs_a_majority() {
+    let raft = |copies| [trace(json!({"isr": [], "min_insync_replicas": 0}), &write(0, copies))];
+    require(&raft(1), 1, "fewer than the quorum of 2");
+    require(&raft(2), 0, "clean");
+}
+
+#[test]
+fn a_refused_write_is_never_committed() {
+    for place in [1, 7] {
+        let mut lines = write(0, 3)[..7].to_vec();
+        lines.insert(place, json!({"event": "refuse", "write": 0}));
+        require(&[trace(json!({}), &lines)], 1, "was refused, but it is committed");
+        require(
+            &[trace(json!({}), &lines), trace(json!({}), &[])],
+            1,
+            "was refused, but it is committed",
+        );
+    }
+}
+
+#[test]
+fn a_followers_hw_commits_too() {
+    let lines = [&write(0, 2)[..3], &[json!({"event": "hw", "node": 2, "end": 1})]].concat();
+    require(&[trace(json!({}), &lines)], 1, "hw-within-isr");
+}
+
+#[test]
+fn incomplete_traces_prove_no_violation() {
+    require(&[trace(json!({"tells_steps": true}), &write(0, 1)[..3])], 3, "ends within this step");
+    require(&[trace(json!({}), &write(1, 3))], 3, "DOES NOT FIT");
+    let lost = [write(0, 1), vec![json!({"event": "truncate", "node": 1, "end": 0})]].concat();
+    for (lines, words) in [(lost, "in no log at the end"), (write(0, 1), "only 1 of the 2")] {
+        require(&[&lines[..], &[], &[]].map(|it| trace(json!({}), it)), 3, words);
+    }
+}
+
+fn healthy(writes: u32) -> Folder {
+    let (folder, lines) =
+        (Folder::new(), (0..writes).flat_map(|it| write(it, 3)).collect::<Vec<_>>());
+    folder.write("trace", trace(json!({}), &lines));
+    folder
+}
+
+#[test]
+fn a_healthy_trace_needs_one_state_a_write() {
+    healthy(500).run("validate trace trace --against isr --max-states 500", 0);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn without_enough_memory_the_result_is_undecided() {
+    let (folder, mut shell) = (healthy(40_000), limited("sh"));
+    shell.args(["-c", r#"ulimit -v 80000; exec "$0" validate trace "$1""#]);
+    let said = shell.arg(executable()).arg(folder.path("trace")).assert().code(3).errors();
+    assert!(said.contains("out of memory"), "{said}");
+}

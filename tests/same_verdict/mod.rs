@@ -1,0 +1,155 @@
+//! A run has the same verdict as Rust nodes, through the node protocol, as one trace, and as a trace for each node.
+//!
+//! A correct run is never violated. A broken one is violated, or the result says that it cannot test that invariant.
+
+mod protocol;
+mod puppet;
+
+use crate::support::command::{Folder, Printed};
+use crate::support::files::project;
+use highwater::scenario::ScenarioFile;
+use highwater::trace::Trace;
+use highwater::validate::trace::TraceReport;
+use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
+use highwater_base::text::shell_quoted;
+use protocol::{Bug, Changes, NODES, Run, Step};
+use serde_json::{Value as Json, json};
+use std::collections::BTreeSet;
+
+const BUGS: [(Bug, &str); 5] = [
+    (Bug::HwFalls, "hw-monotonicity"),
+    (Bug::UncleanElection, "committed-prefix-agreement"),
+    (Bug::ObeysOldLeader, "stale-epoch-rejection"),
+    (Bug::IgnoresMinimum, "min-insync-admission"),
+    (Bug::ReadsToEnd, "linearizable-read-below-hw"),
+];
+
+/// Calls `check` for each seed's runs: with each bug and with none, plain and changed.
+fn for_each_seed(number: u64, check: impl Fn(u64, &[Run])) {
+    let mut seen = BTreeSet::new();
+    for seed in seeds(number) {
+        let mut dice = Dice::new(seed, 1);
+        let changes = Changes {
+            relay: dice.pick(&[0, 1, 2]),
+            delay: dice.pick(&[0, 3, 30]),
+            retries: dice.chance(1, 2),
+            first_epoch: dice.pick(&[0, 7]),
+            followers_show_isr: dice.chance(1, 2),
+            rotation: dice.pick(&[0, 1, 2]),
+        };
+        let both = [Changes { first_epoch: 1, ..Changes::default() }, changes];
+        let bugs = BUGS.map(|(bug, _)| Some(bug)).into_iter().chain([None]);
+        let runs = bugs.flat_map(|bug| {
+            both.map(|it| Some(Run::new(seed, bug, it)).filter(|it| it.bug == bug))
+        });
+        let runs: Vec<_> = runs.flatten().collect();
+        seen.extend(runs.iter().map(|run| run.bug));
+        check(seed, &runs);
+    }
+    assert_eq!(seen.len(), BUGS.len() + 1, "some bug had no occasion: {seen:?}");
+}
+
+#[track_caller]
+fn require_verdict(seed: u64, run: &Run, violated: &[&str], untested: &[&str], details: &str) {
+    let is_right = match BUGS.iter().find(|(bug, _)| Some(*bug) == run.bug) {
+        None => violated.is_empty(),
+        Some((_, invariant)) => violated.contains(invariant) || untested.contains(invariant),
+    };
+    assert!(is_right, "seed {seed}, {:?}, {:?}: {violated:?}\n{details}", run.bug, run.changes);
+}
+
+fn script(run: &Run) -> Vec<Step> {
+    run.steps.iter().filter(|it| it.operation["op"] != "crash").cloned().collect()
+}
+
+fn scenario(run: &Run, parameters: &Json) -> String {
+    let operations: Vec<_> = run.steps[NODES..].iter().map(|it| &it.operation).collect();
+    json!({"format": "highwater-scenario/2", "model": "script", "parameters": parameters, "operations": operations}).to_string()
+}
+
+/// The trace of one node, or of all.
+fn trace(run: &Run, node: Option<usize>, tells_steps: bool) -> Trace {
+    let header = json!({
+        "format": "highwater-trace/1", "nodes": [1, 2, 3], "min_insync_replicas": run.minimum,
+        "leader": run.name(0), "epoch": run.changes.first_epoch, "tells_steps": tells_steps,
+    });
+    let end = tells_steps.then(|| json!({"event": "step"}));
+    let steps = run.steps.iter().filter(|it| node.is_none_or(|node| it.node == node));
+    let lines = [&header].into_iter().chain(steps.flat_map(|it| it.lines.iter().chain(&end)));
+    Trace::read(
+        &Folder::new().write("trace", lines.map(|it| format!("{it}\n")).collect::<String>()),
+    )
+    .unwrap()
+}
+
+fn violated(report: &TraceReport) -> Vec<&str> {
+    report.violations.iter().filter_map(|it| it.property).collect()
+}
+
+#[test]
+fn as_rust_nodes() {
+    for_each_seed(sized(100, 5000), |seed, runs| {
+        for run in runs {
+            let model = puppet::model(puppet::Script(script(run)));
+            let file =
+                ScenarioFile::parse(&model, "run".as_ref(), scenario(run, &json!({})).as_bytes());
+            let failures = file.unwrap().scenario.verdict().failures;
+            let violated: Vec<_> = failures.iter().map(|it| it.property().name()).collect();
+            require_verdict(seed, run, &violated, &[], &format!("{failures:?}"));
+        }
+    });
+}
+
+#[test]
+fn through_the_node_protocol() {
+    let program = format!(
+        "python3 -S {}",
+        shell_quoted(project("tests/same_verdict/puppet.py").to_str().unwrap())
+    );
+    for_each_seed(sized(12, 500), |seed, runs| {
+        let folder = Folder::new();
+        let mut replay = folder.command("replay --json --program");
+        replay.arg(&program);
+        for (number, run) in runs.iter().enumerate() {
+            folder.write(&format!("script-{number}"), json!(script(run)).to_string());
+            replay.arg(
+                folder
+                    .write(&format!("{number:02}.json"), scenario(run, &json!({"script": number}))),
+            );
+        }
+        let pictures = replay.assert().stderr("").json();
+        for (number, run) in runs.iter().enumerate() {
+            let violations = &pictures[number]["violations"];
+            let violated =
+                violations.as_array().unwrap().iter().filter_map(|it| it["invariant"].as_str());
+            require_verdict(seed, run, &violated.collect::<Vec<_>>(), &[], &violations.to_string());
+        }
+    });
+}
+
+#[test]
+fn as_one_trace() {
+    for_each_seed(sized(200, 5000), |seed, runs| {
+        for run in runs {
+            let report = TraceReport::new(vec![trace(run, None, seed % 2 == 0)]).unwrap();
+            assert_eq!(report.misfits, [], "seed {seed}");
+            require_verdict(seed, run, &violated(&report), &[], &report.to_text());
+        }
+    });
+}
+
+#[test]
+fn as_a_trace_for_each_node() {
+    for_each_seed(sized(200, 5000), |seed, runs| {
+        for run in runs {
+            let report =
+                TraceReport::new((1..=NODES).map(|it| trace(run, Some(it), false)).collect())
+                    .unwrap();
+            let untested: Vec<_> =
+                report.tested.iter().filter(|it| it.1 == 0).map(|it| it.0).collect();
+            require_verdict(seed, run, &violated(&report), &untested, &report.to_text());
+            assert!(run.bug.is_some() || !report.to_text().contains("UNDECIDED"), "seed {seed}");
+        }
+    });
+}

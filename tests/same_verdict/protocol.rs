@@ -1,0 +1,345 @@
+//! Generates runs of a small ISR protocol: correct ones, and ones that break an invariant in their last step.
+
+use highwater_base::dice::Dice;
+use serde::Serialize;
+use serde_json::{Value as Json, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub const NODES: usize = 3;
+
+/// The invariant that a run breaks.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Bug {
+    HwFalls,
+    UncleanElection,
+    ObeysOldLeader,
+    IgnoresMinimum,
+    ReadsToEnd,
+}
+
+/// Changes that must not alter a verdict.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Changes {
+    /// The answer comes from the node so many places after the leader.
+    pub relay: usize,
+    /// It comes so many steps later.
+    pub delay: usize,
+    pub retries: bool,
+    pub first_epoch: u32,
+    pub followers_show_isr: bool,
+    /// Each node has the name of the one so many places after it.
+    pub rotation: usize,
+}
+
+/// A node's view, with the fields of the node protocol. Nodes and values count from 1.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize)]
+pub struct Shown {
+    pub epoch: u32,
+    pub entries: Vec<(u32, usize)>,
+    pub committed: usize,
+    pub leads: bool,
+    pub isr: Option<Vec<usize>>,
+    pub min_insync: Option<usize>,
+}
+
+/// A step of one node, in the terms of each input.
+#[derive(Clone, Debug, Serialize)]
+pub struct Step {
+    pub node: usize,
+    /// The operation of a scenario; `null` for the first start.
+    pub operation: Json,
+    /// As in the node protocol.
+    pub effects: Vec<Json>,
+    pub shown: Shown,
+    /// As in a trace.
+    pub lines: Vec<Json>,
+}
+
+#[derive(Clone, Default)]
+struct Replica {
+    epoch: u32,
+    log: Vec<(u32, usize)>,
+    hw: usize,
+    leads: bool,
+    is_down: bool,
+    isr: BTreeSet<usize>,
+}
+
+pub struct Run {
+    pub steps: Vec<Step>,
+    pub minimum: usize,
+    pub changes: Changes,
+    /// The bug, if it has had an occasion.
+    pub bug: Option<Bug>,
+    replicas: [Replica; NODES],
+    leader: usize,
+    /// Messages in flight: number, sender, receiver, and the sender's state.
+    wire: Vec<(usize, usize, usize, Replica)>,
+    /// The log end that a node has confirmed in an epoch.
+    confirmed: BTreeMap<(usize, u32), usize>,
+    /// Writes that are neither refused nor committed.
+    waiting: BTreeSet<usize>,
+    /// Answers on their way: when each is due, its node, and its value.
+    answers: Vec<(usize, usize, usize)>,
+    requests: usize,
+}
+
+impl Run {
+    pub fn new(seed: u64, bug: Option<Bug>, changes: Changes) -> Self {
+        let mut dice = Dice::new(seed, 0);
+        let replica =
+            Replica { epoch: changes.first_epoch, isr: (0..NODES).collect(), ..Replica::default() };
+        let (steps, wire, confirmed, waiting, answers) = Default::default();
+        let replicas = std::array::from_fn(|node| Replica { leads: node == 0, ..replica.clone() });
+        let minimum = dice.pick(&[1, 2, 2, 3]);
+        let mut run = Self {
+            steps,
+            minimum,
+            changes,
+            bug: None,
+            replicas,
+            leader: 0,
+            wire,
+            confirmed,
+            waiting,
+            answers,
+            requests: 0,
+        };
+        (0..NODES).for_each(|node| run.record(node, Json::Null, vec![], vec![]));
+        let sound_turns = dice.below(200);
+        for turn in 0..600 {
+            if run.bug.is_none() {
+                run.turn(&mut dice, bug.filter(|_| turn >= sound_turns));
+                run.answer(run.steps.len());
+            }
+        }
+        run.answer(usize::MAX);
+        run
+    }
+
+    pub const fn name(&self, node: usize) -> usize {
+        (node + self.changes.rotation) % NODES + 1
+    }
+
+    fn id(&self, node: usize) -> String {
+        format!("node-{}", self.name(node))
+    }
+
+    fn isr_of(&self, node: usize) -> Vec<usize> {
+        self.replicas[node].isr.iter().map(|&it| self.name(it)).collect()
+    }
+
+    fn turn(&mut self, dice: &mut Dice, bug: Option<Bug>) {
+        let [node, peer] = [(); 2].map(|()| dice.below(NODES as u32) as usize);
+        let (choice, pick) = (dice.below(40), dice.below(1000) as usize);
+        let Replica { leads, is_down, .. } = self.replicas[node];
+        match choice {
+            0..14 if !self.wire.is_empty() => self.deliver(pick % self.wire.len(), bug),
+            _ if is_down => self.switch(node, "restart"),
+            0..22 if leads && peer != node => self.send(node, peer),
+            22..28 if leads => self.commit(node, bug),
+            28..31 if leads => self.write(node),
+            31 if node == self.leader => self.read(node, bug),
+            32..37 if node != self.leader => self.change_isr(node, choice == 32),
+            37 if node != self.leader => self.elect(node, bug),
+            38 if node != self.leader && peer == node => self.switch(node, "crash"),
+            39 if node == self.leader && self.changes.retries => self.retry(node),
+            _ => {}
+        }
+    }
+
+    /// Whether the run has this bug, which then ends it.
+    fn breaks(&mut self, wanted: Option<Bug>, bug: Bug) -> bool {
+        self.bug = wanted.filter(|&it| it == bug);
+        self.bug.is_some()
+    }
+
+    /// Adds a step. The lines for its changes of log and HW follow `lines`.
+    fn record(&mut self, node: usize, operation: Json, effects: Vec<Json>, mut lines: Vec<Json>) {
+        let (Replica { epoch, log, hw, leads, .. }, name) =
+            (self.replicas[node].clone(), self.name(node));
+        let before = self
+            .steps
+            .iter()
+            .rfind(|it| it.node == name)
+            .map(|it| it.shown.clone())
+            .unwrap_or_default();
+        let kept = log.iter().zip(&before.entries).take_while(|(one, other)| one == other).count();
+        lines.extend(
+            (kept < before.entries.len())
+                .then(|| json!({"event": "truncate", "node": name, "end": kept})),
+        );
+        lines.extend(log.iter().enumerate().skip(kept).map(|(offset, (epoch, value))| {
+            json!({"event": "append", "node": name, "offset": offset, "epoch": epoch, "value": value, "write": value})
+        }));
+        lines.extend(
+            (hw != before.committed).then(|| json!({"event": "hw", "node": name, "end": hw})),
+        );
+        let (isr, min_insync) = (leads || self.changes.followers_show_isr)
+            .then(|| (self.isr_of(node), self.minimum))
+            .unzip();
+        let shown = Shown { epoch, entries: log, committed: hw, leads, isr, min_insync };
+        self.steps.push(Step { node: name, operation, effects, shown, lines });
+    }
+
+    /// Adds a step that a node takes by itself.
+    fn act(&mut self, node: usize, effects: Vec<Json>, lines: Vec<Json>) {
+        self.record(
+            node,
+            json!({"op": "act", "node": self.id(node), "action": "go"}),
+            effects,
+            lines,
+        );
+    }
+
+    fn switch(&mut self, node: usize, event: &str) {
+        let replica = &mut self.replicas[node];
+        (replica.is_down, replica.leads, replica.hw) = (event == "crash", false, 0);
+        let line = json!({"event": event, "node": self.name(node)});
+        self.record(node, json!({"op": event, "node": self.id(node)}), vec![], vec![line]);
+    }
+
+    fn send(&mut self, from: usize, to: usize) {
+        let (number, sent) = (self.steps.len(), self.replicas[from].clone());
+        let effect = json!({"send": {"to": self.name(to), "kind": "Sync", "epoch": sent.epoch, "body": number}});
+        self.wire.push((number, from, to, sent));
+        self.act(from, vec![effect], vec![]);
+    }
+
+    fn deliver(&mut self, index: usize, bug: Option<Bug>) {
+        let (number, from, to, sent) = self.wire.remove(index);
+        let (mut own, epoch) = (self.replicas[to].clone(), sent.epoch);
+        if own.is_down {
+            return;
+        }
+        if epoch >= own.epoch {
+            if epoch > own.epoch || sent.log.len() > own.log.len() {
+                own.log = sent.log;
+            }
+            if sent.hw >= own.hw || self.breaks(bug, Bug::HwFalls) {
+                own.hw = sent.hw;
+            }
+            (own.epoch, own.leads, own.isr) = (epoch, false, sent.isr);
+            self.confirmed.insert((to, epoch), own.log.len());
+        } else if sent.log != own.log && self.breaks(bug, Bug::ObeysOldLeader) {
+            own.log = sent.log;
+        }
+        self.replicas[to] = own;
+        let [arrived, handled] = [false, true].map(|handled| {
+            json!({"event": "fetch", "node": self.name(to), "from": self.name(from), "leader": self.name(from), "epoch": epoch, "handled": handled})
+        });
+        let operation = json!({"op": "deliver", "from": self.id(from), "to": self.id(to), "message": format!("Sync {number}")});
+        self.record(to, operation, vec![], vec![arrived]);
+        self.steps.last_mut().unwrap().lines.push(handled);
+    }
+
+    fn confirmed_to(&self, leader: usize, node: usize) -> Option<usize> {
+        let Replica { epoch, log, .. } = &self.replicas[leader];
+        if node == leader { Some(log.len()) } else { self.confirmed.get(&(node, *epoch)).copied() }
+    }
+
+    /// A deposed leader may commit too, by confirmations of its own epoch.
+    fn commit(&mut self, node: usize, bug: Option<Bug>) {
+        let Replica { isr, log, hw, .. } = self.replicas[node].clone();
+        let end = isr.iter().map(|&it| self.confirmed_to(node, it)).min().flatten().unwrap_or(0);
+        let done: Vec<_> =
+            log[..end].iter().map(|it| it.1).filter(|it| self.waiting.contains(it)).collect();
+        let can_break = node == self.leader && !done.is_empty();
+        if end > hw
+            && (isr.len() >= self.minimum || can_break && self.breaks(bug, Bug::IgnoresMinimum))
+        {
+            self.replicas[node].hw = end;
+            self.act(node, vec![], vec![]);
+            self.waiting.retain(|it| !done.contains(it));
+            let (due, relay) =
+                (self.steps.len() + self.changes.delay, (node + self.changes.relay) % NODES);
+            self.answers.extend(done.into_iter().map(|value| (due, relay, value)));
+        }
+    }
+
+    fn answer(&mut self, now: usize) {
+        for (_, node, value) in self.answers.extract_if(.., |it| it.0 <= now).collect::<Vec<_>>() {
+            let node = if self.replicas[node].is_down { self.leader } else { node };
+            self.act(
+                node,
+                vec![json!({"acknowledge": value})],
+                vec![json!({"event": "ack", "write": value, "accepted": true})],
+            );
+        }
+    }
+
+    fn write(&mut self, node: usize) {
+        self.requests += 1;
+        let (value, replica) = (self.requests, &mut self.replicas[node]);
+        let (mut effects, mut lines) = (vec![], vec![request(value)]);
+        if replica.isr.len() >= self.minimum {
+            replica.log.push((replica.epoch, value));
+            self.waiting.insert(value);
+        } else {
+            effects.push(json!({"refuse_write": value}));
+            lines.push(json!({"event": "refuse", "write": value}));
+        }
+        self.record(
+            node,
+            json!({"op": "write", "node": self.id(node), "value": format!("v{value}")}),
+            effects,
+            lines,
+        );
+    }
+
+    fn retry(&mut self, node: usize) {
+        let replica = &mut self.replicas[node];
+        let lost = self.waiting.iter().find(|&&value| replica.log.iter().all(|it| it.1 != value));
+        if let Some(&value) = lost.filter(|_| replica.isr.len() >= self.minimum) {
+            replica.log.push((replica.epoch, value));
+            // Not every client logs its retries.
+            self.act(node, vec![], Vec::from_iter((value % 2 == 0).then(|| request(value))));
+        }
+    }
+
+    fn read(&mut self, node: usize, bug: Option<Bug>) {
+        let Replica { log, hw, .. } = self.replicas[node].clone();
+        let Some(&(_, value)) = log.last() else { return };
+        if hw == log.len() || self.waiting.contains(&value) && self.breaks(bug, Bug::ReadsToEnd) {
+            self.requests += 1;
+            let effect = json!({"answer_value": {"read": self.requests, "value": value}});
+            let line = json!({"event": "read", "level": "LINEARIZABLE", "node": self.name(node), "end": log.len(), "value": value});
+            self.record(
+                node,
+                json!({"op": "read", "node": self.id(node), "read": self.requests}),
+                vec![effect],
+                vec![line],
+            );
+        }
+    }
+
+    fn change_isr(&mut self, node: usize, shrinks: bool) {
+        let leader = self.leader;
+        let has_all = self.confirmed_to(leader, node) == self.confirmed_to(leader, leader);
+        let isr = &mut self.replicas[leader].isr;
+        if if shrinks { isr.remove(&node) } else { has_all && isr.insert(node) } {
+            self.act(leader, vec![], vec![json!({"event": "isr", "isr": self.isr_of(leader)})]);
+        }
+    }
+
+    fn elect(&mut self, node: usize, bug: Option<Bug>) {
+        let Replica { epoch, mut isr, log, hw, .. } = self.replicas[self.leader].clone();
+        let lacks = !self.replicas[node].log.starts_with(&log[..hw]);
+        if isr.contains(&node) || lacks && self.breaks(bug, Bug::UncleanElection) {
+            isr.remove(&self.leader);
+            isr.insert(node);
+            let own = &mut self.replicas[node];
+            (own.epoch, own.leads, own.isr, self.leader) = (epoch + 1, true, isr, node);
+            let elected = json!({"event": "elect", "node": self.name(node), "epoch": epoch + 1});
+            self.act(
+                node,
+                vec![],
+                vec![json!({"event": "isr", "isr": self.isr_of(node)}), elected],
+            );
+        }
+    }
+}
+
+fn request(value: usize) -> Json {
+    json!({"event": "write", "write": value, "value": value, "ack": "ALL_ISR"})
+}
