@@ -1,5 +1,6 @@
 //! Nodes in a child process. `raw.py` speaks the protocol without a library, and has a flaw on request.
 
+mod declared;
 mod misbehaviour;
 mod replayed_controller;
 mod verdicts;

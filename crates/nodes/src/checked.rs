@@ -187,10 +187,16 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
-        let is_ignored = parameter == "faults"
-            && self.setup.faults.has(Fault::Controller)
-            && self.setup.controller.is_none();
-        is_ignored.then_some("the model has no controller; leave that fault out")
+        let faults = (parameter == "faults").then_some(self.setup.faults)?;
+        if faults.has(Fault::Controller) && self.setup.controller.is_none() {
+            return Some("the model has no controller; leave that fault out");
+        }
+        let mut refused = self.setup.declared.refused_faults.iter();
+        refused.find(|(name, _)| faults.has_named(name)).map(|&(_, why)| why)
+    }
+
+    fn switches_rules(&self) -> bool {
+        !self.setup.declared.keeps_rules
     }
 
     fn rescheduled(

@@ -123,6 +123,10 @@ impl Faults {
         self.0[fault as usize] != NEVER
     }
 
+    pub fn has_named(&self, name: &str) -> bool {
+        NAMED.iter().any(|&(fault, known)| known == name && self.has(fault))
+    }
+
     #[inline]
     pub fn limit(&self, fault: Fault) -> Limit {
         self.0[fault as usize]

@@ -1,7 +1,11 @@
 //! What nodes in another process need: they tell at run time what a type tells by its constants.
 
+use crate::checks::FREE;
 use crate::setup::{Role, Wording};
+use crate::world::World;
 use crate::{Action, Io, Node, Nodes};
+use highwater_invariants::PropertyId;
+use std::any::Any;
 use std::ops::RangeInclusive;
 
 /// The description of such nodes.
@@ -22,7 +26,25 @@ pub struct Hosted {
     pub is_zero_ambiguous: bool,
     /// Phrases of advice about Rust, each with its replacement.
     pub wording: Wording,
+    /// Whether a running node ignores a change of its rules.
+    pub keeps_rules: bool,
+    /// The coverage features of a node's last step, as digests.
+    pub features: Option<Features>,
+    /// The features that reports count as situations, each with its name; at most 32.
+    pub situations: Vec<(u64, &'static str)>,
+    /// The invariants that the nodes check themselves: names and statements.
+    pub invariants: Vec<(&'static str, &'static str)>,
+    /// The names of the faults that the nodes cannot simulate, each with the reason.
+    pub refused_faults: Vec<(&'static str, &'static str)>,
+    /// Whether reports count offsets from 0.
+    pub counts_from_zero: bool,
 }
+
+type Features = fn(&dyn Any) -> &[u64];
+
+/// The description of nodes in this process.
+pub(crate) static NOT_HOSTED: std::sync::LazyLock<Hosted> =
+    std::sync::LazyLock::new(Hosted::default);
 
 impl Hosted {
     /// Applies the description to a model that is otherwise complete.
@@ -36,8 +58,26 @@ impl Hosted {
             (log.epoch, log.is_zero_ambiguous) =
                 (self.epoch.unwrap_or(log.epoch), self.is_zero_ambiguous);
         }
-        setup.lengths = self.lengths.unwrap_or(N::LENGTHS);
+        setup.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
         (setup.seeds, setup.hosted) = (self.seeds, Some(self.wording));
+        // A process has one program.
+        setup.declared = Box::leak(Box::new(self));
+    }
+
+    #[inline]
+    pub(crate) fn features_of<'w>(&self, world: &'w World, place: usize) -> &'w [u64] {
+        self.features.and_then(|of| world.hosts[place].process.node().map(of)).unwrap_or_default()
+    }
+
+    pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
+        let numbered = (FREE..).zip(&self.invariants);
+        numbered.map(|(number, &(name, statement))| PropertyId::new(number, name, statement))
+    }
+
+    /// Reports that the node has checked one of [`Hosted::invariants`], and how it is violated, if it is.
+    pub fn check<N: Node>(io: &mut Io<'_, N>, name: &str, violation: Option<&str>) {
+        let invariant = io.context.setup.declared.properties().find(|it| it.name() == name);
+        io.context.effects.checks.extend(invariant.map(|it| (it, violation.map(str::to_owned))));
     }
 
     /// The content of the node's disk.

@@ -120,6 +120,7 @@ impl<N: Node> Nodes<N> {
             seeds: if replica.is_replayed { u32::MAX } else { 0 },
             lengths: N::LENGTHS,
             hosted: None,
+            declared: &crate::hosted::NOT_HOSTED,
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
         Self { config: Arc::new(config), setup, factories }

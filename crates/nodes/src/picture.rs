@@ -15,7 +15,7 @@ pub(crate) const LEGEND: Legend = Legend { group: "ISR", committed: "", marks: &
 
 const COMMITTED: Mark = Mark {
     name: "HW",
-    meaning: "the last offset that the node knows to be committed",
+    meaning: "the number of entries that the node knows to be committed",
     is_usually_the_end: false,
 };
 

@@ -66,6 +66,8 @@ pub(crate) struct Setup {
     pub lengths: RangeInclusive<u32>,
     /// For nodes in another process: [`Hosted::wording`](crate::Hosted::wording).
     pub hosted: Option<Wording>,
+    /// What else such nodes have declared.
+    pub declared: &'static crate::Hosted,
 }
 
 pub(crate) type Wording = &'static [(&'static str, &'static str)];

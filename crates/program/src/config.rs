@@ -5,7 +5,7 @@ use crate::json::Opaque;
 use crate::program::{Question, program};
 use highwater_base::text::lasting;
 use highwater_engine::machine::Declared;
-use highwater_engine::model::{Parameter, Rule, Scope};
+use highwater_engine::model::{KNOWN_BUGS, Parameter, Rule, Scope};
 use highwater_engine::symmetry::digest;
 use serde_json::Value as Json;
 
@@ -72,8 +72,18 @@ fn with() -> Parameter<Config> {
         enabled.collect::<Vec<_>>().join(",").into()
     };
     let set = move |it: &mut Config, value: &Json| {
-        let names: Vec<_> =
+        let mut names: Vec<_> =
             value.as_str().ok_or("give names of rules")?.split_terminator(',').collect();
+        let rules = Config::declared_rules();
+        if rules.iter().any(Rule::is_workaround)
+            && rules.iter().all(|it| it.name() != KNOWN_BUGS)
+            && names.contains(&KNOWN_BUGS)
+        {
+            names.retain(|&it| it != KNOWN_BUGS);
+            names.extend(
+                rules.iter().filter(|it| it.is_workaround()).map(|it| -> &str { it.name() }),
+            );
+        }
         let is_rule =
             |name| program().hello.rules.iter().any(|it| it.name.0.replace('_', "-") == name);
         if let Some(other) = names.iter().find(|&&it| !is_rule(it)) {
@@ -82,15 +92,22 @@ fn with() -> Parameter<Config> {
         optional().for_each(|(key, name)| it.set(key, names.contains(&&*name).into()));
         Ok(())
     };
-    Parameter::new("with", "Enable these rules, which are usually off", get, set).usually("")
+    Parameter::new(
+        "with",
+        "Enable these rules, which are usually off; known-bugs stands for all workarounds",
+        get,
+        set,
+    )
+    .usually("")
 }
 
-fn rule(&hello::Rule { name, help, off, workaround }: &hello::Rule) -> Rule<Config> {
+fn rule(&hello::Rule { name, help, off, workaround, was_on }: &hello::Rule) -> Rule<Config> {
     let switch = |is_on: bool| move |it: &mut Config| it.set(name.0, is_on.into());
     let is_on = move |it: &Config| it.get(name.0).as_bool();
     Rule::of(lasting(name.0.replace('_', "-")), help.0, is_on, switch(false))
         .enabled_by(switch(true))
         .workaround(workaround.unwrap_or(off))
+        .optional(off, off && was_on)
 }
 
 fn parameter(option: &'static Setting) -> Parameter<Config> {

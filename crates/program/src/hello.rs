@@ -45,6 +45,26 @@ pub(crate) struct Hello {
     pub epoch: Option<Text>,
     #[serde(default)]
     pub calls: Calls,
+    /// Whether an instance takes a changed `config` with any step.
+    #[serde(default)]
+    pub rereads_config: bool,
+    /// The features that reports count.
+    #[serde(default)]
+    pub situations: Vec<Text>,
+    /// The invariants that the nodes check themselves.
+    #[serde(default)]
+    pub invariants: Vec<Invariant>,
+    #[serde(default)]
+    pub refused_faults: BTreeMap<String, Text>,
+    #[serde(default)]
+    pub counts_from_zero: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Invariant {
+    pub name: Name,
+    pub help: Text,
 }
 
 #[derive(Default, Deserialize)]
@@ -74,6 +94,9 @@ pub(crate) struct Rule {
     pub off: bool,
     /// Whether it only hides a known bug or states an assumption; by default, whether it is off.
     pub workaround: Option<bool>,
+    /// Whether an earlier version of the program had it on, so that its scenarios do not name it.
+    #[serde(default)]
+    pub was_on: bool,
 }
 
 /// An option: a number from `min` to `max`, or a text.

@@ -6,9 +6,10 @@ use crate::hello::{Calls, Claim, Hello, Role};
 use crate::json::Text;
 use crate::node::{Disk, Remote};
 use crate::program::{Question, program};
+use crate::reply::feature;
 use highwater_base::panics::caught;
 use highwater_base::text::lasting;
-use highwater_engine::model::Model;
+use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{Action, Hosted, Limit, Nodes, Value};
 
@@ -44,7 +45,18 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.lengths = hello.steps.map(|[min, max]| min..=max);
     hosted.epoch = hello.epoch.map(|it| it.0);
     hosted.wording = wording(&hello.calls).leak();
+    hosted.keeps_rules = !hello.reports_state && !hello.rereads_config;
+    hosted.features = Some(Remote::features);
+    hosted.counts_from_zero = hello.counts_from_zero;
+    hosted.situations = hello.situations.iter().map(|it| (feature(it.0), it.0)).collect();
+    hosted.invariants = hello.invariants.iter().map(|it| (it.name.0, it.help.0)).collect();
+    let refused = hello.refused_faults.iter();
+    hosted.refused_faults = refused.map(|(name, why)| (lasting(name.clone()), why.0)).collect();
     hosted.describe(&mut model);
+    let mut names = std::collections::BTreeSet::new();
+    if let Some(twice) = model.properties().iter().find(|it| !names.insert(it.name())) {
+        return Err(format!("invariants: the name {} is taken", twice.name()));
+    }
     if let Some(faults) = &hello.faults {
         for parameter in Nodes::parameters().iter().filter(|it| it.name() == "faults") {
             parameter.set_text(&mut model, faults).map_err(|why| format!("faults: {why}"))?;
@@ -58,6 +70,11 @@ fn check(hello: &Hello) -> Result<(), String> {
     let actions = hello.controller.iter().chain([&hello.replica]).flat_map(|role| &role.actions);
     let is_option = |name| hello.options.iter().any(|it| it.name == name);
     let demands = [
+        (hello.invariants.len() <= 32, "invariants: give at most 32"),
+        (
+            hello.situations.len() <= 32 && hello.situations.iter().all(|it| !it.0.contains('.')),
+            "situations: give at most 32, without a dot in their names",
+        ),
         ((1..=8).contains(&hello.nodes), "nodes: give 1 to 8"),
         (
             hello.fewest_nodes.is_none_or(|it| (1..=hello.nodes).contains(&it)),

@@ -111,6 +111,8 @@ pub(crate) struct Remote {
     state: Option<Opaque>,
     last: Option<Arc<Link>>,
     view: Arc<View>,
+    /// The answer to its last step, if that has features.
+    featured: Option<Arc<Reply>>,
     /// The configuration that its instance knows.
     config: Option<Opaque>,
 }
@@ -132,12 +134,22 @@ impl fmt::Debug for Remote {
 }
 
 impl Remote {
+    /// The coverage features of a node's last step.
+    pub fn features(node: &dyn std::any::Any) -> &[u64] {
+        node.downcast_ref::<Self>()
+            .and_then(|it| it.featured.as_ref())
+            .map_or(&[], |it| &it.features)
+    }
+
     fn step(&mut self, input: Input, io: &mut Io<'_, Self>) {
         let (id, is_start) = (io.id(), matches!(input, Input::Start(_)));
         let (Program { hello, form, .. }, config) = (program(), &io.config().json);
         let has_instance = form.has_instance();
         // The search for the step that a rule would have changed enables it in the middle of a run.
-        let is_new = self.config.as_ref().is_none_or(|known| hello.live_objects && known != config);
+        let is_new = self
+            .config
+            .as_ref()
+            .is_none_or(|known| (hello.live_objects || hello.rereads_config) && known != config);
         if is_new && has_instance {
             self.config = Some(config.clone());
         }
@@ -175,6 +187,7 @@ impl Remote {
             }
         }
         self.state.clone_from(&reply.state);
+        self.featured = (!reply.features.is_empty()).then(|| Arc::clone(&reply));
         if *form != Form::State {
             let link = Link { before: self.last.take(), key: path, step: Box::new(step), reply };
             self.last = Some(Arc::new(link));
@@ -206,6 +219,12 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
     let of_effect = |effect: &Effect| match effect {
         Effect::Choose(_) if !controller.unwrap_or(&hello.replica).chooses => {
             Some("choose: the node must declare `chooses`")
+        }
+        Effect::Check { .. } if is_start => Some("check: a start cannot have it; answer `failed`"),
+        Effect::Check { invariant, .. }
+            if hello.invariants.iter().all(|it| it.name != *invariant) =>
+        {
+            Some("check: it must name one of the declared `invariants`")
         }
         Effect::Save { file: None, .. } if files.is_some() => {
             Some("save: it must name one of the declared `files`")
@@ -258,6 +277,9 @@ fn perform(effect: &Effect, io: &mut Io<'_, Remote>) {
             }
         }
         Effect::Stop => io.stop(),
+        Effect::Check { invariant, ref violated } => {
+            Hosted::check(io, invariant.0, violated.as_deref());
+        }
         Effect::Choose(options) => _ = io.choose(0..options),
         Effect::Acknowledge(value) => io.answer(Request::Write(value.0), Answer::Done),
         Effect::RefuseWrite(value) => io.answer(Request::Write(value.0), Answer::Refused),

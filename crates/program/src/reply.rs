@@ -17,6 +17,9 @@ pub(crate) struct Reply {
     #[serde(deserialize_with = "shared_view")]
     pub view: Option<Arc<View>>,
     pub state: Option<Opaque>,
+    /// The coverage features of the step, as digests.
+    #[serde(deserialize_with = "features")]
+    pub features: Vec<u64>,
     /// An exception or a failed assertion, and its place.
     pub failed: Option<String>,
     pub at: Option<String>,
@@ -30,6 +33,14 @@ pub(crate) struct Reply {
     /// The answer as it came, to compare it with a later one.
     #[serde(skip)]
     pub line: Box<str>,
+}
+
+pub(crate) fn feature(name: &str) -> u64 {
+    highwater_engine::symmetry::digest(&name) as u64
+}
+
+fn features<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u64>, D::Error> {
+    Vec::<String>::deserialize(from).map(|all| all.iter().map(|it| feature(it)).collect())
 }
 
 fn shared_view<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Arc<View>>, D::Error> {
@@ -58,6 +69,10 @@ pub(crate) enum Effect {
     },
     Stop,
     Choose(u16),
+    Check {
+        invariant: Name,
+        violated: Option<String>,
+    },
     Acknowledge(ValueNumber),
     RefuseWrite(ValueNumber),
     RefuseRead(Read),

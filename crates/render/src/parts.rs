@@ -101,7 +101,7 @@ pub struct RemedyPicture {
     /// Names and statements of the rules.
     pub rules: Vec<(String, String)>,
     /// The index in `steps` of the step that does the harm: the rules prevent the violation if enabled before this
-    /// step, and not if enabled after it. Null if they help even after the last operation.
+    /// step, and not if enabled after it. Null if they help even after the last operation; 0 if the step is unknown.
     pub step: Option<usize>,
     /// How that step would differ with the rules enabled, as text.
     pub instead: Vec<String>,

@@ -55,7 +55,7 @@ impl Picture {
         if rules.is_empty() {
             rules.push((remedy.model.title(), String::new()));
         }
-        let instead = remedy.harm.map_or(Vec::new(), |harm| {
+        let instead = remedy.harm.filter(|&harm| harm > 0).map_or(Vec::new(), |harm| {
             let first = file.scenario.operations[..harm].to_vec();
             let first = ScenarioFile::new(file.scenario.with(first));
             let other = caught(|| Self::switching_rules(&first, harm, &remedy.model));

@@ -116,9 +116,11 @@ impl Picture {
         let mut text = String::new();
         for RemedyPicture { rules, step, instead } in &self.remedies {
             let names: Vec<_> = rules.iter().map(|(name, _)| name.as_str()).collect();
-            let when = step.map_or("even after the last operation".into(), |step| {
-                format!("before operation {step}")
-            });
+            let when = match step {
+                None => "even after the last operation".into(),
+                Some(0) => "from the start".into(),
+                Some(step) => format!("before operation {step}"),
+            };
             let names = names.join(" and ");
             text.push_str(&format!("\nPREVENTED BY {names}, if enabled {when}\n"));
             let says = rules.iter().filter(|(_, says)| !says.is_empty());

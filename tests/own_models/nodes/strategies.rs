@@ -61,7 +61,7 @@ fn a_lineage_begins_where_a_round_does() {
 }
 
 #[test]
-fn guided_runs_continue_earlier_ones() {
+fn guided_runs_continue_earlier_ones_and_reach_more() {
     let model = raft::model();
     let guided = usual(&model, "guided");
     let first: Vec<_> =
@@ -72,6 +72,14 @@ fn guided_runs_continue_earlier_ones() {
     };
     // Some begin anew, and some have a shorter prefix.
     assert!((512..612).filter(continues).count() > 5);
+    // Guided runs are shorter, so these have about as many checked steps.
+    let states = |profile, runs| {
+        let options = SequenceOptions { operations: 20..=60, ..Default::default() };
+        let results = search(&model, &source(&model, profile, options), 0..runs, Stop::AtEnd);
+        results.tally.seen.behaviours().unwrap()
+    };
+    let (guided, unguided) = (states("guided", 8000), states("scenes", 5000));
+    assert!(guided > unguided, "{guided} against {unguided}");
 }
 
 #[test]

@@ -160,12 +160,17 @@ fn parse_omitting(
 ) -> Result<AnyScenario, Failed> {
     let whole = ScenarioFile::parse(model, path, bytes);
     let Ok(Value::Object(mut fields)) = text_of(path, bytes)?.parse() else { return Ok(whole?) };
+    // A rule that the unchanged protocol lacks stays off.
+    let mut optional = fields.get("without").and_then(Value::as_array).cloned().unwrap_or_default();
+    optional
+        .retain(|name| model.own_rules().iter().any(|it| it.is_optional() && name == it.name()));
     for name in omitted.iter().filter(|&&name| name != VARIANT || variant_of(model).is_some()) {
         fields.remove(*name);
         if let Some(Value::Object(parameters)) = fields.get_mut("parameters") {
             parameters.remove(*name);
         }
     }
+    fields.extend((!optional.is_empty()).then(|| ("without".into(), optional.into())));
     let parsed = ScenarioFile::parse(model, path, Value::Object(fields).to_string().as_bytes());
     // Only the file itself has the places that an error should name.
     parsed.map_err(|error| whole.err().unwrap_or(error).into())

@@ -260,6 +260,12 @@ pub trait Checked: Model {
             && continuation::can_violate(self, &(state.clone(), ghost.clone()), property)
     }
 
+    /// Whether a rule takes effect if it is enabled in the middle of a run.
+    #[doc(hidden)]
+    fn switches_rules(&self) -> bool {
+        true
+    }
+
     /// Whether [`Checked::can_violate`] searches at all.
     #[doc(hidden)]
     fn searches_continuations(&self) -> bool {

@@ -1,6 +1,6 @@
 //! Configuring a model by names: for command lines and files.
 
-use crate::model::{BadParameter, Model, Parameter, Rule};
+use crate::model::{BadParameter, KNOWN_BUGS, Model, Parameter, Rule};
 use highwater_base::text::expected;
 
 /// Checks that every parameter has a valid value.
@@ -18,6 +18,20 @@ pub fn check_parameters<M: Model>(model: &mut M) -> Result<(), BadParameter> {
 pub fn rules_off<M: Model>(model: &M) -> Vec<&'static str> {
     let off = model.own_rules().into_iter().filter(|rule| rule.is_on(model) == Some(false));
     off.map(|rule| rule.name()).collect()
+}
+
+/// The rules that differ from the unchanged protocol, as the end of a title.
+pub(super) fn unusual_rules<M: Model>(model: &M) -> String {
+    let rules = model.own_rules();
+    let workarounds = || rules.iter().filter(|it| it.is_workaround() && it.is_optional());
+    let has_all =
+        workarounds().count() > 1 && workarounds().all(|it| it.is_on(model) == Some(true));
+    let unusual = rules.iter().filter_map(|it| match (it.is_optional(), it.is_on(model)?) {
+        (false, false) => Some(format!(" without {}", it.name())),
+        (true, true) if !(has_all && it.is_workaround()) => Some(format!(" with {}", it.name())),
+        _ => None,
+    });
+    has_all.then(|| format!(" with {KNOWN_BUGS}")).into_iter().chain(unusual).collect()
 }
 
 /// The enabled rules.
@@ -78,6 +92,10 @@ pub fn without<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
 pub fn with_rule<M: Model>(model: &M, name: &str) -> Result<M, BadParameter> {
     let (rules, title) = (model.own_rules(), model.title());
     let Some(rule) = rules.iter().find(|rule| rule.name() == name) else {
+        if name == KNOWN_BUGS && rules.iter().any(Rule::is_workaround) {
+            let mut workarounds = rules.iter().filter(|it| it.is_workaround());
+            return workarounds.try_fold(model.clone(), |model, it| with_rule(&model, it.name()));
+        }
         let expected = expected(name, rules.iter().map(Rule::name));
         return Err(BadParameter::new(name, format!("{title} has no rule {name:?}; {expected}")));
     };

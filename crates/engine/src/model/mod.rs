@@ -72,7 +72,7 @@ pub use outcome::Outcome;
 #[doc(hidden)]
 pub use outcome::notable_answer;
 pub use parameter::{BadParameter, Parameter, Scope};
-pub use rule::Rule;
+pub use rule::{KNOWN_BUGS, Rule};
 #[doc(hidden)]
 pub use starts::starts_of;
 
@@ -177,8 +177,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
 
     /// The model's name and its disabled rules.
     fn title(&self) -> String {
-        let off: String = rules_off(self).iter().map(|rule| format!(" without {rule}")).collect();
-        format!("{}{off}", self.name())
+        format!("{}{}", self.name(), configure::unusual_rules(self))
     }
 
     /// This configuration with the rules of `other`. Other parameters are kept.

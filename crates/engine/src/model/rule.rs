@@ -2,6 +2,10 @@
 
 use std::fmt;
 
+/// The name that stands for all [workarounds](Rule::workaround) of a model.
+#[doc(hidden)]
+pub const KNOWN_BUGS: &str = "known-bugs";
+
 /// Whether a rule is enabled; `None` if a configuration does not have it.
 type IsOn<M> = dyn Fn(&M) -> Option<bool> + Send + Sync;
 
@@ -13,6 +17,9 @@ pub struct Rule<M> {
     statement: &'static str,
     note: String,
     is_workaround: bool,
+    is_optional: bool,
+    /// Whether it is on in a scenario that does not name it, although it is optional.
+    pub(crate) is_on_in_files: bool,
     is_on: Box<IsOn<M>>,
     switch_off: Box<Switch<M>>,
     /// Not every rule can be enabled.
@@ -49,6 +56,8 @@ impl<M> Rule<M> {
             statement,
             note: String::new(),
             is_workaround: false,
+            is_optional: false,
+            is_on_in_files: false,
             is_on,
             switch_off,
             switch_on: None,
@@ -70,7 +79,17 @@ impl<M> Rule<M> {
     where
         M: 'static,
     {
-        let Self { name, statement, note, is_workaround, is_on, switch_off, switch_on } = self;
+        let Self {
+            name,
+            statement,
+            note,
+            is_workaround,
+            is_optional,
+            is_on_in_files,
+            is_on,
+            switch_off,
+            switch_on,
+        } = self;
         let through = |switch: Box<Switch<M>>| -> Box<Switch<A>> {
             Box::new(move |it| switch(model_mut(it)))
         };
@@ -80,6 +99,8 @@ impl<M> Rule<M> {
             statement,
             note,
             is_workaround,
+            is_optional,
+            is_on_in_files,
             is_on,
             switch_off: through(switch_off),
             switch_on: switch_on.map(through),
@@ -102,6 +123,18 @@ impl<M> Rule<M> {
     /// Whether it is a [workaround](Rule::workaround).
     pub fn is_workaround(&self) -> bool {
         self.is_workaround
+    }
+
+    /// Marks a rule that the unchanged protocol lacks. A title names it if it is on.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn optional(self, is_optional: bool, is_on_in_files: bool) -> Self {
+        Self { is_optional, is_on_in_files, ..self }
+    }
+
+    #[doc(hidden)]
+    pub fn is_optional(&self) -> bool {
+        self.is_optional
     }
 
     /// Its name.
@@ -135,7 +168,7 @@ impl<M> Rule<M> {
     }
 
     /// The model with the rule enabled, if it can be.
-    pub(super) fn enabled_in(&self, mut model: M) -> M {
+    pub(crate) fn enabled_in(&self, mut model: M) -> M {
         if let Some(switch_on) = &self.switch_on {
             switch_on(&mut model);
         }

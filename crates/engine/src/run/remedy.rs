@@ -19,7 +19,7 @@ pub struct Remedy<M> {
     pub rules: Vec<(&'static str, &'static str)>,
     /// The harmful operation, from 1: if these rules are enabled before it, there is no violation; if they are enabled
     /// only after it, there is one, in this run or in a continuation. `None` if they help even after the last
-    /// operation.
+    /// operation, and 0 if the model can only have them from the start.
     pub harm: Option<usize>,
 }
 
@@ -125,6 +125,9 @@ impl<M: Checked> Case<'_, M> {
 
     /// The last operation before which switching to `model` prevents the violation. Switching at the start does.
     fn harm(&self, model: &M, failure: &Failure) -> Option<usize> {
+        if !model.switches_rules() {
+            return Some(0);
+        }
         if failure.phase != Phase::Operations && self.is_prevented(model, failure.operation) {
             return None;
         }

@@ -252,6 +252,9 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
         );
         return Err((inside.then(unknown.as_str()), reason));
     }
+    for rule in model.own_rules().iter().filter(|it| it.is_on_in_files) {
+        *model = rule.enabled_in(model.clone());
+    }
     let off = fields.list("without")?.unwrap_or_default();
     for (index, rule) in off.iter().enumerate() {
         let path = || fields.path("without").at(index);

@@ -178,12 +178,20 @@ pub(super) struct Runner<M: Checked> {
     pub(super) recorder: Recorder,
     /// Number of operations of this sequence that the tally has. A run that is repeated after a panic skips them.
     counted: usize,
+    pub(super) skips_later_phases: bool,
 }
 
 impl<M: Checked> Runner<M> {
     pub(super) fn new(job: &Job) -> Self {
         let (buffer, recorder) = Default::default();
-        Self { job: *job, batch: Batch::new::<M>(), buffer, recorder, counted: 0 }
+        Self {
+            job: *job,
+            batch: Batch::new::<M>(),
+            buffer,
+            recorder,
+            counted: 0,
+            skips_later_phases: false,
+        }
     }
 
     /// Checks the result of [`drawn`]. Returns its operations, or `None` if the model breaks its contract.
@@ -235,7 +243,7 @@ impl<M: Checked> Runner<M> {
         is_careful: bool,
         mut step: impl FnMut(&mut Run<'_, M>) -> Option<(Kind, Outcome<M::Answer>)>,
     ) {
-        let Self { job, batch: Batch { tally, groups, .. }, buffer, recorder, counted } = self;
+        let Self { job, batch: Batch { tally, groups, .. }, buffer, recorder, counted, .. } = self;
         recorder.begin(sequence, job.selection);
         let mut run = Run::new(model, start, job.selection).within(buffer);
         run.watch_for_panics(is_careful);
@@ -259,7 +267,9 @@ impl<M: Checked> Runner<M> {
             }
         }
         let branches = M::reached(run.state());
-        run.finish();
+        if !self.skips_later_phases {
+            run.finish();
+        }
         run.count(&mut tally.counted);
         let verdict = run.leave(buffer);
         tally.count_sequence(&verdict, branches);

@@ -6,6 +6,7 @@ use crate::search::batch::{Runner, drawn};
 use crate::search::{Batch, Job, Source};
 use highwater_base::dice::Dice;
 use highwater_base::stop;
+use highwater_types::Selection;
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -32,6 +33,12 @@ pub trait Guide<M: Model>: Sync {
 
     /// [`Source::is_slow`].
     fn is_slow(&self) -> bool {
+        false
+    }
+
+    /// Whether a search ends this sequence after its last operation, without quiescence and recovery.
+    #[doc(hidden)]
+    fn skips_later_phases(&self, _index: u64, _selection: Selection) -> bool {
         false
     }
 
@@ -91,11 +98,14 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
     where
         M: Checked,
     {
-        let is_real = !self.0.model(&mut Dice::new(0, 0)).facts().identity_is_complete;
+        let any = self.0.model(&mut Dice::new(0, 0));
+        let is_real = !any.facts().identity_is_complete;
         let mut runner = Runner::new(&Job { check_determinism: true, ..*job });
+        runner.batch.tally.counted.resize(any.run_facts().counted.len().max(M::counted().len()), 0);
         for sequence in range.take_while(|_| !stop::is_requested()) {
             let ancestor = self.0.ancestor(job.seed, sequence);
             runner.recorder.is_dependent = ancestor.is_some();
+            runner.skips_later_phases = self.0.skips_later_phases(sequence, job.selection);
             if job.check_determinism || is_real && sequence < REPEATED {
                 let drawn = drawn(self, job.seed, sequence, Vec::new());
                 if runner.check_drawn(sequence, drawn).is_none() {

@@ -40,10 +40,12 @@ pub(crate) struct Checks {
     /// `None` if `committed-values` is not checked, or is violated.
     commits: Option<Commits>,
     checks_recovery: bool,
+    /// The selected invariants, without those that a program has reported as violated.
+    selection: Selection,
     situations: Option<Box<Situations>>,
 }
 
-clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, situations });
+clone_in_place!(Checks: copied {} cloned { log, clients, commits, checks_recovery, selection, situations });
 
 impl Checks {
     pub fn new(
@@ -53,7 +55,8 @@ impl Checks {
         findings: &mut Findings,
     ) -> Self {
         let selection = selection.and(stated::selection(&simulator));
-        let of_log = selection.without(LINEARIZABLE).without(COMMITTED_VALUES);
+        let others = simulator.declared.properties().chain([LINEARIZABLE, COMMITTED_VALUES]);
+        let of_log = others.fold(selection, Selection::without);
         let log = (simulator.log.is_some() && !selection.is_empty()).then(|| {
             restated(findings, |findings| {
                 Box::new(LogWatch::new(simulator, world, of_log, findings))
@@ -63,7 +66,7 @@ impl Checks {
         let commits = selection.contains(COMMITTED_VALUES).then(Commits::default);
         let checks_recovery = selection.contains(RECOVERY);
         let situations = simulator.counts_situations.then(Box::default);
-        let mut checks = Self { log, clients, commits, checks_recovery, situations };
+        let mut checks = Self { log, clients, commits, checks_recovery, selection, situations };
         checks.check_commits(simulator, findings);
         checks
     }
@@ -97,6 +100,15 @@ impl Checks {
                 self.log.as_deref().map(LogWatch::logs),
             );
         }
+        for &(property, ref violation) in &effects.checks {
+            findings.tested[property.index()] += u64::from(self.selection.contains(property));
+            if let Some(words) = violation.clone().filter(|_| self.selection.contains(property)) {
+                self.selection = self.selection.without(property);
+                findings
+                    .violations
+                    .push(Violation { property, evidence: Evidence::told("reported", words) });
+            }
+        }
         let request = match *step {
             Step::Write { value, .. } => Some(Request::Write(value)),
             Step::Read { read, .. } => Some(Request::Read(read)),
@@ -128,7 +140,10 @@ impl Checks {
         while let Some(commit) = log.take_commit() {
             findings.tested[COMMITTED_VALUES.index()] += u64::from(commits.is_some());
             check(commits, COMMITTED_VALUES, findings, |it| {
-                it.commit(commit, || log.earlier(commit))
+                let place = |offset| offset - usize::from(simulator.declared.counts_from_zero);
+                it.commit(commits::Commit { offset: place(commit.offset), ..commit }, || {
+                    log.earlier(commit).map(place)
+                })
             });
             // Without that invariant, the log is no sequence of the clients' values.
             if !simulator.excepts(COMMITTED_VALUES) {

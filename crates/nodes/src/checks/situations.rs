@@ -6,6 +6,7 @@ use crate::setup::Setup;
 use crate::standing::{Standing, Standings};
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step};
+use highwater_base::text::lasting;
 use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::collections::BTreeMap;
@@ -89,9 +90,13 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
 /// The counters of a model.
 pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
     // The engines need static lists. There are fewer than 200 different ones.
-    static LISTS: Mutex<BTreeMap<u32, &[&str]>> = Mutex::new(BTreeMap::new());
-    let list = || &*numbers(simulator).map(|number| SITUATIONS[number]).collect::<Vec<_>>().leak();
-    let key = numbers(simulator).map(|number| 1 << number).sum();
+    static LISTS: Mutex<BTreeMap<(u32, usize), &[&str]>> = Mutex::new(BTreeMap::new());
+    let own = simulator.declared.situations.iter();
+    let key = (numbers(simulator).map(|number| 1 << number).sum(), own.len());
+    let own = own.map(|(_, name)| lasting(format!("situations.{name}")));
+    let list = || {
+        &*numbers(simulator).map(|number| SITUATIONS[number]).chain(own).collect::<Vec<_>>().leak()
+    };
     LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
 }
 
@@ -100,6 +105,8 @@ pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
 pub(crate) struct Situations {
     /// A bit for each.
     reached: u32,
+    /// The same for a program's own situations.
+    own: u32,
     /// The current abstract state.
     pub state: u64,
     /// Whether recovery has begun, which is not counted.
@@ -118,8 +125,11 @@ pub(crate) struct Situations {
 
 impl Situations {
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
-        for (bit, count) in numbers(simulator).zip(counts) {
-            *count += u64::from(self.reached >> bit & 1);
+        let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
+        for (bits, count) in
+            numbers(simulator).map(|bit| self.reached >> bit).chain(own).zip(counts)
+        {
+            *count += u64::from(bits & 1);
         }
     }
 
@@ -163,6 +173,10 @@ impl Situations {
             return;
         }
         self.note_claimed(step, effects);
+        for (bit, (feature, _)) in setup.declared.situations.iter().enumerate() {
+            let has = |node| setup.declared.features_of(world, setup.place(node)).contains(feature);
+            self.own |= u32::from(step.node().is_some_and(has)) << bit;
+        }
         self.reach(
             Situation::MinutePasses,
             world.shared.clocks.as_ref().is_some_and(|it| it.elapsed_ticks() >= 60_000),

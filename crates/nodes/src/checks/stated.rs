@@ -4,7 +4,7 @@ use crate::log_view::value_in;
 use crate::picture::with_own_epochs;
 use crate::setup::{Part, Setup};
 use crate::{Id, Value};
-use highwater_invariants::{Entry, KeyId, Names, NodeId, PropertyId, Selection, ValueId};
+use highwater_invariants::{Entry, KeyId, Names, NodeId, Offset, PropertyId, Selection, ValueId};
 
 const fn stated(invariant: PropertyId, statement: &'static str) -> PropertyId {
     PropertyId::new(invariant.index(), invariant.name(), statement)
@@ -115,7 +115,9 @@ fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static
 }
 
 pub(crate) fn properties(setup: &Setup) -> impl Iterator<Item = PropertyId> {
-    asked_for(setup).filter_map(|(invariant, why_not)| why_not.is_none().then_some(invariant))
+    asked_for(setup)
+        .filter_map(|(invariant, why_not)| why_not.is_none().then_some(invariant))
+        .chain(setup.declared.properties())
 }
 
 pub(super) fn selection(setup: &Setup) -> Selection {
@@ -157,6 +159,10 @@ impl Names for Spelling<'_> {
 
     fn value(&self, value: ValueId) -> String {
         Value::new(value.index()).to_string()
+    }
+
+    fn place(&self, offset: Offset) -> String {
+        offset.0.saturating_sub(self.setup.declared.counts_from_zero.into()).to_string()
     }
 
     fn entry(&self, entry: Entry) -> String {

@@ -30,6 +30,8 @@ struct Entry {
     hits: u32,
     /// The last sequence that has reached it.
     latest: u64,
+    /// Number of runs that have continued from it.
+    uses: u32,
 }
 
 impl Corpus {
@@ -38,7 +40,7 @@ impl Corpus {
         let entries = &mut self.entries[feature.family()];
         let index = *self.indices.entry(feature).or_insert(entries.len() as u32);
         let Some(entry) = entries.get_mut(index as usize) else {
-            return entries.push(Entry { run, hits: 1, latest: sequence });
+            return entries.push(Entry { run, hits: 1, latest: sequence, uses: 0 });
         };
         entry.hits += u32::from(std::mem::replace(&mut entry.latest, sequence) != sequence);
         if steps < entry.run.until {
@@ -55,12 +57,19 @@ impl Corpus {
         for (weight, entries) in weights.iter_mut().zip(&self.entries) {
             *weight *= u32::from(!entries.is_empty());
         }
-        let entries = &mut self.entries[weighted(rng, &weights)?];
+        let family = weighted(rng, &weights)?;
+        // Many runs pass through the window of a race, but only those that begin in it try all that can happen there.
+        let takes_turns = family == Family::Reported as usize && rng.chance(3, 4);
+        let entries = &mut self.entries[family];
         let candidates = (0..CANDIDATES).map(|_| rng.below(entries.len() as u32) as usize);
         // The offsets keep one hit or one step from making a great difference.
-        let cost = |it: &Entry| (u64::from(it.hits) + 2) * (u64::from(it.run.until) + 4);
+        let cost = |it: &Entry| {
+            (u64::from(if takes_turns { it.uses } else { it.hits }) + 2)
+                * (u64::from(it.run.until) + 4)
+        };
         let best = candidates.min_by_key(|&index| cost(&entries[index]))?;
         entries[best].hits += HITS_PER_USE;
+        entries[best].uses += 1;
         Some(entries[best].run)
     }
 }

@@ -8,7 +8,7 @@ use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
-use highwater_invariants::MAX_NODES;
+use highwater_invariants::{LeaderEpoch, MAX_NODES};
 
 /// Watches all steps of a run. Only new ones, after the prefix, have features.
 pub(super) struct Coverage<'m> {
@@ -16,6 +16,8 @@ pub(super) struct Coverage<'m> {
     standings: Standings,
     /// The nodes whose standing may be out of date.
     changed: Set<Id>,
+    /// The number of the next message, when they were last brought up to date.
+    looked: u32,
     nodes: [Watched; MAX_NODES + 1],
     /// For each link: the number of the next message when its last one arrived, and the kind of that one.
     arrived: [[(u32, u32); MAX_NODES + 1]; MAX_NODES + 1],
@@ -31,6 +33,12 @@ struct Watched {
     restarted: u32,
     advanced: u32,
     sent: u32,
+    /// No message before this one is of its latest epoch.
+    settled: u32,
+    /// The number of the first message after the last change of its role or ISR.
+    regrouped: u32,
+    /// The last epoch from which it has fallen back, and the range of its messages there.
+    forgotten: (LeaderEpoch, u32, u32),
 }
 
 #[derive(Clone, Copy)]
@@ -38,24 +46,35 @@ struct Input {
     node: Id,
     kind: u64,
     staleness: u64,
+    /// For a message: a digest of [`Family::Stale`], or 0.
+    outdated: u64,
 }
 
 impl<'m> Coverage<'m> {
     pub fn new(simulator: Simulator<'m>) -> Self {
         let (standings, nodes, arrived, input) = Default::default();
-        Self { simulator, standings, changed: simulator.all(), nodes, arrived, input }
+        Self { simulator, standings, changed: simulator.all(), looked: 0, nodes, arrived, input }
     }
 
     /// Brings the standings up to date, and returns them.
     pub fn standings(&mut self, world: &World) -> &Standings {
         for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
             let standing = Standing::of_node(self.simulator, world, node);
-            if standing.epoch != self.standings.of(node).epoch {
-                let watched = &mut self.nodes[node.index()];
+            let (before, watched) = (self.standings.of(node), &mut self.nodes[node.index()]);
+            if standing.epoch < before.epoch {
+                watched.forgotten = (before.epoch, watched.settled, watched.sent);
+            } else if standing.epoch > before.epoch {
+                watched.settled = self.looked;
+            }
+            if standing.epoch != before.epoch {
                 watched.advanced = watched.sent;
+            }
+            if (standing.leads, standing.isr) != (before.leads, before.isr) {
+                watched.regrouped = watched.sent;
             }
             self.standings.set(node, standing);
         }
+        self.looked = world.shared.wire.next_id().0 as u32;
         &self.standings
     }
 
@@ -75,6 +94,10 @@ impl<'m> Coverage<'m> {
 
     pub fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
         let (simulator, wire) = (self.simulator, &world.shared.wire);
+        // An ISR can change and change back within one scene of the prefix.
+        if simulator.is_slow() {
+            self.standings(world);
+        }
         // Without logs, a node's standing depends on the answers of others.
         if simulator.log.is_none() || world.simulation.is_some() {
             self.changed = simulator.all();
@@ -83,11 +106,11 @@ impl<'m> Coverage<'m> {
         let (Some(node), next) = (node, wire.next_id().0 as u32) else { return };
         self.changed.insert(node);
         self.nodes[node.index()].sent = next;
-        let mut staleness = 0;
+        let (mut staleness, mut outdated) = (0, 0);
         let kind = match *step {
             Step::Deliver { from, to, ref message, .. } => {
                 if is_new && let Some(found) = wire.find(from, to, message, simulator.is_fifo()) {
-                    staleness = self.staleness(found);
+                    (staleness, outdated) = (self.staleness(found), self.outdated(found));
                 }
                 self.arrived[from.index()][to.index()] = (next, message.kind());
                 message.kind().into()
@@ -99,12 +122,14 @@ impl<'m> Coverage<'m> {
         if let Step::Restart { .. } = step {
             self.nodes[node.index()].restarted = next;
         }
-        self.input = is_new.then_some(Input { node, kind, staleness });
+        self.input = is_new.then_some(Input { node, kind, staleness, outdated });
     }
 
     /// Adds the features of the last step.
     pub fn after_step(&mut self, world: &World, hits: &mut Hits) {
-        let Some(Input { node, kind: input, staleness }) = self.input.take() else { return };
+        let Some(Input { node, kind: input, staleness, outdated }) = self.input.take() else {
+            return;
+        };
         let (before, after) = (self.standings.of(node), self.standings(world).of(node));
         let (wire, shape) = (&world.shared.wire, self.shape(world, node));
         let watched = &mut self.nodes[node.index()];
@@ -113,6 +138,12 @@ impl<'m> Coverage<'m> {
         let kind = |it| u64::from(wire.content(it).kind());
         let sent = wire.newest().take_while(|it| it.id.0 >= first_sent);
         let sent = sent.fold(0, |kinds, it| kinds | 1 << (mixed(kind(it)) >> 58));
+        for &feature in self.simulator.declared.features_of(world, self.simulator.place(node)) {
+            hits.add(Family::Reported, &[input, feature]);
+        }
+        if outdated != 0 {
+            hits.add(Family::Stale, &[input, outdated, change, after.leads.into()]);
+        }
         if (reshaped, change, sent) == (0, 0, 0) || !world.runs(node) {
             return;
         }
@@ -138,12 +169,19 @@ impl<'m> Coverage<'m> {
         }
         // Real code would have to be replayed for each trial.
         if world.shared.clocks.is_some() && !simulator.replica.is_replayed {
-            add_leases(*simulator, world, standings, hits);
+            add_leases(self, world, hits);
         }
         let state = facts.coarse().state();
         for message in wire.messages() {
             let kind = wire.content(message).kind().into();
             hits.add(Family::Message, &[state, kind, self.staleness(message)]);
+            let (epoch, first, end) = self.nodes[message.from.index()].forgotten;
+            if (first..end).contains(&(message.id.0 as u32))
+                && standings.all().iter().all(|it| it.epoch < epoch)
+            {
+                let recovering = world.recovering(simulator).len() as u64;
+                hits.add(Family::Forgotten, &[state, kind, recovering]);
+            }
         }
     }
 
@@ -163,6 +201,19 @@ impl<'m> Coverage<'m> {
     fn staleness(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
         let [from, to] = [from, to].map(|node| self.nodes[node.index()]);
         bits([from.advanced, from.restarted, to.restarted].map(|first| id.0 < first.into()))
+    }
+
+    /// The changes of epoch, role and ISR at the ends of a message since it was sent; 0 if there is none. It serves
+    /// races, which need a controller.
+    fn outdated(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
+        if self.simulator.controller.is_none() {
+            return 0;
+        }
+        let [from, to] = [from, to].map(|node| self.nodes[node.index()]);
+        bits(
+            [from.advanced, from.regrouped, to.advanced, to.regrouped]
+                .map(|first| id.0 < first.into()),
+        )
     }
 
     /// Whether a message of another kind has arrived on the link since this one was sent.
@@ -212,7 +263,8 @@ fn add_voters(standings: &Standings, facts: Facts, hits: &mut Hits) {
     }
 }
 
-fn add_leases(simulator: Simulator<'_>, world: &World, standings: &Standings, hits: &mut Hits) {
+fn add_leases(coverage: &Coverage<'_>, world: &World, hits: &mut Hits) {
+    let Coverage { simulator, ref standings, ref nodes, ref arrived, .. } = *coverage;
     let Some(read) = world.shared.clients.next_read() else { return };
     for node in Id::all(simulator.nodes).filter(|&node| standings.of(node).leads) {
         let leader = standings.of(node);
@@ -224,7 +276,14 @@ fn add_leases(simulator: Simulator<'_>, world: &World, standings: &Standings, hi
             let _ = caught(|| world.clone().apply(simulator, &step, &mut effects, None));
         }
         if effects.answers.iter().any(|(_, _, answer)| *answer != Answer::Refused) {
+            // Such a follower may have forgotten its promise.
+            let has_restarted = |it: &Id| {
+                *it != node
+                    && standings.of(*it).epoch == leader.epoch
+                    && nodes[it.index()].restarted >= arrived[node.index()][it.index()].0.max(1)
+            };
             let numbers = [
+                Id::all(simulator.nodes).filter(has_restarted).count(),
                 simulator.nodes,
                 leader.voters.len(),
                 later(&|_| true),

@@ -22,20 +22,26 @@ pub(super) enum Family {
     Overtaken,
     /// The shapes of two nodes, and how their logs compare.
     Pair,
+    /// A kind of message that has arrived after an end of its link had changed its epoch, role or ISR.
+    Stale,
+    /// A feature that a program has reported, with the kind of input.
+    Reported,
+    /// A kind of message in flight from an epoch that all nodes have forgotten, with the coarse state.
+    Forgotten,
 }
 
 impl Family {
     /// How often a run continues from a feature of each family.
-    pub const WEIGHTS: [u32; 7] = [1, 2, 2, 2, 1, 1, 2];
+    pub const WEIGHTS: [u32; 10] = [1, 2, 2, 2, 1, 1, 2, 2, 6, 4];
 }
 
-/// A digest, with its family in the last three bits.
+/// A digest, with its family in the last four bits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Feature(u64);
 
 impl Feature {
     pub const fn family(self) -> usize {
-        (self.0 & 7) as usize
+        (self.0 & 15) as usize
     }
 }
 
@@ -58,6 +64,6 @@ impl Hits {
     #[inline]
     pub fn add(&mut self, family: Family, parts: &[u64]) {
         let digest = parts.iter().fold(0, |digest, part| mixed(digest ^ part));
-        self.all.push(Hit { feature: Feature(digest << 3 | family as u64), steps: self.steps });
+        self.all.push(Hit { feature: Feature(digest << 4 | family as u64), steps: self.steps });
     }
 }

@@ -81,8 +81,10 @@ impl Strategy for GuidedRun<'_> {
             if let Some(hits) = hits.take() {
                 self.coverage.after_scene(world, hits);
             }
-            let is_done =
-                is_new && self.begun >= self.script.new_scenes() && steps >= self.shortest;
+            // A race, or a commit within a lease, needs more scenes.
+            let is_long = self.scenes.is_racing || world.shared.clocks.is_some();
+            let scenes = self.script.new_scenes() << u32::from(is_long);
+            let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
             if is_done || self.scenes.is_over() {
                 break;
             }

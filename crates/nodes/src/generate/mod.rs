@@ -31,7 +31,7 @@ use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
 use highwater_engine::model::{Kind, Model, run_near, starts_of};
 use highwater_engine::search::{Guide, Guided, Profile, SequenceOptions, Sequences};
-use highwater_invariants::MAX_NODES;
+use highwater_invariants::{MAX_NODES, PropertyId, Selection};
 use highwater_sim::profiles;
 use scenes::Scenes;
 use script::Script;
@@ -79,6 +79,13 @@ impl Turn {
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
             None if options.weights.is_empty() && simulator.factories.simulation.is_none() => {
                 use Turn::{Guided, Scenes, Steps};
+                // With few runs, races from a healthy cluster find more than single steps do.
+                if simulator.is_slow() && simulator.controller.is_some() {
+                    return &[
+                        Steps, Scenes, Guided, Guided, Scenes, Guided, Guided, Scenes, Guided,
+                        Guided,
+                    ];
+                }
                 &[Steps, Scenes, Guided, Steps, Guided, Guided, Guided, Guided, Guided, Guided]
             }
             _ => &[Self::Steps],
@@ -195,7 +202,13 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     }
 
     fn is_slow(&self) -> bool {
-        self.model.setup.is_slow()
+        self.model.setup.hosted.is_some()
+    }
+
+    /// Recovery takes half of the time of real code, and guided runs resemble each other.
+    fn skips_later_phases(&self, index: u64, selection: Selection) -> bool {
+        let is_sampled = index.is_multiple_of(7) && selection.contains(PropertyId::Recovery);
+        self.model.setup.is_slow() && self.turn(index) == Turn::Guided && !is_sampled
     }
 
     fn generation_end(&self, index: u64) -> u64 {

@@ -40,6 +40,8 @@ pub(crate) struct Effects {
     /// Number of writes and syncs, and whether one has failed.
     pub disk_operations: usize,
     pub has_io_error: bool,
+    /// The invariants that a program has checked itself, each with its violation.
+    pub checks: Vec<(highwater_invariants::PropertyId, Option<String>)>,
 }
 
 impl Default for Effects {
@@ -55,6 +57,7 @@ impl Default for Effects {
             is_restart: false,
             disk_operations: 0,
             has_io_error: false,
+            checks: Vec::new(),
         }
     }
 }

@@ -123,6 +123,10 @@ forward! {
             Checked::followed(self, start, &typed::<M>(operations), index).map(|(all, missed)| (untyped::<M>(all), missed))
         }
 
+        fn switches_rules(&self) -> bool {
+            Checked::switches_rules(self)
+        }
+
         fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
             Checked::ignores_option(self, parameter)
         }

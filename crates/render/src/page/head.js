@@ -192,7 +192,9 @@ function drawRemedies({ remedies, violations }, go) {
     const when =
       step === null
         ? ', even if enabled after the last operation'
-        : [', if enabled before ', button({ class: 'link', onclick: () => go(step) }, `step ${step}`)];
+        : step === 0
+          ? ', if enabled from the start'
+          : [', if enabled before ', button({ class: 'link', onclick: () => go(step) }, `step ${step}`)];
     return html(
       'li',
       { title: [...says, ...instead].join('\n') },

@@ -54,7 +54,7 @@ impl<M: Checked> Configuration<M> {
         did.extend(told);
         let (usual, strict) = (&registered.model, &registered.strict);
         let mut others = differing(model, usual);
-        others.retain(|one| one.get(model) == one.get(strict));
+        others.retain(|one| one.get(model) == one.get(strict) && one.get(usual) != "");
         if !others.is_empty() {
             did.push_str(&format!("; unlike `search`, which has {}", as_options(&others, usual)));
         } else if model.title() == strict.title() && model.title() != usual.title() {

@@ -1,0 +1,93 @@
+//! Messages that are held back while all others flow.
+
+use crate::Id;
+use crate::world::{InFlight, Wire};
+use highwater_base::dice::Dice;
+use highwater_engine::sim::MessageId;
+
+/// The messages of one kind on one link, or all of the link.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Stream {
+    link: (Id, Id),
+    kind: Option<u32>,
+}
+
+impl Stream {
+    pub fn of(wire: &Wire, message: InFlight) -> Self {
+        Self { link: (message.from, message.to), kind: Some(wire.content(message).kind()) }
+    }
+
+    pub fn has(self, wire: &Wire, message: InFlight) -> bool {
+        self.link == (message.from, message.to)
+            && self.kind.is_none_or(|kind| kind == wire.content(message).kind())
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Holds {
+    held: Vec<Stream>,
+    /// The kinds of messages so far. Drawing from these gives a rare kind the same chance as a frequent one.
+    kinds: Vec<u32>,
+    /// The next message of this kind, from or to this node, will be held. `None` stands for a new kind.
+    ambush: Option<(Option<u32>, Id)>,
+}
+
+impl Holds {
+    #[inline]
+    pub fn has(&self, wire: &Wire, message: InFlight) -> bool {
+        self.held.iter().any(|it| it.has(wire, message))
+    }
+
+    pub const fn is_empty(&self) -> bool {
+        self.held.is_empty()
+    }
+
+    /// Draws the kind of the next message to hold at a node, if one is given.
+    pub fn set_ambush(&mut self, node: Option<Id>, rng: &mut Dice) {
+        let kinds = self.kinds.len() as u32;
+        self.ambush =
+            node.map(|node| (self.kinds.get(rng.below(kinds + 2) as usize).copied(), node));
+    }
+
+    /// Whether a message that is about to arrive is the one to hold.
+    pub fn is_ambushed(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
+        let kind = wire.content(message).kind();
+        let is_new = !self.kinds.contains(&kind);
+        self.kinds.extend(is_new.then_some(kind));
+        let is_meant = |&mut (wanted, node): &mut (Option<u32>, Id)| {
+            [message.from, message.to].contains(&node)
+                && wanted.map_or(is_new && rng.chance(1, 3), |it| it == kind)
+        };
+        self.ambush.take_if(is_meant).is_some()
+    }
+
+    /// Holds a message: alone, with later ones of its kind, or with its whole link.
+    pub fn add(
+        &mut self,
+        wire: &Wire,
+        message: InFlight,
+        late: &mut Vec<MessageId>,
+        rng: &mut Dice,
+    ) {
+        let stream = Stream::of(wire, message);
+        match rng.below(5) {
+            0 => late.push(message.id),
+            1..4 => self.held.push(stream),
+            _ => self.held.push(Stream { kind: None, ..stream }),
+        }
+    }
+
+    pub fn add_link(&mut self, link: (Id, Id)) {
+        self.held.push(Stream { link, kind: None });
+    }
+
+    /// Lets new messages flow again. The held ones become `late`.
+    #[inline]
+    pub fn end(&mut self, wire: &Wire, late: &mut Vec<MessageId>) {
+        self.ambush = None;
+        if !self.is_empty() {
+            late.extend(wire.messages().filter(|&it| self.has(wire, it)).map(|it| it.id));
+            self.held.clear();
+        }
+    }
+}

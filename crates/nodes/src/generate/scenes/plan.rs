@@ -1,0 +1,199 @@
+//! Draws the style of a run, and its scenes.
+
+use super::{EMPTY_MAX, Move, PROGRESS_MAX, Scenes};
+use crate::generate::rng::{pick, weighted};
+use crate::generate::steps::WEIGHT_MAX;
+use crate::standing::Standings;
+use crate::step::{self, KINDS};
+use crate::world::World;
+use crate::{Fault, Id};
+use highwater_base::dice::Dice;
+use highwater_engine::model::Kind;
+use highwater_engine::sim::MessageId;
+use smallvec::SmallVec;
+
+/// Number of steps after which a side stops waiting for a new leader.
+const ELECTION_MAX: u32 = 60;
+
+/// Before a run ends for lack of steps, it tries this number of other styles.
+const RESTYLES: u32 = 16;
+
+/// The faults that stop a node. A scene restarts it at once.
+const STOPS: [Kind; 6] = [
+    step::CRASH,
+    step::POWER_LOSS,
+    step::UNEVEN_POWER_LOSS,
+    step::LOSE_DISK,
+    step::TORN_WRITE,
+    step::CORRUPTION,
+];
+
+impl Scenes<'_> {
+    /// Draws how often each thing happens from now on.
+    pub fn restyle(&mut self, mut rng: Dice) {
+        let (setup, weights) = (self.simulator.setup, &mut self.weights);
+        let has = |fault| setup.faults.has(fault);
+        let stops = [Fault::Crash, Fault::PowerLoss, Fault::LoseDisk].map(has);
+        let of_stop = 6 / stops.iter().filter(|&&it| it).count().max(1) as u32;
+        let usual = [
+            (step::DELIVER, 6),
+            (step::TIMEOUT, 6),
+            (step::TICK, 6),
+            (step::WRITE, 6 * u32::from(setup.has_writes)),
+            (step::READ, 6 * u32::from(setup.has_reads)),
+            (step::ACT, 6 * u32::from(setup.ids().any(|it| !setup.role(it).actions.is_empty()))),
+            (step::CRASH, of_stop * u32::from(stops[0])),
+            (step::POWER_LOSS, of_stop * u32::from(stops[1])),
+            (step::LOSE_DISK, of_stop * u32::from(stops[2])),
+        ];
+        for (kind, weight) in usual {
+            weights[kind.0] = weight * rng.pick(&[0, 1, 2, 4]);
+        }
+        for kind in step::OPTIONAL.filter(|&kind| self.simulator.declares(Kind(kind))) {
+            weights[kind] = rng.pick(&[0, 0, 3, 12]);
+        }
+        weights[step::DELIVER.0] += 6;
+        for &(kind, weight) in &self.options.weights {
+            weights[kind.0] = weight.min(WEIGHT_MAX);
+        }
+        self.keeps_copies = has(Fault::Duplicate) && rng.chance(1, 4);
+        self.holds_one_in = rng.pick(&[1, 2, 4]);
+        self.splits_one_in = rng.pick(&[2, 4, 8]);
+        let can_race =
+            setup.controller.is_some() && setup.log.is_some() && self.options.weights.is_empty();
+        self.is_racing = can_race && rng.chance(3, 4);
+        self.keeps_copies &= !self.is_racing;
+        self.rng = rng;
+    }
+
+    /// Ends the scene here, and draws the next ones with another RNG. The first mostly uses the moment.
+    pub fn interrupt(&mut self, rng: Dice) {
+        self.restyle(rng);
+        self.moves.clear();
+        self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
+    }
+
+    /// Draws anew which messages are late, and does one thing to the node that has taken the last step.
+    fn plan_in_window(&mut self, world: &World, leader: Id) {
+        let (wire, node, rng) = (&world.shared.wire, self.active, &mut self.rng);
+        if !self.simulator.is_fifo() {
+            self.first_fresh = MessageId(0);
+            self.late = wire.messages().filter(|_| rng.chance(1, 2)).map(|it| it.id).collect();
+        }
+        match rng.below(6) {
+            0 => {
+                let kind = self.any_stop();
+                self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
+            }
+            1 | 2 => {
+                let waiting: Vec<_> = wire.messages().filter(|it| it.to == node).collect();
+                self.moves.extend(pick(rng, &waiting).map(|it| Move::Late(it.id)));
+            }
+            3 => self.moves.push_back(Move::At(step::TIMEOUT, node)),
+            _ => {}
+        }
+        if self.rng.chance(1, 2) {
+            self.moves.push_back(Move::At(step::WRITE, leader));
+        }
+        self.moves.push_back(Move::Talk(self.rng.pick(&[0, 3, 60, 60])));
+    }
+
+    /// Draws the next scene.
+    pub fn plan(&mut self, world: &World, standings: &Standings) {
+        let (setup, wire) = (self.simulator.setup, &world.shared.wire);
+        let leaders = self.leaders(standings);
+        self.empty += 1;
+        // This style has nothing left to do, but another may.
+        if self.empty >= EMPTY_MAX - RESTYLES {
+            self.restyle(self.rng.clone());
+        }
+        if self.is_racing {
+            return self.plan_race(world, standings);
+        }
+        self.holds.end(wire, &mut self.late);
+        if self.is_interrupted || self.rng.chance(1, self.splits_one_in) {
+            self.split(leaders.last().copied());
+        }
+        let any = self.any_node();
+        let leader = pick(&mut self.rng, &leaders).copied().unwrap_or(any);
+        if std::mem::take(&mut self.is_interrupted) {
+            return self.plan_in_window(world, leader);
+        }
+        let outside = (setup.all() - self.side).first().unwrap_or(any);
+        let node = self.rng.pick(&[any, self.active, leader, outside]);
+        // On a FIFO link, a late message would block all others.
+        if self.rng.chance(1, self.holds_one_in) && !setup.is_fifo() {
+            self.first_fresh = wire.next_id();
+            self.late.clear();
+        }
+        let kind = weighted(&mut self.rng, &self.weights).unwrap_or(KINDS - 1);
+        let stopped = world.shared.stopped().into_iter().filter(|_| self.rng.chance(1, 2));
+        self.moves.extend(stopped.map(|node| Move::At(step::RESTART, node)));
+        // A read that is wrongly served shows only at a leader that lags.
+        let committed = standings.all().iter().map(|it| it.committed).max();
+        for &leader in leaders.iter().filter(|&&it| Some(standings.of(it).committed) < committed) {
+            self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::READ, leader)));
+        }
+        match Kind(kind) {
+            // The next scene meets a leader that has not done anything yet.
+            step::TIMEOUT if setup.log.is_some() && self.rng.chance(1, 3) => {
+                let epoch = leaders.last().map(|&leader| standings.of(leader).epoch);
+                return self.moves.extend([
+                    Move::At(step::TIMEOUT, node),
+                    Move::Election { steps: ELECTION_MAX, epoch },
+                ]);
+            }
+            step::WAIT if self.rng.chance(2, 3) => {
+                (0..=self.rng.below(3))
+                    .for_each(|_| self.moves.extend([Move::Timer, Move::Talk(60)]));
+            }
+            step::TICK => self.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None }),
+            step::WRITE => self.moves.push_back(Move::At(step::WRITE, leader)),
+            kind if STOPS.contains(&kind) => {
+                self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
+            }
+            step::DELIVER => self.plan_late(world, node),
+            kind => self.moves.push_back(Move::At(kind, node)),
+        }
+        if Kind(kind) != step::TICK && self.rng.chance(1, 4) {
+            self.plan_late(world, node);
+        }
+        self.moves.push_back(Move::Talk(self.rng.pick(&[0, 0, 1, 2, 3, 5, 60, 60, 60, 60])));
+    }
+
+    /// Delivers any one message, or the oldest ones that wait for a node.
+    fn plan_late(&mut self, world: &World, node: Id) {
+        let wire = &world.shared.wire;
+        let waiting = wire.len() as u32;
+        if self.rng.chance(1, 2) {
+            let one = wire.messages().nth(self.rng.below(waiting) as usize);
+            self.moves.extend(one.map(|it| Move::Late(it.id)));
+        } else {
+            let some = self.rng.below(1 + waiting);
+            let oldest = wire.messages().take(self.rng.pick(&[waiting, some]) as usize);
+            self.moves.extend(oldest.filter(|it| it.to == node).map(|it| Move::Late(it.id)));
+        }
+    }
+
+    /// Leaves out no node, or a minority, often with the latest leader.
+    fn split(&mut self, leader: Option<Id>) {
+        self.side = self.simulator.all();
+        let minority = ((self.simulator.nodes - 1) / 2).max(1);
+        for round in 0..if self.rng.chance(1, 4) { 0 } else { minority } {
+            let any = self.any_node();
+            let out = leader.filter(|_| round == 0 && self.rng.chance(1, 2)).unwrap_or(any);
+            self.side.remove(&out);
+        }
+    }
+
+    pub(super) fn any_node(&mut self) -> Id {
+        self.simulator.id(self.rng.below(self.simulator.hosts() as u32) as usize)
+    }
+
+    /// A fault that stops a node, among those of the model.
+    pub(super) fn any_stop(&mut self) -> Kind {
+        let stops: SmallVec<[_; STOPS.len()]> =
+            STOPS.into_iter().filter(|&it| self.simulator.declares(it)).collect();
+        pick(&mut self.rng, &stops).copied().unwrap_or(step::CRASH)
+    }
+}

@@ -1,0 +1,191 @@
+//! Turns the moves of a scene into steps.
+
+use super::{Move, PROGRESS_MAX, Scenes};
+use crate::generate::rng::{next_timer, pick, vary, weighted};
+use crate::standing::Standings;
+use crate::world::{InFlight, World};
+use crate::{Id, Request, Step, step};
+use highwater_engine::model::{Kind, Operation};
+use smallvec::SmallVec;
+
+impl Scenes<'_> {
+    /// The next step of this scene; `None` at its end.
+    pub fn play(&mut self, world: &World) -> Option<Step> {
+        while self.steps < self.length {
+            let planned = self.moves.pop_front()?;
+            let is_copied = matches!(planned, Move::Copied(_));
+            let Some(mut step) = self.step_of(world, planned) else { continue };
+            if !self.allows(step.kind()) {
+                continue;
+            }
+            if !is_copied && let Some(copy) = self.copy(world, &step) {
+                self.moves.push_front(Move::Copied(std::mem::replace(&mut step, copy)));
+            }
+            (self.steps, self.active) = (self.steps + 1, step.node().unwrap_or(self.active));
+            self.empty = 0;
+            return Some(vary(&self.simulator, world, step, &mut self.rng));
+        }
+        None
+    }
+
+    const fn allows(&self, kind: Kind) -> bool {
+        self.forbidden >> kind.0 & 1 == 0
+    }
+
+    /// The step that keeps a copy of a message before it is delivered.
+    fn copy(&mut self, world: &World, step: &Step) -> Option<Step> {
+        let (&Step::Deliver { from, to, ref message, .. }, true) = (step, self.keeps_copies) else {
+            return None;
+        };
+        let wire = &world.shared.wire;
+        if !self.allows(step::DUPLICATE) || wire.has_copies(from, to, message, 2) {
+            return None;
+        }
+        self.late.extend(wire.find(from, to, message, false).map(|it| it.id));
+        Some(Step::Duplicate { from, to, message: message.clone() })
+    }
+
+    fn step_of(&mut self, world: &World, planned: Move) -> Option<Step> {
+        match planned {
+            Move::Copied(step) => Some(step),
+            Move::At(kind, node) => self.at(world, kind, node),
+            Move::Timer => next_timer(&self.simulator, world, self.side, &mut self.rng),
+            Move::LongTimer(node) => {
+                let weights: SmallVec<[_; 8]> = self
+                    .timers(world, node)
+                    .map(|ticks| ticks.map_or(0, |it| 1 + it.min(1000).pow(2)))
+                    .collect();
+                Some(world.timeout(&self.simulator, node, weighted(&mut self.rng, &weights)?))
+            }
+            Move::ShortTimer(node) => {
+                let timers = self.timers(world, node).enumerate();
+                let (_, index) = timers.filter_map(|(index, ticks)| Some((ticks?, index))).min()?;
+                Some(world.timeout(&self.simulator, node, index))
+            }
+            Move::Arrival => self.late_message(world).map(|it| world.delivery(it)),
+            Move::Side(side) => {
+                self.side = side;
+                None
+            }
+            Move::Election { steps, epoch } => {
+                let rest = Move::Election { steps: steps.checked_sub(1)?, epoch };
+                let log = Some(self.active)
+                    .filter(|&it| it != Id::CONTROLLER)
+                    .and_then(|it| world.log(self.simulator, it));
+                if log.is_some_and(|log| log.leads && Some(log.epoch) > epoch) {
+                    return None;
+                }
+                self.talk(world).inspect(|_| self.moves.push_front(rest))
+            }
+            Move::Late(id) => {
+                let is_meant =
+                    |&it: &InFlight| it.id == id && world.can_deliver(&self.simulator, it);
+                world.shared.wire.messages().find(is_meant).map(|it| world.delivery(it))
+            }
+            Move::Talk(steps) => {
+                let rest = Move::Talk(steps.checked_sub(1)?);
+                self.talk(world).inspect(|_| self.moves.push_front(rest))
+            }
+            Move::Progress { steps, mut write } => {
+                let steps = steps.checked_sub(1)?;
+                let step = self.talk(world).or_else(|| self.push_on(world, steps, &mut write))?;
+                self.moves.push_front(Move::Progress { steps, write });
+                Some(step)
+            }
+        }
+    }
+
+    /// The length of each timer of a node; `None` for one that cannot fire.
+    fn timers(&self, world: &World, node: Id) -> impl Iterator<Item = Option<u32>> {
+        let setup = self.simulator.setup;
+        let timers = world.hosts[setup.place(node)].timers.set.iter();
+        timers.map(move |it| {
+            (world.runs(node) && world.can_fire(setup, node, it)).then_some(it.ticks.into())
+        })
+    }
+
+    /// When the side is quiet: a write at its leader, or its next timer. `None` once the write is answered.
+    fn push_on(
+        &mut self,
+        world: &World,
+        steps: u32,
+        write: &mut Option<(Request, Id)>,
+    ) -> Option<Step> {
+        let clients = &world.shared.clients;
+        let (has_log, services) = (self.simulator.log.is_some(), &world.shared.services);
+        // Without a log, only a refusal shows that a node does not lead.
+        if let Some((_, asked)) =
+            write.take_if(|(write, _)| clients.waiting().all(|it| it != *write))
+            && (has_log || services.of(asked).serves)
+        {
+            return None;
+        }
+        let leader = self
+            .leaders(&Standings::new(self.simulator, world))
+            .into_iter()
+            .rfind(|it| self.side.contains(it));
+        // The protocol may have no leader.
+        let is_overdue = write.is_none()
+            && if has_log { steps < 2 * PROGRESS_MAX / 3 } else { self.rng.chance(2, 3) };
+        let replicas = self.side - [Id::CONTROLLER].into();
+        let any = replicas.iter().nth(self.rng.below(replicas.len() as u32) as usize);
+        match leader.or(any.filter(|_| is_overdue)).filter(|_| self.simulator.has_writes) {
+            Some(node) if write.is_none_or(|(_, asked)| asked != node) => {
+                *write = Some((Request::Write(clients.next_value()?), node));
+                self.at(world, step::WRITE, node)
+            }
+            _ => next_timer(&self.simulator, world, self.side, &mut self.rng),
+        }
+    }
+
+    fn at(&mut self, world: &World, kind: Kind, node: Id) -> Option<Step> {
+        let mut candidates = Vec::new();
+        world.offer_kind(self.simulator, kind, &mut candidates);
+        candidates.retain(|step| match *step {
+            // This node's clock goes against all others.
+            Step::Drift { slow } => [slow, self.simulator.all() - slow].contains(&[node].into()),
+            _ => step.node().is_none_or(|it| it == node),
+        });
+        pick(&mut self.rng, &candidates).cloned()
+    }
+
+    /// A timer of 0 ticks, or a fresh message, within the side.
+    fn talk(&mut self, world: &World) -> Option<Step> {
+        let Self { simulator, side, first_fresh, late, holds, rng, .. } = self;
+        if world.simulation.is_some() {
+            return rng.chance(7, 8).then_some(Step::Tick);
+        }
+        for node in side.iter().filter(|&node| world.runs(node)) {
+            let timers = &world.hosts[simulator.place(node)].timers.set;
+            if let Some(timer) = timers.iter().position(|timer| timer.ticks == 0) {
+                return Some(world.timeout(simulator, node, timer));
+            }
+        }
+        let wire = &world.shared.wire;
+        let is_late = |it: &InFlight| it.id < *first_fresh || late.contains(&it.id);
+        let mut ready = SmallVec::<[_; 16]>::new();
+        for it in wire.messages() {
+            let is_within = || side.contains(&it.from) && side.contains(&it.to);
+            if it.id >= *first_fresh
+                && is_within()
+                && !is_late(&it)
+                && !holds.has(wire, it)
+                && world.can_deliver(simulator, it)
+            {
+                ready.push(it);
+            }
+        }
+        let &one = pick(rng, &ready)?;
+        if self.is_racing && holds.is_ambushed(wire, one, rng) {
+            holds.add(wire, one, late, rng);
+            return self.talk(world);
+        }
+        // A step takes the oldest equal message. If that is a late one, this one takes its place.
+        let mut older = wire.between(one.from, one.to).take_while(|it| it.place < one.place);
+        let is_equal = |it| wire.content(it).is_message(wire.content(one));
+        if !simulator.is_fifo() && older.any(|it| is_late(&it) && is_equal(it)) {
+            late.push(one.id);
+        }
+        Some(world.delivery(one))
+    }
+}

@@ -1,0 +1,247 @@
+//! Scenes for clusters with a controller, whose races have one shape: a message is held while the cluster moves on to a later epoch or ISR. Then it
+//! arrives, and a write is committed without one follower.
+//!
+//! Apart from the held messages the cluster works well, so a run goes through many such changes.
+
+use super::holds::Stream;
+use super::{Move, Scenes};
+use crate::generate::rng::{pick, weighted};
+use crate::standing::Standings;
+use crate::world::{InFlight, World};
+use crate::{Id, step};
+use highwater_engine::sim::MessageId;
+
+/// The side talks until it is quiet.
+const TALK: Move = Move::Talk(40);
+
+/// The scenes of a race, in their order.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Phase {
+    /// The cluster goes on without the victim, and a failure detector fires.
+    Leave,
+    /// The victim comes back.
+    Return,
+    /// While messages are held, time passes or a node fails.
+    Disturb,
+    /// Held messages arrive, and writes are tried.
+    Probe,
+    /// All messages flow again.
+    Heal,
+}
+
+/// The nodes of a scene.
+#[derive(Clone, Copy)]
+struct Cast {
+    leader: Id,
+    victim: Id,
+}
+
+impl Scenes<'_> {
+    /// Draws the next scene of a race.
+    pub(super) fn plan_race(&mut self, world: &World, standings: &Standings) {
+        if std::mem::take(&mut self.is_interrupted) {
+            self.use_window(world);
+        }
+        let cast = self.cast(world, standings);
+        self.holds.set_ambush(None, &mut self.rng);
+        self.moves.extend(world.shared.down.into_iter().map(|node| Move::At(step::RESTART, node)));
+        self.phase = match self.phase {
+            Phase::Leave => {
+                self.plan_hold(cast, 2);
+                self.plan_action(cast);
+                let isr = standings.of(cast.leader).isr;
+                if isr.is_empty() || isr.contains(cast.victim.into()) {
+                    self.plan_leaving(cast);
+                }
+                self.rng.pick(&[
+                    Phase::Return,
+                    Phase::Return,
+                    Phase::Return,
+                    Phase::Return,
+                    Phase::Disturb,
+                ])
+            }
+            Phase::Return => {
+                self.plan_hold(cast, if self.holds.is_empty() { 6 } else { 3 });
+                if self.rng.chance(1, 4) {
+                    self.plan_stop(world, cast.victim);
+                }
+                let everyone = self.simulator.all();
+                self.moves.extend([
+                    Move::Side(everyone),
+                    TALK,
+                    Move::ShortTimer(cast.victim),
+                    TALK,
+                ]);
+                Phase::Disturb
+            }
+            Phase::Disturb => {
+                self.plan_disturbance(world, cast);
+                if self.rng.chance(1, 4) { Phase::Disturb } else { Phase::Probe }
+            }
+            Phase::Probe => {
+                self.moves.extend(self.rng.chance(5, 6).then_some(Move::Arrival));
+                self.plan_commit(cast);
+                self.rng.pick(&[Phase::Probe, Phase::Heal, Phase::Heal])
+            }
+            Phase::Heal => {
+                self.plan_healing(world, cast);
+                Phase::Leave
+            }
+        };
+    }
+
+    /// Directly after a rare step: mostly holds a message that it has sent, and goes on with any phase.
+    fn use_window(&mut self, world: &World) {
+        let wire = &world.shared.wire;
+        let sent = wire.newest().take_while(|it| it.from == self.active);
+        let sent: Vec<_> = sent.take(self.rng.pick(&[0, 1, 4])).collect();
+        if let Some(&message) = pick(&mut self.rng, &sent) {
+            self.holds.add(wire, message, &mut self.late, &mut self.rng);
+        }
+        self.phase = self.rng.pick(&[
+            self.phase,
+            Phase::Leave,
+            Phase::Disturb,
+            Phase::Disturb,
+            Phase::Probe,
+        ]);
+    }
+
+    /// A new victim is most likely a follower that is outside the ISR, or has something to lose.
+    fn cast(&mut self, world: &World, standings: &Standings) -> Cast {
+        let any = Id::new(self.rng.below(self.simulator.nodes as u32) as usize);
+        let leader = self.leaders(standings).last().copied().unwrap_or(any);
+        let weight = |node: Id| match standings.of(leader).isr.contains(node.into()) {
+            _ if node == leader => 1,
+            false => 12,
+            true if self.can_lose(world, node) => 8,
+            true => 3,
+        };
+        let weights: Vec<_> = Id::all(self.simulator.nodes).map(weight).collect();
+        let drawn = weighted(&mut self.rng, &weights).map_or(any, Id::new);
+        Cast { leader, victim: *self.victim.get_or_insert(drawn) }
+    }
+
+    /// In so many of six cases, holds a link between the leader and the controller, or some kind of message.
+    fn plan_hold(&mut self, Cast { leader, victim }: Cast, sixths: u32) {
+        // A leader that cannot reach the controller changes no ISR, so its links are mostly held later.
+        let links = if self.phase == Phase::Leave { 1 } else { 3 };
+        if !self.rng.chance(sixths, 6) {
+            return;
+        }
+        if self.rng.chance(links, 5) {
+            self.holds
+                .add_link(self.rng.pick(&[(leader, Id::CONTROLLER), (Id::CONTROLLER, leader)]));
+        } else {
+            self.holds
+                .set_ambush(Some(self.rng.pick(&[leader, leader, leader, victim])), &mut self.rng);
+        }
+    }
+
+    fn plan_action(&mut self, Cast { leader, victim }: Cast) {
+        if self.rng.chance(self.weights[step::ACT.0], 48) {
+            let node = self.rng.pick(&[
+                leader,
+                leader,
+                victim,
+                Id::CONTROLLER,
+                Id::CONTROLLER,
+                Id::CONTROLLER,
+            ]);
+            self.moves.push_back(Move::At(step::ACT, node));
+        }
+    }
+
+    fn plan_leaving(&mut self, Cast { leader, victim }: Cast) {
+        let others = self.simulator.all() - [victim].into();
+        self.moves.extend([Move::Side(others), Move::At(step::WRITE, leader), TALK]);
+        if victim != leader && self.rng.chance(4, 5) {
+            self.moves.push_back(Move::LongTimer(leader));
+        } else {
+            let timers = self.rng.pick(&[1, 1, 2, 3]);
+            self.moves.extend((0..timers).map(|_| Move::LongTimer(Id::CONTROLLER)));
+        }
+        self.moves.push_back(TALK);
+    }
+
+    fn plan_disturbance(&mut self, world: &World, cast: Cast) {
+        let Cast { leader, victim } = cast;
+        let alone = |node| Move::Side([node, Id::CONTROLLER].into());
+        let of_restart = if self.can_lose(world, victim) { 6 } else { 1 };
+        match weighted(&mut self.rng, &[4, 2, of_restart, 1, 3]) {
+            // Enough time passes for a retry.
+            Some(0) => {
+                self.moves.extend((0..2 + self.rng.below(2)).map(|_| Move::ShortTimer(leader)));
+                self.moves.extend([alone(leader), TALK]);
+            }
+            Some(1) => self.moves.push_back(Move::LongTimer(Id::CONTROLLER)),
+            // Without its peers, the victim comes back without catching up.
+            Some(2) => {
+                self.plan_stop(world, victim);
+                self.moves.extend([alone(victim), Move::ShortTimer(victim), TALK]);
+            }
+            Some(3) => self.plan_leaving(cast),
+            _ => self.plan_action(cast),
+        }
+    }
+
+    fn plan_healing(&mut self, world: &World, Cast { leader, .. }: Cast) {
+        self.holds.end(&world.shared.wire, &mut self.late);
+        self.late.clear();
+        (self.first_fresh, self.side, self.victim) = (MessageId(0), self.simulator.all(), None);
+        let followers =
+            Id::all(self.simulator.nodes).filter(|&it| it != leader || self.rng.chance(1, 2));
+        self.moves.extend(followers.map(Move::ShortTimer).chain([TALK]));
+    }
+
+    /// A write without the victim, and without a controller that could correct the leader.
+    fn plan_commit(&mut self, Cast { leader, victim }: Cast) {
+        let replicas = Id::all(self.simulator.nodes);
+        self.moves
+            .push_back(Move::Side(replicas.filter(|&it| it != victim || it == leader).collect()));
+        // A leader may wait for a follower that it has heard from lately.
+        self.moves.extend(self.rng.chance(2, 3).then_some(Move::LongTimer(leader)));
+        self.moves.extend([Move::At(step::WRITE, leader), TALK]);
+        if self.rng.chance(1, 3) {
+            let node = self.rng.pick(&[leader, leader, victim]);
+            self.moves.push_back(Move::At(step::READ, node));
+        }
+    }
+
+    fn plan_stop(&mut self, world: &World, node: Id) {
+        let loses = self.can_lose(world, node) && self.rng.chance(3, 4);
+        let stop = if loses { step::POWER_LOSS } else { self.any_stop() };
+        self.moves.extend([Move::At(stop, node), Move::At(step::RESTART, node)]);
+    }
+
+    fn can_lose(&self, world: &World, node: Id) -> bool {
+        world.hosts[self.simulator.place(node)].process.unsynced() > 0
+    }
+
+    fn is_waiting(&self, world: &World, message: InFlight) -> bool {
+        message.id < self.first_fresh
+            || self.late.contains(&message.id)
+            || self.holds.has(&world.shared.wire, message)
+    }
+
+    /// The oldest or the newest message of some stream; a held one, if there is any.
+    pub(super) fn late_message(&mut self, world: &World) -> Option<InFlight> {
+        let wire = &world.shared.wire;
+        let mut all: Vec<_> =
+            wire.messages().filter(|&it| world.can_deliver(&self.simulator, it)).collect();
+        if all.iter().any(|&it| self.is_waiting(world, it)) {
+            all.retain(|&it| self.is_waiting(world, it));
+        }
+        if self.rng.chance(1, 2) {
+            all.reverse();
+        }
+        let mut firsts: Vec<InFlight> = Vec::new();
+        for message in all {
+            if !firsts.iter().any(|&it| Stream::of(wire, it).has(wire, message)) {
+                firsts.push(message);
+            }
+        }
+        pick(&mut self.rng, &firsts).copied()
+    }
+}

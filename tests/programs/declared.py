@@ -1,0 +1,44 @@
+"""A lock that opens after eight actions in the right order. It declares all that it can.
+
+Usage: declared.py [blind|rereads]
+"""
+
+import json
+import sys
+from typing import Any
+
+CODE = "cadbbdac"
+HELLO = {
+    "protocol": "highwater-node/1",
+    "name": "lock",
+    "nodes": 1,
+    "faults": "none",
+    "steps": [2, 20],
+    "rereads_config": "rereads" in sys.argv,
+    "replica": {"actions": [{"name": name} for name in "abcd"]},
+    "invariants": [{"name": "closed", "help": "the lock stays closed"}],
+    "situations": ["depth 1", "depth 9"],
+    "refused_faults": {"io_error": "a lock has no disk"},
+    "rules": [
+        {"name": "jam", "help": "The third pin sticks", "off": True, "was_on": True},
+        {"name": "oil", "help": "Does nothing", "off": True},
+    ],
+}
+nodes: dict[int, dict[str, Any]] = {}
+
+
+def answer(step: dict[str, Any]) -> dict[str, Any]:
+    node = nodes.setdefault(step["instance"], {"typed": ""})
+    node |= step.get("config", {})
+    if step["op"] == "start":
+        return {"view": {}}
+    node["typed"] += "x" if node["jam"] and len(node["typed"]) == 2 else step["name"]
+    check = {"invariant": "closed", "violated": "it opens" if node["typed"] == CODE else None}
+    is_told = CODE.startswith(node["typed"]) and "blind" not in sys.argv
+    features = [f"depth {len(node['typed'])}"] if is_told else []
+    return {"effects": [{"check": check}], "features": features}
+
+
+for line in map(json.loads, sys.stdin):
+    if line["op"] != "forget":
+        print(json.dumps(HELLO if line["op"] == "hello" else answer(line)), flush=True)

@@ -1,0 +1,58 @@
+//! A program's own features, situations, invariants and optional rules.
+
+use crate::support::command::{Folder, Printed};
+use serde_json::json;
+
+fn run(folder: &Folder, line: &str, mode: &str, code: i32) -> String {
+    let program = super::raw(mode).replace("raw.py", "declared.py");
+    folder.command(line).args(["--program", &program]).assert().code(code).text()
+}
+
+/// A folder with the run that opens the lock.
+fn opened(without: &[&str]) -> Folder {
+    let act = |name| json!({"op": "act", "node": "node-1", "action": name});
+    let (folder, operations): (_, Vec<_>) = (Folder::new(), "cadbbdac".chars().map(act).collect());
+    let file = json!({"format": "highwater-scenario/2", "model": "lock", "without": without, "operations": operations});
+    folder.write("run.json", file.to_string());
+    folder
+}
+
+#[test]
+fn features_guide_a_search() {
+    for seed in 0..3 {
+        let line = format!("search --sequences 1500 --seed {seed}");
+        assert!(
+            run(&Folder::new(), &line, "", 1)
+                .contains("VIOLATED closed at operation 8\n  it opens")
+        );
+        run(&Folder::new(), &line, "blind", 0);
+    }
+}
+
+#[test]
+fn a_clean_result_names_the_rules_and_what_never_happened() {
+    let text = run(&Folder::new(), "search --sequences 100 --with known-bugs", "", 0);
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.starts_with("clean: lock with known-bugs,"), "{text}");
+    assert!(text.contains("depth 9") && !text.contains("depth 1"), "{text}");
+    assert!(run(&Folder::new(), "search --sequences 1", "", 0).starts_with("clean: lock,"));
+    run(&Folder::new(), "search --faults io_error", "", 2);
+}
+
+#[test]
+fn a_report_blames_the_right_step_or_none() {
+    for (mode, when) in [("rereads", "before operation 3"), ("", "from the start")] {
+        let text = run(&opened(&["jam"]), "replay run.json", mode, 1);
+        assert!(text.contains(&format!("PREVENTED BY jam, if enabled {when}\n")), "{text}");
+    }
+}
+
+#[test]
+fn a_file_keeps_a_rule_that_is_no_longer_a_default() {
+    for line in ["replay run.json", "replay --regression run.json"] {
+        run(&opened(&[]), line, "", 0);
+        run(&opened(&["jam"]), line, "", 1);
+    }
+    run(&opened(&["jam"]), "replay run.json --with known-bugs", "", 0);
+    run(&opened(&["jam"]), "replay run.json --invariant no-panic", "", 0);
+}
