@@ -118,7 +118,8 @@ fn through_the_node_protocol() {
                     .write(&format!("{number:02}.json"), scenario(run, &json!({"script": number}))),
             );
         }
-        let pictures = replay.assert().stderr("").json();
+        let printed = replay.assert().stderr("").text();
+        let pictures: Vec<Json> = printed.lines().map(|it| it.parse().unwrap()).collect();
         for (number, run) in runs.iter().enumerate() {
             let violations = &pictures[number]["violations"];
             let violated =

@@ -136,7 +136,7 @@ impl Run {
         match choice {
             0..14 if !self.wire.is_empty() => self.deliver(pick % self.wire.len(), bug),
             _ if is_down => self.switch(node, "restart"),
-            0..22 if leads && peer != node => self.send(node, peer),
+            0..22 if leads && peer != node && !self.replicas[peer].is_down => self.send(node, peer),
             22..28 if leads => self.commit(node, bug),
             28..31 if leads => self.write(node),
             31 if node == self.leader => self.read(node, bug),

@@ -52,12 +52,14 @@ impl Seen<'_> {
         let committed_before = |offset: u32, epoch: u32| {
             let commit = self.committed.get(&offset).filter(|(it, _)| it.epoch < epoch)?;
             let mut claims = self.claims.get(&offset).into_iter().flatten();
-            let is_by_earlier_leader = claims.any(|&(node, known)| {
-                let was_reelected = self.leaders.range(epoch..).any(|(_, it)| *it == node);
-                known < epoch
-                    && self.leaders.get(&known.max(first_epoch)) == Some(&node)
-                    && !was_reelected
-            });
+            // A deposed leader may have the HW from that later one.
+            let is_by_earlier_leader = claims.clone().all(|&(_, known)| known <= epoch)
+                && claims.any(|&(node, known)| {
+                    let was_reelected = self.leaders.range(epoch..).any(|(_, it)| *it == node);
+                    known < epoch
+                        && self.leaders.get(&known.max(first_epoch)) == Some(&node)
+                        && !was_reelected
+                });
             (epoch == *last_epoch || is_by_earlier_leader).then_some(commit)
         };
         let replaced = self.written.iter().find_map(|(&(epoch, offset), record)| {
