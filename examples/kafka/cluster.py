@@ -27,7 +27,7 @@ class Cluster:
             node: Relay(self.reserved[node].getsockname()[1], self.gates) for node in NODES
         }
 
-    def format(self, node: int) -> None:
+    def format(self, node: int, session_seconds: int = 9) -> None:
         listener = "CONTROLLER" if node == CONTROLLER else "PLAINTEXT"
         settings = {
             "process.roles": "controller" if node == CONTROLLER else "broker",
@@ -36,6 +36,7 @@ class Cluster:
             "controller.listener.names": "CONTROLLER",
             "listeners": f"{listener}://{HOST}:{self.relays[node].target}",
             "advertised.listeners": f"{listener}://{self.relays[node].address}",
+            "broker.session.timeout.ms": 1000 * session_seconds,
             "log.dirs": self.folder / str(node),
         }
         file = self.folder / f"{node}.properties"
@@ -57,6 +58,10 @@ class Cluster:
     def kill(self, node: int) -> None:
         self.processes[node].kill()
         self.processes[node].wait()
+
+    def stop(self, node: int) -> None:
+        self.processes[node].terminate()
+        self.processes[node].wait(120)
 
     def close(self) -> None:
         for node in self.processes:

@@ -3,9 +3,10 @@ package org.apache.kafka.controller;
 import static org.apache.kafka.controller.Reflection.make;
 import static org.apache.kafka.controller.Settings.PARTITION;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -26,60 +28,56 @@ import scala.runtime.BoxedUnit;
 
 /** Stands for KafkaApis: hands requests to the ReplicaManager. Its callbacks may run in a later step. */
 record Apis(BrokerNode broker) {
-    void produce(Step request) {
-        int value = request.line.get("value").asInt();
-        Release.append(broker.replicas, ByteBuffer.allocate(4).putInt(value).array(), error -> {
-            // After any other error, the record may be in the log.
-            boolean isRefused = broker.step == request
-                && (error == Errors.NOT_ENOUGH_REPLICAS || error == Errors.NOT_LEADER_OR_FOLLOWER);
-            if (isRefused || error == Errors.NONE) broker.step.effects.addObject().put(isRefused ? "refuse_write"
-                : "acknowledge", value);
-        });
-    }
-
-    /** A consumer reads all that it can, also at a follower. */
-    void consume(Step request) {
-        int read = request.line.get("read").asInt();
-        var all = new FetchRequest.PartitionData(PARTITION.topicId(), 0, -1, 1 << 20, Optional.empty());
-        fetch(FetchRequest.Builder.forConsumer((short) 13, 0, 0, Map.of(PARTITION.topicPartition(), all)).build(),
-                (data, values) -> {
-            if (data.errorCode() != 0) broker.step.effects.addObject().put("refuse_read", read);
-            else values.forEach(broker.step.effect("answer_log").put("read", read).putArray("values")::add);
-        });
-    }
-
     void serveFollower(Step request) throws IOException {
         var asked = Step.read(new FetchRequestData(), request.body);
-        fetch(new FetchRequest(asked, request.version()), (it, values) -> {
+        BiConsumer<FetchResponseData.PartitionData, List<Segments.Batch>> respond = (it, batches) -> {
             String summary = it.errorCode() != 0 ? Errors.forCode(it.errorCode()).name()
                 : FetchResponse.isDivergingEpoch(it) ? "epoch " + it.divergingEpoch().epoch() + " ends at "
                     + it.divergingEpoch().endOffset()
-                : values.stream().map(value -> "v" + value).toList() + ", HW " + it.highWatermark();
+                : batches.stream().map(batch -> "v" + batch.value()).toList() + ", HW " + it.highWatermark();
             var topic = new FetchResponseData.FetchableTopicResponse().setTopicId(PARTITION.topicId())
                 .setPartitions(List.of(it));
             broker.step.respond(request, summary, new FetchResponseData().setResponses(List.of(topic)))
-                .put("failed", it.errorCode() != 0);
+                .put("error", it.errorCode()).set("deleted", before(it.logStartOffset()));
             broker.step.sentIn(asked.topics().get(0).partitions().get(0).currentLeaderEpoch());
-        });
+        };
+        var diverging = hiddenDivergence(asked.topics().get(0).partitions().get(0));
+        if (diverging == null) fetch(new FetchRequest(asked, request.version()), respond);
+        else respond.accept(new FetchResponseData.PartitionData().setDivergingEpoch(diverging), List.of());
     }
 
-    private void fetch(FetchRequest request, BiConsumer<FetchResponseData.PartitionData, List<Integer>> respond) {
+    /** Where a follower at the log's start diverges by the deleted records, whose epochs Kafka forgets; or null. */
+    private FetchResponseData.EpochEndOffset hiddenDivergence(FetchRequestData.FetchPartition asked) {
+        if (!broker.settings.has("keep-deleted-epochs") || !broker.leads() || asked.lastFetchedEpoch() < 0
+            || asked.currentLeaderEpoch() != broker.partition().getLeaderEpoch()
+            || asked.fetchOffset() != broker.partition().logStartOffset()) {
+            return null;
+        }
+        int epoch = asked.lastFetchedEpoch(), end = 0;
+        for (JsonNode entry : before(asked.fetchOffset())) {
+            if (entry.get(0).asInt() > asked.lastFetchedEpoch()) break;
+            epoch = entry.get(0).asInt();
+            end++;
+        }
+        if (end == asked.fetchOffset() && epoch == asked.lastFetchedEpoch()) return null;
+        return new FetchResponseData.EpochEndOffset().setEpoch(epoch).setEndOffset(end);
+    }
+
+    void fetch(FetchRequest request, BiConsumer<FetchResponseData.PartitionData, List<Segments.Batch>> respond) {
         var client = Optional.<ClientMetadata>ofNullable(request.isFromFollower() ? null
             : make(ClientMetadata.DefaultClientMetadata.class, ""));
         var wanted = new Tuple2<>(PARTITION, request.fetchData(Map.of(PARTITION.topicId(), PARTITION.topic()))
             .get(PARTITION));
         broker.replicas.fetchMessages(Release.fetchParams(request, client),
-                CollectionConverters.asScala(List.of(wanted)), Release.QUOTA, all -> {
+                CollectionConverters.asScala(List.of(wanted)), Release.quota(), all -> {
             var it = all.head()._2();
             var buffer = ByteBuffer.allocate(it.records.sizeInBytes());
             it.records.batches().forEach(batch -> batch.writeTo(buffer));
-            var records = Release.records(buffer.flip());
+            var records = new ByteBufferAccessor(buffer.flip()).readRecords(buffer.limit());
             var data = new FetchResponseData.PartitionData().setErrorCode(it.error.code()).setRecords(records)
                 .setHighWatermark(it.highWatermark).setLogStartOffset(it.logStartOffset);
             it.divergingEpoch.ifPresent(data::setDivergingEpoch);
-            var values = new ArrayList<Integer>();
-            records.records().forEach(record -> values.add(record.value().getInt()));
-            respond.accept(data, values);
+            respond.accept(data, Segments.batches(buffer.array()));
             return BoxedUnit.UNIT;
         });
     }
@@ -99,6 +97,12 @@ record Apis(BrokerNode broker) {
             .setPartitions(List.of(it));
         String summary = it.errorCode() == 0 ? "offset " + it.offset() : Errors.forCode(it.errorCode()).name();
         request.respond(request, summary, new ListOffsetsResponseData().setTopics(List.of(topic)))
-            .put("failed", it.errorCode() != 0);
+            .put("error", it.errorCode()).set("deleted", broker.disk.entries.deleted);
+    }
+
+    private ArrayNode before(long offset) {
+        ArrayNode entries = Step.JSON.createArrayNode();
+        for (int i = 0; i < offset; i++) entries.add(broker.disk.entries.all.get(i));
+        return entries;
     }
 }

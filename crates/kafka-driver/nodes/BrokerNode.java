@@ -4,17 +4,18 @@ import static org.apache.kafka.controller.Reflection.call;
 import static org.apache.kafka.controller.Reflection.each;
 import static org.apache.kafka.controller.Reflection.get;
 import static org.apache.kafka.controller.Reflection.inside;
+import static org.apache.kafka.controller.Reflection.invoke;
 import static org.apache.kafka.controller.Reflection.make;
 import static org.apache.kafka.controller.Reflection.set;
 import static org.apache.kafka.controller.Settings.PARTITION;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import kafka.cluster.Partition;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.DelayedActionQueue;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.DirectoryEventHandler;
@@ -41,26 +43,34 @@ final class BrokerNode implements Host.Node {
     static final BrokerTopicStats STATS = new BrokerTopicStats(false);
     static final Function0<MetadataVersion> VERSION = MetadataVersion::latestProduction;
     static final Reflection.ByName VERSION_BY_NAME = name -> name.equals("metadataVersionSupplier") ? VERSION : null;
+    /** A purgatory has 512 maps. So all brokers share one for the requests that never come. */
+    private static final Set<String> USED_PURGATORIES =
+        Set.of("delayedProducePurgatoryParam", "delayedFetchPurgatoryParam");
+    private static final Option<?> IDLE_PURGATORY =
+        Option.apply(new DelayedOperationPurgatory<>("", new Clock().timer, 0, 1000, false, true));
     /** After a tick, 500 ms have passed. After the other timer, replica.lag.time.max.ms has. */
     private static final String TICK = "tick", LAG = "replica-lag";
 
-    final Settings settings;
+    Settings settings;
     final LogDirectory directory;
     final ReplicaManager replicas;
     final Clock clock = new Clock();
     final List<Fetcher> fetchers = new ArrayList<>();
-    private final ControllerLink link = new ControllerLink(this);
+    final ControllerLink link = new ControllerLink(this);
     final Function0<Object> epochSupplier = () -> link.epoch;
-    private final Apis apis = new Apis(this);
+    final Apis apis = new Apis(this);
+    final Disk disk = new Disk(this);
+    final Producer producer = new Producer(this);
+    private final Reader reader = new Reader(this);
+    private final BrokerView view = new BrokerView(this);
+    /** Checks that need the log as it is after the step. */
+    final List<Runnable> afterSaving = new ArrayList<>();
     /** The current step. */
     Step step;
     /** Number of metadata records so far. */
     int applied;
-    private MetadataImage image = MetadataImage.EMPTY;
+    MetadataImage image = MetadataImage.EMPTY;
     private int requests;
-    private boolean mayHaveWritten = true;
-    /** The log's end and its recovery point after the last step. */
-    private long end = -1, flushed;
 
     BrokerNode(int id, Settings settings, Path scratch, Step start) throws Exception {
         this.settings = settings;
@@ -68,22 +78,26 @@ final class BrokerNode implements Host.Node {
         var failures = new LogDirFailureChannel(1);
         var cache = Release.metadataCache(id);
         var logs = Release.logManager(directory.config, cache, clock, failures);
-        link.previousEpoch = logs.readBrokerEpochFromCleanShutdownFiles().orElse(-1);
+        link.previousEpoch = Reflection.<OptionalLong>call(logs, "readBrokerEpochFromCleanShutdownFiles").orElse(-1);
         var alterer = make(Release.ALTER_PARTITION_MANAGER, VERSION_BY_NAME, link.channel, clock.scheduler, clock, id,
             epochSupplier, (Supplier<Long>) () -> link.epoch);
         Reflection.ByName purgatories = name -> !name.contains("Purgatory") ? null
+            : !USED_PURGATORIES.contains(name) ? IDLE_PURGATORY
             : Option.apply(new DelayedOperationPurgatory<>(name, clock.timer, id, 1000, false, true));
         replicas = make(ReplicaManager.class, purgatories, directory.config, METRICS, clock, clock.scheduler, logs,
             Release.QUOTAS,
             cache, DirectoryEventHandler.NOOP, new DelayedActionQueue(), failures, alterer, STATS, epochSupplier,
                 new AtomicBoolean());
-        set(replicas, "replicaFetcherManager", Release.fetcherManager(this));
+        set(replicas, "replicaFetcherManager", Fetcher.manager(this));
     }
+
+    int id() { return directory.config.nodeId(); }
 
     String nextCorrelation() { return directory.incarnation + "." + ++requests; }
 
     @Override public void handle(Step next) throws Exception {
         step = next;
+        if (step.line.has("config")) settings = Settings.of(step.line);
         // A message for a former process has no connection to arrive on.
         if (step.body.path("incarnation").asInt(directory.incarnation) != directory.incarnation) return;
         boolean wasCaughtUp = link.isCaughtUp();
@@ -91,9 +105,18 @@ final class BrokerNode implements Host.Node {
         replicas.tryCompleteActions();
         if (!wasCaughtUp && link.isCaughtUp() && !link.serves) link.contact(false);
         List.copyOf(fetchers).forEach(Fetcher::begin);
-        saveFiles();
+        if (applied > 0 && !disk.isRemoved && !isAssigned()) {
+            // To the invariants, only a node that stops may give up its records.
+            disk.isRemoved = true;
+            link.mayStop = true;
+        }
+        disk.afterStep();
+        afterSaving.forEach(Runnable::run);
+        afterSaving.clear();
+        producer.afterStep();
+        reader.afterStep();
         if (link.mayStop) shutDown();
-        else show();
+        else view.show();
     }
 
     private void dispatch() throws Exception {
@@ -103,11 +126,12 @@ final class BrokerNode implements Host.Node {
         switch (step.name) {
             case "start" -> start();
             case TICK -> {
-                mayHaveWritten |= clock.pass(500);
+                disk.mayHaveNewCheckpoints |= clock.pass(500);
                 link.tick();
                 fetchers.forEach(Fetcher::tick);
             }
-            case LAG -> mayHaveWritten |= clock.pass(directory.config.replicaLagTimeMaxMs() + 1);
+            case LAG -> disk.mayHaveNewCheckpoints |= clock.pass(directory.config.replicaLagTimeMaxMs() + 1);
+            case Reader.TOLD -> reader.receive(step);
             case "Metadata" -> receiveMetadata();
             case "BrokerRegistrationResponse", "BrokerHeartbeatResponse",
                 "AlterPartitionResponse" -> link.receive(step);
@@ -125,11 +149,19 @@ final class BrokerNode implements Host.Node {
 
     private void serve() throws IOException {
         switch (step.name) {
-            case "write" -> apis.produce(step);
-            case "read" -> apis.consume(step);
+            case "write" -> producer.write(step);
+            case Producer.RETRY -> producer.retry();
+            case "read" -> reader.read(step);
+            case "delete-records" -> {
+                // The offset -1 stands for the HW.
+                if (leads()) partition().deleteRecordsOnLeader(-1);
+            }
+            case "roll" -> roll();
             case "Fetch" -> apis.serveFollower(step);
             case "ListOffsets" -> apis.listOffsets(step);
             case "shut-down" -> {
+                // Kafka also stops cleanly if the controller has not consented in time.
+                link.mayStop = link.leaves && !settings.isPlain();
                 link.leaves = true;
                 replicas.beginControlledShutdown();
                 link.contact(false);
@@ -138,10 +170,19 @@ final class BrokerNode implements Host.Node {
         }
     }
 
+    /** Retention deletes the earlier segments, and the active one rolls. */
+    private void roll() throws IOException {
+        if (partition() == null) return;
+        var log = partition().localLogOrException();
+        log.deleteOldSegments();
+        if (log.activeSegment().size() > 0) invoke(log, "roll");
+        clock.pass(0);
+    }
+
     /** A run begins with a working cluster, so the first process is registered already. */
     private void start() throws Exception {
         if (directory.incarnation > 1) {
-            directory.saveSegments(step);
+            disk.restart();
             link.contact(false);
             return;
         }
@@ -160,7 +201,10 @@ final class BrokerNode implements Host.Node {
             if (offset++ >= applied) records.add(Step.read(MetadataRecordType.fromId(it.get("type").shortValue())
                 .newMetadataRecord(), it));
         }
+        boolean hadNoLog = partition() == null;
         if (!records.isEmpty()) publish(records);
+        // A task writes the topic id of a new log.
+        if (hadNoLog) clock.pass(0);
     }
 
     private void publish(List<ApiMessage> records) throws Exception {
@@ -171,19 +215,29 @@ final class BrokerNode implements Host.Node {
         image = delta.apply(make(MetadataProvenance.class, applied - 1L, 1, true));
         call(replicas.metadataCache(), "setImage", image);
         if (isFirst) {
-            replicas.logManager().startup(replicas.metadataCache().getAllTopics(), log -> false);
+            Release.loadLogs(replicas, image);
             // ReplicaManager.startup would also start a thread for failed directories.
             clock.later(0, directory.config.replicaLagTimeMaxMs() / 2, () -> call(replicas, "maybeShrinkIsr"));
         }
+        boolean hasNewConfig = !isFirst && delta.configsDelta() != null;
+        if (hasNewConfig && settings.has("minimum-before-isr")) configure();
         if (delta.topicsDelta() != null && !keepsPendingIsr()) replicas.applyDelta(delta.topicsDelta(), image);
         if (isFirst) replicas.startHighWatermarkCheckPointThread();
-        else if (delta.configsDelta() != null) {
-            replicas.logManager().updateTopicConfig(PARTITION.topic(), image.configs()
-                .configProperties(MetadataLog.TOPIC), false, false);
-        }
+        if (hasNewConfig) configure();
         fetchers.forEach(it -> it.backsOff = false);
-        mayHaveWritten = true;
+        disk.mayHaveNewCheckpoints |= isFirst || delta.topicsDelta() != null;
     }
+
+    private void configure() {
+        var properties = image.configs().configProperties(MetadataLog.TOPIC);
+        replicas.logManager().updateTopicConfig(PARTITION.topic(), properties, false, false);
+    }
+
+    private boolean isAssigned() {
+        return Replicas.contains(image.topics().getPartition(PARTITION.topicId(), 0).replicas, id());
+    }
+
+    boolean leads() { return link.serves && partition() != null && partition().isLeader(); }
 
     private boolean keepsPendingIsr() {
         Partition partition = partition();
@@ -191,59 +245,20 @@ final class BrokerNode implements Host.Node {
             && partition.getPartitionEpoch() == image.topics().getPartition(PARTITION.topicId(), 0).partitionEpoch;
     }
 
-    /** Null until the first metadata has come. */
-    private Partition partition() { return inside(replicas.onlinePartition(PARTITION.topicPartition())); }
-
-    private void saveFiles() throws IOException {
-        if (applied > 0) {
-            var log = replicas.localLogOrException(PARTITION.topicPartition());
-            if (log.logEndOffset() != end) directory.saveSegments(step);
-            // Calls of fsync cannot be seen, only the recovery point. A truncation is taken to be durable.
-            boolean hasFlushed = end >= 0 && log.recoveryPoint() > flushed && log.recoveryPoint() == log.logEndOffset();
-            if (hasFlushed || log.logEndOffset() < end || log.logEndOffset() == 0 && end < 0) step.effect("sync");
-            mayHaveWritten |= log.logEndOffset() != end;
-            end = log.logEndOffset();
-            flushed = log.recoveryPoint();
-        }
-        if (mayHaveWritten) directory.saveCheckpoints(step);
-        mayHaveWritten = false;
-    }
+    /** Null until the first metadata has come, and without a replica. */
+    Partition partition() { return inside(replicas.onlinePartition(PARTITION.topicPartition())); }
 
     private void shutDown() throws Exception {
         clock.pass(0);
         replicas.shutdown(true);
         replicas.logManager().shutdown(link.epoch);
-        directory.saveSegments(step);
-        step.effect("sync");
-        directory.saveCheckpoints(step);
+        disk.afterShutdown();
         step.effects.add("stop");
-    }
-
-    private void show() throws IOException {
-        ObjectNode view = step.answer.putObject("view"), log = view.putObject("log");
-        log.set("entries", directory.entries);
-        if (!link.serves) view.put("summary", "starting");
-        Partition partition = partition();
-        if (partition == null) {
-            log.put("epoch", 0).put("committed", directory.checkpointedHw());
-            return;
-        }
-        log.put("epoch", partition.getLeaderEpoch()).put("committed", partition.localLogOrException().highWatermark());
-        if (!link.serves || !partition.isLeader()) return;
-        var state = partition.partitionState();
-        TreeSet<Integer> isr = new TreeSet<>(each(state.isr())), joining = new TreeSet<>(each(state.maximalIsr()));
-        joining.removeAll(isr);
-        int minimum = Integer.parseInt(image.configs().configMapForResource(MetadataLog.TOPIC)
-            .get(Settings.MIN_INSYNC));
-        isr.forEach(log.put("leads", true).put("min_insync", Math.min(minimum, settings.brokers()))
-            .putArray("isr")::add);
-        String pending = !joining.isEmpty() ? ", adding " + joining : state.isInflight() ? ", shrinking" : "";
-        view.put("summary", "ISR " + isr + pending + ", partition epoch " + partition.getPartitionEpoch());
     }
 
     @Override public void discard() throws IOException {
         if (!link.mayStop) {
-            for (Object log : each(replicas.logManager().allLogs())) call(log, Release.CLOSE_LOG);
+            for (Object log : each(replicas.logManager().allLogs())) Release.close(log);
             for (Object lock : each(get(replicas.logManager(), "dirLocks"))) call(lock, "destroy");
         }
         directory.delete();

@@ -16,10 +16,11 @@ import org.apache.kafka.server.util.timer.TimerTask;
 final class Clock implements Time {
     private record Task(long due, long period, Runnable work) {}
 
+    static final long START = 1_000_000_000L;
     private static final ScheduledFuture<?> NO_FUTURE = proxy(ScheduledFuture.class, it -> {});
 
     private final List<Task> tasks = new ArrayList<>();
-    private long now = 1_000_000_000L;
+    private long now = START;
 
     final Timer timer = proxy(Timer.class, it -> later(((TimerTask) it[0]).delayMs, -1, (Runnable) it[0]));
     final KafkaScheduler scheduler = new KafkaScheduler(1, true, "") {

@@ -20,11 +20,12 @@ final class ControllerLink {
     private ControllerRequestCompletionHandler onAltered;
     private String awaited;
     private int age;
+    private boolean lacksEpoch;
 
     final NodeToControllerChannelManager channel = proxy(NodeToControllerChannelManager.class, it -> {
         alter = ((AbstractRequest.Builder<?>) it[0]).build();
         onAltered = (ControllerRequestCompletionHandler) it[1];
-        sendAlter();
+        sendAlter("");
     });
 
     ControllerLink(BrokerNode broker) { this.broker = broker; }
@@ -32,9 +33,12 @@ final class ControllerLink {
     /** Whether the broker has seen the record of its own registration. */
     boolean isCaughtUp() { return epoch >= 0 && broker.applied > epoch; }
 
+    /** The request in flight, as a part of coverage features. */
+    String pending() { return alter == null ? "" : lacksEpoch ? " asking without an epoch" : " asking"; }
+
     void tick() {
         contact(true);
-        if (alter != null && ++age > 1) sendAlter();
+        if (alter != null && ++age > 1) sendAlter(", again after a timeout");
     }
 
     void contact(boolean isRetry) {
@@ -43,7 +47,8 @@ final class ControllerLink {
             String summary = (previousEpoch < 0 ? "after an unclean stop" : "after a clean stop")
                 + (isRetry ? ", again" : "");
             broker.step.send(Step.CONTROLLER, "BrokerRegistration", summary, "" + incarnation)
-                .put("incarnation", incarnation).put("previous", previousEpoch).put("retry", isRetry);
+                .put("incarnation", incarnation).put("previous", previousEpoch).put("retry", isRetry)
+                .put("lostIn", broker.disk.lostIn);
         } else {
             String summary = leaves ? "shutting down" : serves ? "running" : isCaughtUp() ? "ready" : "starting";
             broker.step.send(Step.CONTROLLER, "BrokerHeartbeat", summary, incarnation + "@" + offset)
@@ -60,18 +65,24 @@ final class ControllerLink {
             mayStop = step.body.get("stop").asBoolean();
             serves = true;
         } else if (alter != null && step.correlation().equals(awaited)) {
+            if (broker.settings.has("minimum-before-isr") && broker.applied < step.body.path("configured").asInt()) {
+                return;
+            }
             alter = null;
             onAltered.onComplete(step.asResponse(new AlterPartitionResponse(Step.read(new AlterPartitionResponseData(),
                 step.body))));
         }
     }
 
-    private void sendAlter() {
+    private void sendAlter(String remark) {
         awaited = broker.nextCorrelation();
         age = 0;
         var it = ((AlterPartitionRequestData) alter.data()).topics().get(0).partitions().get(0);
         var isr = it.newIsrWithEpochs().stream().map(member -> member.brokerId()).toList();
         String summary = "ISR " + isr + ", partition epoch " + it.partitionEpoch();
         broker.step.send(Step.CONTROLLER, "AlterPartition", summary, awaited, alter.data(), alter.version());
+        var epochs = it.newIsrWithEpochs().stream().map(member -> member.brokerEpoch()).toList();
+        broker.step.showAs(summary + ", broker epochs " + epochs + remark);
+        lacksEpoch = epochs.contains(-1L);
     }
 }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DuplicateBrokerRegistrationException;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
@@ -24,13 +23,16 @@ final class ControllerNode implements Host.Node {
     private static final String SESSION = "session-";
     private static final int SESSION_TICKS = 20;
 
-    private final Settings settings;
-    private final MetadataLog log;
+    Settings settings;
+    MetadataLog log;
+    private final ControllerView view = new ControllerView(this);
     /** For each broker: its latest process that has made contact, and the number of records that this has confirmed. */
-    private final int[] incarnation = new int[9], confirmed = new int[9];
+    final int[] incarnation = new int[9], confirmed = new int[9];
     /** For each broker: the correlation of its latest AlterPartition request that has arrived. */
     private final int[][] latestRequest = new int[9][2];
     private boolean hasRaisedMinimum;
+    /** Number of records after the last change of the minimum. */
+    int configured;
 
     ControllerNode(Settings settings) {
         this.settings = settings;
@@ -41,6 +43,9 @@ final class ControllerNode implements Host.Node {
 
     @Override public void handle(Step step) throws IOException {
         int before = log.records.size();
+        if (step.line.has("config")) settings = Settings.of(step.line);
+        log.electsUnfenced = Release.IS_4_0 && settings.has("elect-unfenced");
+        log.forgetsRemoved = settings.has("forget-removed");
         switch (step.name) {
             case "start" -> {
                 if (!step.line.get("disk").isNull() || step.line.has("new_disk")) {
@@ -54,23 +59,42 @@ final class ControllerNode implements Host.Node {
             case "BrokerHeartbeat" -> heartbeat(step);
             case "AlterPartition" -> alterPartition(step);
             case "elect-preferred" -> log.commit(log.replication.maybeBalancePartitionLeaders());
-            case "reassign" -> prefer(step.line.get("peer").asInt());
-            case "change-min-insync" -> {
-                if (settings.has("wait-for-leader") && !log.partition().hasLeader()) break;
-                hasRaisedMinimum = !hasRaisedMinimum;
-                int minimum = Integer.parseInt(settings.values().get(Settings.MIN_INSYNC));
-                log.configure(Settings.MIN_INSYNC, "" + (minimum + (hasRaisedMinimum ? 1 : 0)));
+            case "reassign" -> {
+                var replicas = new ArrayList<>(settings.ids());
+                Collections.rotate(replicas, 1 - step.line.get("peer").asInt());
+                reassign(replicas);
+            }
+            case "reassign-without" -> {
+                var others = settings.ids().stream().filter(id -> id != step.line.get("peer").asInt()).toList();
+                if (others.size() >= settings.minimum()) reassign(others);
+            }
+            case "change-min-insync" -> changeMinimum();
+            case "fail-over" -> {
+                log = new MetadataLog(log.records);
+                settings.ids().forEach(id -> step.setTimer(SESSION + id, SESSION_TICKS));
+                step.reach(Situation.FAILOVER, true);
             }
             default -> {
                 log.expire(Integer.parseInt(step.name.substring(SESSION.length())));
                 while (log.commit(log.replication.maybeFenceOneStaleBroker())) continue;
             }
         }
-        String summary = show(step);
+        String summary = view.show(step);
         for (int id : settings.ids()) {
             boolean hasAsked = step.body.path("incarnation").asInt() == incarnation[id] && step.from() == id;
             if (log.records.size() > (hasAsked ? confirmed[id] : before)) sendMetadata(step, id, summary);
         }
+    }
+
+    int minimum() { return settings.minimum() + (hasRaisedMinimum ? 1 : 0); }
+
+    /** Kafka clears the eligible replicas at any change of the minimum. */
+    private void changeMinimum() {
+        if (settings.fixesMinimum() || settings.has("wait-for-leader") && !log.partition().hasLeader()) return;
+        if (settings.keepsIntactEligible() && log.partition().isr.length < settings.minimum()) return;
+        hasRaisedMinimum = !hasRaisedMinimum;
+        log.configure(Settings.MIN_INSYNC, "" + minimum());
+        configured = log.records.size();
     }
 
     private void register(Step step) {
@@ -81,10 +105,12 @@ final class ControllerNode implements Host.Node {
             confirmed[id] = 0;
         }
         // By the time of a retry, the former process's session is over, although it may not be fenced yet.
-        long registered = log.cluster.registration(id).incarnationId().getLeastSignificantBits();
+        long registered = log.registered(id);
         if (step.body.get("retry").asBoolean() && registered < process) log.expire(id);
+        boolean isIntact = settings.keepsIntactEligible() && step.body.get("lostIn").asInt() <= registered;
+        long previous = isIntact ? log.cluster.registration(id).epoch() : step.body.get("previous").asLong();
         try {
-            long epoch = log.register(id, process, step.body.get("previous").asLong());
+            long epoch = log.register(id, process, previous);
             step.send(id, "BrokerRegistrationResponse", "broker epoch " + epoch, "" + process)
                 .put("incarnation", process).put("epoch", epoch);
         } catch (DuplicateBrokerRegistrationException refused) {
@@ -123,17 +149,18 @@ final class ControllerNode implements Host.Node {
             var data = log.commit(log.replication.alterPartition(MetadataLog.context(step.version()), request));
             var it = data.topics().get(0).partitions().get(0);
             String accepted = "ISR " + it.isr() + ", partition epoch " + it.partitionEpoch();
-            step.respond(step, it.errorCode() == 0 ? accepted : Errors.forCode(it.errorCode()).name(), data);
+            step.respond(step, it.errorCode() == 0 ? accepted : Errors.forCode(it.errorCode()).name(), data)
+                .put("error", it.errorCode()).put("configured", configured);
+            step.reach(Situation.REFUSED_ISR, it.errorCode() != 0);
+            step.feature("error " + it.errorCode());
         } catch (ApiException refused) {
             Errors error = Errors.forException(refused);
-            step.respond(step, error.name(), new AlterPartitionResponseData().setErrorCode(error.code()));
+            step.respond(step, error.name(), new AlterPartitionResponseData().setErrorCode(error.code()))
+                .put("error", error.code());
         }
     }
 
-    /** Reassigns the partition to the same brokers, with this one first. */
-    private void prefer(int id) {
-        var replicas = new ArrayList<>(settings.ids());
-        Collections.rotate(replicas, 1 - id);
+    private void reassign(List<Integer> replicas) {
         var partition = new AlterPartitionReassignmentsRequestData.ReassignablePartition().setReplicas(replicas);
         var topic = new AlterPartitionReassignmentsRequestData.ReassignableTopic().setName(PARTITION.topic())
             .setPartitions(List.of(partition));
@@ -141,23 +168,12 @@ final class ControllerNode implements Host.Node {
             .setTopics(List.of(topic))));
     }
 
-    private String show(Step step) {
-        var it = log.partition();
-        var fenced = settings.ids().stream().filter(id -> log.cluster.registration(id).fenced()).toList();
-        if (fenced.contains(it.leader)) step.answer.put("failed", "the controller has elected a fenced broker");
-        String summary = (it.hasLeader() ? "leader " + it.leader : "no leader") + " in epoch " + it.leaderEpoch
-            + ", ISR " + Arrays.toString(it.isr) + ", partition epoch " + it.partitionEpoch
-            + (it.elr.length > 0 ? ", ELR " + Arrays.toString(it.elr) : "") + (fenced.isEmpty() ? "" : ", fenced "
-                + fenced);
-        ArrayNode electable = step.answer.putObject("view").put("summary", summary).putArray("electable");
-        IntStream.concat(IntStream.of(it.isr), IntStream.of(it.elr)).forEach(electable::add);
-        return summary;
-    }
-
     private void sendMetadata(Step step, int id, String summary) {
         ArrayNode records = step.send(id, "Metadata", summary, incarnation[id] + "@" + confirmed[id] + "-"
             + log.records.size())
             .put("incarnation", incarnation[id]).put("first", confirmed[id]).putArray("records");
+        step.showAs("to partition epoch " + log.partition().partitionEpoch
+            + (configured > confirmed[id] ? ", minimum " + minimum() : ""));
         for (var record : log.records.subList(confirmed[id], log.records.size())) {
             Step.write(record.message(), record.version(), records.addObject().put("type", record.message().apiKey()));
         }

@@ -40,15 +40,31 @@ final class Fetcher implements BlockingSend {
     private Object fetch;
     private String awaited;
     private int age, taken;
+    private boolean hasTimedOut;
 
     Fetcher(BrokerNode broker, BrokerEndPoint leader, FailedPartitions failed) {
         this.broker = broker;
         this.leader = leader;
         var endPoint = make(RemoteLeaderEndPoint.class, BrokerNode.VERSION_BY_NAME, "", this, broker.directory.config,
-            new FetchSessionHandler(Release.logContext(), leader.id()), broker.replicas, Release.QUOTA,
+            new FetchSessionHandler(Release.logContext(), leader.id()), broker.replicas, Release.<Object>quota(),
                 broker.epochSupplier);
-        thread = Release.fetcherThread(broker.replicas, endPoint, failed);
+        thread = new FetcherThread(broker.replicas, endPoint, failed) {
+            @Override public void start() {}
+        };
         broker.fetchers.add(this);
+    }
+
+    static FetcherManager manager(BrokerNode broker) {
+        return new FetcherManager(broker) {
+            @Override public ReplicaFetcherThread createFetcherThread(int number, BrokerEndPoint leader) {
+                return new Fetcher(broker, leader, failedPartitions()).thread;
+            }
+
+            /** A real fetcher usually has other partitions, and lives on. */
+            @Override public void shutdownIdleFetcherThreads() {
+                if (broker.settings.isPlain()) super.shutdownIdleFetcherThreads();
+            }
+        };
     }
 
     @Override public BrokerEndPoint brokerEndPoint() { return leader; }
@@ -70,6 +86,9 @@ final class Fetcher implements BlockingSend {
             if (broker.settings.hasSmallFetches()) it.setPartitionMaxBytes(1);
             String summary = "offset " + it.fetchOffset() + ", leader epoch " + it.currentLeaderEpoch();
             broker.step.send(leader.id(), "Fetch", summary, awaited, data, request.version());
+            broker.step.showAs(summary + ", last fetched epoch " + it.lastFetchedEpoch() + ", broker epoch "
+                + data.replicaState().replicaEpoch() + (hasTimedOut ? ", after a timeout" : ""));
+            hasTimedOut = false;
             broker.step.sentIn(it.currentLeaderEpoch());
         } else if (request.data() instanceof ListOffsetsRequestData data) {
             boolean isLatest = data.topics().get(0).partitions().get(0)
@@ -83,11 +102,12 @@ final class Fetcher implements BlockingSend {
 
     void tick() {
         backsOff = false;
-        if (++age > PATIENCE) awaited = null;
+        hasTimedOut = ++age > PATIENCE && awaited != null;
+        if (hasTimedOut) awaited = null;
     }
 
     void begin() {
-        if (awaited != null || backsOff) return;
+        if (awaited != null || backsOff || thread.partitionCount() == 0) return;
         responses.clear();
         call(thread, "maybeTruncate");
         Object states = Release.fetchStates(call(get(thread, "partitionStates"), "partitionStateMap"));
@@ -102,7 +122,7 @@ final class Fetcher implements BlockingSend {
             : new ListOffsetsResponse(Step.read(new ListOffsetsResponseData(), step.body))));
         awaited = null;
         taken = 0;
-        backsOff = step.body.get("failed").asBoolean();
+        backsOff = step.body.get("error").asInt() != 0;
         call(thread, "processFetchRequest", call(fetch, "partitionData"), call(fetch, "fetchRequest"));
         call(thread, "completeDelayedFetchRequests");
     }

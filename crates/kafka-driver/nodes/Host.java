@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.slf4j.LoggerFactory;
 import org.slf4j.impl.StaticLoggerBinder;
 
 /** Speaks highwater-node/1 for any number of brokers and controllers. No code of Kafka runs between two lines. */
@@ -27,41 +28,15 @@ public final class Host {
         default void discard() throws Exception {}
     }
 
-    private static final String HELLO = """
-        {"protocol": "highwater-node/1", "name": "apache-kafka", "nodes": 3, "steps": [40, 160], "seeds": 2,
-         "faults": "drop,reorder,cut,pause,crash,power_loss", "files": ["checkpoints", "segments"],
-         "claims": ["log", "electable", "refusing-below-min-insync"],
-         "except": {"follower-hw": "a follower takes the HW of a new leader, which may be lower",
-                    "fresh-reads": "a consumer may read an earlier committed prefix"},
-         "replica": {"actions": [{"name": "shut-down", "needs": "operator"}]},
-         "controller": {"actions": [{"name": "elect-preferred", "needs": "operator"},
-                                    {"name": "reassign", "with_peer": true, "needs": "operator"},
-                                    {"name": "change-min-insync", "needs": "operator"}]},
-         "options": [
-           {"name": "settings", "default": "safe", "help": "Kafka's settings, as NAME=VALUE; they can also follow --"},
-           {"name": "operator", "default": 0, "max": 1,
-            "help": "1: controlled shutdowns, preferred elections, reassignments, changes of min.insync.replicas"}],
-         "rules": [
-           {"name": "keep-pending-isr", "off": true,
-            "help": "Not in Kafka: a leader with a pending ISR change skips a record of its own partition epoch."},
-           {"name": "ordered-isr-requests", "off": true,
-            "help": "Not in Kafka: the controller drops an AlterPartition request that a later one has overtaken."},
-           {"name": "wait-for-leader", "off": true,
-            "help": "Not in Kafka: min.insync.replicas cannot be changed while the partition has no leader."},
-           {"name": "register-first", "workaround": true,
-            "help": "Assumed: a broker applies no metadata before it is registered."},
-           {"name": "ordered-registration", "workaround": true,
-            "help": "Assumed: a registration does not arrive after that of the broker's next process."}]}""";
-
     private final Map<Long, Node> instances = new HashMap<>();
     private Path scratch;
+    /** A failure outside a step. Each later line is answered with it. */
+    private Throwable broken;
 
     public static void main(String[] arguments) {
         var pipe = new FileOutputStream(FileDescriptor.out);
         System.setOut(System.err);
         try {
-            // Registering metrics with JMX is slow.
-            KafkaYammerMetrics.defaultRegistry().removeListener(get(KafkaYammerMetrics.INSTANCE, "jmxReporter"));
             var host = new Host();
             var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line; (line = lines.readLine()) != null; ) {
@@ -70,15 +45,30 @@ public final class Host {
             }
         } catch (Throwable thrown) {
             thrown.printStackTrace();
+            Runtime.getRuntime().halt(1);
         }
         Runtime.getRuntime().halt(0);
     }
 
-    private JsonNode answer(JsonNode line) throws Exception {
+    private JsonNode answer(JsonNode line) {
+        try {
+            if (broken == null) return dispatch(line);
+        } catch (Throwable thrown) {
+            thrown.printStackTrace();
+            broken = thrown;
+        }
+        return line.get("op").asText().equals("forget") ? null : cannotRun(rootCause(broken));
+    }
+
+    private JsonNode dispatch(JsonNode line) throws Exception {
         switch (line.get("op").asText()) {
             case "hello":
                 scratch = Path.of(line.get("scratch").asText());
-                return ((ObjectNode) Step.JSON.readTree(HELLO)).put("version", Release.VERSION);
+                // Registering metrics with JMX is slow.
+                KafkaYammerMetrics.defaultRegistry().removeListener(get(KafkaYammerMetrics.INSTANCE, "jmxReporter"));
+                LoggerFactory.getLogger("").error("a test");
+                if (StaticLoggerBinder.ERRORS.isEmpty()) throw new LinkageError("only SLF4J 1 shows Kafka's errors");
+                return Hello.answer();
             case "option":
                 return Step.JSON.createObjectNode().put("error", Settings.refusal(line.get("value").asText()));
             case "forget":
@@ -107,20 +97,37 @@ public final class Host {
         }
         // Kafka catches most exceptions, and logs them.
         for (Throwable logged : StaticLoggerBinder.ERRORS) {
-            if (!(logged instanceof NotEnoughReplicasException)) return failure(logged);
+            // Kafka logs this whenever a reassignment adds a replica.
+            boolean isNewReplica = logged.toString().endsWith("to exist, but it was missing. Creating...");
+            if (!isNewReplica && !(logged instanceof NotEnoughReplicasException)) return failure(logged);
         }
         return step.answer;
     }
 
+    private static Throwable rootCause(Throwable it) { return it.getCause() == null ? it : rootCause(it.getCause()); }
+
+    private static boolean isOurs(String name) {
+        Class<?> type = Class.forName(Host.class.getModule(), name);
+        return type == null || type.getProtectionDomain() == Host.class.getProtectionDomain();
+    }
+
+    private static JsonNode cannotRun(Throwable cause) {
+        return Step.JSON.createObjectNode()
+            .put("error", "cannot run Kafka: " + cause + "; HIGHWATER_STDERR=1 shows the stack trace");
+    }
+
+    /** A failure of our own classes is no finding about Kafka. */
     private JsonNode failure(Throwable thrown) {
         thrown.printStackTrace();
-        while (thrown.getCause() != null) thrown = thrown.getCause();
-        ObjectNode answer = Step.JSON.createObjectNode();
-        if (thrown instanceof LinkageError || thrown instanceof VirtualMachineError) {
-            return answer.put("error", "cannot run Kafka " + Release.VERSION + ": " + thrown);
+        thrown = rootCause(thrown);
+        var place = Arrays.stream(thrown.getStackTrace()).filter(it -> it.getClassName().contains("kafka."))
+            .findFirst();
+        if (thrown instanceof LinkageError || thrown instanceof VirtualMachineError
+            || place.filter(it -> !isOurs(it.getClassName())).isEmpty()) {
+            return cannotRun(thrown);
         }
-        Arrays.stream(thrown.getStackTrace()).filter(it -> it.getClassName().contains("kafka.")).findFirst()
-            .ifPresent(it -> answer.put("at", it.getFileName() + ", line " + it.getLineNumber()));
+        ObjectNode answer = Step.JSON.createObjectNode()
+            .put("at", place.get().getFileName() + ", line " + place.get().getLineNumber());
         return answer.put("failed", thrown.toString().replaceAll(Pattern.quote(scratch.toString()) + ".\\d+", ""));
     }
 }

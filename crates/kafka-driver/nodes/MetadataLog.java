@@ -1,6 +1,7 @@
 package org.apache.kafka.controller;
 
 import static org.apache.kafka.controller.Reflection.call;
+import static org.apache.kafka.controller.Reflection.invoke;
 import static org.apache.kafka.controller.Reflection.make;
 import static org.apache.kafka.controller.Settings.PARTITION;
 
@@ -8,7 +9,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -31,6 +34,7 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.metadata.VersionRange;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -50,11 +54,14 @@ final class MetadataLog {
     private final FeatureControlManager features;
     private final ConfigurationControlManager configs;
     private final Clock clock = new Clock();
+    /** Whether to undo the election of a fenced broker, which is KAFKA-19522. */
+    boolean electsUnfenced;
+    boolean forgetsRemoved;
 
     static MetadataLog initial(Settings settings) { return INITIAL.computeIfAbsent(settings, MetadataLog::new); }
 
-    /** All brokers are registered and unfenced, and the topic exists. */
-    MetadataLog(Settings settings) {
+    /** A controller that becomes active after it has replayed these records. */
+    MetadataLog(List<ApiMessageAndVersion> earlier) {
         var registry = new SnapshotRegistry(Release.logContext());
         features = new FeatureControlManager.Builder().setSnapshotRegistry(registry)
             .setQuorumFeatures(make(QuorumFeatures.class, Step.CONTROLLER, FEATURES, List.of(Step.CONTROLLER))).build();
@@ -67,7 +74,13 @@ final class MetadataLog {
         replication = new ReplicationControlManager.Builder().setSnapshotRegistry(registry)
             .setConfigurationControl(configs)
             .setClusterControl(cluster).setFeatureControl(features).build();
+        commit(ControllerResult.of(earlier, null));
         cluster.activate();
+    }
+
+    /** All brokers are registered and unfenced, and the topic exists. */
+    MetadataLog(Settings settings) {
+        this(List.of());
         enable("metadata.version", MetadataVersion.latestProduction().featureLevel());
         enable(Settings.ELR, Short.parseShort(settings.values().get(Settings.ELR)));
         for (int id : settings.ids()) {
@@ -80,7 +93,7 @@ final class MetadataLog {
         topic.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment().setBrokerIds(settings.ids()));
         var request = new CreateTopicsRequestData();
         request.topics().add(topic);
-        var created = Release.createTopics(replication, context((short) 7), request);
+        ControllerResult<?> created = invoke(replication, "createTopics", context((short) 7), request, Set.of(), false);
         // Kafka has drawn a random id.
         created.records().forEach(it -> call(it.message(), "setTopicId", PARTITION.topicId()));
         commit(created);
@@ -101,13 +114,24 @@ final class MetadataLog {
     }
 
     void configure(String name, String value) {
-        ApiError error = commit(Release.alterConfig(configs, Map.of(name, Map.entry(AlterConfigOp.OpType.SET, value))));
+        var changes = Map.of(name, Map.entry(AlterConfigOp.OpType.SET, value));
+        ApiError error = commit(invoke(configs, "incrementalAlterConfig", TOPIC, changes, false));
         if (error.isFailure()) throw new LinkageError(error.messageWithFallback());
     }
 
     <T> T commit(ControllerResult<T> result) {
         for (var versioned : result.records()) {
             ApiMessage record = versioned.message();
+            if (electsUnfenced && record instanceof PartitionChangeRecord it && electsFenced(it, result)) {
+                it.setLeader(-1).setIsr(List.of()).setLastKnownElr(null).setLeaderRecoveryState((byte) -1);
+            }
+            if (forgetsRemoved && record instanceof PartitionChangeRecord it && it.replicas() != null) {
+                var eligible = Optional.ofNullable(it.eligibleLeaderReplicas())
+                    .orElse(Replicas.toList(partition().elr));
+                if (!it.replicas().containsAll(eligible)) {
+                    it.setEligibleLeaderReplicas(eligible.stream().filter(it.replicas()::contains).toList());
+                }
+            }
             if (record instanceof RegisterBrokerRecord it) cluster.replay(it, records.size());
             else if (record instanceof BrokerRegistrationChangeRecord it) cluster.replay(it);
             else if (record instanceof FeatureLevelRecord it) features.replay(it);
@@ -121,6 +145,15 @@ final class MetadataLog {
         }
         return result.response();
     }
+
+    private boolean electsFenced(PartitionChangeRecord change, ControllerResult<?> among) {
+        return change.leader() > 0 && !cluster.isActive(change.leader()) && among.records().stream().noneMatch(it ->
+            it.message() instanceof BrokerRegistrationChangeRecord other && other.brokerId() == change.leader()
+                && other.fenced() < 0);
+    }
+
+    /** The number of the broker's process that is registered. */
+    long registered(int id) { return cluster.registration(id).incarnationId().getLeastSignificantBits(); }
 
     long register(int id, int incarnation, long previousEpoch) {
         var request = new BrokerRegistrationRequestData().setBrokerId(id).setClusterId(Settings.CLUSTER)

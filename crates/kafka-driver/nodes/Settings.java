@@ -1,5 +1,7 @@
 package org.apache.kafka.controller;
 
+import static org.apache.kafka.controller.Reflection.has;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.List;
@@ -8,8 +10,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The configuration of a run. */
-record Settings(int brokers, boolean hasSmallFetches, JsonNode rules, Map<String, String> values) {
+/** The configuration of a run. Its seed varies what the user has not fixed; saved findings rely on its meaning. */
+record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Map<String, String> values) {
     static final String CLUSTER = "highwaterhighwaterhigA";
     static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(7, 7), 0, "t");
     static final String MIN_INSYNC = "min.insync.replicas", ELR = "eligible.leader.replicas.version";
@@ -25,8 +27,36 @@ record Settings(int brokers, boolean hasSmallFetches, JsonNode rules, Map<String
 
     static Settings of(JsonNode start) {
         JsonNode config = start.get("config");
-        return new Settings(start.get("nodes").asInt(), start.get("seed").asLong() % 2 == 1, config,
-            parse(config.get("settings").asText()));
+        int brokers = start.get("nodes").asInt(), seed = start.get("seed").asInt();
+        var values = parse(config.get("settings").asText());
+        boolean drawsUnsynced = seed >= 4 && !values.containsKey(FLUSH);
+        KNOWN.forEach(it -> values.putIfAbsent(it.name, it.safe));
+        // Only eligible leader replicas promise to survive a power loss without syncs.
+        drawsUnsynced &= values.get(ELR).equals("1");
+        if (drawsUnsynced) values.put(FLUSH, "" + Long.MAX_VALUE);
+        return new Settings(brokers, seed, config, drawsUnsynced, values);
+    }
+
+    boolean hasSmallFetches() { return seed % 2 == 1; }
+
+    /** Whether the producer never retries, no client lists offsets, and a fetcher has no other partition. */
+    boolean isPlain() { return seed < 2; }
+
+    boolean syncsEachRecord() { return values.get(FLUSH).equals("1"); }
+
+    boolean keepsIntactEligible() { return has("keep-intact-eligible") && !syncsEachRecord(); }
+
+    boolean canLose(int id) { return !syncsEachRecord() && !spares(id); }
+
+    boolean fixesMinimum() {
+        return rules.get("operator").asInt() == 2 && rules.get("settings").asText().contains(MIN_INSYNC);
+    }
+
+    int minimum() { return Integer.parseInt(values.get(MIN_INSYNC)); }
+
+    /** Whether a broker keeps even unsynced records. KIP-966 survives losses on fewer brokers than the minimum. */
+    boolean spares(int id) {
+        return drawsUnsynced && Math.floorMod(id + 1 - seed / 2, brokers) >= Math.min(minimum(), brokers) - 1;
     }
 
     /** Why these settings cannot be obeyed, or null. */
@@ -41,8 +71,9 @@ record Settings(int brokers, boolean hasSmallFetches, JsonNode rules, Map<String
 
     private static Map<String, String> parse(String text) {
         var values = new HashMap<String, String>();
-        for (String setting : text.split("[\\s,]+")) {
-            if (setting.isEmpty() || setting.equals("safe")) continue;
+        var words = List.of(text.split("[\\s,]+"));
+        for (String setting : words) {
+            if (List.of("", "safe", "varied").contains(setting)) continue;
             String[] parts = setting.replace("log.flush.interval.messages", FLUSH).split("=", 2);
             Known known = KNOWN.stream().filter(it -> it.name.equals(parts[0])).findAny().orElseThrow(() ->
                 new IllegalArgumentException(parts[0] + " is not simulated; the settings are " + KNOWN.stream()
@@ -51,7 +82,7 @@ record Settings(int brokers, boolean hasSmallFetches, JsonNode rules, Map<String
                 throw new IllegalArgumentException(setting + ": give it once, with the value " + known.expected);
             }
         }
-        KNOWN.forEach(it -> values.putIfAbsent(it.name, it.safe));
+        if (words.contains("safe")) values.putIfAbsent(FLUSH, "1");
         return values;
     }
 

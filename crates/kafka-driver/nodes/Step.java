@@ -55,6 +55,21 @@ final class Step {
         return send(request.from(), request.name + "Response", summary, request.correlation(), data, request.version());
     }
 
+    /** Replaces the summary of the message that was just sent. Its text stays, because saved findings name it. */
+    void showAs(String summary) { ((ObjectNode) effects.get(effects.size() - 1).get("send")).put("summary", summary); }
+
+    /** Tells the search what has happened, so that it goes on from rare steps. */
+    void feature(String name) { answer.withArray("features").add(name); }
+
+    void reach(Situation situation, boolean isReached) {
+        if (isReached) feature(situation.words);
+    }
+
+    /** Reports the check of an invariant that {@link Hello} declares. */
+    void check(String invariant, boolean holds, String violation) {
+        effect("check").put("invariant", invariant).put("violated", holds ? null : violation);
+    }
+
     /** States the leader epoch of the message that was just sent. */
     void sentIn(int epoch) { ((ObjectNode) effects.get(effects.size() - 1).get("send")).put("epoch", epoch); }
 

@@ -1,6 +1,7 @@
 //! Finds Kafka's jars.
 
 use crate::Error;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// Jars that every broker needs.
@@ -24,18 +25,18 @@ pub fn jars(kafka: &Path) -> Result<Vec<PathBuf>, Error> {
         }
     }
     jars.sort();
-    for missing in NEEDED {
-        let mut found = jars.iter().filter(|jar| is_of(jar, missing));
-        let Some(one) = found.next() else {
-            return Err(Error::NoKafka { path: folder.clone(), missing });
-        };
-        if let Some(other) = found.next() {
-            return Err(Error::TwoVersions {
-                path: folder.clone(),
-                one: name(one),
-                other: name(other),
-            });
+    let mut libraries = BTreeMap::new();
+    for other in jars.iter().map(|jar| name(jar)) {
+        let library = library_of(&other).to_owned();
+        // Two unrelated libraries have the name `metrics-core`, and some releases ship both.
+        if let Some(one) = libraries.insert(library.clone(), other.clone())
+            && library != "metrics-core"
+        {
+            return Err(Error::TwoVersions { path: folder, one, other });
         }
+    }
+    if let Some(missing) = NEEDED.into_iter().find(|&it| !libraries.contains_key(it)) {
+        return Err(Error::NoKafka { path: folder, missing });
     }
     Ok(jars)
 }
@@ -52,11 +53,13 @@ fn is_extra(jar: &Path) -> bool {
         .any(|end| name.ends_with(end))
 }
 
-/// Whether the jar is a version of `library`, as `kafka-clients-4.4.0.jar` is of `kafka-clients`.
-fn is_of(jar: &Path, library: &str) -> bool {
-    let name = name(jar);
-    let version = name.strip_prefix(library).and_then(|rest| rest.strip_prefix('-'));
-    version.is_some_and(|version| version.starts_with(|first: char| first.is_ascii_digit()))
+/// The name of a jar without its version, as `kafka-clients` for `kafka-clients-4.4.0.jar`. A jar of native code stands
+/// beside that of its library, and so keeps its whole name.
+fn library_of(name: &str) -> &str {
+    let is_native = ["-linux", "-osx", "-windows"].iter().any(|it| name.contains(it));
+    let is_version = |at: &usize| name[at + 1..].starts_with(|it: char| it.is_ascii_digit());
+    let end = name.match_indices('-').map(|(at, _)| at).find(is_version);
+    end.filter(|_| !is_native).map_or(name, |end| &name[..end])
 }
 
 #[cfg(test)]
@@ -112,6 +115,24 @@ mod tests {
             error.contains("kafka-clients-3.9.1.jar and kafka-clients-4.4.0.jar are there"),
             "{error}"
         );
+    }
+
+    #[test]
+    fn any_jar_may_be_there_only_once() {
+        for (pair, is_accepted) in [
+            (["kafka-server-4.0.0.jar", "kafka-server-4.0.2.jar"], false),
+            (["kafka-storage-4.4.0.jar", "kafka-storage-4.4.0-patched.jar"], false),
+            (["scala-library-2.13.1.jar", "scala-library-2.13.2.jar"], false),
+            (["kafka-server-4.4.0.jar", "kafka-server-common-4.4.0.jar"], true),
+            (["log4j-1.2-api-2.25.5.jar", "log4j-api-2.25.5.jar"], true),
+            (["metrics-core-2.2.0.jar", "metrics-core-4.1.12.1.jar"], true),
+        ] {
+            assert_eq!(
+                jars(folder(&[&WHOLE[..], &pair].concat()).path()).is_ok(),
+                is_accepted,
+                "{pair:?}"
+            );
+        }
     }
 
     #[test]

@@ -37,7 +37,7 @@ pub enum Error {
         missing: &'static str,
     },
     /// The folder mixes two versions of Kafka.
-    #[error("{}: {one} and {other} are there, expected one version of Kafka", path.display())]
+    #[error("{}: {one} and {other} are there, expected one version of each jar; remove the other", path.display())]
     TwoVersions {
         /// The folder.
         path: PathBuf,

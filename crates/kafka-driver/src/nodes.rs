@@ -11,17 +11,28 @@ macro_rules! sources {
 const COMMON: compiled::Sources<'_> = &sources!(
     "Apis",
     "BrokerNode",
+    "BrokerView",
     "Clock",
     "ControllerLink",
     "ControllerNode",
+    "ControllerView",
+    "Disk",
+    "Entries",
     "Fetcher",
+    "Hello",
     "Host",
     "LogDirectory",
     "MetadataLog",
+    "Producer",
+    "Reader",
     "Reflection",
+    "Release",
+    "Segments",
     "Settings",
+    "Situation",
     "StaticLoggerBinder",
-    "Step"
+    "Step",
+    "WatchedChannel"
 );
 
 /// The command that starts the nodes, for `kafka` and `folder` as in [`command`](crate::command).
@@ -31,7 +42,7 @@ const COMMON: compiled::Sources<'_> = &sources!(
 pub fn nodes(kafka: &Path, folder: &Path) -> Result<Command, String> {
     command(kafka, folder).map_err(|error| match error {
         Error::Compiler { output, .. } => format!(
-            "{}: the nodes do not compile against this Kafka. They use its internal classes as of 4.0 or 4.4, and \
+            "{}: the nodes do not compile against this Kafka. They use its internal classes as of 4.0 to 4.4, and \
              need a JDK 17 or later:\n{}",
             kafka.display(),
             output.lines().take(6).collect::<Vec<_>>().join("\n")
@@ -42,13 +53,22 @@ pub fn nodes(kafka: &Path, folder: &Path) -> Result<Command, String> {
 
 fn command(kafka: &Path, folder: &Path) -> Result<Command, Error> {
     let (jars, jdk) = (jars(kafka)?, java::find()?);
-    let is_old = jars.iter().any(|jar| jars::name(jar).starts_with("kafka-clients-4.0."));
-    let release = if is_old {
-        include_str!("../nodes/4.0/Release.java")
-    } else {
-        include_str!("../nodes/4.4/Release.java")
+    let is = |release| {
+        jars.iter().any(|jar| jars::name(jar).starts_with(&format!("kafka-clients-{release}.")))
     };
-    let sources = [COMMON, &[("Release.java", release)]].concat();
+    // Reflection cannot call the constructor of a superclass.
+    let manager = if is("4.0") || is("4.1") {
+        include_str!("../nodes/4.0/FetcherManager.java")
+    } else {
+        include_str!("../nodes/4.2/FetcherManager.java")
+    };
+    let thread = if is("4.0") {
+        include_str!("../nodes/4.0/FetcherThread.java")
+    } else {
+        include_str!("../nodes/4.1/FetcherThread.java")
+    };
+    let sources =
+        [COMMON, &[("FetcherManager.java", manager), ("FetcherThread.java", thread)]].concat();
     let classes = compiled::driver(&jdk, &sources, kafka, &jars, folder)?.join("classes");
     // Our classes come first, because one of them replaces Kafka's logging.
     let path = [&classes].into_iter().chain(&jars).map(|entry| entry.as_os_str());

@@ -1,0 +1,123 @@
+package org.apache.kafka.controller;
+
+import org.apache.kafka.metadata.LeaderRecoveryState;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Shows the controller to the invariants, the pictures and the search, and checks its decisions.
+ */
+final class ControllerView {
+    private final ControllerNode controller;
+    private PartitionRegistration before;
+    private List<Integer> electable = List.of();
+    private String election = "";
+
+    ControllerView(ControllerNode controller) {
+        this.controller = controller;
+    }
+
+    /** Returns the text by which saved findings name metadata, so it must not change. */
+    String show(Step step) {
+        MetadataLog log = controller.log;
+        PartitionRegistration it = log.partition();
+        var ids = controller.settings.ids();
+        var fenced = ids.stream().filter(id -> log.cluster.registration(id).fenced()).toList();
+        var refused =
+                ids.stream().filter(id -> controller.incarnation[id] > log.registered(id)).toList();
+        if (fenced.contains(it.leader)) {
+            step.answer.put("failed", "the controller has elected a fenced broker");
+        }
+        if (before != null && it.partitionEpoch != before.partitionEpoch) {
+            judge(step, it, fenced);
+        }
+        before = it;
+        String text =
+                (it.hasLeader() ? "leader " + it.leader : "no leader")
+                        + " in epoch "
+                        + it.leaderEpoch
+                        + ", ISR "
+                        + Arrays.toString(it.isr)
+                        + ", partition epoch "
+                        + it.partitionEpoch
+                        + listed("ELR", Replicas.toList(it.elr))
+                        + listed("fenced", fenced);
+        String summary =
+                text
+                        + ", minimum "
+                        + controller.minimum()
+                        + election
+                        + listed("last known leader", Replicas.toList(it.lastKnownElr))
+                        + listed(
+                                "replicas",
+                                it.replicas.length < ids.size()
+                                        ? Replicas.toList(it.replicas)
+                                        : List.of())
+                        + listed("adding", Replicas.toList(it.addingReplicas))
+                        + listed("removing", Replicas.toList(it.removingReplicas))
+                        + listed("registration refused", refused);
+        // A process cannot lead before it is registered, and its registration takes the broker out
+        // again.
+        electable =
+                IntStream.concat(IntStream.of(it.isr), IntStream.of(it.elr))
+                        .boxed()
+                        .filter(id -> Replicas.contains(it.replicas, id))
+                        .filter(id -> electable.contains(id) || !refused.contains(id))
+                        .toList();
+        electable.forEach(
+                step.answer.putObject("view").put("summary", summary).putArray("electable")::add);
+        return text;
+    }
+
+    private void judge(Step step, PartitionRegistration it, List<Integer> fenced) {
+        for (int id : Replicas.copyWithout(it.isr, before.isr)) {
+            step.check(
+                    "unfenced-isr",
+                    !fenced.contains(id),
+                    "node-" + id + " is fenced, and joins the ISR");
+        }
+        for (int id : it.replicas) {
+            boolean isNew =
+                    !Replicas.contains(before.replicas, id)
+                            || Replicas.contains(before.addingReplicas, id);
+            // A further reassignment takes the replicas of an unfinished one as given.
+            boolean isReplaced =
+                    step.name.startsWith("reassign") && Replicas.contains(before.replicas, id);
+            if (isNew && !isReplaced && !Replicas.contains(it.addingReplicas, id)) {
+                step.reach(Situation.ADDITION, true);
+                step.check(
+                        "reassignment-in-sync",
+                        Replicas.contains(it.isr, id),
+                        "the reassignment is complete, but the added node-"
+                                + id
+                                + " is not in the ISR");
+            }
+        }
+        step.reach(Situation.REMOVAL, it.replicas.length < before.replicas.length);
+        if (it.leader != before.leader) {
+            boolean isEligible = Replicas.contains(before.elr, it.leader);
+            boolean isUnclean =
+                    it.hasLeader() && it.leaderRecoveryState == LeaderRecoveryState.RECOVERING;
+            election =
+                    isUnclean ? ", elected uncleanly" : isEligible ? ", elected from the ELR" : "";
+            step.reach(Situation.ELIGIBLE_LEADER, isEligible);
+        }
+        boolean isLeaderBehind =
+                it.hasLeader() && controller.confirmed[it.leader] < controller.configured;
+        step.feature(
+                List.of(
+                                it.isr.length,
+                                it.elr.length > 0,
+                                it.leaderEpoch > before.leaderEpoch,
+                                isLeaderBehind)
+                        .toString());
+    }
+
+    private static String listed(String label, List<Integer> brokers) {
+        return brokers.isEmpty() ? "" : ", " + label + " " + brokers;
+    }
+}
