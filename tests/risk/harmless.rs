@@ -1,4 +1,5 @@
-//! An operator pastes every printed command into a random cluster, without doing the repairs first.
+//! An operator pastes every printed command into a random cluster, without doing the repairs first. A broker that a step
+//! brings back must not be elected in place of one with more records.
 
 use crate::risk::truth::{Cluster, KINDS, MINIMUM, Partition, Topic, UNCLEAN};
 use crate::risk::{Folder, each, texts};
@@ -55,16 +56,26 @@ struct Operator<'o> {
     /// The cluster before the present step, and that step's words.
     before: Cluster,
     words: String,
+    /// A what-if option, or nothing.
+    what_if: &'static str,
+    /// Whether writes are required to go on without any one rack.
+    requires_racks: bool,
+    /// Whether the last report has found that requirement met.
+    is_met: bool,
+    /// Whether the files show all settings of elections.
+    knows_elections: bool,
 }
 
 impl Operator<'_> {
     /// Fails if a partition is worse off than before the step. Only a to-do must name the price of further failures.
     fn check(&self, names_price: bool) {
         let says = |all: &[&str]| !names_price || all.iter().any(|it| self.words.contains(it));
+        let must_stay = self.requires_racks && self.is_met;
         for (old, new) in self.before.partitions().zip(self.cluster.partitions()) {
             let [old, new] = [(&self.before, old), (&self.cluster, new)]
                 .map(|(all, it)| standing(all, it, &self.stop));
             let is_harmed = is_worse(&old.now, &new.now)
+                || must_stay && !new.service[2]
                 || is_worse(&old.service, &new.service)
                     && !says(&["Writes then", "reads then", "refuses every write"])
                 || is_worse(&old.records, &new.records)
@@ -158,13 +169,16 @@ impl Operator<'_> {
     fn ask(&self, kinds: &[&str]) -> Value {
         let files = self.cluster.describe(self.folder)(kinds);
         let stop: String = self.stop.iter().map(|id| format!("--stop {id}")).collect();
-        let ask = |stop: &str| self.folder.any_verdict(&format!("{files} {stop} --failures 2"));
+        let required = if self.requires_racks { "--require-writes rack-power-loss" } else { "" };
+        let options = format!("{files} {required} {} --failures 2", self.what_if);
+        let ask = |stop: &str| self.folder.any_verdict(&format!("{options} {stop}"));
         ask(&stop).or_else(|| ask("")).unwrap()
     }
 
     /// Does the steps, and returns the first sentence of each that has changed something.
     fn work(&mut self, report: &Value) -> BTreeSet<String> {
         let mut done = BTreeSet::new();
+        self.read_requirement(report);
         for action in each(&report["summary"]["actions"]) {
             (self.before, self.words) =
                 (self.cluster.clone(), action["words"].as_str().unwrap().into());
@@ -172,7 +186,11 @@ impl Operator<'_> {
             for command in &commands {
                 self.paste(command, true);
             }
-            if self.words.starts_with("Set acks=all") {
+            if self.words.starts_with("Bring broker") && self.knows_elections {
+                self.check_return();
+            }
+            if self.words.starts_with("Set acks=all") && !self.words.contains("break a requirement")
+            {
                 self.set_acks();
             }
             done.extend(
@@ -180,6 +198,40 @@ impl Operator<'_> {
             );
         }
         done
+    }
+
+    fn check_return(&self) {
+        let named = self.words.split(" back").next().unwrap();
+        for (topic, partition) in self.cluster.partitions() {
+            let is_stale =
+                |id: &u32| !partition.isr.contains(id) && named.contains(&id.to_string());
+            let is_elected =
+                !self.cluster.node(partition.isr[0]).is_up && self.cluster.elects_uncleanly(topic);
+            assert!(
+                !is_elected || !partition.replicas.iter().any(is_stale),
+                "{}\nin {:?}",
+                self.words,
+                self.cluster
+            );
+        }
+    }
+
+    /// Compares "no setting meets that" with a search of all assignments, at a minimum of 2.
+    fn read_requirement(&mut self, report: &Value) {
+        let answer = &report["requirements"][0];
+        self.is_met = answer["met"] == true;
+        if answer["nearest"].is_null() || !self.stop.is_empty() {
+            return;
+        }
+        for assignment in 0..1 << self.cluster.brokers().count() {
+            let chosen = self.cluster.brokers().filter(|it| assignment >> (it.id - 1) & 1 == 1);
+            let survives = |rack| chosen.clone().filter(|it| it.rack != rack).count() >= 2;
+            assert!(
+                !['a', 'b', 'c'].into_iter().all(survives),
+                "{assignment:b} in {:?}",
+                self.cluster
+            );
+        }
     }
 
     fn set_acks(&mut self) {
@@ -197,6 +249,7 @@ impl Operator<'_> {
 
     /// Tries the commands of each remedy on its own.
     fn try_remedies(&mut self, report: &Value) -> usize {
+        self.read_requirement(report);
         let ways =
             each(&report["groups"]).flat_map(|it| each(&it["losses"]).chain(each(&it["outages"])));
         let scripts = ways.flat_map(|way| each(&way["remedies"])).map(|it| texts(&it["commands"]));
@@ -213,13 +266,39 @@ impl Operator<'_> {
     }
 }
 
+const WHAT_IF: [&str; 5] = [
+    "--min-insync-replicas 1",
+    "--min-insync-replicas 3",
+    "--min-insync-replicas 4",
+    "--unclean-elections off",
+    "--acks 1",
+];
+
+/// Stops the last two brokers, unless the controllers or the tools need them.
+fn take_offline(cluster: &mut Cluster) {
+    let count = cluster.brokers().count() as u32;
+    let is_hit = |id: u32| (count - 1..=count).contains(&id);
+    if count < 3 || cluster.brokers().any(|it| !it.is_up || it.is_voter && is_hit(it.id)) {
+        return;
+    }
+    cluster.nodes.iter_mut().for_each(|it| it.is_up = !is_hit(it.id));
+    for partition in cluster.topics.iter_mut().flat_map(|it| &mut it.partitions) {
+        let leader = partition.isr[0];
+        partition.isr.retain(|&id| !is_hit(id));
+        partition.isr.extend(partition.isr.is_empty().then_some(leader));
+    }
+}
+
 #[test]
 fn printed_steps_do_no_harm_and_end() {
     let (mut steps, mut remedies) = (BTreeSet::new(), 0);
     for seed in seeds(sized(80, 3000)) {
         println!("seed {seed}");
         let (folder, mut dice) = (Folder::new(), Dice::new(seed, 0));
-        let cluster = Cluster::draw(&mut dice);
+        let mut cluster = Cluster::draw(&mut dice);
+        if dice.chance(1, 5) {
+            take_offline(&mut cluster);
+        }
         let stop = Vec::from_iter(
             dice.chance(1, 4).then(|| 1 + dice.below(cluster.brokers().count() as u32)),
         );
@@ -230,12 +309,34 @@ fn printed_steps_do_no_harm_and_end() {
         let mut kinds = vec![if dice.chance(1, 6) { "kcat" } else { "topics" }, "producers"];
         kinds.extend(KINDS.into_iter().filter(|_| differs || dice.chance(2, 3)));
         let mut operator = Operator {
+            what_if: "",
+            requires_racks: kinds.contains(&"endpoints") && dice.chance(1, 2),
+            is_met: false,
+            knows_elections: ["topics", "brokers", "controllers"]
+                .iter()
+                .all(|it| kinds.contains(it)),
             before: cluster.clone(),
             cluster,
             folder: &folder,
             stop,
             words: String::new(),
         };
+        // Only an option that the files can contradict is a question; any other one is a fact.
+        if operator.knows_elections && dice.chance(1, 2) {
+            let (cluster, stop, words) =
+                (operator.cluster.clone(), operator.stop.clone(), String::new());
+            let mut curious = Operator {
+                what_if: dice.pick(&WHAT_IF),
+                before: cluster.clone(),
+                cluster,
+                stop,
+                words,
+                ..operator
+            };
+            let report = curious.ask(&kinds);
+            curious.try_remedies(&report);
+            curious.work(&report);
+        }
         let mut report = operator.ask(&kinds);
         remedies += operator.try_remedies(&report);
         for round in 0.. {
@@ -259,6 +360,9 @@ fn printed_steps_do_no_harm_and_end() {
             report = operator.ask(&kinds);
         }
     }
-    assert_eq!(Vec::from_iter(steps), ["Enable", "Give", "Require", "Spread", "Turn", "Unless"]);
+    assert_eq!(
+        Vec::from_iter(steps),
+        ["Enable", "Give", "Lower", "Require", "Spread", "Turn", "Unless"]
+    );
     assert!(remedies > 50, "{remedies}");
 }

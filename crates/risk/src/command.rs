@@ -79,7 +79,7 @@ impl Command for Risk {
     fn run(&self, _: &Lab) -> Result<Exit, Failed> {
         let mut facts = Facts::default();
         self.files.iter().try_for_each(|file| facts.read(file))?;
-        let cluster = Cluster::new(&facts, &self.given)?;
+        let mut cluster = Cluster::new(&facts, &self.given)?;
         let of = |harm| move |&failures: &Failures| Requirement { failures, harm };
         let of_writes = self.require_writes.iter().map(of(Harm::Outage));
         let requirements: Vec<_> =
@@ -87,7 +87,8 @@ impl Command for Risk {
         if requirements.iter().flat_map(|it| it.failures.iter()).any(Failure::is_of_rack) {
             cluster.require_racks("a requirement on racks")?;
         }
-        thread_pool(self.threads)?.install(|| self.answer(&cluster, &requirements))
+        cluster.requirements.all = requirements;
+        thread_pool(self.threads)?.install(|| self.answer(&cluster, &cluster.requirements.all))
     }
 }
 

@@ -1,16 +1,48 @@
 //! The answers to `--stop`, `--require` and `--require-writes`.
 
-use crate::analysis::{Change, Failures, Harm, Remedy};
-use crate::cluster::Partition;
+use crate::analysis::{Change, Failures, Harm, Remedy, Situation, USUAL_REPLICAS};
+use crate::cluster::{Cluster, Partition};
 use crate::report::Report;
 use highwater_base::parallel;
-use highwater_kafka::apache::Acks;
+use highwater_kafka::apache::{Acks, REPLICAS_MAX};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 /// Failures that must not do a harm to any partition.
 #[derive(Clone, Copy)]
 pub(crate) struct Requirement {
     pub(crate) failures: Failures,
     pub(crate) harm: Harm,
+}
+
+/// The operator's requirements, and which of them each situation meets.
+#[derive(Default)]
+pub(crate) struct Requirements {
+    pub(crate) all: Vec<Requirement>,
+    known: Mutex<BTreeMap<(usize, Situation), bool>>,
+}
+
+impl Cluster {
+    /// Whether a partition meets some requirement that it would not meet after a remedy.
+    pub(crate) fn breaks_requirement(&self, partition: &Partition, remedy: &Remedy) -> bool {
+        let mut known = self.requirements.known.lock().unwrap_or_else(PoisonError::into_inner);
+        self.requirements.all.iter().enumerate().any(|(number, &Requirement { failures, harm })| {
+            let mut is_met = |situation| {
+                *known.entry((number, situation)).or_insert_with_key(|(_, it)| {
+                    Remedy::default().leaves(it, harm, failures).is_some_and(|ways| ways.is_empty())
+                })
+            };
+            let mut remedy = remedy.clone();
+            // Other steps make these changes, and only then does a higher minimum show its price.
+            if harm == Harm::Outage
+                && remedy.0.iter().any(|it| matches!(it, Change::MinInsyncReplicas(_)))
+            {
+                remedy.0.extend([Change::AcksAll, Change::CleanElections]);
+            }
+            is_met(partition.situation.clone())
+                && !is_met(self.changed(partition, &remedy, self.targets.iter()))
+        })
+    }
 }
 
 pub(crate) struct Answer<'c> {
@@ -98,8 +130,21 @@ fn nearest(report: &Report<'_>, Requirement { failures, harm }: Requirement) -> 
     let failing: Vec<_> =
         report.groups.iter().filter(|it| it.analysis.suffers(harm, failures)).collect();
     let left = parallel::map(failing.len(), |number| {
-        let Partition { situation, room, .. } = failing[number].example();
-        Remedy::strongest(situation, *room, harm, failures).leaves(situation, harm, failures)
+        let (cluster, partition) = (report.cluster, failing[number].example());
+        // Writes need two replicas beyond those that fail, of which a rack has up to two; records need one.
+        let failed: u8 = failures.iter().map(|it| 1 + u8::from(it.is_of_rack())).sum();
+        let needed = failed + if harm == Harm::Outage { 2 } else { 1 };
+        let brokers = if cluster.is_imagined { usize::MAX } else { cluster.brokers.len() };
+        let count = (brokers.min(needed.into()) as u8)
+            .max(partition.replicas())
+            .clamp(USUAL_REPLICAS, REPLICAS_MAX);
+        let remedy =
+            Remedy::strongest(&partition.situation, (partition.room, count), harm, failures);
+        Remedy::default().leaves(
+            &cluster.changed(partition, &remedy, cluster.brokers.keys()),
+            harm,
+            failures,
+        )
     });
     let can_be_met =
         |&set: &Failures| !left.iter().flatten().flatten().any(|way| way.failures.is_within(set));

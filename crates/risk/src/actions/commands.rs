@@ -30,7 +30,30 @@ pub(crate) struct Script {
     pub(super) assignment: Vec<Vec<u32>>,
 }
 
+/// A reassignment of more partitions is large.
+const SMALL_MOVE: usize = 10;
+
 impl Script {
+    /// What an operator must know about the moment at which the commands run.
+    pub(crate) fn cautions(
+        &self,
+        cluster: &Cluster,
+        changes: &[Change],
+    ) -> impl Iterator<Item = &'static str> {
+        let raises = changes.iter().any(|it| matches!(it, Change::MinInsyncReplicas(_)));
+        let all = [
+            (
+                self.assignment.len() > SMALL_MOVE,
+                "So large a move can starve clients: add --throttle BYTES_PER_SECOND to --execute.",
+            ),
+            (
+                raises && cluster.may_have_elr() && !self.commands.is_empty(),
+                "Raise the minimum only while no follower is falling behind: if one leaves the ISR before its leader has the new value, records can be lost.",
+            ),
+        ];
+        all.into_iter().filter_map(|(applies, words)| applies.then_some(words))
+    }
+
     /// The brokers that get their first replicas.
     pub(crate) fn fills(&self, cluster: &Cluster) -> BTreeSet<u32> {
         self.assignment.iter().flatten().copied().filter(|id| cluster.empty.contains(id)).collect()
@@ -46,7 +69,10 @@ impl<'c> Commands<'c> {
     /// need them. Producers and upgrades have none, and neither has a remedy that must wait for a repair.
     pub(crate) fn of(&mut self, Remedy(changes): &Remedy, partitions: &[&Partition]) -> Script {
         let (mut replicas, mut settings, mut script) = (None, Vec::new(), Script::default());
-        if self.cluster.is_imagined || changes.contains(&Change::Restore) {
+        if self.cluster.is_imagined
+            || self.cluster.is_hypothetical
+            || changes.contains(&Change::Restore)
+        {
             return script;
         }
         for &change in changes {

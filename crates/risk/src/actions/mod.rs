@@ -19,6 +19,14 @@ use std::collections::BTreeMap;
 pub(crate) struct Action {
     pub(crate) words: String,
     pub(crate) commands: Vec<String>,
+    /// Whether it ends an outage, or must precede a step that does.
+    pub(crate) is_urgent: bool,
+}
+
+impl Action {
+    fn without_commands(words: String, is_urgent: bool) -> Self {
+        Self { words, commands: Vec::new(), is_urgent }
+    }
 }
 
 struct Plan<'p, 'c> {
@@ -34,15 +42,23 @@ const NEEDS_TWO: &str = "Writes then need two replicas in sync.";
 
 pub(crate) fn plan(report: &Report<'_>, commands: &mut Commands<'_>) -> Vec<Action> {
     let cluster = report.cluster;
-    if cluster.is_imagined {
+    if cluster.is_imagined || cluster.is_hypothetical {
         return Vec::new();
     }
     let topics = by_topic(&report.unusual().collect::<Vec<_>>()).into_values().collect();
-    let repairs = repairs::repairs(cluster).into_iter();
-    let actions = repairs.map(|words| Action { words, commands: Vec::new() }).collect();
-    let mut plan = Plan { cluster, commands, topics, actions };
+    let mut plan = Plan { cluster, commands, topics, actions: Vec::new() };
+    // Whichever broker returned first would be elected.
+    let is_exposed = cluster.partitions.iter().any(|it| it.situation.awaits_unclean_election());
+    if is_exposed {
+        plan.clean_elections();
+    }
+    plan.allow_writes();
+    plan.actions.iter_mut().for_each(|it| it.is_urgent = true);
+    plan.actions.extend(repairs::repairs(cluster));
     // Both come before new replicas, which would be further ways to a loss.
-    plan.clean_elections();
+    if !is_exposed {
+        plan.clean_elections();
+    }
     plan.wait_for_followers(true);
     plan.require_two_copies();
     plan.grow();
@@ -92,7 +108,11 @@ impl<'p> Plan<'p, '_> {
                 words.extend((!price.is_empty()).then(|| price.into()));
                 words.extend(self.warnings(changes, &partitions, &script));
             }
-            self.actions.push(Action { words: words.join(" "), commands: script.commands });
+            self.actions.push(Action {
+                words: words.join(" "),
+                commands: script.commands,
+                is_urgent: false,
+            });
         }
     }
 
@@ -127,6 +147,7 @@ impl<'p> Plan<'p, '_> {
         if changes.contains(&TWO_COPIES) && placed.into_iter().any(hangs_on_rack) {
             all.push("The loss of a rack with all but one replica then stops them.".into());
         }
+        all.extend(script.cautions(cluster, changes).map(str::to_owned));
         let filled = script.fills(cluster);
         if !filled.is_empty() {
             all.push(format!(
@@ -135,6 +156,20 @@ impl<'p> Plan<'p, '_> {
             ));
         }
         all
+    }
+
+    /// Before Kafka 3.7, a minimum above the number of replicas refuses every write.
+    fn allow_writes(&mut self) {
+        for count in 1..=REPLICAS_MAX {
+            self.add(
+                &[Change::LowerMinInsyncReplicas(count)],
+                &self.those(|it, topic| {
+                    !it.situation.accepts_writes(it.replicas()) && fewest_replicas(topic) == count
+                }),
+                "Lower min.insync.replicas of {} to the number of replicas: no write can meet it.",
+                "Fewer failures then lose records.",
+            );
+        }
     }
 
     fn clean_elections(&mut self) {
@@ -167,7 +202,12 @@ impl<'p> Plan<'p, '_> {
         let words = format!(
             "Set acks=all in the producers of {topics}: any change of a leader can lose records. {condition}"
         );
-        self.actions.push(Action { words, commands: Vec::new() });
+        let obstacle = Obstacle::BreaksRequirement;
+        let breaks = partitions
+            .iter()
+            .any(|it| self.cluster.breaks_requirement(it, &Remedy(vec![Change::AcksAll])));
+        let words = if breaks { format!("{words} {}", obstacle.advice()) } else { words };
+        self.actions.push(Action::without_commands(words, false));
     }
 
     fn require_two_copies(&mut self) {

@@ -2,7 +2,6 @@
 
 use crate::analysis::{Change, Remedy, Situation};
 use crate::cluster::{Cluster, Partition};
-use highwater_kafka::apache::Version;
 use std::collections::BTreeMap;
 
 /// In order of importance.
@@ -23,6 +22,7 @@ pub(crate) enum Obstacle {
     UnknownFeatures,
     UnknownBrokers,
     DifferingBrokers,
+    BreaksRequirement,
 }
 
 impl Obstacle {
@@ -33,6 +33,7 @@ impl Obstacle {
             Self::StopsConsumers => "STOPS CONSUMERS NOW",
             Self::UnknownMinimum | Self::DifferingMinimums => "look up the present value first",
             Self::MinimumOfBrokers => "first set the topic's min.insync.replicas",
+            Self::BreaksRequirement => "BREAKS A REQUIREMENT",
             Self::Moving => "after the running reassignment",
             Self::OutOfSync | Self::ClearsEligible => "once all replicas are in sync",
             Self::TooFewBrokers => "needs more brokers",
@@ -63,6 +64,9 @@ impl Obstacle {
             }
             Self::MinimumOfBrokers => {
                 "First give the topic its own min.insync.replicas: the brokers may differ in it, so a move could change it."
+            }
+            Self::BreaksRequirement => {
+                "First add replicas or racks, such as four replicas in two racks: now it would break a requirement."
             }
             Self::Moving => "Wait until the running reassignment has ended.",
             Self::OutOfSync => "Wait until all replicas are in sync, and no stop is planned.",
@@ -103,11 +107,18 @@ impl Obstacle {
         let (first, topic) = (chosen[0], cluster.topic(&chosen[0].topic));
         let settings = Remedy(remedy.0.iter().copied().filter(|it| it.is_setting()).collect());
         let repairs = remedy.0.contains(&Change::Restore);
-        let harm = |it: &Partition| {
+        let changes = |it: &Partition| {
             let is_chosen = chosen.binary_search_by_key(&it.number, |it| it.number).is_ok();
             let mut changes = if is_chosen { remedy.clone() } else { settings.clone() };
             changes.0.extend(repairs.then_some(Change::Restore));
-            harm_now(&it.situation, &changes.applied_to(&it.situation))
+            changes
+        };
+        let harm = |it: &Partition| harm_now(&it.situation, &changes(it).applied_to(&it.situation));
+        // A requirement on writes must not stand in the way of saving records.
+        let saves_records = remedy.0 == [Change::CleanElections]
+            && topic.iter().any(|it| it.situation.awaits_unclean_election());
+        let breaks = || {
+            !saves_records && topic.iter().any(|it| cluster.breaks_requirement(it, &changes(it)))
         };
         let [lowest, highest] =
             [first.situation.settings, first.situation.for_writes].map(|it| it.min_insync_replicas);
@@ -119,10 +130,11 @@ impl Obstacle {
                 let needs_eligible = |it: &Partition| {
                     it.situation.members() < count.min(it.situation.for_writes.min_isr())
                 };
-                let may_have_elr = cluster.settings.has_elr()
-                    || cluster.is_elr_guessed && cluster.settings.version >= Version::HAS_ELR;
                 first_of([
-                    (may_have_elr && topic.iter().any(needs_eligible), Self::ClearsEligible),
+                    (
+                        cluster.may_have_elr() && topic.iter().any(needs_eligible),
+                        Self::ClearsEligible,
+                    ),
                     (!first.has_minimum, Self::UnknownMinimum),
                     (goes_both_ways, Self::DifferingMinimums),
                     (is_moving, Self::Moving),
@@ -156,7 +168,12 @@ impl Obstacle {
             ]),
             Change::Restore | Change::AcksAll | Change::CleanElections | Change::Flush => None,
         };
-        topic.iter().filter_map(harm).chain(remedy.0.iter().filter_map(of_change)).min()
+        topic
+            .iter()
+            .filter_map(harm)
+            .chain(remedy.0.iter().filter_map(of_change))
+            .min()
+            .or_else(|| breaks().then_some(Self::BreaksRequirement))
     }
 }
 

@@ -1,11 +1,12 @@
-//! The things to do before any change of a setting. None has a command.
+//! The steps that bring nodes back. None has a command.
 
+use crate::actions::Action;
 use crate::analysis::{Failure, Failures};
-use crate::cluster::{Cluster, brokers_in_words, list, some_of};
+use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most urgent first.
-pub(super) fn repairs(cluster: &Cluster) -> Vec<String> {
+pub(super) fn repairs(cluster: &Cluster) -> Vec<Action> {
     let (mut all, mut named) = (Vec::new(), BTreeSet::new());
     let mut offline: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for partition in &cluster.partitions {
@@ -22,7 +23,10 @@ pub(super) fn repairs(cluster: &Cluster) -> Vec<String> {
         }
         let choice = ids.iter().map(u32::to_string).collect::<Vec<_>>().join(" or ");
         let names = some_of(&names);
-        all.push(format!("Bring broker {choice} back: no other can lead {names} without a loss."));
+        all.push((
+            format!("Bring broker {choice} back: no other can lead {names} without a loss."),
+            true,
+        ));
         named.extend(ids.first().filter(|_| ids.len() == 1).copied());
     }
     let [down, behind, voters] = [
@@ -31,21 +35,45 @@ pub(super) fn repairs(cluster: &Cluster) -> Vec<String> {
         &cluster.quorum.out - &cluster.down,
     ]
     .map(|ids| (!ids.is_empty()).then_some(ids));
-    let advice = "check the process, the disk, and the links to the leaders";
-    all.extend(down.map(|ids| format!("Bring {} back.", brokers_in_words(ids))));
-    all.extend(
-        behind.map(|ids| format!("Bring {} back in sync: {advice}.", brokers_in_words(ids))),
-    );
-    all.extend(voters.map(|ids| format!("Bring controller {} back.", list(ids))));
-    all.extend(cluster.quorum.has_unnamed_laggard.then(|| {
-        "Bring back the controller that is behind; kafka-metadata-quorum.sh describe --replication names it.".into()
+    let lacks = |ids: &BTreeSet<u32>, is_meant: &dyn Fn(&Partition) -> bool| {
+        let mut meant = cluster.partitions.iter().filter(|it| is_meant(it));
+        meant.any(|it| it.ids(it.missing()).iter().any(|id| ids.contains(id)))
+    };
+    let is_out = |it: &Partition| !it.situation.serves_consumers(it.situation.members());
+    all.extend(down.map(|ids| {
+        (format!("Bring {} back.", brokers_in_words(ids.clone())), lacks(&ids, &is_out))
     }));
+    all.extend(behind.map(|ids| {
+        let mut words = format!(
+            "Bring {} back in sync: check the process, the disk, and the links to the leaders.",
+            brokers_in_words(ids.clone())
+        );
+        if lacks(&ids, &|it| it.is_throttled) {
+            words +=
+                " A throttle may hold it back: see the topic's replication.throttled.replicas.";
+        }
+        (words, lacks(&ids, &is_out))
+    }));
+    let added = cluster.partitions.iter().flat_map(|it| it.ids(it.adding.unwrap_or_default()));
+    let dead: BTreeSet<_> = added.filter(|id| cluster.down.contains(id)).collect();
+    if !dead.is_empty() {
+        let words = "cannot end during the outage: if that lasts, cancel it with kafka-reassign-partitions.sh --cancel";
+        all.push((format!("The move to {} {words}.", brokers_in_words(dead)), false));
+    }
     let loses = |failures| cluster.loses_quorum(failures) == Ok(true);
+    all.extend(
+        voters.map(|ids| (format!("Bring controller {} back.", list(ids)), loses(Failures::NONE))),
+    );
+    all.extend(cluster.quorum.has_unnamed_laggard.then(|| {
+        ("Bring back the controller that is behind; kafka-metadata-quorum.sh describe --replication names it.".into(), false)
+    }));
     let is_whole = cluster.quorum.out.is_empty() && cluster.stopping.is_empty();
     if is_whole && cluster.racks().len() > 2 && loses(Failures::NONE.with(Failure::RackPowerLoss)) {
-        all.push(
+        all.push((
             "Put controllers into three racks, so that the loss of one spares their quorum.".into(),
-        );
+            false,
+        ));
     }
-    all
+    highwater_base::sort::by_key(&mut all, |&(_, is_urgent)| !is_urgent);
+    all.into_iter().map(|(words, is_urgent)| Action::without_commands(words, is_urgent)).collect()
 }

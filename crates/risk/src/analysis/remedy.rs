@@ -25,7 +25,7 @@ impl Room {
     }
 }
 
-/// The number of replicas that the things to do lead to.
+/// The replication factor that the advice aims at.
 pub(crate) const USUAL_REPLICAS: u8 = 3;
 
 /// A change of a setting, or of the assignment.
@@ -141,24 +141,17 @@ impl Remedy {
         smallest_ways(&self.applied_to(situation), harm, &|set| set.is_within(failures))
     }
 
-    /// All changes that help against a harm, but for `min.insync.replicas=1`. Only writes get more than three replicas.
+    /// All changes that help against a harm, but for `min.insync.replicas=1`. The partition gets `count` replicas.
     pub(crate) fn strongest(
         situation: &Situation,
-        room: Room,
+        (room, count): (Room, u8),
         harm: Harm,
         failures: Failures,
     ) -> Self {
         let last =
             |all: Vec<Change>| all.into_iter().rfind(|&it| it != Change::LowerMinInsyncReplicas(1));
-        let replicas = situation.settings.replication_factor;
-        let spare = if harm == Harm::Outage { room.brokers as u8 } else { 0 };
-        let count = (replicas + spare).clamp(USUAL_REPLICAS, REPLICAS_MAX);
-        // A new replica is taken to have a rack of its own.
-        let has_rack = room.racks >= count.into() || !failures.iter().any(Failure::is_of_rack);
         let mut changes = Vec::from_iter(situation.is_degraded().then_some(Change::Restore));
-        if count > replicas && (has_rack || replicas < USUAL_REPLICAS) {
-            changes.push(Change::AddReplica(if has_rack { count } else { USUAL_REPLICAS }));
-        }
+        changes.push(Change::AddReplica(count));
         let grown = Self(changes.clone()).applied_to(situation);
         changes.extend(choices(&grown, room, harm, failures).into_iter().filter_map(last));
         Self(changes)
@@ -229,7 +222,8 @@ fn choices(situation: &Situation, room: Room, harm: Harm, failures: Failures) ->
     let settings = situation.for_harm(harm).settings;
     let Settings { replication_factor, acks, version, .. } = settings;
     let when = |applies: bool, change| Vec::from_iter(applies.then_some(change));
-    let mut choices = vec![when(situation.is_degraded(), Change::Restore)];
+    let is_race = harm == Harm::Loss && situation.awaits_unclean_election();
+    let mut choices = vec![when(situation.is_degraded() && !is_race, Change::Restore)];
     if harm == Harm::Loss {
         let elr = if version < Version::HAS_ELR { Change::Upgrade } else { Change::EnableElr };
         choices.extend([

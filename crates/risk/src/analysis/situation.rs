@@ -66,6 +66,13 @@ impl Situation {
         self.observed.leader.is_none() || self.observed.isr != self.settings.replicas()
     }
 
+    /// Whether the first replica that returns becomes leader, whatever it lacks.
+    pub(crate) fn awaits_unclean_election(&self) -> bool {
+        self.observed.leader.is_none()
+            && self.settings.unclean_elections
+            && self.settings.replication_factor > 1
+    }
+
     /// The situation with the settings that count for a harm.
     pub(crate) fn for_harm(&self, harm: Harm) -> Self {
         let mut settings = if harm == Harm::Loss { self.settings } else { self.for_writes };

@@ -14,7 +14,8 @@ pub(crate) use notes::{brokers_in_words, list, some_of};
 
 use crate::analysis::{Observed, Room, Situation};
 use crate::input::{Facts, PartitionLine};
-use highwater_kafka::apache::{REPLICAS_MAX, Replicas, Settings};
+use crate::requirement::Requirements;
+use highwater_kafka::apache::{REPLICAS_MAX, Replicas, Settings, Version};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -35,7 +36,7 @@ pub(crate) struct Cluster {
     /// The brokers without a replica of any described topic: new ones, or those that are drained for their removal.
     pub(crate) empty: BTreeSet<u32>,
     /// The brokers that may get new replicas.
-    targets: BTreeSet<u32>,
+    pub(crate) targets: BTreeSet<u32>,
     /// Whether a reassignment is running, also of a topic that is left out.
     pub(crate) is_moving: bool,
     /// `kcat` shows a replica that is being added only as out of sync.
@@ -52,6 +53,11 @@ pub(crate) struct Cluster {
     pub(crate) exempt: Vec<String>,
     /// Whether no topic is described, so that one partition stands for a new one.
     pub(crate) is_imagined: bool,
+    /// Whether an option contradicts the files. Steps for such a cluster could harm the real one.
+    pub(crate) is_hypothetical: bool,
+    /// Whether `__consumer_offsets` is described, as it is in a list of all topics.
+    pub(crate) has_offsets_topic: bool,
+    pub(crate) requirements: Requirements,
     /// The reason why no stop can be called safe and no requirement met, if there is one.
     pub(crate) unknown: Option<&'static str>,
     /// The names of the files that were read.
@@ -70,6 +76,7 @@ pub(crate) struct Partition {
     /// Whether the input shows its `min.insync.replicas`.
     pub(crate) has_minimum: bool,
     pub(crate) minimum_depends_on_place: bool,
+    pub(crate) is_throttled: bool,
     /// The replicas that a running reassignment adds; `None` if there is none.
     pub(crate) adding: Option<Replicas>,
     pub(crate) situation: Situation,
@@ -131,6 +138,12 @@ impl Cluster {
         let (brokers, files, is_imagined) =
             (facts.brokers.clone(), facts.files.clone(), facts.topics.is_empty());
         let mut cluster = Self { brokers, is_imagined, files, ..Self::default() };
+        cluster.has_offsets_topic = facts.topics.contains_key("__consumer_offsets");
+        cluster.is_hypothetical = given.racks(!is_imagined)?.iter().any(|(id, rack)| {
+            let of_files =
+                facts.configs.iter().filter(|it| it.broker == Some(*id)).map(|it| &it.rack);
+            of_files.chain(facts.brokers.get(id)).flatten().any(|it| it != rack)
+        });
         cluster.find_release(facts, given)?;
         let acks = cluster.find_acks(facts, given)?;
         let example = cluster.example(facts, given)?;
@@ -176,6 +189,10 @@ impl Cluster {
             ids
         });
         out.filter(|id| !self.down.contains(id)).collect()
+    }
+
+    pub(crate) fn may_have_elr(&self) -> bool {
+        self.settings.has_elr() || self.is_elr_guessed && self.settings.version >= Version::HAS_ELR
     }
 
     /// All partitions of a topic.
@@ -225,7 +242,7 @@ impl Cluster {
         &mut self,
         (topic, number): (&str, u32),
         line: &PartitionLine,
-        &topics::Topic { settings, has_minimum, minimum_depends_on_place, .. }: &topics::Topic,
+        &topics::Topic { settings, has_minimum, minimum_depends_on_place, features }: &topics::Topic,
         room: Room,
     ) {
         if line.replicas.len() > REPLICAS_MAX.into() {
@@ -243,16 +260,13 @@ impl Cluster {
         };
         let these = |ids: &[u32]| select(&|id| ids.contains(id));
         let rack_of = |id: &u32| self.brokers[id].as_ref();
-        let racks = line.replicas.iter().filter_map(rack_of);
-        let racks: BTreeSet<_> =
-            racks.map(|rack| select(&|id| rack_of(id) == Some(rack))).collect();
         let [settings, for_writes] =
             settings.map(|it| Settings { replication_factor: line.replicas.len() as u8, ..it });
         let last_known = these(&line.last_known_elr);
         let situation = Situation {
             settings,
             for_writes,
-            racks: racks.into_iter().filter(|rack| rack.len() > 1).collect(),
+            racks: self.shared_racks(&line.replicas),
             observed: Observed {
                 leader: these(line.leader.as_slice()).iter().next(),
                 isr: these(&line.isr),
@@ -272,6 +286,7 @@ impl Cluster {
             has_racks,
             has_minimum,
             minimum_depends_on_place,
+            is_throttled: features.is_throttled,
             adding: line.adding.as_deref().map(these),
             situation,
             room,

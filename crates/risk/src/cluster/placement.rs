@@ -1,9 +1,10 @@
 //! Where new replicas can go.
 
-use crate::analysis::Room;
+use crate::analysis::{Change, Remedy, Room, Situation};
 use crate::cluster::{Cluster, Partition};
 use highwater_base::sort;
-use std::collections::BTreeMap;
+use highwater_kafka::apache::Replicas;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Cluster {
     /// For each known rack, the number of its brokers that may get new replicas.
@@ -24,6 +25,37 @@ impl Cluster {
             |&most: &usize| racks.iter().map(|&it| it.min(most)).sum::<usize>() >= replicas.len();
         let per_rack = (1..replicas.len()).find(fits).unwrap_or(replicas.len()) as u8;
         Room { brokers: spare.take(2).count(), racks: racks.len(), per_rack }
+    }
+
+    /// The racks that have several of these brokers, as positions in their list.
+    pub(super) fn shared_racks(&self, brokers: &[u32]) -> Vec<Replicas> {
+        let racks = brokers.iter().map(|id| self.brokers[id].as_ref());
+        let members = |rack| {
+            racks.clone().zip(0..).filter(|(it, _)| *it == Some(rack)).map(|(_, at)| at).collect()
+        };
+        let all: BTreeSet<Replicas> = racks.clone().flatten().map(members).collect();
+        all.into_iter().filter(|rack| rack.len() > 1).collect()
+    }
+
+    /// A partition after a remedy, with the racks that its replicas get among these brokers.
+    pub(crate) fn changed<'b>(
+        &self,
+        partition: &Partition,
+        remedy: &Remedy,
+        brokers: impl Iterator<Item = &'b u32>,
+    ) -> Situation {
+        let mut changed = remedy.applied_to(&partition.situation);
+        if !self.is_imagined
+            && remedy.0.iter().any(|it| matches!(it, Change::AddReplica(_) | Change::Spread(_)))
+        {
+            let count = changed.settings.replication_factor.into();
+            changed.racks = self.shared_racks(&self.place(
+                partition,
+                count,
+                &mut brokers.map(|&id| (id, 0)).collect(),
+            ));
+        }
+        changed
     }
 
     /// The number of replicas on each broker that may get new ones.

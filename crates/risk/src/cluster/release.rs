@@ -13,8 +13,11 @@ impl Cluster {
         let lists_elr = partitions().any(|it| it.elr.as_ref().is_some_and(|elr| !elr.is_empty()));
         let feature = facts.features.get(ELR).map(|(level, _)| !["0", "-"].contains(&&**level));
         let has_features = facts.features.contains_key("metadata.version");
-        let elr = given.eligible_leader_replicas.or(feature);
-        let elr = elr.or((lists_elr || has_features).then_some(lists_elr));
+        let shown = feature.or((lists_elr || has_features).then_some(lists_elr));
+        let elr = given.eligible_leader_replicas.or(shown);
+        let levels = facts.features.get("metadata.version").zip(given.kafka_version);
+        self.is_hypothetical |= shown.is_some() && shown != elr
+            || levels.is_some_and(|((level, _), given)| !level.starts_with(given.name()));
 
         let known =
             given.kafka_version.map(Ok).or_else(|| self.metadata_version(facts)).transpose()?;

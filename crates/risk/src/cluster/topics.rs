@@ -59,6 +59,8 @@ impl Cluster {
 
     /// The lowest and the highest `acks` of the producers.
     pub(super) fn find_acks(&mut self, facts: &Facts, given: &Given) -> Result<[Acks; 2], String> {
+        let mut shown = facts.configs.iter().flat_map(Config::acks).flatten();
+        self.is_hypothetical |= given.acks.is_some_and(|acks| shown.any(|it| it != acks));
         let mut all: BTreeSet<_> = match given.acks {
             Some(acks) => [acks].into(),
             None => facts.configs.iter().flat_map(Config::acks).collect::<Result<_, _>>()?,
@@ -108,20 +110,22 @@ impl Cluster {
                 .or(config.and_then(|it| it.answered));
             let mut has_minimum = true;
             let [min_isr, unclean, flushes] = Setting::ALL.map(|setting| {
-                if let Some(value) = setting.of(given.durability()) {
-                    return [value; 2];
-                }
                 let (inherited, default) = (&inherited[setting as usize], setting.default());
                 let values = inherited.of_topic(replicas, own, listed);
                 let is_own = own.is_some_and(|it| setting.of(it).is_some());
                 let numbers = || values.iter().map(|it| it.unwrap_or(default));
                 let range = [numbers().min(), numbers().max()].map(|it| it.unwrap_or(default));
+                let is_known =
+                    listed.is_some() || is_own || own.is_some() && inherited.is_complete();
+                if let Some(value) = setting.of(given.durability()) {
+                    self.is_hypothetical |=
+                        range != [value; 2] && (is_known || values != [None].into());
+                    return [value; 2];
+                }
                 gaps.defaults.extend((values == [None].into()).then_some(setting));
                 gaps.lacks_own |= own.is_none() && listed.is_none() && !self.is_imagined;
                 gaps.is_guessed |= inherited.is_guessed && !is_own;
                 gaps.trusts_list |= inherited.is_unknown() && !is_own && range[1] != default;
-                let is_known =
-                    listed.is_some() || is_own || own.is_some() && inherited.is_complete();
                 has_minimum &=
                     setting != Setting::MinInsyncReplicas || is_known || self.is_imagined;
                 gaps.trusts_files |= inherited.trusts_files && !is_own && !self.is_imagined;

@@ -17,6 +17,7 @@ pub(crate) struct Durability {
     pub(crate) flushes_later: bool,
     pub(crate) is_compacted: bool,
     pub(crate) is_tiered: bool,
+    pub(crate) is_throttled: bool,
 }
 
 /// Where settings come from.
@@ -83,6 +84,9 @@ impl Durability {
             "cleanup.policy" | "log.cleanup.policy" => {
                 self.is_compacted = value.contains("compact");
             }
+            "follower.replication.throttled.replicas" | "leader.replication.throttled.replicas" => {
+                self.is_throttled |= !value.is_empty();
+            }
             "remote.storage.enable" => self.is_tiered = flag()?,
             _ => return Ok(false),
         }
@@ -97,6 +101,7 @@ impl Durability {
             flushes: self.flushes.or(fallback.flushes),
             flushes_later: self.flushes_later || fallback.flushes_later,
             is_compacted: self.is_compacted || fallback.is_compacted,
+            is_throttled: self.is_throttled || other.is_throttled,
             is_tiered: self.is_tiered || fallback.is_tiered,
         }
     }

@@ -46,6 +46,7 @@ struct Advice {
     words: String,
     obstacle: Option<Obstacle>,
     commands: Vec<String>,
+    cautions: Vec<&'static str>,
 }
 
 impl<'r> Output<'r> {
@@ -77,7 +78,8 @@ impl<'r> Output<'r> {
                     if !filled.is_empty() {
                         words += &format!(" (fills the empty {})", brokers_in_words(filled));
                     }
-                    Advice { words, obstacle, commands: script.commands }
+                    let cautions = script.cautions(report.cluster, &remedy.0).collect();
+                    Advice { words, obstacle, commands: script.commands, cautions }
                 });
             }
             details.push(Details { group, saved, remedies });

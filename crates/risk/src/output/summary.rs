@@ -36,6 +36,16 @@ pub(super) fn verdicts(cluster: &Cluster, answers: &Answers<'_>) -> Vec<(bool, S
         verdicts.push((is_good, words));
         verdicts.extend(stalls(answer));
     }
+    if answers.stop.as_ref().is_some_and(|it| are_met(it) == Some(true))
+        && !cluster.has_offsets_topic
+        && !cluster.is_imagined
+    {
+        verdicts.push((
+            true,
+            "That covers only the described topics, and __consumer_offsets is not among them."
+                .into(),
+        ));
+    }
     if !cluster.exempt.is_empty() {
         verdicts.push((true, format!("Exempt, and not checked: {}.", some_of(&cluster.exempt))));
     }
@@ -130,6 +140,9 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
     let cluster = report.cluster;
     let mut lines = vec![size(cluster)];
     lines.extend((!cluster.is_imagined).then(|| health(cluster)));
+    if cluster.is_hypothetical && !cluster.is_imagined {
+        lines.insert(1, "WHAT IF: the options differ from the files. For steps and commands, run risk without them.".into());
+    }
     let subject = if cluster.stopping.is_empty() {
         "Partitions that"
     } else {

@@ -35,8 +35,12 @@ pub(crate) fn text(output: &Output<'_>, shown: usize, all: bool) -> String {
     let Output { report, actions, details, .. } = output;
     let cluster = report.cluster;
     let mut text: String = summary::lines(report).iter().map(|line| wrapped(line, 2)).collect();
-    let (first, later) =
-        actions.split_at(if all { actions.len() } else { actions.len().min(ACTIONS_SHOWN) });
+    let urgent = actions.iter().filter(|it| it.is_urgent).count();
+    let (first, later) = actions.split_at(if all {
+        actions.len()
+    } else {
+        actions.len().min(ACTIONS_SHOWN).max(urgent)
+    });
     if !first.is_empty() {
         let has_commands = first.iter().any(|it| !it.commands.is_empty());
         text += if has_commands {
@@ -104,6 +108,7 @@ fn of_group(cluster: &Cluster, details: &Details<'_>, all: bool) -> String {
     text.extend(lines.iter().map(|line| wrapped(line, 19)));
     for advice in remedies.values().filter(|it| all && !it.commands.is_empty()) {
         text += &(wrapped(&format!("  for {}:", advice.words), 4) + &script(&advice.commands));
+        text.extend(advice.cautions.iter().map(|it| wrapped(&format!("    {it}"), 4)));
     }
     text
 }
