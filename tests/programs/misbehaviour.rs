@@ -122,3 +122,15 @@ fn no_descendant_outlives_an_interrupt_or_a_kill() {
         assert_nothing_is_left(&folder);
     }
 }
+
+#[test]
+fn giving_up_at_a_repeated_step_is_no_nondeterminism() {
+    let folder = Folder::new();
+    let mut search = hosted(
+        &folder,
+        "search --threads 1 --ops 1..1 --check-determinism",
+        "states",
+        "gives-up-later",
+    );
+    search.assert().code(2).stderr(contains("the disk is full"));
+}

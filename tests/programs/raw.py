@@ -114,12 +114,15 @@ def misbehave() -> Object:
         subprocess.run("trap '' HUP INT TERM; touch hanging; sleep 900", shell=True, check=False)
     fields: dict[str, Object] = {
         "throws": {"failed": "KeyError: 7", "at": "replica.py:12"},
+        "gives-up-later": {"error": "the disk is full"} if Path("asked").exists() else {},
         "gives-up": {"error": "the licence has expired"},
         "wrong-field": {"effects": [{"set_timer": {"name": "resend", "ticks": "soon"}}]},
         "unknown-field": {"efects": []},
         "undeclared-choice": {"effects": [{"choose": 2}]},
         "reads-clock": {"effects": [{"cancel_timer": f"t{time.monotonic_ns()}"}]},
     }
+    if FLAW == "gives-up-later":
+        Path("asked").touch()
     return fields.get(FLAW, {})
 
 

@@ -31,7 +31,8 @@ final class Hello {
                                         {"name": "change-min-insync", "needs": "operator"},
                                         {"name": "fail-over", "needs": "operator"}]},
              "options": [
-               {"name": "settings", "default": "varied", "help": "Kafka's settings, as NAME=VALUE; they can also follow --"},
+               {"name": "settings", "default": "varied",
+                "help": "Kafka's settings, as NAME=VALUE; they can also follow --"},
                {"name": "operator", "default": 2, "max": 2,
                 "help": "0: no operator, retention or failover; 1: all of these; 2: all, but a given minimum stays"}],
              "rules": [

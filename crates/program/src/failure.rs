@@ -29,6 +29,11 @@ pub(crate) fn excerpt(line: &str, place: usize) -> String {
 /// Ends this process unless two answers to the same step are equal.
 pub(crate) fn require_same(step: &str, first: &str, second: &str) {
     if first != second {
+        // A program may give up at any step, also at one that it has answered before.
+        if let Some(why) = second.parse::<serde_json::Value>().unwrap_or_default()["error"].as_str()
+        {
+            end(Exit::BadInput, why);
+        }
         let place =
             first.bytes().zip(second.bytes()).take_while(|(one, other)| one == other).count();
         let [step, first, second] =

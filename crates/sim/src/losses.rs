@@ -29,7 +29,10 @@ pub fn report(ledger: &Ledger, names: &impl Names, notices: &mut Notices) {
     for (ack, heading) in LOSS_HEADINGS {
         for (offset, entry) in ledger.promises(ack).into_iter().flat_map(Promises::gone) {
             let entry = Fact::Entry(Some(entry)).in_words(names);
-            notices.push(Notice { heading, words: format!("{entry} at offset {offset}") });
+            notices.push(Notice {
+                heading,
+                words: format!("{entry} at offset {}", names.place(offset)),
+            });
         }
     }
     if let Some(served) = served.filter(|_| !notices.is_empty()) {

@@ -36,7 +36,11 @@ struct Entry {
 
 impl Corpus {
     pub fn add(&mut self, sequence: u64, Hit { feature, steps }: Hit) {
-        let run = Segment { sequence, until: steps };
+        let run = Segment {
+            sequence,
+            until: steps,
+            is_in_lease: feature.family() == Family::Lease as usize,
+        };
         let entries = &mut self.entries[feature.family()];
         let index = *self.indices.entry(feature).or_insert(entries.len() as u32);
         let Some(entry) = entries.get_mut(index as usize) else {

@@ -23,6 +23,7 @@ pub(super) struct Coverage<'m> {
     arrived: [[(u32, u32); MAX_NODES + 1]; MAX_NODES + 1],
     /// The input of the last step, if that is new.
     input: Option<Input>,
+    pub serves_races: bool,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -53,7 +54,16 @@ struct Input {
 impl<'m> Coverage<'m> {
     pub fn new(simulator: Simulator<'m>) -> Self {
         let (standings, nodes, arrived, input) = Default::default();
-        Self { simulator, standings, changed: simulator.all(), looked: 0, nodes, arrived, input }
+        Self {
+            simulator,
+            standings,
+            changed: simulator.all(),
+            looked: 0,
+            nodes,
+            arrived,
+            input,
+            serves_races: false,
+        }
     }
 
     /// Brings the standings up to date, and returns them.
@@ -61,7 +71,8 @@ impl<'m> Coverage<'m> {
         for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
             let standing = Standing::of_node(self.simulator, world, node);
             let (before, watched) = (self.standings.of(node), &mut self.nodes[node.index()]);
-            if standing.epoch < before.epoch {
+            // A damaged disk may forget anything.
+            if standing.epoch < before.epoch && !world.shared.damaged().contains(&node) {
                 watched.forgotten = (before.epoch, watched.settled, watched.sent);
             } else if standing.epoch > before.epoch {
                 watched.settled = self.looked;
@@ -206,7 +217,7 @@ impl<'m> Coverage<'m> {
     /// The changes of epoch, role and ISR at the ends of a message since it was sent; 0 if there is none. It serves
     /// races, which need a controller.
     fn outdated(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
-        if self.simulator.controller.is_none() {
+        if !self.serves_races || self.simulator.controller.is_none() {
             return 0;
         }
         let [from, to] = [from, to].map(|node| self.nodes[node.index()]);

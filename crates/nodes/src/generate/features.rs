@@ -32,7 +32,7 @@ pub(super) enum Family {
 
 impl Family {
     /// How often a run continues from a feature of each family.
-    pub const WEIGHTS: [u32; 10] = [1, 2, 2, 2, 1, 1, 2, 2, 6, 4];
+    pub const WEIGHTS: [u32; 10] = [1, 2, 3, 2, 1, 1, 2, 2, 6, 4];
 }
 
 /// A digest, with its family in the last four bits.

@@ -26,7 +26,7 @@ pub(super) fn end(sequence: u64) -> u64 {
 /// A seed, and the number of a sequence.
 type Sequence = (u64, u64);
 
-/// The generations of the latest lineages, each after its first sequence.
+/// The most recently used lineages, each with its first sequence.
 #[derive(Default)]
 pub(super) struct Generations(Mutex<Vec<(Sequence, Arc<Mutex<Lineage>>)>>);
 

@@ -55,6 +55,8 @@ impl<'m> GuidedRun<'m> {
             if *segments == script.prefix.len() {
                 self.coverage.end_prefix(world);
             }
+            scenes.may_race |= script.is_late(*segments);
+            self.coverage.serves_races = scenes.may_race;
             scenes.interrupt(script.rng(*segments));
             (*segments, self.begun) = (*segments + 1, 0);
         }
@@ -81,9 +83,7 @@ impl Strategy for GuidedRun<'_> {
             if let Some(hits) = hits.take() {
                 self.coverage.after_scene(world, hits);
             }
-            // A race, or a commit within a lease, needs more scenes.
-            let is_long = self.scenes.is_racing || world.shared.clocks.is_some();
-            let scenes = self.script.new_scenes() << u32::from(is_long);
+            let scenes = self.script.new_scenes(self.scenes.is_racing);
             let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
             if is_done || self.scenes.is_over() {
                 break;

@@ -1,6 +1,7 @@
 //! The input of a guided run. It names the RNGs that draw the steps, so it takes a few bytes whatever the messages are.
 
 use highwater_base::dice::Dice;
+use highwater_engine::search::next_stop;
 
 /// The steps that one RNG draws.
 #[derive(Clone, Copy, Debug, Default)]
@@ -9,6 +10,8 @@ pub(super) struct Segment {
     pub sequence: u64,
     /// Number of steps of the run at the end of this segment.
     pub until: u32,
+    /// Whether it ends while a lease runs. A whole election and a commit must follow within that.
+    pub is_in_lease: bool,
 }
 
 /// A guided run: it repeats a prefix from the corpus, and then draws a new segment.
@@ -32,8 +35,14 @@ impl Script {
     }
 
     /// The least number of scenes in the new segment.
-    pub const fn new_scenes(&self) -> u32 {
-        2 + (self.sequence % 3) as u32
+    pub fn new_scenes(&self, is_racing: bool) -> u32 {
+        let is_in_lease = self.prefix.last().is_some_and(|it| it.is_in_lease);
+        (2 + (self.sequence % 3) as u32) * if is_in_lease { 3 } else { 1 + u32::from(is_racing) }
+    }
+
+    /// Whether a segment was drawn after the first round, in which ordinary scenes find more than races.
+    pub fn is_late(&self, segment: usize) -> bool {
+        self.author(segment) >= next_stop(1)
     }
 
     fn author(&self, segment: usize) -> u64 {

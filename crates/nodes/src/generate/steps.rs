@@ -22,7 +22,7 @@ pub(super) const WEIGHTS: [u32; KINDS] =
 /// Maximum weight. Greater weights are reduced to this.
 pub(super) const WEIGHT_MAX: u32 = 1 << 24;
 
-/// Number of messages in flight for which deliveries get their weight once more.
+/// The weight of deliveries grows by its base value for every so many messages in flight.
 const BACKLOG: u32 = 4;
 
 const ALL_FAST: [Set<Id>; MAX_NODES + 1] = [Set::new(); MAX_NODES + 1];

@@ -23,13 +23,21 @@ impl Stream {
     }
 }
 
+/// The next message that will be held.
+#[derive(Clone, Copy)]
+pub(super) enum Ambush {
+    /// One of this kind, from or to this node. `None` stands for a kind that the run has not had yet.
+    Kind(Option<u32>, Id),
+    /// Any from the first node to the second.
+    Link(Id, Id),
+}
+
 #[derive(Default)]
 pub(super) struct Holds {
     held: Vec<Stream>,
     /// The kinds of messages so far. Drawing from these gives a rare kind the same chance as a frequent one.
     kinds: Vec<u32>,
-    /// The next message of this kind, from or to this node, will be held. `None` stands for a new kind.
-    ambush: Option<(Option<u32>, Id)>,
+    pub ambush: Option<Ambush>,
 }
 
 impl Holds {
@@ -42,11 +50,8 @@ impl Holds {
         self.held.is_empty()
     }
 
-    /// Draws the kind of the next message to hold at a node, if one is given.
-    pub fn set_ambush(&mut self, node: Option<Id>, rng: &mut Dice) {
-        let kinds = self.kinds.len() as u32;
-        self.ambush =
-            node.map(|node| (self.kinds.get(rng.below(kinds + 2) as usize).copied(), node));
+    pub fn any_kind(&self, rng: &mut Dice) -> Option<u32> {
+        self.kinds.get(rng.below(self.kinds.len() as u32 + 2) as usize).copied()
     }
 
     /// Whether a message that is about to arrive is the one to hold.
@@ -54,9 +59,12 @@ impl Holds {
         let kind = wire.content(message).kind();
         let is_new = !self.kinds.contains(&kind);
         self.kinds.extend(is_new.then_some(kind));
-        let is_meant = |&mut (wanted, node): &mut (Option<u32>, Id)| {
-            [message.from, message.to].contains(&node)
-                && wanted.map_or(is_new && rng.chance(1, 3), |it| it == kind)
+        let is_meant = |ambush: &mut Ambush| match *ambush {
+            Ambush::Kind(wanted, node) => {
+                [message.from, message.to].contains(&node)
+                    && wanted.map_or(is_new && rng.chance(1, 3), |it| it == kind)
+            }
+            Ambush::Link(from, to) => (from, to) == (message.from, message.to),
         };
         self.ambush.take_if(is_meant).is_some()
     }

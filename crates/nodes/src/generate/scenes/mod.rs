@@ -82,6 +82,7 @@ pub(super) struct Scenes<'m> {
     late: Vec<MessageId>,
     /// Whether the scenes are those of [`races`].
     pub is_racing: bool,
+    pub may_race: bool,
     phase: Phase,
     holds: Holds,
     /// The replica that races leave out, and bring back.
@@ -126,6 +127,7 @@ impl<'m> Scenes<'m> {
             first_fresh: MessageId(0),
             late: Vec::new(),
             is_racing: false,
+            may_race: simulator.is_slow(),
             phase: Phase::Leave,
             holds: Holds::default(),
             victim: None,

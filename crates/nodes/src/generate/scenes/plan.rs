@@ -61,7 +61,9 @@ impl Scenes<'_> {
         self.splits_one_in = rng.pick(&[2, 4, 8]);
         let can_race =
             setup.controller.is_some() && setup.log.is_some() && self.options.weights.is_empty();
-        self.is_racing = can_race && rng.chance(3, 4);
+        // A slow search has too few runs to meet a race by chance.
+        self.is_racing =
+            can_race && self.may_race && rng.chance(if setup.is_slow() { 3 } else { 1 }, 4);
         self.keeps_copies &= !self.is_racing;
         self.rng = rng;
     }
@@ -129,11 +131,7 @@ impl Scenes<'_> {
         let kind = weighted(&mut self.rng, &self.weights).unwrap_or(KINDS - 1);
         let stopped = world.shared.stopped().into_iter().filter(|_| self.rng.chance(1, 2));
         self.moves.extend(stopped.map(|node| Move::At(step::RESTART, node)));
-        // A read that is wrongly served shows only at a leader that lags.
-        let committed = standings.all().iter().map(|it| it.committed).max();
-        for &leader in leaders.iter().filter(|&&it| Some(standings.of(it).committed) < committed) {
-            self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::READ, leader)));
-        }
+        self.plan_stale_reads(standings);
         match Kind(kind) {
             // The next scene meets a leader that has not done anything yet.
             step::TIMEOUT if setup.log.is_some() && self.rng.chance(1, 3) => {
@@ -159,6 +157,15 @@ impl Scenes<'_> {
             self.plan_late(world, node);
         }
         self.moves.push_back(Move::Talk(self.rng.pick(&[0, 0, 1, 2, 3, 5, 60, 60, 60, 60])));
+    }
+
+    /// A read that is wrongly served shows only at a leader that lags.
+    pub(super) fn plan_stale_reads(&mut self, standings: &Standings) {
+        let leaders = self.leaders(standings);
+        let committed = standings.all().iter().map(|it| it.committed).max();
+        for &leader in leaders.iter().filter(|&&it| Some(standings.of(it).committed) < committed) {
+            self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::READ, leader)));
+        }
     }
 
     /// Delivers any one message, or the oldest ones that wait for a node.

@@ -3,7 +3,7 @@
 //!
 //! Apart from the held messages the cluster works well, so a run goes through many such changes.
 
-use super::holds::Stream;
+use super::holds::{Ambush, Stream};
 use super::{Move, Scenes};
 use crate::generate::rng::{pick, weighted};
 use crate::standing::Standings;
@@ -43,11 +43,12 @@ impl Scenes<'_> {
             self.use_window(world);
         }
         let cast = self.cast(world, standings);
-        self.holds.set_ambush(None, &mut self.rng);
+        self.holds.ambush = None;
+        self.plan_stale_reads(standings);
         self.moves.extend(world.shared.down.into_iter().map(|node| Move::At(step::RESTART, node)));
         self.phase = match self.phase {
             Phase::Leave => {
-                self.plan_hold(cast, 2);
+                self.plan_hold(cast, 3);
                 self.plan_action(cast);
                 let isr = standings.of(cast.leader).isr;
                 if isr.is_empty() || isr.contains(cast.victim.into()) {
@@ -62,7 +63,7 @@ impl Scenes<'_> {
                 ])
             }
             Phase::Return => {
-                self.plan_hold(cast, if self.holds.is_empty() { 6 } else { 3 });
+                self.plan_hold(cast, if self.holds.is_empty() { 6 } else { 4 });
                 if self.rng.chance(1, 4) {
                     self.plan_stop(world, cast.victim);
                 }
@@ -125,17 +126,19 @@ impl Scenes<'_> {
 
     /// In so many of six cases, holds a link between the leader and the controller, or some kind of message.
     fn plan_hold(&mut self, Cast { leader, victim }: Cast, sixths: u32) {
-        // A leader that cannot reach the controller changes no ISR, so its links are mostly held later.
-        let links = if self.phase == Phase::Leave { 1 } else { 3 };
         if !self.rng.chance(sixths, 6) {
             return;
         }
-        if self.rng.chance(links, 5) {
-            self.holds
-                .add_link(self.rng.pick(&[(leader, Id::CONTROLLER), (Id::CONTROLLER, leader)]));
+        let (up, down) = ((leader, Id::CONTROLLER), (Id::CONTROLLER, leader));
+        if self.rng.chance(2, 5) {
+            let node = self.rng.pick(&[leader, leader, leader, victim]);
+            self.holds.ambush = Some(Ambush::Kind(self.holds.any_kind(&mut self.rng), node));
+        } else if self.phase == Phase::Leave || self.rng.chance(1, 4) {
+            // If a whole link were held from the start, the ISR would never change.
+            let (from, to) = self.rng.pick(&[up, down, down]);
+            self.holds.ambush = Some(Ambush::Link(from, to));
         } else {
-            self.holds
-                .set_ambush(Some(self.rng.pick(&[leader, leader, leader, victim])), &mut self.rng);
+            self.holds.add_link(self.rng.pick(&[up, down]));
         }
     }
 
@@ -203,10 +206,12 @@ impl Scenes<'_> {
         // A leader may wait for a follower that it has heard from lately.
         self.moves.extend(self.rng.chance(2, 3).then_some(Move::LongTimer(leader)));
         self.moves.extend([Move::At(step::WRITE, leader), TALK]);
-        if self.rng.chance(1, 3) {
+        if self.rng.chance(1, 2) {
             let node = self.rng.pick(&[leader, leader, victim]);
-            self.moves.push_back(Move::At(step::READ, node));
+            self.moves.extend([Move::At(step::READ, node), TALK]);
         }
+        // What was held may do its harm only after the commit.
+        self.moves.extend(self.rng.chance(1, 3).then_some(Move::Arrival));
     }
 
     fn plan_stop(&mut self, world: &World, node: Id) {
