@@ -101,7 +101,7 @@ impl Durability {
             flushes: self.flushes.or(fallback.flushes),
             flushes_later: self.flushes_later || fallback.flushes_later,
             is_compacted: self.is_compacted || fallback.is_compacted,
-            is_throttled: self.is_throttled || other.is_throttled,
+            is_throttled: self.is_throttled || fallback.is_throttled,
             is_tiered: self.is_tiered || fallback.is_tiered,
         }
     }
