@@ -25,9 +25,8 @@ jobs:
         include:
           - { job: lints, system: ubuntu-latest, command: bash .ci/run lints }
           - { job: tests, system: ubuntu-latest, command: bash .ci/run tests }
-          - { job: fuzz, system: ubuntu-latest, command: bash .ci/run fuzz }
-          - { job: real-code, system: ubuntu-latest, command: bash .ci/run real-code }
-          - { job: kafka, system: ubuntu-latest, command: bash .ci/run kafka }
+          - { job: kafka-code, system: ubuntu-latest, command: bash .ci/run kafka-code }
+          - { job: isr-ops, system: ubuntu-latest, command: bash .ci/run isr-ops }
           # The other stages of the job `tests` need tools of Linux.
           - { job: tests, system: macos-latest, command: cargo test --release --workspace }
     steps:
