@@ -2,7 +2,7 @@
 
 mod out_of_memory;
 
-use highwater::lab::{Lab, System};
+use highwater::lab::System;
 use highwater::{async_primary, family, isr_fetch, kip, raft, validate, wal};
 use std::process::ExitCode;
 
@@ -10,7 +10,7 @@ fn main() -> ExitCode {
     if let Some(exit) = highwater_program::main() {
         return exit;
     }
-    Lab::new()
+    highwater_program::lab()
         .named(
             "highwater",
             "A property-based model checker and fuzzer for Kafka-style ISR replication",

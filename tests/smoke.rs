@@ -30,10 +30,12 @@ const COMMANDS: &[(&str, i32, &str)] = &[
 #[test]
 fn each_command_runs() {
     let folder = Folder::new();
-    std::os::unix::fs::symlink(project("corpus"), folder.path("corpus")).unwrap();
     for &(line, code, part) in COMMANDS {
         let line = line.replace("FINDING", "corpus/regressions/hardened-without-epoch-check.json");
-        let text = folder.run(&line, code).text();
+        let in_project =
+            |word: &str| if word.starts_with("corpus/") { project(word) } else { word.into() };
+        let text =
+            folder.command("").args(line.split(' ').map(in_project)).assert().code(code).text();
         assert!(text.contains(part), "{line}: {text}");
     }
 }
@@ -51,4 +53,14 @@ fn a_clean_search_begins_with_its_verdict_and_is_short() {
         assert!(text.contains(part), "{part}: {text}");
     }
     assert!(run(&format!("{search} --show-coverage"), 0).text().contains("generated    applied"));
+}
+
+#[test]
+fn help_begins_with_the_main_job_and_lists_the_sources_of_nodes() {
+    let folder = Folder::new();
+    assert!(folder.run("--help", 0).text().contains("<COMMAND>\n\nFind bugs:\n  search "));
+    for command in ["search", "replay", "nightly"] {
+        let help = folder.run(&format!("{command} --help"), 0).text();
+        assert!(help.contains("--program <COMMAND>") && help.contains("--kafka <DIR>"), "{help}");
+    }
 }

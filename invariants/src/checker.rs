@@ -1,5 +1,6 @@
 //! Checks all invariants as a model runs.
 
+pub use crate::invariant::Finding;
 use crate::ledger::Ledger;
 use crate::properties::{
     GENERAL, Ghosts, ISR_PROTOCOL, InvariantId, OF_EVENTS, OF_STATES, OPTIONAL, SPECIFIED,
@@ -7,7 +8,7 @@ use crate::properties::{
 use crate::vocabulary::protocol::{ProtocolView, Step};
 use crate::vocabulary::{Event, Evidence, NodeSet, Observer, Renaming, View};
 use highwater_types::canonical::{Canonical, Sink};
-use highwater_types::property::{Findings, Selection, Violation};
+use highwater_types::property::{Findings, Selection};
 
 /// Ghost state of a partition's invariants during a run: the ledger, and the memory of each invariant. Violations are
 /// added to [`Findings`].
@@ -91,39 +92,6 @@ impl Checker {
     /// The committed entries and acknowledged writes so far.
     pub fn ledger(&self) -> &Ledger {
         &self.ledger
-    }
-}
-
-/// Why an invariant has not passed its check.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Finding {
-    /// The invariant is violated.
-    Violated(Evidence),
-    /// A limit of the checker was reached, so the result is unknown. No invariant returns this.
-    #[doc(hidden)]
-    Undecided,
-}
-
-impl Finding {
-    /// Adds this finding to `findings`, and ends the checks of `property`.
-    #[cold]
-    pub(crate) fn record(
-        self,
-        property: InvariantId,
-        active: &mut Selection,
-        findings: &mut Findings,
-    ) {
-        *active = active.without(property);
-        match self {
-            Self::Violated(evidence) => findings.violations.push(Violation { property, evidence }),
-            Self::Undecided => findings.undecided = findings.undecided.with(property),
-        }
-    }
-}
-
-impl From<Evidence> for Finding {
-    fn from(evidence: Evidence) -> Self {
-        Self::Violated(evidence)
     }
 }
 

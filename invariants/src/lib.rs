@@ -16,6 +16,7 @@ extern crate self as highwater_invariants;
 
 pub mod checker;
 mod digest;
+mod invariant;
 pub mod ledger;
 pub mod properties;
 #[cfg(test)]

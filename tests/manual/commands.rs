@@ -17,7 +17,7 @@ use std::path::Path;
 const SCENARIO_FILES: &str = include_str!("../../docs/reference/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
-    // `.ci/run` runs these four.
+    // The jobs of `.ci/run` run these four.
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install cargo-fuzz --locked"),
     (Elsewhere, "cargo fuzz run --sanitizer none isr_ops"),
@@ -99,7 +99,7 @@ const TESTING: &[(Ends, &str)] = &[
         With(0),
         "highwater replay corpus/regressions/published-acked-durability-acked-not-in-history.json --rust-test",
     ),
-    // Fuzz targets take minutes to build, so `.ci/run` tests them.
+    // Fuzz targets take minutes to build, so `.ci/run fuzz` tests them.
     (Elsewhere, "cargo +nightly fuzz run isr_ops -- -runs=200000"),
     (Elsewhere, "HIGHWATER_FUZZ_VARIANT=published cargo +nightly fuzz run isr_ops"),
     (

@@ -3,6 +3,7 @@
 //! A fix changes which operations are possible, so the saved run alone shows little. `hunt` looks further.
 
 mod hunt;
+mod output;
 
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::InvariantOptions;
@@ -11,17 +12,16 @@ use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
 use highwater_base::files::files_in;
 use highwater_base::input;
-use highwater_base::text::{counted, printable, shell_quoted, typed};
+use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::live::Hunt;
 use highwater_engine::model::{Checked, Model, Scope};
-use highwater_engine::run::{Phase, Scenario};
+use highwater_engine::run::Scenario;
 use highwater_engine::scenario::{Expectation, Found, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Sequences, Source};
 use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_render::Picture;
 use highwater_types::PropertyId;
-use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
 /// Number of similar runs that are searched for a liveness property.
@@ -138,12 +138,6 @@ impl Regression {
         }
     }
 
-    /// The numbers of refused operations, and of all.
-    fn refused(&self) -> (usize, usize) {
-        let operations = self.picture.steps.iter().filter(|step| step.number > Some(0));
-        (operations.clone().filter(|step| step.refused).count(), operations.count())
-    }
-
     /// The run that violates an invariant, if there is one.
     pub(crate) fn failing(&self) -> Option<&Picture> {
         match &self.outcome {
@@ -154,102 +148,6 @@ impl Regression {
             | Outcome::Undecided(_)
             | Outcome::Outdated(_) => None,
         }
-    }
-
-    const fn word(&self) -> &'static str {
-        match self.exit() {
-            Exit::Clean => "passed",
-            Exit::Violated => "FAILED",
-            _ => "UNDECIDED",
-        }
-    }
-
-    pub(crate) fn reason(&self) -> String {
-        let violated = self.failing().and_then(|picture| picture.violations.first());
-        let violated = violated.map_or(String::new(), |it| {
-            let phase = Phase::from_name(&it.phase).unwrap_or(Phase::Operations);
-            format!("violates {} {}", it.invariant, phase.place_in_words(it.operation))
-        });
-        let title = &self.picture.title;
-        match (&self.outcome, self.refused()) {
-            (Outcome::Violated, _) => format!("{title} {violated}"),
-            (Outcome::Moved(picture), _) => format!(
-                "{title} is clean in this run, but the bug has moved, or there is a second one:\n  {} {violated}",
-                printable(&picture.file)
-            ),
-            (Outcome::Endless(promise), _) => {
-                format!("{title} violates {promise}; `live` shows how")
-            }
-            (Outcome::Undecided(why), _) => format!("{title} violates nothing, but {why}"),
-            (Outcome::Outdated(command), (refused, all)) => format!(
-                "{title} violates nothing, but {refused} of its {all} operations no longer fit the code, and the \
-                 file does not say how long a search for it takes.\n  Renew it, or delete it if this finds nothing:\n  {command}"
-            ),
-            (Outcome::Passed, (refused, all)) => {
-                let mut text = format!("{title} is clean in this run");
-                if self.runs > 0 {
-                    text += &format!(", and in {} similar ones", self.runs);
-                }
-                if refused > 0 {
-                    text += &format!(
-                        "\n  {refused} of its {all} operations are refused, so this run alone shows little"
-                    );
-                }
-                if self.searched > 0 {
-                    text += &format!(
-                        "\n  a new search of {} is clean too",
-                        counted(self.searched, "sequence")
-                    );
-                }
-                text
-            }
-        }
-    }
-
-    /// The first failing run, and the result of each test.
-    pub(crate) fn report(tests: &[Self], width: usize) -> String {
-        let first = tests.iter().find_map(Self::failing);
-        let mut text =
-            first.map_or(String::new(), |it| it.coloured_text_of_a_finding(width) + "\n");
-        for test in tests {
-            text += &format!(
-                "{} {}\n  {}\n",
-                test.word(),
-                printable(&test.picture.file),
-                test.reason()
-            );
-        }
-        let count = |exit| tests.iter().filter(|test| test.exit() == exit).count();
-        let (passed, failed) = (count(Exit::Clean), count(Exit::Violated));
-        text += &format!(
-            "\n{}: {passed} passed, {failed} failed",
-            counted(tests.len() as u64, "regression test")
-        );
-        match count(Exit::Undecided) {
-            0 => text + "\n",
-            undecided => format!("{text}, {undecided} undecided\n"),
-        }
-    }
-
-    pub(crate) fn json(&self) -> Value {
-        let (refused, operations) = self.refused();
-        let violated = self.failing().and_then(|picture| picture.violations.first());
-        let (moved_to, violated) = match &self.outcome {
-            Outcome::Endless(promise) => (None, Some(promise)),
-            Outcome::Moved(picture) => (Some(&picture.file), violated.map(|it| &it.invariant)),
-            _ => (None, violated.map(|it| &it.invariant)),
-        };
-        json!({
-            "file": self.picture.file,
-            "rules": self.picture.title,
-            "result": self.word().to_lowercase(),
-            "violated": violated,
-            "operations": operations,
-            "refused": refused,
-            "similar_runs": self.runs,
-            "searched_runs": self.searched,
-            "moved_to": moved_to,
-        })
     }
 }
 

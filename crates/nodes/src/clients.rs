@@ -73,7 +73,7 @@ impl Answer {
         )
     }
 
-    /// The words that follow the request.
+    /// The answer as pictures show it, after the request.
     pub(crate) fn in_words(&self) -> String {
         match self {
             Self::Done => "is done".into(),
@@ -93,7 +93,7 @@ impl Answer {
 /// All clients. Each request comes from a new one, so any number of requests can be concurrent.
 #[derive(Debug, Default)]
 pub(crate) struct Clients {
-    /// Number of values up to the last one that was written.
+    /// The highest value that a client has written, from 1.
     pub writes: u16,
     /// The number of the last read.
     pub reads: u16,

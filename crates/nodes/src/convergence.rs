@@ -47,7 +47,7 @@ impl Replicas {
         self.0.iter().max_by_key(|(_, log)| log.committed)
     }
 
-    /// Moves the number of entries that all must get: at first to all committed ones, and later only to a client's value.
+    /// Raises the catch-up target: first to all committed entries, and later only to the last committed value of a client.
     /// A leader that keeps writing blank entries would otherwise be ahead for ever.
     pub fn raise(&self, target: &mut Option<usize>) -> usize {
         let committed =

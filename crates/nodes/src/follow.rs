@@ -13,9 +13,9 @@ use highwater_engine::collections::Set;
 use highwater_engine::model::{Model, Operation};
 use highwater_engine::symmetry::digest;
 
-/// The lengths of the attempts to make one step possible.
+/// For each attempt to enable a saved step, the number of steps that it may insert.
 const DETOURS: [usize; 12] = [1, 1, 1, 2, 2, 2, 3, 3, 4, 4, 6, 10];
-/// The most new steps that follow one given step before anything needs them.
+/// Maximum number of steps that are inserted eagerly after a saved step.
 const EAGER_MAX: usize = 8;
 
 /// Run number `index` that follows `given`, and the number of given steps for which it has no counterpart.
@@ -85,7 +85,7 @@ impl<N: Node> Follower<'_, N> {
         self.steps.pop_if(|_| is_refused).is_none()
     }
 
-    /// Takes a given step, or what stands for it. Returns whether that has worked.
+    /// Applies a saved step, or its renamed equivalent. Returns whether it could.
     fn take(&mut self, cluster: &mut Cluster<N>, step: &Step) -> bool {
         if self.apply(cluster, step) {
             return true;
@@ -95,7 +95,7 @@ impl<N: Node> Follower<'_, N> {
         cluster.world.offer_kind(self.model.simulator(), step.kind(), &mut renamed);
         renamed
             .retain(|it| (sender(it), it.node()) == (sender(step), step.node()) && self.is_new(it));
-        // One name has the same successor throughout a run.
+        // An old name maps to the same new name throughout a run.
         let mut renamed =
             renamed.into_iter().max_by_key(|it| digest(&(self.index, &old, label(it))));
         if let (Some(choice), Some(given)) =
@@ -178,7 +178,7 @@ impl<N: Node> Follower<'_, N> {
         label(step).is_some_and(|label| !self.known.contains(&label))
     }
 
-    /// A coin for each label, which falls the same way throughout a run.
+    /// A random bit that depends only on the label and the run.
     fn guesses(&self, label: &str) -> bool {
         digest(&(self.index, label)) & 1 == 0
     }

@@ -15,7 +15,7 @@ use highwater_fuzzing::Records;
 /// Maximum number of steps in an input; the rest is ignored.
 const STEPS_MAX: usize = 1024;
 
-/// Number of codes for kinds. Those beyond the model's kinds mean deliveries and timeouts, which make up most of a run.
+/// A step's first byte is taken modulo this. The low values name a kind each; the rest mean deliveries and timeouts.
 const CODES: usize = 3 * OPTIONAL.start;
 
 fn kind_of(simulator: Simulator<'_>, code: u8) -> Kind {

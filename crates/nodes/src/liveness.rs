@@ -9,7 +9,7 @@ pub(crate) const BOUNDS: &str = "deliver,timeout,restart,write=1,read=1,drop+cra
 impl<N: Node> Liveness for Nodes<N> {
     const PROMISES: &'static [Promise<Self>] = N::PROMISES;
 
-    /// Fairness to the oldest message of each link is fairness to every message, and so for timers.
+    /// If the oldest message of each link arrives eventually, every message does. The same holds for timers.
     fn fairness(&self) -> Vec<Fairness<Self>> {
         let ends_fault =
             |step: &Step| matches!(step, Step::Heal | Step::Resume { .. } | Step::Restart { .. });

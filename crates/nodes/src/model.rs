@@ -242,7 +242,7 @@ impl<N: Node> Model for Nodes<N> {
         simplify::READS_MAX + self.setup.fewest.map_or(0, |_| self.setup.nodes.pow(2))
     }
 
-    /// A part is a read, or a pair of nodes: a majority gets smaller only with two fewer.
+    /// Shrinking removes a read, or two nodes at once, because removing one may leave the majority as it is.
     fn without_part(&self, steps: &[Step], part: usize) -> Option<(Self, Vec<Step>)> {
         let Some(pair) = part.checked_sub(simplify::READS_MAX) else {
             return Some((self.clone(), simplify::without_read(steps, part)?));

@@ -10,7 +10,7 @@ use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
-/// A node as the steps since it started. Its disk is ordinary data.
+/// A node that is stored as its steps since its start, and rebuilt by replaying them. Its disk is ordinary data.
 pub(crate) struct Replayed<N: Node> {
     history: History<Recorded<N>, Output>,
     disk: Disk<N::Disk>,
@@ -49,7 +49,7 @@ impl<N: Node> fmt::Debug for Recorded<N> {
     }
 }
 
-/// What a step shows. A replay must show the same.
+/// The observable result of a step. If a replay differs, the node is not deterministic.
 #[derive(PartialEq, Debug)]
 struct Output {
     sent: Vec<(Id, MessageName)>,

@@ -17,7 +17,7 @@ use highwater_invariants::Selection;
 /// eighth.
 const EFFORT: usize = 400;
 
-/// Longer runs get the effort of this length.
+/// The effort grows with a run's length only up to this.
 const LONG: usize = 40;
 
 /// Draws the next step of a run.

@@ -66,7 +66,7 @@ pub(crate) struct Setup {
     pub lengths: RangeInclusive<u32>,
     /// For nodes in another process: [`Hosted::wording`](crate::Hosted::wording).
     pub hosted: Option<Wording>,
-    /// What else such nodes have declared.
+    /// The rest of a program's description; empty for nodes in Rust.
     pub declared: &'static crate::Hosted,
 }
 

@@ -93,7 +93,7 @@ pub(crate) fn kind_by_text(message: &dyn Debug) -> u32 {
             for byte in text.bytes() {
                 self.is_in_name = byte.is_ascii_uppercase()
                     || self.is_in_name && (byte.is_ascii_lowercase() || byte == b'_');
-                // Numbers do not count, so that their length does not move the end.
+                // Digits are skipped, so that a longer number does not push a name out of the prefix.
                 self.bytes += u32::from(!byte.is_ascii_digit());
                 if self.is_in_name {
                     self.digest = self.digest.rotate_left(7) ^ u64::from(byte);

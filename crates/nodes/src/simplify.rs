@@ -7,7 +7,7 @@ use crate::{Id, Read, Step, Value};
 use highwater_base::panics::caught;
 use highwater_engine::model::{Operation, Outcome};
 
-/// Adds milder faults, and the first choice.
+/// Adds simpler forms of a step: a milder fault, or the same step with choice 0.
 pub(crate) fn simpler(step: &Step, simpler: &mut Vec<Step>) {
     match (step, step.node()) {
         (Step::Crash { .. }, _) => {}

@@ -70,7 +70,7 @@ pub(crate) trait Files: Send + Sync + RefUnwindSafe {
     /// Makes this number of the unsynced writes durable in one file, and discards its later ones.
     fn settle(&self, disk: &mut dyn Any, file: usize, keep: usize);
 
-    /// For each number of unsynced writes, from 0: the smallest one that gives the same second file.
+    /// For each prefix of the unsynced writes: the length of the shortest prefix that leaves the same second file.
     fn versions(&self, disk: &dyn Any) -> Vec<usize>;
 
     /// Keeps these numbers of the unsynced writes in the two files.

@@ -1,6 +1,7 @@
 //! Takes `--program` and `--kafka` from the command line. The other options are known only once the program runs.
 
 use highwater_base::text::shell_quoted;
+use highwater_cli::lab::Lab;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -10,6 +11,20 @@ const COMMANDS: [&str; 11] = [
     "search", "explore", "live", "replay", "shrink", "ui", "ablate", "list", "report", "nightly",
     "corpus",
 ];
+
+/// A lab whose help lists `--program` and `--kafka`.
+#[doc(hidden)]
+pub fn lab() -> Lab {
+    Lab::new()
+        .early_option(
+            &COMMANDS,
+            ["program", "COMMAND", "Check the nodes that this command runs, in any language"],
+        )
+        .early_option(
+            &COMMANDS,
+            ["kafka", "DIR", "Check the code of the Apache Kafka in this folder; needs a JDK"],
+        )
+}
 
 /// Options that cannot be obeyed, with the reason.
 const REFUSED: [(&str, &str); 5] = [

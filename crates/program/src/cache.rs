@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 
 const SHARDS: usize = 32;
 
-/// The memory of all answers, roughly.
+/// The approximate limit of the cache's size.
 const BYTES_MAX: usize = 256 << 20;
 
 #[derive(Default)]
@@ -23,7 +23,7 @@ struct Shard {
 }
 
 impl Cache {
-    /// An answer, and whether it belongs to the sample that is asked for again: the first ones, then fewer and fewer.
+    /// A cached answer, and whether to ask again as a check of determinism. Such checks get rarer over time.
     pub fn get(&self, key: u128) -> Option<(Arc<Reply>, bool)> {
         let mut shard = locked(&self.0[key as usize % SHARDS]);
         let young = shard.young.get(&key).cloned();

@@ -43,7 +43,7 @@ pub(crate) struct Child {
 struct Watched {
     /// The process, or the limit for which it was killed.
     group: Result<Group, String>,
-    /// The number of looks since an answer has been awaited.
+    /// How often the watchdog has polled while the current answer was pending.
     waiting: Option<u64>,
 }
 
@@ -108,7 +108,7 @@ impl Child {
     }
 
     fn cause_of_end(&self) -> Silence {
-        // Its status and its last words come shortly after the end of its output.
+        // The exit status and the rest of standard error arrive shortly after standard output closes.
         for left in (0..1000).rev() {
             match &mut locked(&self.watched).group {
                 Err(limit) => return Silence::Limit(limit.clone()),
@@ -125,7 +125,7 @@ impl Child {
         Silence::Died("has closed its standard output".into())
     }
 
-    /// Its last answer, which was to `step`.
+    /// Parses the last answer. `step` is the request, for error messages.
     pub fn parse<T: DeserializeOwned>(&self, step: &str) -> Result<T, String> {
         if !self.line.trim_start().starts_with('{') {
             return Err(self.complaint(
@@ -148,7 +148,7 @@ impl Child {
 
     /// Describes what is wrong with its last answer, at byte `place`.
     pub fn complaint(&self, step: &str, why: &str, place: usize) -> String {
-        // Its words on the other pipe may still be under way.
+        // Standard error may not have been read to its end yet.
         sleep(Duration::from_millis(100));
         let (step, answer) = (excerpt(step, 0), excerpt(&self.line, place));
         format!(
@@ -178,7 +178,7 @@ fn listen(mut stderr: ChildStderr, kept: &Mutex<VecDeque<u8>>) {
     }
 }
 
-/// Kills the process at a limit. It counts its own looks, so that time in which everything is suspended does not count.
+/// Kills the process at a limit. It counts polls instead of seconds, so that a suspended machine causes no timeout.
 fn watch(watched: &Weak<Mutex<Watched>>) {
     let (seconds, too_slow) = step_limit();
     let mib = std::env::var(MEMORY_VARIABLE)

@@ -57,7 +57,7 @@ impl Declared for Config {
     }
 }
 
-/// The rules that are on although they are usually off. Files record only disabled rules by themselves.
+/// The parameter `with`. It records optional rules that are enabled, since a scenario otherwise lists only disabled ones.
 fn with() -> Parameter<Config> {
     let optional = || {
         program()

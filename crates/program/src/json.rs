@@ -1,4 +1,4 @@
-//! The small values of the protocol.
+//! Names, node numbers and other scalar types of the protocol.
 
 use highwater_base::text::{lasting, printable};
 use highwater_nodes::{Id, Value};

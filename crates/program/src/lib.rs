@@ -17,8 +17,10 @@ mod node;
 mod program;
 mod reply;
 
+pub use arguments::lab;
+
 use arguments::Invocation;
-use highwater_cli::lab::{Exit, Lab, Registration};
+use highwater_cli::lab::{Exit, Registration};
 use highwater_engine::model::{Model, with_rule};
 use program::Program;
 use std::process::ExitCode;
@@ -38,7 +40,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         .own_rules()
         .iter()
         .fold(model.clone(), |it, rule| with_rule(&it, rule.name()).unwrap_or(it));
-    let exit = Lab::new()
+    let exit = lab()
         .register(Registration { strict, ..Registration::new(model) }.with_liveness())
         .main_with(arguments);
     if let Some(why) = program.stop().filter(|_| exit == Exit::Clean.into()) {

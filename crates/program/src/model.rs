@@ -158,7 +158,7 @@ fn role(role: &Role) -> (&'static [Action], bool) {
     (actions.collect::<Vec<_>>().leak(), role.chooses)
 }
 
-/// Each call of Rust that reports suggest, with that of the program's library, or else the protocol's field.
+/// Maps each Rust call that hints mention to its equivalent in the program's library, or in the protocol.
 fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
     let mut all = vec![

@@ -145,7 +145,7 @@ impl Remote {
         let (id, is_start) = (io.id(), matches!(input, Input::Start(_)));
         let (Program { hello, form, .. }, config) = (program(), &io.config().json);
         let has_instance = form.has_instance();
-        // The search for the step that a rule would have changed enables it in the middle of a run.
+        // The configuration can change in mid-run: that is how a report finds the step to blame.
         let is_new = self
             .config
             .as_ref()

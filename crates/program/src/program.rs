@@ -23,7 +23,7 @@ const INSTANCES_MAX: usize = 48;
 /// Number of bytes that are sent before the answers are read. They fit into any pipe, so both sides never wait at once.
 const UNREAD_MAX: usize = 4096;
 
-/// A process has one program, because a model declares its rules and options without an object.
+/// A global, because `Declared` lists rules and options in functions without `self`.
 static PROGRAM: OnceLock<Program> = OnceLock::new();
 
 pub(crate) struct Program {
@@ -36,14 +36,14 @@ pub(crate) struct Program {
     /// Whether every cached answer is asked for again.
     repeats_all: bool,
     cache: Cache,
-    /// The processes that no thread uses at the moment, each after its last thread.
+    /// Idle processes, each with the thread that used it last.
     idle: Mutex<Vec<(ThreadId, Box<Host>)>>,
     limit: OnceLock<String>,
     /// The texts of the failures so far.
     failures: Mutex<BTreeSet<String>>,
 }
 
-/// A step of a node, after all its earlier ones.
+/// A node's history, as a linked list from its latest step back.
 pub(crate) struct Link {
     pub before: Option<Arc<Self>>,
     /// A digest of all those steps.
@@ -69,7 +69,7 @@ pub(crate) struct Question<'q> {
     pub key: u128,
     /// The fields of the line, without its braces.
     pub step: &'q dyn Display,
-    /// Whether it is for an instance, and the earlier steps of that.
+    /// Whether the step goes to an instance. If so, `before` is that instance's history.
     pub has_instance: bool,
     pub before: Option<&'q Link>,
     /// Finds what is wrong with a well-formed answer.
@@ -144,7 +144,7 @@ impl Program {
     /// had the earlier ones. `path` is a digest of them all. A difference ends this process.
     pub fn compare(&self, question: Question<'_>, path: u128) {
         let is_new = !self.cache.has(question.key);
-        // At first each new step and many paths to known ones, then fewer and fewer.
+        // Comparing is slow, so the sample thins out as the exploration grows.
         let one_in = (self.compared.load(Relaxed) / 2048 + 1).pow(2) << if is_new { 0 } else { 4 };
         let has_failed = || self.answer(question).failed.is_some();
         if !(path as u64).is_multiple_of(one_in) && !has_failed() || self.cache.has(!path) {
@@ -202,7 +202,7 @@ impl Program {
         }
     }
 
-    /// The thread's last process has its instances. A new one starts only if all are busy.
+    /// Prefers the process that this thread used last, which holds its instances. Starts a new one if all are busy.
     fn host_for(&self, thread: ThreadId) -> Box<Host> {
         let mut idle = locked(&self.idle);
         if !idle.is_empty() {

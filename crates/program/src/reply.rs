@@ -118,7 +118,7 @@ pub(crate) struct Message {
 }
 
 impl Hash for Message {
-    /// Begins as an enum does, with its variant: by that, the simulator tells kinds of messages apart.
+    /// Hashes the kind like an enum's discriminant, which is how coverage tells kinds of messages apart.
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         hasher.write_isize(xxh3_64(self.kind.0.as_bytes()) as isize);
         (self.kind, &self.body, self.epoch, &self.text, &self.summary).hash(hasher);

@@ -1,8 +1,7 @@
 //! `acked-by-leader`: a durability that acks=1 does not guarantee.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Event, Evidence, Fact, NodeId, View, entry_at};
 

@@ -1,8 +1,7 @@
 //! `acked-durability`: acknowledged writes are kept.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
 

@@ -21,9 +21,8 @@
 
 mod waiting;
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{
     AckLevel, Event, Evidence, Fact, KeyId, ReadLevel, ValueId, View, WriteId,

@@ -1,8 +1,7 @@
 //! `committed-data-replay`: a replica's data follow from its log.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, KeyId, NodeId, Table, View};
 

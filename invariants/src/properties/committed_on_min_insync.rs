@@ -1,8 +1,7 @@
 //! `committed-on-min-insync`: no entry is committed on too few replicas.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, View};
 

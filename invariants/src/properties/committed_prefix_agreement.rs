@@ -1,8 +1,7 @@
 //! `committed-prefix-agreement`: replicas agree on committed entries.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{
     Entry, Event, Evidence, Fact, MAX_NODE_IDS, NodeId, NodeSet, Offset, View, entry_at,

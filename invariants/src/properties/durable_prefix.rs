@@ -1,8 +1,7 @@
 //! `durable-prefix`: the log after a power loss is a prefix of the log before.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::protocol::{ProtocolView, Reply, Request, Step};
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View, first_difference};

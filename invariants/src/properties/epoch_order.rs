@@ -1,8 +1,7 @@
 //! `epoch-order`: epochs never decrease, and an epoch and an offset identify an entry.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Log, NodeId, Offset, View};
 use highwater_types::Stamped;

@@ -1,7 +1,6 @@
 //! `follower-catch-up`: what the leader sends, and what a follower takes (sections 2 to 5 of the chapter).
 
-use super::Invariant;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::vocabulary::protocol::{
     Clause, ProtocolView, Reply, Request, Step, Transfer, matching_end,
 };

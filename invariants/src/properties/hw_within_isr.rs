@@ -1,8 +1,7 @@
 //! `hw-within-isr`: every in-sync replica has all committed entries.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
 

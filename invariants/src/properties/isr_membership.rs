@@ -1,7 +1,6 @@
 //! `isr-membership`: who is in the ISR (section 3 of the chapter).
 
-use super::Invariant;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::vocabulary::protocol::{Clause, ProtocolView, Request, Step, matching_end};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, MAX_NODES, NodeId, NodeSet};
 use highwater_types::canonical::{Canonical, Sink};

@@ -1,7 +1,6 @@
 //! `leader-election`: what an election does (section 5 of the chapter).
 
-use super::Invariant;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::vocabulary::protocol::{Clause, ProtocolView, Reply, Request, Step};
 use crate::vocabulary::{Event, Evidence, Fact, LeaderEpoch, NodeId, NodeSet, Offset};
 use highwater_types::canonical::{Canonical, Sink};

@@ -1,9 +1,8 @@
 //! `leader-in-isr`: `LeaderInIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification). The published invariant
 //! fails in the initial state, which has no leader; this one allows that state.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, View};
 

@@ -1,8 +1,7 @@
 //! `linearizable-read-below-hw`: a linearizable read returns only committed data.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, ReadLevel, View};
 

@@ -1,9 +1,8 @@
 //! `min-insync-admission`: a write is admitted only with enough in-sync replicas, and acknowledged only if all have it.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
 use crate::digest::Digest;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::commit::Commit;
 use crate::vocabulary::{

@@ -32,74 +32,12 @@ mod valid_high_watermark;
 mod weak_isr;
 mod write_progress;
 
-use crate::checker::Finding;
+pub use crate::invariant::Invariant;
 use crate::ledger::Ledger;
 use crate::vocabulary::protocol::{ProtocolView, Step};
 use crate::vocabulary::{Event, View};
 use highwater_types::canonical::{Canonical, Sink};
 use highwater_types::property::{Findings, PropertyId, Selection};
-use std::fmt::Debug;
-
-/// A requirement that must hold for a partition at all times. The crate's README says where to list a new one.
-///
-/// ```
-/// use highwater_invariants::checker::Finding;
-/// use highwater_invariants::properties::Invariant;
-/// use highwater_invariants::{Event, Evidence, Ledger, View};
-///
-/// struct IsrIsNotEmpty;
-///
-/// impl Invariant for IsrIsNotEmpty {
-///     type Ghost = ();
-///     const NAME: &'static str = "isr-is-not-empty";
-///     const STATEMENT: &'static str = "a partition with a leader has a member in its ISR";
-///     const CHECKS_STATES: bool = true;
-///
-///     fn check<V: View>((): &mut (), _: &Ledger, _: Event, view: &V, tested: &mut u64) -> Result<(), Finding> {
-///         *tested += u64::from(view.leader().is_some());
-///         if view.leader().is_some() && view.isr().is_empty() {
-///             return Err(Evidence::new("empty-isr", "there is a leader, but the ISR is empty").into());
-///         }
-///         Ok(())
-///     }
-/// }
-/// ```
-pub trait Invariant {
-    /// Memory besides the ledger. `()` for most invariants.
-    type Ghost: Default + Clone + Debug + Canonical;
-    /// The name, as on the command line and in files.
-    const NAME: &'static str;
-    /// The statement, in a sentence.
-    const STATEMENT: &'static str;
-    /// Whether it checks the state after each operation, tick and phase. Otherwise it checks all other events, and the
-    /// ends of phases. Optional invariants receive both.
-    const CHECKS_STATES: bool = false;
-
-    /// Checks `event` and the partition after it. Adds to `tested` whenever the premise of the statement is satisfied,
-    /// that is, whenever a violation would be detected.
-    fn check<V: View>(
-        ghost: &mut Self::Ghost,
-        ledger: &Ledger,
-        event: Event,
-        view: &V,
-        tested: &mut u64,
-    ) -> Result<(), Finding> {
-        let _ = (ghost, ledger, event, view, tested);
-        Ok(())
-    }
-
-    /// Like [`Invariant::check`], for a step of the model `isr`. No other model reports steps.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn check_step<V: ProtocolView>(
-        _ghost: &mut Self::Ghost,
-        _step: Step,
-        _view: &V,
-        _tested: &mut u64,
-    ) -> Result<(), Finding> {
-        Ok(())
-    }
-}
 
 /// Names an invariant of a replicated partition.
 pub type InvariantId = PropertyId;

@@ -1,8 +1,7 @@
 //! `own-hw-monotonicity`: a replica's own high watermark never decreases.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
 

@@ -1,8 +1,7 @@
 //! `quiescence`: without new operations, a partition becomes idle.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Settled, View};
 

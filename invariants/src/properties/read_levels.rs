@@ -1,7 +1,6 @@
 //! `read-levels`: what each read level returns, and when it may be refused (section 6 of the chapter).
 
-use super::Invariant;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::vocabulary::protocol::{
     Clause, ProtocolView, Reply, Request, Step, has_min_insync, known_high_watermark,
 };

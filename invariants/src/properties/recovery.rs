@@ -1,8 +1,7 @@
 //! `recovery`: after the last fault, the partition works again, unless committed entries are lost.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeSet, View};
 use highwater_types::canonical::{Canonical, Sink};

@@ -1,8 +1,7 @@
 //! `repeatable-reads`: a record that was read stays readable.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Offset, View};
 use highwater_types::canonical::{Canonical, Sink};

@@ -1,9 +1,8 @@
 //! `stale-epoch-rejection`: packets of a deposed leader have no effect.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
 use crate::digest::Digest;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Offset, Packet, Table, View};
 use highwater_types::canonical::{Canonical, Sink};

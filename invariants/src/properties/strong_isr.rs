@@ -1,9 +1,8 @@
 //! `strong-isr`: `StrongIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification).
 
-use super::Invariant;
 use super::weak_isr::believers_agree;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, View};
 

@@ -1,8 +1,7 @@
 //! `truncation-above-own-hw`: no replica truncates entries that it has served as committed.
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
 

@@ -1,8 +1,7 @@
 //! `valid-high-watermark`: `ValidHighWatermark` of `AsyncIsr.tla` (hachikuji/kafka-specification).
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
 

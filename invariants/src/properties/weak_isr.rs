@@ -1,8 +1,7 @@
 //! `weak-isr`: `WeakIsr` of `KafkaReplication.tla` (hachikuji/kafka-specification).
 
-use super::Invariant;
 use crate::InvariantId;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
 use crate::vocabulary::{Belief, Event, Evidence, Fact, NodeSet, Offset, View};
 

@@ -1,7 +1,6 @@
 //! `write-progress`: what must be accepted and committed (section 2 of the chapter).
 
-use super::Invariant;
-use crate::checker::Finding;
+use crate::invariant::{Finding, Invariant};
 use crate::vocabulary::protocol::{
     Clause, ProtocolView, Reply, Request, Step, has_min_insync, known_high_watermark, matching_end,
 };

@@ -145,7 +145,8 @@ fn help(lab: &Lab, arguments: &[OsString]) -> Result<Exit, Failed> {
     let named = named_in(arguments).and_then(|name| lab.registered_as(name));
     let shown = named.or(lab.models.first());
     let options = options(lab, shown.map(AnyRegistration::name));
-    let command = lab.with_help(clap(lab, &options, arguments, Extent::Whole)?);
+    let command =
+        super::help::grouped(lab.with_help(clap(lab, &options, arguments, Extent::Whole)?));
     let command = match shown {
         Some(registered) => explore::with_usual_bounds(command, registered.usual_bounds()),
         None => command,

@@ -30,6 +30,8 @@ pub struct Lab {
     pub(crate) commands: Vec<Box<dyn AnyCommand>>,
     pub(crate) systems: Vec<System>,
     pub(crate) examples: Vec<(&'static str, &'static str)>,
+    /// Options that are taken from the command line before it is parsed, each after its command.
+    pub(crate) early_options: Vec<(&'static str, clap::Arg)>,
 }
 
 impl Lab {

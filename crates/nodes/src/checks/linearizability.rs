@@ -29,7 +29,7 @@ struct Write {
     began: Time,
     /// When the last request of its group began.
     last_began: Time,
-    /// The time that it ended by finishing; `NEVER` until then.
+    /// The time at which it finished; `NEVER` until then.
     finished: Time,
     /// Its position in the known beginning of the order, from 1; `NEVER` if it is not in there.
     position: u16,

@@ -11,7 +11,7 @@ use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_invariants::{Entry, Evidence, Fact, NodeId, Offset, View};
 
-/// The entries above the HW that have had a quorum, each after its index.
+/// The entries above the HW that have had a quorum, with their indices.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Quorums(Vec<(usize, Entry)>);
 

@@ -89,7 +89,7 @@ pub(crate) const OUTCOMES_MAX: usize = 256;
 
 pub(crate) const KINDS: usize = Step::NAMES.len();
 
-/// The kinds that need a declaration. They take no dice and no codes of fuzz inputs from a model without it.
+/// The kinds that need a declaration. Without it, they affect neither random runs nor the meaning of fuzz inputs.
 pub(crate) const OPTIONAL: Range<usize> = WAIT.0..KINDS;
 
 /// The names in the bounds of an exploration.
@@ -101,7 +101,7 @@ pub(crate) const fn class_of(kind: Kind) -> Class {
     Class(if kind.0 == UNEVEN_POWER_LOSS.0 { POWER_LOSS.0 } else { kind.0 })
 }
 
-/// The fault that steps of a kind are.
+/// The fault that a model must declare to get steps of this kind.
 pub(crate) const fn fault_of(kind: Kind) -> Option<Fault> {
     Some(match kind {
         DROP => Fault::Drop,
@@ -160,7 +160,7 @@ impl Step {
         )
     }
 
-    /// Gives each of two nodes the part of the other. Messages keep their names, which may become inexact.
+    /// Swaps two nodes in the step. Messages keep their names, which may become inexact.
     pub(crate) fn swap_nodes(&mut self, [one, other]: [Id; 2]) {
         let swapped = |id| {
             if id == one {

@@ -9,7 +9,7 @@ pub(super) const TICK: u64 = 1000;
 
 #[derive(Clone, Hash, Debug)]
 pub(crate) struct Clocks {
-    /// The percentage by which the others are faster than the slow ones.
+    /// The percentage by which fast clocks outrun slow ones.
     drift: u8,
     pub slow: Set<Id>,
     pub now: [u64; MAX_NODES + 1],
@@ -39,7 +39,7 @@ impl Clocks {
         deadline.saturating_sub(self.now[node.index()]) * self.slowness(node.index()) / 100
     }
 
-    /// What a node's clock makes of a time on a fast one. Rounding never exceeds the bound.
+    /// Converts a duration on a fast clock to this node's clock. It rounds so that the drift stays within its bound.
     pub fn measured(&self, node: usize, time: u64) -> u64 {
         (time * 100).div_ceil(self.slowness(node))
     }

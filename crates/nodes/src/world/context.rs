@@ -28,7 +28,7 @@ pub(crate) struct Effects {
     pub message: Option<MessageName>,
     /// The number of the message that the step has delivered.
     pub delivered: MessageId,
-    /// The answers that clients have taken, each after its node.
+    /// The answers that have reached clients, each with the node that gave it.
     pub answers: SmallVec<[(Id, Request, Answer); 1]>,
     /// The messages that the step has sent, if somebody wants them.
     pub sent: Option<Vec<(Id, MessageName)>>,

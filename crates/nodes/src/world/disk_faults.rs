@@ -107,7 +107,7 @@ impl World {
         steps.append(&mut late);
     }
 
-    /// Tears a write, or corrupts a disk. A way beyond the last means the last, so that shrinking can shorten the log.
+    /// Tears a write, or corrupts a disk. `way` is clamped, so that the step stays valid when shrinking shortens the log.
     pub(super) fn damage(
         &mut self,
         simulator: Simulator<'_>,

@@ -4,7 +4,7 @@ use crate::LogView;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-/// What a start would show. Copies of a state share it, because starting real code is slow.
+/// The log that the node would have after a restart. Copies of a state share it, because starting real code is slow.
 #[derive(Clone, Default)]
 pub(crate) struct DownLog(Option<Arc<Cached>>);
 
@@ -26,7 +26,7 @@ impl DownLog {
     }
 }
 
-/// The same for equal states, whether or not anyone has looked.
+/// Ignores the cached log, so that equal states look equal.
 impl fmt::Debug for DownLog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("..")

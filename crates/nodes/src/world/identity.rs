@@ -17,7 +17,7 @@ const SALT: &str = "the factor of a link, and no message";
 static FACTORS: LazyLock<[u128; (MAX_NODES + 1).pow(2)]> =
     LazyLock::new(|| std::array::from_fn(|link| digest(&(SALT, link)) | 1));
 
-/// The purpose of an identity.
+/// What a state's digest is used for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Purpose {
     Plain,

@@ -62,7 +62,7 @@ pub(crate) struct Host {
 clone_in_place!(Host: copied {} cloned { process, timers, down_log });
 
 impl World {
-    /// Initial state number `start`. Its digits are the choices of the nodes that choose when they start.
+    /// Initial state number `start`. The number encodes each node's `Io::choose` at its start, in mixed radix.
     pub fn start(
         simulator: Simulator<'_>,
         mut start: usize,

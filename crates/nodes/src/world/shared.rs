@@ -8,7 +8,7 @@ use crate::{Fault, Id};
 use highwater_engine::collections::Set;
 use highwater_invariants::{MAX_NODES, clone_in_place};
 
-/// Everything between the nodes.
+/// The network, the clients and the active faults.
 #[derive(Debug, Default)]
 pub(crate) struct Shared {
     pub wire: Wire,
@@ -48,7 +48,7 @@ impl Disks {
         std::mem::replace(failing, failing.saturating_sub(1)) == 1
     }
 
-    /// All about one node; 0 if nothing has happened to it.
+    /// One node's disk faults, packed into a number; 0 if it has had none.
     pub fn of(&self, node: Id) -> u16 {
         let sets = [self.torn, self.corrupt, self.with_errors, self.stopped];
         sets.iter().fold(self.failing[node.index()].into(), |bits, set| {
@@ -65,7 +65,7 @@ pub(crate) struct Local {
 }
 
 impl Shared {
-    /// The surroundings for a step whose effects are discarded.
+    /// A throwaway [`Shared`], for a step whose effects are discarded.
     pub fn aside(node: Id, Local { clock, failing }: Local) -> Self {
         let mut shared = Self { clients: Clients::all_served(), ..Self::default() };
         if let Some(clock) = clock {
@@ -114,7 +114,7 @@ impl Shared {
         }
     }
 
-    /// Remembers a fault, if the future depends on it.
+    /// Records a fault, if a limit or a later check needs it. Otherwise it would only split equal states.
     pub fn note(&mut self, fault: Fault, node: Id, is_limited: bool) {
         let hit = match fault {
             Fault::PowerLoss if is_limited => &mut self.without_power,

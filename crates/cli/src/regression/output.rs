@@ -1,0 +1,111 @@
+//! The results of regression tests, as text and as JSON.
+
+use super::{Outcome, Regression};
+use crate::lab::Exit;
+use highwater_base::text::{counted, printable};
+use highwater_engine::run::Phase;
+use serde_json::{Value, json};
+
+impl Regression {
+    /// The numbers of refused operations, and of all.
+    fn refused(&self) -> (usize, usize) {
+        let operations = self.picture.steps.iter().filter(|step| step.number > Some(0));
+        (operations.clone().filter(|step| step.refused).count(), operations.count())
+    }
+
+    const fn word(&self) -> &'static str {
+        match self.exit() {
+            Exit::Clean => "passed",
+            Exit::Violated => "FAILED",
+            _ => "UNDECIDED",
+        }
+    }
+
+    pub(crate) fn reason(&self) -> String {
+        let violated = self.failing().and_then(|picture| picture.violations.first());
+        let violated = violated.map_or(String::new(), |it| {
+            let phase = Phase::from_name(&it.phase).unwrap_or(Phase::Operations);
+            format!("violates {} {}", it.invariant, phase.place_in_words(it.operation))
+        });
+        let title = &self.picture.title;
+        match (&self.outcome, self.refused()) {
+            (Outcome::Violated, _) => format!("{title} {violated}"),
+            (Outcome::Moved(picture), _) => format!(
+                "{title} is clean in this run, but the bug has moved, or there is a second one:\n  {} {violated}",
+                printable(&picture.file)
+            ),
+            (Outcome::Endless(promise), _) => {
+                format!("{title} violates {promise}; `live` shows how")
+            }
+            (Outcome::Undecided(why), _) => format!("{title} violates nothing, but {why}"),
+            (Outcome::Outdated(command), (refused, all)) => format!(
+                "{title} violates nothing, but {refused} of its {all} operations no longer fit the code, and the \
+                 file does not say how long a search for it takes.\n  Renew it, or delete it if this finds nothing:\n  {command}"
+            ),
+            (Outcome::Passed, (refused, all)) => {
+                let mut text = format!("{title} is clean in this run");
+                if self.runs > 0 {
+                    text += &format!(", and in {} similar ones", self.runs);
+                }
+                if refused > 0 {
+                    text += &format!(
+                        "\n  {refused} of its {all} operations are refused, so this run alone shows little"
+                    );
+                }
+                if self.searched > 0 {
+                    text += &format!(
+                        "\n  a new search of {} is clean too",
+                        counted(self.searched, "sequence")
+                    );
+                }
+                text
+            }
+        }
+    }
+
+    /// The first failing run, and the result of each test.
+    pub(crate) fn report(tests: &[Self], width: usize) -> String {
+        let first = tests.iter().find_map(Self::failing);
+        let mut text =
+            first.map_or(String::new(), |it| it.coloured_text_of_a_finding(width) + "\n");
+        for test in tests {
+            text += &format!(
+                "{} {}\n  {}\n",
+                test.word(),
+                printable(&test.picture.file),
+                test.reason()
+            );
+        }
+        let count = |exit| tests.iter().filter(|test| test.exit() == exit).count();
+        let (passed, failed) = (count(Exit::Clean), count(Exit::Violated));
+        text += &format!(
+            "\n{}: {passed} passed, {failed} failed",
+            counted(tests.len() as u64, "regression test")
+        );
+        match count(Exit::Undecided) {
+            0 => text + "\n",
+            undecided => format!("{text}, {undecided} undecided\n"),
+        }
+    }
+
+    pub(crate) fn json(&self) -> Value {
+        let (refused, operations) = self.refused();
+        let violated = self.failing().and_then(|picture| picture.violations.first());
+        let (moved_to, violated) = match &self.outcome {
+            Outcome::Endless(promise) => (None, Some(promise)),
+            Outcome::Moved(picture) => (Some(&picture.file), violated.map(|it| &it.invariant)),
+            _ => (None, violated.map(|it| &it.invariant)),
+        };
+        json!({
+            "file": self.picture.file,
+            "rules": self.picture.title,
+            "result": self.word().to_lowercase(),
+            "violated": violated,
+            "operations": operations,
+            "refused": refused,
+            "similar_runs": self.runs,
+            "searched_runs": self.searched,
+            "moved_to": moved_to,
+        })
+    }
+}
