@@ -118,3 +118,11 @@ fn a_run_removes_only_unchanged_files_of_the_last() {
     assert!(plans > 0 && count("txt") >= plans);
     assert!(folder.read(changed).ends_with(' ') && folder.read("o/mine.json") == "{}");
 }
+
+#[test]
+fn a_higher_minimum_waits_if_an_earlier_step_sets_acks() {
+    let folder = Folder::new();
+    let text =
+        folder.topic("", "1,2,3 Isr: 1 Elr:").run("risk t --kafka-version 3.6 --acks 1 --all", 0);
+    assert!(text.contains("Set acks=all") && !text.contains("--add-config min.insync"), "{text}");
+}

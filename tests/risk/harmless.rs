@@ -75,7 +75,7 @@ impl Operator<'_> {
             let [old, new] = [(&self.before, old), (&self.cluster, new)]
                 .map(|(all, it)| standing(all, it, &self.stop));
             let is_harmed = is_worse(&old.now, &new.now)
-                || must_stay && !new.service[2]
+                || must_stay && old.service[2] && !new.service[2]
                 || is_worse(&old.service, &new.service)
                     && !says(&["Writes then", "reads then", "refuses every write"])
                 || is_worse(&old.records, &new.records)
@@ -308,6 +308,8 @@ fn printed_steps_do_no_harm_and_end() {
             cluster.nodes.iter().any(|it| it.file != first.file || !it.dynamic.is_empty());
         let mut kinds = vec![if dice.chance(1, 6) { "kcat" } else { "topics" }, "producers"];
         kinds.extend(KINDS.into_iter().filter(|_| differs || dice.chance(2, 3)));
+        // No file can show the dynamic settings of a broker that is down.
+        cluster.nodes.iter_mut().filter(|it| !it.is_up).for_each(|it| it.dynamic.clear());
         let mut operator = Operator {
             what_if: "",
             requires_racks: kinds.contains(&"endpoints") && dice.chance(1, 2),

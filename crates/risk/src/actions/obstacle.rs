@@ -113,7 +113,15 @@ impl Obstacle {
             changes.0.extend(repairs.then_some(Change::Restore));
             changes
         };
-        let harm = |it: &Partition| harm_now(&it.situation, &changes(it).applied_to(&it.situation));
+        let harm = |it: &Partition| {
+            // The real minimum may be the lowest possible one, and an earlier step may have set `acks=all`.
+            let lowest = Change::MinInsyncReplicas(it.situation.settings.min_insync_replicas);
+            let possible =
+                [vec![], vec![lowest], vec![Change::AcksAll], vec![lowest, Change::AcksAll]];
+            let mut possible =
+                possible.into_iter().map(|one| Remedy(one).applied_to(&it.situation));
+            possible.find_map(|before| harm_now(&before, &changes(it).applied_to(&before)))
+        };
         // A requirement on writes must not stand in the way of saving records.
         let saves_records = remedy.0 == [Change::CleanElections]
             && topic.iter().any(|it| it.situation.awaits_unclean_election());

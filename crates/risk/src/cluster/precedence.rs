@@ -51,6 +51,8 @@ pub(super) struct Inherited {
     controllers: Values,
     /// Whether a value of the cluster hides those of all brokers.
     is_uniform: bool,
+    /// Whether no file shows that value of the cluster.
+    lacks_uniform: bool,
     /// Whether some broker is taken to be like the described ones.
     pub(super) is_guessed: bool,
     /// Whether the voters are known, and the value of each.
@@ -159,6 +161,9 @@ impl Inherited {
             brokers.insert(id, values);
         }
         Self {
+            lacks_uniform: is_uniform
+                && controllers.is_empty()
+                && from(Origin::Broker, &|_| true).is_empty(),
             setting,
             brokers,
             controllers,
@@ -171,7 +176,7 @@ impl Inherited {
 
     /// Whether all brokers are described.
     pub(super) fn is_complete(&self) -> bool {
-        !self.is_guessed && self.brokers.values().all(|it| !it.is_empty())
+        !self.is_guessed && !self.lacks_uniform && self.brokers.values().all(|it| !it.is_empty())
     }
 
     /// Whether nothing tells if a value under `Configs:` is only that of one broker.

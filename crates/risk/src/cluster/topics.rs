@@ -138,6 +138,12 @@ impl Cluster {
                 range
             });
             gaps.lacks_min_isr |= !has_minimum;
+            // A verdict may assume that the files are not overridden, but a command must not.
+            let of_topic = given.durability().or(own.unwrap_or_default()).min_insync_replicas;
+            has_minimum &= listed.is_some()
+                || of_topic.is_some()
+                || self.is_imagined
+                || !inherited[Setting::MinInsyncReplicas as usize].trusts_files;
             let on =
                 |ids| inherited[Setting::MinInsyncReplicas as usize].of_topic(ids, own, listed);
             let minimum_depends_on_place = given.durability().min_insync_replicas.is_none()
