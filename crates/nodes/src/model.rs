@@ -274,7 +274,12 @@ impl<N: Node> Model for Nodes<N> {
     fn facts(&self) -> Facts {
         let identity_is_complete =
             !self.setup.replica.is_replayed && self.simulator().drift().is_none();
-        Facts { identity_is_complete, ..Facts::of::<Self>() }
+        let legend = if self.setup.declared.counts_from_zero {
+            picture::LEGEND_FROM_ZERO
+        } else {
+            picture::LEGEND
+        };
+        Facts { legend, identity_is_complete, ..Facts::of::<Self>() }
     }
 
     fn renamed(&self, steps: &[Step]) -> (Self, Vec<Step>) {

@@ -13,9 +13,18 @@ const EPOCH: &str = "epoch";
 
 pub(crate) const LEGEND: Legend = Legend { group: "ISR", committed: "", marks: &[COMMITTED] };
 
+/// For offsets from 0. Pictures recognize that by the first words of the meaning.
+pub(crate) const LEGEND_FROM_ZERO: Legend = Legend {
+    marks: &[Mark {
+        meaning: "the next offset after those that the node knows to be committed",
+        ..COMMITTED
+    }],
+    ..LEGEND
+};
+
 const COMMITTED: Mark = Mark {
     name: "HW",
-    meaning: "the number of entries that the node knows to be committed",
+    meaning: "the last offset that the node knows to be committed",
     is_usually_the_end: false,
 };
 

@@ -132,6 +132,13 @@ impl Picture {
             format!("{name} has {}", log.get(at).map_or("none".into(), |entry| entry.in_words()))
         });
         let entries: Vec<_> = entries.collect();
-        Some(format!("the logs first differ at offset {}: {}", at + 1, entries.join(", ")))
+        // As `shownOffset` does on pages.
+        let is_from_zero =
+            self.legend.marks.iter().any(|it| it.meaning.starts_with("the next offset"));
+        Some(format!(
+            "the logs first differ at offset {}: {}",
+            at + usize::from(!is_from_zero),
+            entries.join(", ")
+        ))
     }
 }

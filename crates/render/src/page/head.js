@@ -60,7 +60,7 @@ function endOf(picture, step) {
   return [
     leaders.length === 0 ? 'no leader' : `${inNames(picture, leaders)} ${leaders.length > 1 ? 'lead' : 'leads'}`,
     down.length > 0 && `${inNames(picture, down)} ${down.length > 1 ? 'are' : 'is'} down`,
-    logs.some((log) => picture.logs.end(log) > common) && `the logs differ from offset ${common + 1} on`,
+    logs.some((log) => picture.logs.end(log) > common) && `the logs differ from offset ${shownOffset(picture, common + 1)} on`,
   ].filter(Boolean);
 }
 
@@ -216,7 +216,7 @@ function drawRemedies({ remedies, violations }, go) {
 const REMEDIES = 2;
 
 /** Whether a rule prevents the violation only if enabled before this step. */
-const isHarm = ({ remedies }, index) => remedies.some(({ step }) => step === index);
+const isHarm = ({ remedies }, index) => index > 0 && remedies.some(({ step }) => step === index);
 
 function harmInWords({ remedies }, index) {
   if (remedies.length === 1) return 'this step does the harm';

@@ -42,7 +42,7 @@ function drawLegends(picture) {
     [picture.cycle?.from <= picture.cycle?.to, 'repeats forever', loopBack(4, 14)],
     [
       main?.offset > 0,
-      `offset ${main?.offset}, named in the violation`,
+      `offset ${shownOffset(picture, main?.offset)}, named in the violation`,
       svg('g', { class: 'chip traced epoch-1' }, traced),
     ],
     [

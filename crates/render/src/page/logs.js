@@ -40,7 +40,7 @@ function drawLogs(picture, index, redraw) {
     step.actors.map((_, actor) => logRow(context, actor)),
   );
   table.classList.toggle('at-zero', step.committed === 0);
-  return isWhole ? [table] : [partOf(from, to, columns, redraw.draw), table];
+  return isWhole ? [table] : [partOf(picture, from, to, columns, redraw.draw), table];
 }
 
 const tableOf = (caption, head, rows) =>
@@ -70,7 +70,7 @@ function columnsFrom(focus) {
   return isShown ? firstColumn : Math.max(1, focus - COLUMNS_OF_PART / 2);
 }
 
-function partOf(from, to, columns, draw) {
+function partOf(picture, from, to, columns, draw) {
   const move = (text, first, isOff) =>
     button(
       {
@@ -86,7 +86,7 @@ function partOf(from, to, columns, draw) {
     'p',
     { class: 'part' },
     move('◀ earlier', from - COLUMNS_OF_PART + COLUMNS_AROUND, from === 1),
-    ` offsets ${from} to ${to} of ${columns} `,
+    ` offsets ${shownOffset(picture, from)} to ${shownOffset(picture, to)} of ${columns} `,
     move('later ▶', from + COLUMNS_OF_PART - COLUMNS_AROUND, to === columns),
   );
 }
@@ -127,7 +127,7 @@ function offsetRow({ picture, step, offsets, index }) {
         'th',
         { scope: 'col', class: classes(offset === step.committed && 'edge', isViolated && 'violated') },
         isViolated && '✗ ',
-        String(offset),
+        String(shownOffset(picture, offset)),
         picture.waits.at(offset, index) &&
           html('span', { class: 'tag', title: 'a write at this offset waits for its answer' }, '… waits'),
       );

@@ -216,7 +216,8 @@ function runsOf(picture, before, after) {
     let last = first;
     while (last + 1 < length && entryChange(old[last + 1], now[last + 1]) === change) last += 1;
     const [from, to] = [common + first + 1, common + last + 1];
-    const what = from === to ? `offset ${from}` : `offsets ${from} to ${to}`;
+    const [low, high] = [from, to].map((offset) => shownOffset(picture, offset));
+    const what = from === to ? `offset ${low}` : `offsets ${low} to ${high}`;
     const more = from === to ? '' : ', …';
     const entry = (log) => `${inEpoch(picture, log[first])}${more}`;
     const told =
@@ -240,6 +241,11 @@ function memberChanges(picture, before, after, say) {
     const words = `${verb}${moved.length > 1 ? '' : 's'} the ${picture.legend.group}`;
     if (moved.length > 0) say(3, moved, ` ${words}: {${members}}`, { labels: [words] });
   }
+}
+
+/** An offset as the model counts it. A mark that means the next offset implies that offsets begin at 0. */
+function shownOffset({ legend }, offset) {
+  return offset - Number(legend.marks.some(({ meaning }) => meaning.startsWith('the next offset')));
 }
 
 function commitChange({ legend: { committed: name } }, { committed: old }, { committed: now }, say) {
