@@ -62,6 +62,8 @@ struct Operator<'o> {
     requires_racks: bool,
     /// Whether the last report has found that requirement met.
     is_met: bool,
+    /// The brokers that had a replica at that report.
+    used: BTreeSet<u32>,
     /// Whether the files show all settings of elections.
     knows_elections: bool,
 }
@@ -130,7 +132,7 @@ impl Operator<'_> {
         for entry in each(&plan["partitions"]) {
             let target: Vec<u32> = serde_json::from_value(entry["replicas"].clone()).unwrap();
             for &id in &target {
-                let is_empty = self.before.partitions().all(|(_, it)| !it.replicas.contains(&id));
+                let is_empty = !self.used.contains(&id);
                 assert!(self.cluster.node(id).is_up && !self.stop.contains(&id), "{entry}");
                 assert!(
                     !is_empty || self.words.contains("fills the empty"),
@@ -178,7 +180,7 @@ impl Operator<'_> {
     /// Does the steps, and returns the first sentence of each that has changed something.
     fn work(&mut self, report: &Value) -> BTreeSet<String> {
         let mut done = BTreeSet::new();
-        self.read_requirement(report);
+        self.read(report);
         for action in each(&report["summary"]["actions"]) {
             (self.before, self.words) =
                 (self.cluster.clone(), action["words"].as_str().unwrap().into());
@@ -216,9 +218,10 @@ impl Operator<'_> {
         }
     }
 
-    /// Compares "no setting meets that" with a search of all assignments, at a minimum of 2.
-    fn read_requirement(&mut self, report: &Value) {
+    /// Takes a new report. Compares its "no setting meets that" with a search of all assignments, at a minimum of 2.
+    fn read(&mut self, report: &Value) {
         let answer = &report["requirements"][0];
+        self.used = self.cluster.partitions().flat_map(|(_, it)| it.replicas.clone()).collect();
         self.is_met = answer["met"] == true;
         if answer["nearest"].is_null() || !self.stop.is_empty() {
             return;
@@ -249,7 +252,7 @@ impl Operator<'_> {
 
     /// Tries the commands of each remedy on its own.
     fn try_remedies(&mut self, report: &Value) -> usize {
-        self.read_requirement(report);
+        self.read(report);
         let ways =
             each(&report["groups"]).flat_map(|it| each(&it["losses"]).chain(each(&it["outages"])));
         let scripts = ways.flat_map(|way| each(&way["remedies"])).map(|it| texts(&it["commands"]));
@@ -314,6 +317,7 @@ fn printed_steps_do_no_harm_and_end() {
             what_if: "",
             requires_racks: kinds.contains(&"endpoints") && dice.chance(1, 2),
             is_met: false,
+            used: BTreeSet::new(),
             knows_elections: ["topics", "brokers", "controllers"]
                 .iter()
                 .all(|it| kinds.contains(it)),
@@ -329,6 +333,7 @@ fn printed_steps_do_no_harm_and_end() {
                 (operator.cluster.clone(), operator.stop.clone(), String::new());
             let mut curious = Operator {
                 what_if: dice.pick(&WHAT_IF),
+                used: BTreeSet::new(),
                 before: cluster.clone(),
                 cluster,
                 stop,
