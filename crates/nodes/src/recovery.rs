@@ -299,8 +299,9 @@ impl Recovery<'_> {
         let (setup, shared) = (self.simulator.setup, &self.stage.world().shared);
         let down = shared.down;
         let can_arrive = |message: &InFlight| !down.contains(&message.to);
-        let (mut now, in_flight) =
-            (shared.now + 1, shared.wire.messages().filter(can_arrive).count());
+        let (mut now, wire) = (shared.now + 1, &shared.wire);
+        let in_flight =
+            if down.is_empty() { wire.len() } else { wire.messages().filter(can_arrive).count() };
         if in_flight == 0 {
             let timers = self.stage.world().hosts.iter().flat_map(|host| &host.timers.set);
             now = now.max(timers.map(|timer| timer.due).fold(latest, u64::min));

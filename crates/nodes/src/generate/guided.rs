@@ -19,6 +19,7 @@ pub(super) struct GuidedRun<'m> {
     begun: u32,
     /// Number of steps before which the run does not end.
     shortest: u32,
+    is_slow: bool,
     hits: Hits,
     report: Option<Box<dyn FnOnce(Vec<Hit>) + 'm>>,
 }
@@ -31,6 +32,7 @@ impl<'m> GuidedRun<'m> {
             coverage: Coverage::new(simulator),
             segments: 0,
             begun: 0,
+            is_slow: simulator.is_slow(),
             shortest: *options.operations.start(),
             hits: Hits::default(),
             report: None,
@@ -83,7 +85,8 @@ impl Strategy for GuidedRun<'_> {
             if let Some(hits) = hits.take() {
                 self.coverage.after_scene(world, hits);
             }
-            let scenes = self.script.new_scenes(self.scenes.is_racing);
+            // Starting real code takes long, so its runs go through a whole race.
+            let scenes = self.script.new_scenes(self.scenes.is_racing && self.is_slow);
             let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
             if is_done || self.scenes.is_over() {
                 break;

@@ -35,9 +35,9 @@ impl Script {
     }
 
     /// The least number of scenes in the new segment.
-    pub fn new_scenes(&self, is_racing: bool) -> u32 {
+    pub fn new_scenes(&self, is_long: bool) -> u32 {
         let is_in_lease = self.prefix.last().is_some_and(|it| it.is_in_lease);
-        (2 + (self.sequence % 3) as u32) * if is_in_lease { 3 } else { 1 + u32::from(is_racing) }
+        (2 + (self.sequence % 3) as u32) * if is_in_lease { 3 } else { 1 + u32::from(is_long) }
     }
 
     /// Whether a segment was drawn after the first round, in which ordinary scenes find more than races.

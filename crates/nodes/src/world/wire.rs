@@ -152,10 +152,12 @@ impl Wire {
     /// Whether a link has at least this number of messages that equal `message`.
     pub fn has_copies(&self, from: Id, to: Id, message: &MessageName, copies: usize) -> bool {
         let Some(last) = copies.checked_sub(1) else { return true };
-        let link = || self.between(from, to);
-        // Counting comes first, because real code's messages are compared by their texts.
-        link().nth(last).is_some()
-            && link().filter(|&it| self.content(it).is_message(message)).nth(last).is_some()
+        let mut link = self.between(from, to);
+        let Some(first) = link.next() else { return false };
+        // The first is compared only if it decides, because real code's messages are compared by their texts.
+        let is_equal = |&it: &InFlight| self.content(it).is_message(message);
+        let others = link.filter(is_equal).count();
+        others > last || others == last && is_equal(&first)
     }
 
     pub fn next_id(&self) -> MessageId {
