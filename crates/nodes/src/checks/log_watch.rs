@@ -251,10 +251,15 @@ impl LogWatch {
         }
     }
 
+    #[inline]
+    pub fn has_new_commit(&self) -> bool {
+        self.reported < self.logs.high_watermark().entries()
+    }
+
     /// The next value that has been committed since the last step.
     #[inline]
     pub fn take_commit(&mut self) -> Option<Commit> {
-        while self.reported < self.logs.high_watermark().entries() {
+        while self.has_new_commit() {
             self.reported += 1;
             let entry = self.logs.log(self.logs.witness()?).get(self.reported - 1)?;
             if let Some(value) = value_in(*entry) {

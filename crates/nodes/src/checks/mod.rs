@@ -124,7 +124,9 @@ impl Checks {
         if let (Some(commits), Some(Request::Write(value))) = (&mut self.commits, request) {
             commits.ask(value);
         }
-        self.check_commits(simulator, findings);
+        if self.log.as_ref().is_some_and(|log| log.has_new_commit()) {
+            self.check_commits(simulator, findings);
+        }
         for (_, request, answer) in &effects.answers {
             let is_read = matches!(answer, Answer::Value(_) | Answer::Log(_));
             findings.tested[LINEARIZABLE.index()] += u64::from(is_read && self.clients.is_some());
