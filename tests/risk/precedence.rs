@@ -116,8 +116,7 @@ fn kraft_elects_uncleanly_only_from_3_9() {
 
 #[test]
 fn kcat_and_a_topics_own_settings_do_not_show_the_minimum_of_a_cluster_with_elr() {
-    let (folder, mut cluster) =
-        (Folder::new(), super::truth::Cluster::draw(&mut highwater::search::Dice::new(0, 0)));
+    let (folder, mut cluster) = (Folder::new(), super::truth::Cluster::draw(&mut Dice::new(0, 0)));
     cluster.version = "4.4";
     cluster.enable_elr();
     cluster.topics.iter_mut().for_each(|it| it.own.clear());
