@@ -5,7 +5,7 @@ use assert_cmd::Command;
 use assert_cmd::assert::Assert;
 use serde_json::Value;
 use std::ffi::OsStr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
@@ -25,13 +25,19 @@ pub fn executable() -> PathBuf {
 /// Brings a program of the workspace up to date, and returns its file. Cargo does that only for its own package's tests.
 pub(crate) fn built(name: &str) -> PathBuf {
     let tests = std::env::current_exe().unwrap();
-    let folder = tests.ancestors().nth(2).unwrap();
+    // A test is in `PROFILE/deps`, or since Rust 1.100 below `PROFILE/build`.
+    let inner = tests.ancestors().find(|it| it.ends_with("deps") || it.ends_with("build"));
+    let folder = inner.and_then(Path::parent).expect("cargo's layout of tests is known");
     let profile = folder.file_name().filter(|&it| it != "debug").unwrap_or("dev".as_ref());
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--quiet", "--workspace", "--bin", name, "--profile"]).arg(profile);
+    cargo.arg("--message-format=json-render-diagnostics");
     // It may have to wait for another build.
-    cargo.timeout(6 * LIMIT).current_dir(project(".")).assert().success();
-    folder.join(name)
+    let built = cargo.timeout(6 * LIMIT).current_dir(project(".")).assert().success();
+    serde_json::Deserializer::from_slice(&built.get_output().stdout)
+        .into_iter::<Value>()
+        .find_map(|message| message.unwrap()["executable"].as_str().map(PathBuf::from))
+        .expect("cargo names the program")
 }
 
 /// `highwater`, which is killed after the limit: then it has no exit code.
