@@ -27,14 +27,15 @@ jobs:
           - { job: tests, system: ubuntu-latest, command: bash .ci/run tests }
           - { job: kafka-code, system: ubuntu-latest, command: bash .ci/run kafka-code }
           - { job: isr-ops, system: ubuntu-latest, command: bash .ci/run isr-ops }
-          # The other stages of the job `tests` need tools of Linux.
-          - { job: tests, system: macos-latest, command: cargo test --release --workspace }
+          # `.ci/run` selects its own version of Rust. Most users have the latest.
+          - { job: latest-rust, system: ubuntu-latest, command: cargo test --release --workspace }
+          - { job: latest-rust, system: macos-latest, command: cargo test --release --workspace }
     steps:
       - uses: actions/checkout@v7
 
       - name: Install stable Rust
         run: |
-          rustup toolchain install stable --profile minimal --component rustfmt,clippy
+          rustup toolchain install stable --profile minimal
           rustup default stable
           rustc --version
           echo "RUSTC_KEY=$(rustc --version | git hash-object --stdin | cut -c 1-16)" >> "$GITHUB_ENV"
@@ -46,7 +47,7 @@ jobs:
             ~/.cargo/registry/cache
             ~/.cargo/git/db
             target
-          key: cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-${{ hashFiles('Cargo.lock') }}
+          key: cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-${{ hashFiles('Cargo.lock', '.ci/run') }}
           restore-keys: |
             cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-
 
