@@ -1,4 +1,4 @@
-//! What the engines check in the runs of [`Nodes`].
+//! Connects the checks of [`Nodes`] to the engines.
 
 use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
@@ -66,7 +66,7 @@ impl<N: Node> Nodes<N> {
         outcome
     }
 
-    /// The stage for a phase with all checks.
+    /// A [`Stage`] that checks each step of recovery.
     fn checking<'p>(
         &'p self,
         cluster: &'p mut Cluster<N>,
@@ -173,7 +173,7 @@ impl<N: Node> Checked for Nodes<N> {
         recovery::recover(self.simulator(), &mut (cluster, apply)).err()
     }
 
-    /// The search takes thousands of steps, which is too slow in another process.
+    /// A search for a continuation takes thousands of steps, which is too slow for nodes in another process.
     fn searches_continuations(&self) -> bool {
         self.setup.hosted.is_none()
     }

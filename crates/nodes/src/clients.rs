@@ -104,7 +104,7 @@ pub(crate) struct Clients {
 clone_in_place!(Clients: copied { open } cloned { writes, reads });
 
 impl Clients {
-    /// Clients that have made every request, and wait for none.
+    /// Clients for which every request counts as made and answered.
     pub const fn all_served() -> Self {
         Self { writes: u16::MAX, reads: u16::MAX, open: Vec::new() }
     }
@@ -172,7 +172,7 @@ impl Clients {
         self.open.iter().filter_map(|&(request, node)| Some((request, node?)))
     }
 
-    /// `renamed_values` is the number of values that a renaming may change.
+    /// Adds the clients to a fingerprint. A symmetry renaming may change the first `renamed_values` values.
     pub fn identify(&self, renamed_values: usize, words: &mut Words) {
         let used = Value::all(renamed_values.min(self.writes.into()));
         let used = used.fold(0, |bits, value| bits | 1 << value.renamed().index());

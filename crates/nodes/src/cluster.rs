@@ -66,7 +66,7 @@ impl<N: Node> Cluster<N> {
         self.world.hosts.get(self.world.replicas)?.process.node()?.downcast_ref()
     }
 
-    /// The messages in flight, each after its sender and its receiver.
+    /// The messages in flight, as `(sender, receiver, message)`.
     pub fn messages(&self) -> impl Iterator<Item = (Id, Id, &N::Message)> {
         let wire = &self.world.shared.wire;
         wire.messages().filter_map(|it| Some((it.from, it.to, wire.content(it).get()?)))

@@ -1,4 +1,4 @@
-//! What the nodes must reach in recovery: all are running, and have the committed entries.
+//! The goal of recovery: all nodes run, and have the committed entries.
 
 use crate::log_view::{final_members, value_in};
 use crate::world::{Simulator, World};
@@ -42,7 +42,7 @@ impl Replicas {
         self.0.iter().map(|(_, log)| log)
     }
 
-    /// The node that knows of the last commit.
+    /// The node with the highest HW.
     fn best(&self) -> Option<&(Id, LogView)> {
         self.0.iter().max_by_key(|(_, log)| log.committed)
     }

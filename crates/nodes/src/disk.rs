@@ -74,7 +74,7 @@ impl<D> Disk<D> {
         self.read().map_or("empty".into(), fields_of)
     }
 
-    /// The released name of [`Disk::lose`].
+    /// The former name of [`Disk::lose`].
     #[doc(hidden)]
     pub fn suffer(&mut self, loss: Loss) {
         self.lose(loss);

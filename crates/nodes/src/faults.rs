@@ -138,7 +138,7 @@ impl Faults {
         self.has(Fault::PowerLoss) || self.has(Fault::TornWrite) || self.has(Fault::IoError)
     }
 
-    /// The most nodes that `fault` may hit, among this number.
+    /// The maximum number of nodes that `fault` may hit, in a cluster of `nodes`.
     #[inline]
     pub fn most(&self, fault: Fault, nodes: usize) -> usize {
         self.0[fault as usize].among(nodes)

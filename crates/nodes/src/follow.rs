@@ -18,7 +18,7 @@ const DETOURS: [usize; 12] = [1, 1, 1, 2, 2, 2, 3, 3, 4, 4, 6, 10];
 /// Maximum number of steps that are inserted eagerly after a saved step.
 const EAGER_MAX: usize = 8;
 
-/// Run number `index` that follows `given`, and the number of given steps for which it has no counterpart.
+/// Draws attempt `index` at repeating `given`. Returns its steps, and the number of given steps that it had to skip.
 pub(crate) fn follow<N: Node>(
     model: &Nodes<N>,
     (start, given): (usize, &[Step]),

@@ -1,4 +1,4 @@
-//! What nodes in another process need: they tell at run time what a type tells by its constants.
+//! Support for nodes in another process, which declare at run time what a Rust node declares in constants.
 
 use crate::checks::FREE;
 use crate::setup::{Role, Wording};
@@ -8,7 +8,7 @@ use highwater_invariants::PropertyId;
 use std::any::Any;
 use std::ops::RangeInclusive;
 
-/// The description of such nodes.
+/// The declarations of nodes in another process.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Hosted {
@@ -22,7 +22,7 @@ pub struct Hosted {
     pub lengths: Option<RangeInclusive<u32>>,
     /// [`LogNode::EPOCH`](crate::LogNode::EPOCH).
     pub epoch: Option<&'static str>,
-    /// Whether the epoch 0 of a message may stand for none. It then counts only for kinds that have had another epoch.
+    /// Whether a message's epoch 0 may mean "no epoch". It is then ignored until that kind of message has had another.
     pub is_zero_ambiguous: bool,
     /// Phrases of advice about Rust, each with its replacement.
     pub wording: Wording,
@@ -42,7 +42,7 @@ pub struct Hosted {
 
 type Features = fn(&dyn Any) -> &[u64];
 
-/// The description of nodes in this process.
+/// The empty declarations, for nodes in Rust.
 pub(crate) static NOT_HOSTED: std::sync::LazyLock<Hosted> =
     std::sync::LazyLock::new(Hosted::default);
 
@@ -60,7 +60,7 @@ impl Hosted {
         }
         setup.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
         (setup.seeds, setup.hosted) = (self.seeds, Some(self.wording));
-        // A process has one program.
+        // The leak is bounded, because a process runs only one program.
         setup.declared = Box::leak(Box::new(self));
     }
 
@@ -85,7 +85,8 @@ impl Hosted {
         io.disk.read()
     }
 
-    /// In a restart: a number from 1 that has grown if any earlier process of the node has sent a message since its own.
+    /// In a restart, an incarnation number from 1. It exceeds that of every earlier process of the node that has sent a
+    /// message.
     pub fn restart<N: Node>(io: &Io<'_, N>) -> Option<u64> {
         io.context.effects.is_restart.then(|| io.context.shared.wire.next_id().0 + 1)
     }
@@ -95,8 +96,8 @@ impl Hosted {
         io.context.setup.seed
     }
 
-    /// What a node in Rust would ask for during the step: its clock in microseconds, the step's choice, and the number
-    /// of the disk operation that fails, or 0.
+    /// The hidden inputs of a step: the node's clock in microseconds, the step's choice, and the number of the disk
+    /// operation that fails, or 0.
     pub fn circumstances<N: Node>(io: &Io<'_, N>) -> (Option<u64>, u8, u8) {
         let local = io.context.shared.local(io.id());
         (local.clock, io.context.choice, local.failing)

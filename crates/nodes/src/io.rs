@@ -41,7 +41,7 @@ impl<'s, N: Node> Io<'s, N> {
         }
     }
 
-    /// The same access, for a node that this one wraps: one of its roles, say.
+    /// An `Io` for an inner node to which this one delegates, such as one of its roles.
     pub fn of_inner<Inner>(&mut self) -> Io<'_, Inner>
     where
         Inner: Node<Config = N::Config, Message = N::Message, Disk = N::Disk>,
@@ -152,7 +152,7 @@ impl<'s, N: Node> Io<'s, N> {
         self.try_sync_file(file).unwrap_or_else(|_| self.stop());
     }
 
-    /// Like [`Io::save`], but leaves an error to the node.
+    /// Like [`Io::save`], but returns an error instead of stopping the node.
     ///
     /// # Errors
     /// Under [`Fault::IoError`](crate::Fault::IoError). The disk stays as it was.
@@ -167,7 +167,7 @@ impl<'s, N: Node> Io<'s, N> {
         Ok(())
     }
 
-    /// Like [`Io::sync`], but leaves an error to the node.
+    /// Like [`Io::sync`], but returns an error instead of stopping the node.
     ///
     /// # Errors
     /// Under [`Fault::IoError`](crate::Fault::IoError). The unsynced writes are lost, although the next sync succeeds.
@@ -201,7 +201,7 @@ impl<'s, N: Node> Io<'s, N> {
     }
 
     /// Ends the node's process, as a crash does. The messages and answers of this step never leave, and its further
-    /// writes fail. Recovery starts the node again, and does without it only if its disk is damaged.
+    /// writes fail. Recovery restarts the node; it may keep stopping only if its disk is damaged.
     pub fn stop(&mut self) {
         self.context.effects.has_stopped = true;
     }

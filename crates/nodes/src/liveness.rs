@@ -3,7 +3,7 @@
 use crate::{Node, Nodes, Step};
 use highwater_engine::live::{Fairness, Liveness, Promise, weakly};
 
-/// Timers must never run out, or every protocol that needs them would seem stuck.
+/// Timeouts have no budget, or every protocol that needs them would seem stuck.
 pub(crate) const BOUNDS: &str = "deliver,timeout,restart,write=1,read=1,drop+crash=1";
 
 impl<N: Node> Liveness for Nodes<N> {

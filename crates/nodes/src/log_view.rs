@@ -26,7 +26,7 @@ const COMPACTED_MAX: usize = 1 << 20;
 /// ```
 #[derive(PartialEq, Eq, Debug, Default)]
 pub struct LogView {
-    /// From offset 1. Blank ones stand for those in a snapshot.
+    /// The entries from offset 1. Blank entries are placeholders for those in a snapshot.
     pub(crate) entries: Vec<Entry>,
     pub(crate) epoch: LeaderEpoch,
     pub(crate) committed: Offset,
@@ -82,8 +82,8 @@ impl LogView {
         Self { entries, epoch: epoch_of(epoch), committed, claimed, ..Self::default() }
     }
 
-    /// The view of a node that keeps no log, such as a proxy, a witness or a client. It need not catch up, and a
-    /// majority is one of the other nodes.
+    /// The view of a node that keeps no log, such as a proxy, a witness or a client. It need not catch up, and does not
+    /// count for majorities.
     pub fn none() -> Self {
         Self { is_absent: true, ..Self::default() }
     }
@@ -124,8 +124,8 @@ impl LogView {
         Self { quorum: Some(quorum), ..self }
     }
 
-    /// States that the entries follow a snapshot of the first `entries`, of which the last has this `epoch`. The number
-    /// of committed entries includes those.
+    /// States that the log begins with a snapshot of `entries` entries, the last of which has this `epoch`. The
+    /// `committed` of [`LogView::new`] includes them.
     ///
     /// # Panics
     /// If there are more than 2²⁰, or the view has a snapshot already.

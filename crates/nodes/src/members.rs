@@ -40,7 +40,7 @@ impl Members {
         self.voters[0].is_empty() || (self.voters() | self.learners).contains(&node)
     }
 
-    /// A set of voters of which `nodes` have fewer than `quorum`; for `None`, no majority.
+    /// A set of voters in which `nodes` are no quorum. A `quorum` of `None` means a majority.
     pub fn set_without_quorum(self, nodes: Set<Id>, quorum: Option<usize>) -> Option<Set<Id>> {
         self.sets().find(|&set| (set & nodes).len() < quorum.unwrap_or(set.len() / 2 + 1))
     }

@@ -229,7 +229,7 @@ impl<N: Node> Model for Nodes<N> {
         Some(Step::Wait { ticks: ticks.checked_add(*more)? })
     }
 
-    /// A counterexample has a size that the user has asked for: with fewer nodes, most protocols fail for duller reasons.
+    /// Never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
     fn simpler(&self, simpler: &mut Vec<Self>) {
         for nodes in self.fewest_nodes().unwrap_or(usize::MAX)..self.setup.nodes {
             let mut model = self.clone();

@@ -86,7 +86,7 @@ pub trait Node: Sized + 'static {
     /// The number of steps in a run of `search`.
     const LENGTHS: RangeInclusive<u32> = 20..=200;
 
-    /// What an operator may ask of a node at any time: see [`Node::act`].
+    /// The commands that an operator may give a node at any time: see [`Node::act`].
     const ACTIONS: &'static [Action] = &[];
 
     /// Whether the node calls [`Io::choose`]. Its steps are then tried out to count their outcomes, which takes time.
@@ -141,19 +141,19 @@ pub trait Node: Sized + 'static {
         false
     }
 
-    /// Gives the nodes clocks, of which none runs faster than another by more than this percentage: see [`Io::now`].
-    /// That of the controller's type is ignored.
+    /// Gives the nodes clocks whose rates differ by at most this percentage: see [`Io::now`]. Only the replicas'
+    /// implementation counts, not the controller's.
     fn clock_drift(config: &Self::Config) -> Option<u8> {
         let _ = config;
         None
     }
 
-    /// The text in the node's lane, beside its log or in place of its `Debug` text.
+    /// The text that pictures show for the node, beside its log or in place of its `Debug` text.
     fn summary(&self) -> Option<String> {
         None
     }
 
-    /// The text of a message in reports and pictures, in place of its shortened `Debug` text. Files have the latter.
+    /// The text of a message in reports and pictures. Scenario files always use its `Debug` text.
     fn message_summary(message: &Self::Message) -> Option<String> {
         let _ = message;
         None

@@ -59,7 +59,7 @@ fn role<N: Node>() -> Role {
 }
 
 impl<N: Node> Nodes<N> {
-    /// This number of nodes, without clients. They meet every [`Fault`] that is not marked as "not a default".
+    /// A cluster of `nodes` nodes, without clients. Every [`Fault`] is enabled, unless it is marked "not a default".
     ///
     /// # Panics
     /// Unless there are 1 to 8 nodes.
@@ -141,8 +141,8 @@ impl<N: Node> Nodes<N> {
         self
     }
 
-    /// Adds a node of another type, [`Id::CONTROLLER`](crate::Id::CONTROLLER). It stands for a replicated service, so only its links fail,
-    /// unless you add [`Fault::Controller`].
+    /// Adds a node of another type, [`Id::CONTROLLER`](crate::Id::CONTROLLER). It stands for a replicated service, so
+    /// only its links fail, unless you add [`Fault::Controller`].
     #[must_use]
     pub fn with_controller<C>(mut self) -> Self
     where
@@ -228,8 +228,8 @@ impl<N: Node> Nodes<N> {
         self.linearizable()
     }
 
-    /// Checks the invariants of a log, and `applied-state`: each [`LogView::with_applied`](crate::LogView::with_applied)
-    /// shows what `state` returns for the values of so many committed entries.
+    /// Checks the invariants of a log, and `applied-state`: the state in each
+    /// [`LogView::with_applied`](crate::LogView::with_applied) must equal `state` of the values applied so far.
     #[must_use]
     pub fn with_state_machine<S: Eq + fmt::Debug + 'static>(
         mut self,
@@ -249,16 +249,16 @@ impl<N: Node> Nodes<N> {
         self
     }
 
-    /// Gives recovery at least this many ticks, instead of 1,024. Long timers extend it by themselves, so only code that
-    /// counts short ones needs this.
+    /// Gives recovery at least this many ticks, instead of 1,024. Recovery already waits for long timers, so you need
+    /// this only if your code counts many short timeouts before it acts.
     #[must_use]
     pub const fn with_recovery_ticks(mut self, ticks: u32) -> Self {
         self.setup.recovery_ticks = ticks;
         self
     }
 
-    /// Claims that clients are served while this many nodes are down. Recovery then begins without so many of the nodes
-    /// that are down at the end of a run.
+    /// Claims that clients are served while this many nodes are down. Recovery first tests that with nodes that are
+    /// down at the end of the run, and then restarts them.
     #[must_use]
     pub const fn serving_while_down(mut self, nodes: Limit) -> Self {
         self.setup.serves_without = nodes;
@@ -312,7 +312,7 @@ impl<N: Node> Nodes<N> {
     }
 
     /// Claims that the protocol survives [`Fault::TornWrite`]. `torn` takes a disk's content before and after a write,
-    /// and returns all that a power loss in between may leave.
+    /// and returns each content that a power loss during the write may leave.
     ///
     /// # Panics
     /// Under [`Nodes::simulated`].
@@ -328,8 +328,8 @@ impl<N: Node> Nodes<N> {
         self.surviving(Fault::TornWrite, limit)
     }
 
-    /// Claims that the protocol survives [`Fault::Corruption`]. `damaged` takes a disk's content, and returns all that a
-    /// node may find instead, such as the same log with one wrong checksum.
+    /// Claims that the protocol survives [`Fault::Corruption`]. `damaged` takes a disk's content, and returns its
+    /// corrupt versions, such as the same log with one wrong checksum.
     ///
     /// # Panics
     /// Under [`Nodes::simulated`].

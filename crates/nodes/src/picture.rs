@@ -13,7 +13,7 @@ const EPOCH: &str = "epoch";
 
 pub(crate) const LEGEND: Legend = Legend { group: "ISR", committed: "", marks: &[COMMITTED] };
 
-/// For offsets from 0. Pictures recognize that by the first words of the meaning.
+/// The legend for logs that count from 0. The renderer recognizes it by the first words of its text.
 pub(crate) const LEGEND_FROM_ZERO: Legend = Legend {
     marks: &[Mark {
         meaning: "the next offset after those that the node knows to be committed",

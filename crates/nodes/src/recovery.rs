@@ -26,13 +26,13 @@ pub(crate) struct Recovered {
     pub ticks: u64,
     /// The nodes that have stopped over damaged data.
     pub given_up: Set<Id>,
-    /// The nodes that have not come back, and have no such reason.
+    /// The nodes that have not come back, although their data is intact.
     pub stuck: Set<Id>,
     /// The number of committed entries that all replicas must get, once clients are served.
     pub target: Option<usize>,
     /// Whether clients are not served, and the faults so far exceed their limits among the present voters.
     pub is_beyond_limits: bool,
-    /// Whether clients were not served while nodes were down, but more were unfit than the model claims to do without.
+    /// Whether a failure of `serving_while_down` was excused, because further nodes were damaged or recovering.
     pub had_too_few_fit: bool,
     /// The claim that has failed; recovery ends there.
     pub stall: Option<Stall>,
@@ -66,7 +66,7 @@ impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Stage fo
 /// The limit that has ended the run.
 type Halted = &'static str;
 
-/// Heals all links, and brings up all nodes but those without which the model claims to serve.
+/// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`.
 pub(crate) fn stop_faults(simulator: Simulator<'_>, stage: &mut dyn Stage) -> Result<(), Halted> {
     // Only its start shows whether a node has to recover. If it does, another one must come up.
     loop {
@@ -78,7 +78,7 @@ pub(crate) fn stop_faults(simulator: Simulator<'_>, stage: &mut dyn Stage) -> Re
     }
 }
 
-/// The most nodes that are down, and can stay down within the model's claim.
+/// The nodes that stay down: as many as `serving_while_down` allows.
 fn to_spare(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     let (limit, mut chosen) = (simulator.serves_without, Set::new());
     let down = spared(world) - [Id::CONTROLLER].into();
@@ -94,7 +94,7 @@ fn to_spare(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     chosen
 }
 
-/// The replicas that may be unable to help, even if they are up.
+/// The replicas that are damaged or recovering, and so may not help to serve clients.
 fn unfit(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     (world.shared.damaged() | world.recovering(&simulator)) - [Id::CONTROLLER].into()
 }

@@ -18,7 +18,7 @@ pub(crate) struct Replayed<N: Node> {
     starts: u32,
 }
 
-/// All that a step depends on besides the node.
+/// The inputs of one step, for its replay.
 struct Recorded<N: Node> {
     cause: Cause<N::Disk>,
     config: Arc<N::Config>,
@@ -27,7 +27,7 @@ struct Recorded<N: Node> {
     local: Local,
 }
 
-/// What is the same for all steps since a start.
+/// The inputs that stay constant from a node's start to its crash.
 struct Surroundings {
     setup: Setup,
     id: Id,
@@ -191,7 +191,7 @@ impl<N: Node> Process for Replayed<N> {
         self.summary().unwrap_or_else(|| format!("disk: {}", self.disk.in_words()))
     }
 
-    /// Only what can be seen, which is enough to compare two runs.
+    /// Hashes only the observable state, which is enough to compare two runs.
     fn digest(&self, beside: &Timers) -> u128 {
         digest(&(format!("{self:?}"), self.disk.unsynced(), beside))
     }

@@ -13,8 +13,7 @@ use highwater_engine::run::{Phase, Run};
 use highwater_engine::search::shrink::Target;
 use highwater_invariants::Selection;
 
-/// The search ends after this number of steps without a gain, times the square of the run's length. Real code gets an
-/// eighth.
+/// The search gives up after `EFFORT` × length² steps without an improvement. Real code gets an eighth of that.
 const EFFORT: usize = 400;
 
 /// The effort grows with a run's length only up to this.
@@ -181,7 +180,7 @@ impl Search<'_> {
     }
 }
 
-/// The step with the message or the number that it has in this state; `None` if it has none.
+/// Adapts a step to this state, by resolving its message or renumbering its request; `None` if that is impossible.
 fn fitted(simulator: Simulator<'_>, world: &World, mut step: Step) -> Option<Step> {
     match &mut step {
         Step::Write { value, .. } => *value = world.shared.clients.next_value()?,

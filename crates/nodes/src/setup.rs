@@ -122,7 +122,7 @@ impl Setup {
         self.hosted.is_some() && self.replica.is_replayed
     }
 
-    /// Advice that names Rust's calls, with those of the nodes' own language.
+    /// Replaces the Rust calls in a hint with those of the program's language.
     pub fn reworded(&self, advice: &str) -> String {
         self.hosted
             .unwrap_or_default()

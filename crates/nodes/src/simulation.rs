@@ -18,8 +18,8 @@ pub trait Simulation: Sized + 'static {
     /// Starts this number of nodes. `seed` is for all random numbers.
     fn start(config: &Self::Config, nodes: usize, seed: u64) -> Self;
 
-    /// Applies [`Step::Tick`], a request, or a fault of links or nodes. Steps are possible when they get here, and none
-    /// names a message or a timer. Returns the answers that clients have received, each after its node.
+    /// Applies [`Step::Tick`], a request, or a fault of links or nodes. The step is always valid, and never names a
+    /// message or a timer. Returns the answers that clients have received, as `(node, request, answer)`.
     fn apply(&mut self, step: &Step) -> Vec<(Id, Request, Answer)>;
 
     /// A node's log; for one that is down, the log on its disk. Needed for [`Nodes::with_log_invariants`].
@@ -35,7 +35,7 @@ pub trait Simulation: Sized + 'static {
     }
 }
 
-/// Stands for the nodes of a [`Simulation`]. It has no values.
+/// The node type of a [`Simulation`]. It is only a marker, and cannot be constructed.
 #[derive(Debug)]
 pub struct Simulated<S>(std::convert::Infallible, PhantomData<S>);
 
@@ -60,7 +60,7 @@ impl<S: Simulation> LogNode for Simulated<S> {
 }
 
 impl<S: Simulation> Nodes<Simulated<S>> {
-    /// A simulation of this number of nodes, without clients. Faults of single messages are the simulator's own affair.
+    /// A simulation of `nodes` nodes, without clients. Faults of single messages are left to the other simulator.
     ///
     /// # Panics
     /// Unless there are 1 to 8 nodes.

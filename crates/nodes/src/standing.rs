@@ -5,7 +5,7 @@ use crate::{Id, LogView};
 use highwater_engine::collections::Set;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, NodeSet};
 
-/// What an abstract state needs of a node.
+/// A summary of one node's log and role, from which abstract states are computed.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Standing {
     pub epoch: LeaderEpoch,
@@ -45,7 +45,7 @@ impl Standing {
         standing.unwrap_or_else(|| Self::without_log(world, node))
     }
 
-    /// Without a log, a node's answers to clients stand for it.
+    /// Infers the standing of a node without a log from its answers to clients.
     pub fn without_log(world: &World, node: Id) -> Self {
         let shared = &world.shared;
         let Service { serves, turn, writes } = shared.services.of(node);
@@ -83,7 +83,7 @@ impl Standings {
         (self.all[node.index()], self.nodes) = (standing, self.nodes.max(node.index() + 1));
     }
 
-    /// The controller has that of an empty log.
+    /// A node's standing. The controller counts as having an empty log.
     #[inline]
     pub fn of(&self, node: Id) -> Standing {
         self.all().get(node.index()).copied().unwrap_or_default()
@@ -140,7 +140,7 @@ impl Standings {
 pub(crate) struct Facts([u32; MAX_NODES]);
 
 impl Facts {
-    /// Only the first facts.
+    /// Keeps only the first eight facts of each replica.
     pub fn coarse(self) -> Self {
         Self(self.0.map(|bits| bits & 0xff))
     }

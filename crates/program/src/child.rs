@@ -82,7 +82,7 @@ impl Child {
         }
     }
 
-    /// A failure shows in the next [`Child::receive`].
+    /// Writes to the program. A write error is reported by the next [`Child::receive`].
     pub fn send(&mut self, lines: &str) {
         locked(&self.watched).waiting = Some(0);
         let _ = self.input.write_all(lines.as_bytes());

@@ -13,7 +13,7 @@ use serde_json::Value as Json;
 pub(crate) struct Config {
     /// An object with the value of each rule and option.
     values: Json,
-    /// The same, as nodes get it.
+    /// `values`, serialized for the program.
     pub json: Opaque,
 }
 

@@ -10,9 +10,9 @@ pub(crate) enum Form {
     Instance,
     /// An instance takes the steps, and reports its state, which serves only as its identity.
     InstanceWithState,
-    /// Each step brings the state back.
+    /// The program keeps nothing: each request includes the node's state.
     State,
-    /// The same, and a sample of the paths is compared with instances.
+    /// Like `State`, but a sample of paths is also run on instances, and compared.
     ComparedState,
 }
 

@@ -130,7 +130,7 @@ pub(crate) enum Claim {
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Calls {
-    /// With `NAME` for the invariant.
+    /// The call that waives an invariant; `NAME` is a placeholder for its name.
     pub except: Option<Text>,
     pub no_log: Option<Text>,
     pub recovering: Option<Text>,

@@ -51,7 +51,7 @@ impl fmt::Display for Opaque {
     }
 }
 
-/// As in `{ term: 1, role: "leader" }`, which pictures know how to shorten.
+/// Formats JSON like a Rust struct, as in `{ term: 1, role: "leader" }`, so that pictures can shorten it.
 impl fmt::Debug for Opaque {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut rest = &*self.text;
@@ -104,7 +104,7 @@ fn string_length(text: &str) -> usize {
 #[serde(try_from = "String")]
 pub(crate) struct Name(pub Lasting);
 
-/// Keeps serde from borrowing.
+/// An alias, because serde's derive would try to borrow a plain `&'static str` from the input.
 type Lasting = &'static str;
 
 impl TryFrom<String> for Name {

@@ -43,7 +43,7 @@ enum Input {
     Act(&'static str, Id),
 }
 
-/// All that a step depends on, besides the earlier steps of an instance.
+/// The inputs of a step, apart from the instance's history.
 #[derive(Hash)]
 struct Step {
     input: Input,
@@ -51,7 +51,7 @@ struct Step {
     cluster: Option<(Id, usize, u32, Opaque)>,
     state: Option<Opaque>,
     circumstances: (Option<u64>, u8, u8),
-    /// Tells an instance that restarts with an empty disk from its earlier ones.
+    /// An incarnation number for an instance that restarts with an empty disk.
     new_disk: Option<u64>,
 }
 
@@ -195,7 +195,7 @@ impl Remote {
     }
 }
 
-/// Says once that views have logs, if no claim checks them.
+/// Warns once if views have logs that no claim checks.
 fn warn_of_unchecked_logs(reply: &Reply) {
     use Claim::{AppliedValues, Electable, Log, RefusingBelowMinInsync};
     static WARNED: Once = Once::new();
@@ -210,7 +210,7 @@ fn warn_of_unchecked_logs(reply: &Reply) {
     }
 }
 
-/// Where an answer contradicts what the program has declared.
+/// Describes how an answer contradicts the program's declarations, if it does.
 fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
     let hello = &program().hello;
     let controller = hello.controller.as_ref().filter(|_| id == Id::CONTROLLER);

@@ -20,7 +20,7 @@ use std::thread::ThreadId;
 /// Number of instances that a process keeps.
 const INSTANCES_MAX: usize = 48;
 
-/// Number of bytes that are sent before the answers are read. They fit into any pipe, so both sides never wait at once.
+/// Maximum number of bytes sent before the answers are read. They fit into a pipe's buffer, which prevents a deadlock.
 const UNREAD_MAX: usize = 4096;
 
 /// A global, because `Declared` lists rules and options in functions without `self`.
@@ -53,7 +53,7 @@ pub(crate) struct Link {
 }
 
 impl Drop for Link {
-    /// A recursion as deep as a long run would overflow the stack.
+    /// Drops the list in a loop, because recursion would overflow the stack after a long run.
     fn drop(&mut self) {
         let mut next = self.before.take();
         while let Some(mut link) = next.and_then(Arc::into_inner) {
@@ -62,7 +62,7 @@ impl Drop for Link {
     }
 }
 
-/// What the program is asked.
+/// A request to the program.
 #[derive(Clone, Copy)]
 pub(crate) struct Question<'q> {
     /// A digest of all that the answer depends on.
@@ -248,7 +248,7 @@ impl Host {
         Ok(Reply { line: self.child.line.as_str().into(), ..reply })
     }
 
-    /// Takes the instance that has had the most of these steps, or a new one, and gives it the rest.
+    /// An instance with this history: takes the one with the longest prefix of it, or a new one, and replays the rest.
     fn instance_after(&mut self, last: Option<&Link>) -> Result<u64, Silence> {
         let mut missed = Vec::new();
         let kept = std::iter::successors(last, |link| link.before.as_deref()).find_map(|link| {

@@ -112,7 +112,7 @@ pub(crate) struct Message {
     pub body: Option<Opaque>,
     pub kind: Name,
     pub epoch: Option<u32>,
-    /// Stands for the body in files, and `summary` in pictures.
+    /// Replaces the body in scenario files, as `summary` does in pictures.
     pub text: Option<Box<str>>,
     pub summary: Option<Box<str>>,
 }
@@ -136,7 +136,7 @@ impl fmt::Debug for Message {
     }
 }
 
-/// What a node shows of itself.
+/// The state that a node exposes to invariants and pictures.
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct View {

@@ -25,7 +25,7 @@ impl Commits {
         self.pending.push(value);
     }
 
-    /// `earlier` finds an earlier offset with the same value.
+    /// Checks a newly committed value. `earlier` finds an earlier offset with the same value.
     pub fn commit(
         &mut self,
         Commit { value, offset }: Commit,
@@ -68,7 +68,7 @@ impl Commits {
         place.map(|place| self.pending.remove(place)).is_some()
     }
 
-    /// Writes the identity, under the renaming that is in force.
+    /// Adds this ghost state to a fingerprint, under the current symmetry renaming.
     pub fn identify(&self, words: &mut Words) {
         let mut pending: SmallVec<[_; 8]> = self.pending.iter().map(|it| it.renamed()).collect();
         pending.sort_unstable();

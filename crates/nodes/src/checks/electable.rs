@@ -1,4 +1,5 @@
-//! `electable-has-committed`, and the end of its waiver for entries that a node has lost in a crash.
+//! `electable-has-committed`. Entries lost in a crash are excused, unless the controller hears from the restarted node
+//! and then makes it electable.
 
 use crate::checks::logs::Logs;
 use crate::checks::replicas;
@@ -11,20 +12,20 @@ use highwater_invariants::{Entry, Evidence, NodeId, NodeSet, View};
 /// The nodes that the controller may elect, and what it could know of their losses.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Electable {
-    /// As the controller last named them.
+    /// The electable nodes after the controller's last step.
     named: Set<Id>,
-    /// While it is down, it elects nobody.
+    /// Whether the controller is up. While it is down, it elects nobody.
     is_up: bool,
-    /// The nodes that lack lost entries.
+    /// The nodes that have lost entries in a crash, and have not fetched them again.
     losers: Vec<Loser>,
 }
 
 #[derive(Clone, Debug)]
 struct Loser {
     node: Id,
-    /// Its messages to the controller that were in flight at its crash; `None` once another one has arrived.
+    /// Its messages to the controller that were in flight at its crash; `None` once a newer message has arrived.
     earlier: Option<Vec<MessageName>>,
-    /// Whether it was made electable after that.
+    /// Whether the controller made it electable after that newer message.
     is_readmitted: bool,
 }
 
@@ -34,7 +35,8 @@ impl Electable {
         self.named.iter().filter(|_| self.is_up).map(NodeId::from).collect()
     }
 
-    /// Notes losses, and news of them. `logs` are those after the step.
+    /// Records which nodes have lost entries, and whether the controller has heard from them since. `logs` are those
+    /// after the step.
     #[inline]
     pub fn note(&mut self, world: &World, (step, effects): (&Step, &Effects), logs: &Logs) {
         if logs.lost.is_empty() {
@@ -87,7 +89,7 @@ impl Electable {
         })
     }
 
-    /// The identity, under the renaming that is in force; `None` without losses.
+    /// A digest for the fingerprint, under the current symmetry renaming; `None` if no node has lost entries.
     pub fn digest(&self, is_renamed: bool) -> Option<u128> {
         let each = self.losers.iter().map(|Loser { node, earlier, is_readmitted }| {
             let earlier = earlier

@@ -1,4 +1,4 @@
-//! Declarations that a report suggests, where a correct protocol of another family gives the same violation.
+//! Hints in reports. A correct protocol can violate an invariant only because its model lacks a declaration.
 
 use crate::Fault;
 use crate::log_view::value_in;

@@ -40,7 +40,7 @@ const UNWRITTEN: Write = Write { began: NEVER, last_began: 0, finished: NEVER, p
 /// The observations of clients, as far as later answers depend on them.
 #[derive(Debug)]
 pub(crate) struct Linearizability {
-    /// First the initial state, as a write of nothing; then by value.
+    /// The writes, indexed by value. Index 0 stands for the initial, empty state.
     writes: Vec<Write>,
     /// The open reads, each with the time at which it began.
     reads: Vec<(Read, Time)>,
@@ -108,7 +108,7 @@ impl Linearizability {
         checked.map_err(|wrong| Box::new(told(wrong)))
     }
 
-    /// Checks the next value of the committed log. One that should not be there is left to `committed-values`.
+    /// Checks the next value of the committed log. `committed-values` reports duplicates and unknown values.
     pub fn commit(&mut self, value: Value) -> Result<(), Box<Evidence>> {
         let write = place(Some(value));
         if self.require_written(write).is_err()
@@ -207,7 +207,7 @@ impl Linearizability {
         Err(("writes-out-of-order", why))
     }
 
-    /// Checks a read that has seen this number of values of the known beginning.
+    /// Checks a read that has returned the first `values` values of the order.
     fn read_prefix(&self, values: u16, began: Time) -> Result<(), (&'static str, String)> {
         let Some(missing) = self.finished_beyond(values, began) else { return Ok(()) };
         Err((
@@ -221,7 +221,7 @@ impl Linearizability {
         self.writes.iter().position(|it| it.position > values && it.finished < before).map(name)
     }
 
-    /// Writes the identity, under the renaming that is in force.
+    /// Adds this ghost state to a fingerprint, under the current symmetry renaming.
     pub fn identify(&self, words: &mut Words) {
         let writes = self.writes.iter().enumerate().map(|(place, write)| {
             let renamed =

@@ -37,13 +37,13 @@ pub(super) struct LogWatch {
     applying: Set<Id>,
     /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
     electable: Option<Electable>,
-    /// Where epoch 0 may stand for none: the kinds of messages that have had another one.
+    /// The kinds of messages seen with a nonzero epoch. Needed only if a program's epoch 0 may mean "no epoch".
     kinds_with_epochs: Vec<u32>,
-    /// The revision of the logs in which the ISR and those nodes were last checked.
+    /// The revision of the logs at the last [`LogWatch::check_replicas`].
     compared: Option<u64>,
     /// Under `except("follower-hw")`: the nodes whose HW is from an earlier epoch than their own.
     with_old_hw: NodeSet,
-    /// Whether voters have changed in the protocol's own way: at a leader, or with new entries.
+    /// Whether the voters have changed by a reconfiguration: at a leader, or at a node whose log has advanced.
     pub has_reconfigured: bool,
 }
 
@@ -60,7 +60,7 @@ impl LogWatch {
         findings: &mut Findings,
     ) -> Self {
         let logs = Logs::new(simulator.nodes, simulator.checks(Part::CatchUp));
-        // These have the numbers of other invariants of a partition.
+        // These reuse the indices of unrelated invariants, which the partition's checker must not enable.
         let of_partition =
             selection.without(APPLIED_STATE).without(ELECTABLE).without(LEADER_BEFORE_COMMIT);
         let mut watch = Self {
@@ -101,7 +101,7 @@ impl LogWatch {
         self.checker.observe(event, &self.logs, findings);
     }
 
-    /// Takes a node's view after a step.
+    /// Reads a node's view after a step, and updates the logs.
     fn look(&mut self, simulator: Simulator<'_>, world: &World, id: Id, findings: &mut Findings) {
         let Self { logs, checker, with_old_hw, .. } = self;
         let (node, mut log, is_up) =
@@ -114,7 +114,7 @@ impl LogWatch {
             checker.report(PropertyId::CommittedPrefixAgreement, evidence, findings);
         }
         if !is_up {
-            // Its view comes from a start that has not happened, and so commits nothing.
+            // The view of a node that is down comes from a trial restart, which must not commit anything.
             log.committed = log.committed.min(logs.high_watermark());
             log.claimed = log.committed;
         }
@@ -141,7 +141,7 @@ impl LogWatch {
         }
     }
 
-    /// Takes a view that may have applied state or voters.
+    /// Updates the logs from a view that may have applied state or voters.
     fn update_with_extras(&mut self, id: Id, log: LogView, is_up: bool, findings: &mut Findings) {
         let (Self { logs, checker, quorums, applying, .. }, node) = (&mut *self, id.into());
         let before = logs.of(node);
@@ -287,7 +287,7 @@ impl LogWatch {
         let id = step.node().filter(|&id| id != Id::CONTROLLER);
         let node = id.map(NodeId::from);
         let afterwards = node.and_then(|node| match *step {
-            // Any crash takes the memory, and with it the HW that the node knew. Only the restart shows what is left.
+            // A crash erases the HW that the node knew. Its surviving HW is known only at the restart.
             _ if step.is_crash() || effects.has_stopped || matches!(step, Step::Restart { .. }) => {
                 Some(Event::Crashed { node, lost_unfsynced: true })
             }
@@ -394,7 +394,7 @@ impl LogWatch {
         found.unwrap_or((logs.high_watermark().next(), entry(logs.leader_epoch(), Some(value))))
     }
 
-    /// Writes the identity; `renaming` must be in force.
+    /// Adds this ghost state to a fingerprint. The caller must have activated `renaming`.
     pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
         let with_old_hw = renaming.map_or(self.with_old_hw, |it| it.set(self.with_old_hw));
         let epoch = self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1);

@@ -32,7 +32,7 @@ pub(super) struct Logs {
     pub has_voters: bool,
     /// The replicas that need not get the committed entries in recovery, even if they are members.
     pub exempt: NodeSet,
-    /// The number of committed entries that the others must get.
+    /// The number of committed entries that all other replicas must get in recovery.
     pub target: usize,
     pub weak: WeakCommits,
     revision: u64,
@@ -75,13 +75,13 @@ impl Logs {
         &self.replicas[node.index()].log
     }
 
-    /// Takes the state of a replica after a step.
+    /// Records the state of a replica after a step.
     pub fn update(&mut self, node: NodeId, log: LogView, is_up: bool) {
         let has_turned = if is_up { self.alive.insert(node) } else { self.alive.remove(node) };
         if !has_turned && log == *self.of(node) {
             return;
         }
-        // A restart may find less than the start that stands for a node while it is down.
+        // Entries can also vanish at a restart, which may find fewer than the trial restart did.
         if !log.entries.starts_with(&self.of(node).entries) {
             if !is_up || has_turned {
                 let before = (1..).map(Offset).zip(&self.replicas[node.index()].log.entries);
@@ -114,7 +114,8 @@ impl Logs {
         }
     }
 
-    /// Notes the commits of a step of `node`, `before` which it had this view, and so much was `committed`.
+    /// Records the commits of a step that have too few copies. `before` and `committed` are the node's view and the HW
+    /// before the step.
     fn note_commits(&mut self, node: NodeId, before: &LogView, committed: Offset) {
         let mut weak = std::mem::take(&mut self.weak);
         let (after, leader) = (self.of(node), self.leader.map(|it| self.of(it)));
@@ -141,7 +142,7 @@ impl Logs {
         self.nodes().iter().filter(|&node| !self.of(node).is_absent).collect()
     }
 
-    /// Whether a node lacks an entry that some node takes for committed.
+    /// Whether a node lacks an entry that some node considers committed.
     fn lacks_committed(&self, node: NodeId) -> bool {
         self.replicas.iter().map(|replica| &replica.log).any(|log| {
             let committed = log.entries.len().min(log.committed.0 as usize);

@@ -135,7 +135,7 @@ impl Checks {
         }
     }
 
-    /// Checks the values that have just been committed, and tells their order to the check of reads.
+    /// Checks the newly committed values, and passes their order to the linearizability check.
     #[inline]
     fn check_commits(&mut self, simulator: Simulator<'_>, findings: &mut Findings) {
         let Self { log: Some(log), clients, commits, .. } = self else { return };
@@ -147,7 +147,7 @@ impl Checks {
                     log.earlier(commit).map(place)
                 })
             });
-            // Without that invariant, the log is no sequence of the clients' values.
+            // Without `committed-values`, the log may repeat or invent values, so it does not define their order.
             if !simulator.excepts(COMMITTED_VALUES) {
                 check(clients, LINEARIZABLE, findings, |it| it.commit(commit.value));
             }
@@ -220,7 +220,7 @@ impl Checks {
             .push(Violation { property: RECOVERY, evidence: Evidence::told(kind, words) });
     }
 
-    /// Writes the identity; `renaming` must be in force.
+    /// Adds the ghost state to a fingerprint. The caller must have activated `renaming`.
     pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
         if let Some(log) = &self.log {
             log.identify(renaming, words);
@@ -248,7 +248,7 @@ fn check<G>(
     }
 }
 
-/// Runs checks of a partition, and gives their violations the statements for nodes.
+/// Runs a partition's checks, and replaces the statement of each violated invariant with the one in [`stated`].
 #[inline]
 fn restated<T>(findings: &mut Findings, check: impl FnOnce(&mut Findings) -> T) -> T {
     let before = findings.violations.len();

@@ -16,8 +16,7 @@ use highwater_invariants::{Entry, Evidence, Fact, NodeId, Offset, View};
 pub(super) struct Quorums(Vec<(usize, Entry)>);
 
 impl Quorums {
-    /// Looks at the logs after a step of `node`. Before it, the node knew of these `members`, and so many entries were
-    /// `committed`.
+    /// Checks the commits of a step of `node`. `members` and `committed` are its membership and the HW before the step.
     pub fn check(
         &mut self,
         logs: &Logs,
@@ -30,7 +29,7 @@ impl Quorums {
         for leader in logs.nodes().iter().filter(|&other| counts(other)) {
             self.note(logs, leader, logs.of(leader).members(), committed);
         }
-        // One step may commit a change, and then put it into force.
+        // One step may commit a membership change under the old voters, and then apply it.
         if now > committed && members.is_some() {
             self.note(logs, node, members, committed);
         }
@@ -62,7 +61,7 @@ impl Quorums {
         }
     }
 
-    /// The identity, under the renaming that is in force.
+    /// A digest for the fingerprint, under the current symmetry renaming.
     pub fn digest(&self) -> u128 {
         let each =
             self.0.iter().map(|&(index, it)| digest(&(index, it.leader_epoch(), value_in(it))));

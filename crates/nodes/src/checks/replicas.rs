@@ -23,7 +23,7 @@ pub(super) const READMITTED: Wording = (
     "{committed} was committed at offset {@offset}, and {node} has lost it in a crash; the controller has heard from it since, and yet made it electable",
 );
 
-/// The first of `nodes` for which `has` is false of a committed entry.
+/// Evidence against the first of `nodes` that lacks a committed entry, according to `has`.
 #[inline]
 pub(super) fn lacking(
     logs: &Logs,

@@ -1,4 +1,4 @@
-//! What a run has tried: the situations in which replicated logs usually fail, and abstract states.
+//! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
 
 use crate::checks::logs::Logs;
 use crate::recovery::Recovered;
@@ -36,7 +36,7 @@ enum Situation {
     Claimed,
 }
 
-/// The paths of their counters, in the same order. The first three need no log.
+/// The counter's name for each [`Situation`], in order. The first three need no log.
 pub(crate) const SITUATIONS: [&str; 23] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
@@ -67,7 +67,7 @@ pub(crate) const SITUATIONS: [&str; 23] = [
 const CLAIMED: [Fault; 5] =
     [Fault::LoseDisk, Fault::Controller, Fault::TornWrite, Fault::Corruption, Fault::IoError];
 
-/// The numbers of the counters that a model has.
+/// The indices into [`SITUATIONS`] that apply to a model.
 fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
     let end = match (&simulator.log, &simulator.state_machine) {
         (None, _) => Situation::MessageOfEarlierEpoch,
@@ -100,24 +100,24 @@ pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
     LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
 }
 
-/// The situations of a run so far. They are no part of a state's identity.
+/// The situations that a run has reached. They are not part of a state's fingerprint.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Situations {
-    /// A bit for each.
+    /// A bit for each built-in situation.
     reached: u32,
-    /// The same for a program's own situations.
+    /// A bit for each situation that a program has declared.
     own: u32,
     /// The current abstract state.
     pub state: u64,
     /// Whether recovery has begun, which is not counted.
     pub is_over: bool,
     standings: Standings,
-    /// The revision of the logs that those show.
+    /// The revision of the logs from which `standings` was computed.
     revision: Option<u64>,
-    /// For each host: the first message after its last restart, and the first one in its current epoch.
+    /// For each host, the id of the first message after its last restart, and of the first in its current epoch.
     restarted: [u64; MAX_NODES + 1],
     advanced: [u64; MAX_NODES + 1],
-    /// The number of the next message, before the step.
+    /// The next message id before the step.
     sent: u64,
     /// The HW, and the epoch of the node that has raised it last.
     commit: (u32, LeaderEpoch),
@@ -161,7 +161,7 @@ impl Situations {
         }
     }
 
-    /// Looks at a step that has been applied.
+    /// Records the situations of a step that has been applied.
     pub(super) fn note(
         &mut self,
         setup: &Setup,
@@ -232,7 +232,7 @@ impl Situations {
         self.sent = world.shared.wire.next_id().0;
     }
 
-    /// Takes logs that have changed.
+    /// Records the situations that a change of the logs shows.
     fn compare(&mut self, setup: &Setup, logs: &Logs) {
         self.revision = logs.revision();
         for node in Id::all(setup.nodes) {

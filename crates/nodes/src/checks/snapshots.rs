@@ -6,8 +6,8 @@ use crate::{Id, LogView};
 use highwater_base::debug_text::brief;
 use highwater_invariants::{Entry, Evidence, Fact, Offset};
 
-/// Puts the entries into a view that its snapshot stands for, so that the other checks see whole logs. They are those of
-/// the history, and then those that the node had `before`: one step may both commit and compact them.
+/// Fills in the entries that a view's snapshot replaces, so that the other checks see whole logs. They come from the
+/// committed history, or from the node's log `before` the step, because one step may both commit and compact them.
 pub(super) fn restore(
     node: Id,
     log: &mut LogView,

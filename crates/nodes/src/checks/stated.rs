@@ -25,14 +25,14 @@ pub(super) const RECOVERY: PropertyId = stated(
      committed entries, and are in the ISR if there is one",
 );
 
-/// It has the number of an invariant of `isr` that nodes lack, so that they keep their room for properties of their own.
+/// Reuses the index of an invariant that only `isr` has. A new index would leave fewer for users' properties.
 pub(super) const COMMITTED_VALUES: PropertyId = PropertyId::new(
     PropertyId::CommittedDataReplay.index(),
     "committed-values",
     "a write is committed at most once, a refused one never, and no other value is",
 );
 
-/// It too has the number of an invariant that nodes lack.
+/// Reuses an index, like [`COMMITTED_VALUES`].
 pub(super) const APPLIED_STATE: PropertyId = PropertyId::new(
     PropertyId::DurablePrefix.index(),
     "applied-state",
@@ -52,7 +52,7 @@ pub(super) const ELECTABLE: PropertyId = PropertyId::new(
     "every node that the controller may elect has every committed entry, except those that it has lost in a crash before the controller could know",
 );
 
-/// The first number of a model's own properties. It must not grow, or released models would lack room for theirs.
+/// The first index of users' properties. It must not grow, or released models could run out of indices.
 pub(crate) const FREE: usize = 23;
 
 const ALL: [PropertyId; 13] = [
@@ -134,7 +134,7 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
 /// The names in evidence and notices.
 pub(crate) struct Spelling<'s> {
     setup: &'s Setup,
-    /// Evidence has further epochs, so there the whole sentence gets the protocol's own names.
+    /// Whether to write epochs in the protocol's notation. Off for evidence, whose whole sentence is converted later.
     has_own_epochs: bool,
 }
 

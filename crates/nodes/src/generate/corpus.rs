@@ -7,18 +7,18 @@ use highwater_base::dice::Dice;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 
-/// One run in this number has no prefix.
+/// A run starts from scratch with probability 1 / `NEW_ONE_IN`.
 const NEW_ONE_IN: u32 = 16;
 
-/// A run continues the best of this number of random entries.
+/// Size of the tournament that chooses the entry to continue.
 const CANDIDATES: usize = 32;
 
-/// Continuing from a feature makes it as common as this number of hits do.
+/// Each use of an entry counts as this many hits, so that other entries get their turn.
 const HITS_PER_USE: u32 = 4;
 
 #[derive(Default)]
 pub(super) struct Corpus {
-    /// By family, so that one with many features does not crowd out the others.
+    /// The entries of each family. They are kept apart, so that a large family does not crowd out the others.
     entries: [Vec<Entry>; Family::WEIGHTS.len()],
     indices: HashMap<Feature, u32, BuildHasherDefault<Unhashed>>,
 }
@@ -26,7 +26,7 @@ pub(super) struct Corpus {
 struct Entry {
     /// The last segment of the run.
     run: Segment,
-    /// How common the feature is. A run counts once.
+    /// Number of runs that have reached the feature, plus [`HITS_PER_USE`] for each use.
     hits: u32,
     /// The last sequence that has reached it.
     latest: u64,
@@ -62,7 +62,8 @@ impl Corpus {
             *weight *= u32::from(!entries.is_empty());
         }
         let family = weighted(rng, &weights)?;
-        // Many runs pass through the window of a race, but only those that begin in it try all that can happen there.
+        // Prefer rarely used entries to rarely hit ones: many runs pass through a race window, but only those that
+        // branch there explore it.
         let takes_turns = family == Family::Reported as usize && rng.chance(3, 4);
         let entries = &mut self.entries[family];
         let candidates = (0..CANDIDATES).map(|_| rng.below(entries.len() as u32) as usize);
@@ -78,7 +79,7 @@ impl Corpus {
     }
 }
 
-/// A feature is a digest already.
+/// A pass-through hasher, because a feature is a digest already.
 #[derive(Default)]
 struct Unhashed(u64);
 

@@ -16,29 +16,29 @@ pub(super) struct Coverage<'m> {
     standings: Standings,
     /// The nodes whose standing may be out of date.
     changed: Set<Id>,
-    /// The number of the next message, when they were last brought up to date.
+    /// The next message id at the last update of `standings`.
     looked: u32,
     nodes: [Watched; MAX_NODES + 1],
-    /// For each link: the number of the next message when its last one arrived, and the kind of that one.
+    /// For each link, its last delivery: the next message id at that time, and the kind of the message.
     arrived: [[(u32, u32); MAX_NODES + 1]; MAX_NODES + 1],
-    /// The input of the last step, if that is new.
+    /// The input of the last step; `None` within the prefix.
     input: Option<Input>,
     pub serves_races: bool,
 }
 
 #[derive(Clone, Copy, Default)]
 struct Watched {
-    /// Known only after the prefix.
+    /// The node's shape. It is not computed within the prefix.
     shape: u64,
-    /// The numbers of the first messages after its last restart, in its epoch, and of its last step.
+    /// The next message id at the node's last restart, at its last change of epoch, and at its last step.
     restarted: u32,
     advanced: u32,
     sent: u32,
-    /// No message before this one is of its latest epoch.
+    /// A lower bound for the ids of the messages of its latest epoch.
     settled: u32,
-    /// The number of the first message after the last change of its role or ISR.
+    /// The next message id at the last change of its role or ISR.
     regrouped: u32,
-    /// The last epoch from which it has fallen back, and the range of its messages there.
+    /// If its epoch has decreased: the lost epoch, and the range of message ids that it sent in that epoch.
     forgotten: (LeaderEpoch, u32, u32),
 }
 
@@ -96,7 +96,7 @@ impl<'m> Coverage<'m> {
         }
     }
 
-    /// Of code that is no plain Rust data, only the summary is known.
+    /// A node's shape. For real code and programs, it comes from the words of the summary.
     fn shape(&self, world: &World, node: Id) -> u64 {
         let process = &world.hosts[self.simulator.place(node)].process;
         let shape = process.shape().filter(|_| self.simulator.hosted.is_none());
@@ -208,14 +208,14 @@ impl<'m> Coverage<'m> {
         orders.into_iter().fold(facts, |word, order| word << 2 | (order as i8 + 1) as u64)
     }
 
-    /// What has happened at the ends of a message since it was sent.
+    /// A bit for each event since a message was sent: its sender changed epoch or restarted, its receiver restarted.
     fn staleness(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
         let [from, to] = [from, to].map(|node| self.nodes[node.index()]);
         bits([from.advanced, from.restarted, to.restarted].map(|first| id.0 < first.into()))
     }
 
-    /// The changes of epoch, role and ISR at the ends of a message since it was sent; 0 if there is none. It serves
-    /// races, which need a controller.
+    /// A bit for each change of epoch, role or ISR at a message's sender or receiver since it was sent. Always 0 in
+    /// runs without races.
     fn outdated(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
         if !self.serves_races || self.simulator.controller.is_none() {
             return 0;
@@ -238,7 +238,7 @@ fn bits<const N: usize>(facts: [bool; N]) -> u64 {
     facts.into_iter().fold(0, |bits, fact| bits << 1 | u64::from(fact))
 }
 
-/// What a step has done to a node's log.
+/// A bit for each kind of change that a step has made to a node's log.
 fn change(before: &Standing, after: &Standing) -> u64 {
     bits([
         after.epoch != before.epoch,

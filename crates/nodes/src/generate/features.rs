@@ -5,12 +5,12 @@
 
 use crate::standing::mixed;
 
-/// What a feature consists of.
+/// A kind of coverage feature.
 #[derive(Clone, Copy)]
 pub(super) enum Family {
     /// The abstract state.
     State,
-    /// A coarser one, with a kind of message in flight, and what has happened at its ends since it was sent.
+    /// The coarse abstract state, with the kind and the staleness of a message in flight.
     Message,
     /// Two nodes that know different voters.
     Voters,
@@ -18,11 +18,11 @@ pub(super) enum Family {
     Lease,
     /// A kind of input, with the kinds of messages that the node has sent, and the change of its log and its shape.
     Transition,
-    /// Such a step, with a kind of message to that node which a later one has overtaken.
+    /// A transition, with the kind of an overtaken message to the same node.
     Overtaken,
     /// The shapes of two nodes, and how their logs compare.
     Pair,
-    /// A kind of message that has arrived after an end of its link had changed its epoch, role or ISR.
+    /// The kind of a message that arrived after its sender or receiver had changed its epoch, role or ISR.
     Stale,
     /// A feature that a program has reported, with the kind of input.
     Reported,

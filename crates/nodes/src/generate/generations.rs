@@ -34,11 +34,11 @@ pub(super) struct Generations(Mutex<Vec<(Sequence, Arc<Mutex<Lineage>>)>>);
 struct Lineage {
     seed: u64,
     first: u64,
-    /// For each sequence so far, the last segment of its prefix. It has no steps if there is none.
+    /// For each sequence so far, the last segment of its prefix; an empty segment if it has no prefix.
     parents: Vec<Segment>,
     /// The guided sequences of the latest generation, each with its hits once they are known.
     hits: BTreeMap<u64, Option<Vec<Hit>>>,
-    /// Those whose hits may be unknown.
+    /// The sequences that may not have reported their hits yet.
     awaited: VecDeque<u64>,
     corpus: Corpus,
 }
@@ -103,7 +103,7 @@ impl Lineage {
         }
     }
 
-    /// Each call gives another one, as long as there are several.
+    /// A sequence whose hits are missing. Calls rotate through them, so that waiting threads repeat different runs.
     fn next_missing(&mut self) -> Option<u64> {
         let mut awaited = std::iter::from_fn(|| self.awaited.pop_front());
         let missing = awaited.find(|sequence| self.hits[sequence].is_none())?;
@@ -118,7 +118,7 @@ impl Lineage {
         }
         let start = self.first + self.parents.len() as u64;
         let (end, mut rng) = (end(start), Dice::new(self.seed, !start));
-        // The last generation has the last number too.
+        // `end` saturates, so the last generation must include `u64::MAX`.
         for sequence in (start..end).chain((end == u64::MAX).then_some(end)) {
             let mut parent = None;
             if is_guided(sequence) {
@@ -128,7 +128,7 @@ impl Lineage {
             }
             self.parents.push(parent.unwrap_or_default());
         }
-        // Nobody learns from the last generation.
+        // The lineage ends with this generation, so its feedback is not needed.
         if lineage_of(end) != self.first {
             (self.hits, self.awaited, self.corpus) = Default::default();
         }

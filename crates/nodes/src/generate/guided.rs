@@ -17,7 +17,7 @@ pub(super) struct GuidedRun<'m> {
     segments: usize,
     /// Number of scenes that have begun in this segment.
     begun: u32,
-    /// Number of steps before which the run does not end.
+    /// Minimum number of steps.
     shortest: u32,
     is_slow: bool,
     hits: Hits,
@@ -39,7 +39,7 @@ impl<'m> GuidedRun<'m> {
         }
     }
 
-    /// Hands its hits over when it ends, so that it need not be repeated for them.
+    /// Calls `report` with the run's hits when it ends, which saves repeating the run.
     pub fn reporting(self, report: Box<dyn FnOnce(Vec<Hit>) + 'm>) -> Self {
         Self { report: Some(report), ..self }
     }

@@ -59,7 +59,7 @@ const PROFILES: &[Profile] = profiles! {
     "guided", "scenes that continue a run which has reached a rare state";
 };
 
-/// Number of the first profiles, which are mixes of single steps.
+/// Number of profiles that draw single steps. They come first in the list.
 const MIXES: usize = 5;
 
 /// The strategy of a sequence.

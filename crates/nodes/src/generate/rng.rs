@@ -16,7 +16,7 @@ pub(super) fn weighted(rng: &mut Dice, weights: &[u32]) -> Option<usize> {
     })
 }
 
-/// One of these, unless there is none.
+/// A random element; `None` if the slice is empty.
 #[inline]
 pub(super) fn pick<'a, T>(rng: &mut Dice, all: &'a [T]) -> Option<&'a T> {
     all.get(rng.below(all.len() as u32) as usize)

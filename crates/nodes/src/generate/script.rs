@@ -10,7 +10,7 @@ pub(super) struct Segment {
     pub sequence: u64,
     /// Number of steps of the run at the end of this segment.
     pub until: u32,
-    /// Whether it ends while a lease runs. A whole election and a commit must follow within that.
+    /// Whether it ends during a lease. The next segment must then be long enough for an election and a commit.
     pub is_in_lease: bool,
 }
 
@@ -30,7 +30,7 @@ impl Script {
 
     /// The RNG of the segment with this index.
     pub fn rng(&self, segment: usize) -> Dice {
-        // That of the seed itself draws the model.
+        // The seed is inverted, because the plain seed draws the model.
         Dice::new(!self.seed, self.author(segment))
     }
 

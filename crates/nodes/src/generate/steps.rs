@@ -22,7 +22,7 @@ pub(super) const WEIGHTS: [u32; KINDS] =
 /// Maximum weight. Greater weights are reduced to this.
 pub(super) const WEIGHT_MAX: u32 = 1 << 24;
 
-/// The weight of deliveries grows by its base value for every so many messages in flight.
+/// The weight of deliveries grows by its base value for every `BACKLOG` messages in flight.
 const BACKLOG: u32 = 4;
 
 const ALL_FAST: [Set<Id>; MAX_NODES + 1] = [Set::new(); MAX_NODES + 1];
@@ -36,9 +36,9 @@ pub(super) struct Steps<'m> {
     weights: [u32; KINDS],
     /// For each sender, the receivers whose messages wait.
     slow: [Set<Id>; MAX_NODES + 1],
-    /// Priorities change at one step in this number; 0 if all links are alike.
+    /// A step changes the priorities with probability 1 / `changes_one_in`; 0 if links have no priorities.
     changes_one_in: u32,
-    /// One timeout in this number is of any timer, not of the next one by a true clock.
+    /// With probability 1 / `early_one_in`, a timeout fires a random timer instead of the next one that is due.
     early_one_in: u32,
     /// The node that has taken the last step. Faults hit it more often, because it is in the middle of something.
     active: Id,

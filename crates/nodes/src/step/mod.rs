@@ -95,7 +95,7 @@ pub(crate) const OPTIONAL: Range<usize> = WAIT.0..KINDS;
 /// The names in the bounds of an exploration.
 pub(crate) const CLASSES: &[&str] = Step::NAMES.split_at(UNEVEN_POWER_LOSS.0).0;
 
-/// A budget for power losses covers all that they can do to two files.
+/// The budget against which a kind counts. Uneven power losses share that of ordinary ones.
 #[inline]
 pub(crate) const fn class_of(kind: Kind) -> Class {
     Class(if kind.0 == UNEVEN_POWER_LOSS.0 { POWER_LOSS.0 } else { kind.0 })

@@ -25,7 +25,7 @@ pub struct MessageName {
 }
 
 struct Shared<C: ?Sized> {
-    /// [`MessageName::kind`], or 0 until somebody asks.
+    /// A cache of [`MessageName::kind`]; 0 until its first call.
     kind: AtomicU32,
     content: C,
 }
@@ -185,7 +185,7 @@ impl Clone for MessageName {
         Self { shared: Arc::clone(&self.shared), ..*self }
     }
 
-    /// Most messages of two states are the same ones, and counting a reference is slow.
+    /// Skips the atomic reference count if both share the message, as they usually do.
     #[inline]
     fn clone_from(&mut self, other: &Self) {
         if !Arc::ptr_eq(&self.shared, &other.shared) {

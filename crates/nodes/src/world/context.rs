@@ -30,7 +30,7 @@ pub(crate) struct Effects {
     pub delivered: MessageId,
     /// The answers that have reached clients, each with the node that gave it.
     pub answers: SmallVec<[(Id, Request, Answer); 1]>,
-    /// The messages that the step has sent, if somebody wants them.
+    /// The messages that the step has sent; recorded only if this is `Some`.
     pub sent: Option<Vec<(Id, MessageName)>>,
     /// Number of outcomes of the step's choices.
     pub outcomes: usize,
@@ -63,7 +63,7 @@ impl Default for Effects {
 }
 
 impl Effects {
-    /// The step that has had these effects, as it is offered: with its actual message, and the smallest such choice.
+    /// Normalizes the step that had these effects: it names its actual message, and the smallest equivalent choice.
     pub fn into_offered(self, mut step: Step) -> Step {
         if let Some(choice) = step.choice_mut() {
             *choice = (usize::from(*choice) % self.outcomes) as u8;

@@ -1,4 +1,4 @@
-//! The identity of a cluster's state.
+//! The identity of a cluster's state: the data from which its fingerprint is computed.
 
 use crate::setup::Setup;
 use crate::world::{Host, World};
@@ -21,7 +21,7 @@ static FACTORS: LazyLock<[u128; (MAX_NODES + 1).pow(2)]> =
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Purpose {
     Plain,
-    /// A renaming is in force, so cached digests are useless.
+    /// A symmetry renaming is active, so cached digests are invalid.
     Renamed,
     /// Fairness depends on the age of messages and timers.
     Liveness,
@@ -33,7 +33,7 @@ impl World {
         self.encode(setup.faults.has(Fault::Reorder), 0, Purpose::Plain, words);
     }
 
-    /// Writes the identity under the renaming that is in force.
+    /// Writes the identity under the current symmetry renaming.
     pub fn identify_renamed(&self, setup: &Setup, words: &mut Words) {
         self.encode(
             setup.faults.has(Fault::Reorder),

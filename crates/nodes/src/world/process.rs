@@ -26,7 +26,7 @@ pub(crate) trait Process: Any + Debug + Send + Sync {
     /// The node, if it is up.
     fn node(&self) -> Option<&dyn Any>;
 
-    /// Shows the node, if it is up.
+    /// Calls `look` with the node, if it is up.
     fn inspect(&self, look: &mut dyn FnMut(&dyn Any));
 
     /// The node's log, if it is up.

@@ -3,7 +3,7 @@
 use crate::{Answer, Id};
 use highwater_invariants::MAX_NODES;
 
-/// For schedulers only: it limits no step, and is no part of the identity.
+/// Only the search reads this. It restricts no step, and is not part of a state's fingerprint.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Services {
     nodes: [Service; MAX_NODES + 1],
@@ -13,9 +13,10 @@ pub(crate) struct Services {
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Service {
-    /// Whether its last answer was no refusal.
+    /// Whether it served the last request that it answered.
     pub serves: bool,
-    /// At its last acknowledgement: how often the acknowledging node had changed, and the number of acknowledged writes.
+    /// Stand-ins for its epoch and HW: the number of changes of the acknowledging node, and of acknowledged writes, as
+    /// of its last acknowledgement.
     pub turn: u8,
     pub writes: u16,
 }

@@ -1,4 +1,4 @@
-//! Another simulator that runs all nodes, without its type.
+//! A type-erased external simulator that runs all nodes.
 
 use crate::disk::Loss;
 use crate::setup::{Setup, View};
@@ -37,7 +37,7 @@ pub(crate) struct Output {
     pub nodes: Vec<Shown>,
 }
 
-/// A node of a simulation, as far as it shows itself.
+/// The visible state of one node of a simulation.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Shown {
     pub log: Option<LogView>,

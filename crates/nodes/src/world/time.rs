@@ -12,8 +12,8 @@ use highwater_engine::panel::Story;
 const NO_CLOCKS: &str = "the model has no clocks";
 
 impl World {
-    /// The time that may pass. A late timer is a pause of its node, so only a model that survives any pauses meets one
-    /// without such a step.
+    /// The time that may pass before some timer must fire. A late timer amounts to a pause of its node, so there is no
+    /// limit if the model survives unlimited pauses.
     fn slack(&self, setup: &Setup) -> u64 {
         let is_punctual = setup.faults.limit(Fault::Pause) != Limit::All;
         let running = setup.ids().filter(|&node| is_punctual && self.runs(node));

@@ -116,7 +116,7 @@ impl Wire {
         self.contents.get_mut(copy.slot).iter_mut().for_each(|name| name.is_copy = is_fifo);
     }
 
-    /// The message that a step names: the oldest equal one, or else the most similar one, or the newest of those. If
+    /// The message that a step names: the oldest equal one, or else the newest of the most similar ones. If
     /// `is_in_order`, it must be able to arrive next on a FIFO link.
     pub fn find(
         &self,

@@ -5,7 +5,7 @@ use crate::world::{InFlight, Wire};
 use highwater_base::dice::Dice;
 use highwater_engine::sim::MessageId;
 
-/// The messages of one kind on one link, or all of the link.
+/// The messages on one link: those of one kind, or all if `kind` is `None`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Stream {
     link: (Id, Id),
@@ -23,7 +23,7 @@ impl Stream {
     }
 }
 
-/// The next message that will be held.
+/// A condition that selects the next message to hold.
 #[derive(Clone, Copy)]
 pub(super) enum Ambush {
     /// One of this kind, from or to this node. `None` stands for a kind that the run has not had yet.

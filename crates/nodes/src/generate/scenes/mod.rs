@@ -1,7 +1,8 @@
-//! A run as scenes. In each, one thing happens. Then the nodes of one side talk: until they are quiet, for a few steps,
-//! or until a write is answered. All other messages, and copies of delivered ones, wait until a scene delivers them late.
+//! Draws a run as a series of *scenes*. A scene begins with one event, such as a timeout or a crash. Then a subset of
+//! the nodes, the *side*, exchanges messages: until none is left, for a few steps, or until a write is answered. All
+//! other messages, and copies of delivered ones, wait until a later scene delivers them.
 //!
-//! So a run gets far in one direction, while a part of the cluster stays in the past.
+//! So one part of the cluster makes progress, while the rest becomes stale.
 //!
 //! [`plan`] and [`races`] draw a scene as a list of moves, and [`play`] turns those into steps.
 
@@ -36,9 +37,10 @@ const EMPTY_MAX: u32 = 64;
 enum Move {
     /// Any step of this kind at this node.
     At(Kind, Id),
-    /// The side talks for at most so many steps.
+    /// The side exchanges messages for at most this many steps.
     Talk(u32),
-    /// The side talks, and its clocks run, until this write at this node is answered.
+    /// The side exchanges messages and fires timers until a write is answered. `write` is the pending one, with its
+    /// node.
     Progress { steps: u32, write: Option<(Request, Id)> },
     /// The next timer of the side fires.
     Timer,
@@ -48,7 +50,7 @@ enum Move {
     ShortTimer(Id),
     /// These nodes are the side from here on.
     Side(Set<Id>),
-    /// The side talks until one of its nodes leads in a later epoch than this.
+    /// The side exchanges messages until one of its nodes leads in an epoch after `epoch`.
     Election { steps: u32, epoch: Option<LeaderEpoch> },
     /// This message arrives, however late.
     Late(MessageId),
@@ -71,13 +73,13 @@ pub(super) struct Scenes<'m> {
     /// The kinds of steps that the user has ruled out, a bit each.
     forbidden: u32,
     keeps_copies: bool,
-    /// One scene in this number makes all messages in flight late.
+    /// A scene delays all messages in flight with probability 1 / `holds_one_in`.
     holds_one_in: u32,
-    /// One scene in this number has a new side.
+    /// A scene draws a new side with probability 1 / `splits_one_in`.
     splits_one_in: u32,
     side: Set<Id>,
     moves: VecDeque<Move>,
-    /// The messages before this one are late, and those in `late`.
+    /// A message is delayed if its id is below this one, or is in `late`.
     first_fresh: MessageId,
     late: Vec<MessageId>,
     /// Whether the scenes are those of [`races`].
@@ -99,7 +101,7 @@ impl<'m> Scenes<'m> {
     pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
         let mut scenes = Self::idle(simulator, options);
         scenes.restyle(rng);
-        // It takes many steps to get far.
+        // Scenes need many steps, so the length comes from the upper half of the range.
         let (min, max) = (*options.operations.start(), *options.operations.end());
         scenes.length = scenes.rng.within(&(min.midpoint(max)..=max));
         if scenes.rng.chance(2, 3) {
@@ -108,7 +110,7 @@ impl<'m> Scenes<'m> {
         scenes
     }
 
-    /// A run of the greatest length, still without a style.
+    /// A run of maximum length. Call `restyle` before planning a scene.
     pub fn idle(simulator: Simulator<'m>, options: &'m SequenceOptions) -> Self {
         let zero = options.weights.iter().filter(|(_, weight)| *weight == 0);
         Self {
@@ -142,7 +144,7 @@ impl<'m> Scenes<'m> {
         self.steps >= self.length || self.empty > EMPTY_MAX
     }
 
-    /// The nodes that take themselves for leaders, the latest last.
+    /// The nodes that consider themselves leaders, by ascending epoch.
     fn leaders(&self, standings: &Standings) -> SmallVec<[Id; MAX_NODES]> {
         let nodes = Id::all(self.simulator.nodes);
         let mut leaders: SmallVec<_> = nodes.filter(|&node| standings.of(node).leads).collect();

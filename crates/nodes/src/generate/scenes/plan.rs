@@ -1,4 +1,4 @@
-//! Draws the style of a run, and its scenes.
+//! Draws the scenes of a run, and its *style*: the probabilities of each kind of scene.
 
 use super::{EMPTY_MAX, Move, PROGRESS_MAX, Scenes};
 use crate::generate::rng::{pick, weighted};
@@ -29,7 +29,7 @@ const STOPS: [Kind; 6] = [
 ];
 
 impl Scenes<'_> {
-    /// Draws how often each thing happens from now on.
+    /// Draws a new style for the following scenes.
     pub fn restyle(&mut self, mut rng: Dice) {
         let (setup, weights) = (self.simulator.setup, &mut self.weights);
         let has = |fault| setup.faults.has(fault);
@@ -68,14 +68,14 @@ impl Scenes<'_> {
         self.rng = rng;
     }
 
-    /// Ends the scene here, and draws the next ones with another RNG. The first mostly uses the moment.
+    /// Ends the scene, and switches to another RNG. The next scene usually targets the node of the last step.
     pub fn interrupt(&mut self, rng: Dice) {
         self.restyle(rng);
         self.moves.clear();
         self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
     }
 
-    /// Draws anew which messages are late, and does one thing to the node that has taken the last step.
+    /// Redraws which messages are delayed, and plans a crash, a late message or a timeout at the node of the last step.
     fn plan_in_window(&mut self, world: &World, leader: Id) {
         let (wire, node, rng) = (&world.shared.wire, self.active, &mut self.rng);
         if !self.simulator.is_fifo() {
@@ -159,7 +159,7 @@ impl Scenes<'_> {
         self.moves.push_back(Move::Talk(self.rng.pick(&[0, 0, 1, 2, 3, 5, 60, 60, 60, 60])));
     }
 
-    /// A read that is wrongly served shows only at a leader that lags.
+    /// Plans reads at leaders whose HW lags, because only they can expose a stale read.
     pub(super) fn plan_stale_reads(&mut self, standings: &Standings) {
         let leaders = self.leaders(standings);
         let committed = standings.all().iter().map(|it| it.committed).max();
@@ -182,7 +182,7 @@ impl Scenes<'_> {
         }
     }
 
-    /// Leaves out no node, or a minority, often with the latest leader.
+    /// Draws a new side: all nodes, or all but a minority that often includes the latest leader.
     fn split(&mut self, leader: Option<Id>) {
         self.side = self.simulator.all();
         let minority = ((self.simulator.nodes - 1) / 2).max(1);

@@ -142,7 +142,7 @@ impl Scenes<'_> {
         let mut candidates = Vec::new();
         world.offer_kind(self.simulator, kind, &mut candidates);
         candidates.retain(|step| match *step {
-            // This node's clock goes against all others.
+            // Only drifts in which this node's clock differs from all others.
             Step::Drift { slow } => [slow, self.simulator.all() - slow].contains(&[node].into()),
             _ => step.node().is_none_or(|it| it == node),
         });
@@ -180,7 +180,7 @@ impl Scenes<'_> {
             holds.add(wire, one, late, rng);
             return self.talk(world);
         }
-        // A step takes the oldest equal message. If that is a late one, this one takes its place.
+        // A delivery takes the oldest equal message. If that one was delayed, delay this one instead.
         let mut older = wire.between(one.from, one.to).take_while(|it| it.place < one.place);
         let is_equal = |it| wire.content(it).is_message(wire.content(one));
         if !simulator.is_fifo() && older.any(|it| is_late(&it) && is_equal(it)) {

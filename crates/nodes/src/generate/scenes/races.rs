@@ -1,5 +1,5 @@
-//! Scenes for clusters with a controller, whose races have one shape: a message is held while the cluster moves on to a later epoch or ISR. Then it
-//! arrives, and a write is committed without one follower.
+//! Scenes for clusters with a controller. Their races follow one pattern: a message is held while the cluster moves on
+//! to a later epoch or ISR. Then it arrives, and a write is committed without one follower, the *victim*.
 //!
 //! Apart from the held messages the cluster works well, so a run goes through many such changes.
 
@@ -11,7 +11,7 @@ use crate::world::{InFlight, World};
 use crate::{Id, step};
 use highwater_engine::sim::MessageId;
 
-/// The side talks until it is quiet.
+/// Enough steps for the side to deliver its messages.
 const TALK: Move = Move::Talk(40);
 
 /// The scenes of a race, in their order.
@@ -92,7 +92,7 @@ impl Scenes<'_> {
         };
     }
 
-    /// Directly after a rare step: mostly holds a message that it has sent, and goes on with any phase.
+    /// Directly after a rare step: usually holds a message that the step has sent, and jumps to a random phase.
     fn use_window(&mut self, world: &World) {
         let wire = &world.shared.wire;
         let sent = wire.newest().take_while(|it| it.from == self.active);
@@ -109,7 +109,7 @@ impl Scenes<'_> {
         ]);
     }
 
-    /// A new victim is most likely a follower that is outside the ISR, or has something to lose.
+    /// Chooses the leader and the victim. It prefers a victim that is outside the ISR, or has unsynced writes.
     fn cast(&mut self, world: &World, standings: &Standings) -> Cast {
         let any = Id::new(self.rng.below(self.simulator.nodes as u32) as usize);
         let leader = self.leaders(standings).last().copied().unwrap_or(any);
@@ -124,7 +124,7 @@ impl Scenes<'_> {
         Cast { leader, victim: *self.victim.get_or_insert(drawn) }
     }
 
-    /// In so many of six cases, holds a link between the leader and the controller, or some kind of message.
+    /// With probability `sixths` / 6, holds one kind of message, or a link between the leader and the controller.
     fn plan_hold(&mut self, Cast { leader, victim }: Cast, sixths: u32) {
         if !self.rng.chance(sixths, 6) {
             return;
@@ -210,7 +210,7 @@ impl Scenes<'_> {
             let node = self.rng.pick(&[leader, leader, victim]);
             self.moves.extend([Move::At(step::READ, node), TALK]);
         }
-        // What was held may do its harm only after the commit.
+        // A held message may be harmful only after the commit.
         self.moves.extend(self.rng.chance(1, 3).then_some(Move::Arrival));
     }
 
