@@ -19,7 +19,7 @@ fn drawn(printed: &str) -> Vec<&str> {
 fn two_runs_of_a_sequence_agree() {
     for model in MODELS {
         let search = format!("search --model {model} --sequences 8 --ops 20..40");
-        run(&tempdir().unwrap(), &format!("{search} --check-determinism"), 0);
+        run(&tempdir().unwrap(), &format!("{search} --invariant no-panic --check-determinism"), 0);
     }
 }
 
@@ -54,7 +54,8 @@ fn other_threads_get_the_kernels_numbers() {
     let [one, two] = [(); 2].map(|()| std::thread::spawn(draw).join().unwrap());
     assert!(one.iter().zip(two).all(|(one, two)| *one != two));
     let [one, two] = [(); 2].map(|()| {
-        let printed = run(&tempdir().unwrap(), "search --sequences 1 --seed random --json", 0);
+        let search = "search --invariant no-panic --sequences 1 --seed random --json";
+        let printed = run(&tempdir().unwrap(), search, 0);
         serde_json::from_str::<Value>(&printed).expect(&printed)["seed"].clone()
     });
     assert_ne!(one, two);
