@@ -288,6 +288,18 @@ fn fuzz_targets_use_all_threads() {
 }
 
 #[test]
+fn forced_colours_do_not_hide_a_build_error() {
+    let place = Folder::new();
+    let cargo = r#"exec >&2; echo Compiling
+        [ "$CARGO_TERM_COLOR" != always ] || printf '\033[91m'
+        echo 'error: no linker'; exit 101"#;
+    place.script("cargo", cargo);
+    let night =
+        place.nightly(&["--variant", "hardened"]).env("CARGO_TERM_COLOR", "always").assert();
+    night.code(3).stdout(contains("fails: error: no linker;"));
+}
+
+#[test]
 fn a_missing_stage_makes_a_night_incomplete() {
     let place = Folder::new();
     place.script("cargo", "echo 'error: no such command: `fuzz`' >&2; exit 101");

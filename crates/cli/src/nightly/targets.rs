@@ -121,6 +121,8 @@ fn cargo_fuzz(command: &str, plan: &FuzzPlan) -> Command {
     cargo.arg(&plan.project).stdin(Stdio::null());
     // `cargo run` sets these for this program, and they could select another toolchain.
     cargo.env_remove("RUSTUP_TOOLCHAIN").env_remove("CARGO").env_remove("RUSTC");
+    // Workflows often force colours, which would hide the line that begins with `error`.
+    cargo.env("CARGO_TERM_COLOR", "never");
     cargo
 }
 
