@@ -1,6 +1,6 @@
 //! Verdicts of traces that the generated runs of `same_verdict` do not have.
 
-use crate::support::command::{Folder, Printed, executable, limited};
+use crate::support::command::{Folder, Printed};
 use serde_json::{Value, json};
 
 fn trace(header: Value, lines: &[Value]) -> String {
@@ -84,6 +84,7 @@ fn a_healthy_trace_needs_one_state_a_write() {
 #[test]
 #[cfg(target_os = "linux")]
 fn without_enough_memory_the_result_is_undecided() {
+    use crate::support::command::{executable, limited};
     let (folder, mut shell) = (healthy(40_000), limited("sh"));
     shell.args(["-c", r#"ulimit -v 80000; exec "$0" validate trace "$1""#]);
     let said = shell.arg(executable()).arg(folder.path("trace")).assert().code(3).errors();

@@ -21,6 +21,7 @@ const WATCH: &str = r#"trap '' HUP INT TERM; read -r _; kill -s KILL -- "-$1"
 
 impl Group {
     /// Starts the program. On Unix, the folder `scratch` is removed once it is killed.
+    #[cfg_attr(not(unix), expect(unused_variables))]
     pub fn start(command: &mut Command, scratch: Option<&Path>) -> io::Result<Self> {
         #[cfg(unix)]
         {
