@@ -40,11 +40,11 @@ const COMMANDS_OF_KAFKA: &[(Ends, &str)] = &[
     (Slow(&With(0)), "highwater ablate --model kraft:kip-966"),
     (
         With(1),
-        "highwater explore --model kraft:kip-966 --equal-epoch apply --brokers 3 --replication-factor 3 --init-isr-size 3 --lags 1 --fencings 1 --data-loss-shutdowns 0 --invariant acknowledged-on-leader",
+        "highwater explore --model kraft:kip-966 --recovery last-leader --no-data-loss-shutdowns 1",
     ),
     (
         With(1),
-        "highwater explore --model kraft:kip-966 --recovery last-leader --no-data-loss-shutdowns 1",
+        "highwater explore --model kraft:kip-966 --equal-epoch apply --brokers 3 --replication-factor 3 --init-isr-size 3 --lags 1 --fencings 1 --data-loss-shutdowns 0 --invariant acknowledged-on-leader",
     ),
     // These commands need a JDK: `.ci/kafka` tests them.
     (
