@@ -178,6 +178,25 @@ fn first_violations_are_those_of_naive_checkers() {
 }
 
 #[test]
+fn former_voters_back_only_the_commits_of_their_last_step() {
+    let violated = |commits: &[usize]| {
+        let leader = |voters, entries, committed| {
+            let voters = [nodes(voters), Set::new()];
+            Puppet { leads: true, voters, entries, committed, ..Puppet::default() }
+        };
+        let model = model();
+        let mut run = Run::new(&model, 0, model.usual());
+        run.apply(&become_next(0, leader(0b01, 1, 0)));
+        for &committed in commits {
+            run.apply(&become_next(0, leader(0b11, 2, committed)));
+        }
+        run.failures().iter().map(|it| it.violation.evidence.kind()).collect::<Vec<_>>()
+    };
+    assert_eq!(violated(&[2]), [""; 0]);
+    assert_eq!(violated(&[1, 2]), ["committed-without-quorum"]);
+}
+
+#[test]
 fn recovery_asks_only_members_to_catch_up_and_apply() {
     let alone = Puppet { leads: true, voters: [nodes(1), Set::new()], ..Puppet::default() };
     let violated = |leader| {

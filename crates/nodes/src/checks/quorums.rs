@@ -10,6 +10,7 @@ use crate::members::Members;
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_invariants::{Entry, Evidence, Fact, NodeId, Offset, View};
+use std::ops::Range;
 
 /// The entries above the HW that have had a quorum, with their indices.
 #[derive(Clone, Debug, Default)]
@@ -27,11 +28,12 @@ impl Quorums {
         let (log, now) = (logs.of(node), logs.high_watermark().entries());
         let counts = |other| logs.of(other).leads || other == node && now > committed;
         for leader in logs.nodes().iter().filter(|&other| counts(other)) {
-            self.note(logs, leader, logs.of(leader).members(), committed);
+            self.note(logs, leader, logs.of(leader).members(), committed..usize::MAX);
         }
-        // One step may commit a membership change under the old voters, and then apply it.
+        // One step may commit a membership change under the old voters, and then apply it. The entries that it
+        // leaves uncommitted get no such credit: it may have appended them after the change.
         if now > committed && members.is_some() {
-            self.note(logs, node, members, committed);
+            self.note(logs, node, members, committed..now);
         }
         let lacking =
             (committed..now).find(|&index| !self.0.contains(&(index, log.entries[index])));
@@ -50,9 +52,17 @@ impl Quorums {
         Some(evidence.with("holders", nodes(holders)).with("voters", nodes(voters)))
     }
 
-    fn note(&mut self, logs: &Logs, leader: NodeId, members: Option<Members>, committed: usize) {
+    /// Records the leader's entries at `indices` that a quorum of `members` has had.
+    fn note(
+        &mut self,
+        logs: &Logs,
+        leader: NodeId,
+        members: Option<Members>,
+        indices: Range<usize>,
+    ) {
         let (log, members) = (logs.of(leader), or_all(logs, members));
-        for (index, &entry) in log.entries.iter().enumerate().skip(committed) {
+        for (index, &entry) in log.entries.iter().enumerate().take(indices.end).skip(indices.start)
+        {
             if members.set_without_quorum(holders(logs, index, entry), log.quorum).is_none()
                 && !self.0.contains(&(index, entry))
             {
