@@ -370,6 +370,10 @@ fn bad_input_is_refused_before_anything_runs() {
 #[test]
 fn shards_search_disjoint_sequences_and_merge() {
     let place = Folder::new();
+    // A finding from the corpus has no sequence number.
+    for folder in ["corpus", "fuzz"] {
+        std::fs::remove_dir_all(place.path(folder)).unwrap();
+    }
     for shard in ["1/2", "2/2"] {
         let out = format!("out-{}", &shard[..1]);
         let arguments = [broken(), &["--shard", shard]].concat();
@@ -379,8 +383,10 @@ fn shards_search_disjoint_sequences_and_merge() {
     let found = |finding: &highwater::report::NightlyFinding| {
         finding.scenario.as_ref().unwrap()["found"]["sequence"].as_u64()
     };
-    assert!(result(1).findings.iter().filter_map(found).all(|sequence| sequence < u64::MAX / 2));
-    assert!(result(2).findings.iter().filter_map(found).all(|sequence| sequence >= u64::MAX / 2));
+    let last = result(1).findings.iter().filter_map(found).max().unwrap();
+    let first = result(2).findings.iter().filter_map(found).min().unwrap();
+    let boundary = highwater::search::lineage_of(u64::MAX / 2);
+    assert!(last < boundary && boundary <= first, "{last}, {first}");
     let files = ["out-1/summary.json", "out-2/summary.json"];
     place
         .highwater(&["report", "nightly"])
