@@ -59,6 +59,21 @@ fn a_followers_hw_commits_too() {
     require(&[trace(json!({}), &lines)], 1, "hw-within-isr");
 }
 
+/// Node 1 commits its record of epoch 1 in epoch 3. Node 3 has a longer log of epoch 2, and leads again.
+#[test]
+fn a_long_log_does_not_hide_a_missing_commit() {
+    let append = |node, offset, epoch| json!({"event": "append", "node": node, "offset": offset, "epoch": epoch, "value": epoch});
+    let elect = |node, epoch| json!({"event": "elect", "node": node, "epoch": epoch});
+    let files = |repair: &[Value]| {
+        let first = vec![append(1, 0, 1), elect(1, 3), json!({"event": "hw", "node": 1, "end": 1})];
+        let third = [&[elect(3, 2), append(3, 0, 2), append(3, 1, 2)], repair, &[elect(3, 4)]];
+        [first, vec![append(2, 0, 1)], third.concat()].map(|it| trace(json!({}), &it))
+    };
+    require(&files(&[]), 1, "the leader of epoch 4 lacks");
+    let repair = [json!({"event": "truncate", "node": 3, "end": 0}), append(3, 0, 1)];
+    require(&files(&repair), 0, "clean");
+}
+
 #[test]
 fn incomplete_traces_prove_no_violation() {
     require(&[trace(json!({"tells_steps": true}), &write(0, 1)[..3])], 3, "ends within this step");

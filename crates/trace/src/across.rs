@@ -43,6 +43,15 @@ struct Record {
     value: String,
     write: Option<u32>,
     place: FileLine,
+    /// Its index in [`Seen::appends`].
+    append: usize,
+}
+
+/// An append, linked to that of the preceding record. So the last record of a log stands for that log, without a copy.
+struct Append {
+    offset: u32,
+    epoch: u32,
+    previous: Option<usize>,
 }
 
 impl Record {
@@ -125,6 +134,7 @@ pub fn across_with_doubt(
 #[derive(Default)]
 struct Seen<'t> {
     nodes: BTreeMap<&'t str, Node>,
+    appends: Vec<Append>,
     /// The written record for each epoch and offset.
     written: BTreeMap<(u32, u32), Record>,
     /// The committed record for each offset, and the line that reports it.
@@ -164,8 +174,8 @@ impl<'t> Seen<'t> {
     fn look_at(&mut self, place: FileLine, line: &'t Line) {
         match line {
             Line::Append { node, offset, epoch, key, value, write } => {
-                let (key, value) = (key.clone(), value.clone());
-                let record = Record { epoch: *epoch, key, value, write: *write, place };
+                let (key, value, append) = (key.clone(), value.clone(), self.appends.len());
+                let record = Record { epoch: *epoch, key, value, write: *write, place, append };
                 let first = self.written.entry((*epoch, *offset)).or_insert_with(|| record.clone());
                 let fails = (!first.is(&record)).then(|| {
                     let words = format!(
@@ -179,6 +189,8 @@ impl<'t> Seen<'t> {
                 self.copies.entry((*epoch, *offset)).or_default().insert(node);
                 let node = self.nodes.entry(node).or_default();
                 node.truncate(*offset);
+                let previous = offset.checked_sub(1).and_then(|it| Some(node.log.get(&it)?.append));
+                self.appends.push(Append { offset: *offset, epoch: *epoch, previous });
                 node.log.insert(*offset, record.clone());
                 node.epoch = node.epoch.max(*epoch);
                 if *offset < node.high_watermark && !node.may_forget {

@@ -1,6 +1,6 @@
 //! The checks that need all files.
 
-use super::{FileLine, Record, Seen};
+use super::{Append, FileLine, Record, Seen};
 use crate::line::Header;
 use highwater_invariants::InvariantId;
 use std::collections::BTreeMap;
@@ -72,17 +72,17 @@ impl Seen<'_> {
             ))
         });
         replaced.or_else(|| {
+            let divergences = self.divergences();
             self.elections.iter().find_map(|&(epoch, ref last, place)| {
-                // Logs are equal up to an equal record, so the first commit after that record shows any lack.
-                let end = match last {
-                    None => 0,
-                    Some((offset, last)) => match self.committed.range(..=offset).next_back()? {
-                        (at, (it, _)) if at == offset && it.is(last) => offset.saturating_add(1),
-                        (at, (it, _)) if at == offset || it.epoch > last.epoch => *at,
-                        _ => return None,
-                    },
+                let lacking = match last {
+                    None => [Some(0), None],
+                    Some((offset, last)) => {
+                        [self.lack_shown_by(*offset, last), divergences[last.append]]
+                    }
                 };
-                let (committed, other) = committed_before(end, epoch)?;
+                let mut lacking = lacking.into_iter().flatten();
+                let (end, (committed, other)) =
+                    lacking.find_map(|it| Some((it, committed_before(it, epoch)?)))?;
                 let words = format!(
                     "the leader of epoch {epoch} lacks {}, which is committed at offset {end}",
                     committed.in_words()
@@ -90,6 +90,25 @@ impl Seen<'_> {
                 Some((place, *other, words))
             })
         })
+    }
+
+    /// An offset at which a log with this last record lacks the commit, if there is one. It needs no earlier record, so
+    /// it also serves a file that begins in the middle of a log.
+    fn lack_shown_by(&self, offset: u32, last: &Record) -> Option<u32> {
+        match self.committed.range(..=offset).next_back()? {
+            (&at, (it, _)) if at == offset && it.is(last) => offset.checked_add(1),
+            (&at, (it, _)) => (at == offset || it.epoch > last.epoch).then_some(at),
+        }
+    }
+
+    /// For the log after each append, the first offset at which another record is committed.
+    fn divergences(&self) -> Vec<Option<u32>> {
+        let mut all: Vec<Option<u32>> = Vec::with_capacity(self.appends.len());
+        for &Append { offset, epoch, previous } in &self.appends {
+            let differs = self.committed.get(&offset).is_some_and(|(it, _)| it.epoch != epoch);
+            all.push(previous.and_then(|it| all[it]).or(differs.then_some(offset)));
+        }
+        all
     }
 
     /// The first acknowledged write that too few files have ever had, or that none has at its end.
