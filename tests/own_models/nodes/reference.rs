@@ -64,8 +64,18 @@ struct Naive {
     hosts: Vec<Host>,
     /// Only links with messages.
     links: BTreeMap<(usize, usize), Vec<u8>>,
+    /// The one duplicate of a run on FIFO links. It arrives at any time after its original.
+    duplicate: Option<Duplicate>,
     cut: BTreeSet<(usize, usize)>,
     left: BTreeMap<&'static str, u8>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Duplicate {
+    link: (usize, usize),
+    level: u8,
+    /// Number of the link's messages that must arrive first.
+    after: usize,
 }
 
 /// At most one node is down by a crash, and one loses its disk.
@@ -95,19 +105,36 @@ impl Naive {
         let runs = |node: usize| self.hosts[node].memory.is_some() && !self.hosts[node].is_paused;
         for (&link @ (from, to), messages) in &self.links {
             for (index, &level) in messages.iter().enumerate() {
-                let take = |next: &mut Self| _ = next.links.get_mut(&link).unwrap().remove(index);
+                let take = |next: &mut Self| next.remove(link, index);
                 // A step names a message by its content, which means the oldest such message.
                 if messages[..index].contains(&level) {
                     continue;
                 }
                 add("drop", &take);
-                add("duplicate", &|next| next.links.get_mut(&link).unwrap().push(level));
+                add("duplicate", &|next| {
+                    if rules.reorders {
+                        next.links.get_mut(&link).unwrap().push(level);
+                    } else {
+                        next.duplicate = Some(Duplicate { link, level, after: index + 1 });
+                    }
+                });
                 if runs(to) && !self.cut.contains(&link) && (rules.reorders || index == 0) {
                     add("deliver", &|next| {
                         take(next);
                         next.hosts[to].receive(from, level);
                     });
                 }
+            }
+        }
+        if let Some(Duplicate { link: link @ (from, to), level, after }) = self.duplicate {
+            if self.links.get(&link).is_none_or(|messages| !messages.contains(&level)) {
+                add("drop", &|next| next.duplicate = None);
+            }
+            if after == 0 && runs(to) && !self.cut.contains(&link) {
+                add("deliver", &|next| {
+                    next.duplicate = None;
+                    next.hosts[to].receive(from, level);
+                });
             }
         }
         for (node, host) in self.hosts.iter().enumerate() {
@@ -155,9 +182,18 @@ impl Naive {
         all
     }
 
+    fn remove(&mut self, link: (usize, usize), index: usize) {
+        self.links.get_mut(&link).unwrap().remove(index);
+        if let Some(it) = self.duplicate.as_mut().filter(|it| it.link == link && index < it.after) {
+            it.after -= 1;
+        }
+    }
+
     fn send(&mut self, from: usize, to: usize, level: u8, rules: &Rules) {
         let messages = self.links.entry((from, to)).or_default();
-        let has_room = messages.iter().filter(|&&it| it == level).count() < rules.copies;
+        let duplicate = self.duplicate.filter(|it| it.link == (from, to)).map(|it| it.level);
+        let has_room =
+            messages.iter().chain(&duplicate).filter(|&&it| it == level).count() < rules.copies;
         if has_room && self.hosts[to].memory.is_some() && !self.cut.contains(&(from, to)) {
             messages.push(level);
         }
@@ -175,7 +211,15 @@ impl Naive {
             .iter()
             .map(|(&(from, to), messages)| ((new(from), new(to)), messages.clone()));
         let cut = self.cut.iter().map(|&(from, to)| (new(from), new(to)));
-        Self { hosts, links: links.collect(), cut: cut.collect(), left: self.left.clone() }
+        let duplicate =
+            self.duplicate.map(|it| Duplicate { link: (new(it.link.0), new(it.link.1)), ..it });
+        Self {
+            hosts,
+            links: links.collect(),
+            duplicate,
+            cut: cut.collect(),
+            left: self.left.clone(),
+        }
     }
 }
 
@@ -198,8 +242,13 @@ fn naive_counts(nodes: usize, bounds: &'static str, rules: &Rules) -> [u64; 2] {
     };
     let host = Host { memory: Some((0, BTreeSet::new())), disk: vec![0], ..Host::default() };
     let left = bounds.split(',').map(budget).collect();
-    let first =
-        Naive { hosts: vec![host; nodes], links: BTreeMap::new(), cut: BTreeSet::new(), left };
+    let first = Naive {
+        hosts: vec![host; nodes],
+        links: BTreeMap::new(),
+        duplicate: None,
+        cut: BTreeSet::new(),
+        left,
+    };
     let (mut seen, mut open) = (BTreeSet::from([first.clone()]), vec![first]);
     while let Some(state) = open.pop() {
         open.extend(state.successors(rules).into_iter().filter(|next| seen.insert(next.clone())));
@@ -218,11 +267,8 @@ fn states_are_those_of_a_naive_simulator() {
         (3, "deliver,timeout=1,crash=2,power_loss=1,lose_disk=2,restart"),
         (2, "deliver,timeout=3,duplicate=1,power_loss=1,crash=1,restart,partition=1,heal"),
     ];
-    for ((nodes, bounds), (reorders, copies)) in cases
-        .into_iter()
-        .flat_map(|case| [(case, (true, 2)), (case, (false, 1))])
-        .step_by(sized(5, 1))
-    {
+    let all = cases.map(|case| [(case, (true, 2)), (case, (false, 1))]).concat();
+    for ((nodes, bounds), (reorders, copies)) in sized(vec![all[0], all[1], all[5]], all) {
         let model = Nodes::<Peer>::new(nodes, Gossip)
             .symmetric()
             .without_faults((!reorders).then_some(Fault::Reorder));
