@@ -79,8 +79,8 @@ impl Turn {
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
             None if options.weights.is_empty() && simulator.factories.simulation.is_none() => {
                 use Turn::{Guided, Scenes, Steps};
-                // With few runs, races from a healthy cluster find more than single steps do.
-                if simulator.is_slow() && simulator.controller.is_some() {
+                // With few runs, feedback has little to build on, so whole runs of scenes find more.
+                if simulator.is_slow() {
                     return &[
                         Steps, Scenes, Guided, Guided, Scenes, Guided, Guided, Scenes, Guided,
                         Guided,
