@@ -1,4 +1,4 @@
-//! Hints in reports. A correct protocol can violate an invariant only because its model lacks a declaration.
+//! Hints in reports, for violations that a correct protocol also shows if its model lacks a declaration.
 
 use crate::Fault;
 use crate::log_view::value_in;

@@ -215,7 +215,7 @@ impl<'m> Coverage<'m> {
     }
 
     /// A bit for each change of epoch, role or ISR at a message's sender or receiver since it was sent. Always 0 in
-    /// runs without races.
+    /// runs that cannot have races.
     fn outdated(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
         if !self.serves_races || self.simulator.controller.is_none() {
             return 0;

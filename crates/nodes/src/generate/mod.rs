@@ -79,7 +79,7 @@ impl Turn {
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
             None if options.weights.is_empty() && simulator.factories.simulation.is_none() => {
                 use Turn::{Guided, Scenes, Steps};
-                // With few runs, feedback has little to build on, so whole runs of scenes find more.
+                // A slow search has few runs, and scenes find bugs that guided runs miss, such as etcd's stale read.
                 if simulator.is_slow() {
                     return &[
                         Steps, Scenes, Guided, Guided, Scenes, Guided, Guided, Scenes, Guided,
