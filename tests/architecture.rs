@@ -34,6 +34,7 @@ fn every_test_file_is_run() {
         "main",
         "own_lab",
         "own_models",
+        "quick",
         "released",
         "support",
     ];

@@ -1,4 +1,4 @@
-//! Ctrl-C ends every command soon, and prints its results so far.
+//! Ctrl-C and SIGTERM end every command soon, and it prints its results so far.
 
 #![cfg(target_os = "linux")]
 
@@ -7,18 +7,18 @@ use serde_json::Value;
 use std::fs::{File, read_to_string};
 use std::process::{Child, Command};
 
-/// The bit of SIGINT in the mask of handled signals.
-const SIGINT: u64 = 1 << 1;
+/// The bits of SIGINT and SIGTERM in the mask of handled signals.
+const SIGNALS: u64 = 1 << 1 | 1 << 14;
 
-/// Whether a process handles Ctrl-C.
+/// Whether a process handles both.
 fn listens(process: &Child) -> bool {
     let status = read_to_string(format!("/proc/{}/status", process.id())).unwrap_or_default();
     let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
-    caught.is_some_and(|mask| u64::from_str_radix(mask.trim(), 16).unwrap() & SIGINT != 0)
+    caught.is_some_and(|mask| u64::from_str_radix(mask.trim(), 16).unwrap() & SIGNALS == SIGNALS)
 }
 
 /// Interrupts a command that would run for hours, and returns its output.
-fn interrupted(arguments: &[&str]) -> Value {
+fn interrupted_by(signal: &str, arguments: &[&str]) -> Value {
     let folder = tempfile::tempdir().unwrap();
     let printed = folder.path().join("printed");
     let mut process = Command::new(executable())
@@ -29,7 +29,8 @@ fn interrupted(arguments: &[&str]) -> Value {
         .spawn()
         .unwrap();
     until("it listens for Ctrl-C", || listens(&process));
-    let kill = Command::new("sh").args(["-c", &format!("kill -INT {}", process.id())]).status();
+    let kill =
+        Command::new("sh").args(["-c", &format!("kill -{signal} {}", process.id())]).status();
     assert!(kill.unwrap().success());
     until("it ends", || process.try_wait().unwrap().is_some());
     assert_eq!(process.wait().unwrap().code(), Some(130), "{arguments:?}");
@@ -38,6 +39,16 @@ fn interrupted(arguments: &[&str]) -> Value {
 
 #[test]
 fn ctrl_c_ends_every_command_with_partial_results() {
+    ends_every_command("INT");
+}
+
+#[test]
+fn sigterm_acts_as_ctrl_c() {
+    ends_every_command("TERM");
+}
+
+fn ends_every_command(signal: &str) {
+    let interrupted = |arguments: &[&str]| interrupted_by(signal, arguments);
     let search = interrupted(&["search", "--variant", "hardened", "--for", "9h"]);
     assert_eq!(search["verdict"], "interrupted");
     let kip = ["--model", "kip:320", "--log-size", "6", "--max-records", "6"];
