@@ -16,6 +16,11 @@ pub fn threads() -> usize {
     rayon::current_num_threads()
 }
 
+/// Returns the result of `work`, which runs on a pool of one new thread; `None` if that cannot be started.
+pub fn alone<T: Send>(work: &(dyn Fn() -> T + Sync)) -> Option<T> {
+    rayon::ThreadPoolBuilder::new().num_threads(1).build().ok().map(|pool| pool.install(work))
+}
+
 /// Calls `work` with each number below `count`, in parallel. It is not generic, so rayon's code is compiled only once.
 #[inline(never)]
 fn for_each(count: usize, work: &(dyn Fn(usize) + Sync)) {

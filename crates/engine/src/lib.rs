@@ -18,6 +18,8 @@ pub mod search;
 pub mod sim;
 pub mod symmetry;
 pub mod system;
+#[doc(hidden)]
+pub mod watch;
 mod workers;
 
 #[doc(hidden)]

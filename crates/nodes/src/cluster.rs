@@ -4,20 +4,20 @@ use crate::world::{Effects, World};
 use crate::{Id, Node, Nodes, Request, Step};
 use highwater_engine::model::{Identity, Outcome, Words};
 use highwater_engine::panel::Story;
-use highwater_engine::system::Trail;
+use highwater_engine::watch::{Trail, is_trailed};
 use std::fmt;
 
 /// The state of [`Nodes`], for properties of your own.
 pub struct Cluster<N: Node> {
     pub(crate) world: World,
-    /// For real code: the run so far, in case a step never ends.
+    /// The run so far, in case a step never ends.
     trail: Option<Trail<Nodes<N>>>,
 }
 
 impl<N: Node> Cluster<N> {
     pub(crate) fn start(model: &Nodes<N>, start: usize, story: Option<&mut Story>) -> Option<Self> {
-        let is_watched = model.setup.replica.is_replayed || model.setup.hosted.is_some();
-        let trail = is_watched.then(|| Trail::new(model, start));
+        let is_real = model.setup.replica.is_replayed || model.setup.hosted.is_some();
+        let trail = (is_real || is_trailed()).then(|| Trail::new(model, start));
         let begin = || World::start(model.simulator(), start, story);
         let world = match &trail {
             Some(trail) => trail.watch(begin),

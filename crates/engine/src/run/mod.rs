@@ -7,7 +7,7 @@
 mod buffers;
 mod contract;
 mod difference;
-mod panics;
+pub(crate) mod panics;
 mod remedy;
 mod verdict;
 
@@ -28,6 +28,7 @@ pub use remedy::{Remedy, remedies};
 pub use verdict::{Failure, Phase, Verdict};
 
 use crate::model::{Checked, Model, Outcome, Words};
+use crate::watch::{Trail, is_trailed};
 use highwater_types::{Findings, PROPERTIES_MAX, Selection};
 use std::fmt;
 
@@ -105,6 +106,7 @@ pub struct Run<'m, M: Checked> {
     operations: usize,
     halted: Option<&'static str>,
     is_careful: bool,
+    trail: Option<Box<Trail<M>>>,
 }
 
 /// [`Checked::settle`] or [`Checked::recover`].
@@ -141,6 +143,7 @@ impl<'m, M: Checked> Run<'m, M> {
             operations: 0,
             halted: None,
             is_careful: false,
+            trail: is_trailed().then(|| Box::new(Trail::new(model, start))),
         };
         run.record_failures(Phase::Operations);
         run
@@ -209,7 +212,7 @@ impl<'m, M: Checked> Run<'m, M> {
     #[inline]
     pub fn apply(&mut self, operation: &M::Operation) -> Outcome<M::Answer> {
         self.operations += 1;
-        if self.is_careful {
+        if self.is_careful || self.trail.is_some() {
             return self.apply_carefully(operation);
         }
         let Self { model, state, ghost, findings, .. } = self;
@@ -244,17 +247,24 @@ impl<'m, M: Checked> Run<'m, M> {
 
     #[cold]
     fn apply_carefully(&mut self, operation: &M::Operation) -> Outcome<M::Answer> {
-        let before = self.state.clone();
-        let Self { model, state, ghost, findings, .. } = self;
-        let outcome = caught(|| model.apply_watched(state, operation, ghost, findings));
-        let outcome = outcome.unwrap_or_else(|why| {
-            let violation = panicked(*model, &before, Some(operation), &why);
-            findings.violations.push(violation);
-            Outcome::Halted(PANICKED)
-        });
+        let before = self.is_careful.then(|| self.state.clone());
+        let Self { model, state, ghost, findings, trail, .. } = self;
+        if let Some(trail) = trail {
+            trail.push(operation);
+        }
+        let mut apply = || {
+            watched(trail.as_deref(), "", || model.apply_watched(state, operation, ghost, findings))
+        };
+        let outcome = match before {
+            None => apply(),
+            Some(before) => caught(apply).unwrap_or_else(|why| {
+                findings.violations.push(panicked(*model, &before, Some(operation), &why));
+                Outcome::Halted(PANICKED)
+            }),
+        };
         if let Outcome::Halted(limit) = outcome {
             self.halted = Some(limit);
-        } else {
+        } else if self.is_careful {
             self.check_offers();
         }
         self.record_failures(Phase::Operations);
@@ -266,16 +276,19 @@ impl<'m, M: Checked> Run<'m, M> {
         if self.is_halted() {
             return;
         }
-        let Self { model, state, ghost, findings, .. } = self;
-        self.halted = if self.is_careful {
-            let before = state.clone();
-            let passed = caught(|| pass(model, state, ghost, findings));
-            passed.unwrap_or_else(|why| {
+        let before = self.is_careful.then(|| self.state.clone());
+        let Self { model, state, ghost, findings, trail, .. } = self;
+        let what = match phase {
+            Phase::Recovery => "the recovery check after ",
+            Phase::Operations | Phase::Quiescence => "the quiescence check after ",
+        };
+        let mut pass = || watched(trail.as_deref(), what, || pass(model, state, ghost, findings));
+        self.halted = match before {
+            None => pass(),
+            Some(before) => caught(pass).unwrap_or_else(|why| {
                 findings.violations.push(panicked(*model, &before, None, &why));
                 Some(PANICKED)
-            })
-        } else {
-            pass(model, state, ghost, findings)
+            }),
         };
         self.record_failures(phase);
     }
@@ -292,10 +305,22 @@ impl<'m, M: Checked> Run<'m, M> {
             operations,
             halted,
             is_careful,
+            trail,
             ..
         } = self;
         model.take_over(&mut state);
-        Run { model, state, ghost, findings, checked, failures, operations, halted, is_careful }
+        Run {
+            model,
+            state,
+            ghost,
+            findings,
+            checked,
+            failures,
+            operations,
+            halted,
+            is_careful,
+            trail,
+        }
     }
 
     /// The second phase: quiescence, then recovery.
@@ -343,6 +368,16 @@ impl<'m, M: Checked> Run<'m, M> {
             add_failures(&mut self.failures, &self.findings, self.operations, phase);
         }
     }
+}
+
+/// Executes a step, under watch if its run has a trail.
+fn watched<M: Model, T>(
+    trail: Option<&Trail<M>>,
+    what: &'static str,
+    step: impl FnOnce() -> T,
+) -> T {
+    let _watch = trail.map(|trail| trail.begin(what));
+    step()
 }
 
 /// Adds the violations that `failures` lacks.

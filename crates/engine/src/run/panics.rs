@@ -58,8 +58,52 @@ pub(crate) fn panicked<M: Model>(
         model.operation_in_words(model.resolved(state, operation).as_ref().unwrap_or(operation))
     });
     let what = operation.map_or("the model".into(), |words| format!("the operation `{words}`"));
-    let words = format!("{what} panics: {why}. The state was {}", state_in_short(state));
+    let words = format!("{what}{BEFORE_PANIC}{why}{AFTER_PANIC}{}", state_in_short(state));
     Violation { property: NO_PANIC, evidence: Evidence::told(PANIC, words) }
+}
+
+/// The texts around a panic's own words in its evidence.
+const BEFORE_PANIC: &str = " panics: ";
+const AFTER_PANIC: &str = ". The state was ";
+
+/// Number of characters of a message that tell panics apart.
+const GIST_MAX: usize = 60;
+
+/// The parts of a panic's evidence that do not depend on the run.
+#[derive(Clone, Copy, Debug)]
+pub struct PanicWords<'e> {
+    /// The message of the panic.
+    pub message: &'e str,
+    /// The file and the line, if they are known.
+    pub place: Option<&'e str>,
+}
+
+impl<'e> PanicWords<'e> {
+    /// Takes the evidence of a violation of [`NO_PANIC`] apart.
+    pub fn of(evidence: &'e str) -> Option<Self> {
+        let why = evidence.split_once(BEFORE_PANIC)?.1.split_once(AFTER_PANIC)?.0;
+        let is_place = |it: &str| it.contains(['.', ':']) && it.ends_with(char::is_numeric);
+        Some(match why.rsplit_once(" at ").filter(|(_, place)| is_place(place)) {
+            Some((message, place)) => Self { message, place: Some(place) },
+            None => Self { message: why, place: None },
+        })
+    }
+
+    /// The place, or else the gist.
+    pub fn site(self) -> String {
+        self.place.map_or_else(|| self.gist(), str::to_owned)
+    }
+
+    /// The file and the beginning of the message, without numbers. It stays the same when lines move.
+    pub fn gist(self) -> String {
+        let file =
+            self.place.unwrap_or("").trim_end_matches(|it: char| it.is_numeric() || it == ':');
+        let words =
+            self.message.split(';').next().unwrap_or("").split(|it: char| !it.is_alphabetic());
+        let words = words.filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" ");
+        let file = file.trim_end_matches(", line ");
+        format!("{file} {}", words.chars().take(GIST_MAX).collect::<String>()).trim().to_owned()
+    }
 }
 
 /// A state for messages, cut off if it is long.

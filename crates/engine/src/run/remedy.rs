@@ -6,7 +6,7 @@
 
 use crate::model::{Checked, Rule, ablated};
 use crate::run::panics::needed_for;
-use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario};
+use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, watched};
 use highwater_base::panics::caught;
 use highwater_types::PropertyId;
 
@@ -114,11 +114,9 @@ impl<M: Checked> Case<'_, M> {
         let comes_later = || {
             let corrected = self.corrected.offering_like(&self.scenario.operations);
             let run = self.run_under(model, after).under(&corrected);
-            corrected.can_violate(
-                run.state(),
-                run.ghost(),
-                Some(self.property).filter(|&it| it != NO_PANIC),
-            )
+            let property = Some(self.property).filter(|&it| it != NO_PANIC);
+            let search = || corrected.can_violate(run.state(), run.ghost(), property);
+            watched(run.trail.as_deref(), "a search that continues ", search)
         };
         self.is_averted(model, after) && caught(comes_later) == Ok(false)
     }

@@ -65,14 +65,21 @@ impl<M: Checked> Finding<M> {
     /// # Errors
     /// If the folder cannot be created or written, or if the file would not have the same result when read again.
     pub fn save(&self, folder: &Path) -> std::io::Result<PathBuf> {
+        save_beside(folder, &self.file_stem(), ".json", self.replayable_json()?.as_bytes())
+    }
+
+    /// The content of its file.
+    ///
+    /// # Errors
+    /// If the file would not have the same result when read again.
+    #[doc(hidden)]
+    pub fn replayable_json(&self) -> std::io::Result<String> {
         let json = self.file.to_json();
-        let read = ScenarioFile::parse(&self.file.scenario.model, Path::new("it"), json.as_bytes());
-        match read {
-            Err(error) => return Err(Error::other(format!("{LOST}: {error}"))),
-            Ok(read) if read.judge() != Some(true) => return Err(Error::other(LOST)),
-            Ok(_) => {}
+        match ScenarioFile::parse(&self.file.scenario.model, Path::new("it"), json.as_bytes()) {
+            Err(error) => Err(Error::other(format!("{LOST}: {error}"))),
+            Ok(read) if read.judge() != Some(true) => Err(Error::other(LOST)),
+            Ok(_) => Ok(json),
         }
-        save_beside(folder, &self.file_stem(), ".json", json.as_bytes())
     }
 }
 

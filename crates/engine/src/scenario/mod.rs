@@ -77,6 +77,7 @@ pub use location::Location as Place;
 pub use read::{error_at, property_named};
 #[doc(hidden)]
 pub use write::parameters_json;
+pub(crate) use write::plain_json;
 
 use crate::model::{Checked, Operation, Words};
 use crate::run::{Failure, Scenario, run};
@@ -129,10 +130,22 @@ impl<M: Checked> ScenarioFile<M> {
     }
 
     /// Runs the scenario. Returns whether the result is the expected one (clean by default); `None` if the run is
-    /// inconclusive.
+    /// inconclusive, as when the file expects a clean run and all operations are refused.
     pub fn judge(&self) -> Option<bool> {
         let verdict = run(&self.scenario, self.usual());
-        self.expectation.unwrap_or(Expectation::Clean).judge(&verdict)
+        let is_met = self.expectation.unwrap_or(Expectation::Clean).judge(&verdict)?;
+        let is_vacuous =
+            is_met && self.expectation == Some(Expectation::Clean) && self.refuses_all();
+        (!is_vacuous).then_some(is_met)
+    }
+
+    /// Whether it has operations, and each is refused.
+    fn refuses_all(&self) -> bool {
+        let Scenario { model, start, operations } = &self.scenario;
+        let state = model.start(*start).filter(|_| !operations.is_empty());
+        state.is_some_and(|mut it| {
+            operations.iter().all(|one| model.apply(&mut it, one).is_refused())
+        })
     }
 
     /// Whether the cycle returns to its first state, three times in a row; `None` for a finite run.

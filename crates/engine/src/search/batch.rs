@@ -5,7 +5,7 @@ use crate::run::{Breach, Run, RunBuffers, Scenario, careful_if_it_panics, caught
 use crate::search::groups::Groups;
 use crate::search::unseen::Recorder;
 use crate::search::{Answered, Tally, trial};
-use highwater_base::stop;
+use crate::watch;
 use highwater_types::Selection;
 use serde::{Deserialize, Serialize};
 use std::borrow::Borrow;
@@ -160,7 +160,7 @@ impl Job {
     #[inline(never)]
     fn run_drawn<M: Checked>(&self, draw: &Draw<'_, M>, range: Range<u64>) -> Batch {
         let (mut runner, mut operations) = (Runner::new(self), Vec::new());
-        for sequence in range.take_while(|_| !stop::is_requested()) {
+        for sequence in watch::sequences(range) {
             match runner.check_drawn(sequence, draw(sequence, operations)) {
                 Some(buffer) => operations = buffer,
                 None => return runner.batch,
@@ -274,7 +274,10 @@ impl<M: Checked> Runner<M> {
         let verdict = run.leave(buffer);
         tally.count_sequence(&verdict, branches);
         recorder.end(&mut tally.seen);
-        groups.count(sequence, &verdict.failures);
+        if !verdict.failures.is_empty() {
+            groups.count(sequence, &verdict.failures);
+            watch::note_violations(sequence, &verdict.failures);
+        }
         *counted = 0;
     }
 

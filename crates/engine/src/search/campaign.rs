@@ -5,6 +5,7 @@ use crate::search::batch::{Batch, Job, Round, Unsound};
 use crate::search::distributed::all_rounds;
 use crate::search::groups::Groups;
 use crate::search::{Source, Tally};
+use crate::watch::{Progress, Sightings};
 use crate::workers::{Lost, Team, share_of};
 use highwater_base::parallel;
 use highwater_types::{PropertyId, Selection};
@@ -112,18 +113,47 @@ impl<S> Campaign<'_, S> {
     pub fn run<M: Checked>(
         &self,
         proceed: impl Fn() -> bool + Sync,
+        on_progress: impl FnMut(&Results),
+    ) -> Results
+    where
+        S: Source<M>,
+    {
+        self.run_with(None, proceed, on_progress)
+    }
+
+    /// As [`Campaign::run`], and adds its violations to `sightings` at once.
+    pub(crate) fn run_with<M: Checked>(
+        &self,
+        sightings: Option<&Sightings>,
+        proceed: impl Fn() -> bool + Sync,
         mut on_progress: impl FnMut(&Results),
     ) -> Results
     where
         S: Source<M>,
     {
         let mut results = self.empty_results::<M>();
-        while results.ended == Ended::Complete && results.range.end < self.range.end {
-            let round = self.round::<M>(self.next_round::<M>(results.range.end), &proceed);
-            self.take(round, &mut results);
-            on_progress(&results);
-        }
+        self.watched::<M, _>(sightings, |progress| {
+            while results.ended == Ended::Complete && results.range.end < self.range.end {
+                let range = self.next_round::<M>(results.range.end);
+                self.take(self.round::<M>(range, &proceed, progress), &mut results);
+                on_progress(&results);
+            }
+        });
         results
+    }
+
+    /// Runs rounds while another thread watches their progress.
+    fn watched<M: Checked, T>(
+        &self,
+        sightings: Option<&Sightings>,
+        rounds: impl FnOnce(&Progress) -> T,
+    ) -> T
+    where
+        S: Source<M>,
+    {
+        let job = Job { seed: self.seed, selection: self.selection, check_determinism: false };
+        let repeat = |sequence: u64| drop(self.source.run(&job, sequence..sequence + 1));
+        Progress::watch(self.seed, sightings, &repeat, rounds)
     }
 
     /// Searches as one of several workers. Each runs some rounds, then all exchange their results, so every worker has
@@ -151,7 +181,9 @@ impl<S> Campaign<'_, S> {
                 end = self.next_round::<M>(end).end;
             }
             let own = rounds[share_of(workers, rounds.len())].iter();
-            let own: Vec<_> = own.map(|round| self.round::<M>(round.clone(), &proceed)).collect();
+            let own: Vec<_> = self.watched::<M, _>(None, |progress| {
+                own.map(|round| self.round::<M>(round.clone(), &proceed, progress)).collect()
+            });
             for round in all_rounds::<M>(workers, &own, properties)? {
                 // Rounds after the end of the search are ignored.
                 if results.ended == Ended::Complete {
@@ -182,7 +214,12 @@ impl<S> Campaign<'_, S> {
     }
 
     /// Runs the sequences of a round, and merges them in order, up to the first that was not run.
-    fn round<M: Checked>(&self, range: Range<u64>, proceed: &(impl Fn() -> bool + Sync)) -> Round
+    fn round<M: Checked>(
+        &self,
+        range: Range<u64>,
+        proceed: &(impl Fn() -> bool + Sync),
+        progress: &Progress,
+    ) -> Round
     where
         S: Source<M>,
     {
@@ -190,7 +227,7 @@ impl<S> Campaign<'_, S> {
         let mut start = range.start;
         while start < range.end {
             let end = range.end.min(self.source.generation_end(start));
-            self.add_generation::<M>(start..end, proceed, &mut round);
+            self.add_generation::<M>(start..end, proceed, progress, &mut round);
             start = range.start + round.batch.tally.sequences;
             if start < end || round.batch.unsound.is_some() {
                 break;
@@ -204,6 +241,7 @@ impl<S> Campaign<'_, S> {
         &self,
         range: Range<u64>,
         proceed: &(impl Fn() -> bool + Sync),
+        progress: &Progress,
         round: &mut Round,
     ) where
         S: Source<M>,
@@ -222,8 +260,8 @@ impl<S> Campaign<'_, S> {
         parallel::map(starts.len(), |_| {
             let number = next.fetch_add(1, Relaxed);
             if number < last.load(Relaxed) && proceed() {
-                let batch =
-                    batches[number].get_or_init(|| source.run(&job, batch_of(starts[number])));
+                let run = || source.run(&job, batch_of(starts[number]));
+                let batch = batches[number].get_or_init(|| progress.batch(starts[number], run));
                 if source.is_slow() && batch.groups.len() >= self.stop.kinds() {
                     last.fetch_min(number, Relaxed);
                 }

@@ -4,8 +4,8 @@ use crate::model::{Checked, Model};
 use crate::run::{Scenario, caught};
 use crate::search::batch::{Runner, drawn};
 use crate::search::{Batch, Job, Source};
+use crate::watch;
 use highwater_base::dice::Dice;
-use highwater_base::stop;
 use highwater_types::Selection;
 use std::borrow::Cow;
 use std::ops::Range;
@@ -102,7 +102,7 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
         let is_real = !any.facts().identity_is_complete;
         let mut runner = Runner::new(&Job { check_determinism: true, ..*job });
         runner.batch.tally.counted.resize(any.run_facts().counted.len().max(M::counted().len()), 0);
-        for sequence in range.take_while(|_| !stop::is_requested()) {
+        for sequence in watch::sequences(range) {
             let ancestor = self.0.ancestor(job.seed, sequence);
             runner.recorder.is_dependent = ancestor.is_some();
             runner.skips_later_phases = self.0.skips_later_phases(sequence, job.selection);

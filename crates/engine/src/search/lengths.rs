@@ -7,6 +7,7 @@
 use crate::model::{Checked, Model};
 use crate::run::Scenario;
 use crate::search::{Batch, Job, SequenceOptions, Sequences, Source};
+use crate::watch::Progress;
 use highwater_base::parallel;
 use std::collections::HashMap;
 use std::ops::{Range, RangeInclusive};
@@ -57,7 +58,10 @@ fn steps_needed<M: Checked>(
     let (mut earliest, mut needed) = (HashMap::new(), 0);
     for (length, runs) in TRIALS {
         let source = source(length..=length);
-        for states in parallel::map(runs, |run| source.trial(run as u64)) {
+        let trials = Progress::watch(u64::MAX, None, &|run| drop(source.trial(run)), |progress| {
+            parallel::map(runs, |run| progress.batch(run as u64, || source.trial(run as u64)))
+        });
+        for states in trials {
             for (state, step) in states.into_iter().zip(0..=length) {
                 earliest
                     .entry(state)

@@ -6,8 +6,8 @@ use crate::search::batch::{Runner, drawn};
 use crate::search::operation_index::OperationIndex;
 use crate::search::priorities::Priorities;
 use crate::search::{Batch, Job, SequenceOptions, Source};
+use crate::watch::{self, Trail};
 use highwater_base::dice::Dice;
-use highwater_base::stop;
 use std::mem;
 use std::ops::{Range, RangeInclusive};
 use std::sync::{Mutex, PoisonError};
@@ -91,6 +91,7 @@ struct Walker<'w, M: Model> {
     has_refused: bool,
     /// The index of the offered operation that was tried last.
     tried: usize,
+    trail: Option<Trail<M>>,
 }
 
 impl<'w, M: Model> Walker<'w, M> {
@@ -108,7 +109,7 @@ impl<'w, M: Model> Walker<'w, M> {
             Choice::ByPriority => buffers.priorities.draw(length, &mut dice),
         }
         let (steps, is_in_step, has_refused) = (0..length, false, false);
-        Self { walk, buffers, dice, start, steps, is_in_step, has_refused, tried: 0 }
+        Self { walk, buffers, dice, start, steps, is_in_step, has_refused, tried: 0, trail: None }
     }
 
     /// Begins the next step, unless the last one has not ended. `None` at the end of the walk.
@@ -129,13 +130,16 @@ impl<'w, M: Model> Walker<'w, M> {
     /// Applies the next operation of the walk: an enabled one, or the first that is refused. `None` if no enabled
     /// operation has a weight.
     fn take(&mut self, state: &mut M::State) -> Option<(M::Operation, Outcome<M::Answer>)> {
-        let Self { walk: Walk { model, .. }, dice, has_refused, tried, .. } = self;
+        let Self { walk: Walk { model, .. }, dice, has_refused, tried, trail, .. } = self;
         let Buffers { offered, priorities, .. } = self.buffers;
         let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
         let (offered, skips_refusals) = (offered.as_slice(), *has_refused);
         let outcome = priorities.find(dice, |place| {
             *tried = place;
-            let outcome = model.apply(state, &offered[place]);
+            let outcome = match trail {
+                None => model.apply(state, &offered[place]),
+                Some(trail) => apply_with_trail(model, state, &offered[place], trail),
+            };
             if let (true, Some(before)) = (outcome.is_refused(), &before) {
                 state.clone_from(before);
             }
@@ -149,6 +153,23 @@ impl<'w, M: Model> Walker<'w, M> {
         }
         Some((offered[*tried].clone(), outcome))
     }
+}
+
+/// Applies an operation under watch. A refused one leaves no trace in the trail.
+#[cold]
+fn apply_with_trail<M: Model>(
+    model: &M,
+    state: &mut M::State,
+    operation: &M::Operation,
+    trail: &mut Trail<M>,
+) -> Outcome<M::Answer> {
+    let mut longer = trail.clone();
+    longer.push(operation);
+    let outcome = longer.watch(|| model.apply(state, operation));
+    if !outcome.is_refused() {
+        *trail = longer;
+    }
+    outcome
 }
 
 /// Whether two lists are equal. Branches once per 32 operations instead of at each, which is faster.
@@ -222,12 +243,12 @@ impl<M: Model> Source<M> for Walk<M> {
         M: Checked,
     {
         let is_careful = job.check_determinism || job.selection.contains(NO_PANIC);
-        if is_careful || M::CHECKS_AFTERWARDS.is_none() {
+        if is_careful || M::CHECKS_AFTERWARDS.is_none() || watch::is_trailed() {
             return job.run(&Walks { walk: self, buffers: Mutex::default() }, range);
         }
         // Each operation is applied once: the walk is checked while it is drawn.
         let (mut runner, mut buffers) = (Runner::new(job), None);
-        for sequence in range.take_while(|_| !stop::is_requested()) {
+        for sequence in watch::sequences(range) {
             let walked = caught(|| {
                 let buffers = buffers.get_or_insert_with(|| Buffers::new(&self.model));
                 let mut walker = Walker::new(self, job.seed, sequence, buffers);
@@ -260,6 +281,7 @@ impl<M: Model> Walk<M> {
         is_careful: bool,
     ) -> Scenario<M> {
         let mut walker = Walker::new(self, seed, index, buffers);
+        walker.trail = watch::is_trailed().then(|| Trail::new(&self.model, walker.start));
         let mut state = walker.buffers.initial[walker.start].clone();
         operations.clear();
         let mut next = || {

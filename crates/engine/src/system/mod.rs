@@ -50,7 +50,6 @@ mod history;
 mod model;
 #[doc(hidden)]
 pub mod randomness;
-mod watchdog;
 
 /// Makes `HashMap`, `HashSet` and `rand` deterministic in real code. Write it once, beside `main` or the tests:
 ///
@@ -66,14 +65,14 @@ mod watchdog;
 /// x86-64 and ARM64.
 #[doc(inline)]
 pub use crate::seed_randomness;
+#[doc(hidden)]
+pub use crate::watch::{Trail, abandon_step, save_unfinished_in, step_limit};
 pub(crate) use history::causes;
 #[doc(hidden)]
 pub use history::{History, USUAL_CAUSES, nondeterminism};
 #[doc(hidden)]
 pub use model::seed_parameter;
 pub use model::{Observed, Real};
-#[doc(hidden)]
-pub use watchdog::{Trail, abandon_step, save_unfinished_in, step_limit};
 
 use crate::machine::Declared;
 use crate::model::{Kind, Operation};

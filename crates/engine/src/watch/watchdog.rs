@@ -1,70 +1,47 @@
-//! Reports a step of real code that does not end. A thread cannot be stopped, so this ends the process.
+//! A thread that knows the step of every other thread, and reports one that takes too long.
 
-use crate::model::Checked;
-use crate::run::Scenario;
-use crate::scenario::ScenarioFile;
-use crate::symmetry::digest;
-use crate::system::History;
-use highwater_base::files::replace;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
+use super::ending::{self, Unfinished};
+use super::locked;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, Once, Weak};
 use std::time::Duration;
 
 /// The environment variable with the seconds that a step may take.
 const LIMIT_VARIABLE: &str = "HIGHWATER_STEP_SECONDS";
 const SECONDS: u64 = 60;
 
-/// The exit code of an incomplete check: the step may only be slow.
-const UNDECIDED: i32 = 3;
-
-/// The operations of a run so far, for the report.
-#[derive(Debug)]
-pub struct Trail<M: Checked> {
-    model: Arc<M>,
-    start: usize,
-    operations: History<M::Operation, ()>,
+/// Describes a step.
+pub(super) trait Report: Send {
+    /// The step in words, and the scenario file that leads to it, if that is known.
+    fn place_and_run(&self) -> (String, Option<String>);
 }
 
-impl<M: Checked> Clone for Trail<M> {
-    fn clone(&self) -> Self {
-        Self {
-            model: Arc::clone(&self.model),
-            start: self.start,
-            operations: self.operations.clone(),
-        }
-    }
+/// What a thread shows to others.
+#[derive(Default)]
+pub(super) struct Slot {
+    step: Mutex<Option<Step>>,
+    /// Grows with each watched step and each sequence.
+    pub(super) beats: AtomicU64,
+    /// The last sequence that it has begun.
+    pub(super) sequence: AtomicU64,
+    /// Whether it is in a search whose violations are findings.
+    pub(super) is_sighting: AtomicBool,
+    pub(super) is_rescuer: AtomicBool,
+    is_abandoned: AtomicBool,
 }
 
-trait Report: Send {
-    fn report(&self, why: &str) -> String;
+struct Step {
+    report: Box<dyn Report>,
+    /// For how long it was seen.
+    seconds: u64,
+    /// Whether a step within it takes its place for good. The time between steps then counts for the earlier one.
+    is_placeholder: bool,
 }
 
-impl<M: Checked> Report for Trail<M> {
-    fn report(&self, why: &str) -> String {
-        let mut operations: Vec<_> = self.operations.inputs().cloned().collect();
-        operations.reverse();
-        let words = |last| {
-            format!("operation {}, `{}`,", operations.len(), self.model.operation_in_words(last))
-        };
-        let step = operations.last().map_or("the start".into(), words);
-        let scenario = Scenario { model: M::clone(&self.model), start: self.start, operations };
-        let json = ScenarioFile::new(scenario).to_json();
-        let file = FOLDER
-            .get()
-            .map(|folder| folder.join(format!("unfinished-{:08x}.json", digest(&json) as u32)));
-        let run = match file.filter(|file| replace(file, json.as_bytes()).is_ok()) {
-            Some(file) => format!("The run is saved as {}\n", file.display()),
-            None => format!("The run, as a scenario file:\n{json}"),
-        };
-        format!("undecided: {step} of {} {why}. {run}", self.model.title())
-    }
-}
+static SLOTS: Mutex<Vec<Weak<Slot>>> = Mutex::new(Vec::new());
 
-static FOLDER: OnceLock<PathBuf> = OnceLock::new();
-
-/// Sets the folder for a run whose step does not end. Without one, the run is printed.
-pub fn save_unfinished_in(folder: &Path) {
-    let _ = FOLDER.set(folder.to_owned());
+thread_local! {
+    pub(super) static SLOT: Arc<Slot> = new_slot();
 }
 
 /// The seconds that a step may take, and the words for one that takes longer.
@@ -81,62 +58,82 @@ pub fn step_limit() -> (u64, String) {
 
 /// Reports that this thread's step cannot be finished, and ends the process. Returns if the step is not under watch.
 pub fn abandon_step(why: &str) {
-    SLOT.with(|slot| locked(slot).as_ref().map(|(run, _)| end(&**run, why)));
+    SLOT.with(|slot| {
+        slot.abandon(&mut locked(&slot.step), why);
+        slot.stay_if_abandoned();
+    });
 }
 
-fn end(run: &dyn Report, why: &str) -> ! {
-    // Not `eprintln!`: a test would capture that, and never show it. The lock keeps other threads from reporting too.
-    let mut errors = std::io::stderr().lock();
-    let _ = std::io::Write::write_all(&mut errors, run.report(why).as_bytes());
-    std::process::exit(UNDECIDED)
-}
-
-/// The step that a thread is in, and for how many seconds it was seen there.
-type Slot = Mutex<Option<(Box<dyn Report>, u64)>>;
-
-static SLOTS: Mutex<Vec<Weak<Slot>>> = Mutex::new(Vec::new());
-
-thread_local! {
-    static SLOT: Arc<Slot> = new_slot();
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-impl<M: Checked> Trail<M> {
-    /// A run before its first operation.
-    pub fn new(model: &M, start: usize) -> Self {
-        Self { model: Arc::new(model.clone()), start, operations: History::default() }
+impl Slot {
+    /// Only the slot's own thread calls this.
+    #[inline]
+    pub(super) fn beat(&self) {
+        self.beats.store(self.beats.load(Relaxed).wrapping_add(1), Relaxed);
     }
 
-    /// Adds an operation.
-    pub fn push(&mut self, operation: &M::Operation) {
-        self.operations.record(operation.clone(), ());
+    pub(super) fn is_in_step(&self) -> bool {
+        locked(&self.step).is_some() || self.is_abandoned.load(Relaxed)
     }
 
-    /// Executes the last operation, or the start, under watch.
-    pub fn watch<T>(&self, step: impl FnOnce() -> T) -> T {
-        /// Ends the watch after a panic too.
-        struct Watch;
-        impl Drop for Watch {
-            fn drop(&mut self) {
-                SLOT.with(|slot| locked(slot).take());
-            }
+    fn abandon(&self, step: &mut Option<Step>, why: &str) {
+        if let Some(Step { report, .. }) = step.take() {
+            self.is_abandoned.store(true, Relaxed);
+            let sequence = self.is_sighting.load(Relaxed).then(|| self.sequence.load(Relaxed));
+            let unfinished = || Unfinished::new(report.place_and_run(), why, sequence);
+            ending::end(&unfinished, self.is_rescuer.load(Relaxed));
         }
+    }
 
-        SLOT.with(|slot| *locked(slot) = Some((Box::new(self.clone()), 0)));
-        let _watch = Watch;
-        step()
+    /// Another thread concludes the command, so this one must not go on with it.
+    fn stay_if_abandoned(&self) {
+        while self.is_abandoned.load(Relaxed) {
+            std::thread::park();
+        }
+    }
+}
+
+/// Ends the watch of a step, also after a panic. Holds the step within which it is.
+pub(crate) struct Watch {
+    outer: Option<Step>,
+}
+
+/// Watches a step of this thread, until the result is dropped.
+pub(super) fn begin(report: Box<dyn Report>, is_placeholder: bool) -> Watch {
+    static STARTED: Once = Once::new();
+    // Without the thread, steps only go unwatched.
+    STARTED.call_once(|| _ = std::thread::Builder::new().name("watchdog".into()).spawn(watch_all));
+    SLOT.with(|slot| {
+        slot.beat();
+        Watch { outer: locked(&slot.step).replace(Step { report, seconds: 0, is_placeholder }) }
+    })
+}
+
+/// Starts the time of this thread's step anew.
+pub(super) fn renew() {
+    SLOT.with(|slot| locked(&slot.step).iter_mut().for_each(|step| step.seconds = 0));
+}
+
+impl Drop for Watch {
+    fn drop(&mut self) {
+        SLOT.with(|slot| {
+            let mut step = locked(&slot.step);
+            let next = match (self.outer.take(), step.take()) {
+                (Some(Step { is_placeholder: true, .. }), Some(own)) => {
+                    Some(Step { is_placeholder: true, ..own })
+                }
+                (outer, _) => outer,
+            };
+            *step = next.map(|next| Step { seconds: 0, ..next });
+            drop(step);
+            slot.stay_if_abandoned();
+        });
     }
 }
 
 fn new_slot() -> Arc<Slot> {
-    static STARTED: Once = Once::new();
-    // Without the thread, steps only go unwatched.
-    STARTED.call_once(|| _ = std::thread::Builder::new().name("watchdog".into()).spawn(watch_all));
-    let slot = Arc::default();
-    locked(&SLOTS).push(Arc::downgrade(&slot));
+    let (slot, mut slots) = (Arc::default(), locked(&SLOTS));
+    slots.retain(|slot| slot.strong_count() > 0);
+    slots.push(Arc::downgrade(&slot));
     slot
 }
 
@@ -145,14 +142,15 @@ fn watch_all() {
     let (limit, why) = step_limit();
     loop {
         std::thread::sleep(Duration::from_secs(1));
-        let mut slots = locked(&SLOTS);
-        slots.retain(|slot| slot.strong_count() > 0);
-        for slot in slots.iter().filter_map(Weak::upgrade) {
-            if let Some((run, seconds)) = &mut *locked(&slot) {
-                *seconds += 1;
-                if *seconds > limit {
-                    end(&**run, &why);
-                }
+        let slots: Vec<_> = locked(&SLOTS).iter().filter_map(Weak::upgrade).collect();
+        for slot in slots {
+            let mut step = locked(&slot.step);
+            let is_late = step.as_mut().is_some_and(|step| {
+                step.seconds += 1;
+                step.seconds > limit
+            });
+            if is_late {
+                slot.abandon(&mut step, &why);
             }
         }
     }

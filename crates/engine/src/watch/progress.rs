@@ -1,0 +1,175 @@
+//! Watches the sequences of a search from another thread. They only note their number.
+
+use super::locked;
+use super::sightings::Sightings;
+use super::trail::set_trailed;
+use super::watchdog::{self, Report, SLOT, Slot, abandon_step, step_limit};
+use crate::run::Failure;
+use highwater_base::stop;
+use std::cell::RefCell;
+use std::ops::Range;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+/// Minimum number of seconds for which a sequence must outlast its repetition, to count as blocked.
+const PATIENCE_SECONDS_MIN: u64 = 30;
+
+thread_local! {
+    static SIGHTINGS: RefCell<Option<Sightings>> = const { RefCell::new(None) };
+}
+
+/// The sequences of `range`, until the process is asked to stop.
+#[inline]
+pub(crate) fn sequences(range: Range<u64>) -> impl Iterator<Item = u64> {
+    range.take_while(|_| !stop::is_requested()).inspect(|&sequence| begin(sequence))
+}
+
+fn begin(sequence: u64) {
+    SLOT.with(|slot| {
+        slot.sequence.store(sequence, Relaxed);
+        slot.beat();
+    });
+}
+
+/// Shows the violations of a sequence to other threads, before its batch has ended.
+#[cold]
+pub(crate) fn note_violations(sequence: u64, failures: &[Failure]) {
+    SIGHTINGS.with_borrow(|all| all.iter().for_each(|all| all.add(sequence, failures)));
+}
+
+/// The threads of a search.
+pub(crate) struct Progress {
+    sightings: Option<Sightings>,
+    running: Mutex<Vec<Running>>,
+}
+
+/// A thread in a batch.
+struct Running {
+    slot: Arc<Slot>,
+    /// Its beats at the last look, and the number of looks since they have changed.
+    beats: u64,
+    seconds: u64,
+}
+
+/// A sequence and its seed, before its run has begun.
+struct Drawing(u64, u64);
+
+impl Report for Drawing {
+    fn place_and_run(&self) -> (String, Option<String>) {
+        (format!("drawing sequence {} of seed {}", self.0, self.1), None)
+    }
+}
+
+impl Progress {
+    /// Returns the result of `search`. `repeat` runs one of its sequences again.
+    pub(crate) fn watch<T>(
+        seed: u64,
+        sightings: Option<&Sightings>,
+        repeat: &(dyn Fn(u64) + Sync),
+        search: impl FnOnce(&Self) -> T,
+    ) -> T {
+        let (mut search, mut result) = (Some(search), None);
+        Self { sightings: sightings.cloned(), running: Mutex::default() }.beside(
+            seed,
+            repeat,
+            &mut |it| result = search.take().map(|search| search(it)),
+        );
+        result.expect("the search was run")
+    }
+
+    /// Not generic, so that it is compiled once.
+    fn beside(&self, seed: u64, repeat: &(dyn Fn(u64) + Sync), search: &mut dyn FnMut(&Self)) {
+        let (is_running, end) = channel::<()>();
+        let watch = move || {
+            let goes_on =
+                || end.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout);
+            while goes_on() {
+                if let Some((slot, beats)) = self.stalled() {
+                    self.examine(seed, (&slot, beats), repeat, &goes_on);
+                }
+            }
+        };
+        std::thread::scope(|scope| {
+            let _is_running = is_running;
+            // Without the thread, sequences only go unwatched.
+            let _ = std::thread::Builder::new().name("progress".into()).spawn_scoped(scope, watch);
+            search(self);
+        });
+    }
+
+    /// Runs a batch that begins with sequence `first`, on this thread and without trails.
+    pub(crate) fn batch<T>(&self, first: u64, run: impl FnOnce() -> T) -> T {
+        let _batch = Batch::begin(self, first);
+        run()
+    }
+
+    /// Looks at all threads, and returns one that has stood still for a quarter of the limit, with its beats.
+    fn stalled(&self) -> Option<(Arc<Slot>, u64)> {
+        let (mut running, suspicious) = (locked(&self.running), step_limit().0 / 4 + 1);
+        for Running { slot, beats, seconds } in &mut *running {
+            let before = std::mem::replace(beats, slot.beats.load(Relaxed));
+            *seconds = if before == *beats && !slot.is_in_step() { *seconds + 1 } else { 0 };
+        }
+        let stalled = running.iter().find(|it| it.seconds >= suspicious)?;
+        Some((Arc::clone(&stalled.slot), stalled.beats))
+    }
+
+    /// Repeats the sequence of a thread with a trail. If a step of it does not end, the watchdog reports that.
+    fn examine(
+        &self,
+        seed: u64,
+        (stalled, beats): (&Slot, u64),
+        repeat: &dyn Fn(u64),
+        goes_on: &dyn Fn() -> bool,
+    ) {
+        let sequence = stalled.sequence.load(Relaxed);
+        set_trailed(Some(true));
+        SLOT.with(|slot| slot.is_sighting.store(self.sightings.is_some(), Relaxed));
+        begin(sequence);
+        let _watch = watchdog::begin(Box::new(Drawing(sequence, seed)), true);
+        repeat(sequence);
+        // It was only slow, unless it waits for something that the repetition did not.
+        let patience = step_limit().0.max(PATIENCE_SECONDS_MIN);
+        let stands_still = |_| {
+            watchdog::renew();
+            goes_on() && stalled.beats.load(Relaxed) == beats
+        };
+        if (0..patience).all(stands_still) {
+            abandon_step(&format!(
+                "is the last of a run that has not ended in {patience} s, although its repetition has: a step waits \
+                 for something outside of the model"
+            ));
+        }
+    }
+}
+
+/// Restores a thread after its batch, also after a panic.
+struct Batch<'p> {
+    progress: &'p Progress,
+    was_trailed: Option<bool>,
+}
+
+impl<'p> Batch<'p> {
+    fn begin(progress: &'p Progress, first: u64) -> Self {
+        begin(first);
+        let slot = SLOT.with(Arc::clone);
+        slot.is_sighting.store(progress.sightings.is_some(), Relaxed);
+        locked(&progress.running).push(Running { slot, beats: 0, seconds: 0 });
+        SIGHTINGS.set(progress.sightings.clone());
+        Self { progress, was_trailed: set_trailed(Some(false)) }
+    }
+}
+
+impl Drop for Batch<'_> {
+    fn drop(&mut self) {
+        set_trailed(self.was_trailed);
+        SIGHTINGS.set(None);
+        SLOT.with(|slot| {
+            slot.beat();
+            slot.is_sighting.store(false, Relaxed);
+            locked(&self.progress.running).retain(|it| !Arc::ptr_eq(&it.slot, slot));
+        });
+    }
+}

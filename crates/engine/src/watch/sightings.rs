@@ -1,0 +1,118 @@
+//! The violations that a search has seen, as soon as a run has ended. Its results have them only after a round.
+
+use super::locked;
+use crate::model::Checked;
+use crate::run::panics::PanicWords;
+use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics};
+use crate::search::shrink::{ByRunning, Judge, Target};
+use crate::search::{Campaign, Results, Source};
+use highwater_types::{Numbered, PropertyId, Selection};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+/// Maximum number of panics that are told apart. Without a place, each may have another message.
+const PANICS_MAX: usize = 32;
+
+/// A way in which runs fail. As a judge, it keeps shrinking from turning one bug into another.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Symptom {
+    /// Whether the run has violated something else before.
+    pub is_later: bool,
+    /// The violated property.
+    pub property: PropertyId,
+    /// The kind of the violation.
+    pub kind: &'static str,
+    /// For a panic, [where it is](PanicWords::site).
+    pub site: Option<String>,
+}
+
+impl Symptom {
+    /// The symptom of `failure`, in a run that begins to fail with `first`.
+    pub fn of(failure: &Failure, first: &Failure) -> Self {
+        let evidence = &failure.violation.evidence;
+        let site = || Some(PanicWords::of(&evidence.in_words(&Numbered))?.site());
+        Self {
+            is_later: (failure.phase, failure.operation) != (first.phase, first.operation),
+            property: failure.property(),
+            kind: evidence.kind(),
+            site: (failure.property() == NO_PANIC).then(site).flatten(),
+        }
+    }
+}
+
+impl<M: Checked> Judge<M> for &Symptom {
+    fn failure(&self, scenario: &Scenario<M>, target: &Target) -> Option<Failure> {
+        let failure = ByRunning.failure(scenario, target)?;
+        let is_first = || {
+            let before = failure.operation.checked_sub((failure.phase == Phase::Operations).into());
+            let usual = scenario.model.usual();
+            before.is_none_or(|before| failures_of_operations(scenario, before, usual).is_empty())
+        };
+        let is_same = Symptom::of(&failure, &failure).site == self.site;
+        (is_same && (self.is_later || is_first())).then_some(failure)
+    }
+}
+
+/// The violations in this number of first operations, without the later phases.
+pub(super) fn failures_of_operations<M: Checked>(
+    scenario: &Scenario<M>,
+    operations: usize,
+    selection: Selection,
+) -> Vec<Failure> {
+    careful_if_it_panics(|is_careful| {
+        let mut run = Run::of(scenario, selection);
+        run.watch_for_panics(is_careful);
+        for operation in &scenario.operations[..operations] {
+            if !run.is_halted() {
+                run.apply(operation);
+            }
+        }
+        run.verdict().failures
+    })
+}
+
+/// A violation in a sequence.
+#[derive(Clone, Debug)]
+pub struct Sighting {
+    /// The number of the sequence.
+    pub sequence: u64,
+    /// The violation.
+    pub failure: Failure,
+}
+
+/// For each symptom, the sequence that shows it soonest. Clones share them.
+#[derive(Clone, Default, Debug)]
+pub struct Sightings(Arc<Mutex<BTreeMap<Symptom, Sighting>>>);
+
+impl Sightings {
+    /// As [`Campaign::run`], and collects its violations.
+    pub fn run<M: Checked, S: Source<M>>(
+        &self,
+        campaign: &Campaign<'_, S>,
+        proceed: impl Fn() -> bool + Sync,
+        on_progress: impl FnMut(&Results),
+    ) -> Results {
+        campaign.run_with(Some(self), proceed, on_progress)
+    }
+
+    pub(super) fn add(&self, sequence: u64, failures: &[Failure]) {
+        let mut all = locked(&self.0);
+        for failure in failures {
+            let symptom = Symptom::of(failure, &failures[0]);
+            let is_better = match all.get(&symptom) {
+                Some(it) => (failure.operation, sequence) < (it.failure.operation, it.sequence),
+                None if symptom.site.is_none() => true,
+                None => all.keys().filter(|it| it.site.is_some()).count() < PANICS_MAX,
+            };
+            if is_better {
+                all.insert(symptom, Sighting { sequence, failure: failure.clone() });
+            }
+        }
+    }
+
+    /// The sightings of the symptoms that meet a condition, first violations before later ones.
+    pub fn filtered(&self, condition: &dyn Fn(&Symptom) -> bool) -> Vec<(Symptom, Sighting)> {
+        let all = locked(&self.0);
+        all.iter().filter(|(it, _)| condition(it)).map(|(a, b)| (a.clone(), b.clone())).collect()
+    }
+}
