@@ -173,6 +173,18 @@ fn the_headline_fits_the_command_and_files_are_kept() {
 }
 
 #[test]
+fn a_killed_night_still_names_its_artifact() {
+    let job = tempfile::tempdir().unwrap();
+    fs::create_dir(job.path().join("bin")).unwrap();
+    let program = job.path().join("bin/highwater");
+    fs::write(&program, "#!/bin/sh\ncp \"$GITHUB_OUTPUT\" outputs-while-running\n").unwrap();
+    fs::set_permissions(program, fs::Permissions::from_mode(0o755)).unwrap();
+    run_in(&job, "nightly --out out", false);
+    let outputs = fs::read_to_string(job.path().join("repository/outputs-while-running")).unwrap();
+    assert!(artifact(&outputs).ends_with("repository/out"), "{outputs}");
+}
+
+#[test]
 fn the_workflow_of_the_guide_runs_a_users_program() {
     let guide = include_str!("../../docs/reference/testing.md");
     let input = |name| guide.lines().find_map(|line| line.trim().strip_prefix(name)).unwrap();

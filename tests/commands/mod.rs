@@ -14,6 +14,8 @@ mod help;
 mod interrupt;
 mod nightly;
 mod nightly_causes;
+mod nightly_interrupted;
+mod nightly_issues;
 mod nightly_of_users;
 mod other_rules;
 mod scenario_errors;

@@ -69,7 +69,7 @@ impl Folder {
         command
     }
 
-    /// Runs `nightly` with the first time budget in which each search runs 500 sequences and the result is complete.
+    /// Runs `nightly` with the first time budget in which the usual search runs 2,500 sequences and the result is complete.
     fn complete_nightly(&self, out: &str, seed: &str, arguments: &[&str]) -> Assert {
         let totals = self.path("fuzz/corpus/searched-isr-hardened.json");
         let earlier = std::fs::read(&totals).ok();
@@ -77,9 +77,9 @@ impl Folder {
             let mut nightly = self.highwater(&["nightly", "--out", out, "--for", budget]);
             let run = nightly.args(["--seed", seed]).args(arguments).assert();
             let result = self.result_in(out);
-            let searches = result.stages.iter().filter(|stage| stage.name.starts_with("search "));
+            let searches = result.stages.iter().filter(|stage| stage.name == "search");
             let sequences = searches.map(|stage| stage.did.split(' ').next()?.parse::<u64>().ok());
-            if sequences.min().flatten() >= Some(500)
+            if sequences.min().flatten() >= Some(2500)
                 && result.verdict != NightlyVerdict::Incomplete
             {
                 return run;
@@ -132,8 +132,9 @@ const NOTHING_FOUND: &str = "echo '#2 DONE cov: 77 ft: 99 corp: 3/9b' >&2\n\
 #[test]
 fn a_clean_night_reports_its_stages() {
     let place = Folder::new();
-    place.script("cargo", NOTHING_FOUND);
-    let out = place.complete_nightly("out", "1", &[]).code(0).stderr("");
+    place.script("cargo", &format!("[ \"$1\" = fuzz ] || exit 1\n{NOTHING_FOUND}"));
+    let out = place.complete_nightly("out", "1", &[]).code(0);
+    assert_eq!(out.errors(), "highwater: seed 1; the result so far is in out/summary.md\n");
     let printed = out.text();
     assert!(printed.starts_with("clean: hardened, seed 1, no findings\n"), "{printed}");
     assert!(printed.contains("unlike `search`, which has --variant published\n"), "{printed}");
@@ -147,6 +148,7 @@ fn a_clean_night_reports_its_stages() {
         &format!("replayed {scenarios} scenario"),
         "ran 5 inputs",
         "24 of 24 rules caught",
+        "| search | ran | ",
         "| search power-loss | ran | ",
         "| fuzz isr_ops | ran | 1234 executions",
         "77 edges covered, nothing found",
@@ -158,6 +160,10 @@ fn a_clean_night_reports_its_stages() {
     let result = place.result();
     assert_eq!(result.verdict, NightlyVerdict::Clean);
     assert!(result.findings.is_empty() && result.not_covered().is_empty());
+    let page = std::fs::read_to_string(place.path("out/index.html")).unwrap();
+    assert!(
+        page.contains("clean: hardened, seed 1, no findings") && page.contains("24 of 24 rules")
+    );
 }
 
 #[test]
@@ -356,15 +362,48 @@ fn bad_input_is_refused_before_anything_runs() {
             &format!("{option}: no: "),
         );
     }
-    std::fs::write(place.path("corpus/isr_ops/0"), [9; 40]).unwrap();
-    refused(&["nightly", "--out", "out", "--for", "1s"], "isr_ops/0: its version is 9");
-    std::fs::write(place.path("corpus/regressions/0.json"), "{}").unwrap();
-    refused(
-        &["nightly", "--out", "out", "--for", "1s"],
-        "regressions/0.json: line 1, column 1: missing field \"format\"",
-    );
     std::fs::write(place.path("summary.json"), "{}").unwrap();
     refused(&["report", "nightly", "summary.json"], "summary.json: line 1, column 2");
+}
+
+#[test]
+fn a_damaged_file_cancels_nothing_else() {
+    let place = Folder::new();
+    for folder in ["corpus/isr_ops", "corpus/regressions"] {
+        std::fs::write(place.path(folder).join(".gitkeep"), "").unwrap();
+    }
+    place.complete_nightly("out", "1", &["--no-fuzz", "--shard", "2/2"]).code(0);
+    std::fs::create_dir(place.path("tests")).unwrap();
+    for file in ["corpus/isr_ops/0", "corpus/regressions/0.json", "tests/0.json"] {
+        std::fs::write(place.path(file), "{}").unwrap();
+    }
+    std::fs::write(place.path("corpus/isr_ops/0"), [9; 40]).unwrap();
+    std::fs::write(place.path("corpus/isr_ops/1"), violating()).unwrap();
+    let arguments = ["--no-fuzz", "--shard", "2/2", "--regression", "tests"];
+    place.nightly(&arguments).assert().code(3);
+    for part in [
+        "ran 6 inputs; corpus/isr_ops/0: its version is 9",
+        "regressions/0.json: line 1, column 1",
+        "tests/0.json: line 1",
+    ] {
+        assert!(place.markdown().contains(part), "{part} is not in\n{}", place.markdown());
+    }
+    place.nightly(&arguments).args(["--without", "fence-waiting-writes"]).assert().code(1);
+}
+
+#[test]
+fn a_stopped_night_ends_its_fuzzer() {
+    let place = Folder::new();
+    place.script(
+        "cargo",
+        r#"case "$*" in *" build "*) exit 0;; esac; kill -TERM $PPID; exec sleep 9000"#,
+    );
+    place.nightly(&["--shard", "2/2", "--threads", "1"]).assert().code(130);
+    assert!(
+        place.markdown().contains("| fuzz isr_ops | **interrupted** |"),
+        "{}",
+        place.markdown()
+    );
 }
 
 #[test]
@@ -466,7 +505,7 @@ fn each_new_signature_opens_one_issue() {
         r#"case "$1 $2" in
              "label create") ;;
              "issue list") cat titles;;
-             "issue create") echo "$6" >> titles; cat > "body-$(wc -l < titles)";;
+             "issue create") echo "$6" >> titles; cat > "body-$(grep -c . titles)";;
              *) echo "unexpected: $*" >&2; exit 1;;
            esac"#,
     );

@@ -4,31 +4,14 @@
 
 use crate::programs::raw;
 use crate::support::command::{BUDGETS, Folder, Printed};
-use crate::support::files::files;
+use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
 use highwater_base::test_size::sized;
-use std::os::unix::fs::PermissionsExt;
 
-/// Stands for `gh`, and keeps titles and bodies in the file `issues`.
-const GH: &str = r#"#!/bin/sh
-touch issues
-case "$1 $2" in
-  "issue list") cat issues;;
-  "issue create") echo "$6" >>issues; cat >>issues;;
-esac
-"#;
-
-/// Opens the issues of these summaries, as a job on GitHub. Returns all issues so far.
+/// Opens the issues of these summaries. Returns all issues so far.
 fn issues_after(folder: &Folder, summaries: &str) -> Vec<String> {
-    std::fs::set_permissions(folder.write("gh", GH), PermissionsExt::from_mode(0o755)).unwrap();
-    let mut report = folder.command(&format!("report nightly {summaries} --open-issues"));
-    report.env("PATH", format!("{}:/usr/bin:/bin", folder.path(".").display()));
-    report
-        .env("GITHUB_SERVER_URL", "https://example.com")
-        .env("GITHUB_REPOSITORY", "a/b")
-        .env("GITHUB_RUN_ID", "7");
-    report.assert().code(1);
-    folder.read("issues").split("Nightly: ").skip(1).map(str::to_owned).collect()
+    github::report(folder, summaries).assert().code(1);
+    github::issues(folder)
 }
 
 fn block<'t>(markdown: &'t str, language: &str) -> &'t str {
@@ -45,8 +28,13 @@ fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
     assert_eq!(printed.matches('✗').count(), 2, "{options}: {printed}");
     let markdown = folder.read(&format!("{out}/summary.md"));
     assert_eq!(markdown.split("## Stages").next().unwrap().matches("\n### ").count(), 2);
-    assert_eq!(files(folder.path(out).join("findings")).len(), 4, "two scenarios, and two pages");
-    serde_json::from_str(&folder.read(&format!("{out}/summary.json"))).unwrap()
+    let result: NightlyResult =
+        serde_json::from_str(&folder.read(&format!("{out}/summary.json"))).unwrap();
+    assert_eq!(result.findings.len(), 2);
+    assert!(
+        result.findings.iter().all(|it| folder.path(out).join(it.page.as_ref().unwrap()).exists())
+    );
+    result
 }
 
 fn has_two_findings(model: &str, rules: [&str; 2]) {
@@ -92,7 +80,7 @@ fn two_bugs_of_nodes_are_two_findings() {
 }
 
 #[test]
-fn a_bug_without_a_rule_is_known_by_its_symptoms() {
+fn a_summary_of_an_earlier_release_keeps_its_symptoms() {
     let folder = Folder::new();
     let printed =
         folder.command("nightly --out out --for 1ms --seed 0 --shard 2/2 --json").assert();

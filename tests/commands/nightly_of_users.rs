@@ -30,7 +30,8 @@ fn built_in_models_need_no_corpus_and_no_fuzz_crate() {
         let folder = Folder::new();
         // Only the first shard disables rules, which takes long.
         let line = format!("nightly --out out --for 1ms --seed 1 --shard 2/2 --model {model}");
-        let run = folder.command(&line).assert().stderr("");
+        let run = folder.command(&line).assert();
+        assert_eq!(run.errors().lines().count(), 1, "only the seed: {}", run.errors());
         assert!(matches!(run.get_output().status.code(), Some(0 | 3)), "{}", run.text());
         let stages = result(&folder).stages;
         for name in ["corpus regressions", "fuzz"] {

@@ -82,3 +82,34 @@ fn a_search_obeys_with() {
     folder.run("search --with no-such-rule", 2);
     folder.run("explore --with epoch-check --without epoch-check", 2);
 }
+
+#[test]
+fn a_folder_includes_its_subfolders() {
+    let folder = Folder::new();
+    std::fs::create_dir_all(folder.path("saved/epochs")).unwrap();
+    let finding = crate::support::files::regression("hardened-without-epoch-check.json");
+    std::fs::copy(finding, folder.path("saved/epochs/stale.json")).unwrap();
+    folder.write("saved/epochs/summary.json", r#"{"format": "highwater-nightly/1"}"#);
+    let failed =
+        folder.run("replay --regression saved --variant hardened --without epoch-check", 1);
+    assert!(failed.text().contains("FAILED saved/epochs/stale.json"), "{}", failed.text());
+    assert!(failed.errors().contains("summary.json: left out"), "{}", failed.errors());
+    folder.run("replay --regression saved --variant hardened", 0);
+}
+
+#[test]
+fn a_clean_run_of_refused_steps_is_undecided() {
+    let folder = Folder::new();
+    let refused = r#"{"op": "restart", "node": "node-1"}"#;
+    for (operations, code) in [(refused.into(), 3), (format!(r#"{refused}, {{"op": "tick"}}"#), 0)]
+    {
+        let head =
+            r#""format": "highwater-scenario/2", "model": "isr", "expect": {"verdict": "clean"}"#;
+        let file = folder.write("it.json", format!(r#"{{{head}, "operations": [{operations}]}}"#));
+        for options in ["", "--regression", "--variant hardened"] {
+            folder.run(&format!("replay it.json {options}"), code);
+        }
+        let file = highwater::scenario::ScenarioFile::read(&IsrModel::default(), &file);
+        assert_eq!(file.unwrap().judge(), (code == 0).then_some(true));
+    }
+}

@@ -20,7 +20,7 @@ const README: &[(Ends, &str)] = &[
     // The jobs of `.ci/run` run these four.
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install cargo-fuzz --locked"),
-    (Elsewhere, "cargo fuzz run --sanitizer none isr_ops"),
+    (Elsewhere, "cargo fuzz run isr_ops"),
     (Elsewhere, "cargo install --path . --locked"),
     (Slow(&With(0)), "highwater nightly --out out --for 40m"),
     (Excerpt(1), "highwater search --html pages"),
@@ -34,7 +34,7 @@ const TUTORIAL: &[(Ends, &str)] = &[
     (Excerpt(0), "highwater replay --regression findings --variant hardened"),
     (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
     (Elsewhere, "cargo install cargo-fuzz --locked"),
-    (Elsewhere, "cargo fuzz run --sanitizer none isr_ops"),
+    (Elsewhere, "cargo fuzz run isr_ops"),
     (With(0), "highwater nightly --out out --for 10m --no-fuzz --regression findings"),
 ];
 
@@ -100,8 +100,8 @@ const TESTING: &[(Ends, &str)] = &[
         "highwater replay corpus/regressions/published-acked-durability-acked-not-in-history.json --rust-test",
     ),
     // Fuzz targets take minutes to build, so `.ci/run fuzz` tests them.
-    (Elsewhere, "cargo +nightly fuzz run isr_ops -- -runs=200000"),
-    (Elsewhere, "HIGHWATER_FUZZ_VARIANT=published cargo +nightly fuzz run isr_ops"),
+    (Elsewhere, "cargo fuzz run isr_ops -- -runs=200000"),
+    (Elsewhere, "HIGHWATER_FUZZ_VARIANT=published cargo fuzz run isr_ops"),
     (
         With(0),
         "highwater corpus to-scenario fuzz/artifacts/isr_ops/crash-* --variant published --shrink",
@@ -228,9 +228,14 @@ fn run_in_shell(command: &str, folder: &Path) -> (String, i32) {
     let path = std::env::var("PATH").unwrap();
     shell.env("PATH", format!("{programs}:{path}")).current_dir(folder);
     let output = shell.args(["-c", &format!("exec {command}")]).output().unwrap();
-    // With `--for`, a command prints when it will end.
+    // With `--for`, a command prints when it will end. A night prints its seed, and each violated invariant.
     let said = String::from_utf8_lossy(&output.stderr);
-    let is_expected = |line: &str| line.starts_with("ends by ") && command.contains("--for ");
+    let is_expected = |line: &str| {
+        let is_of_night =
+            line.starts_with("highwater: seed ") || line.contains(" is violated; saved as ");
+        line.starts_with("ends by ") && command.contains("--for ")
+            || is_of_night && command.contains(" nightly ")
+    };
     assert!(said.lines().all(is_expected), "{command}: {said}");
     (String::from_utf8(output.stdout).unwrap(), output.status.code().unwrap())
 }

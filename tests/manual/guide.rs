@@ -62,12 +62,12 @@ const COMMANDS: Commands = &[
 ];
 
 const FUZZING: Commands = &[
-    (Elsewhere, "cargo +nightly fuzz init"),
+    (Elsewhere, "cargo fuzz init"),
     (
         Elsewhere,
         "cargo add highwater-light --rename highwater --path ../highwater/crates/light --no-default-features --manifest-path fuzz/Cargo.toml",
     ),
-    (Elsewhere, "cargo +nightly fuzz run fuzz_target_1"),
+    (Elsewhere, "cargo fuzz run --sanitizer none fuzz_target_1"),
 ];
 
 #[test]

@@ -4,6 +4,7 @@ mod campaign;
 mod deadlock;
 mod differential;
 mod edge_cases;
+mod endless_steps;
 mod flaws;
 mod initial_states;
 mod new_operation;

@@ -11,6 +11,8 @@ pub mod command;
 pub mod example;
 pub mod explore_output;
 pub mod files;
+#[cfg(unix)]
+pub mod github;
 pub mod golden;
 pub mod identity;
 pub mod isr;

@@ -2,15 +2,17 @@
 //!
 //! A fix changes which operations are possible, so the saved run alone shows little. `hunt` looks further.
 
+mod folder;
 mod hunt;
 mod output;
+
+pub(crate) use folder::{scenarios_below, scenarios_in};
 
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::options::InvariantOptions;
 use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
-use highwater_base::files::files_in;
 use highwater_base::input;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::live::Hunt;
@@ -22,24 +24,10 @@ use highwater_engine::search::{Sequences, Source};
 use highwater_registry::any::{AnyModel, AnyOperation};
 use highwater_render::Picture;
 use highwater_types::PropertyId;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Number of similar runs that are searched for a liveness property.
 const ENDLESS_RUNS: u64 = 32;
-
-/// Whether a file has the name of a scenario file.
-pub(crate) fn is_scenario(file: &Path) -> bool {
-    let name = file.to_string_lossy().to_lowercase();
-    [".json", ".json.gz"].iter().any(|end| name.ends_with(end))
-}
-
-/// The scenario files of a folder.
-pub(crate) fn scenarios_in(folder: &Path) -> Result<Vec<PathBuf>, Failed> {
-    let failed = |why: String| Failed::from(format!("{}: {why}", folder.display()));
-    let mut files = files_in(folder).map_err(|error| failed(error.to_string()))?;
-    files.retain(|file| is_scenario(file));
-    if files.is_empty() { Err(failed("there is no scenario file".into())) } else { Ok(files) }
-}
 
 /// The result of a regression test.
 pub(crate) struct Regression {
@@ -97,6 +85,9 @@ impl Regression {
         let (runs, outcome) = match file.expectation {
             _ if !picture.violations.is_empty() => (0, Outcome::Violated),
             _ if file.cycle_from.is_some() => test_liveness(registered, file),
+            Some(Expectation::Clean) | None if refuses_all(&picture) => {
+                (0, Outcome::Undecided("all its operations are refused, so it tests nothing"))
+            }
             _ if picture.verdict != "clean" => (0, Outcome::Undecided("checking was incomplete")),
             Some(Expectation::Violated { property, .. }) if !selection.contains(property) => {
                 (0, Outcome::Undecided("the invariant that it violated is not checked"))
@@ -149,6 +140,11 @@ impl Regression {
             | Outcome::Outdated(_) => None,
         }
     }
+}
+
+fn refuses_all(picture: &Picture) -> bool {
+    let (refused, all) = output::refused_in(picture);
+    refused == all && all > 0
 }
 
 /// Shrinks a run that shows the bug of the finding in `path`, and saves it beside that.

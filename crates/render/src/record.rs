@@ -281,6 +281,11 @@ impl Recorder {
         let mut not_checked: Vec<String> =
             names(&|property| !verdict.checked.contains(property), usual);
         not_checked.extend(model.not_applicable().into_iter().map(|(name, _)| name.to_owned()));
+        // A run in which nothing has happened is no evidence for what its file expects.
+        let is_vacuous = file.expectation == Some(Expectation::Clean)
+            && verdict.is_clean()
+            && verdict.operations > 0
+            && steps.iter().all(|step| step.refused || step.number <= Some(0));
         Picture {
             format: PICTURE_FORMAT.into(),
             program: typed().into(),
@@ -291,9 +296,12 @@ impl Recorder {
             configuration: configuration_in_words(model),
             legend: model.facts().legend,
             actors: panel.actors.into_iter().map(|actor| actor.name).collect(),
-            verdict: verdict.in_a_word().into(),
+            verdict: if is_vacuous { "undecided" } else { verdict.in_a_word() }.into(),
             expectation: file.expectation.map(Expectation::in_words),
-            expectation_met: file.expectation.and_then(|it| it.judge(verdict)),
+            expectation_met: file
+                .expectation
+                .and_then(|it| it.judge(verdict))
+                .filter(|_| !is_vacuous),
             halted: verdict.halted.map(str::to_owned),
             cycle_from: file
                 .cycle_from

@@ -1,6 +1,12 @@
 //! A log whose messages look like those of real crates, with texts that try to take over a terminal.
 
 use highwater::{nodes::*, prelude::*};
+use std::sync::LazyLock;
+use std::time::Duration;
+
+/// The length of the leader's log at which a write never ends.
+static BLOCKS_AT: LazyLock<Option<usize>> =
+    LazyLock::new(|| std::env::var("COURIER_BLOCKS_AT").ok()?.parse().ok());
 
 model! {
     pub struct Courier {
@@ -74,6 +80,9 @@ impl Node for Replica {
             return io.answer(request, Answer::Refused);
         };
         self.log.push(value);
+        if *BLOCKS_AT == Some(self.log.len()) {
+            std::thread::sleep(Duration::MAX);
+        }
         io.save(self.log.clone());
         if if self.log.len() == 1 { io.config().sync_first } else { io.config().sync_others } {
             io.sync();

@@ -7,6 +7,7 @@ use highwater::prelude::*;
 use std::collections::HashSet;
 use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
+use std::time::Duration;
 
 /// Counts to `at`, beside two counters to `width`. Its mistake shows only at that count.
 #[derive(Clone, Debug)]
@@ -37,6 +38,7 @@ const MISTAKES: &[&str] = &[
     "stuck",
     "full-list",
     "own-length",
+    "endless",
 ];
 
 impl Declared for Counter {
@@ -130,6 +132,7 @@ impl StateMachine for Counter {
             }
             (Step::Mistake, "overflow") if is_there => state.others[0] += 1,
             (Step::Mistake, "full-list") if is_there => _ = List::<u8, 1>::from([1, 2]),
+            (Step::Mistake, "endless") if is_there => std::thread::sleep(Duration::MAX),
             (Step::Mistake, "dirty-refusal") if is_there => {
                 state.count = 0;
                 return Err("too late");

@@ -2,39 +2,42 @@
 
 mod configuration;
 mod stored;
+mod summary;
 mod text;
 mod totals;
 
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
-use crate::lab::output::{print, print_json, warn_of_overflow};
-use crate::lab::pages::Pages;
+use crate::lab::output::{error, print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::nightly::{FuzzPlan, Plan, Project, run_in};
-use crate::report::{NightlyResult, NightlyVerdict};
+use crate::nightly::{FuzzPlan, Journal, Plan, Project};
+use crate::regression::scenarios_below;
+use crate::report::{NightlyResult, NightlyVerdict, Stage};
 use clap::Args;
 use configuration::Configuration;
-use highwater_base::files::replace;
 use highwater_engine::model::{Model, rules_off};
+use highwater_engine::watch::{self, Unfinished};
 use highwater_registry::Registration;
 use highwater_registry::any::AnyModel;
-use highwater_render::{Index, IndexEntry, Picture};
+use highwater_render::Picture;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::path::{Path, PathBuf};
+use std::sync::Once;
 use std::time::Duration;
 use text::Text;
 
 /// Run all checks within a time budget, and summarize them
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Replays stored scenarios, searches with every profile, disables each safeguard in turn, and runs the fuzz targets. Searches
+Replays stored scenarios, searches as `search` does and with every profile, disables each safeguard in turn, and runs the fuzz targets. Searches
 get half of --for, or all if nothing is fuzzed. Disabling rules takes at most as long again as --for (10s if that is
 less), and building fuzz targets takes extra time. A stage that has nothing to check is left out, and the result says so.
 
 It checks the variant with all rules. If that has smaller bounds than `search`, it searches with both.
 
---out receives summary.md, summary.json (highwater-nightly/1), index.html, findings/ with a shrunk scenario and a page
-for each cause, the logs of the fuzz targets, and artifacts/ of libFuzzer.
+--out receives summary.md, summary.json (highwater-nightly/1), index.html, findings/ with a scenario for each distinct
+violation, the logs of the fuzz targets, and artifacts/ of libFuzzer. A violation is saved at once, and the summaries say
+`incomplete` until the end, so a killed run loses nothing.
 
 Exit code 0 if all checks are clean, 1 if there are findings, 2 for bad input, 3 if a check could not run (for
 example without cargo-fuzz, unless --no-fuzz is given), 130 if interrupted before anything was found.
@@ -53,7 +56,7 @@ pub(crate) struct Nightly {
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Duration,
 
-    /// Seed of all sequences [default: a random one, which is printed]
+    /// Seed of all sequences [default: a random one]
     #[arg(long, default_value = "random", hide_default_value = true, value_name = "N", value_parser = parse::seed)]
     seed: u64,
 
@@ -97,11 +100,10 @@ impl Nightly {
         let configuration = Configuration::of(registered, given)?;
         let model = &configuration.strict;
         self.require_named_folders()?;
-        let fuzz_dir = self.fuzz_dir.as_deref().unwrap_or(Path::new("fuzz"));
+        let fuzz_dir = self.fuzz_dir();
         let has_fuzz_crate = self.fuzz_dir.is_some() || fuzz_dir.join("Cargo.toml").is_file();
-        let pool = thread_pool(self.threads)?;
-        let test = |folder| pool.install(|| stored::regression_tests(lab, folder, model));
-        let tests = self.regression.as_deref().map(test);
+        let (pool, progress) = (thread_pool(self.threads)?, ProgressBar::new_spinner());
+        let test = |file: &Path| stored::regression_test(lab, file, model);
         let project = Project {
             // Fuzz targets start from the corpus, so a project that has them must have one.
             is_corpus_optional: registered.targets.is_empty() || !has_fuzz_crate,
@@ -111,10 +113,18 @@ impl Nightly {
                 format!("no fuzz crate in {}; --fuzz-dir names one", fuzz_dir.display())
             },
             wider: configuration.wider.clone(),
-            regression_tests: tests.transpose()?,
+            configuration: Some(configuration.stage(registered, given)),
+            regression_tests: self.regression_files(lab)?.map(|files| (files, &test as _)),
+            picture: &|file| lab.read(file).ok().as_ref().map(Picture::of),
+            // The end of the night reports a file that cannot be written.
+            publish: Some(&|result| drop(summary::write(result, &self.out))),
+            on_saved: &|invariant, file| {
+                progress.suspend(|| {
+                    error(&format!("{invariant} is violated; saved as {}", file.display()));
+                });
+            },
         };
         require_writable(&self.out)?;
-        interrupt::listen()?;
         let fuzz = FuzzPlan { project: fuzz_dir.into(), corpora: fuzz_dir.join("corpus") };
         let plan = Plan {
             must_be_clean: rules_off(model).is_empty()
@@ -131,22 +141,42 @@ impl Nightly {
             corpus: self.corpus.clone().unwrap_or_else(|| "corpus".into()),
             fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
         };
-        let progress = ProgressBar::new_spinner();
+        interrupt::listen()?;
+        let journal = Journal::new(&plan, &project, &|| !interrupt::is_requested());
+        error(&format!(
+            "seed {}; the result so far is in {}",
+            self.seed,
+            self.out.join("summary.md").display()
+        ));
         progress.enable_steady_tick(Duration::from_millis(200));
-        let result = pool.install(|| {
-            let on_stage = |stage: &str| progress.set_message(stage.to_owned());
-            run_in(&project, &plan, || !interrupt::is_requested(), on_stage)
-        });
-        progress.finish_and_clear();
-        let mut result = result?;
-        result.stages.insert(0, configuration.stage(registered, given));
-        // Totals are kept only in projects that have a fuzz folder.
-        if fuzz_dir.is_dir() {
-            let widest = project.wider.as_ref().map_or(model, |(wider, _)| wider);
-            totals::add_earlier_nights(&mut result, widest, &fuzz_dir.join("corpus"))?;
-        }
-        self.report(&mut result, model, lab)?;
-        Ok(result.verdict.into())
+        let end = || {
+            progress.finish_and_clear();
+            self.report(&journal)
+        };
+        let noted = Once::new();
+        let rescue = |step: &Unfinished, may_run: bool| {
+            noted.call_once(|| journal.abandon(step));
+            if may_run {
+                journal.rescue(step);
+            }
+            Exit::code_of(end())
+        };
+        watch::trail_all_runs(true);
+        let night =
+            || pool.install(|| journal.run(&mut |stage| progress.set_message(stage.to_owned())));
+        watch::rescuing(night, &rescue).inspect_err(|_| progress.finish_and_clear())?;
+        end()
+    }
+
+    fn fuzz_dir(&self) -> &Path {
+        self.fuzz_dir.as_deref().unwrap_or(Path::new("fuzz"))
+    }
+
+    fn regression_files(&self, lab: &Lab) -> Result<Option<Vec<PathBuf>>, Failed> {
+        let Some(folder) = &self.regression else { return Ok(None) };
+        scenarios_below(folder, &|it| lab.has_written(it)).map(Some).map_err(|error| {
+            Failed::from(format!("--regression: {}: cannot be read: {error}", folder.display()))
+        })
     }
 
     /// Refuses a folder that the user has named and that is missing.
@@ -163,51 +193,39 @@ impl Nightly {
         Ok(())
     }
 
-    /// Writes the pages and the summaries, and prints the result.
-    fn report(
-        &self,
-        result: &mut NightlyResult,
-        model: &AnyModel,
-        lab: &Lab,
-    ) -> Result<(), Failed> {
-        self.write_pages(result, lab)?;
-        self.write("summary.md", &result.markdown())?;
-        self.write("summary.json", &format!("{:#}\n", json!(result)))?;
-        let text = Text { result };
+    /// Ends the night: writes the pages and the summaries, and prints the result.
+    fn report(&self, journal: &Journal<'_, AnyModel>) -> Result<Exit, Failed> {
+        let mut result = journal.end();
+        let mut errors = summary::write_pages(&mut result, journal, &self.out);
+        // Totals are kept only in projects that have a fuzz folder.
+        if self.fuzz_dir().is_dir() {
+            let folder = self.fuzz_dir().join("corpus");
+            errors.extend(totals::add_earlier_nights(&mut result, journal.widest(), &folder).err());
+        }
+        let note = |result: &mut NightlyResult, errors: &[Failed]| {
+            result.stages.extend(errors.iter().map(|it| Stage::not_run("files", &it.0)));
+            result.conclude();
+        };
+        note(&mut result, &errors);
+        // If one summary cannot be written, the others must say so.
+        let errors = summary::write(&result, &self.out);
+        if !errors.is_empty() {
+            note(&mut result, &errors);
+            for Failed(why, _) in &errors {
+                error(why);
+            }
+            summary::write(&result, &self.out);
+        }
+        let text = Text { result: &result };
         if self.json {
-            return print_json(&json!(result));
+            print_json(&json!(result))?;
+        } else {
+            print(&text.report())?;
+            if result.verdict == NightlyVerdict::Clean {
+                warn_of_overflow(journal.widest(), false)?;
+            }
+            print(&text.ending(&self.out))?;
         }
-        print(&text.report())?;
-        if result.verdict == NightlyVerdict::Clean {
-            warn_of_overflow(model, false)?;
-        }
-        print(&text.ending(&self.out))
-    }
-
-    /// Writes a page for each finding with a scenario, and an index.
-    fn write_pages(&self, result: &mut NightlyResult, lab: &Lab) -> Result<(), Failed> {
-        let (mut pages, mut entries) = (Pages::default(), Vec::new());
-        for finding in &mut result.findings {
-            let (Some(file), Some(scenario)) = (&finding.file, &finding.scenario) else { continue };
-            let path = Path::new(file);
-            let scenario = lab.parse(path, scenario.to_string().as_bytes())?;
-            let picture = Picture { file: file.clone(), ..Picture::of(&scenario) };
-            let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-            let page = format!("findings/{stem}.html");
-            pages.add(self.out.join(&page), &picture.html())?;
-            finding.page = Some(page.clone());
-            entries.push(IndexEntry::of(&picture, Some(page)));
-        }
-        let index = Index::of("Highwater nightly", entries);
-        pages.add(self.out.join("index.html"), &index.html())?;
-        pages.write().map(drop)
-    }
-
-    fn write(&self, name: &str, content: &str) -> Result<(), Failed> {
-        let file = self.out.join(name);
-        let written = replace(&file, content.as_bytes());
-        written.map_err(|error| {
-            Failed::from(format!("{}: cannot be written: {error}", file.display()))
-        })
+        Ok(result.verdict.into())
     }
 }

@@ -5,7 +5,7 @@ mod step;
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use crate::lab::help::OUTPUT;
 use crate::lab::options::InvariantOptions;
-use crate::lab::output::{print, width};
+use crate::lab::output::{error, print, width};
 use crate::lab::pages::{Pages, free_name, require_place};
 use crate::lab::rules::{RuleOptions, Rules};
 use crate::lab::{Exit, Failed, Lab};
@@ -14,8 +14,9 @@ use crate::report::next_steps;
 use clap::Args;
 use highwater_base::files::replace;
 use highwater_base::input;
-use highwater_base::text::{shell_quoted, typed};
+use highwater_base::text::{counted, shell_quoted, typed};
 use highwater_engine::scenario::{Expectation, text_in};
+use highwater_engine::watch::{Unfinished, rescuing};
 use highwater_render::{Picture, trace_json, trace_text};
 use highwater_trace::Trace;
 use serde::Serialize;
@@ -23,12 +24,14 @@ use serde_json::value::RawValue;
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 /// Run scenario files, and show what each operation does
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Exit code 0 if the run is as the scenario expects (clean, if it expects nothing), 1 if not, 2 if a file is not a
-scenario, 3 if a limit ended the run or the expected invariant was not checked. For several files, 1 overrides 3.
+scenario, 3 if a limit ended the run, the expected invariant was not checked, or a run that expects to be clean has all its
+operations refused. For several files, 1 overrides 3.
 With --regression, --variant, --with or --without, a run is expected to be clean, whatever its file says.
 
 Examples:
@@ -42,7 +45,7 @@ Examples:
   highwater replay FILE --trace-out run.jsonl
   highwater replay FILE --itf --itf-stride 100 > trace.itf.json")]
 pub(crate) struct Replay {
-    /// Scenario files, plain or gzip, or folders of them; `-` is standard input
+    /// Scenario files, plain or gzip, or folders of them, with their subfolders; `-` is standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
@@ -110,10 +113,29 @@ fn exit_of(picture: &Picture) -> Exit {
 
 impl Replay {
     pub(crate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
-        let files = self.files()?;
+        let files = self.files(lab)?;
         if self.regression {
             return self.test(lab, &files);
         }
+        let exit = Mutex::new(Exit::Clean);
+        let and = |other| {
+            let mut exit = exit.lock().unwrap_or_else(PoisonError::into_inner);
+            *exit = exit.and(other);
+            *exit
+        };
+        rescuing(|| self.replay(lab, &files, &and), &|_, _| {
+            Exit::code_of(Ok(and(Exit::Undecided)))
+        })?;
+        Ok(and(Exit::Clean))
+    }
+
+    /// Shows the runs. `note` receives the exit code of each.
+    fn replay(
+        &self,
+        lab: &Lab,
+        files: &[PathBuf],
+        note: &dyn Fn(Exit) -> Exit,
+    ) -> Result<(), Failed> {
         // Standard input can be read only once.
         let read = |file: &PathBuf| {
             let text = text_in(file)?;
@@ -131,8 +153,7 @@ impl Replay {
             self.write_trace(lab.author(&files[0], text.as_bytes())?, &ruled.file, out)?;
         }
         let prints_data = self.json || self.mermaid || self.itf || self.rust_test;
-        let mut exit = Exit::Clean;
-        let places = self.places(&files)?;
+        let places = self.places(files)?;
         let (mut pages, mut advice) = (Pages::default(), String::new());
         for (index, (path, (_, ruled))) in files.iter().zip(&scenarios).enumerate() {
             let (file, scenario) = (input::name(path), &ruled.file);
@@ -151,7 +172,7 @@ impl Replay {
             if let Some(place) = places.get(index) {
                 pages.add(place.clone(), &picture.html())?;
             }
-            exit = exit.and(exit_of(&picture));
+            note(exit_of(&picture));
             if let Some(comes_back) = scenario.comes_back() {
                 let (said, ending) = if comes_back {
                     (COMES_BACK, Exit::Clean)
@@ -162,35 +183,53 @@ impl Replay {
                 if !prints_data {
                     print(said)?;
                 }
-                exit = exit.and(ending);
+                note(ending);
             }
             if files.len() == 1 && path == file && !prints_data && !self.step {
                 advice = self.advice(file, scenario, &picture);
             }
         }
         pages.publish(!prints_data)?;
-        print(&advice)?;
-        Ok(exit)
+        print(&advice)
     }
 
     /// The files, with each folder replaced by its scenario files.
-    fn files(&self) -> Result<Vec<PathBuf>, Failed> {
+    fn files(&self, lab: &Lab) -> Result<Vec<PathBuf>, Failed> {
         let mut files = Vec::new();
         for file in &self.files {
-            files.extend(if file.is_dir() { scenarios_in(file)? } else { vec![file.clone()] });
+            files.extend(if file.is_dir() { scenarios_in(lab, file)? } else { vec![file.clone()] });
         }
         Ok(files)
     }
 
     fn test(&self, lab: &Lab, files: &[PathBuf]) -> Result<Exit, Failed> {
-        let test = |file: &PathBuf| Regression::of(lab, file, &self.rules, Some(&self.invariants));
-        let tested = files.iter().map(test).collect::<Result<Vec<_>, _>>()?;
-        if self.json {
-            print(&tested.iter().map(|one| format!("{}\n", one.json())).collect::<String>())?;
-        } else {
-            print(&Regression::report(&tested, width()))?;
-        }
-        Ok(tested.iter().map(Regression::exit).fold(Exit::Clean, Exit::and))
+        let tested = Mutex::new(Vec::new());
+        let so_far = || tested.lock().unwrap_or_else(PoisonError::into_inner);
+        let report = |tested: &[Regression]| {
+            if self.json {
+                print(&tested.iter().map(|one| format!("{}\n", one.json())).collect::<String>())?;
+            } else {
+                print(&Regression::report(tested, width()))?;
+            }
+            Ok(tested.iter().map(Regression::exit).fold(Exit::Clean, Exit::and))
+        };
+        let test = |file: &PathBuf| {
+            let one = Regression::of(lab, file, &self.rules, Some(&self.invariants));
+            one.map(|one| so_far().push(one))
+        };
+        // A step that does not end leaves the earlier results as they are.
+        let rescue = |_: &Unfinished, _| {
+            let tested = so_far();
+            let ended = report(&tested).map(|exit: Exit| exit.and(Exit::Undecided));
+            let (file, later) = (files[tested.len()].display(), files.len() - tested.len() - 1);
+            error(&format!(
+                "{file}: undecided, and {} not run",
+                counted(later as u64, "later test")
+            ));
+            Exit::code_of(ended)
+        };
+        rescuing(|| files.iter().try_for_each(test), &rescue)?;
+        report(&so_far())
     }
 
     /// What to do after the replay of a finding; may be empty.

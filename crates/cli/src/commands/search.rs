@@ -5,6 +5,7 @@ mod calibrate;
 mod distributed;
 mod findings;
 mod progress;
+mod rescue;
 mod run;
 mod sequences;
 

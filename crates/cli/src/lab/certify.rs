@@ -8,6 +8,7 @@ use highwater_engine::explore::{Certificate, Explored, Limits, certify, obstacle
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Phase, Scenario};
 use highwater_engine::search::shrink::Case;
+use highwater_engine::watch::trail_all_runs;
 
 /// Whether to certify, and with how much effort.
 #[derive(Args, Debug)]
@@ -58,7 +59,9 @@ impl CertifyOptions {
         let model = scenario.model.offering_like(&scenario.operations);
         let offering = Scenario { model, ..scenario.clone() };
         let go_on = || !interrupt::is_requested();
+        let were_trailed = trail_all_runs(false);
         let certificate = certify(&offering, failure, limits, go_on, |_| ());
+        trail_all_runs(were_trailed);
         let (invariant, length) = (failure.property().name(), scenario.operations.len());
         let when = match failure.phase {
             Phase::Operations => "while they are applied",

@@ -33,7 +33,7 @@ Exit codes:
   2    bad option or input
   3    inconclusive: no violation, but checking was incomplete
   4    the model is faulty, such as not deterministic; search --check-determinism shows where
-  130  interrupted by Ctrl-C before anything was found
+  130  interrupted by Ctrl-C or SIGTERM before anything was found
 
 Examples:
   highwater search                      find a violation and shrink it
@@ -192,6 +192,18 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
         (name, matches.try_get_one::<std::path::PathBuf>("out"))
     {
         highwater_engine::system::save_unfinished_in(out);
+    }
+    // A run may be killed before it prints its result. A night always begins with its seed.
+    let is_random =
+        its_matches.try_get_raw("seed").is_ok_and(|it| it.into_iter().flatten().eq(["random"]));
+    if let Ok(Some(seed)) = its_matches.try_get_one::<u64>("seed")
+        && is_random
+        && name != "nightly"
+    {
+        super::output::error(&format!("seed {seed}"));
+    }
+    if matches!(name, "ablate" | "replay" | "shrink") {
+        highwater_engine::watch::trail_all_runs(true);
     }
     match name {
         "search" => parsed::<Search>(matches).of(lab, &given),

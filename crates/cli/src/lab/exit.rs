@@ -29,6 +29,27 @@ impl Exit {
         if self.gravity() < other.gravity() { other } else { self }
     }
 
+    /// Prints the error of a command, if it has one, and returns the exit code.
+    pub(crate) fn code_of(ended: Result<Self, Failed>) -> u8 {
+        let exit = ended.unwrap_or_else(|Failed(why, exit)| {
+            super::output::error(&why);
+            exit
+        });
+        exit.code()
+    }
+
+    const fn code(self) -> u8 {
+        match self {
+            Self::Clean => 0,
+            Self::Violated => 1,
+            Self::BadInput => 2,
+            Self::Undecided => 3,
+            Self::Nondeterministic => 4,
+            // Shells use this code for commands ended by SIGINT.
+            Self::Interrupted => 130,
+        }
+    }
+
     const fn gravity(self) -> u8 {
         match self {
             Self::Clean => 0,
@@ -66,16 +87,7 @@ impl From<NightlyVerdict> for Exit {
 
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> Self {
-        match exit {
-            Exit::Clean => 0,
-            Exit::Violated => 1,
-            Exit::BadInput => 2,
-            Exit::Undecided => 3,
-            Exit::Nondeterministic => 4,
-            // Shells use this code for commands ended by SIGINT.
-            Exit::Interrupted => 130,
-        }
-        .into()
+        exit.code().into()
     }
 }
 

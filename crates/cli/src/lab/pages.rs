@@ -29,7 +29,6 @@ impl Pages {
     }
 
     /// Writes a single page, as [`Pages::add`] and [`Pages::write`] do.
-    #[cfg(feature = "play")]
     pub(crate) fn write_one(file: &Path, html: &str) -> Result<(), Failed> {
         let mut pages = Self::default();
         pages.add(file.to_owned(), html)?;

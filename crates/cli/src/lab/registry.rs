@@ -137,6 +137,11 @@ impl Lab {
         ScenarioFile::parse(&self.author(file, bytes)?.model, file, bytes)
     }
 
+    /// Whether a file with this heading is a scenario of one of the models.
+    pub(crate) fn has_written(&self, heading: &Heading) -> bool {
+        self.models.iter().any(|model| model.has_written(heading))
+    }
+
     /// The model that a scenario file belongs to.
     pub(crate) fn author(
         &self,

@@ -52,7 +52,7 @@ impl Lab {
     pub fn check_folder(&self, folder: impl AsRef<Path>) {
         let folder = folder.as_ref();
         let mut wrong = String::new();
-        for file in &scenarios_in(folder).unwrap_or_else(|failed| panic!("{}", failed.0)) {
+        for file in &scenarios_in(self, folder).unwrap_or_else(|failed| panic!("{}", failed.0)) {
             let scenario = self.read(file).unwrap_or_else(|error| panic!("{error}"));
             let picture = Picture::of(&scenario);
             if picture.is_as_expected() != Some(true) {
@@ -71,7 +71,7 @@ impl Lab {
     #[track_caller]
     pub fn check_regressions(&self, folder: impl AsRef<Path>) {
         let test = |file: &PathBuf| Regression::of(self, file, &RuleOptions::default(), None);
-        let tested = scenarios_in(folder.as_ref())
+        let tested = scenarios_in(self, folder.as_ref())
             .and_then(|files| files.iter().map(test).collect::<Result<Vec<_>, _>>());
         let tested = match tested {
             Ok(tested) => tested,

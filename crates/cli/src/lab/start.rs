@@ -1,6 +1,6 @@
 //! Starts a program: checks its models, then runs its command line.
 
-use crate::lab::{Exit, Failed, Lab, dispatch, output};
+use crate::lab::{Exit, Failed, Lab, dispatch};
 use highwater_base::text::{call_program, shell_quoted};
 use highwater_engine::system::nondeterminism;
 use std::collections::BTreeSet;
@@ -37,12 +37,7 @@ impl Lab {
 
     /// Runs this command line, whose first word is the program.
     pub fn main_with(self, arguments: Vec<std::ffi::OsString>) -> ExitCode {
-        let exit = unless_nondeterministic(|| self.run(arguments));
-        exit.unwrap_or_else(|failed| {
-            output::error(&failed.0);
-            failed.1
-        })
-        .into()
+        Exit::code_of(unless_nondeterministic(|| self.run(arguments))).into()
     }
 
     /// The first error in the definitions of the models, if any. Engines rely on correct definitions.

@@ -5,6 +5,7 @@ use super::searches::nondeterminism;
 use crate::report::{Ending, NightlyFinding};
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Rule, ablated, rules_on};
+use highwater_engine::scenario::Found;
 use highwater_engine::search::{Campaign, Ended, SequenceOptions, Stop};
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -18,12 +19,12 @@ pub(super) fn time_limit(budget: Duration) -> Duration {
 }
 
 /// Disables each rule in turn.
-pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) {
+pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     let plan = journal.plan;
     if plan.shard.0 != 1 {
         return (Ending::LeftOut, "the first shard runs this stage for all shards".into());
     }
-    if !plan.must_be_clean || !journal.violations.is_empty() {
+    if !plan.must_be_clean || !journal.state().saved.is_empty() {
         let why =
             format!("{} is not clean itself, so ablation would show nothing", plan.model.title());
         return (Ending::LeftOut, why);
@@ -64,14 +65,13 @@ pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) 
         let go_on = || (journal.go_on)() && started.elapsed() < end;
         let results = campaign(0..SEQUENCES_MAX).run::<M>(go_on, |_| ());
         if let Some((target, group)) = results.groups.iter().next() {
-            let candidate = group.candidates[0];
-            let sequence = candidate.sequence;
+            let sequence = group.candidates[0].sequence;
             let again = campaign(sequence..sequence + 1).run::<M>(|| true, |_| ());
             if again.groups.iter().any(|(it, _)| it == target) {
                 caught += 1;
             } else {
-                let finding = nondeterminism(target, candidate, plan.seed, "ablation");
-                journal.findings.push(finding);
+                let found = Found { seed: plan.seed, sequence };
+                journal.note(nondeterminism(target.property, Some(found), "ablation"));
             }
         } else if !(journal.go_on)() {
             return (Ending::Interrupted, format!("{caught} rules caught so far"));
@@ -96,7 +96,7 @@ pub(super) fn run<M: Checked>(journal: &mut Journal<'_, M>) -> (Ending, String) 
                 plan.model.name(),
                 plan.seed
             );
-            journal.findings.push(NightlyFinding {
+            journal.note(NightlyFinding {
                 command: Some(command),
                 ..NightlyFinding::other(signature, "ablation", explanation)
             });

@@ -1,94 +1,145 @@
 //! Replays known results: counterexamples must still fail, and fuzz inputs must still be clean.
 
+use super::saved::Violating;
 use super::{Journal, NightlyError};
-use crate::regression::Regression;
-use crate::report::{Ending, Finding, NightlyFinding};
-use highwater_base::files::files_in;
-use highwater_base::text::{counted, shell_quoted, typed};
+use crate::regression::scenarios_below;
+use crate::report::{Ending, NightlyFinding, Symptoms};
+use highwater_base::files::{files_in, name_of};
+use highwater_base::text::counted;
 use highwater_engine::model::Checked;
-use highwater_engine::run::{Scenario, Verdict, run};
-use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::run::{Scenario, Verdict};
+use highwater_engine::search::shrink::Target;
+use highwater_render::Picture;
+use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-type Stage = Result<(Ending, String), NightlyError>;
+const REGRESSIONS: &str = "corpus regressions";
 
-/// The files of a folder of the corpus; none if it is optional and missing.
-fn files<M: Checked>(
-    journal: &Journal<'_, M>,
-    folder: &Path,
-) -> Result<Vec<PathBuf>, NightlyError> {
-    match files_in(folder) {
+/// Runs a stage for each folder of the corpus.
+///
+/// # Errors
+/// If a folder cannot be read, unless it is optional and missing.
+pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> Result<(), NightlyError> {
+    let listed = |folder: &Path, files: std::io::Result<Vec<PathBuf>>| match files {
         Err(error) if error.kind() == ErrorKind::NotFound && journal.project.is_corpus_optional => {
             Ok(Vec::new())
         }
         files => files.map_err(|error| {
             NightlyError::new(folder, format!("{error}; name the corpus with --corpus"))
         }),
-    }
-}
-
-/// Checks that every scenario of `regressions/` has its expected result.
-pub(super) fn regressions<M: Checked>(journal: &mut Journal<'_, M>) -> Stage {
-    let (mut number, mut undecided, mut changed) = (0_u64, 0, Vec::new());
-    let folder = journal.plan.corpus.join("regressions");
-    for file in files(journal, &folder)? {
-        let is_same = |test: &Regression| {
-            Path::new(test.file()).canonicalize().ok() == file.canonicalize().ok()
-        };
-        let is_test = journal.project.regression_tests.iter().flatten().any(is_same);
-        if is_test || file.extension().is_none_or(|extension| extension != "json") {
-            continue;
-        }
-        let replayed = (journal.plan.replay)(&file);
-        let replayed = replayed.map_err(|error| {
-            NightlyError::new(&file, format!("{}{}", error.place, error.reason))
-        })?;
-        number += 1;
-        undecided += usize::from(replayed.is_as_expected.is_none());
-        if replayed.is_as_expected == Some(false) {
-            let stem = file.file_stem().unwrap_or_default().to_string_lossy();
-            let shown = file.display().to_string();
-            changed.push(NightlyFinding {
-                command: Some(format!("{} replay {}", typed(), shell_quoted(&shown))),
-                file: Some(shown),
-                ..NightlyFinding::other(
-                    format!("regression-{stem}"),
-                    "corpus regressions",
-                    replayed.text,
-                )
-            });
-        }
-    }
-    let differ = if changed.is_empty() {
-        String::new()
-    } else {
-        format!(", {} not as expected", changed.len())
     };
-    // One change of the code alters many scenarios.
-    journal.findings.extend(changed.into_iter().reduce(NightlyFinding::merged));
-    if number == 0 {
-        return Ok(empty(journal, format!("no scenarios to replay in {}", folder.display())));
+    let folder = journal.plan.corpus.join("regressions");
+    let files = listed(&folder, scenarios_below(&folder, &|it| it.model.is_some()))?;
+    journal.stage(REGRESSIONS, || Ok(regressions(journal, &folder, files)));
+    for target in journal.plan.targets.iter().filter(|target| target.takes_operations) {
+        let (name, folder) =
+            (format!("corpus {}", target.seeds), journal.plan.corpus.join(target.seeds));
+        let files = listed(&folder, files_in(&folder))?;
+        journal.stage(&name, || Ok(inputs(journal, &folder, files, &name)));
     }
-    Ok(ended(format!("replayed {}{differ}", counted(number, "scenario")), undecided))
+    Ok(())
 }
 
-/// Checks that every input of a folder is clean under this run's rules.
-pub(super) fn inputs<M: Checked>(journal: &mut Journal<'_, M>, folder: &str, stage: &str) -> Stage {
-    let folder = journal.plan.corpus.join(folder);
-    let files = files(journal, &folder)?;
+/// Checks that every scenario has its expected result.
+fn regressions<M: Checked>(
+    journal: &Journal<'_, M>,
+    folder: &Path,
+    mut files: Vec<PathBuf>,
+) -> (Ending, String) {
+    let tests = journal.project.regression_tests.iter().flat_map(|(files, _)| files);
+    let tests: Vec<_> = tests.filter_map(|file| file.canonicalize().ok()).collect();
+    files.retain(|file| !file.canonicalize().is_ok_and(|file| tests.contains(&file)));
     if files.is_empty() {
-        return Ok(empty(journal, format!("no inputs in {}", folder.display())));
+        return empty(journal, format!("no scenarios to replay in {}", folder.display()));
     }
-    let mut undecided = 0;
-    for file in &files {
-        let bytes = std::fs::read(file).map_err(|error| NightlyError::new(file, error))?;
-        let input = journal.plan.codec.decode(&journal.plan.model, &bytes);
-        let input = input.map_err(|error| NightlyError::new(file, error))?;
-        let verdict = note_if_violating(journal, input, stage);
-        undecided += usize::from(verdict.failures.is_empty() && !verdict.is_clean());
+    let (mut counts, mut changed) = (Counts::default(), Vec::new());
+    for file in files.iter().take_while(|_| (journal.go_on)()) {
+        match (journal.plan.replay)(file) {
+            Ok(replayed) => {
+                counts.add(replayed.is_as_expected.is_some());
+                changed.extend(
+                    (replayed.is_as_expected == Some(false)).then_some((file, replayed.text)),
+                );
+            }
+            Err(error) => counts.errors.push(error.to_string()),
+        }
     }
-    Ok(ended(format!("ran {}", counted(files.len() as u64, "input")), undecided))
+    let mut did = format!("replayed {}", counted(counts.run, "scenario"));
+    if !changed.is_empty() {
+        did.push_str(&format!(", {} not as expected", changed.len()));
+    }
+    note_changed(journal, changed);
+    counts.ended(journal, did)
+}
+
+/// One change of the code alters many scenarios, and their files are in the corpus. So there is a finding for each
+/// violation that they did not expect, and one for all other differences.
+fn note_changed<M: Checked>(journal: &Journal<'_, M>, changed: Vec<(&PathBuf, String)>) {
+    let mut findings: BTreeMap<Option<String>, (NightlyFinding, Symptoms)> = BTreeMap::new();
+    for (file, text) in changed {
+        let signature = format!("regression-{}", file.file_stem().unwrap_or_default().display());
+        let (key, unexpected) = (journal.project.picture)(file).and_then(unexpected).unzip();
+        let (finding, symptoms) = findings.entry(key).or_insert_with(|| {
+            let finding = NightlyFinding::other(signature.clone(), REGRESSIONS, text);
+            (NightlyFinding { count: 0, ..finding.saved_in(Some(file)) }, Symptoms::default())
+        });
+        if finding.count > 0 {
+            finding.explanation.push_str(&format!("\nAlso changed: {}", file.display()));
+        }
+        finding.count += 1;
+        symptoms.add(Symptoms::named(&signature));
+        symptoms.add(unexpected.unwrap_or_default());
+    }
+    for (finding, symptoms) in findings.into_values() {
+        journal.note_with(finding, symptoms);
+    }
+}
+
+/// The signature and the symptoms of the violations that a file does not expect.
+fn unexpected(mut run: Picture) -> Option<(String, Symptoms)> {
+    let file: serde_json::Value = run.scenario.parse().ok()?;
+    if let Some(expected) = file["expect"]["invariant"].as_str() {
+        // The pinned bug may cause what follows its violation.
+        let pinned = run.violations.iter().find(|it| it.invariant == expected).map(|it| it.step);
+        run.violations.retain(|it| pinned.is_none_or(|pinned| it.step < pinned));
+        run.remedies.clear();
+    }
+    Symptoms::of(&run)
+}
+
+/// Checks that every input is clean under this run's rules.
+fn inputs<M: Checked>(
+    journal: &Journal<'_, M>,
+    folder: &Path,
+    mut files: Vec<PathBuf>,
+    stage: &str,
+) -> (Ending, String) {
+    // Such as `.gitkeep` and `README.md`.
+    files.retain(|file| {
+        !name_of(file).starts_with('.') && file.extension().is_none_or(|it| it != "md")
+    });
+    if files.is_empty() {
+        return empty(journal, format!("no inputs in {}", folder.display()));
+    }
+    let mut counts = Counts::default();
+    for file in files.iter().take_while(|_| (journal.go_on)()) {
+        let decode = |bytes: Vec<u8>| {
+            journal
+                .plan
+                .codec
+                .decode(&journal.plan.model, &bytes)
+                .map_err(|why| NightlyError::new(file, why))
+        };
+        match std::fs::read(file).map_err(|error| NightlyError::new(file, error)).and_then(decode) {
+            Ok(input) => {
+                let verdict = note_if_violating(journal, input, stage);
+                counts.add(!verdict.failures.is_empty() || verdict.is_clean());
+            }
+            Err(error) => counts.errors.push(error.to_string()),
+        }
+    }
+    counts.ended(journal, format!("ran {}", counted(counts.run, "input")))
 }
 
 /// The end of a stage without files.
@@ -96,27 +147,50 @@ fn empty<M: Checked>(journal: &Journal<'_, M>, why: String) -> (Ending, String) 
     (if journal.project.is_corpus_optional { Ending::LeftOut } else { Ending::NotRun }, why)
 }
 
-/// The end of a stage; it is incomplete if a file was inconclusive.
-fn ended(did: String, undecided: usize) -> (Ending, String) {
-    match undecided {
-        0 => (Ending::Ran, did),
-        undecided => (Ending::NotRun, format!("{did}, {undecided} of them undecided")),
+/// The files of a stage.
+#[derive(Default)]
+struct Counts {
+    run: u64,
+    undecided: u64,
+    /// Why the others were not run.
+    errors: Vec<String>,
+}
+
+impl Counts {
+    fn add(&mut self, is_decided: bool) {
+        self.run += 1;
+        self.undecided += u64::from(!is_decided);
+    }
+
+    /// The end of the stage; it is incomplete if a file was damaged or inconclusive.
+    fn ended<M: Checked>(&self, journal: &Journal<'_, M>, mut did: String) -> (Ending, String) {
+        if self.undecided > 0 {
+            did.push_str(&format!(", {} of them undecided", self.undecided));
+        }
+        did.extend(self.errors.iter().map(|why| format!("; {why}")));
+        (
+            if self.undecided == 0 && self.errors.is_empty() {
+                journal.ending()
+            } else {
+                Ending::NotRun
+            },
+            did,
+        )
     }
 }
 
-/// Runs an input with this run's rules; a violation is shrunk and kept.
+/// Runs an input with this run's rules; a violation is saved and shrunk.
 pub(super) fn note_if_violating<M: Checked>(
-    journal: &mut Journal<'_, M>,
+    journal: &Journal<'_, M>,
     input: Scenario<M>,
     stage: &str,
 ) -> Verdict {
     let input = Scenario { model: input.model.under_rules_of(&journal.plan.model), ..input };
-    let verdict = run(&input, input.model.usual());
-    for failure in &verdict.failures {
-        let shrunk = Shrinker::new(Target::of(failure), || true).shrink(&input);
-        if let Some(case) = shrunk {
-            journal.violations.add(Finding::new(&case, None), stage, 1);
-        }
-    }
+    let verdict = input.verdict();
+    let runs = Violating::all((&input, &verdict.failures), None, stage);
+    journal.save_new(&runs);
+    journal.shrink_saved(&|_| None, None);
+    journal.shrink_further(&runs, None);
+    verdict.failures.iter().for_each(|it| journal.state().saved.count(Target::of(it), 1));
     verdict
 }

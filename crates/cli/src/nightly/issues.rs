@@ -1,78 +1,155 @@
-//! Opens a GitHub issue for each new cause, with `gh`.
+//! Tells a team on GitHub what is new: an issue for a new cause, and a comment for a new finding of a known one.
 
-use crate::report::{NightlyFinding, NightlyResult, Symptoms};
-use std::io::Write;
-use std::process::{Command, Stdio};
+use super::github::{self, BODY_MAX, Issue, TITLE};
+use crate::report::{NightlyFinding, NightlyResult, Symptoms, released};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
-/// The label of issues from nightly runs.
-const LABEL: &str = "highwater-nightly";
+/// The texts around a [`Record`]. GitHub does not show what is between them.
+const RECORD: [&str; 2] = ["<!-- highwater ", " -->"];
 
-/// The beginning of their titles.
-const TITLE: &str = "Nightly: ";
-
-/// Opens an issue for each finding whose cause has no open issue. Returns the signatures of new issues.
+/// Opens an issue for each cause that has none, and adds new findings of the others to theirs, as comments. An issue
+/// counts if it is open, or was closed without a fix. Returns the signatures of new issues.
 ///
 /// # Errors
-/// If `gh` cannot be run, or fails: its arguments and its output.
+/// If `gh` cannot be run, or fails: its arguments and its output. The other issues are opened all the same.
 pub fn open_issues(result: &NightlyResult) -> Result<Vec<String>, String> {
+    let Told { opened, errors, .. } = tell(result);
+    if errors.is_empty() { Ok(opened) } else { Err(errors.join("\n")) }
+}
+
+/// The signatures of new issues, the issues with new comments, and the failures of `gh`.
+#[derive(Default)]
+pub(crate) struct Told {
+    pub(crate) opened: Vec<String>,
+    pub(crate) commented: Vec<String>,
+    pub(crate) errors: Vec<String>,
+}
+
+/// What an issue or a comment is about.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Record {
+    model: Option<String>,
+    /// The findings that it shows.
+    signatures: BTreeSet<String>,
+    symptoms: Symptoms,
+}
+
+impl Record {
+    fn of(result: &NightlyResult, finding: &NightlyFinding) -> Self {
+        Self {
+            model: finding.scenario.as_ref().and_then(|it| it["model"].as_str()).map(str::to_owned),
+            signatures: [Symptoms::word(&finding.signature)].into(),
+            symptoms: result.symptoms_of(finding),
+        }
+    }
+
+    /// The sum of the records of an issue and its comments. An issue of an earlier release has only its text.
+    fn of_issue(Issue { signature, text, .. }: &Issue) -> Self {
+        let symptoms = released::symptoms_in(signature, text);
+        let signatures = symptoms.first.iter().cloned().chain([signature.clone()]).collect();
+        let mut all = Self { model: released::model_in(text), signatures, symptoms };
+        let records =
+            text.lines().filter_map(|it| it.strip_prefix(RECORD[0])?.strip_suffix(RECORD[1]));
+        for record in records.filter_map(|json| serde_json::from_str::<Self>(json).ok()) {
+            all.model = all.model.or(record.model);
+            all.signatures.extend(record.signatures);
+            all.symptoms.add(record.symptoms);
+        }
+        all
+    }
+
+    fn hidden(&self) -> String {
+        // `-->` would end the comment.
+        let json = serde_json::json!(self).to_string().replace('>', "\\u003e");
+        format!("{}{json}{}\n", RECORD[0], RECORD[1])
+    }
+
+    /// Models share the names of invariants.
+    fn has_model_of(&self, other: &Self) -> bool {
+        self.model.as_ref().zip(other.model.as_ref()).is_none_or(|(one, other)| one == other)
+    }
+
+    fn shows(&self, finding: &Self) -> bool {
+        self.has_model_of(finding) && self.signatures.is_superset(&finding.signatures)
+    }
+
+    fn resembles(&self, finding: &Self) -> bool {
+        let (own, other) = (&self.symptoms, &finding.symptoms);
+        self.has_model_of(finding)
+            && (own.are_like(other) || !own.panics.is_disjoint(&other.panics))
+    }
+}
+
+/// As [`open_issues`].
+pub(crate) fn tell(result: &NightlyResult) -> Told {
+    let mut told = Told::default();
     if result.findings.is_empty() {
-        return Ok(Vec::new());
+        return told;
     }
-    let label = ["label", "create", LABEL, "--force", "--description", "Found by a nightly run"];
-    gh(&label, "")?;
-    let list = ["issue", "list", "--state", "open", "--label", LABEL, "--limit", "1000"];
-    let open =
-        gh(&[&list[..], &["--json", "title,body", "--jq", ".[] | .title, .body"]].concat(), "")?;
-    let mut opened = Vec::new();
-    for finding in result.findings.iter().filter(|finding| !is_known(finding, &open)) {
-        let body = format!("{}\n{}", result.origin(), finding.markdown_with_scenario());
-        let create = ["issue", "create", "--label", LABEL, "--title", &title(finding)];
-        gh(&[&create[..], &["--body-file", "-"]].concat(), &body)?;
-        opened.push(finding.signature.clone());
+    told.errors.extend(github::create_label().err());
+    let issues = match github::issues() {
+        Ok(issues) => issues,
+        // Without the list, every night would open its issues again.
+        Err(why) => {
+            told.errors.push(why);
+            return told;
+        }
+    };
+    let known: Vec<_> = issues.iter().map(Record::of_issue).collect();
+    for cause in result.causes() {
+        let mut records: Vec<_> = cause.iter().map(|it| Record::of(result, it)).collect();
+        let home_by = |fits: fn(&Record, &Record) -> bool| {
+            records.iter().find_map(|record| known.iter().position(|it| fits(it, record)))
+        };
+        let home = home_by(Record::shows).or_else(|| home_by(Record::resembles));
+        if home.is_some() {
+            // An issue that took on the symptoms of its comments would in the end resemble every bug.
+            for record in &mut records {
+                record.symptoms = Symptoms::default();
+            }
+        }
+        let new = cause
+            .iter()
+            .zip(&records)
+            .filter(|(_, record)| !known.iter().any(|it| it.shows(record)));
+        let mut texts =
+            packed(&result.origin(), new.map(|(&finding, record)| (finding, record))).into_iter();
+        let open = || {
+            let title = format!("{TITLE}{}", Symptoms::word(&cause[0].signature));
+            let opened = github::open(&title, &texts.next().unwrap_or_default());
+            opened.inspect(|_| told.opened.push(cause[0].signature.clone()))
+        };
+        let issue = home.map_or_else(open, |home| Ok(issues[home].id.clone()));
+        let Ok(issue) = issue.map_err(|why| told.errors.push(why)) else { continue };
+        for text in texts {
+            match github::comment(&issue, &text) {
+                Ok(()) => told.commented.push(issue.clone()),
+                Err(why) => told.errors.push(why),
+            }
+        }
     }
-    Ok(opened)
+    told.commented.dedup();
+    told
 }
 
-fn title(finding: &NightlyFinding) -> String {
-    format!("{TITLE}{}", Symptoms::word(&finding.signature))
-}
-
-/// Whether one of the `open` issues, each a title and a body, is about the cause of `finding`.
-fn is_known(finding: &NightlyFinding, open: &str) -> bool {
-    let (own_model, symptoms) =
-        (finding.scenario.as_ref().map(|it| it["model"].to_string()), finding.symptoms());
-    format!("\n{open}").split(&format!("\n{TITLE}")).any(|issue| {
-        let (signature, body) = issue.split_once('\n').unwrap_or((issue, ""));
-        // Models share the names of invariants.
-        let model =
-            body.lines().find_map(|line| line.strip_prefix("  \"model\": ")?.strip_suffix(','));
-        model.zip(own_model.as_ref()).is_none_or(|(model, own)| model == own)
-            && Symptoms::read(signature, body).are_like(&symptoms)
-    })
-}
-
-/// Runs `gh`, and returns its output.
-fn gh(arguments: &[&str], input: &str) -> Result<String, String> {
-    let asked = || format!("gh {}", arguments.join(" "));
-    let failed = |error: std::io::Error| format!("{}: {error}", asked());
-    let mut child = Command::new("gh")
-        .args(arguments)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .map_err(failed)?;
-    if let Some(mut stdin) = child.stdin.take()
-        && let Err(error) = stdin.write_all(input.as_bytes())
-        // A command that reads no input may have exited already.
-        && error.kind() != std::io::ErrorKind::BrokenPipe
-    {
-        return Err(failed(error));
+/// The findings as few texts that GitHub accepts. Each begins with `origin`.
+fn packed<'f>(
+    origin: &str,
+    findings: impl Iterator<Item = (&'f NightlyFinding, &'f Record)>,
+) -> Vec<String> {
+    let mut texts: Vec<String> = Vec::new();
+    for (finding, record) in findings {
+        let section = format!(
+            "\n{}\n{}",
+            released::without_symptoms(&finding.section("###")),
+            record.hidden()
+        );
+        match texts.last_mut().filter(|text| text.len() + section.len() <= BODY_MAX) {
+            Some(text) => text.push_str(&section),
+            None => texts.push(format!("{origin}{section}")),
+        }
     }
-    let output = child.wait_with_output().map_err(failed)?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    let said = String::from_utf8_lossy(&output.stderr);
-    Err(format!("{} ends with {}: {}", asked(), output.status, said.trim()))
+    texts
 }

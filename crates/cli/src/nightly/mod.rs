@@ -4,28 +4,33 @@
 //! machine.
 
 mod ablation;
+mod cargo_fuzz;
 mod corpora;
+mod github;
 mod issues;
+mod journal;
 mod regression_tests;
+mod saved;
 mod searches;
 mod targets;
-mod violations;
 
 pub use highwater_fuzzing::FuzzTarget;
 pub use issues::open_issues;
+pub(crate) use issues::tell;
+pub(crate) use journal::Journal;
 
+use crate::lab::Failed;
 use crate::regression::Regression;
-use crate::report::{
-    Ending, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched, Stage,
-};
+use crate::report::{Ending, NightlyFinding, NightlyResult, Stage};
 use highwater_engine::model::Checked;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::Sequences;
+use highwater_engine::watch::Unfinished;
 use highwater_fuzzing::Codec;
-use serde_json::Value;
+use highwater_render::Picture;
+use saved::Violating;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
-use violations::Violations;
+use std::time::Duration;
 
 /// The configuration of a nightly run.
 pub struct Plan<'p, M: Checked> {
@@ -56,16 +61,26 @@ pub struct Plan<'p, M: Checked> {
 }
 
 /// The parts of a run that only the command has. They are not in [`Plan`], because programs build that by a literal.
-pub(crate) struct Project<M: Checked> {
+pub(crate) struct Project<'p, M: Checked> {
     /// Whether a folder of the corpus may be missing or empty.
     pub(crate) is_corpus_optional: bool,
     /// The reason why [`Plan::fuzz`] is `None`.
     pub(crate) no_fuzz_reason: String,
     /// The model with the larger bounds of `search`, if it has any, and the options that give the smaller ones.
     pub(crate) wider: Option<(M, String)>,
-    /// The results of the regression tests, if a folder of them is named.
-    pub(crate) regression_tests: Option<Vec<Regression>>,
+    /// The stage that names the configuration.
+    pub(crate) configuration: Option<Stage>,
+    /// The files of the regression tests, if a folder of them is named, and the function that runs one.
+    pub(crate) regression_tests: Option<(Vec<PathBuf>, &'p Test<'p>)>,
+    /// Draws a scenario file of any model.
+    pub(crate) picture: &'p (dyn Fn(&Path) -> Option<Picture> + Sync),
+    /// Receives the result so far, after each change.
+    pub(crate) publish: Option<&'p (dyn Fn(&NightlyResult) + Sync)>,
+    /// Receives each violated invariant, once its first scenario is saved and published.
+    pub(crate) on_saved: &'p (dyn Fn(&str, &Path) + Sync),
 }
+
+type Test<'p> = dyn Fn(&Path) -> Result<Regression, Failed> + Sync + 'p;
 
 /// The result of replaying a scenario file.
 #[derive(Clone, Debug)]
@@ -101,110 +116,75 @@ impl NightlyError {
     }
 }
 
-/// The results of the stages so far.
-struct Journal<'p, M: Checked> {
-    plan: &'p Plan<'p, M>,
-    project: &'p Project<M>,
-    go_on: &'p (dyn Fn() -> bool + Sync),
-    stages: Vec<Stage>,
-    /// Findings that have no scenario.
-    findings: Vec<NightlyFinding>,
-    violations: Violations<M>,
-    coverage: Vec<Value>,
-    searched: Option<Searched>,
-}
-
-impl<M: Checked> Journal<'_, M> {
-    /// Runs a stage, and notes how it ended and how long it took.
-    fn stage(
-        &mut self,
-        name: &str,
-        run: impl FnOnce(&mut Self) -> Result<(Ending, String), NightlyError>,
-    ) -> Result<(), NightlyError> {
-        let started = Instant::now();
-        let (ending, did) = if (self.go_on)() {
-            run(self)?
-        } else {
-            (Ending::Interrupted, "stopped before it began".into())
-        };
-        let seconds = started.elapsed().as_secs_f64();
-        self.stages.push(Stage { name: name.into(), ending, did, seconds });
-        Ok(())
-    }
-
-    /// The ending of a stage that runs until it is stopped: by its time limit (`Ran`) or by the user (`Interrupted`).
-    fn ending(&self) -> Ending {
-        if (self.go_on)() { Ending::Ran } else { Ending::Interrupted }
-    }
-}
-
 /// Runs all planned stages on the current rayon pool. `go_on` can end it early; `on_stage` is called at the start of
-/// each stage.
+/// each stage. A file that cannot be read or written makes the result incomplete.
 ///
 /// # Errors
-/// If a corpus cannot be read, or a finding cannot be written.
+/// If a folder of the corpus cannot be read.
 pub fn run<M: Checked>(
     plan: &Plan<'_, M>,
     go_on: impl Fn() -> bool + Sync,
-    on_stage: impl FnMut(&str),
+    mut on_stage: impl FnMut(&str),
 ) -> Result<NightlyResult, NightlyError> {
     let project = Project {
         is_corpus_optional: false,
         no_fuzz_reason: "as requested".into(),
         wider: None,
+        configuration: None,
         regression_tests: None,
+        picture: &|_| None,
+        publish: None,
+        on_saved: &|_, _| (),
     };
-    run_in(&project, plan, go_on, on_stage)
+    let journal = Journal::new(plan, &project, &go_on);
+    journal.run(&mut on_stage)?;
+    Ok(journal.end())
 }
 
-/// As [`run`], in a project.
-pub(crate) fn run_in<M: Checked>(
-    project: &Project<M>,
-    plan: &Plan<'_, M>,
-    go_on: impl Fn() -> bool + Sync,
-    mut on_stage: impl FnMut(&str),
-) -> Result<NightlyResult, NightlyError> {
-    let mut journal = Journal {
-        plan,
-        project,
-        go_on: &go_on,
-        stages: Vec::new(),
-        findings: Vec::new(),
-        violations: Violations::default(),
-        coverage: Vec::new(),
-        searched: None,
-    };
-    on_stage("corpus");
-    journal.stage("corpus regressions", corpora::regressions)?;
-    for target in plan.targets.iter().filter(|target| target.takes_operations) {
-        let name = format!("corpus {}", target.seeds);
-        journal.stage(&name, |journal| corpora::inputs(journal, target.seeds, &name))?;
+impl<M: Checked> Journal<'_, M> {
+    /// Runs all stages, as [`run`] does.
+    pub(crate) fn run(&self, on_stage: &mut dyn FnMut(&str)) -> Result<(), NightlyError> {
+        on_stage("corpus");
+        corpora::run(self)?;
+        if let Some((files, test)) = &self.project.regression_tests {
+            on_stage(regression_tests::STAGE);
+            self.stage(regression_tests::STAGE, || Ok(regression_tests::run(self, files, test)));
+        }
+        searches::run(self, on_stage);
+        on_stage("ablation");
+        self.stage("ablation", || Ok(ablation::run(self)));
+        targets::run(self, on_stage);
+        if !self.state().saved.is_empty() {
+            on_stage("causes");
+            self.stage("causes", || Ok(searches::hidden(self, "causes")));
+        }
+        Ok(())
     }
-    if let Some(tests) = &project.regression_tests {
-        journal.stage(regression_tests::STAGE, |it| Ok(regression_tests::report(it, tests)))?;
+
+    /// Notes a step that has not ended, and so ends the night.
+    pub(crate) fn abandon(&self, step: &Unfinished) {
+        let (name, started) = self.state().running.clone();
+        let (did, seconds) = (
+            "a step has not ended, so the night ends here, without the counts of this stage".into(),
+            started.elapsed().as_secs_f64(),
+        );
+        self.state().stages.push(Stage {
+            name: name.clone(),
+            ending: Ending::NotRun,
+            did,
+            seconds,
+        });
+        self.note(NightlyFinding::unfinished(step, &self.plan.model, &name));
     }
-    searches::run(&mut journal, &mut on_stage)?;
-    on_stage("ablation");
-    journal.stage("ablation", |journal| Ok(ablation::run(journal)))?;
-    targets::run(&mut journal, &mut on_stage)?;
-    if !journal.violations.is_empty() {
-        on_stage("causes");
-        violations::report(&mut journal)?;
+
+    /// After such a step: saves and shrinks what its search has seen, also in the run that leads there.
+    pub(crate) fn rescue(&self, step: &Unfinished) {
+        let Some(search) = self.state().search.clone() else { return };
+        search.save_sighted(self);
+        if let Some((scenario, failures)) = step.violations(&search.model, search.model.usual()) {
+            let found = step.sequence.map(|sequence| search.found(sequence));
+            self.save_new(&Violating::all((&scenario, &failures), found, &search.stage));
+        }
+        search.shrink_saved(self);
     }
-    let Journal { stages, findings, coverage, searched, .. } = journal;
-    let mut result = NightlyResult {
-        format: NIGHTLY_FORMAT.into(),
-        // Provisional: `conclude` sets it.
-        verdict: NightlyVerdict::Incomplete,
-        variant: plan.model.title(),
-        seed: plan.seed,
-        shards: vec![[plan.shard.0, plan.shard.1]],
-        stages,
-        findings,
-        coverage,
-        confidence: None,
-        searched,
-    };
-    result.conclude();
-    Ok(result)
 }

@@ -1,98 +1,319 @@
-//! Collects the violations of all stages, and reports one for each cause.
+//! Saves each violation as soon as it is seen, and replaces it once it is shrunk.
+//!
+//! A scenario is saved for each distinct first violation, and for each other kind of violation. None is ever removed.
 
-use super::{Journal, NightlyError, ablation, searches};
-use crate::report::{Causes, Ending, Finding, HIDDEN_SEQUENCES, NightlyFinding};
-use highwater_base::sort;
-use highwater_base::text::counted;
-use highwater_engine::model::{Checked, rules_off};
-use highwater_engine::search::SequenceOptions;
-use std::collections::BTreeMap;
-use std::time::Instant;
+use super::Journal;
+use crate::report::{Example, Finding, NightlyFinding, Symptoms, corrected, representatives};
+use highwater_base::files::{replace, save_beside};
+use highwater_base::{parallel, sort, stop};
+use highwater_engine::model::Checked;
+use highwater_engine::run::{Failure, Scenario};
+use highwater_engine::scenario::Found;
+use highwater_engine::search::shrink::{Case, Shrinker, Target};
+use highwater_engine::watch::Symptom;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use xxhash_rust::xxh3::xxh3_64;
 
-const STAGE: &str = "causes";
-
-/// The shortest run with each set of violations.
-pub(super) struct Violations<M: Checked>(BTreeMap<String, Kept<M>>);
-
-struct Kept<M: Checked> {
-    finding: Finding<M>,
-    stage: String,
-    count: u64,
+/// The saved scenarios of a night.
+pub(super) struct Saved<M: Checked> {
+    all: Vec<One<M>>,
+    /// The symptoms whose scenario is saved, or being saved.
+    claimed: BTreeSet<Symptom>,
+    /// The runs that wait to be shrunk, each with its index in `all`.
+    unshrunk: Vec<(usize, Violating<M>)>,
+    /// The length of the shortest explained run, by its rules and its way of failing.
+    shortest: BTreeMap<(String, Way), usize>,
 }
 
-impl<M: Checked> Default for Violations<M> {
+/// The first violation of a run, and the one that its file expects.
+type Way = [Symptom; 2];
+
+struct One<M: Checked> {
+    listed: NightlyFinding,
+    symptoms: Symptoms,
+    file: Option<PathBuf>,
+    /// The kind of violation that its file expects.
+    kind: String,
+    shrunk: Option<(Way, Arc<Example<M>>)>,
+}
+
+/// A run with a violation.
+#[derive(Clone)]
+pub(super) struct Violating<M: Checked> {
+    pub(super) symptom: Symptom,
+    pub(super) case: Case<M>,
+    pub(super) found: Option<Found>,
+    pub(super) stage: String,
+}
+
+impl<M: Checked> Violating<M> {
+    /// A run for each of the `failures` of a scenario.
+    pub(super) fn all(
+        (scenario, failures): (&Scenario<M>, &[Failure]),
+        found: Option<Found>,
+        stage: &str,
+    ) -> Vec<Self> {
+        let symptom = |failure| Symptom::of(failure, &failures[0]);
+        failures.iter().map(|it| Self::new(symptom(it), (scenario, it), found, stage)).collect()
+    }
+
+    pub(super) fn new(
+        symptom: Symptom,
+        (scenario, failure): (&Scenario<M>, &Failure),
+        found: Option<Found>,
+        stage: &str,
+    ) -> Self {
+        let operations = scenario.operations.iter().take(failure.operation).cloned().collect();
+        let case = Case { scenario: scenario.with(operations), failure: failure.clone() };
+        Self { symptom, case, found, stage: stage.into() }
+    }
+
+    /// The shrunk run, unless the violation does not recur.
+    fn shrunk(&self, limit: Option<Duration>) -> Option<Finding<M>> {
+        let started = Instant::now();
+        let proceed = || limit.is_none_or(|limit| started.elapsed() < limit);
+        let target = Target::of(&self.case.failure);
+        let case =
+            Shrinker::judged_by(&self.symptom, target, proceed).shrink(&self.case.scenario)?;
+        Some(Finding::new(&case, self.found))
+    }
+}
+
+impl<M: Checked> Default for Saved<M> {
     fn default() -> Self {
-        Self(BTreeMap::new())
+        let (all, claimed, unshrunk, shortest) = Default::default();
+        Self { all, claimed, unshrunk, shortest }
     }
 }
 
-impl<M: Checked> Violations<M> {
+impl<M: Checked> Saved<M> {
     pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.all.is_empty()
     }
 
-    /// Records a violation that was found `count` times.
-    pub(super) fn add(&mut self, finding: Finding<M>, stage: &str, count: u64) {
-        let (scenario, mut key) = (&finding.file.scenario, finding.kind_of_violation());
-        // If no rule can name the cause, the other violations of a run link it to other runs.
-        if rules_off(&scenario.model).is_empty()
-            && scenario.model.mended().iter().all(|it| it.title() == scenario.model.title())
-        {
-            let others = scenario.verdict().failures;
-            key.extend(others.iter().map(|it| format!(" {}", it.violation.evidence.kind())));
+    /// Whether a symptom needs a scenario. If so, the caller must save one.
+    pub(super) fn claim(&mut self, symptom: &Symptom) -> bool {
+        let as_first = Symptom { is_later: false, ..symptom.clone() };
+        !self.claimed.contains(&as_first) && self.claimed.insert(symptom.clone())
+    }
+
+    /// Counts further runs with a kind of violation.
+    pub(super) fn count(&mut self, target: Target, runs: u64) {
+        let kind = Symptoms::kind(target.property.name(), target.kind);
+        if let Some(one) = self.all.iter_mut().find(|it| it.kind == kind) {
+            one.listed.count = one.listed.count.saturating_add(runs);
         }
-        let mut kept = Kept { finding, stage: stage.into(), count };
-        if let Some(known) = self.0.remove(&key) {
-            let count = count + known.count;
-            kept = Kept { count, ..std::cmp::min_by_key(known, kept, Kept::length) };
-        }
-        self.0.insert(key, kept);
+    }
+
+    /// The shrunk runs, each with its file.
+    pub(super) fn examples(&self) -> impl Iterator<Item = (&Option<PathBuf>, &Arc<Example<M>>)> {
+        self.all.iter().filter_map(|one| Some((&one.file, &one.shrunk.as_ref()?.1)))
+    }
+
+    /// The findings for the summary. A run with several rules counts for the one that names only one of them.
+    pub(super) fn listed(&self) -> Vec<(NightlyFinding, Symptoms)> {
+        let (shrunk, unshrunk): (Vec<_>, Vec<_>) =
+            self.all.iter().partition(|it| it.shrunk.is_some());
+        let examples: Vec<_> = self.examples().map(|(_, example)| &**example).collect();
+        let shrunk = representatives(&examples)
+            .into_iter()
+            .zip(&shrunk)
+            .map(|(other, &one)| (shrunk[other], one));
+        let all = shrunk.chain(unshrunk.into_iter().map(|one| (one, one)));
+        all.map(|(shown, one)| {
+            let count = one.listed.count;
+            (NightlyFinding { count, ..shown.listed.clone() }, shown.symptoms.clone())
+        })
+        .collect()
     }
 }
 
-impl<M: Checked> Kept<M> {
-    fn length(&self) -> usize {
-        self.finding.file.scenario.operations.len()
+impl<M: Checked> Journal<'_, M> {
+    /// Saves a run as it is, and announces the first violation of each invariant.
+    pub(super) fn save_unshrunk(&self, run: Violating<M>) {
+        let finding = Finding::new(&run.case, run.found);
+        let file = self.write(&finding, None, &format!("{:?}", run.symptom));
+        let (listed, symptoms) =
+            NightlyFinding::unshrunk(&finding, &run.case.failure, file.as_deref(), &run.stage);
+        let (invariant, kind) = (listed.invariant.clone(), kind_of(&finding));
+        let is_first = self.change(|state| {
+            let saved = &mut state.saved;
+            let is_first =
+                saved.all.iter().all(|it| it.listed.invariant != invariant || it.file.is_none());
+            saved.unshrunk.push((saved.all.len(), run));
+            saved.all.push(One { listed, symptoms, file: file.clone(), kind, shrunk: None });
+            is_first
+        });
+        if let Some(file) = file.filter(|_| is_first) {
+            (self.project.on_saved)(finding.property.name(), &file);
+        }
     }
-}
 
-/// Saves a scenario for each cause. The search for hidden causes has the time of ablation, which needs a clean model.
-pub(super) fn report<M: Checked>(journal: &mut Journal<'_, M>) -> Result<(), NightlyError> {
-    let (plan, go_on) = (journal.plan, journal.go_on);
-    let mut kept: Vec<_> = std::mem::take(&mut journal.violations).0.into_values().collect();
-    sort::by_key(&mut kept, Kept::length);
-    let mut causes = Causes(Vec::new());
-    causes.add(kept.iter().map(|it| it.finding.clone()).collect(), go_on);
-    journal.stage(STAGE, |journal| {
-        let model = journal.project.wider.as_ref().map_or(&plan.model, |(wider, _)| wider);
-        let source_of =
-            |model: &M| plan.sequences.source_of_usual_length(model, &SequenceOptions::default()).0;
-        let number = journal.searched.as_ref().map_or(0, |it| it.sequences).max(HIDDEN_SEQUENCES);
-        let (start, started) = (searches::range(plan.shard).start, Instant::now());
-        let proceed = || go_on() && started.elapsed() < ablation::time_limit(plan.duration);
-        let sequences = (plan.seed, start..start + number, model.usual());
-        let more = match causes.add_hidden(model, &source_of, sequences, &proceed) {
-            0 => String::new(),
-            more => format!("; {} with their rules looked for more", counted(more, "sequence")),
+    /// Saves those of the runs that show something new.
+    pub(super) fn save_new(&self, runs: &[Violating<M>]) {
+        for run in runs {
+            if self.state().saved.claim(&run.symptom) {
+                self.save_unshrunk(run.clone());
+            }
+        }
+    }
+
+    /// Shrinks the runs that were saved as they were, each for at most `limit`. `sooner` may have a shorter one.
+    pub(super) fn shrink_saved(
+        &self,
+        sooner: &(dyn Fn(&Symptom) -> Option<Violating<M>> + Sync),
+        limit: Option<Duration>,
+    ) {
+        let mut runs = std::mem::take(&mut self.state().saved.unshrunk);
+        sort::by_key(&mut runs, |(_, run)| run.symptom.clone());
+        let examples = parallel::map(runs.len(), |number| {
+            let (index, run) = &runs[number];
+            if stop::is_overdue() {
+                return None;
+            }
+            let run = sooner(&run.symptom).unwrap_or_else(|| run.clone());
+            let Some(finding) = run.shrunk(limit) else {
+                self.note(super::searches::nondeterminism(
+                    run.symptom.property,
+                    run.found,
+                    &run.stage,
+                ));
+                return None;
+            };
+            let (way, example) = (way_of(&finding)?, Arc::new(Example::of(finding)));
+            self.is_shortest(&example.finding, &way);
+            self.put(Some(*index), way, &example, &run.stage);
+            Some((example, run.stage))
+        });
+        for (example, stage) in examples.into_iter().flatten() {
+            self.keep_parts(&example, &stage);
+        }
+    }
+
+    /// Shrinks further runs, and keeps those that have a new signature or are shorter.
+    pub(super) fn shrink_further(&self, runs: &[Violating<M>], limit: Option<Duration>) {
+        let shrunk = parallel::map(runs.len(), |number| {
+            let finding = (!stop::is_overdue()).then(|| runs[number].shrunk(limit))??;
+            Some((way_of(&finding)?, finding, &runs[number].stage))
+        });
+        let mut shrunk: Vec<_> = shrunk.into_iter().flatten().collect();
+        sort::by_key(&mut shrunk, |(_, finding, _)| length(finding));
+        // Explaining a run takes much longer than shrinking it.
+        shrunk.retain(|(way, finding, _)| self.is_shortest(finding, way));
+        let examples = parallel::map(shrunk.len(), |number| {
+            let (way, finding, stage) = &shrunk[number];
+            (!stop::is_overdue())
+                .then(|| (way.clone(), Arc::new(Example::of(finding.clone())), *stage))
+        });
+        let mut examples: Vec<_> = examples.into_iter().flatten().collect();
+        sort::by_key(&mut examples, |(_, example, _)| example.is_mixed());
+        for (way, example, stage) in examples {
+            self.keep_parts(&example, stage);
+            self.keep(way, &example, stage);
+        }
+    }
+
+    /// The model with the rules that prevent the saved runs.
+    pub(super) fn corrected(&self, model: &M) -> Option<M> {
+        self.with_examples(|known| corrected(model, known))
+    }
+
+    /// Calls `look` without the lock, so it may run the model.
+    fn with_examples<T>(&self, look: impl FnOnce(&[&Example<M>]) -> T) -> T {
+        let all: Vec<_> = self.state().saved.examples().map(|(_, it)| Arc::clone(it)).collect();
+        look(&all.iter().map(|it| &**it).collect::<Vec<_>>())
+    }
+
+    /// Whether no run that fails in this way was as short. Notes its length.
+    fn is_shortest(&self, finding: &Finding<M>, way: &Way) -> bool {
+        let (key, mut state) = ((finding.file.scenario.model.title(), way.clone()), self.state());
+        let shortest = state.saved.shortest.entry(key).or_insert(usize::MAX);
+        length(finding) < std::mem::replace(shortest, length(finding).min(*shortest))
+    }
+
+    fn keep_parts(&self, example: &Example<M>, stage: &str) {
+        if stop::is_overdue() {
+            return;
+        }
+        for part in self.with_examples(|known| example.parts(known, self.go_on)) {
+            if let Some(way) = way_of(&part.finding) {
+                self.keep(way, &Arc::new(part), stage);
+            }
+        }
+    }
+
+    /// Saves an example with a new signature, or puts it in place of a longer one that fails in the same way.
+    fn keep(&self, way: Way, example: &Arc<Example<M>>, stage: &str) {
+        // A mixed run may count for another cause, so it cannot stand for a plain one.
+        let is_alike = |it: &Example<M>| {
+            it.signature == example.signature && (example.is_mixed() || !it.is_mixed())
         };
-        let (runs, causes) =
-            (counted(kept.len() as u64, "shrunk run"), counted(causes.0.len() as u64, "cause"));
-        Ok((Ending::Ran, format!("{runs}, {causes}{more}")))
-    })?;
-    let folder = plan.out.join("findings");
-    for cause in &causes.0 {
-        let file =
-            cause.example.save(&folder).map_err(|error| NightlyError::new(&folder, error))?;
-        let members = kept.iter().filter(|it| cause.members.contains(&it.finding.signature));
-        let count = members.map(|it| it.count).sum::<u64>().max(1);
-        let origin = kept.iter().find(|it| it.finding.signature == cause.members[0]);
-        let stage = origin.map_or(STAGE, |it| &it.stage);
-        journal.findings.push(NightlyFinding::of_cause(
-            cause,
-            &file.display().to_string(),
-            stage,
-            count,
-        ));
+        let is_longer = |one: &One<M>| {
+            one.shrunk.as_ref().is_some_and(|(its_way, it)| {
+                (its_way, &it.signature, it.is_mixed())
+                    == (&way, &example.signature, example.is_mixed())
+                    && length(&it.finding) > length(&example.finding)
+            })
+        };
+        let longer = self.state().saved.all.iter().position(is_longer);
+        let is_new = |known: &[&Example<M>]| {
+            !known.iter().any(|it| is_alike(it)) && example.explained_by(known).is_none()
+        };
+        if longer.is_some() || self.with_examples(is_new) {
+            self.put(longer, way, example, stage);
+        }
     }
-    Ok(())
+
+    /// Saves an example in place of the run with this index, or as a further one.
+    fn put(&self, index: Option<usize>, way: Way, example: &Arc<Example<M>>, stage: &str) {
+        let earlier = index.and_then(|index| self.state().saved.all[index].file.clone());
+        // If the shrunk run cannot be written, the file keeps the longer one.
+        let file = self.write(&example.finding, earlier.clone(), &example.signature).or(earlier);
+        let mut one = One {
+            listed: NightlyFinding::of_example(example, file.as_deref(), stage),
+            symptoms: example.symptoms.clone(),
+            file,
+            kind: kind_of(&example.finding),
+            shrunk: Some((way, Arc::clone(example))),
+        };
+        self.change(|state| match index {
+            Some(index) => {
+                one.listed.count = state.saved.all[index].listed.count;
+                state.saved.all[index] = one;
+            }
+            None => state.saved.all.push(one),
+        });
+    }
+
+    /// Writes a scenario in place of `earlier`, or to a new file. Its name stays, so it depends on `key`, not on the run.
+    fn write(&self, finding: &Finding<M>, earlier: Option<PathBuf>, key: &str) -> Option<PathBuf> {
+        let (plan, folder) = (self.plan, self.plan.out.join("findings"));
+        let digest = xxh3_64(format!("{key} {} {}", plan.seed, plan.shard.0).as_bytes()) as u32;
+        let is_plain = |letter: char| letter.is_alphanumeric() || "-_.".contains(letter);
+        let stem = format!("{}-{digest:08x}", kind_of(finding).replace(|it| !is_plain(it), "-"));
+        let written = finding.replayable_json().and_then(|json| match earlier {
+            Some(file) => replace(&file, json.as_bytes()).map(|()| file),
+            None => save_beside(&folder, &stem, ".json", json.as_bytes()),
+        });
+        written.inspect_err(|error| self.cannot_write(&folder, error)).ok()
+    }
+}
+
+fn length<M: Checked>(finding: &Finding<M>) -> usize {
+    finding.file.scenario.operations.len()
+}
+
+fn kind_of<M: Checked>(finding: &Finding<M>) -> String {
+    Symptoms::kind(finding.property.name(), finding.kind)
+}
+
+/// `None` if the violation does not recur.
+fn way_of<M: Checked>(finding: &Finding<M>) -> Option<Way> {
+    let verdict = finding.file.scenario.verdict();
+    let (first, own) = (verdict.failures.first()?, verdict.failure_of(finding.property)?);
+    let own = Symptom::of(own, first);
+    Some([if own.is_later { Symptom::of(first, first) } else { own.clone() }, own])
 }

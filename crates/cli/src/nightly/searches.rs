@@ -1,27 +1,30 @@
-//! Random searches, with equal time for each profile.
+//! Random searches: the usual mix, each profile, and those for bugs that others hide.
 
-use super::{Journal, NightlyError};
-use crate::report::{Ending, Finding, NightlyFinding, Searched, coverage_json};
+use super::saved::Violating;
+use super::{Journal, ablation};
+use crate::report::{Ending, HIDDEN_SEQUENCES, NightlyFinding, worth_shrinking};
+use highwater_base::parallel;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
+use highwater_engine::run::{Scenario, caught};
 use highwater_engine::scenario::Found;
-use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{
-    Campaign, Candidate, Ended, Group, Profile, Results, SequenceOptions, Source, Stop, Tally,
-    lineage_of, shrink_all,
+    Campaign, Ended, Groups, Profile, Results, SequenceOptions, Source, Stop, Tally, lineage_of,
 };
+use highwater_engine::watch::{Sighting, Sightings, Symptom};
+use highwater_types::PropertyId;
 use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 use xxhash_rust::xxh3::xxh3_64;
 
-/// Searches with every profile in turn; once if the model has none. If `search` has larger bounds, searches with both.
-pub(super) fn run<M: Checked>(
-    journal: &mut Journal<'_, M>,
-    on_stage: &mut impl FnMut(&str),
-) -> Result<(), NightlyError> {
-    let (plan, mut tally) = (journal.plan, Tally::new::<M>());
-    let profiles: Vec<_> = plan.sequences.profiles.iter().copied().map(Some).collect();
-    let profiles = if profiles.is_empty() { vec![None] } else { profiles };
+/// The profiles together get one in so many parts of the time. The usual mix gets the rest: it suits the model.
+const PARTS: u32 = 4;
+
+/// Searches with the usual mix, and then with every profile. If `search` has larger bounds, searches with both.
+pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut(&str)) {
+    let (plan, profiles) = (journal.plan, journal.plan.sequences.profiles);
     let models = match &journal.project.wider {
         None => vec![(&plan.model, String::new())],
         Some((wider, options)) => {
@@ -29,26 +32,24 @@ pub(super) fn run<M: Checked>(
         }
     };
     let is_fuzzed = plan.fuzz.is_some() && !plan.targets.is_empty();
-    let time = if is_fuzzed { plan.duration / 2 } else { plan.duration };
-    let share = time / (models.len() * profiles.len()) as u32;
+    let time = if is_fuzzed { plan.duration / 2 } else { plan.duration } / models.len() as u32;
+    let of_profile = (time / PARTS).checked_div(profiles.len() as u32).unwrap_or_default();
+    let of_mix = time.saturating_sub(of_profile * profiles.len() as u32);
     for (model, options) in models {
-        for &profile in &profiles {
+        for profile in [None].into_iter().chain(profiles.iter().copied().map(Some)) {
             let name = profile.map_or(String::new(), |profile| format!(" {}", profile.name));
             let name = format!("search{name}{options}");
             on_stage(&name);
-            journal.stage(&name, |journal| {
-                Ok(search(journal, model, profile, share, &name, &mut tally))
-            })?;
+            let share = if profile.is_some() { of_profile } else { of_mix };
+            journal.stage(&name, || {
+                Ok(stage(journal, Search::new(journal, model, profile, &name), share))
+            });
         }
     }
-    journal.searched = Some(Searched::in_a_night(&tally));
-    let model = journal.project.wider.as_ref().map_or(&plan.model, |(wider, _)| wider);
-    journal.coverage.push(coverage_json(model, &tally, model.usual()));
-    Ok(())
 }
 
 /// This shard's range of sequence numbers. It has no sequence that depends on one of another shard.
-pub(super) const fn range((shard, shards): (u64, u64)) -> Range<u64> {
+const fn range((shard, shards): (u64, u64)) -> Range<u64> {
     let part = u64::MAX / shards;
     lineage_of((shard - 1) * part)..if shard == shards {
         u64::MAX
@@ -57,93 +58,205 @@ pub(super) const fn range((shard, shards): (u64, u64)) -> Range<u64> {
     }
 }
 
-fn search<M: Checked>(
-    journal: &mut Journal<'_, M>,
-    model: &M,
-    profile: Option<Profile>,
+fn stage<M: Checked>(
+    journal: &Journal<'_, M>,
+    search: Search<M>,
     share: Duration,
-    stage: &str,
-    tally: &mut Tally,
 ) -> (Ending, String) {
-    let plan = journal.plan;
-    let options = SequenceOptions { profile, ..SequenceOptions::default() };
-    let (source, _) = plan.sequences.source_of_usual_length(model, &options);
-    let campaign = Campaign {
-        source: &source,
-        seed: plan.seed,
-        range: range(plan.shard),
-        selection: model.usual(),
-        stop: Stop::AtEnd,
-        check_determinism: false,
-    };
-    let started = Instant::now();
-    let results = campaign.run::<M>(|| (journal.go_on)() && started.elapsed() < share, |_| ());
-    // All profiles use the same sequence numbers, so this digest tells their sequences apart.
-    let search = xxh3_64(format!("{} {stage}", plan.seed).as_bytes());
-    tally.add(&Tally { seen: results.tally.seen.of_search(search), ..results.tally.clone() });
-    keep_findings(journal, &results, &source, stage);
-    if results.tally.sequences == 0 {
+    let (seed, name) = (search.seed, search.stage.clone());
+    let results = search.run(journal, (range(journal.plan.shard), Stop::AtEnd), share);
+    // All stages use the same sequence numbers, so this digest tells their sequences apart.
+    let search = xxh3_64(format!("{} {name}", journal.plan.seed).as_bytes());
+    let tally = Tally { seen: results.tally.seen.of_search(search), ..results.tally.clone() };
+    journal.state().tally.add(&tally);
+    if let Ended::Unsound(unsound) = &results.ended {
+        let explanation = format!("sequence {} of seed {seed}: {}", unsound.sequence, unsound.flaw);
+        journal.note(NightlyFinding::other("unsound".into(), &name, explanation));
+    } else if tally.sequences == 0 && (journal.go_on)() {
         return (Ending::NotRun, "time ran out before the first sequence".into());
     }
     let did = format!(
         "{} sequences, {} operations, {}",
-        results.tally.sequences,
-        results.tally.operations,
+        tally.sequences,
+        tally.operations,
         match results.groups.len() {
             0 => "nothing violated".into(),
             kinds => format!("{} of violations", counted(kinds as u64, "kind")),
         }
     );
-    if let Ended::Unsound(unsound) = &results.ended {
-        let explanation =
-            format!("sequence {} of seed {}: {}", unsound.sequence, plan.seed, unsound.flaw);
-        journal.findings.push(NightlyFinding::other("unsound".into(), stage, explanation));
-    }
     // `Interrupted` is the normal end here: by the time limit, or by the user.
     let ending = if results.ended == Ended::Interrupted { journal.ending() } else { Ending::Ran };
     (ending, did)
 }
 
-/// The finding for a violation that did not recur when its sequence was repeated for shrinking.
+/// A search shrinks only a few runs of each kind of violation, so a frequent bug can hide a rare one. This searches again
+/// with the rules that prevent the known ones, until no new rule is needed. It has the time of ablation, which needs a
+/// clean model.
+pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Ending, String) {
+    let (model, started) = (journal.widest(), Instant::now());
+    let number = journal.state().tally.sequences.max(HIDDEN_SEQUENCES);
+    let (start, limit) =
+        (range(journal.plan.shard).start, ablation::time_limit(journal.plan.duration));
+    let (mut searched, mut sequences) = (model.title(), 0);
+    while let Some(corrected) = journal.corrected(model)
+        && corrected.title() != searched
+        && let Some(left) = limit.checked_sub(started.elapsed())
+        && (journal.go_on)()
+    {
+        searched = corrected.title();
+        let search = Search::new(journal, &corrected, None, stage);
+        sequences += search
+            .run(journal, (start..start + number, Stop::AtFirstViolation), left)
+            .tally
+            .sequences;
+    }
+    if searched == model.title() {
+        return (Ending::LeftOut, "no rule prevents a finding, so none can be set aside".into());
+    }
+    let sequences = counted(sequences, "sequence");
+    (journal.ending(), format!("{sequences} with the rules of the findings looked for more"))
+}
+
+/// The finding for a violation that did not recur when its run was repeated.
 pub(super) fn nondeterminism(
-    target: Target,
-    candidate: Candidate,
-    seed: u64,
+    property: PropertyId,
+    found: Option<Found>,
     stage: &str,
 ) -> NightlyFinding {
-    let (invariant, sequence) = (target.property.name(), candidate.sequence);
+    let (invariant, place) =
+        (property.name(), |it: Found| format!(" in sequence {} of seed {}", it.sequence, it.seed));
     let explanation = format!(
-        "the violation of {invariant} in sequence {sequence} of seed {seed} did not reproduce"
+        "the violation of {invariant}{} did not reproduce",
+        found.map_or(String::new(), place)
     );
     NightlyFinding::other(format!("nondeterminism-{invariant}"), stage, explanation)
 }
 
-fn keep_findings<M: Checked>(
-    journal: &mut Journal<'_, M>,
-    results: &Results,
-    source: &(impl Source<M> + Send),
-    stage: &str,
-) {
-    let plan = journal.plan;
-    let (groups, started) =
-        (crate::report::worth_shrinking(&results.groups, source.is_slow()), Instant::now());
-    let is_in_time = || !source.is_slow() || started.elapsed() < plan.duration / 16;
-    let shrunk = shrink_all::<M, _>(source, plan.seed, &groups, is_in_time, || ());
-    let shrunk = match shrunk {
-        Ok(shrunk) => shrunk,
-        Err((target, candidate)) => {
-            journal.findings.push(nondeterminism(target, candidate, plan.seed, stage));
-            return;
+/// A search of one model.
+pub(super) struct Search<M: Checked> {
+    pub(super) model: M,
+    source: Box<dyn Source<M> + Send>,
+    pub(super) seed: u64,
+    pub(super) stage: String,
+    sightings: Sightings,
+    /// The time for shrinking one run. Only slow runs need a limit.
+    shrink_limit: Option<Duration>,
+}
+
+impl<M: Checked> Search<M> {
+    fn new(journal: &Journal<'_, M>, model: &M, profile: Option<Profile>, stage: &str) -> Self {
+        let (plan, options) =
+            (journal.plan, SequenceOptions { profile, ..SequenceOptions::default() });
+        let (source, _) = plan.sequences.source_of_usual_length(model, &options);
+        let limit = (plan.duration / 16).max(Duration::from_secs(1));
+        Self {
+            model: model.clone(),
+            shrink_limit: source.is_slow().then_some(limit),
+            source,
+            // With the seed of the mix, a profile would repeat some of its sequences.
+            seed: profile.map_or(plan.seed, |_| xxh3_64(&plan.seed.to_le_bytes()) >> 16),
+            stage: stage.into(),
+            sightings: Sightings::default(),
         }
-    };
-    for one in shrunk {
-        // The count of a group goes to its first candidate, so that the total is correct.
-        let is_of_group = |&(target, group): &(Target, &Group)| {
-            target == one.target && group.candidates.first() == Some(&one.candidate)
+    }
+
+    /// Searches for this time, without that of saving and shrinking.
+    fn run(
+        self,
+        journal: &Journal<'_, M>,
+        (range, stop): (Range<u64>, Stop),
+        time: Duration,
+    ) -> Results {
+        let search = Arc::new(self);
+        journal.state().search = Some(Arc::clone(&search));
+        let (source, seed, selection) = (&search.source, search.seed, search.model.usual());
+        let campaign = Campaign { source, seed, range, selection, stop, check_determinism: false };
+        let (started, paused_micros) = (Instant::now(), AtomicU64::new(0));
+        let pause = |work: &dyn Fn()| {
+            let paused = Instant::now();
+            work();
+            paused_micros.fetch_add(paused.elapsed().as_micros() as u64, Relaxed);
         };
-        let count = results.groups.iter().find(is_of_group).map_or(0, |(_, group)| group.count);
-        let found = Found { seed: plan.seed, sequence: one.candidate.sequence };
-        let finding = Finding::new(&one.case, Some(found));
-        journal.violations.add(finding, stage, count);
+        let proceed = || {
+            pause(&|| search.save_sighted(journal));
+            let paused = Duration::from_micros(paused_micros.load(Relaxed));
+            (journal.go_on)() && started.elapsed().saturating_sub(paused) < time
+        };
+        let results = search.sightings.run::<M, _>(&campaign, proceed, |_| {
+            pause(&|| search.save_sighted(journal));
+            pause(&|| search.shrink_saved(journal));
+        });
+        // Other runs of a known kind may be of another bug, or shrink further. Slow ones would take too long.
+        let is_hidden = stop == Stop::AtFirstViolation;
+        if is_hidden || !source.is_slow() {
+            let runs = search.candidates(&worth_shrinking(&results.groups, is_hidden));
+            journal.shrink_further(&runs, search.shrink_limit);
+        }
+        let mut state = journal.state();
+        results.groups.iter().for_each(|(target, group)| state.saved.count(target, group.count));
+        state.search = None;
+        results
+    }
+
+    /// Saves the runs that show something new.
+    pub(super) fn save_sighted(&self, journal: &Journal<'_, M>) {
+        for (symptom, sighting) in self.sightings.filtered(&|it| journal.state().saved.claim(it)) {
+            match self.violating(&symptom, &sighting) {
+                Some(run) => journal.save_unshrunk(run),
+                None => journal.note(nondeterminism(
+                    symptom.property,
+                    Some(self.found(sighting.sequence)),
+                    &self.stage,
+                )),
+            }
+        }
+    }
+
+    /// Shrinks the soonest run of each new symptom. Unlike the one that was seen first, it does not depend on threads.
+    pub(super) fn shrink_saved(&self, journal: &Journal<'_, M>) {
+        let soonest = |symptom: &Symptom| {
+            let (_, sighting) = self.sightings.filtered(&|it| it == symptom).pop()?;
+            self.violating(symptom, &sighting)
+        };
+        journal.shrink_saved(&soonest, self.shrink_limit);
+    }
+
+    /// The candidates of `groups`. Shrinking may change what else they violate.
+    fn candidates(&self, groups: &Groups) -> Vec<Violating<M>> {
+        let all = groups.iter().flat_map(|(target, group)| {
+            group.candidates.iter().map(move |it| (target, it.sequence))
+        });
+        let all: Vec<_> = all.collect();
+        let runs = parallel::map(all.len(), |number| {
+            let (target, sequence) = all[number];
+            let scenario = self.draw(sequence)?;
+            let verdict = scenario.verdict();
+            let failure = verdict.failure_of(target.property)?;
+            let symptom = Symptom { is_later: true, ..Symptom::of(failure, failure) };
+            Some(Violating::new(
+                symptom,
+                (&scenario, failure),
+                Some(self.found(sequence)),
+                &self.stage,
+            ))
+        });
+        runs.into_iter().flatten().collect()
+    }
+
+    fn violating(
+        &self,
+        symptom: &Symptom,
+        Sighting { sequence, failure }: &Sighting,
+    ) -> Option<Violating<M>> {
+        let (scenario, found) = (self.draw(*sequence)?, Some(self.found(*sequence)));
+        Some(Violating::new(symptom.clone(), (&scenario, failure), found, &self.stage))
+    }
+
+    fn draw(&self, sequence: u64) -> Option<Scenario<M>> {
+        caught(|| self.source.draw_carefully(self.seed, sequence)).ok()
+    }
+
+    pub(super) const fn found(&self, sequence: u64) -> Found {
+        Found { seed: self.seed, sequence }
     }
 }

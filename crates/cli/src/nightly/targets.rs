@@ -1,17 +1,17 @@
 //! Runs the fuzz targets with `cargo fuzz`, each for its share of the time.
 
-use super::{FuzzPlan, Journal, NightlyError, Plan, corpora};
-use crate::report::{Ending, NightlyFinding, Stage};
+use super::cargo_fuzz::{self, CargoFuzz};
+use super::{FuzzPlan, Journal, NightlyError, corpora};
+use crate::report::{Ending, NightlyFinding, Stage, Symptoms};
 use highwater_base::files::{files_in, name_of, replace};
+use highwater_base::parallel;
 use highwater_base::text::{counted, shell_quoted};
 use highwater_engine::model::Checked;
+use highwater_engine::watch::PanicWords;
 use highwater_fuzzing::{FuzzTarget, MODEL_VARIABLE, OUT_VARIABLE};
-use std::collections::BTreeMap;
-use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread::ScopedJoinHandle;
 use std::time::{Duration, Instant};
 
 /// Maximum number of starts of libFuzzer, which exits at each finding.
@@ -24,85 +24,52 @@ const QUOTED_BYTES_MAX: usize = 8192;
 /// The texts before and after the path prefix in libFuzzer's line about a saved file.
 const ARTIFACT_WRITTEN: [&str; 2] = ["artifact_prefix='", "'; Test unit written to "];
 
-/// The result of running a fuzz target.
-struct Fuzzed {
-    /// The reason for a failure; `None` after a success.
-    why_not: Option<String>,
-    stats: Stats,
-    /// Files that libFuzzer saved, each with the log of the run that found it.
-    artifacts: Vec<(PathBuf, String)>,
-    seconds: f64,
+/// The fuzz stage of a night.
+struct Fuzzing<'j, M: Checked> {
+    journal: &'j Journal<'j, M>,
+    plan: &'j FuzzPlan,
+    cargo: CargoFuzz<'j>,
 }
 
 /// Builds the targets and runs them, as many at once as there are threads.
-pub(super) fn run<M: Checked>(
-    journal: &mut Journal<'_, M>,
-    on_stage: &mut impl FnMut(&str),
-) -> Result<(), NightlyError> {
+pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut(&str)) {
     let targets = journal.plan.targets;
     let Some(plan) = journal.plan.fuzz.as_ref().filter(|_| !targets.is_empty()) else {
         let why = match targets {
             [] => "the model registers no fuzz targets",
             _ => &journal.project.no_fuzz_reason,
         };
-        return journal.stage("fuzz", |_| Ok((Ending::LeftOut, why.into())));
+        return journal.stage("fuzz", || Ok((Ending::LeftOut, why.into())));
     };
     on_stage("building the fuzz targets");
-    let mut is_built = false;
-    journal.stage("fuzz build", |journal| {
-        let built = build(plan);
-        is_built = built.is_ok();
-        Ok(match built {
-            Ok(()) => (Ending::Ran, "built the fuzz targets".into()),
+    let mut cargo = None;
+    journal.stage("fuzz build", || {
+        Ok(match CargoFuzz::build(&plan.project, journal.go_on) {
+            Ok(built) => {
+                cargo = Some(built);
+                (Ending::Ran, "built the fuzz targets".into())
+            }
             Err(_) if !(journal.go_on)() => (Ending::Interrupted, "stopped while building".into()),
             Err(reason) => (Ending::NotRun, reason),
         })
-    })?;
+    });
     on_stage("fuzz targets");
-    let mut fuzzed = if is_built { fuzz_all(journal, plan)? } else { BTreeMap::new() };
-    for (index, &target) in targets.iter().enumerate() {
-        let name = format!("fuzz {}", target.name);
-        let Some(fuzzed) = fuzzed.remove(&index) else {
-            journal.stage(&name, |_| {
-                Ok((Ending::NotRun, "the fuzz targets could not be built".into()))
-            })?;
-            continue;
-        };
-        for (artifact, log) in &fuzzed.artifacts {
-            note(journal, target, artifact, log, &name)?;
-        }
-        let (ending, did) = fuzzed.in_words(journal.ending());
-        journal.stages.push(Stage { name, ending, did, seconds: fuzzed.seconds });
+    journal.begin("fuzz");
+    let stages: Vec<_> = targets.iter().map(|_| OnceLock::new()).collect();
+    if let Some(cargo) = cargo {
+        Fuzzing { journal, plan, cargo }.fuzz_all(&stages);
     }
-    Ok(())
+    for (&target, stage) in targets.iter().zip(stages) {
+        let not_built = || Ok((Ending::NotRun, "the fuzz targets could not be built".into()));
+        match stage.into_inner() {
+            Some(stage) => journal.state().stages.push(stage),
+            None => journal.stage(&name(target), not_built),
+        }
+    }
 }
 
-/// Runs the targets, as many at a time as this pool has threads. Returns the results in order, without targets that
-/// never started.
-fn fuzz_all<M: Checked>(
-    journal: &Journal<'_, M>,
-    plan: &FuzzPlan,
-) -> Result<BTreeMap<usize, Fuzzed>, NightlyError> {
-    let targets = journal.plan.targets;
-    let workers = rayon::current_num_threads().min(targets.len());
-    let next = AtomicUsize::new(0);
-    let (night, go_on) = (journal.plan, journal.go_on);
-    let work = || {
-        let mut done = Vec::new();
-        loop {
-            let index = next.fetch_add(1, Ordering::Relaxed);
-            let target = targets.get(index).filter(|_| go_on());
-            let Some(&target) = target else { return done };
-            let share = share(night.duration, target, targets.len(), workers);
-            done.push((index, fuzz(night, plan, target, share, go_on)));
-        }
-    };
-    let done: Vec<_> = std::thread::scope(|scope| {
-        let workers: Vec<_> = (0..workers).map(|_| scope.spawn(work)).collect();
-        let joined = workers.into_iter().map(ScopedJoinHandle::join);
-        joined.flat_map(|done| done.unwrap_or_else(|panic| resume_unwind(panic))).collect()
-    });
-    done.into_iter().map(|(index, fuzzed)| Ok((index, fuzzed?))).collect()
+fn name(target: FuzzTarget) -> String {
+    format!("fuzz {}", target.name)
 }
 
 /// How long a target runs. Each worker fuzzes for half of the nightly run's time budget.
@@ -114,37 +81,6 @@ fn share(night: Duration, target: FuzzTarget, targets: usize, workers: usize) ->
     (fuzzing * target.quarters * workers as u32 / 4).min(fuzzing)
 }
 
-/// `cargo fuzz`, with nightly Rust. Without sanitizers, which are slow: the targets look for violations.
-fn cargo_fuzz(command: &str, plan: &FuzzPlan) -> Command {
-    let mut cargo = Command::new("cargo");
-    cargo.args(["+nightly", "fuzz", command, "--sanitizer", "none", "--fuzz-dir"]);
-    cargo.arg(&plan.project).stdin(Stdio::null());
-    // `cargo run` sets these for this program, and they could select another toolchain.
-    cargo.env_remove("RUSTUP_TOOLCHAIN").env_remove("CARGO").env_remove("RUSTC");
-    // Workflows often force colours, which would hide the line that begins with `error`.
-    cargo.env("CARGO_TERM_COLOR", "never");
-    cargo
-}
-
-fn build(plan: &FuzzPlan) -> Result<(), String> {
-    if !plan.project.join("Cargo.toml").is_file() {
-        return Err(format!(
-            "{}: no fuzz crate here; run it in the project's folder, or give --no-fuzz",
-            plan.project.display()
-        ));
-    }
-    let hint = "needs nightly Rust (rustup toolchain install nightly) and cargo-fuzz (cargo install cargo-fuzz --locked)";
-    let output = cargo_fuzz("build", plan)
-        .output()
-        .map_err(|error| format!("cargo cannot be run: {error}; {hint}"))?;
-    if output.status.success() {
-        return Ok(());
-    }
-    let said = String::from_utf8_lossy(&output.stderr);
-    let why = said.lines().find(|line| line.starts_with("error")).unwrap_or(said.trim());
-    Err(format!("cargo +nightly fuzz build fails: {why}; it {hint}"))
-}
-
 /// Statistics printed by libFuzzer.
 #[derive(Default)]
 struct Stats {
@@ -154,79 +90,146 @@ struct Stats {
     last_new: u64,
 }
 
-/// Runs a target for `share`, starting libFuzzer again after each finding.
-fn fuzz<M: Checked>(
-    night: &Plan<'_, M>,
-    plan: &FuzzPlan,
-    target: FuzzTarget,
-    share: Duration,
-    go_on: &(dyn Fn() -> bool + Sync),
-) -> Result<Fuzzed, NightlyError> {
-    let started = Instant::now();
-    let artifacts = absolute(&night.out.join("artifacts").join(target.name))?;
-    let (mut stats, mut found, mut why_not) = (Stats::default(), Vec::new(), None);
-    // Only new artifacts count, not those of earlier nights.
-    let mut known = artifacts_in(&artifacts)?;
-    for start in 1..=STARTS_MAX {
-        let time = share.saturating_sub(started.elapsed());
-        if start > 1 && (time < Duration::from_secs(1) || !go_on()) {
-            break;
-        }
-        let output = start_target(night, plan, target, time, &artifacts)?;
-        let log = String::from_utf8_lossy(&output.stderr).into_owned();
-        let log_file = night.out.join(format!("fuzz-{}-{start}.log", target.name));
-        replace(&log_file, log.as_bytes()).map_err(|error| NightlyError::new(log_file, error))?;
-        stats.add(&log);
-        let new: Vec<_> =
-            artifacts_in(&artifacts)?.into_iter().filter(|file| !known.contains(file)).collect();
-        known.extend(new.iter().cloned());
-        let names_an_artifact = log.lines().any(is_of_an_artifact);
-        let is_known_again = new.is_empty() && names_an_artifact;
-        if output.status.success() || is_known_again || !go_on() {
-            found.extend(new.into_iter().map(|file| (file, log.clone())));
-            break;
-        }
-        if new.is_empty() {
-            let is_why = |line: &&str| line.to_lowercase().starts_with("error");
-            let why = log.lines().find(is_why).unwrap_or("see its log");
-            why_not = Some(format!("ended with {}: {why}", output.status));
-            break;
-        }
-        found.extend(new.into_iter().map(|file| (file, log.clone())));
+impl<M: Checked> Fuzzing<'_, M> {
+    /// Runs the targets, as many at a time as this pool has threads. A target that never starts gets no stage.
+    fn fuzz_all(&self, stages: &[OnceLock<Stage>]) {
+        let (Journal { plan: night, go_on, .. }, next) = (self.journal, AtomicUsize::new(0));
+        let workers = parallel::threads().min(night.targets.len());
+        let work = || {
+            while let index = next.fetch_add(1, Ordering::Relaxed)
+                && let Some(&target) = night.targets.get(index).filter(|_| go_on())
+            {
+                let started = Instant::now();
+                let fuzzed =
+                    self.fuzz(target, share(night.duration, target, night.targets.len(), workers));
+                let (ending, did) =
+                    fuzzed.unwrap_or_else(|error| (Ending::NotRun, error.to_string()));
+                let seconds = started.elapsed().as_secs_f64();
+                let _ = stages[index].set(Stage { name: name(target), ending, did, seconds });
+            }
+        };
+        parallel::map(workers, |_| work());
     }
-    Ok(Fuzzed { why_not, stats, artifacts: found, seconds: started.elapsed().as_secs_f64() })
+
+    /// Runs a target for `share`, starting libFuzzer again after each finding.
+    fn fuzz(&self, target: FuzzTarget, share: Duration) -> Result<(Ending, String), NightlyError> {
+        let (journal, started) = (self.journal, Instant::now());
+        let artifacts = absolute(&journal.plan.out.join("artifacts").join(target.name))?;
+        // Only new artifacts count, not those of earlier nights.
+        let (mut stats, mut known) = (Stats::default(), artifacts_in(&artifacts)?);
+        let earlier = known.len();
+        for start in 1..=STARTS_MAX {
+            let time = share.saturating_sub(started.elapsed());
+            if start > 1 && (time < Duration::from_secs(1) || !(journal.go_on)()) {
+                break;
+            }
+            let (status, log) = self.start(target, time, &artifacts)?;
+            let log_file = journal.plan.out.join(format!("fuzz-{}-{start}.log", target.name));
+            replace(&log_file, log.as_bytes())
+                .unwrap_or_else(|error| journal.cannot_write(&log_file, &error));
+            stats.add(&log);
+            let mut new = artifacts_in(&artifacts)?;
+            new.retain(|file| !known.contains(file));
+            new.iter().try_for_each(|artifact| self.note(target, artifact, &log))?;
+            let is_known_again = new.is_empty() && log.lines().any(is_of_an_artifact);
+            let failure = status.filter(|status| !status.success() && !is_known_again);
+            if let Some(status) = failure.filter(|_| new.is_empty()) {
+                let is_why = |line: &&str| line.to_lowercase().starts_with("error");
+                let why = log.lines().find(is_why).unwrap_or("see its log");
+                return Ok((Ending::NotRun, format!("ended with {status}: {why}")));
+            }
+            known.extend(new);
+            if failure.is_none() {
+                break;
+            }
+        }
+        let found = known.len() - earlier;
+        let is_idle = stats.executions == 0 && found == 0 && (journal.go_on)();
+        let ending = if is_idle { Ending::NotRun } else { journal.ending() };
+        Ok((ending, stats.in_words(started.elapsed(), found)))
+    }
+
+    /// Runs libFuzzer once, with the corpus of earlier nights and the seeds.
+    fn start(
+        &self,
+        target: FuzzTarget,
+        time: Duration,
+        artifacts: &Path,
+    ) -> Result<cargo_fuzz::Ended, NightlyError> {
+        let night = self.journal.plan;
+        let corpus = absolute(&self.plan.corpora.join(target.name))?;
+        let seeds = night.corpus.join(target.seeds);
+        let seeds = seeds.canonicalize().map_err(|error| NightlyError::new(seeds, error))?;
+        let mut cargo = self.cargo.command("run");
+        cargo.arg(target.name).arg(corpus).arg(seeds).arg("--");
+        // 0 would be no limit.
+        cargo.arg(format!("-max_total_time={}", time.as_secs().max(1)));
+        cargo.arg(format!("-artifact_prefix={}/", artifacts.display()));
+        cargo.arg(format!("-timeout={INPUT_SECONDS_MAX}"));
+        // Each shard of a night has its own seed.
+        cargo.arg(format!("-seed={}", seed_of(night.seed, night.shard.0)));
+        cargo.arg("-print_final_stats=1");
+        // The night shrinks the artifacts itself.
+        cargo.env(OUT_VARIABLE, "");
+        cargo.env(MODEL_VARIABLE, night.model.title());
+        cargo_fuzz::run(&mut cargo, self.journal.go_on)
+            .map_err(|error| NightlyError::new("cargo", error))
+    }
+
+    /// Records a file that libFuzzer saved: as a scenario if its operations violate a property, else unchanged.
+    fn note(&self, target: FuzzTarget, artifact: &Path, log: &str) -> Result<(), NightlyError> {
+        let (journal, stage) = (self.journal, &name(target));
+        let bytes = std::fs::read(artifact).map_err(|error| NightlyError::new(artifact, error))?;
+        if target.takes_operations
+            && let Ok(input) = journal.plan.codec.decode(&journal.plan.model, &bytes)
+            && !corpora::note_if_violating(journal, input, stage).failures.is_empty()
+        {
+            return Ok(());
+        }
+        let (explanation, signature, symptoms) = crash_in(log, target, artifact);
+        let (file, mut explanation) =
+            (artifact.display().to_string(), explanation.trim().to_owned());
+        let run = format!("{} {}", self.cargo.typed(), target.name);
+        if bytes.len() <= QUOTED_BYTES_MAX {
+            let digits: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+            explanation += &format!(
+                "\n\nWithout the file:\n  echo {digits} | xxd -r -p >input\n  {run} input"
+            );
+        }
+        let finding = NightlyFinding {
+            command: Some(format!("{run} {}", shell_quoted(&file))),
+            file: Some(file),
+            ..NightlyFinding::other(signature, stage, explanation)
+        };
+        journal.note_with(finding, symptoms);
+        Ok(())
+    }
+}
+
+/// What a log says about a crash, with its signature and its symptoms. Each night has another input, so the crash is
+/// named by the place of the panic, or as `timeout` or `oom`.
+fn crash_in<'l>(log: &'l str, target: FuzzTarget, artifact: &Path) -> (&'l str, String, Symptoms) {
+    let explanation = match log.find("panicked at") {
+        Some(start) => log[start..].split("stack backtrace:").next().unwrap_or_default(),
+        None => log.lines().rev().find(|line| line.starts_with("SUMMARY")).unwrap_or("no panic"),
+    };
+    let panic =
+        explanation.strip_prefix("panicked at ").and_then(|it| it.split_once(char::is_whitespace));
+    let panic = panic.map(|(place, message)| PanicWords {
+        place: place.trim_end_matches(':').rsplit('/').next(),
+        message: message.lines().next().unwrap_or_default(),
+    });
+    let name = name_of(artifact);
+    let site = panic.and_then(|it| it.place).or(name.split('-').next()).unwrap_or_default();
+    let signature = format!("fuzz-{}-{site}", target.name);
+    let panics = panic.into_iter().map(|it| format!("{} {}", target.name, it.gist())).collect();
+    (explanation, signature.clone(), Symptoms { panics, ..Symptoms::named(&signature) })
 }
 
 /// Whether this line is libFuzzer's message about a saved input.
 fn is_of_an_artifact(line: &str) -> bool {
     let [begins, goes_on] = ARTIFACT_WRITTEN;
     line.strip_prefix(begins).is_some_and(|rest| rest.contains(goes_on))
-}
-
-/// Runs libFuzzer once, with the corpus of earlier nights and the seeds.
-fn start_target<M: Checked>(
-    night: &Plan<'_, M>,
-    plan: &FuzzPlan,
-    target: FuzzTarget,
-    time: Duration,
-    artifacts: &Path,
-) -> Result<Output, NightlyError> {
-    let corpus = absolute(&plan.corpora.join(target.name))?;
-    let seeds = night.corpus.join(target.seeds);
-    let seeds = seeds.canonicalize().map_err(|error| NightlyError::new(seeds, error))?;
-    let mut cargo = cargo_fuzz("run", plan);
-    cargo.arg(target.name).arg(corpus).arg(seeds).arg("--");
-    // 0 would be no limit.
-    cargo.arg(format!("-max_total_time={}", time.as_secs().max(1)));
-    cargo.arg(format!("-artifact_prefix={}/", artifacts.display()));
-    cargo.arg(format!("-timeout={INPUT_SECONDS_MAX}"));
-    // Each shard of a night has its own seed.
-    cargo.arg(format!("-seed={}", seed_of(night.seed, night.shard.0)));
-    cargo.arg("-print_final_stats=1");
-    // The night shrinks the artifacts itself.
-    cargo.env(OUT_VARIABLE, "");
-    cargo.env(MODEL_VARIABLE, night.model.title());
-    cargo.output().map_err(|error| NightlyError::new("cargo", error))
 }
 
 /// Creates the folder if it is missing, and returns its absolute path.
@@ -242,71 +245,21 @@ fn artifacts_in(folder: &Path) -> Result<Vec<PathBuf>, NightlyError> {
     Ok(files)
 }
 
-/// Records a file that libFuzzer saved: as a shrunk scenario if its operations violate a property, else unchanged.
-fn note<M: Checked>(
-    journal: &mut Journal<'_, M>,
-    target: FuzzTarget,
-    artifact: &Path,
-    log: &str,
-    stage: &str,
-) -> Result<(), NightlyError> {
-    let bytes = std::fs::read(artifact).map_err(|error| NightlyError::new(artifact, error))?;
-    if target.takes_operations
-        && let Ok(input) = journal.plan.codec.decode(&journal.plan.model, &bytes)
-        && !corpora::note_if_violating(journal, input, stage).failures.is_empty()
-    {
-        return Ok(());
-    }
-    let explanation = match log.find("panicked at") {
-        Some(start) => log[start..].split("stack backtrace:").next().unwrap_or_default(),
-        None => log.lines().rev().find(|line| line.starts_with("SUMMARY")).unwrap_or("no panic"),
-    };
-    // Each night has another input, so the finding is named by the place of the panic, or as `timeout` or `oom`.
-    let name = name_of(artifact);
-    let place =
-        explanation.strip_prefix("panicked at ").and_then(|it| it.split_whitespace().next());
-    let place = place.and_then(|it| it.trim_end_matches(':').rsplit('/').next());
-    let signature =
-        format!("fuzz-{}-{}", target.name, place.or(name.split('-').next()).unwrap_or_default());
-    let file = artifact.display().to_string();
-    let run = format!("cargo +nightly fuzz run --sanitizer none {}", target.name);
-    let mut explanation = explanation.trim().to_owned();
-    if bytes.len() <= QUOTED_BYTES_MAX {
-        let digits: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        explanation +=
-            &format!("\n\nWithout the file:\n  echo {digits} | xxd -r -p >input\n  {run} input");
-    }
-    journal.findings.push(NightlyFinding {
-        command: Some(format!("{run} {}", shell_quoted(&file))),
-        file: Some(file),
-        ..NightlyFinding::other(signature, stage, explanation)
-    });
-    Ok(())
-}
-
-impl Fuzzed {
-    /// How the stage ended, and a summary. `ran` is the ending if nothing went wrong.
-    fn in_words(&self, ran: Ending) -> (Ending, String) {
-        if let Some(why_not) = &self.why_not {
-            return (Ending::NotRun, why_not.clone());
-        }
-        let Stats { executions, edges, last_new } = self.stats;
-        let rate = executions as f64 / self.seconds;
-        let found = match self.artifacts.len() {
+impl Stats {
+    fn in_words(&self, time: Duration, artifacts: usize) -> String {
+        let Self { executions, edges, last_new } = self;
+        let rate = *executions as f64 / time.as_secs_f64();
+        let found = match artifacts {
             0 => "nothing found".into(),
             found => counted(found as u64, "artifact"),
         };
         // Unseen behaviour cannot be estimated, because each input builds on earlier ones.
-        let since = executions.saturating_sub(last_new);
-        let did = format!(
+        let since = executions.saturating_sub(*last_new);
+        format!(
             "{executions} executions ({rate:.0}/s, nothing new in the last {since}), {edges} edges covered, {found}"
-        );
-        let is_idle = executions == 0 && self.artifacts.is_empty();
-        (if is_idle { Ending::NotRun } else { ran }, did)
+        )
     }
-}
 
-impl Stats {
     fn add(&mut self, log: &str) {
         let number = |text: &str| text.split_whitespace().next()?.parse::<u64>().ok();
         let executions = log
@@ -316,8 +269,8 @@ impl Stats {
         let new = log.lines().filter(|line| line.contains(" NEW ") || line.contains("\tNEW "));
         let new = new.filter_map(|line| number(line.strip_prefix('#')?)).max();
         self.last_new = new.map_or(self.last_new, |new| self.executions + new);
-        // A run without statistics counts as no executions.
-        self.executions += executions.unwrap_or(0);
+        // A run that was stopped prints no statistics.
+        self.executions += executions.or(new).unwrap_or(0);
         let edges = log.lines().filter_map(|line| number(line.split_once(" cov: ")?.1)).max();
         self.edges = self.edges.max(edges.unwrap_or(0));
     }

@@ -4,15 +4,16 @@ use super::{Outcome, Regression};
 use crate::lab::Exit;
 use highwater_base::text::{counted, printable};
 use highwater_engine::run::Phase;
+use highwater_render::Picture;
 use serde_json::{Value, json};
 
-impl Regression {
-    /// The numbers of refused operations, and of all.
-    fn refused(&self) -> (usize, usize) {
-        let operations = self.picture.steps.iter().filter(|step| step.number > Some(0));
-        (operations.clone().filter(|step| step.refused).count(), operations.count())
-    }
+/// The numbers of a run's refused operations, and of all.
+pub(super) fn refused_in(picture: &Picture) -> (usize, usize) {
+    let operations = picture.steps.iter().filter(|step| step.number > Some(0));
+    (operations.clone().filter(|step| step.refused).count(), operations.count())
+}
 
+impl Regression {
     const fn word(&self) -> &'static str {
         match self.exit() {
             Exit::Clean => "passed",
@@ -28,7 +29,7 @@ impl Regression {
             format!("violates {} {}", it.invariant, phase.place_in_words(it.operation))
         });
         let title = &self.picture.title;
-        match (&self.outcome, self.refused()) {
+        match (&self.outcome, refused_in(&self.picture)) {
             (Outcome::Violated, _) => format!("{title} {violated}"),
             (Outcome::Moved(picture), _) => format!(
                 "{title} is clean in this run, but the bug has moved, or there is a second one:\n  {} {violated}",
@@ -89,7 +90,7 @@ impl Regression {
     }
 
     pub(crate) fn json(&self) -> Value {
-        let (refused, operations) = self.refused();
+        let (refused, operations) = refused_in(&self.picture);
         let violated = self.failing().and_then(|picture| picture.violations.first());
         let (moved_to, violated) = match &self.outcome {
             Outcome::Endless(promise) => (None, Some(promise)),

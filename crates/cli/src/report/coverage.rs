@@ -94,7 +94,7 @@ pub(super) fn not_applicable_text(reasons: &Value) -> String {
 }
 
 /// Fields that any coverage can have. All others are counters of the model.
-const COMMON: [&str; 8] = [
+const COMMON: [&str; 9] = [
     "operations",
     "invariants",
     "branches",
@@ -103,7 +103,12 @@ const COMMON: [&str; 8] = [
     SITUATIONS,
     NOT_JUDGED,
     CLAIMED_FAULTS,
+    SYMPTOMS,
 ];
+
+/// The field in which a nightly run has the symptoms of its findings, by signature. Programs build findings by a literal,
+/// so these cannot get a field.
+pub(super) const SYMPTOMS: &str = "symptoms";
 
 /// The field in which nodes count the sequences for which a check was waived.
 pub(super) const NOT_JUDGED: &str = "not_judged";

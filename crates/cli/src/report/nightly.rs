@@ -1,14 +1,14 @@
 //! The result of a nightly run: one structure for JSON, for the Markdown summary and for merging shards.
 
+use crate::report::coverage::{SYMPTOMS, has_no_invariants, has_situations};
 use crate::report::coverage::{coverage_nonsense, not_covered, undecided_in, unmet_claims};
-use crate::report::coverage::{has_no_invariants, has_situations};
-use crate::report::{Cause, Confidence, Finding, NightlyVerdict, Searched, Symptoms};
+use crate::report::{
+    Confidence, NightlyFinding, NightlyVerdict, Searched, Symptoms, by_cause, released,
+};
 use highwater_base::sort;
-use highwater_base::text::{shell_quoted, typed};
-use highwater_engine::model::Checked;
-use highwater_render::{Picture, TEXT_WIDTH};
+use highwater_base::text::counted;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The format of a nightly run's JSON.
 pub const NIGHTLY_FORMAT: &str = "highwater-nightly/1";
@@ -23,7 +23,7 @@ pub struct NightlyResult {
     /// [`NIGHTLY_FORMAT`].
     pub format: String,
     /// `violated` if there are findings; `interrupted`; `incomplete` if a stage did not run or an invariant was not
-    /// tested; else `clean`.
+    /// tested, and as long as the run has not ended; else `clean`.
     pub verdict: NightlyVerdict,
     /// The variant of the model.
     pub variant: String,
@@ -33,9 +33,9 @@ pub struct NightlyResult {
     pub shards: Vec<[u64; 2]>,
     /// The stages in order, shard by shard.
     pub stages: Vec<Stage>,
-    /// One for each cause.
+    /// One for each signature. Those of one probable cause follow each other, and the gravest come first.
     pub findings: Vec<NightlyFinding>,
-    /// The coverage of the searches, one per shard.
+    /// The coverage of the searches and the symptoms of the findings, one per shard.
     pub coverage: Vec<Value>,
     /// The statistical confidence from the searches; `null` if there is a finding, or if not everything was checked.
     #[serde(default)]
@@ -73,106 +73,20 @@ pub struct Stage {
     pub seconds: f64,
 }
 
-/// A problem that a nightly run has found.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct NightlyFinding {
-    /// Names the cause: the rule that prevents it, the place of a panic, or else the invariant and the kind of violation.
-    pub signature: String,
-    /// The stage with the shortest scenario of this finding.
-    pub stage: String,
-    /// Number of occurrences in all stages.
-    pub count: u64,
-    /// The violated invariant, if it is a violation.
-    pub invariant: Option<String>,
-    /// The operations that lead to it, in words.
-    pub operations: Vec<String>,
-    /// An explanation in words.
-    pub explanation: String,
-    /// The file that reproduces it.
-    pub file: Option<String>,
-    /// The page that shows it step by step, as a link from the summary.
-    #[serde(default)]
-    pub page: Option<String>,
-    /// The scenario in that file, if it is one.
-    pub scenario: Option<Value>,
-    /// The command that reproduces it.
-    pub command: Option<String>,
+impl Ending {
+    pub(crate) const fn in_words(self) -> &'static str {
+        match self {
+            Self::Ran => "ran",
+            Self::LeftOut => "left out",
+            Self::NotRun => "NOT RUN",
+            Self::Interrupted => "interrupted",
+        }
+    }
 }
 
-impl NightlyFinding {
-    /// A shrunk violation, saved in `file`. Its signature omits the operations, because one bug can shrink to many
-    /// scenarios.
-    pub fn of<M: Checked>(finding: &Finding<M>, file: &str, stage: &str, count: u64) -> Self {
-        Self::drawn(finding, &Picture::of(&finding.file), file, stage, count)
-    }
-
-    /// The finding of a cause, whose example is saved in `file`.
-    pub(crate) fn of_cause<M: Checked>(
-        cause: &Cause<M>,
-        file: &str,
-        stage: &str,
-        count: u64,
-    ) -> Self {
-        let mut finding = Self::drawn(&cause.example, &cause.picture, file, stage, count);
-        finding.signature = Symptoms::exact_signature(&cause.picture).unwrap_or(finding.signature);
-        finding.with_symptoms(&cause.symptoms)
-    }
-
-    fn drawn<M: Checked>(
-        finding: &Finding<M>,
-        picture: &Picture,
-        file: &str,
-        stage: &str,
-        count: u64,
-    ) -> Self {
-        let scenario = &finding.file.scenario;
-        let words = |operation| scenario.model.operation_in_words(operation);
-        Self {
-            signature: finding.kind_of_violation(),
-            stage: stage.into(),
-            count,
-            invariant: Some(finding.property.name().into()),
-            operations: scenario.operations.iter().map(words).collect(),
-            explanation: picture.text_of_the_expected(TEXT_WIDTH),
-            file: Some(file.into()),
-            page: None,
-            scenario: Some(finding.file.to_value()),
-            command: Some(format!("{} replay {}", typed(), shell_quoted(file))),
-        }
-    }
-
-    pub(crate) fn symptoms(&self) -> Symptoms {
-        Symptoms::read(&self.signature, &self.explanation)
-    }
-
-    pub(crate) fn with_symptoms(self, symptoms: &Symptoms) -> Self {
-        Self { explanation: symptoms.written_into(&self.signature, &self.explanation), ..self }
-    }
-
-    /// The one with the shorter scenario, with the count and the symptoms of both.
-    pub(crate) fn merged(self, other: Self) -> Self {
-        let (mut symptoms, count) = (self.symptoms(), self.count.saturating_add(other.count));
-        symptoms.add(other.symptoms());
-        let shorter =
-            std::cmp::min_by_key(self, other, |it| (it.scenario.is_none(), it.operations.len()));
-        Self { count, ..shorter.with_symptoms(&symptoms) }
-    }
-
-    /// A finding without a scenario.
-    pub fn other(signature: String, stage: &str, explanation: String) -> Self {
-        Self {
-            signature,
-            stage: stage.into(),
-            count: 1,
-            invariant: None,
-            operations: Vec::new(),
-            explanation,
-            file: None,
-            page: None,
-            scenario: None,
-            command: None,
-        }
+impl Stage {
+    pub(crate) fn not_run(name: &str, why: &str) -> Self {
+        Self { name: name.into(), ending: Ending::NotRun, did: why.into(), seconds: 0.0 }
     }
 }
 
@@ -181,16 +95,74 @@ impl NightlyResult {
         confidence.text_for(&[], self.coverage.iter().any(has_situations))
     }
 
-    /// Keeps the shortest finding of each cause, the most frequent first, and sets the overall verdict.
-    pub fn conclude(&mut self) {
-        for finding in std::mem::take(&mut self.findings) {
-            let symptoms = finding.symptoms();
-            let is_like = |it: &mut NightlyFinding| it.symptoms().are_like(&symptoms);
-            let merged =
-                self.findings.extract_if(.., is_like).fold(finding, |new, it| it.merged(new));
-            self.findings.push(merged);
+    /// Adds a finding to the result of one shard.
+    pub(crate) fn add(&mut self, finding: NightlyFinding, mut symptoms: Symptoms) {
+        let known = &mut self.coverage[0][SYMPTOMS][&finding.signature];
+        symptoms.add(Symptoms::deserialize(&*known).unwrap_or_default());
+        *known = json!(symptoms);
+        self.findings.push(finding);
+    }
+
+    /// The symptoms of a finding, in all shards.
+    pub(crate) fn symptoms_of(&self, finding: &NightlyFinding) -> Symptoms {
+        let all = self.coverage.iter().map(|it| &it[SYMPTOMS][&finding.signature]);
+        let all = all.filter_map(|it| Symptoms::deserialize(it).ok()).reduce(|mut all, it| {
+            all.add(it);
+            all
+        });
+        all.unwrap_or_else(|| released::symptoms_in(&finding.signature, &finding.explanation))
+    }
+
+    /// The findings by probable cause, in their order.
+    pub(crate) fn causes(&self) -> Vec<Vec<&NightlyFinding>> {
+        let symptoms: Vec<_> = self.findings.iter().map(|it| self.symptoms_of(it)).collect();
+        let causes = by_cause(&symptoms.iter().collect::<Vec<_>>()).into_iter();
+        causes.map(|cause| cause.into_iter().map(|it| &self.findings[it]).collect()).collect()
+    }
+
+    /// The verdict, the variant, the seed, the shard, and the number of findings.
+    pub(crate) fn headline(&self) -> String {
+        let Self { verdict, variant, seed, shards, .. } = self;
+        let shard = match shards[..] {
+            [[shard, of]] if of > 1 => format!(", shard {shard}/{of}"),
+            _ => String::new(),
+        };
+        format!("{verdict}: {variant}, seed {seed}{shard}, {}", self.findings_in_words())
+    }
+
+    pub(crate) fn findings_in_words(&self) -> String {
+        let (findings, causes) = (self.findings.len() as u64, self.causes().len() as u64);
+        match findings {
+            0 => "no findings".into(),
+            _ if findings == causes => counted(findings, "finding"),
+            _ => format!("{findings} findings of {}", counted(causes, "probable cause")),
         }
-        sort::by_key(&mut self.findings, |it| (u64::MAX - it.count, it.signature.clone()));
+    }
+
+    /// Keeps the best example of each signature, and orders them.
+    fn arrange(&mut self) {
+        let mut all = std::mem::take(&mut self.findings);
+        sort::by_key(&mut all, |it| {
+            (it.rank(), it.scenario.is_none(), it.operations.len(), it.signature.clone())
+        });
+        for finding in all {
+            match self.findings.iter_mut().find(|it| it.signature == finding.signature) {
+                Some(best) => best.count = best.count.saturating_add(finding.count),
+                None => self.findings.push(finding),
+            }
+        }
+        self.findings.iter_mut().for_each(|it| it.count = it.count.max(1));
+        let mut causes = self.causes();
+        sort::by_key(&mut causes, |cause| {
+            let rarity = cause.iter().fold(u64::MAX, |rest, it| rest.saturating_sub(it.count));
+            (cause[0].rank(), rarity, cause[0].signature.clone())
+        });
+        self.findings = causes.into_iter().flatten().cloned().collect();
+    }
+
+    /// Keeps one finding of each signature, arranges them by cause, the gravest first, and sets the overall verdict.
+    pub fn conclude(&mut self) {
+        self.arrange();
         if !self.findings.is_empty()
             || self.coverage.iter().any(|one| !undecided_in(one).is_empty())
         {
@@ -198,11 +170,14 @@ impl NightlyResult {
         }
         self.confidence = self.searched.as_ref().and_then(Searched::confidence);
         let ended = |ending| self.stages.iter().any(|stage| stage.ending == ending);
-        self.verdict = if !self.findings.is_empty() {
+        self.verdict = if self.findings.iter().any(NightlyFinding::is_certain) {
             NightlyVerdict::Violated
         } else if ended(Ending::Interrupted) {
             NightlyVerdict::Interrupted
-        } else if ended(Ending::NotRun) || !self.not_covered().is_empty() {
+        } else if ended(Ending::NotRun)
+            || !self.findings.is_empty()
+            || !self.not_covered().is_empty()
+        {
             NightlyVerdict::Incomplete
         } else {
             NightlyVerdict::Clean
@@ -239,12 +214,9 @@ impl NightlyResult {
         }
         let all = whole.shards[0][1];
         for shard in (1..=all).filter(|&shard| !whole.shards.contains(&[shard, all])) {
-            whole.stages.push(Stage {
-                name: format!("shard {shard}/{all}"),
-                ending: Ending::NotRun,
-                did: "its summary is missing".into(),
-                seconds: 0.0,
-            });
+            whole
+                .stages
+                .push(Stage::not_run(&format!("shard {shard}/{all}"), "its summary is missing"));
         }
         whole.conclude();
         Ok(whole)

@@ -2,28 +2,34 @@
 
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage, coverage_text};
 use highwater_base::files::name_of;
-use highwater_base::text::{counted, cut, harmless, shell_quoted};
+use highwater_base::text::{counted, cut, harmless, shell_quoted, typed};
 use serde_json::Value;
 use std::path::Path;
 
 /// Maximum numbers of characters of a finding's parts. GitHub refuses an issue of more than 65,536.
 const EXPLANATION_MAX: usize = 20_000;
+const SIGNATURE_MAX: usize = 256;
 const SCENARIO_MAX: usize = 40_000;
 
 impl NightlyResult {
     /// The summary, as Markdown: the verdict, the findings with their scenarios, and the stages.
     pub fn markdown(&self) -> String {
         let mut text = format!("# Highwater nightly: {}\n\n{}", self.verdict, self.origin());
-        text.push_str(&match self.findings.len() {
-            0 => "\nNo findings.\n".into(),
-            number => format!("\n## {}\n", counted(number as u64, "finding")),
-        });
-        for finding in &self.findings {
-            text.push_str(&format!(
-                "\n### {}\n\n{}",
-                escaped(&finding.signature),
-                finding.markdown_with_scenario()
-            ));
+        if self.findings.is_empty() {
+            text.push_str("\nNo findings.\n");
+        } else {
+            text.push_str(&format!("\n## {}\n", self.findings_in_words()));
+        }
+        for cause in self.causes() {
+            text.push_str(&format!("\n{}", cause[0].section("###")));
+            if cause.len() > 1 {
+                let more = counted(cause.len() as u64 - 1, "more finding");
+                let sections = cause[1..].iter().map(|it| it.section("####") + "\n");
+                text.push_str(&folded(
+                    &format!("{more}, probably of the same bug"),
+                    &sections.collect::<String>(),
+                ));
+            }
         }
         let open = self.not_covered();
         if !open.is_empty() {
@@ -44,10 +50,8 @@ impl NightlyResult {
         text.push_str("\n## Stages\n\n| stage | | what it did | time |\n|---|---|---|---|\n");
         for Stage { name, ending, did, seconds } in &self.stages {
             let ending = match ending {
-                Ending::Ran => "ran",
-                Ending::LeftOut => "left out",
-                Ending::NotRun => "**NOT RUN**",
-                Ending::Interrupted => "**interrupted**",
+                Ending::Ran | Ending::LeftOut => ending.in_words().into(),
+                Ending::NotRun | Ending::Interrupted => format!("**{}**", ending.in_words()),
             };
             let (name, did) = (escaped(name), escaped(did));
             text.push_str(&format!("| {name} | {ending} | {did} | {seconds:.1} s |\n"));
@@ -102,9 +106,22 @@ impl NightlyFinding {
             code(&name),
             fenced(
                 "sh",
-                &format!("{}{}", replay.unwrap_or("highwater replay "), shell_quoted(&name))
+                &format!(
+                    "{}{}",
+                    replay.map_or_else(|| format!("{} replay ", typed()), str::to_owned),
+                    shell_quoted(&name)
+                )
             ),
             folded("The scenario", &fenced("json", &scenario)),
+        )
+    }
+
+    /// The finding with its scenario, under a heading of this level.
+    pub(crate) fn section(&self, level: &str) -> String {
+        format!(
+            "{level} {}\n\n{}",
+            escaped(&cut(&self.signature, SIGNATURE_MAX)),
+            self.markdown_with_scenario()
         )
     }
 
@@ -112,11 +129,7 @@ impl NightlyFinding {
         let times = if self.count == 1 { "once".into() } else { format!("{} times", self.count) };
         let mut text =
             format!("Found {times}; this example is from the stage {}.\n\n", code(&self.stage));
-        let explanation = cut(self.explanation.trim(), EXPLANATION_MAX);
-        text.push_str(&fenced(
-            "text",
-            &self.symptoms().written_into(&self.signature, &explanation),
-        ));
+        text.push_str(&fenced("text", &cut(self.explanation.trim(), EXPLANATION_MAX)));
         text.extend(
             self.page.iter().map(|page| format!("\nStep by step, in a browser: {}\n", code(page))),
         );

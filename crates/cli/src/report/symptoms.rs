@@ -1,82 +1,97 @@
-//! Recognizes a bug in another run, night or shard.
+//! Guesses which findings are of one bug. The guess arranges reports and issues; it never drops a scenario.
 
 use highwater_engine::run::{NO_PANIC, Phase};
+use highwater_engine::watch::PanicWords;
 use highwater_render::{Picture, ViolationPicture};
+use highwater_types::PropertyId;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::fmt;
 
-/// The beginnings of the lines that store symptoms in a finding's explanation, and so in its issue.
-const LINES: [&str; 2] = ["This bug first shows as: ", "This bug also leads to: "];
+/// A record is lost, or replicas differ. Other violations are often only steps towards these.
+pub(crate) const GRAVE: [PropertyId; 2] =
+    [PropertyId::AckedDurability, PropertyId::CommittedPrefixAgreement];
 
 /// The beginning of the signature of a bug that rules prevent.
 const PREVENTED_BY: &str = "prevented-by-";
 
-/// The signatures by which a bug is known.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+/// The place of an invariant in reports, from 0 for the gravest.
+pub(crate) fn rank(invariant: &str) -> usize {
+    GRAVE.iter().position(|it| it.name() == invariant).unwrap_or(GRAVE.len())
+}
+
+/// The signs by which a bug is known.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub(crate) struct Symptoms {
-    /// The earliest violations of its runs.
-    first: BTreeSet<String>,
+    /// The earliest violations of its runs; for a panic, its place; for a bug with a remedy, its rules.
+    pub(crate) first: BTreeSet<String>,
     /// Their other violations. Two bugs can share these, as when both lose a record in the end.
-    later: BTreeSet<String>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) later: BTreeSet<String>,
+    /// The files and messages of its panics, which outlast a moved line.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) panics: BTreeSet<String>,
 }
 
 impl Symptoms {
-    /// A panic is known by its place, a bug with a remedy by its rules, and any other by its violations.
-    pub(crate) fn of(run: &Picture) -> Self {
-        if let Some(signature) = Self::exact_signature(run) {
-            return Self::named(&signature);
-        }
+    /// The signature and the symptoms of a run's first listed violation; `None` if it has none.
+    pub(crate) fn of(run: &Picture) -> Option<(String, Self)> {
+        let shown = run.violations.first()?;
         let step = run.violations.iter().map(|it| it.step).min();
         let (first, later): (Vec<_>, Vec<_>) =
             run.violations.iter().partition(|it| Some(it.step) == step);
+        if let Some(panic) = panic_of(first[0]) {
+            return Some((kind_of(first[0]), Self::of_panic(panic)));
+        }
+        if let Some(remedy) = run.remedies.first() {
+            let rules: Vec<_> = remedy.rules.iter().map(|(name, _)| Self::word(name)).collect();
+            let signature = format!("{PREVENTED_BY}{}", rules.join("+"));
+            return Some((signature.clone(), Self::named(&signature)));
+        }
+        let signature = if Some(shown.step) == step {
+            kind_of(shown)
+        } else {
+            format!("{}-after-{}", kind_of(shown), kind_of(first[0]))
+        };
         // Almost any damage makes the recovery fail.
         let later = later.into_iter().filter(|it| it.phase != Phase::Recovery.name());
+        let [first, later] = [first, later.collect()].map(|all| all.into_iter().map(kind_of));
+        Some((
+            signature,
+            Self { first: first.collect(), later: later.collect(), ..Self::default() },
+        ))
+    }
+
+    pub(crate) fn of_panic(panic: PanicWords<'_>) -> Self {
         Self {
-            first: first.into_iter().map(kind_of).collect(),
-            later: later.map(kind_of).collect(),
+            panics: [panic.gist()].into(),
+            ..Self::named(&Self::kind(NO_PANIC.name(), &panic.site()))
         }
-    }
-
-    /// The signature that all runs of this bug have, if there is one.
-    pub(crate) fn exact_signature(run: &Picture) -> Option<String> {
-        let first = run.violations.iter().min_by_key(|it| it.step)?;
-        if first.invariant == NO_PANIC.name() {
-            return Some(kind_of(first));
-        }
-        let rules: Vec<_> =
-            run.remedies.first()?.rules.iter().map(|(name, _)| Self::word(name)).collect();
-        Some(format!("{PREVENTED_BY}{}", rules.join("+")))
-    }
-
-    /// The rules in a signature, in words.
-    pub(crate) fn rules_in(signature: &str) -> Option<String> {
-        Some(signature.strip_prefix(PREVENTED_BY)?.replace('+', " and "))
     }
 
     pub(crate) fn named(signature: &str) -> Self {
-        Self { first: [Self::word(signature)].into(), later: BTreeSet::new() }
+        Self { first: [Self::word(signature)].into(), ..Self::default() }
+    }
+
+    /// The signature of a kind of violation.
+    pub(crate) fn kind(invariant: &str, kind: &str) -> String {
+        Self::word(&format!("{invariant} {kind}"))
+    }
+
+    /// A signature for readers: the rules in it, or else itself without the name of `invariant`.
+    pub(crate) fn in_words(signature: &str, invariant: &str) -> String {
+        match signature.strip_prefix(PREVENTED_BY) {
+            Some(rules) => format!("prevented by {}", rules.replace('+', " and ")),
+            None => signature
+                .trim_start_matches(&format!("{invariant}-"))
+                .replace("-after-", ", after "),
+        }
     }
 
     /// A text without the characters that separate signatures.
     pub(crate) fn word(text: &str) -> String {
         let parts = text.split(|it: char| it == ',' || it.is_whitespace() || it.is_control());
         parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join("-")
-    }
-
-    /// Reads the lines that `Display` has written into `text`. Without them, the signature is the only symptom.
-    pub(crate) fn read(signature: &str, text: &str) -> Self {
-        let [first, later] = LINES.map(|start| {
-            let lists = text.lines().filter_map(|line| line.strip_prefix(start));
-            lists.flat_map(|list| list.split(',')).map(Self::word).collect::<BTreeSet<_>>()
-        });
-        if first.is_empty() { Self::named(signature) } else { Self { first, later } }
-    }
-
-    /// The text from which [`Symptoms::read`] gets these symptoms, in place of those that it had.
-    pub(crate) fn written_into(&self, signature: &str, text: &str) -> String {
-        let own = text.lines().filter(|line| !LINES.iter().any(|start| line.starts_with(start)));
-        let own = own.collect::<Vec<_>>().join("\n");
-        if *self == Self::named(signature) { own } else { format!("{}\n{self}", own.trim_end()) }
     }
 
     /// Whether one bug shows how the other begins.
@@ -89,23 +104,32 @@ impl Symptoms {
     pub(crate) fn add(&mut self, other: Self) {
         self.first.extend(other.first);
         self.later.extend(other.later);
-        self.later.retain(|it| !self.first.contains(it));
+        self.panics.extend(other.panics);
     }
 }
 
-impl fmt::Display for Symptoms {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let lines = LINES.into_iter().zip([&self.first, &self.later]);
-        lines.filter(|(_, all)| !all.is_empty()).try_for_each(|(start, all)| {
-            write!(f, "\n{start}{}", all.iter().map(String::as_str).collect::<Vec<_>>().join(", "))
-        })
+/// The indices of `all`, grouped by probable cause. Groups and their members keep the given order.
+pub(crate) fn by_cause(all: &[&Symptoms]) -> Vec<Vec<usize>> {
+    let mut causes: Vec<Vec<usize>> = Vec::new();
+    for (index, new) in all.iter().enumerate() {
+        let is_like = |cause: &Vec<usize>| cause.iter().any(|&it| all[it].are_like(new));
+        let Some(oldest) = causes.iter().position(is_like) else {
+            causes.push(vec![index]);
+            continue;
+        };
+        let others: Vec<_> = causes.extract_if(oldest + 1.., |it| is_like(it)).flatten().collect();
+        causes[oldest].extend(others.into_iter().chain([index]));
+        highwater_base::sort::ascending(&mut causes[oldest]);
     }
+    causes
+}
+
+fn panic_of(violation: &ViolationPicture) -> Option<PanicWords<'_>> {
+    PanicWords::of(&violation.evidence).filter(|_| violation.invariant == NO_PANIC.name())
 }
 
 /// The invariant and the kind of a violation; for a panic, its place in the code.
 fn kind_of(violation: &ViolationPicture) -> String {
-    let ViolationPicture { invariant, kind, evidence, .. } = violation;
-    let panic = evidence.split(". The state was ").next().filter(|_| invariant == NO_PANIC.name());
-    let kind = panic.and_then(|it| it.rsplit(" at ").next()).unwrap_or(kind);
-    Symptoms::word(&format!("{invariant} {kind}"))
+    let site = panic_of(violation).map(PanicWords::site);
+    Symptoms::kind(&violation.invariant, site.as_ref().unwrap_or(&violation.kind))
 }

@@ -3,13 +3,12 @@
 use crate::lab::rules::RuleOptions;
 use crate::lab::{Failed, Lab};
 use crate::nightly::Replayed;
-use crate::regression::{Regression, is_scenario};
-use highwater_base::files::files_in;
+use crate::regression::Regression;
 use highwater_engine::model::Model;
 use highwater_engine::scenario::{Expectation, ScenarioError, text_in};
 use highwater_registry::any::AnyModel;
 use highwater_render::{Picture, TEXT_WIDTH};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Replays a scenario that must end as its file expects. The first paragraph of the text explains a difference.
 pub(super) fn replay(lab: &Lab, file: &Path) -> Result<Replayed, ScenarioError> {
@@ -35,19 +34,13 @@ pub(super) fn replay(lab: &Lab, file: &Path) -> Result<Replayed, ScenarioError> 
     Ok(Replayed { is_as_expected: picture.is_as_expected(), text })
 }
 
-/// Tests the findings of `folder`. Those of `model` get its rules, the others those of their strict variant.
-pub(super) fn regression_tests(
+/// Tests a finding. One of `model` gets its rules, any other those of its strict variant.
+pub(super) fn regression_test(
     lab: &Lab,
-    folder: &Path,
+    file: &Path,
     model: &AnyModel,
-) -> Result<Vec<Regression>, Failed> {
-    let files = files_in(folder).map_err(|error| {
-        Failed::from(format!("--regression: {}: cannot be read: {error}", folder.display()))
-    })?;
-    let test = |file: &PathBuf| {
-        let author = lab.author(file, text_in(file)?.as_bytes())?;
-        let model = if author.name() == model.name() { model } else { &author.strict };
-        Regression::of(lab, file, &RuleOptions::of(model), None)
-    };
-    files.iter().filter(|file| is_scenario(file)).map(test).collect()
+) -> Result<Regression, Failed> {
+    let author = lab.author(file, text_in(file)?.as_bytes())?;
+    let model = if author.name() == model.name() { model } else { &author.strict };
+    Regression::of(lab, file, &RuleOptions::of(model), None)
 }

@@ -1,12 +1,12 @@
 //! The result of a nightly run for the terminal: the verdict, a finding for each cause, the stages, and the next step.
 
 use super::configuration;
-use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict, Symptoms};
+use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict};
 use highwater_base::text::{counted, cut, printable};
 use std::path::Path;
 
-/// Maximum number of findings that are printed.
-const FINDINGS_MAX: usize = 10;
+/// Maximum number of causes that are printed.
+const CAUSES_MAX: usize = 10;
 
 /// Maximum number of characters of a stage's or a finding's line.
 const LETTERS_MAX: usize = 200;
@@ -19,18 +19,9 @@ pub(super) struct Text<'r> {
 impl Text<'_> {
     /// The verdict, the findings and the stages.
     pub(super) fn report(&self) -> String {
-        let NightlyResult { verdict, variant, seed, shards, stages, .. } = self.result;
-        let shard = match shards[..] {
-            [[shard, of]] if of > 1 => format!(", shard {shard}/{of}"),
-            _ => String::new(),
-        };
-        let found = match self.result.findings.len() {
-            0 => "no findings".into(),
-            number => counted(number as u64, "finding"),
-        };
-        let mut text = line(&format!("{verdict}: {variant}, seed {seed}{shard}, {found}"));
+        let mut text = line(&self.result.headline());
         let (configuration, stages): (Vec<_>, Vec<_>) =
-            stages.iter().partition(|stage| stage.name == configuration::STAGE);
+            self.result.stages.iter().partition(|stage| stage.name == configuration::STAGE);
         for stage in configuration {
             text.push_str(&format!("{}: {}\n", stage.name, printable(&stage.did)));
         }
@@ -57,30 +48,44 @@ impl Text<'_> {
         text
     }
 
+    /// The gravest finding of each cause, and what its others violate.
     fn findings(&self) -> String {
-        let mut text = String::new();
-        for finding in self.result.findings.iter().take(FINDINGS_MAX) {
+        let (mut text, causes) = (String::new(), self.result.causes());
+        for cause in causes.iter().take(CAUSES_MAX) {
             let NightlyFinding { signature, invariant, operations, explanation, command, .. } =
-                finding;
-            if let Some(invariant) = invariant {
+                cause[0];
+            if let Some((invariant, cause)) = invariant.as_ref().zip(cause[0].cause_in_words()) {
                 let length = counted(operations.len() as u64, "operation");
-                let cause = Symptoms::rules_in(signature).map_or_else(
-                    || format!(" ({})", signature.trim_start_matches(&format!("{invariant}-"))),
-                    |rules| format!(", prevented by {rules}"),
-                );
+                let cause = if cause.starts_with("prevented by ") {
+                    format!(", {cause}")
+                } else {
+                    format!(" ({cause})")
+                };
                 text.push_str(&line(&format!("✗ {invariant} in {length}{cause}")));
             } else {
+                let mark = if cause[0].is_certain() { '✗' } else { '?' };
                 let mut paragraph = explanation.lines().take_while(|it| !it.is_empty()).take(3);
-                text.push_str(&line(&format!("✗ {signature}: {}", paragraph.next().unwrap_or(""))));
+                text.push_str(&line(&format!(
+                    "{mark} {signature}: {}",
+                    paragraph.next().unwrap_or("")
+                )));
                 text.extend(paragraph.map(|it| line(&format!("    {it}"))));
             }
             text.extend(command.iter().map(|command| format!("    {}\n", printable(command))));
+            let mut others = Vec::new();
+            for name in cause[1..].iter().map(|it| it.invariant.as_ref().unwrap_or(&it.signature)) {
+                others.extend((!others.contains(&name.as_str())).then_some(name.as_str()));
+            }
+            if !others.is_empty() {
+                let more = counted(cause.len() as u64 - 1, "more finding");
+                text.push_str(&line(&format!(
+                    "    {more}, probably of this bug: {}",
+                    others.join(", ")
+                )));
+            }
         }
-        if self.result.findings.len() > FINDINGS_MAX {
-            text.push_str(&format!(
-                "and {} more in the summary\n",
-                self.result.findings.len() - FINDINGS_MAX
-            ));
+        if causes.len() > CAUSES_MAX {
+            text.push_str(&format!("and {} more in the summary\n", causes.len() - CAUSES_MAX));
         }
         if !text.is_empty() {
             text.push('\n');
@@ -103,6 +108,9 @@ impl Text<'_> {
                 "replay a finding. To keep it as a test, copy its file to a folder, and name that with --regression"
             }
             NightlyVerdict::Violated => "run the command of a finding, or read it in the summary",
+            NightlyVerdict::Incomplete if !self.result.findings.is_empty() => {
+                "find out why that step does not end: its scenario leads there"
+            }
             NightlyVerdict::Incomplete if has_failed => {
                 "see the stages marked NOT RUN, and run again"
             }

@@ -2,7 +2,7 @@
 
 use crate::lab::output::{error, print, print_json};
 use crate::lab::{Exit, Failed};
-use crate::nightly::open_issues;
+use crate::nightly::tell;
 use crate::report::{NIGHTLY_FORMAT, NightlyResult};
 use clap::Args;
 use highwater_engine::scenario::ScenarioError;
@@ -12,10 +12,11 @@ use std::path::{Path, PathBuf};
 /// Merge the shards of one nightly run, and open issues for new findings
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Prints the summary of all shards. --open-issues runs `gh`, which must be logged in. It skips findings whose cause has
-an open issue with the label highwater-nightly.
+Prints the summary of all shards. --open-issues runs `gh`, which must be logged in. It opens an issue with the label
+highwater-nightly for each cause. If a cause has one that is open, or was closed without a fix, its new findings become a
+comment there.
 
-Exit code 0 if all checks are clean, 1 if there are findings, with or without issues, 2 for bad input, 3 if a
+Exit code 0 if all checks are clean, 1 if there are findings, with or without issues, 2 for bad input or if `gh` fails, 3 if a
 check could not run, 130 if a shard was interrupted and there are no findings.
 
 Examples:
@@ -25,7 +26,7 @@ pub(super) struct Nightly {
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
-    /// Open a GitHub issue for each finding that has none
+    /// Open a GitHub issue for each cause that has none
     #[arg(long)]
     open_issues: bool,
 
@@ -45,8 +46,13 @@ impl Nightly {
             print(&whole.markdown())?;
         }
         if self.open_issues {
-            for signature in open_issues(&whole).map_err(Failed::from)? {
-                error(&format!("opened an issue: {signature}"));
+            let told = tell(&whole);
+            told.opened.iter().for_each(|it| error(&format!("opened an issue: {it}")));
+            told.commented
+                .iter()
+                .for_each(|it| error(&format!("added new findings to issue {it}")));
+            if !told.errors.is_empty() {
+                return Err(Failed::from(told.errors.join("\n")));
             }
         }
         Ok(whole.verdict.into())

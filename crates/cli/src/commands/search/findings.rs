@@ -6,13 +6,12 @@ use crate::commands::shrink::CUT_SHORT;
 use crate::lab::output::{error, print, print_json, width};
 use crate::lab::{Failed, interrupt};
 use crate::report::{
-    Cause, Causes, Finding, FindingResult, HIDDEN_SEQUENCES, SearchResult, next_steps,
+    Example, Finding, FindingResult, HIDDEN_SEQUENCES, SearchResult, by_cause, corrected,
+    next_steps, rank, representatives, worth_shrinking,
 };
-use highwater_base::sort;
+use highwater_base::{parallel, sort};
 use highwater_engine::model::Checked;
-use highwater_engine::scenario::Found;
-use highwater_engine::search::{Ended, Groups, Results, Shrunk};
-use highwater_types::PropertyId;
+use highwater_engine::search::{Campaign, Ended, Groups, Results, Shrunk, Stop, shrink_all};
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -20,18 +19,16 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// A record is lost, or replicas differ. Other violations are often only steps towards these.
-pub(super) const GRAVE: [PropertyId; 2] =
-    [PropertyId::AckedDurability, PropertyId::CommittedPrefixAgreement];
-
 /// The findings of a search so far.
 pub(super) struct Findings<'r, M: Checked> {
     run: &'r SearchRun<'r, M>,
-    shrunk: Vec<Shrunk<M>>,
-    /// The time that shrinking has taken.
+    pub(super) shrunk: Vec<Shrunk<M>>,
+    /// The time for shrinking, and how much it has taken.
+    pub(super) limit: Option<Duration>,
     spent: Duration,
     is_cut_short: AtomicBool,
-    causes: Causes<M>,
+    /// The explained runs, each with the signature of the finding from which it comes.
+    examples: Vec<(String, Example<M>)>,
     /// The files of the printed examples, by their usual names.
     printed: BTreeMap<String, PathBuf>,
     /// What to do about the first finding.
@@ -40,8 +37,17 @@ pub(super) struct Findings<'r, M: Checked> {
 
 impl<'r, M: Checked> Findings<'r, M> {
     pub(super) fn new(run: &'r SearchRun<'r, M>) -> Self {
-        let (shrunk, spent, is_cut_short, printed, next) = Default::default();
-        Self { run, shrunk, spent, is_cut_short, causes: Causes(Vec::new()), printed, next }
+        let (shrunk, spent, is_cut_short, examples, printed, next) = Default::default();
+        Self {
+            run,
+            shrunk,
+            limit: run.search.shrink_for,
+            spent,
+            is_cut_short,
+            examples,
+            printed,
+            next,
+        }
     }
 
     /// The shrunk candidates of `groups`, in their order. None is shrunk twice.
@@ -85,39 +91,98 @@ impl<'r, M: Checked> Findings<'r, M> {
         let groups = results.groups.filtered(&|target, one| new.contains(&(target, one)));
         bar.suspend(|| {
             let shrunk = self.shrunk(&groups)?;
-            let findings = shrunk.iter().map(|Shrunk { case, candidate, .. }| {
-                Finding::new(case, Some(Found { seed: search.seed, sequence: candidate.sequence }))
-            });
-            self.add(findings.collect());
+            self.add(shrunk.iter().map(|it| self.run.finding(it)).collect());
             self.print_new_causes()
         })
     }
 
     /// Whether there is time left for shrinking, which begins now.
-    fn is_in_time(&self) -> impl Fn() -> bool + Sync + use<M> {
-        let (started, spent, limit) = (Instant::now(), self.spent, self.run.search.shrink_for);
+    pub(super) fn is_in_time(&self) -> impl Fn() -> bool + Sync + use<M> {
+        let (started, spent, limit) = (Instant::now(), self.spent, self.limit);
         move || limit.is_none_or(|limit| spent + started.elapsed() < limit)
     }
 
+    /// Explains those findings that are not known yet.
     fn add(&mut self, mut findings: Vec<Finding<M>>) {
-        sort::by_key(&mut findings, |Finding { property, file, .. }| {
-            let is_grave = GRAVE.iter().any(|grave| grave.name() == property.name());
-            (!is_grave, file.scenario.operations.len())
+        findings.retain(|new| self.examples.iter().all(|(origin, _)| *origin != new.signature));
+        self.explain(findings);
+    }
+
+    fn explain(&mut self, mut findings: Vec<Finding<M>>) {
+        sort::by_key(&mut findings, |it| {
+            (rank(it.property.name()), it.file.scenario.operations.len())
         });
-        let is_in_time = self.is_in_time();
+        let (is_in_time, keeps_going) = (self.is_in_time(), self.run.search.keeps_going());
         explaining(|| {
-            if self.run.search.keeps_going() {
-                self.causes.add(findings, &is_in_time);
-            } else {
-                self.causes.0.extend(findings.into_iter().map(Cause::of));
+            let mut new =
+                parallel::map(findings.len(), |number| Example::of(findings[number].clone()));
+            sort::by_key(&mut new, Example::is_mixed);
+            for example in new {
+                let parts = keeps_going.then(|| example.parts(&self.known(), &is_in_time));
+                let origin = example.finding.signature.clone();
+                let all = parts.into_iter().flatten().chain([example]);
+                self.examples.extend(all.map(|it| (origin.clone(), it)));
             }
         });
+    }
+
+    fn known(&self) -> Vec<&Example<M>> {
+        self.examples.iter().map(|(_, example)| example).collect()
+    }
+
+    /// For each cause, the index of its printed or else its oldest example, and the signatures of its findings.
+    fn causes(&self) -> Vec<(usize, Vec<&String>)> {
+        let known = self.known();
+        let shown = representatives(&known);
+        let causes = by_cause(&shown.iter().map(|&it| &known[it].symptoms).collect::<Vec<_>>());
+        let cause = |members: Vec<usize>| {
+            let is_printed =
+                |it: &usize| self.printed.contains_key(&known[*it].finding.file_name());
+            let oldest = members.iter().map(|&it| shown[it]).min().unwrap_or_default();
+            (
+                members.iter().copied().find(is_printed).unwrap_or(oldest),
+                members.iter().map(|&it| &self.examples[it].0).collect(),
+            )
+        };
+        causes.into_iter().map(cause).collect()
+    }
+
+    /// A search shrinks only a few runs of each kind of violation, so a frequent bug can hide a rare one. This searches
+    /// again with the rules of the known causes, until no new rule is needed.
+    fn add_hidden(&mut self, [start, end]: [u64; 2]) {
+        let SearchRun { search, model, source_of, selection, .. } = self.run;
+        let (started, is_in_time, mut searched) =
+            (Instant::now(), self.is_in_time(), model.title());
+        let is_late = || search.duration.is_some_and(|limit| started.elapsed() >= limit / 4);
+        let proceed = || is_in_time() && !is_late() && !interrupt::is_requested();
+        while let Some(corrected) = corrected(model, &self.known())
+            && corrected.title() != searched
+            && proceed()
+        {
+            searched = corrected.title();
+            let campaign = Campaign {
+                source: &source_of(&corrected),
+                seed: search.seed,
+                range: start..end.min(start.saturating_add(HIDDEN_SEQUENCES)),
+                selection: *selection,
+                stop: Stop::AtFirstViolation,
+                check_determinism: false,
+            };
+            let shrunk = explaining(|| {
+                let groups = worth_shrinking(&campaign.run::<M>(proceed, |_| ()).groups, true);
+                // The verdict stands, so a run that does not repeat can be left to a search after the fixes.
+                shrink_all(campaign.source, search.seed, &groups, proceed, || ())
+                    .unwrap_or_default()
+            });
+            self.explain(shrunk.iter().map(|it| self.run.finding(it)).collect());
+        }
     }
 
     /// Saves and prints the examples of new causes; only the very first with its run.
     fn print_new_causes(&mut self) -> Result<(), Failed> {
         let search = self.run.search;
-        for Cause { example, picture, .. } in &self.causes.0 {
+        for index in self.causes().into_iter().map(|(index, _)| index).collect::<Vec<_>>() {
+            let Example { finding: example, picture, .. } = &self.examples[index].1;
             let name = example.file_name();
             if self.printed.contains_key(&name) {
                 continue;
@@ -145,7 +210,7 @@ impl<'r, M: Checked> Findings<'r, M> {
         result: &SearchResult,
         findings: &[(&Path, &Finding<M>)],
     ) -> Result<String, Failed> {
-        let SearchRun { search, model, source_of, selection, .. } = self.run;
+        let search = self.run.search;
         let cut_short = if *self.is_cut_short.get_mut() { CUT_SHORT } else { "" };
         if search.json {
             cut_short.lines().for_each(error);
@@ -154,13 +219,7 @@ impl<'r, M: Checked> Findings<'r, M> {
         self.add(findings.iter().map(|&(_, finding)| finding.clone()).collect());
         self.print_new_causes()?;
         if search.keep_going && !result.stopped {
-            let ([start, end], is_in_time) = (result.ranges[0], self.is_in_time());
-            let sequences =
-                (search.seed, start..end.min(start.saturating_add(HIDDEN_SEQUENCES)), *selection);
-            let started = Instant::now();
-            let is_late = || search.duration.is_some_and(|limit| started.elapsed() >= limit / 4);
-            let proceed = || is_in_time() && !is_late() && !interrupt::is_requested();
-            explaining(|| self.causes.add_hidden(model, source_of, sequences, &proceed));
+            self.add_hidden(result.ranges[0]);
             self.print_new_causes()?;
         }
         print(&(self.summary(result) + &result.appendix(search.show_coverage) + cut_short))?;
@@ -169,24 +228,23 @@ impl<'r, M: Checked> Findings<'r, M> {
 
     /// The result, with the printed example of each cause.
     fn summary(&self, result: &SearchResult) -> String {
-        let example = |Cause { example, members, .. }: &Cause<M>| FindingResult {
-            signature: example.signature.clone(),
-            invariant: example.property.name().into(),
-            operation: example.file.scenario.operations.len(),
-            count: result
-                .findings
-                .iter()
-                .filter(|it| members.contains(&it.signature))
-                .map(|it| it.count)
-                .max()
-                .unwrap_or(1),
-            sequence: example.file.found.map_or(0, |found| found.sequence),
-            file: self.printed[&example.file_name()].display().to_string(),
-            scenario: example.file.to_value(),
+        let causes = self.causes();
+        let example = |(index, members): &(usize, Vec<&String>)| {
+            let example = &self.examples[*index].1.finding;
+            let counts = result.findings.iter().filter(|it| members.contains(&&it.signature));
+            FindingResult {
+                signature: example.signature.clone(),
+                invariant: example.property.name().into(),
+                operation: example.file.scenario.operations.len(),
+                count: counts.map(|it| it.count).max().unwrap_or(1),
+                sequence: example.file.found.map_or(0, |found| found.sequence),
+                file: self.printed[&example.file_name()].display().to_string(),
+                scenario: example.file.to_value(),
+            }
         };
-        let examples: Vec<_> = self.causes.0.iter().map(example).collect();
-        let causes = self.causes.0.iter().zip(&examples).map(|(cause, example)| {
-            let members = result.findings.iter().filter(|it| cause.members.contains(&it.signature));
+        let examples: Vec<_> = causes.iter().map(example).collect();
+        let causes = causes.iter().zip(&examples).map(|((_, members), example)| {
+            let members = result.findings.iter().filter(|it| members.contains(&&it.signature));
             [example].into_iter().chain(members.filter(|it| it.file != example.file)).collect()
         });
         result.text_by_cause(&causes.collect::<Vec<_>>())

@@ -1,6 +1,7 @@
 //! Searches one model, then shrinks, saves and prints findings.
 
-use super::findings::{Findings, GRAVE};
+use super::findings::Findings;
+use super::rescue::SoFar;
 use super::{Search, progress};
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_writable, thread_pool};
@@ -8,7 +9,7 @@ use crate::lab::output::{error, print, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
-    CandidateResult, Finding, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
+    CandidateResult, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
     coverage_json, not_covered, survey, unmet_claims, worth_shrinking,
 };
 use highwater_engine::model::{Checked, Scope};
@@ -19,6 +20,7 @@ use highwater_engine::search::{
     Campaign, Candidate, Ended, Group, Groups, Results, SequenceOptions, Shrunk, Source, shrink_all,
 };
 use highwater_engine::system::nondeterminism;
+use highwater_engine::watch;
 use highwater_render::Picture;
 use highwater_types::Selection;
 use serde_json::{Map, Value, json};
@@ -76,13 +78,29 @@ impl<M: Checked> SearchRun<'_, M> {
         };
         let started = Instant::now();
         print_deadline(search.duration);
-        let mut found = Findings::new(self);
-        let results = match workers {
-            None => pool.install(|| self.search(&campaign, started, &mut found))?,
-            #[cfg(feature = "cluster")]
-            Some(workers) => self.search_distributed(&campaign, workers, started)?,
+        watch::trail_all_runs(true);
+        let so_far = SoFar::new::<M>(started, campaign.range.start);
+        let whole = || {
+            let mut found = Findings::new(self);
+            let results = match workers {
+                None => pool.install(|| self.search(&campaign, &so_far, &mut found))?,
+                #[cfg(feature = "cluster")]
+                Some(workers) => self.search_distributed(&campaign, workers, started)?,
+            };
+            let searched = started.elapsed();
+            pool.install(|| self.conclude(&results, searched, found))
         };
-        let searched = started.elapsed();
+        watch::rescuing(whole, &|step, may_run| Exit::code_of(self.rescue(&so_far, step, may_run)))
+    }
+
+    /// Shrinks, saves and prints the results.
+    pub(super) fn conclude(
+        &self,
+        results: &Results,
+        searched: Duration,
+        mut found: Findings<'_, M>,
+    ) -> Result<Exit, Failed> {
+        let Self { search, source, .. } = self;
         let is_told = !results.groups.is_empty() || matches!(results.ended, Ended::Unsound(_));
         if results.tally.operations == 0 && !is_told && !interrupt::is_requested() {
             let seed = search.seed;
@@ -92,7 +110,7 @@ impl<M: Checked> SearchRun<'_, M> {
         }
         if !search.team.is_first() {
             eprintln!("done: process 0 prints the result");
-            let verdict = self.result(&results, Vec::new(), searched).verdict;
+            let verdict = self.result(results, Vec::new(), searched).verdict;
             return Ok(if results.groups.is_empty() { verdict.into() } else { Exit::Violated });
         }
         let groups = if search.keeps_going() {
@@ -101,13 +119,13 @@ impl<M: Checked> SearchRun<'_, M> {
             results.groups.gravest(&GRAVE)
         };
         let groups = worth_shrinking(&groups, source.is_slow());
-        let mut shrunk = pool.install(|| found.shrunk(&groups))?;
-        let certificates = pool.install(|| self.certify_all(&mut shrunk))?;
+        let mut shrunk = found.shrunk(&groups)?;
+        let certificates = self.certify_all(&mut shrunk)?;
         let (groups, saved, unsaved) = self.save(&groups, &shrunk);
-        let result = self.result(&results, groups, searched);
+        let result = self.result(results, groups, searched);
         let findings = shown(&result, &saved);
-        let next = pool.install(|| found.report(&result, &findings))?;
-        let exit = self.exit(&result, &results)?;
+        let next = found.report(&result, &findings)?;
+        let exit = self.exit(&result, results)?;
         self.write_pages(&result, &findings)?;
         if search.json {
             eprint!("{certificates}");
@@ -121,16 +139,18 @@ impl<M: Checked> SearchRun<'_, M> {
     fn search<S: Source<M>>(
         &self,
         campaign: &Campaign<'_, S>,
-        started: Instant,
+        so_far: &SoFar,
         found: &mut Findings<'_, M>,
     ) -> Result<Results, Failed> {
-        let number = campaign.range.end - campaign.range.start;
+        let (number, started) = (campaign.range.end - campaign.range.start, so_far.started);
         let progress = progress::of_search(number, self.search.duration);
         let is_in_time = || self.search.duration.is_none_or(|limit| started.elapsed() < limit);
         let failed = OnceLock::new();
-        let results = campaign.run::<M>(
+        let results = so_far.sightings.run::<M, _>(
+            campaign,
             || !interrupt::is_requested() && is_in_time() && failed.get().is_none(),
             |results| {
+                so_far.set(results);
                 progress::show(&progress, results, started);
                 if let Err(why) = found.print_new(results, &progress) {
                     let _ = failed.set(why);
@@ -215,6 +235,10 @@ impl<M: Checked> SearchRun<'_, M> {
         Ok(text)
     }
 
+    pub(super) fn finding(&self, Shrunk { case, candidate, .. }: &Shrunk<M>) -> Finding<M> {
+        Finding::new(case, Some(Found { seed: self.search.seed, sequence: candidate.sequence }))
+    }
+
     /// Writes every shrunk scenario, and puts it into its group.
     fn save(
         &self,
@@ -225,8 +249,7 @@ impl<M: Checked> SearchRun<'_, M> {
         for (target, group) in groups.iter() {
             let mut result = group_result(target, group);
             for one in shrunk.iter().filter(|one| one.target == target) {
-                let found = Found { seed: self.search.seed, sequence: one.candidate.sequence };
-                let finding = Finding::new(&one.case, Some(found));
+                let finding = self.finding(one);
                 let file = finding.save(&self.search.out).unwrap_or_else(|error| {
                     let file = self.search.out.join(finding.file_name());
                     let failed = format!("{}: cannot be written: {error}", file.display());

@@ -1,0 +1,74 @@
+//! Runs `cargo fuzz`, and ends it when the night is stopped.
+
+use highwater_base::process_group::Group;
+use std::io::{Read, Seek};
+use std::path::Path;
+use std::process::{Command, ExitStatus, Stdio};
+use std::time::Duration;
+
+/// A fuzz crate that is built.
+#[derive(Clone, Copy)]
+pub(super) struct CargoFuzz<'p> {
+    project: &'p Path,
+    /// The argument that selects another Rust than the user's.
+    toolchain: Option<&'static str>,
+}
+
+/// How a command has ended, and its standard error. It has no status if it was stopped.
+pub(super) type Ended = (Option<ExitStatus>, String);
+
+impl<'p> CargoFuzz<'p> {
+    /// Builds the targets. A crate that needs nightly Rust gets it, if that is installed.
+    pub(super) fn build(project: &'p Path, go_on: &dyn Fn() -> bool) -> Result<Self, String> {
+        if !project.join("Cargo.toml").is_file() {
+            return Err(format!(
+                "{}: no fuzz crate here; run it in the project's folder, or give --no-fuzz",
+                project.display()
+            ));
+        }
+        let hint = "it needs a C++ compiler and cargo-fuzz (cargo install cargo-fuzz --locked)";
+        let build = |toolchain| {
+            let fuzz = Self { project, toolchain };
+            let (status, said) = run(&mut fuzz.command("build"), go_on)
+                .map_err(|error| format!("cargo cannot be run: {error}; {hint}"))?;
+            let why = said.lines().find(|line| line.starts_with("error")).unwrap_or(said.trim());
+            let failed = || format!("cargo fuzz build fails: {why}; {hint}");
+            status.filter(ExitStatus::success).map(|_| fuzz).ok_or_else(failed)
+        };
+        build(None).or_else(|why| build(Some("+nightly")).map_err(|_| why))
+    }
+
+    /// Without sanitizers, which are slow: the targets look for violations.
+    pub(super) fn command(self, command: &str) -> Command {
+        let mut cargo = Command::new("cargo");
+        cargo.args(self.toolchain).args(["fuzz", command, "--sanitizer", "none", "--fuzz-dir"]);
+        cargo.arg(self.project).env("RUSTUP_AUTO_INSTALL", "0");
+        // `cargo run` sets these for this program, and they could select another toolchain.
+        cargo.env_remove("CARGO").env_remove("RUSTC");
+        // Workflows often force colours, which would hide the line that begins with `error`.
+        cargo.env("CARGO_TERM_COLOR", "never");
+        cargo
+    }
+
+    /// The beginning of the command with which a user runs a target.
+    pub(super) fn typed(self) -> String {
+        let toolchain = self.toolchain.map_or(String::new(), |it| format!(" {it}"));
+        format!("cargo{toolchain} fuzz run --sanitizer none")
+    }
+}
+
+/// Runs a command for as long as `go_on` returns true. None of its processes outlives this one.
+pub(super) fn run(command: &mut Command, go_on: &dyn Fn() -> bool) -> std::io::Result<Ended> {
+    let mut log = tempfile::tempfile()?;
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log.try_clone()?);
+    let (mut group, mut status) = (Group::start(command, None)?, None);
+    while status.is_none() && go_on() {
+        std::thread::sleep(Duration::from_millis(10));
+        status = group.program().try_wait()?;
+    }
+    drop(group);
+    let mut bytes = Vec::new();
+    log.rewind()?;
+    log.read_to_end(&mut bytes)?;
+    Ok((status, String::from_utf8_lossy(&bytes).into_owned()))
+}

@@ -1,0 +1,165 @@
+//! The results of a night so far. Any thread may add to them, and each change is published at once.
+
+use super::saved::Saved;
+use super::searches::Search;
+use super::{NightlyError, Plan, Project};
+use crate::report::{
+    Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
+    Stage, Symptoms, coverage_json,
+};
+use highwater_engine::model::Checked;
+use highwater_engine::search::Tally;
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+/// A night in progress.
+pub(crate) struct Journal<'p, M: Checked> {
+    pub(super) plan: &'p Plan<'p, M>,
+    pub(super) project: &'p Project<'p, M>,
+    pub(super) go_on: &'p (dyn Fn() -> bool + Sync),
+    /// No step of the model runs under this lock, because a step may never end.
+    state: Mutex<State<M>>,
+}
+
+pub(super) struct State<M: Checked> {
+    pub(super) stages: Vec<Stage>,
+    /// The last stage that has begun, and when.
+    pub(super) running: (String, Instant),
+    /// The findings that are not violations in saved scenarios.
+    pub(super) others: Vec<(NightlyFinding, Symptoms)>,
+    pub(super) saved: Saved<M>,
+    /// The search in progress.
+    pub(super) search: Option<Arc<Search<M>>>,
+    pub(super) tally: Tally,
+    /// The errors of files that could not be written.
+    unwritten: BTreeSet<String>,
+    has_ended: bool,
+}
+
+impl<'p, M: Checked> Journal<'p, M> {
+    /// Begins a night, and publishes that it is incomplete.
+    pub(crate) fn new(
+        plan: &'p Plan<'p, M>,
+        project: &'p Project<'p, M>,
+        go_on: &'p (dyn Fn() -> bool + Sync),
+    ) -> Self {
+        let state = State {
+            stages: project.configuration.iter().cloned().collect(),
+            running: ("start".into(), Instant::now()),
+            others: Vec::new(),
+            saved: Saved::default(),
+            search: None,
+            tally: Tally::new::<M>(),
+            unwritten: BTreeSet::new(),
+            has_ended: false,
+        };
+        let journal = Self { plan, project, go_on, state: Mutex::new(state) };
+        journal.change(|_| ());
+        journal
+    }
+
+    pub(super) fn state(&self) -> MutexGuard<'_, State<M>> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Changes the results, and publishes them.
+    pub(super) fn change<T>(&self, change: impl FnOnce(&mut State<M>) -> T) -> T {
+        let mut state = self.state();
+        let changed = change(&mut state);
+        if let Some(publish) = self.project.publish.filter(|_| !state.has_ended) {
+            publish(&self.result(&state));
+        }
+        changed
+    }
+
+    /// Adds a finding that is known only by its signature.
+    pub(super) fn note(&self, finding: NightlyFinding) {
+        let symptoms = Symptoms::named(&finding.signature);
+        self.note_with(finding, symptoms);
+    }
+
+    pub(super) fn note_with(&self, finding: NightlyFinding, symptoms: Symptoms) {
+        self.change(|state| state.others.push((finding, symptoms)));
+    }
+
+    /// Notes a file that cannot be written. The night goes on, but cannot be clean.
+    pub(crate) fn cannot_write(&self, file: &Path, error: &dyn Display) {
+        self.state().unwritten.insert(format!("{}: cannot be written: {error}", file.display()));
+    }
+
+    pub(super) fn begin(&self, name: &str) {
+        self.change(|state| state.running = (name.into(), Instant::now()));
+    }
+
+    /// Runs a stage, and notes how it ended and how long it took. An error ends only this stage.
+    pub(super) fn stage(
+        &self,
+        name: &str,
+        run: impl FnOnce() -> Result<(Ending, String), NightlyError>,
+    ) {
+        self.begin(name);
+        let started = Instant::now();
+        let (ending, did) = if (self.go_on)() {
+            run().unwrap_or_else(|error| (Ending::NotRun, error.to_string()))
+        } else {
+            (Ending::Interrupted, "stopped before it began".into())
+        };
+        let seconds = started.elapsed().as_secs_f64();
+        self.state().stages.push(Stage { name: name.into(), ending, did, seconds });
+    }
+
+    /// The ending of a stage that runs until it is stopped: by its time limit (`Ran`) or by the user (`Interrupted`).
+    pub(super) fn ending(&self) -> Ending {
+        if (self.go_on)() { Ending::Ran } else { Ending::Interrupted }
+    }
+
+    /// The model with the widest bounds.
+    pub(crate) fn widest(&self) -> &'p M {
+        self.project.wider.as_ref().map_or(&self.plan.model, |(wider, _)| wider)
+    }
+
+    /// The shrunk run in a file.
+    pub(crate) fn example_in(&self, file: &str) -> Option<Arc<Example<M>>> {
+        let (file, state) = (Some(PathBuf::from(file)), self.state());
+        state.saved.examples().find(|(it, _)| **it == file).map(|(_, it)| Arc::clone(it))
+    }
+
+    /// Ends the night. Nothing is published after this.
+    pub(crate) fn end(&self) -> NightlyResult {
+        let mut state = self.state();
+        state.has_ended = true;
+        self.result(&state)
+    }
+
+    fn result(&self, state: &State<M>) -> NightlyResult {
+        let (plan, model, mut stages) = (self.plan, self.widest(), state.stages.clone());
+        stages.extend(state.unwritten.iter().map(|why| Stage::not_run("files", why)));
+        if !state.has_ended {
+            let why = "this stage has not ended: the night is running, or it was killed";
+            stages.push(Stage::not_run(&state.running.0, why));
+        }
+        let mut result = NightlyResult {
+            format: NIGHTLY_FORMAT.into(),
+            verdict: NightlyVerdict::Incomplete,
+            variant: plan.model.title(),
+            seed: plan.seed,
+            shards: vec![[plan.shard.0, plan.shard.1]],
+            stages,
+            findings: Vec::new(),
+            coverage: vec![coverage_json(model, &state.tally, model.usual())],
+            confidence: None,
+            searched: state.has_ended.then(|| Searched::in_a_night(&state.tally)),
+        };
+        for (finding, symptoms) in state.saved.listed().into_iter().chain(state.others.clone()) {
+            result.add(finding, symptoms);
+        }
+        result.conclude();
+        if !state.has_ended {
+            result.verdict = NightlyVerdict::Incomplete;
+        }
+        result
+    }
+}

@@ -1,0 +1,188 @@
+//! Does to a night what it does to others: kills it, blocks a step, and fails a write or `gh`, at drawn points.
+
+#![cfg(unix)]
+
+use crate::support::command::{Folder, Printed, limited, until};
+use crate::support::{example, github};
+use highwater::report::{NightlyResult, NightlyVerdict};
+use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
+use std::fs::{self, File};
+use std::process::{Child, Command, Stdio};
+
+/// A model with a lost write and two panics.
+const BROKEN: &str = "--model courier --without sync-first,calm";
+
+/// The summaries, each with the words of a clean night.
+const SUMMARIES: [(&str, &str); 3] = [
+    ("out/summary.json", "\"verdict\": \"clean\""),
+    ("out/summary.md", "nightly: clean"),
+    ("out/index.html", "Nightly run: clean"),
+];
+
+#[derive(Debug)]
+struct Faults {
+    seed: u64,
+    threads: u32,
+    /// After this number of announcements, writes begin to fail and the signal comes.
+    point: usize,
+    signal: Option<&'static str>,
+    /// The length of a log at which a step blocks.
+    blocks_at: Option<u32>,
+    /// A path in `out` at which something else is in the way.
+    unwritable: Option<&'static str>,
+    gh_fails_at: u32,
+}
+
+impl Faults {
+    fn draw(seed: u64) -> Self {
+        let mut dice = Dice::new(seed, 0);
+        let paths = ["summary.json", "summary.md", "index.html", "findings", "pages"];
+        let unwritable = dice.chance(1, 2).then(|| dice.pick(&paths));
+        Self {
+            seed,
+            threads: dice.within(&(1..=3)),
+            point: if unwritable == Some("findings") { 0 } else { dice.below(4) as usize },
+            signal: dice.pick(&[None, None, Some("KILL"), Some("KILL"), Some("TERM"), Some("INT")]),
+            blocks_at: dice.chance(1, 3).then(|| dice.within(&(1..=6))),
+            unwritable,
+            gh_fails_at: dice.within(&(1..=6)),
+        }
+    }
+}
+
+/// Kills its process when a test fails.
+struct Night(Child);
+
+impl Drop for Night {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// The invariants that the night has announced, each with its file.
+fn announced(folder: &Folder) -> Vec<(String, String)> {
+    let said = folder.read("errors");
+    let lines = said.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n'));
+    let pairs = lines.filter_map(|it| it.split_once(": ")?.1.split_once(" is violated; saved as "));
+    pairs.map(|(invariant, file)| (invariant.into(), file.into())).collect()
+}
+
+/// Puts a file in place of the folder `findings`, or a folder in place of a file.
+fn obstruct(folder: &Folder, path: &str) {
+    let pages = announced(folder).into_iter().map(|(_, file)| file.replace(".json", ".html"));
+    let paths = if path == "pages" { pages.collect() } else { vec![format!("out/{path}")] };
+    for path in paths.iter().map(|it| folder.path(it)) {
+        // The night may write the file again in between.
+        until("the path is taken", || {
+            let _ = fs::remove_file(&path);
+            path.is_dir() || fs::create_dir(&path).is_ok()
+        });
+    }
+}
+
+/// Runs a night in a folder that has the summaries of a clean one. Returns its exit code, unless it was killed.
+fn night(folder: &Folder, faults: &Faults) -> Option<i32> {
+    let Faults { seed, threads, point, signal, blocks_at, unwritable, .. } = *faults;
+    fs::create_dir(folder.path("out")).unwrap();
+    for (file, clean) in SUMMARIES {
+        folder.write(file, format!("<!doctype html>{clean}"));
+    }
+    if unwritable == Some("findings") {
+        folder.write("out/findings", "");
+    }
+    let time = if signal.is_some() { "9h" } else { "200ms" };
+    let line = format!("nightly {BROKEN} --out out --for {time} --seed {seed} --threads {threads}");
+    let mut command = Command::new(example::program("courier"));
+    command.current_dir(folder.path(".")).args(line.split(' ')).stdout(Stdio::null());
+    if let Some(entries) = blocks_at {
+        command.env("COURIER_BLOCKS_AT", entries.to_string()).env("HIGHWATER_STEP_SECONDS", "1");
+    }
+    let mut night =
+        Night(command.stderr(File::create(folder.path("errors")).unwrap()).spawn().unwrap());
+    let mut has_ended = false;
+    until("the night reaches the point", || {
+        has_ended = night.0.try_wait().unwrap().is_some();
+        has_ended || folder.read("errors").contains('\n') && announced(folder).len() >= point
+    });
+    assert!(folder.read("errors").starts_with(&format!("courier: seed {seed}; ")));
+    if !has_ended {
+        unwritable.into_iter().filter(|&it| it != "findings").for_each(|it| obstruct(folder, it));
+        if let Some(signal) = signal {
+            limited("sh")
+                .args(["-c", &format!("kill -{signal} {}", night.0.id())])
+                .assert()
+                .success();
+        }
+    }
+    until("the night ends", || night.0.try_wait().unwrap().is_some());
+    night.0.wait().unwrap().code()
+}
+
+fn loses_nothing(faults: &Faults) {
+    let folder = Folder::new();
+    let code = night(&folder, faults);
+    let announced = announced(&folder);
+    for (invariant, file) in &announced {
+        let mut replay = limited(example::program("courier"));
+        let printed =
+            replay.current_dir(folder.path(".")).args(["replay", file]).assert().code(0).text();
+        assert!(printed.contains(&format!("as expected: {invariant} is violated")), "{printed}");
+    }
+    for (file, clean) in SUMMARIES {
+        let text = fs::read_to_string(folder.path(file)).unwrap_or_default();
+        assert!(!text.contains(clean), "{file}");
+        assert!(
+            !text.is_empty() || faults.unwritable.is_some_and(|it| file.ends_with(it)),
+            "{file}"
+        );
+    }
+    assert!(code.is_some() || faults.signal == Some("KILL"));
+    assert!(code.is_none_or(|code| code == 1 || announced.is_empty() && [3, 130].contains(&code)));
+    let Ok(json) = fs::read(folder.path("out/summary.json")) else { return };
+    let result: NightlyResult = serde_json::from_slice(&json).unwrap();
+    let has_violation =
+        result.findings.iter().any(|it| it.invariant.is_some() && it.scenario.is_some());
+    assert!(has_violation || announced.is_empty());
+    if let Some(code) = code {
+        assert_eq!([code == 1, result.verdict == NightlyVerdict::Violated], [has_violation; 2]);
+    } else {
+        // Only a blocked step can have ended it before the signal.
+        assert!(result.verdict == NightlyVerdict::Incomplete || faults.blocks_at.is_some());
+    }
+    reports_each_once(&folder, &result, faults.gh_fails_at);
+}
+
+/// A refused call costs at most its own issue, and the next report makes up for it.
+fn reports_each_once(folder: &Folder, result: &NightlyResult, fails_at: u32) {
+    let mut report = github::report(folder, "out/summary.json");
+    let code = report.env("GH_FAILS_AT", fails_at.to_string()).output().unwrap().status.code();
+    let calls = fs::read_to_string(folder.path("gh-calls")).unwrap_or_default();
+    let (refused, opened) =
+        (calls.lines().nth(fails_at as usize - 1), github::issues(folder).len());
+    assert_eq!(code == Some(2), refused.is_some());
+    github::report(folder, "out/summary.json").output().unwrap();
+    let issues = github::issues(folder);
+    if refused != Some("issue list") {
+        assert_eq!(issues.len() - opened, usize::from(refused == Some("issue create")));
+    }
+    for finding in &result.findings {
+        let record = format!("\"signatures\":[\"{}\"]", finding.signature);
+        assert_eq!(issues.concat().matches(&record).count(), 1, "{}", finding.signature);
+    }
+}
+
+#[test]
+fn an_interrupted_night_loses_no_violation() {
+    let all: Vec<_> = seeds(sized(24, 240)).map(Faults::draw).collect();
+    // A blocked night mostly waits.
+    for some in all.chunks(8) {
+        std::thread::scope(|scope| {
+            for faults in some {
+                let thread = std::thread::Builder::new().name(format!("{faults:?}"));
+                thread.spawn_scoped(scope, || loses_nothing(faults)).unwrap();
+            }
+        });
+    }
+}
