@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+use crate::programs::raw;
 use crate::support::command::{Folder, Printed, limited, until};
 use crate::support::{example, github};
 use highwater::report::{NightlyResult, NightlyVerdict};
@@ -185,4 +186,26 @@ fn an_interrupted_night_loses_no_violation() {
             }
         });
     }
+}
+
+#[test]
+fn a_program_that_cannot_start_leaves_no_clean_summary() {
+    let folder = Folder::new();
+    fs::create_dir(folder.path("out")).unwrap();
+    for (file, clean) in SUMMARIES {
+        folder.write(file, format!("{{{clean}}}"));
+    }
+    folder.run("nightly --out out --for 1s --program false", 2);
+    assert!(SUMMARIES.iter().all(|(file, _)| !folder.path(file).exists()));
+}
+
+/// Its initial state violates an invariant, and every write blocks, also that of the recovery check.
+#[test]
+fn a_violation_is_saved_even_if_its_replay_blocks() {
+    let folder = Folder::new();
+    let mut night = folder.command("nightly --out out --for 9h --threads 1 --program");
+    night.arg(raw("states lies-and-hangs")).env("HIGHWATER_STEP_SECONDS", "3").assert().code(1);
+    let result: NightlyResult = serde_json::from_str(&folder.read("out/summary.json")).unwrap();
+    let saved = folder.read(result.findings[0].file.as_ref().unwrap());
+    assert!(saved.contains(r#""invariant":"committed-prefix-agreement""#), "{saved}");
 }

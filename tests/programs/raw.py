@@ -75,6 +75,7 @@ def view_of(node: Object) -> Object:
     false: Object = {
         "all-lead": {"leads": True},
         "commits-beyond-log": {"committed": len(log) + 1},
+        "lies-and-hangs": {"committed": len(log) + 1},
         "hides-entries": {"entries": entries if node["leads"] else []},
         "swaps-entries": {"entries": entries[::-1]},
         "lowers-epochs": {"epoch": 2, "entries": [[2, it] for it in log[:1]] + entries[1:]},
@@ -109,7 +110,7 @@ def misbehave() -> Object:
         os.kill(os.getpid(), signal.SIGKILL)
     if FLAW in ("prints", "floods"):
         print("debugging" if FLAW == "prints" else "x" * (17 << 20))
-    if FLAW in ("hangs", "grows"):
+    if FLAW in ("hangs", "lies-and-hangs", "grows"):
         _ballast = b"x" * (128 << 20 if FLAW == "grows" else 0)
         subprocess.run("trap '' HUP INT TERM; touch hanging; sleep 900", shell=True, check=False)
     fields: dict[str, Object] = {

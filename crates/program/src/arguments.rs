@@ -130,6 +130,14 @@ impl Invocation {
     }
 }
 
+/// The folder of `--out`, if the command is `nightly`.
+pub(crate) fn out_of_night(arguments: &[OsString]) -> Option<PathBuf> {
+    let asks_for_help = arguments.iter().any(|it| it == "--help" || it == "-h");
+    (arguments.get(1)? == "nightly" && !asks_for_help).then_some(())?;
+    let place = arguments.iter().position(|it| split(it).0 == "--out")?;
+    split(&arguments[place]).1.map(PathBuf::from).or_else(|| Some(arguments.get(place + 1)?.into()))
+}
+
 /// An option, and the value after its `=`.
 fn split(word: &OsString) -> (&str, Option<&str>) {
     let word = word.to_str().unwrap_or_default();

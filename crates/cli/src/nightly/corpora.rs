@@ -188,7 +188,7 @@ pub(super) fn note_if_violating<M: Checked>(
     let input = Scenario { model: input.model.under_rules_of(&journal.plan.model), ..input };
     let verdict = input.verdict();
     let runs = Violating::all((&input, &verdict.failures), None, stage);
-    journal.save_new(&runs);
+    journal.save_new(runs.clone());
     journal.shrink_saved(&|_| None, None);
     journal.shrink_further(&runs, None);
     verdict.failures.iter().for_each(|it| journal.state().saved.count(Target::of(it), 1));

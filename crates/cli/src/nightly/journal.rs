@@ -138,7 +138,7 @@ impl<'p, M: Checked> Journal<'p, M> {
         let (plan, model, mut stages) = (self.plan, self.widest(), state.stages.clone());
         stages.extend(state.unwritten.iter().map(|why| Stage::not_run("files", why)));
         if !state.has_ended {
-            let why = "this stage has not ended: the night is running, or it was killed";
+            let why = "this stage has not ended: the night is running, was killed, or has failed";
             stages.push(Stage::not_run(&state.running.0, why));
         }
         let mut result = NightlyResult {

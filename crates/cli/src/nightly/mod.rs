@@ -183,7 +183,7 @@ impl<M: Checked> Journal<'_, M> {
         search.save_sighted(self);
         if let Some((scenario, failures)) = step.violations(&search.model, search.model.usual()) {
             let found = step.sequence.map(|sequence| search.found(sequence));
-            self.save_new(&Violating::all((&scenario, &failures), found, &search.stage));
+            self.save_new(Violating::all((&scenario, &failures), found, &search.stage));
         }
         search.shrink_saved(self);
     }

@@ -3,6 +3,7 @@
 //! A scenario is saved for each distinct first violation, and for each other kind of violation. None is ever removed.
 
 use super::Journal;
+use super::journal::State;
 use crate::report::{Example, Finding, NightlyFinding, Symptoms, corrected, representatives};
 use highwater_base::files::{replace, save_beside};
 use highwater_base::{parallel, sort, stop};
@@ -11,6 +12,7 @@ use highwater_engine::run::{Failure, Scenario};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::{Case, Shrinker, Target};
 use highwater_engine::watch::Symptom;
+use highwater_types::PropertyId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -22,6 +24,7 @@ pub(super) struct Saved<M: Checked> {
     all: Vec<One<M>>,
     /// The symptoms whose scenario is saved, or being saved.
     claimed: BTreeSet<Symptom>,
+    announced: BTreeSet<PropertyId>,
     /// The runs that wait to be shrunk, each with its index in `all`.
     unshrunk: Vec<(usize, Violating<M>)>,
     /// The length of the shortest explained run, by its rules and its way of failing.
@@ -84,8 +87,8 @@ impl<M: Checked> Violating<M> {
 
 impl<M: Checked> Default for Saved<M> {
     fn default() -> Self {
-        let (all, claimed, unshrunk, shortest) = Default::default();
-        Self { all, claimed, unshrunk, shortest }
+        let (all, claimed, announced, unshrunk, shortest) = Default::default();
+        Self { all, claimed, announced, unshrunk, shortest }
     }
 }
 
@@ -94,10 +97,15 @@ impl<M: Checked> Saved<M> {
         self.all.is_empty()
     }
 
-    /// Whether a symptom needs a scenario. If so, the caller must save one.
-    pub(super) fn claim(&mut self, symptom: &Symptom) -> bool {
+    /// Whether a symptom lacks a scenario.
+    pub(super) fn lacks(&self, symptom: &Symptom) -> bool {
         let as_first = Symptom { is_later: false, ..symptom.clone() };
-        !self.claimed.contains(&as_first) && self.claimed.insert(symptom.clone())
+        !self.claimed.contains(&as_first) && !self.claimed.contains(symptom)
+    }
+
+    /// The same; if so, the caller must save or report one.
+    pub(super) fn claim(&mut self, symptom: &Symptom) -> bool {
+        self.lacks(symptom) && self.claimed.insert(symptom.clone())
     }
 
     /// Counts further runs with a kind of violation.
@@ -132,33 +140,31 @@ impl<M: Checked> Saved<M> {
 }
 
 impl<M: Checked> Journal<'_, M> {
-    /// Saves a run as it is, and announces the first violation of each invariant.
-    pub(super) fn save_unshrunk(&self, run: Violating<M>) {
-        let finding = Finding::new(&run.case, run.found);
-        let file = self.write(&finding, None, &format!("{:?}", run.symptom));
-        let (listed, symptoms) =
-            NightlyFinding::unshrunk(&finding, &run.case.failure, file.as_deref(), &run.stage);
-        let (invariant, kind) = (listed.invariant.clone(), kind_of(&finding));
-        let is_first = self.change(|state| {
-            let saved = &mut state.saved;
-            let is_first =
-                saved.all.iter().all(|it| it.listed.invariant != invariant || it.file.is_none());
-            saved.unshrunk.push((saved.all.len(), run));
-            saved.all.push(One { listed, symptoms, file: file.clone(), kind, shrunk: None });
-            is_first
-        });
-        if let Some(file) = file.filter(|_| is_first) {
-            (self.project.on_saved)(finding.property.name(), &file);
+    /// Saves those of the runs that show something new, as they are. Announces the first file of each invariant.
+    pub(super) fn save_new(&self, mut runs: Vec<Violating<M>>) {
+        runs.retain(|run| self.state().saved.claim(&run.symptom));
+        // A replay may never end, so all are saved before any is replayed.
+        let saved: Vec<_> = runs.into_iter().filter_map(|run| self.save_unshrunk(run)).collect();
+        for (finding, file) in saved {
+            if let Err(error) = finding.replayable_json() {
+                self.cannot_write(&file, &error);
+            } else if self.state().saved.announced.insert(finding.property) {
+                (self.project.on_saved)(finding.property.name(), &file);
+            }
         }
     }
 
-    /// Saves those of the runs that show something new.
-    pub(super) fn save_new(&self, runs: &[Violating<M>]) {
-        for run in runs {
-            if self.state().saved.claim(&run.symptom) {
-                self.save_unshrunk(run.clone());
-            }
-        }
+    fn save_unshrunk(&self, run: Violating<M>) -> Option<(Finding<M>, PathBuf)> {
+        let finding = Finding::new(&run.case, run.found);
+        let (kind, key) = (kind_of(&finding), format!("{:?}", run.symptom));
+        let file = self.write(Ok(finding.file.to_json()), None, (&kind, &key));
+        let (listed, symptoms) =
+            NightlyFinding::unshrunk(&finding, &run.case.failure, file.as_deref(), &run.stage);
+        self.change(|State { saved, .. }| {
+            saved.unshrunk.push((saved.all.len(), run));
+            saved.all.push(One { listed, symptoms, file: file.clone(), kind, shrunk: None });
+        });
+        Some((finding, file?))
     }
 
     /// Shrinks the runs that were saved as they were, each for at most `limit`. `sooner` may have a shorter one.
@@ -271,12 +277,13 @@ impl<M: Checked> Journal<'_, M> {
     fn put(&self, index: Option<usize>, way: Way, example: &Arc<Example<M>>, stage: &str) {
         let earlier = index.and_then(|index| self.state().saved.all[index].file.clone());
         // If the shrunk run cannot be written, the file keeps the longer one.
-        let file = self.write(&example.finding, earlier.clone(), &example.signature).or(earlier);
+        let (json, kind) = (example.finding.replayable_json(), kind_of(&example.finding));
+        let file = self.write(json, earlier.clone(), (&kind, &example.signature)).or(earlier);
         let mut one = One {
             listed: NightlyFinding::of_example(example, file.as_deref(), stage),
             symptoms: example.symptoms.clone(),
             file,
-            kind: kind_of(&example.finding),
+            kind,
             shrunk: Some((way, Arc::clone(example))),
         };
         self.change(|state| match index {
@@ -289,12 +296,17 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Writes a scenario in place of `earlier`, or to a new file. Its name stays, so it depends on `key`, not on the run.
-    fn write(&self, finding: &Finding<M>, earlier: Option<PathBuf>, key: &str) -> Option<PathBuf> {
+    fn write(
+        &self,
+        json: std::io::Result<String>,
+        earlier: Option<PathBuf>,
+        (kind, key): (&str, &str),
+    ) -> Option<PathBuf> {
         let (plan, folder) = (self.plan, self.plan.out.join("findings"));
         let digest = xxh3_64(format!("{key} {} {}", plan.seed, plan.shard.0).as_bytes()) as u32;
         let is_plain = |letter: char| letter.is_alphanumeric() || "-_.".contains(letter);
-        let stem = format!("{}-{digest:08x}", kind_of(finding).replace(|it| !is_plain(it), "-"));
-        let written = finding.replayable_json().and_then(|json| match earlier {
+        let stem = format!("{}-{digest:08x}", kind.replace(|it| !is_plain(it), "-"));
+        let written = json.and_then(|json| match earlier {
             Some(file) => replace(&file, json.as_bytes()).map(|()| file),
             None => save_beside(&folder, &stem, ".json", json.as_bytes()),
         });

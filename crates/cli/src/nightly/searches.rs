@@ -200,16 +200,16 @@ impl<M: Checked> Search<M> {
 
     /// Saves the runs that show something new.
     pub(super) fn save_sighted(&self, journal: &Journal<'_, M>) {
-        for (symptom, sighting) in self.sightings.filtered(&|it| journal.state().saved.claim(it)) {
-            match self.violating(&symptom, &sighting) {
-                Some(run) => journal.save_unshrunk(run),
-                None => journal.note(nondeterminism(
-                    symptom.property,
-                    Some(self.found(sighting.sequence)),
-                    &self.stage,
-                )),
+        let mut runs = Vec::new();
+        for (symptom, sighting) in self.sightings.filtered(&|it| journal.state().saved.lacks(it)) {
+            let run = self.violating(&symptom, &sighting);
+            if run.is_none() && journal.state().saved.claim(&symptom) {
+                let found = Some(self.found(sighting.sequence));
+                journal.note(nondeterminism(symptom.property, found, &self.stage));
             }
+            runs.extend(run);
         }
+        journal.save_new(runs);
     }
 
     /// Shrinks the soonest run of each new symptom. Unlike the one that was seen first, it does not depend on threads.

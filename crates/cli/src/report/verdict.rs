@@ -37,7 +37,7 @@ impl fmt::Display for SearchVerdict {
 pub enum NightlyVerdict {
     /// All stages ran, and nothing was found.
     Clean,
-    /// No violation, but a stage did not run or a property was not tested.
+    /// No violation, but a stage did not run or a property was not tested; or the run has not ended.
     Incomplete,
     /// No violation before the interruption.
     Interrupted,
