@@ -29,9 +29,10 @@ use text::Text;
 /// Run all checks within a time budget, and summarize them
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Replays stored scenarios, searches as `search` does and with every profile, disables each safeguard in turn, and runs the fuzz targets. Searches
-get half of --for, or all if nothing is fuzzed. Disabling rules takes at most as long again as --for (10s if that is
-less), and building fuzz targets takes extra time. A stage that has nothing to check is left out, and the result says so.
+Replays stored scenarios, searches as `search` does and with every profile, disables each safeguard in turn, and runs the
+fuzz targets. Searches get half of --for, or all if nothing is fuzzed. Disabling rules takes at most as long again as --for
+(10s if that is less), and building fuzz targets takes extra time. A stage that has nothing to check is left out, and the
+result says so.
 
 It checks the variant with all rules. If that has smaller bounds than `search`, it searches with both.
 

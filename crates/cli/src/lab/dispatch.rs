@@ -162,6 +162,19 @@ fn named_in(arguments: &[OsString]) -> Option<&str> {
     first.strip_prefix("--model=").or_else(|| words.next())
 }
 
+/// Prints a random seed at once, because the run may be killed. Programs that read JSON may mix both streams.
+fn print_random_seed(matches: &ArgMatches) {
+    let is_random =
+        matches.try_get_raw("seed").is_ok_and(|it| it.into_iter().flatten().eq(["random"]));
+    let is_json = matches!(matches.try_get_one("json"), Ok(Some(true)));
+    if let Ok(Some(seed)) = matches.try_get_one::<u64>("seed")
+        && is_random
+        && !is_json
+    {
+        super::output::error(&format!("seed {seed}"));
+    }
+}
+
 /// Runs the selected command.
 pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     let arguments = with_whole_lists(arguments);
@@ -193,14 +206,9 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     {
         highwater_engine::system::save_unfinished_in(out);
     }
-    // A run may be killed before it prints its result. A night always begins with its seed.
-    let is_random =
-        its_matches.try_get_raw("seed").is_ok_and(|it| it.into_iter().flatten().eq(["random"]));
-    if let Ok(Some(seed)) = its_matches.try_get_one::<u64>("seed")
-        && is_random
-        && name != "nightly"
-    {
-        super::output::error(&format!("seed {seed}"));
+    // A night always begins with its seed.
+    if name != "nightly" {
+        print_random_seed(its_matches);
     }
     if matches!(name, "ablate" | "replay" | "shrink") {
         highwater_engine::watch::trail_all_runs(true);
