@@ -14,11 +14,20 @@ use xxhash_rust::xxh3::Xxh3;
 /// # Errors
 /// The folder cannot be read.
 pub fn files_in(folder: &Path) -> Result<Vec<PathBuf>> {
-    let paths = std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
-    let mut files = paths.collect::<Result<Vec<_>>>()?;
+    let mut files = entries_in(folder)?;
     files.retain(|file| file.is_file());
-    sort::ascending(&mut files);
     Ok(files)
+}
+
+/// The files and subfolders of a folder, sorted by name.
+///
+/// # Errors
+/// The folder cannot be read.
+pub fn entries_in(folder: &Path) -> Result<Vec<PathBuf>> {
+    let paths = std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
+    let mut paths = paths.collect::<Result<Vec<_>>>()?;
+    sort::ascending(&mut paths);
+    Ok(paths)
 }
 
 /// The name of a file, without its folder.

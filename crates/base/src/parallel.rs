@@ -86,7 +86,7 @@ pub fn map_with<T: Send, R: Send>(
 }
 
 /// Locks a mutex. Ignores poisoning, since the panic is reported elsewhere.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -1,8 +1,8 @@
 //! The answers to earlier steps. Runs repeat each other's beginnings, and shrinking repeats nearly everything.
 
-use crate::child::locked;
 use crate::reply::Reply;
 use foldhash::HashMap;
+use highwater_base::parallel::lock;
 use std::sync::{Arc, Mutex};
 
 const SHARDS: usize = 32;
@@ -25,7 +25,7 @@ struct Shard {
 impl Cache {
     /// A cached answer, and whether to ask again as a check of determinism. Such checks get rarer over time.
     pub fn get(&self, key: u128) -> Option<(Arc<Reply>, bool)> {
-        let mut shard = locked(&self.0[key as usize % SHARDS]);
+        let mut shard = lock(&self.0[key as usize % SHARDS]);
         let young = shard.young.get(&key).cloned();
         let reply = young.or_else(|| shard.old.remove(&key).inspect(|it| shard.insert(key, it)))?;
         shard.hits += 1;
@@ -33,12 +33,12 @@ impl Cache {
     }
 
     pub fn has(&self, key: u128) -> bool {
-        let shard = locked(&self.0[key as usize % SHARDS]);
+        let shard = lock(&self.0[key as usize % SHARDS]);
         shard.young.contains_key(&key) || shard.old.contains_key(&key)
     }
 
     pub fn insert(&self, key: u128, reply: &Arc<Reply>) {
-        locked(&self.0[key as usize % SHARDS]).insert(key, reply);
+        lock(&self.0[key as usize % SHARDS]).insert(key, reply);
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::arguments::Source;
 use crate::failure::excerpt;
 use crate::hello::PROTOCOL;
+use highwater_base::parallel::lock;
 use highwater_base::process_group::Group;
 use highwater_engine::system::step_limit;
 use serde::de::DeserializeOwned;
@@ -10,7 +11,7 @@ use serde_json::json;
 use std::collections::VecDeque;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{ChildStderr, ChildStdin, ChildStdout, Stdio};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, Weak};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::Duration;
 
@@ -47,10 +48,6 @@ struct Watched {
     waiting: Option<u64>,
 }
 
-pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Child {
     /// Starts a process, and reads its answer to `hello`.
     pub fn start(source: &Source) -> Result<Self, String> {
@@ -84,7 +81,7 @@ impl Child {
 
     /// Writes to the program. A write error is reported by the next [`Child::receive`].
     pub fn send(&mut self, lines: &str) {
-        locked(&self.watched).waiting = Some(0);
+        lock(&self.watched).waiting = Some(0);
         let _ = self.input.write_all(lines.as_bytes());
     }
 
@@ -92,9 +89,9 @@ impl Child {
     pub fn receive(&mut self) -> Result<(), Silence> {
         let mut bytes = std::mem::take(&mut self.line).into_bytes();
         bytes.clear();
-        locked(&self.watched).waiting = Some(0);
+        lock(&self.watched).waiting = Some(0);
         let _ = self.output.by_ref().take(LINE_MAX).read_until(b'\n', &mut bytes);
-        locked(&self.watched).waiting = None;
+        lock(&self.watched).waiting = None;
         match bytes.last() {
             Some(b'\n') => {}
             _ if bytes.len() as u64 == LINE_MAX => {
@@ -110,7 +107,7 @@ impl Child {
     fn cause_of_end(&self) -> Silence {
         // The exit status and the rest of standard error arrive shortly after standard output closes.
         for left in (0..1000).rev() {
-            match &mut locked(&self.watched).group {
+            match &mut lock(&self.watched).group {
                 Err(limit) => return Silence::Limit(limit.clone()),
                 Ok(group) => {
                     if let Ok(Some(status)) = group.program().try_wait()
@@ -158,7 +155,7 @@ impl Child {
     }
 
     fn last_errors(&self) -> String {
-        let text = String::from_utf8_lossy(locked(&self.errors).make_contiguous()).into_owned();
+        let text = String::from_utf8_lossy(lock(&self.errors).make_contiguous()).into_owned();
         let last = text.lines().skip(text.lines().count().saturating_sub(12));
         let last: String = last.map(|line| format!("\n  {line}")).collect();
         if last.is_empty() { last } else { format!("\nIts standard error ends with:{last}") }
@@ -171,7 +168,7 @@ fn listen(mut stderr: ChildStderr, kept: &Mutex<VecDeque<u8>>) {
         if is_shown {
             let _ = std::io::stderr().write_all(&buffer[..length]);
         }
-        let mut kept = locked(kept);
+        let mut kept = lock(kept);
         kept.extend(&buffer[..length]);
         let surplus = kept.len().saturating_sub(ERRORS_MAX);
         kept.drain(..surplus);
@@ -188,7 +185,7 @@ fn watch(watched: &Weak<Mutex<Watched>>) {
     loop {
         sleep(Duration::from_secs(1) / LOOKS_PER_SECOND);
         let Some(watched) = watched.upgrade() else { return };
-        let Watched { group, waiting } = &mut *locked(&watched);
+        let Watched { group, waiting } = &mut *lock(&watched);
         *waiting = waiting.map(|looks| looks + 1);
         if *waiting > Some(seconds.saturating_mul(LOOKS_PER_SECOND.into())) {
             *group = Err(too_slow.clone());

@@ -2,12 +2,13 @@
 
 use crate::arguments::Source;
 use crate::cache::Cache;
-use crate::child::{Child, Silence, locked};
+use crate::child::{Child, Silence};
 use crate::failure::{self, require_same};
 use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
 use crate::reply::Reply;
 use highwater_base::panics::Panic;
+use highwater_base::parallel::lock;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
 use std::collections::{BTreeSet, VecDeque};
@@ -117,7 +118,7 @@ impl Program {
 
     /// Ends all processes. Returns the limit that a step has exceeded, if one has.
     pub fn stop(&self) -> Option<&String> {
-        locked(&self.idle).clear();
+        lock(&self.idle).clear();
         self.limit.get()
     }
 
@@ -171,7 +172,7 @@ impl Program {
                 self.cache.insert(question.key, &reply);
                 // A process can also be killed from outside, so a new failure counts only if it happens again.
                 let has_failed =
-                    reply.failed.clone().is_some_and(|it| locked(&self.failures).insert(it));
+                    reply.failed.clone().is_some_and(|it| lock(&self.failures).insert(it));
                 (reply, has_failed)
             },
             |(reply, is_sampled)| (reply, is_sampled || self.repeats_all),
@@ -191,7 +192,7 @@ impl Program {
         let mut host = self.host_for(thread);
         match host.ask(question) {
             Ok(reply) => {
-                locked(&self.idle).push((thread, host));
+                lock(&self.idle).push((thread, host));
                 reply
             }
             Err(Silence::Limit(why)) => Reply { limit: Some(why), ..Reply::default() },
@@ -204,7 +205,7 @@ impl Program {
 
     /// Prefers the process that this thread used last, which holds its instances. Starts a new one if all are busy.
     fn host_for(&self, thread: ThreadId) -> Box<Host> {
-        let mut idle = locked(&self.idle);
+        let mut idle = lock(&self.idle);
         if !idle.is_empty() {
             let place = idle.iter().position(|(last, _)| *last == thread);
             return idle.remove(place.unwrap_or(0)).1;

@@ -14,6 +14,7 @@ use crate::report::next_steps;
 use clap::Args;
 use highwater_base::files::replace;
 use highwater_base::input;
+use highwater_base::parallel::lock;
 use highwater_base::text::{counted, shell_quoted, typed};
 use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::{Unfinished, rescuing};
@@ -24,7 +25,7 @@ use serde_json::value::RawValue;
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 /// Run scenario files, and show what each operation does
 #[derive(Args, Debug)]
@@ -119,7 +120,7 @@ impl Replay {
         }
         let exit = Mutex::new(Exit::Clean);
         let and = |other| {
-            let mut exit = exit.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut exit = lock(&exit);
             *exit = exit.and(other);
             *exit
         };
@@ -204,7 +205,6 @@ impl Replay {
 
     fn test(&self, lab: &Lab, files: &[PathBuf]) -> Result<Exit, Failed> {
         let tested = Mutex::new(Vec::new());
-        let so_far = || tested.lock().unwrap_or_else(PoisonError::into_inner);
         let report = |tested: &[Regression]| {
             if self.json {
                 print(&tested.iter().map(|one| format!("{}\n", one.json())).collect::<String>())?;
@@ -215,11 +215,11 @@ impl Replay {
         };
         let test = |file: &PathBuf| {
             let one = Regression::of(lab, file, &self.rules, Some(&self.invariants));
-            one.map(|one| so_far().push(one))
+            one.map(|one| lock(&tested).push(one))
         };
         // A step that does not end leaves the earlier results as they are.
         let rescue = |_: &Unfinished, _| {
-            let tested = so_far();
+            let tested = lock(&tested);
             let ended = report(&tested).map(|exit: Exit| exit.and(Exit::Undecided));
             let (file, later) = (files[tested.len()].display(), files.len() - tested.len() - 1);
             error(&format!(
@@ -229,7 +229,7 @@ impl Replay {
             Exit::code_of(ended)
         };
         rescuing(|| files.iter().try_for_each(test), &rescue)?;
-        report(&so_far())
+        report(&lock(&tested))
     }
 
     /// What to do after the replay of a finding; may be empty.

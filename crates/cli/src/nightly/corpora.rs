@@ -31,12 +31,12 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> Result<(), NightlyErr
     };
     let folder = journal.plan.corpus.join("regressions");
     let files = listed(&folder, scenarios_below(&folder, &|it| it.model.is_some()))?;
-    journal.stage(REGRESSIONS, || Ok(regressions(journal, &folder, files)));
+    journal.stage(REGRESSIONS, || regressions(journal, &folder, files));
     for target in journal.plan.targets.iter().filter(|target| target.takes_operations) {
         let (name, folder) =
             (format!("corpus {}", target.seeds), journal.plan.corpus.join(target.seeds));
         let files = listed(&folder, files_in(&folder))?;
-        journal.stage(&name, || Ok(inputs(journal, &folder, files, &name)));
+        journal.stage(&name, || inputs(journal, &folder, files, &name));
     }
     Ok(())
 }

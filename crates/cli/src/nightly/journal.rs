@@ -2,17 +2,18 @@
 
 use super::saved::Saved;
 use super::searches::Search;
-use super::{NightlyError, Plan, Project};
+use super::{Plan, Project};
 use crate::report::{
     Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
     Stage, Symptoms, coverage_json,
 };
+use highwater_base::parallel::lock;
 use highwater_engine::model::Checked;
 use highwater_engine::search::Tally;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
 /// A night in progress.
@@ -62,17 +63,16 @@ impl<'p, M: Checked> Journal<'p, M> {
     }
 
     pub(super) fn state(&self) -> MutexGuard<'_, State<M>> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     /// Changes the results, and publishes them.
-    pub(super) fn change<T>(&self, change: impl FnOnce(&mut State<M>) -> T) -> T {
+    pub(super) fn change(&self, change: impl FnOnce(&mut State<M>)) {
         let mut state = self.state();
-        let changed = change(&mut state);
+        change(&mut state);
         if let Some(publish) = self.project.publish.filter(|_| !state.has_ended) {
             publish(&self.result(&state));
         }
-        changed
     }
 
     /// Adds a finding that is known only by its signature.
@@ -94,16 +94,12 @@ impl<'p, M: Checked> Journal<'p, M> {
         self.change(|state| state.running = (name.into(), Instant::now()));
     }
 
-    /// Runs a stage, and notes how it ended and how long it took. An error ends only this stage.
-    pub(super) fn stage(
-        &self,
-        name: &str,
-        run: impl FnOnce() -> Result<(Ending, String), NightlyError>,
-    ) {
+    /// Runs a stage, and notes how it ended and how long it took.
+    pub(super) fn stage(&self, name: &str, run: impl FnOnce() -> (Ending, String)) {
         self.begin(name);
         let started = Instant::now();
         let (ending, did) = if (self.go_on)() {
-            run().unwrap_or_else(|error| (Ending::NotRun, error.to_string()))
+            run()
         } else {
             (Ending::Interrupted, "stopped before it began".into())
         };

@@ -148,15 +148,15 @@ impl<M: Checked> Journal<'_, M> {
         corpora::run(self)?;
         if let Some((files, test)) = &self.project.regression_tests {
             on_stage(regression_tests::STAGE);
-            self.stage(regression_tests::STAGE, || Ok(regression_tests::run(self, files, test)));
+            self.stage(regression_tests::STAGE, || regression_tests::run(self, files, test));
         }
         searches::run(self, on_stage);
         on_stage("ablation");
-        self.stage("ablation", || Ok(ablation::run(self)));
+        self.stage("ablation", || ablation::run(self));
         targets::run(self, on_stage);
         if !self.state().saved.is_empty() {
             on_stage("causes");
-            self.stage("causes", || Ok(searches::hidden(self, "causes")));
+            self.stage("causes", || searches::hidden(self, "causes"));
         }
         Ok(())
     }

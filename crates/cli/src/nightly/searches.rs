@@ -42,7 +42,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
             on_stage(&name);
             let share = if profile.is_some() { of_profile } else { of_mix };
             journal.stage(&name, || {
-                Ok(stage(journal, Search::new(journal, model, profile, &name), share))
+                stage(journal, Search::new(journal, model, profile, &name), share)
             });
         }
     }

@@ -39,19 +39,17 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
             [] => "the model registers no fuzz targets",
             _ => &journal.project.no_fuzz_reason,
         };
-        return journal.stage("fuzz", || Ok((Ending::LeftOut, why.into())));
+        return journal.stage("fuzz", || (Ending::LeftOut, why.into()));
     };
     on_stage("building the fuzz targets");
     let mut cargo = None;
-    journal.stage("fuzz build", || {
-        Ok(match CargoFuzz::build(&plan.project, journal.go_on) {
-            Ok(built) => {
-                cargo = Some(built);
-                (Ending::Ran, "built the fuzz targets".into())
-            }
-            Err(_) if !(journal.go_on)() => (Ending::Interrupted, "stopped while building".into()),
-            Err(reason) => (Ending::NotRun, reason),
-        })
+    journal.stage("fuzz build", || match CargoFuzz::build(&plan.project, journal.go_on) {
+        Ok(built) => {
+            cargo = Some(built);
+            (Ending::Ran, "built the fuzz targets".into())
+        }
+        Err(_) if !(journal.go_on)() => (Ending::Interrupted, "stopped while building".into()),
+        Err(reason) => (Ending::NotRun, reason),
     });
     on_stage("fuzz targets");
     journal.begin("fuzz");
@@ -60,7 +58,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
         Fuzzing { journal, plan, cargo }.fuzz_all(&stages);
     }
     for (&target, stage) in targets.iter().zip(stages) {
-        let not_built = || Ok((Ending::NotRun, "the fuzz targets could not be built".into()));
+        let not_built = || (Ending::NotRun, "the fuzz targets could not be built".into());
         match stage.into_inner() {
             Some(stage) => journal.state().stages.push(stage),
             None => journal.stage(&name(target), not_built),

@@ -2,8 +2,7 @@
 
 use crate::lab::output::error;
 use crate::lab::{Failed, Lab};
-use highwater_base::files::name_of;
-use highwater_base::sort;
+use highwater_base::files::{entries_in, name_of};
 use highwater_engine::scenario::{Heading, text_in};
 use std::collections::{BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
@@ -27,7 +26,7 @@ pub(crate) fn scenarios_below(
     let mut visited = BTreeSet::from([folder.canonicalize()?]);
     let left_out = |path: &Path, why: &str| error(&format!("{}: left out: {why}", path.display()));
     while let Some(next) = folders.pop_front() {
-        let paths = match entries(&next) {
+        let paths = match entries_in(&next) {
             Err(why) if next != folder => {
                 left_out(&next, &format!("it cannot be read: {why}"));
                 continue;
@@ -49,13 +48,6 @@ pub(crate) fn scenarios_below(
         }
     }
     Ok(files)
-}
-
-fn entries(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let paths = std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path()));
-    let mut paths = paths.collect::<std::io::Result<Vec<_>>>()?;
-    sort::ascending(&mut paths);
-    Ok(paths)
 }
 
 /// Whether a file has the name of a scenario file.

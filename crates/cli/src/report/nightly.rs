@@ -22,8 +22,8 @@ const SHARDS_MAX: u64 = 1_000;
 pub struct NightlyResult {
     /// [`NIGHTLY_FORMAT`].
     pub format: String,
-    /// `violated` if there are findings; `interrupted`; `incomplete` if a stage did not run or an invariant was not
-    /// tested, and as long as the run has not ended; else `clean`.
+    /// `violated` if there are findings other than a step that has not ended; `interrupted`; `incomplete` if a stage
+    /// did not run or an invariant was not tested, and as long as the run has not ended; else `clean`.
     pub verdict: NightlyVerdict,
     /// The variant of the model.
     pub variant: String,

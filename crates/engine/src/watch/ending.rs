@@ -1,6 +1,5 @@
 //! Ends the process after a step that does not end. A command may first conclude on another thread.
 
-use super::locked;
 use super::sightings::failures_of_operations;
 use super::watchdog::SLOT;
 use crate::model::Checked;
@@ -8,7 +7,7 @@ use crate::run::{Failure, Scenario};
 use crate::scenario::ScenarioFile;
 use crate::symmetry::digest;
 use highwater_base::files::replace;
-use highwater_base::parallel;
+use highwater_base::parallel::{self, lock};
 use highwater_types::Selection;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -97,7 +96,7 @@ static RESCUER: Mutex<Option<Rescuer>> = Mutex::new(None);
 /// Reports the first step that does not end. Returns only if a command concludes by itself.
 pub(super) fn end(report: &dyn Fn() -> Unfinished, is_of_rescuer: bool) {
     // The lock keeps other threads from reporting too.
-    let mut rescuer = locked(&RESCUER);
+    let mut rescuer = lock(&RESCUER);
     let Some(Rescuer { events, has_begun }) = &mut *rescuer else {
         report();
         std::process::exit(UNDECIDED.into())
@@ -120,15 +119,15 @@ pub fn rescuing<T>(
     struct Dismissal;
     impl Drop for Dismissal {
         fn drop(&mut self) {
-            *locked(&RESCUER) = None;
+            *lock(&RESCUER) = None;
         }
     }
 
     let (events, received) = channel();
-    *locked(&RESCUER) = Some(Rescuer { events, has_begun: false });
+    *lock(&RESCUER) = Some(Rescuer { events, has_begun: false });
     let wait = move || {
         let Ok(Event::Abandoned(unfinished)) = received.recv() else { return };
-        let events = locked(&RESCUER).as_ref().map(|it| it.events.clone());
+        let events = lock(&RESCUER).as_ref().map(|it| it.events.clone());
         let attempt = || {
             // The threads of the command's own pool may all be blocked.
             let code = parallel::alone(&|| {

@@ -18,9 +18,3 @@ pub(crate) use progress::{Progress, note_violations, sequences};
 pub use sightings::{Sighting, Sightings, Symptom};
 pub use trail::{Trail, is_trailed, trail_all_runs};
 pub use watchdog::{abandon_step, step_limit};
-
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}

@@ -1,10 +1,10 @@
 //! Watches the sequences of a search from another thread. They only note their number.
 
-use super::locked;
 use super::sightings::Sightings;
 use super::trail::set_trailed;
 use super::watchdog::{self, Report, SLOT, Slot, abandon_step, step_limit};
 use crate::run::Failure;
+use highwater_base::parallel::lock;
 use highwater_base::stop;
 use std::cell::RefCell;
 use std::ops::Range;
@@ -107,7 +107,7 @@ impl Progress {
 
     /// Looks at all threads, and returns one that has stood still for a quarter of the limit, with its beats.
     fn stalled(&self) -> Option<(Arc<Slot>, u64)> {
-        let (mut running, suspicious) = (locked(&self.running), step_limit().0 / 4 + 1);
+        let (mut running, suspicious) = (lock(&self.running), step_limit().0 / 4 + 1);
         for Running { slot, beats, seconds } in &mut *running {
             let before = std::mem::replace(beats, slot.beats.load(Relaxed));
             *seconds = if before == *beats && !slot.is_in_step() { *seconds + 1 } else { 0 };
@@ -156,7 +156,7 @@ impl<'p> Batch<'p> {
         begin(first);
         let slot = SLOT.with(Arc::clone);
         slot.is_sighting.store(progress.sightings.is_some(), Relaxed);
-        locked(&progress.running).push(Running { slot, beats: 0, seconds: 0 });
+        lock(&progress.running).push(Running { slot, beats: 0, seconds: 0 });
         SIGHTINGS.set(progress.sightings.clone());
         Self { progress, was_trailed: set_trailed(Some(false)) }
     }
@@ -169,7 +169,7 @@ impl Drop for Batch<'_> {
         SLOT.with(|slot| {
             slot.beat();
             slot.is_sighting.store(false, Relaxed);
-            locked(&self.progress.running).retain(|it| !Arc::ptr_eq(&it.slot, slot));
+            lock(&self.progress.running).retain(|it| !Arc::ptr_eq(&it.slot, slot));
         });
     }
 }

@@ -1,11 +1,11 @@
 //! The violations that a search has seen, as soon as a run has ended. Its results have them only after a round.
 
-use super::locked;
 use crate::model::Checked;
 use crate::run::panics::PanicWords;
 use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics};
 use crate::search::shrink::{ByRunning, Judge, Target};
 use crate::search::{Campaign, Results, Source};
+use highwater_base::parallel::lock;
 use highwater_types::{Numbered, PropertyId, Selection};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -96,7 +96,7 @@ impl Sightings {
     }
 
     pub(super) fn add(&self, sequence: u64, failures: &[Failure]) {
-        let mut all = locked(&self.0);
+        let mut all = lock(&self.0);
         for failure in failures {
             let symptom = Symptom::of(failure, &failures[0]);
             let is_better = match all.get(&symptom) {
@@ -112,7 +112,7 @@ impl Sightings {
 
     /// The sightings of the symptoms that meet a condition, first violations before later ones.
     pub fn filtered(&self, condition: &dyn Fn(&Symptom) -> bool) -> Vec<(Symptom, Sighting)> {
-        let all = locked(&self.0);
+        let all = lock(&self.0);
         all.iter().filter(|(it, _)| condition(it)).map(|(a, b)| (a.clone(), b.clone())).collect()
     }
 }

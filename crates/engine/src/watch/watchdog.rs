@@ -1,7 +1,7 @@
 //! A thread that knows the step of every other thread, and reports one that takes too long.
 
 use super::ending::{self, Unfinished};
-use super::locked;
+use highwater_base::parallel::lock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, Once, Weak};
 use std::time::Duration;
@@ -59,7 +59,7 @@ pub fn step_limit() -> (u64, String) {
 /// Reports that this thread's step cannot be finished, and ends the process. Returns if the step is not under watch.
 pub fn abandon_step(why: &str) {
     SLOT.with(|slot| {
-        slot.abandon(&mut locked(&slot.step), why);
+        slot.abandon(&mut lock(&slot.step), why);
         slot.stay_if_abandoned();
     });
 }
@@ -72,7 +72,7 @@ impl Slot {
     }
 
     pub(super) fn is_in_step(&self) -> bool {
-        locked(&self.step).is_some() || self.is_abandoned.load(Relaxed)
+        lock(&self.step).is_some() || self.is_abandoned.load(Relaxed)
     }
 
     fn abandon(&self, step: &mut Option<Step>, why: &str) {
@@ -104,19 +104,19 @@ pub(super) fn begin(report: Box<dyn Report>, is_placeholder: bool) -> Watch {
     STARTED.call_once(|| _ = std::thread::Builder::new().name("watchdog".into()).spawn(watch_all));
     SLOT.with(|slot| {
         slot.beat();
-        Watch { outer: locked(&slot.step).replace(Step { report, seconds: 0, is_placeholder }) }
+        Watch { outer: lock(&slot.step).replace(Step { report, seconds: 0, is_placeholder }) }
     })
 }
 
 /// Starts the time of this thread's step anew.
 pub(super) fn renew() {
-    SLOT.with(|slot| locked(&slot.step).iter_mut().for_each(|step| step.seconds = 0));
+    SLOT.with(|slot| lock(&slot.step).iter_mut().for_each(|step| step.seconds = 0));
 }
 
 impl Drop for Watch {
     fn drop(&mut self) {
         SLOT.with(|slot| {
-            let mut step = locked(&slot.step);
+            let mut step = lock(&slot.step);
             let next = match (self.outer.take(), step.take()) {
                 (Some(Step { is_placeholder: true, .. }), Some(own)) => {
                     Some(Step { is_placeholder: true, ..own })
@@ -131,7 +131,7 @@ impl Drop for Watch {
 }
 
 fn new_slot() -> Arc<Slot> {
-    let (slot, mut slots) = (Arc::default(), locked(&SLOTS));
+    let (slot, mut slots) = (Arc::default(), lock(&SLOTS));
     slots.retain(|slot| slot.strong_count() > 0);
     slots.push(Arc::downgrade(&slot));
     slot
@@ -142,9 +142,9 @@ fn watch_all() {
     let (limit, why) = step_limit();
     loop {
         std::thread::sleep(Duration::from_secs(1));
-        let slots: Vec<_> = locked(&SLOTS).iter().filter_map(Weak::upgrade).collect();
+        let slots: Vec<_> = lock(&SLOTS).iter().filter_map(Weak::upgrade).collect();
         for slot in slots {
-            let mut step = locked(&slot.step);
+            let mut step = lock(&slot.step);
             let is_late = step.as_mut().is_some_and(|step| {
                 step.seconds += 1;
                 step.seconds > limit

@@ -1,8 +1,9 @@
 //! Shared state of the workers of a process, and the health of other processes.
 
 use crate::workers::Lost;
+use highwater_base::parallel::lock;
 use std::net::{Shutdown, TcpStream};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 /// Delay between noticing a failed process and exiting. If this process exited at once, others might report it as the
@@ -53,9 +54,4 @@ impl Health {
         let lost = lock(&self.lost);
         lost.as_ref().filter(|(_, since)| since.elapsed() > GRACE).map(|(why, _)| why.clone())
     }
-}
-
-/// Locks a mutex; the data stay valid after a panic of another thread.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

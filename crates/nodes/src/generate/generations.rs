@@ -8,9 +8,10 @@ use super::corpus::Corpus;
 use super::features::Hit;
 use super::script::{Script, Segment};
 use highwater_base::dice::Dice;
+use highwater_base::parallel::lock;
 use highwater_engine::search::{lineage_of, next_stop};
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 /// Number of lineages that are kept, so that a finding can be drawn again at once. A complete one takes 4 MB.
 const KEPT: usize = 32;
@@ -43,13 +44,9 @@ struct Lineage {
     corpus: Corpus,
 }
 
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Generations {
     fn lineage(&self, (seed, index): Sequence) -> Arc<Mutex<Lineage>> {
-        let (first, mut all) = (lineage_of(index), locked(&self.0));
+        let (first, mut all) = (lineage_of(index), lock(&self.0));
         let known = all.iter().position(|(known, _)| *known == (seed, first));
         let new = || Arc::new(Mutex::new(Lineage { seed, first, ..Lineage::default() }));
         let lineage = known.map_or_else(new, |known| all.remove(known).1);
@@ -66,7 +63,7 @@ impl Generations {
         repeat: &dyn Fn(Script) -> Vec<Hit>,
     ) -> Script {
         let shared = self.lineage((seed, index));
-        let mut lineage = locked(&shared);
+        let mut lineage = lock(&shared);
         while lineage.parents.len() as u64 <= index - lineage.first {
             let Some(missing) = lineage.next_missing() else {
                 lineage.next_generation(is_guided);
@@ -75,14 +72,14 @@ impl Generations {
             let script = lineage.script(missing);
             drop(lineage);
             let hits = repeat(script);
-            lineage = locked(&shared);
+            lineage = lock(&shared);
             lineage.take(missing, hits);
         }
         lineage.script(index)
     }
 
     pub fn report(&self, sequence: Sequence, hits: Vec<Hit>) {
-        locked(&self.lineage(sequence)).take(sequence.1, hits);
+        lock(&self.lineage(sequence)).take(sequence.1, hits);
     }
 }
 

@@ -4,11 +4,12 @@ use super::findings::Findings;
 use super::run::SearchRun;
 use crate::lab::output::error;
 use crate::lab::{Exit, Failed};
+use highwater_base::parallel::lock;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Candidate, Ended, Groups, Results, Shrunk, Tally};
 use highwater_engine::watch::{Sighting, Sightings, Unfinished};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 /// What a search shows to other threads.
@@ -27,11 +28,7 @@ impl SoFar {
     }
 
     pub(super) fn set(&self, results: &Results) {
-        self.results().clone_from(results);
-    }
-
-    fn results(&self) -> MutexGuard<'_, Results> {
-        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.results).clone_from(results);
     }
 }
 
@@ -43,7 +40,7 @@ impl<M: Checked> SearchRun<'_, M> {
         step: &Unfinished,
         may_run: bool,
     ) -> Result<Exit, Failed> {
-        let mut results = so_far.results().clone();
+        let mut results = lock(&so_far.results).clone();
         let is_new =
             |groups: &Groups, failure| groups.iter().all(|(it, _)| it != Target::of(failure));
         let sighted = so_far.sightings.filtered(&|_| true);

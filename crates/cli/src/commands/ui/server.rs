@@ -7,11 +7,12 @@ use crate::commands::ui::http::{
     UNAVAILABLE,
 };
 use crate::lab::{Failed, Lab, interrupt};
+use highwater_base::parallel::lock;
 use highwater_engine::run::caught;
 use highwater_render::walking_page;
 use std::net::{TcpListener, TcpStream};
+use std::sync::Mutex;
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Maximum size of a request body in bytes, ten times that of a scenario with 10,000 operations.
 const QUESTION_MAX: usize = 16 << 20;
@@ -100,10 +101,6 @@ fn next(clients: &Mutex<Receiver<TcpStream>>) -> Option<TcpStream> {
         }
     }
     None
-}
-
-fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
-    shared.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Server<'_> {
