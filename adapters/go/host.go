@@ -163,7 +163,12 @@ func (i *instance) reply(model *Model) []byte {
 		if i.io.id == Controller && slices.Contains(model.Claims, Electable) {
 			view.Electable = orEmpty(view.Electable)
 		}
-		if encoded := view.encode(); !bytes.Equal(encoded, i.lastView) {
+		var assignment *Assignment
+		if it, is := i.node.(Assigning); is && i.io.id == Controller && slices.Contains(model.Claims, Assigned) {
+			shown := it.Assignment()
+			shown.ISR, assignment = orEmpty(shown.ISR), &shown
+		}
+		if encoded := view.encode(assignment); !bytes.Equal(encoded, i.lastView) {
 			i.lastView, line = encoded, fmt.Appendf(line, `,"view":%s`, encoded)
 		}
 	}

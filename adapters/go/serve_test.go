@@ -103,6 +103,15 @@ func TestEmptyListsStayInTheView(t *testing.T) {
 	expect(t, p.model(), `"electable":[]`, `{"op":"start","id":0}`)
 }
 
+func (p *probe) Assignment() hw.Assignment { return hw.Assignment{Epoch: 2} }
+
+func TestOnlyTheClaimShowsTheAssignment(t *testing.T) {
+	model := new(probe).model()
+	expect(t, model, `"electable":[]}`, `{"op":"start","id":0}`)
+	model.Claims = append(model.Claims, hw.Assigned)
+	expect(t, model, `"assignment":{"epoch":2,"isr":[]}`, `{"op":"start","id":0}`)
+}
+
 func TestModelAnswersWithoutInstance(t *testing.T) {
 	model := new(probe).model()
 	model.Tear = func(before, after hw.Data) []any { return []any{string(before) + string(after)} }

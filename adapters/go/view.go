@@ -12,6 +12,19 @@ type View struct {
 	Electable []ID `json:"electable,omitzero"`
 }
 
+// Assigning is a controller under the claim [Assigned], so that stale-epoch-rejection is checked there.
+type Assigning interface {
+	Assignment() Assignment
+}
+
+// Assignment is what a controller has decided. A message of an earlier epoch must change none of it.
+type Assignment struct {
+	Epoch uint64 `json:"epoch"`
+	// Leader is 0 while there is none.
+	Leader ID   `json:"leader,omitempty"`
+	ISR    []ID `json:"isr"`
+}
+
 // Log is a replica's log.
 type Log struct {
 	Epoch uint64 `json:"epoch"`
@@ -75,11 +88,12 @@ func (l *Log) wire() *wireLog {
 	return w
 }
 
-func (v View) encode() []byte {
+func (v View) encode(assignment *Assignment) []byte {
 	return encode(struct {
 		View
-		Log *wireLog `json:"log,omitempty"`
-	}{v, v.Log.wire()})
+		Log        *wireLog    `json:"log,omitempty"`
+		Assignment *Assignment `json:"assignment,omitempty"`
+	}{v, v.Log.wire(), assignment})
 }
 
 func (v Value) orNull() any {

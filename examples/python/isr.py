@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, field
 
-from highwater import CONTROLLER, Log, Node, Option, serve
+from highwater import CONTROLLER, Assigning, Assignment, Log, Node, Option, serve
 
 RULES = {
     "keep_hw": "A follower keeps its HW when a new leader reports a lower one.",
@@ -21,7 +21,7 @@ class Member(Node):
         return fields["epoch"]
 
 
-class Controller(Member):
+class Controller(Member, Assigning):
     """Owns the ISR, and elects leaders from it."""
 
     chooses = True
@@ -54,6 +54,9 @@ class Controller(Member):
 
     def electable(self):
         return self.isr
+
+    def assignment(self):
+        return Assignment(self.epoch, self.leader, self.isr)
 
     def summary(self):
         return f"epoch {self.epoch}, leader {self.leader}, ISR {sorted(self.isr)}"

@@ -5,7 +5,7 @@ use highwater_types::canonical::Sink;
 /// A digest of words, for comparisons only: it never appears in a file or verdict. Two different sequences of words
 /// have the same digest with a probability of about 2^-64.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Digest(u64);
+pub(crate) struct Digest(pub u64);
 
 impl Digest {
     /// The digest of no words.

@@ -16,6 +16,8 @@ extern crate self as highwater_invariants;
 
 pub mod checker;
 mod digest;
+#[doc(hidden)]
+pub mod distributed;
 mod invariant;
 pub mod ledger;
 pub mod properties;

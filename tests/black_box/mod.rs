@@ -4,6 +4,8 @@ mod play_generated;
 mod play_lost_record;
 mod play_mocks;
 mod play_scenarios;
+mod trace_excuses;
+mod trace_files;
 mod trace_format;
 mod trace_recording;
 mod trace_refinement;

@@ -3,7 +3,7 @@
 use crate::support::command::{Folder, Printed};
 use serde_json::{Value, json};
 
-fn trace(header: Value, lines: &[Value]) -> String {
+pub(super) fn trace(header: Value, lines: &[Value]) -> String {
     let mut whole = json!({"format": "highwater-trace/1", "nodes": [1, 2, 3], "min_insync_replicas": 2, "leader": 1, "epoch": 1});
     if let (Value::Object(whole), Value::Object(own)) = (&mut whole, header) {
         whole.extend(own);
@@ -24,11 +24,47 @@ fn write(offset: u32, copies: u32) -> Vec<Value> {
         .collect()
 }
 
+/// Lines in short, each with its event and its fields, as in `append 1 0 1 v7; hw 1 1`. The value `v7` is of write 7.
+pub(super) fn lines(text: &str) -> Vec<Value> {
+    let line = |line: &str| {
+        let (event, fields) = line.trim().split_once(' ').unwrap();
+        let all: Vec<u32> =
+            fields.split(' ').map(|it| it.trim_matches('v').parse().unwrap()).collect();
+        let mut line = match (event, &all[..]) {
+            ("append", &[node, offset, epoch, value]) => {
+                json!({"node": node, "offset": offset, "epoch": epoch, "value": value, "write": value})
+            }
+            ("hw" | "truncate", &[node, end]) => json!({"node": node, "end": end}),
+            ("crash" | "restart", &[node]) => json!({"node": node}),
+            ("elect", &[node, epoch]) => json!({"node": node, "epoch": epoch}),
+            ("isr", isr) => json!({"isr": isr}),
+            ("write", &[value]) => json!({"write": value, "value": value, "ack": "ALL_ISR"}),
+            ("ack", &[value]) => json!({"write": value, "accepted": true}),
+            ("read", &[node, end, value]) => {
+                json!({"level": "LINEARIZABLE", "node": node, "end": end, "value": value})
+            }
+            ("fetch" | "handled", &[node, from, epoch]) => {
+                json!({"node": node, "from": from, "leader": from, "epoch": epoch, "handled": event == "handled"})
+            }
+            _ => panic!("{line}"),
+        };
+        line["event"] = event.replace("handled", "fetch").into();
+        line
+    };
+    text.split(';').filter(|it| !it.trim().is_empty()).map(line).collect()
+}
+
 #[track_caller]
 fn require(files: &[String], code: i32, words: &str) {
+    require_with("", files, code, words);
+}
+
+#[track_caller]
+pub(super) fn require_with(options: &str, files: &[String], code: i32, words: &str) {
     let folder = Folder::new();
     let files = (0..).zip(files).map(|(number, it)| folder.write(&format!("{number}"), it));
-    let printed = folder.command("validate trace").args(files).assert().code(code).text();
+    let mut command = folder.command(&format!("validate trace {options}"));
+    let printed = command.args(files).assert().code(code).text();
     assert!(printed.contains(words) && printed.contains("VIOLATED") == (code == 1), "{printed}");
 }
 
@@ -78,7 +114,7 @@ fn a_long_log_does_not_hide_a_missing_commit() {
 fn incomplete_traces_prove_no_violation() {
     require(&[trace(json!({"tells_steps": true}), &write(0, 1)[..3])], 3, "ends within this step");
     require(&[trace(json!({}), &write(1, 3))], 3, "DOES NOT FIT");
-    let lost = [write(0, 1), vec![json!({"event": "truncate", "node": 1, "end": 0})]].concat();
+    let lost = [write(0, 1), lines("crash 1; truncate 1 0")].concat();
     for (lines, words) in [(lost, "in no log at the end"), (write(0, 1), "only 1 of the 2")] {
         require(&[&lines[..], &[], &[]].map(|it| trace(json!({}), it)), 3, words);
     }

@@ -25,6 +25,10 @@ struct Pose {
     reads: bool,
     /// Whether it sends the controller a message.
     reports: bool,
+    /// Whether it sends its peers a message.
+    tells: bool,
+    /// Whether a message makes its receiver take this pose. All messages are of epoch 1.
+    is_effect: bool,
 }
 
 thread_local! {
@@ -51,7 +55,11 @@ impl Node for Puppet {
         })
     }
 
-    fn receive(&mut self, _: Id, (): (), _: &mut Io<Self>) {}
+    fn receive(&mut self, _: Id, (): (), _: &mut Io<Self>) {
+        if NEXT.get().is_effect {
+            self.0 = NEXT.get();
+        }
+    }
 
     fn request(&mut self, request: Request, io: &mut Io<Self>) {
         if self.0.reads {
@@ -65,6 +73,9 @@ impl Node for Puppet {
         if self.0.reports {
             io.send(Id::CONTROLLER, ());
         }
+        if self.0.tells {
+            io.broadcast(());
+        }
         if self.0.acknowledges {
             io.answer(Request::Write(Value::new(self.0.committed - 1)), Answer::Done);
         }
@@ -77,6 +88,16 @@ impl LogNode for Puppet {
         let view = LogView::new(epoch, Value::all(entries).map(|value| (0, value)), committed)
             .leading(leads);
         if isr > 0 { view.with_isr(Id::all(isr), 2) } else { view }
+    }
+
+    fn epoch_of((): &()) -> Option<u64> {
+        Some(1)
+    }
+}
+
+impl Assigning for Puppet {
+    fn assignment(&self) -> Assignment {
+        Assignment::new(self.0.epoch, self.0.leads.then_some(A), Id::all(self.0.isr))
     }
 }
 
@@ -96,8 +117,10 @@ enum Cue {
     Ask(Id),
     /// Its message reaches the controller.
     Hear(Id),
+    /// The message of `B` reaches it, and has this effect.
+    Obey(Id, Pose),
 }
-use Cue::{Ask, Crash, Hear, Restart, Show, Wipe};
+use Cue::{Ask, Crash, Hear, Obey, Restart, Show, Wipe};
 
 const A: Id = Id::new(0);
 const B: Id = Id::new(1);
@@ -138,6 +161,11 @@ fn violated(model: &Nodes<Puppet>, cues: &[Cue]) -> Vec<&'static str> {
             Hear(from) => {
                 let message = serde_json::from_value("()".into()).unwrap();
                 take(Step::Deliver { from, to: Id::CONTROLLER, message, choice });
+            }
+            Obey(to, pose) => {
+                NEXT.set(Pose { is_effect: true, ..pose });
+                let message = serde_json::from_value("()".into()).unwrap();
+                take(Step::Deliver { from: B, to, message, choice });
             }
             Ask(node) => {
                 take(Step::Read { node, read: serde_json::from_value(1.into()).unwrap(), choice });
@@ -252,4 +280,30 @@ fn only_a_real_start_commits_entries() {
     );
     assert_eq!(violated(&alone, &cues[..2]), CLEAN);
     assert_eq!(violated(&alone, &cues), ["no-leader"]);
+}
+
+#[test]
+fn only_a_known_epoch_protects_the_isr_and_the_leader() {
+    let hidden = model().with_controller::<Puppet>();
+    let shown = hidden.clone().with_assignment::<Puppet>();
+    let sends = Show(B, Pose { reports: true, tells: true, ..Pose::default() });
+    for (node, epoch) in [(A, 1), (A, 2), (Id::CONTROLLER, 1), (Id::CONTROLLER, 2)] {
+        let before = Pose { epoch, leads: true, isr: 3, ..Pose::default() };
+        let after = |model, pose| violated(model, &[sends, Show(node, before), Obey(node, pose)]);
+        assert_eq!(after(&shown, before), CLEAN);
+        let changed = [
+            Pose { isr: 2, ..before },
+            Pose { leads: false, ..before },
+            Pose { epoch: 3, ..before },
+        ];
+        for pose in changed {
+            let expected = if epoch == 2 { &["stale-epoch-obeyed"][..] } else { &CLEAN };
+            assert_eq!(after(&shown, pose), expected);
+            assert_eq!(after(&hidden, pose), if node == A { expected } else { &CLEAN });
+        }
+    }
+    let unchecked =
+        |model: &Nodes<Puppet>| Vec::from_iter(model.not_applicable().iter().map(|it| it.0));
+    assert_eq!(unchecked(&hidden), ["stale-epoch-rejection at the controller"]);
+    assert_eq!(unchecked(&shown), CLEAN);
 }

@@ -1,6 +1,6 @@
 //! A run has the same verdict as Rust nodes, through the node protocol, as one trace, and as a trace for each node.
 //!
-//! A correct run is never violated. A broken one is violated, or the result says that it cannot test that invariant.
+//! A correct run is never violated, even if its trace lacks lines. A broken one is violated in each form.
 
 mod protocol;
 mod puppet;
@@ -17,10 +17,11 @@ use protocol::{Bug, Changes, NODES, Run, Step};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 
-const BUGS: [(Bug, &str); 5] = [
+const BUGS: [(Bug, &str); 6] = [
     (Bug::HwFalls, "hw-monotonicity"),
     (Bug::UncleanElection, "committed-prefix-agreement"),
     (Bug::ObeysOldLeader, "stale-epoch-rejection"),
+    (Bug::TakesOldIsr, "stale-epoch-rejection"),
     (Bug::IgnoresMinimum, "min-insync-admission"),
     (Bug::ReadsToEnd, "linearizable-read-below-hw"),
 ];
@@ -51,10 +52,10 @@ fn for_each_seed(number: u64, check: impl Fn(u64, &[Run])) {
 }
 
 #[track_caller]
-fn require_verdict(seed: u64, run: &Run, violated: &[&str], untested: &[&str], details: &str) {
+fn require_verdict(seed: u64, run: &Run, violated: &[&str], details: &str) {
     let is_right = match BUGS.iter().find(|(bug, _)| Some(*bug) == run.bug) {
         None => violated.is_empty(),
-        Some((_, invariant)) => violated.contains(invariant) || untested.contains(invariant),
+        Some((_, invariant)) => violated.contains(invariant),
     };
     assert!(is_right, "seed {seed}, {:?}, {:?}: {violated:?}\n{details}", run.bug, run.changes);
 }
@@ -83,6 +84,10 @@ fn trace(run: &Run, node: Option<usize>, tells_steps: bool) -> Trace {
     .unwrap()
 }
 
+fn trace_of_each_node(run: &Run, tells_steps: bool) -> Vec<Trace> {
+    (1..=NODES).map(|node| trace(run, Some(node), tells_steps)).collect()
+}
+
 fn violated(report: &TraceReport) -> Vec<&str> {
     report.violations.iter().filter_map(|it| it.property).collect()
 }
@@ -96,7 +101,7 @@ fn as_rust_nodes() {
                 ScenarioFile::parse(&model, "run".as_ref(), scenario(run, &json!({})).as_bytes());
             let failures = file.unwrap().scenario.verdict().failures;
             let violated: Vec<_> = failures.iter().map(|it| it.property().name()).collect();
-            require_verdict(seed, run, &violated, &[], &format!("{failures:?}"));
+            require_verdict(seed, run, &violated, &format!("{failures:?}"));
         }
     });
 }
@@ -124,7 +129,7 @@ fn through_the_node_protocol() {
             let violations = &pictures[number]["violations"];
             let violated =
                 violations.as_array().unwrap().iter().filter_map(|it| it["invariant"].as_str());
-            require_verdict(seed, run, &violated.collect::<Vec<_>>(), &[], &violations.to_string());
+            require_verdict(seed, run, &violated.collect::<Vec<_>>(), &violations.to_string());
         }
     });
 }
@@ -135,7 +140,7 @@ fn as_one_trace() {
         for run in runs {
             let report = TraceReport::new(vec![trace(run, None, seed % 2 == 0)]).unwrap();
             assert_eq!(report.misfits, [], "seed {seed}");
-            require_verdict(seed, run, &violated(&report), &[], &report.to_text());
+            require_verdict(seed, run, &violated(&report), &report.to_text());
         }
     });
 }
@@ -144,13 +149,36 @@ fn as_one_trace() {
 fn as_a_trace_for_each_node() {
     for_each_seed(sized(200, 5000), |seed, runs| {
         for run in runs {
-            let report =
-                TraceReport::new((1..=NODES).map(|it| trace(run, Some(it), false)).collect())
-                    .unwrap();
-            let untested: Vec<_> =
-                report.tested.iter().filter(|it| it.1 == 0).map(|it| it.0).collect();
-            require_verdict(seed, run, &violated(&report), &untested, &report.to_text());
+            let report = TraceReport::new(trace_of_each_node(run, seed % 2 == 0)).unwrap();
+            require_verdict(seed, run, &violated(&report), &report.to_text());
             assert!(run.bug.is_some() || !report.to_text().contains("UNDECIDED"), "seed {seed}");
+        }
+    });
+}
+
+#[test]
+fn a_correct_run_is_not_violated_for_missing_lines() {
+    const OMITTED: [&[&str]; 5] =
+        [&["hw"], &["fetch"], &["write", "refuse", "ack"], &["hw", "fetch"], &["read", "ack"]];
+    for_each_seed(sized(100, 2500), |seed, runs| {
+        let mut dice = Dice::new(seed, 2);
+        for run in runs.iter().filter(|run| run.bug.is_none()) {
+            let (omitted, tells_steps) = (dice.pick(&OMITTED), dice.chance(1, 2));
+            let (mut one, mut each) =
+                (trace(run, None, tells_steps), trace_of_each_node(run, tells_steps));
+            // Files end when they are collected, and that is not at one moment.
+            let mut cut = each.clone();
+            for file in &mut cut {
+                file.lines.truncate(dice.below(2 * file.lines.len() as u32 + 1) as usize);
+            }
+            for file in each.iter_mut().chain([&mut one]) {
+                file.lines.retain(|(_, line)| !omitted.contains(&line.kind()));
+            }
+            for (form, traces) in [("one", vec![one]), ("each", each), ("cut", cut)] {
+                let report = TraceReport::new(traces).unwrap();
+                let details = format!("{form}, without {omitted:?}: {}", report.to_text());
+                require_verdict(seed, run, &violated(&report), &details);
+            }
         }
     });
 }

@@ -13,6 +13,7 @@ pub enum Bug {
     HwFalls,
     UncleanElection,
     ObeysOldLeader,
+    TakesOldIsr,
     IgnoresMinimum,
     ReadsToEnd,
 }
@@ -223,13 +224,17 @@ impl Run {
             self.confirmed.insert((to, epoch), own.log.len());
         } else if sent.log != own.log && self.breaks(bug, Bug::ObeysOldLeader) {
             own.log = sent.log;
+        } else if to == self.leader && sent.isr != own.isr && self.breaks(bug, Bug::TakesOldIsr) {
+            own.isr = sent.isr;
         }
+        let has_taken_isr = own.leads && own.isr != self.replicas[to].isr;
         self.replicas[to] = own;
         let [arrived, handled] = [false, true].map(|handled| {
             json!({"event": "fetch", "node": self.name(to), "from": self.name(from), "leader": self.name(from), "epoch": epoch, "handled": handled})
         });
         let operation = json!({"op": "deliver", "from": self.id(from), "to": self.id(to), "message": format!("Sync {number}")});
-        self.record(to, operation, vec![], vec![arrived]);
+        let isr = has_taken_isr.then(|| json!({"event": "isr", "isr": self.isr_of(to)}));
+        self.record(to, operation, vec![], [arrived].into_iter().chain(isr).collect());
         self.steps.last_mut().unwrap().lines.push(handled);
     }
 

@@ -28,6 +28,18 @@ def test_isr_has_the_states_and_verdicts_of_rust(highwater, examples, code, argu
     assert facts(highwater(code, f"explore --operations {arguments}", examples / "isr.py")) == rust
 
 
+def test_a_controller_that_obeys_a_deposed_leader_is_found(highwater, examples, tmp_path):
+    source = (examples / "isr.py").read_text()
+    obedient = source.replace("if epoch == self.epoch:\n            self.isr", "if True:\n            self.isr")
+    assert obedient != source
+    search = "search --sequences 300 --invariant stale-epoch-rejection --shrink-for 1s"
+    (tmp_path / "shown.py").write_text(obedient)
+    assert "change the ISR" in highwater(1, search, "shown.py")
+    (tmp_path / "hidden.py").write_text(obedient.replace("(Member, Assigning)", "(Member)"))
+    unchecked = "NOT CHECKED: stale-epoch-rejection at the controller"
+    assert unchecked in highwater(0, search, "hidden.py")
+
+
 def test_findings_fail_until_the_bug_is_fixed(highwater, examples, tmp_path):
     source, replica = (examples / "fixed_leader.py").read_text(), tmp_path / "my replica.py"
     replica.write_text(source.replace("self.config.sync_before_send", "False"))

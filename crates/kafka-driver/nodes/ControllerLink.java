@@ -83,6 +83,7 @@ final class ControllerLink {
         broker.step.send(Step.CONTROLLER, "AlterPartition", summary, awaited, alter.data(), alter.version());
         var epochs = it.newIsrWithEpochs().stream().map(member -> member.brokerEpoch()).toList();
         broker.step.showAs(summary + ", broker epochs " + epochs + remark);
+        broker.step.sentIn(it.leaderEpoch());
         lacksEpoch = epochs.contains(-1L);
     }
 }

@@ -68,8 +68,11 @@ final class ControllerView {
                         .filter(id -> Replicas.contains(it.replicas, id))
                         .filter(id -> electable.contains(id) || !refused.contains(id))
                         .toList();
-        electable.forEach(
-                step.answer.putObject("view").put("summary", summary).putArray("electable")::add);
+        var view = step.answer.putObject("view").put("summary", summary);
+        electable.forEach(view.putArray("electable")::add);
+        var assignment = view.putObject("assignment").put("epoch", it.leaderEpoch);
+        assignment.put("leader", it.hasLeader() ? Integer.valueOf(it.leader) : null);
+        Arrays.stream(it.isr).forEach(assignment.putArray("isr")::add);
         return text;
     }
 

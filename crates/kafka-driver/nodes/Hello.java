@@ -13,7 +13,7 @@ final class Hello {
              "faults": "drop,reorder,cut,pause,crash,power_loss", "files": ["checkpoints", "segments"],
              "refused_faults": {"io_error": "io_error would never reach Kafka's code; leave that fault out"},
              "rereads_config": true, "counts_from_zero": true,
-             "claims": ["log", "electable", "refusing-below-min-insync"],
+             "claims": ["log", "electable", "assignment", "refusing-below-min-insync"],
              "except": {"follower-hw": "a follower takes the HW of a new leader, which may be lower",
                         "fresh-reads": "a consumer may read an earlier committed prefix"},
              "invariants": [

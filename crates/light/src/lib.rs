@@ -28,7 +28,6 @@ pub use highwater_engine::{sim, team, walk};
 pub use highwater_fuzzing as fuzz;
 #[doc(hidden)]
 pub use highwater_golden as conform;
-pub use highwater_invariants as invariants;
 #[doc(inline)]
 pub use highwater_nodes as nodes;
 #[doc(hidden)]
@@ -44,3 +43,12 @@ pub use highwater_render as picture;
 pub use highwater_sim as cluster;
 #[doc(inline)]
 pub use highwater_trace as trace;
+
+/// The invariants of a replicated log, one file each.
+pub mod invariants {
+    pub use highwater_invariants::*;
+
+    /// Hides what only the crates of nodes and traces use.
+    #[allow(hidden_glob_reexports)]
+    mod distributed {}
+}

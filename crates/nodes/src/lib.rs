@@ -40,6 +40,7 @@
 //! ```
 
 mod action;
+mod assignment;
 mod checked;
 mod checks;
 mod clients;
@@ -74,6 +75,7 @@ mod storage;
 mod world;
 
 pub use action::Action;
+pub use assignment::Assignment;
 pub use clients::{Answer, Read, Request};
 pub use cluster::Cluster;
 #[doc(hidden)]
@@ -88,7 +90,7 @@ pub use hosted::Hosted;
 pub use in_memory::Plain;
 pub use io::Io;
 pub use log_view::LogView;
-pub use node::{Electing, LogNode, Node};
+pub use node::{Assigning, Electing, LogNode, Node};
 pub use nodes::Nodes;
 pub use simulation::{Simulated, Simulation};
 pub use step::{MessageName, Step, TimerName};

@@ -2,6 +2,8 @@
 
 use crate::Id;
 use highwater_engine::collections::Set;
+use highwater_invariants::NodeId;
+use highwater_invariants::distributed::Voters;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Members {
@@ -40,9 +42,9 @@ impl Members {
         self.voters[0].is_empty() || (self.voters() | self.learners).contains(&node)
     }
 
-    /// A set of voters in which `nodes` are no quorum. A `quorum` of `None` means a majority.
-    pub fn set_without_quorum(self, nodes: Set<Id>, quorum: Option<usize>) -> Option<Set<Id>> {
-        self.sets().find(|&set| (set & nodes).len() < quorum.unwrap_or(set.len() / 2 + 1))
+    /// The voters, for the tracker of commits. A `quorum` of `None` means a majority.
+    pub fn with_quorum(self, quorum: Option<usize>) -> Voters {
+        Voters { sets: self.voters.map(|set| set.iter().map(NodeId::from).collect()), quorum }
     }
 
     pub fn is_minority(self, nodes: Set<Id>) -> bool {

@@ -1,6 +1,6 @@
 //! The traits that a user implements.
 
-use crate::{Action, Cluster, Id, Io, LogView, Nodes, Request};
+use crate::{Action, Assignment, Cluster, Id, Io, LogView, Nodes, Request};
 use highwater_engine::collections::Set;
 use highwater_engine::live::{Promise, leads_to};
 use highwater_engine::machine::Declared;
@@ -184,4 +184,10 @@ pub trait LogNode: Node {
 pub trait Electing: Node {
     /// The nodes that it may elect without an unclean election: its ISR, and eligible replicas if it has any.
     fn electable(&self) -> Set<Id>;
+}
+
+/// A controller that appoints leaders and owns the ISR, for [`Nodes::with_assignment`].
+pub trait Assigning: Node {
+    /// What it has decided.
+    fn assignment(&self) -> Assignment;
 }

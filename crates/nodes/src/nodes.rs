@@ -6,7 +6,7 @@ use crate::replayed::Replayed;
 use crate::setup::{LogAccess, Part, Role, Setup};
 use crate::storage::{Storage, Ways};
 use crate::world::{Factories, Process, Simulator};
-use crate::{Electing, Fault, Limit, LogNode, Node, Value, checks};
+use crate::{Assigning, Electing, Fault, Limit, LogNode, Node, Value, checks};
 use highwater_engine::machine::Declared;
 use highwater_invariants::MAX_NODES;
 use std::fmt;
@@ -108,6 +108,7 @@ impl<N: Node> Nodes<N> {
             excepted: Vec::new(),
             excepted_parts: Default::default(),
             electable: None,
+            assignment: None,
             refuses_below_minimum: false,
             serves_without: Limit::AtMost(0),
             catches_up_when_idle: false,
@@ -182,6 +183,22 @@ impl<N: Node> Nodes<N> {
     {
         assert!(self.setup.controller.is_some(), "call `with_controller` before `with_electable`");
         self.setup.electable = Some(|controller| controller.downcast_ref().map(C::electable));
+        self.with_log_invariants()
+    }
+
+    /// Checks the invariants of a log, and `stale-epoch-rejection` at the controller too: a message with an
+    /// [epoch](LogNode::epoch_of) before its own changes neither that, nor the leader, nor the ISR.
+    ///
+    /// # Panics
+    /// Unless it follows [`Nodes::with_controller`].
+    #[must_use]
+    #[track_caller]
+    pub fn with_assignment<C: Assigning>(mut self) -> Self
+    where
+        N: LogNode,
+    {
+        assert!(self.setup.controller.is_some(), "call `with_controller` before `with_assignment`");
+        self.setup.assignment = Some(|controller| controller.downcast_ref().map(C::assignment));
         self.with_log_invariants()
     }
 

@@ -4,7 +4,7 @@ use crate::faults::Faults;
 use crate::state_machine::StateMachine;
 use crate::step::OUTCOMES_MAX;
 use crate::storage::Storage;
-use crate::{Action, Fault, Id, Limit, LogView, MessageName, Step};
+use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
 use highwater_base::debug_text::{beginning_of, brief};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
@@ -44,6 +44,8 @@ pub(crate) struct Setup {
     pub excepted_parts: [Option<&'static str>; Part::NAMES.len()],
     /// [`Electing::electable`](crate::Electing::electable).
     pub electable: Option<Electable>,
+    /// [`Assigning::assignment`](crate::Assigning::assignment).
+    pub assignment: Option<Assigned>,
     /// Whether a leader appends no value while its ISR is below `min.insync`.
     pub refuses_below_minimum: bool,
     /// The number of nodes that may stay down while clients are served.
@@ -73,6 +75,8 @@ pub(crate) struct Setup {
 pub(crate) type Wording = &'static [(&'static str, &'static str)];
 
 pub(crate) type Electable = fn(&dyn Any) -> Option<Set<Id>>;
+
+pub(crate) type Assigned = fn(&dyn Any) -> Option<Assignment>;
 
 /// A part of an invariant that a model can give up alone.
 #[derive(Clone, Copy, Debug)]

@@ -119,6 +119,7 @@ pub(crate) enum Claim {
     Log,
     AppliedValues,
     Electable,
+    Assignment,
     RefusingBelowMinInsync,
     CatchingUpWithoutWrites,
     WithoutReads,

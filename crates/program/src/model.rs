@@ -89,6 +89,10 @@ fn check(hello: &Hello) -> Result<(), String> {
             "claims: `electable` needs a controller",
         ),
         (
+            hello.controller.is_some() || !claims(Claim::Assignment),
+            "claims: `assignment` needs a controller",
+        ),
+        (
             hello.seeds == 0 || !hello.reports_state,
             "seeds: nodes that report their state use `choose` instead",
         ),
@@ -125,6 +129,7 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::Log => model.with_log_invariants(),
         Claim::AppliedValues => model.with_state_machine(<[Value]>::to_vec),
         Claim::Electable => model.with_electable::<Remote>(),
+        Claim::Assignment => model.with_assignment::<Remote>(),
         Claim::RefusingBelowMinInsync => model.refusing_below_min_insync(),
         Claim::CatchingUpWithoutWrites => model.catching_up_without_writes(),
         Claim::WithoutReads => model.without_reads(),

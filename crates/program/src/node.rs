@@ -8,7 +8,9 @@ use crate::program::{Link, Program, Question, program};
 use crate::reply::{Effect, Message, Reply, Sent, View, values};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
-use highwater_nodes::{Answer, Electing, Hosted, Id, Io, LogNode, LogView, Node, Request};
+use highwater_nodes::{
+    Answer, Assigning, Assignment, Electing, Hosted, Id, Io, LogNode, LogView, Node, Request,
+};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Once};
@@ -197,10 +199,11 @@ impl Remote {
 
 /// Warns once if views have logs that no claim checks.
 fn warn_of_unchecked_logs(reply: &Reply) {
-    use Claim::{AppliedValues, Electable, Log, RefusingBelowMinInsync};
+    use Claim::{AppliedValues, Assignment, Electable, Log, RefusingBelowMinInsync};
     static WARNED: Once = Once::new();
-    let checks_logs =
-        |it: &Claim| matches!(it, Log | AppliedValues | Electable | RefusingBelowMinInsync);
+    let checks_logs = |it: &Claim| {
+        matches!(it, Log | AppliedValues | Assignment | Electable | RefusingBelowMinInsync)
+    };
     if reply.view.as_ref().is_some_and(|it| it.log.is_some())
         && !program().hello.claims.iter().any(checks_logs)
     {
@@ -248,6 +251,12 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
                 && view.electable.is_some() != hello.claims.contains(&Claim::Electable) =>
         {
             Some("view.electable: give it if, and only if, hello has the claim `electable`")
+        }
+        Some(view)
+            if controller.is_some()
+                && view.assignment.is_some() != hello.claims.contains(&Claim::Assignment) =>
+        {
+            Some("view.assignment: give it if, and only if, hello has the claim `assignment`")
         }
         _ => reply.effects.iter().find_map(of_effect),
     };
@@ -354,6 +363,13 @@ impl LogNode for Remote {
 
     fn epoch_of(message: &Arc<Message>) -> Option<u64> {
         message.epoch.map(u64::from)
+    }
+}
+
+impl Assigning for Remote {
+    fn assignment(&self) -> Assignment {
+        let shown = self.view.assignment.unwrap_or_default();
+        Assignment::new(shown.epoch, shown.leader.map(|it| it.0), shown.isr.0)
     }
 }
 

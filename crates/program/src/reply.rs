@@ -144,6 +144,16 @@ pub(crate) struct View {
     pub summary: Option<String>,
     pub recovering: bool,
     pub electable: Option<Replicas>,
+    pub assignment: Option<Assigned>,
+}
+
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Assigned {
+    pub epoch: u32,
+    #[serde(default)]
+    pub leader: Option<NodeNumber>,
+    pub isr: Replicas,
 }
 
 #[derive(Clone, Copy, Default, Deserialize)]

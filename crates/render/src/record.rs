@@ -5,6 +5,7 @@ use crate::LogId;
 use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
+use highwater_base::account::UNCHECKED;
 use highwater_base::sort;
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
@@ -280,7 +281,9 @@ impl Recorder {
         let usual = model.usual().among(&model.properties()).collect();
         let mut not_checked: Vec<String> =
             names(&|property| !verdict.checked.contains(property), usual);
-        not_checked.extend(model.not_applicable().into_iter().map(|(name, _)| name.to_owned()));
+        not_checked.extend(model.not_applicable().into_iter().map(|(name, why)| {
+            why.strip_prefix(UNCHECKED).map_or(name.to_owned(), |how| format!("{name} ({how})"))
+        }));
         // A run in which nothing has happened is no evidence for what its file expects.
         let is_vacuous = file.expectation == Some(Expectation::Clean)
             && verdict.is_clean()

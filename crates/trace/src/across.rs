@@ -1,14 +1,18 @@
-//! Checks several trace files without assuming an order between them.
-//!
-//! Each file is in its writer's order, and clocks are not trusted. So only order-independent facts are checked: a
-//! record that any node has reported as committed is the only one at its offset, forever.
-
-mod whole;
+//! Checks several trace files without assuming an order between them: translates their lines for the invariants.
 
 use crate::file::{Trace, TraceError};
 use crate::line::Line;
-use highwater_invariants::{InvariantId, PropertyId};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::mirror::{Mirror, ack_level, packet_in};
+use crate::model::TraceModel;
+use crate::names::TraceNames;
+use crate::terms::FOLLOWER_HW;
+use highwater_engine::model::Checked;
+use highwater_invariants::distributed::files::{self, Cluster, Told};
+use highwater_invariants::{
+    AckLevel, INVARIANTS, LeaderEpoch, Offset, PropertyId, ReadLevel, View, WriteId,
+};
+use highwater_sim::read_level_named;
+use std::collections::BTreeMap;
 
 /// A line: the index of its file, and its line number, from 1.
 pub type FileLine = (usize, usize);
@@ -35,61 +39,6 @@ pub struct Across {
     pub tested: BTreeMap<&'static str, u64>,
 }
 
-/// A record, and the line that reports it.
-#[derive(Clone, PartialEq, Eq, Debug)]
-struct Record {
-    epoch: u32,
-    key: String,
-    value: String,
-    write: Option<u32>,
-    place: FileLine,
-    /// Its index in [`Seen::appends`].
-    append: usize,
-}
-
-/// An append, linked to that of the preceding record. So the last record of a log stands for that log, without a copy.
-struct Append {
-    offset: u32,
-    epoch: u32,
-    previous: Option<usize>,
-}
-
-impl Record {
-    fn is(&self, other: &Self) -> bool {
-        let write = self.write.zip(other.write).is_none_or(|(one, other)| one == other);
-        write && (self.epoch, &self.key, &self.value) == (other.epoch, &other.key, &other.value)
-    }
-
-    fn in_words(&self) -> String {
-        let key = if self.key.is_empty() { String::new() } else { format!("{}=", self.key) };
-        format!("{key}{} of epoch {}", self.value, self.epoch)
-    }
-}
-
-type Election = (u32, Option<(u32, Record)>, FileLine);
-
-#[derive(Default)]
-struct Node {
-    /// The records by offset: a file may start in the middle of a log.
-    log: BTreeMap<u32, Record>,
-    high_watermark: u32,
-    /// Records below this offset were already checked as committed.
-    claimed: u32,
-    is_down: bool,
-    /// Whether it crashed, and has reported no HW since its restart.
-    may_forget: bool,
-    /// The latest epoch in the lines of its own file so far.
-    epoch: u32,
-}
-
-impl Node {
-    /// Removes the records from `end` on.
-    fn truncate(&mut self, end: u32) {
-        self.log.split_off(&end);
-        self.claimed = self.claimed.min(end);
-    }
-}
-
 /// Compares trace files.
 ///
 /// # Errors
@@ -98,174 +47,121 @@ pub fn across(traces: &[Trace]) -> Result<Across, TraceError> {
     across_with_doubt(traces).map(|(found, _)| found)
 }
 
-/// Like [`across`]. Also returns the first acknowledgement that is a violation unless a file lacks lines.
+/// Like [`across`]. Also returns the first line that may or may not be a violation.
 #[doc(hidden)]
 pub fn across_with_doubt(
     traces: &[Trace],
 ) -> Result<(Across, Option<(FileLine, String)>), TraceError> {
-    let mut seen = Seen::default();
-    let Some(Trace { header, .. }) = traces.first() else { return Ok(Default::default()) };
-    seen.leaders.extend(header.leader.as_deref().map(|leader| (header.epoch, leader)));
+    if traces.is_empty() {
+        return Ok(Default::default());
+    }
+    let (found, doubts) = TraceModel::of(traces)?.across(traces)?;
+    Ok((found, doubts.into_iter().next().map(|it| (it.place, it.words))))
+}
+
+impl TraceModel {
+    /// Checks the files of this model's trace for its usual invariants. Also returns the lines that may or may not be
+    /// violations.
+    ///
+    /// # Errors
+    /// If two files describe the log of the same node.
+    #[doc(hidden)]
+    pub fn across(&self, traces: &[Trace]) -> Result<(Across, Vec<Contradiction>), TraceError> {
+        require_one_file_a_log(traces)?;
+        let (called, selection) = (&*self.called, self.called.terms.testable(self.usual()));
+        let start = Mirror::new(&self.header, called).map_err(|reason| TraceError {
+            file: traces[0].files[0].clone(),
+            line: 1,
+            reason,
+        })?;
+        let cluster = Cluster {
+            nodes: called.nodes(),
+            leader: start.leader(),
+            epoch: start.leader_epoch(),
+            isr: start.isr(),
+            minimum: start.min_insync_replicas(),
+            tells_steps: self.header.tells_steps,
+            lacks_hw: called.terms.lacks_hw,
+            waives_follower_hw: called.terms.waives(FOLLOWER_HW),
+        };
+        let translated = |trace: &Trace| {
+            let lines = trace.lines.iter();
+            lines.filter_map(|((_, number), line)| Some((*number, told(line, called)?))).collect()
+        };
+        let verdicts = files::check(cluster, &traces.iter().map(translated).collect::<Vec<_>>());
+
+        let tested =
+            selection.among(&INVARIANTS).map(|it| (it.name(), verdicts.tested[it.index()]));
+        let tested = tested.filter(|&(_, times)| times > 0).collect();
+        let (mut contradictions, mut doubts) = (Vec::new(), Vec::new());
+        for remark in verdicts.remarks.into_iter().filter(|it| selection.contains(it.property)) {
+            let (property, [place, other]) = (remark.property, remark.places);
+            let words = self.explain(&remark.evidence);
+            if let Some(doubt) = remark.doubt {
+                let words = format!("{}: {words}. {doubt}", property.name());
+                doubts.push(Contradiction { property, place, other, words });
+            } else {
+                contradictions.push(Contradiction { property, place, other, words });
+            }
+        }
+        Ok((Across { contradictions, tested }, doubts))
+    }
+}
+
+fn require_one_file_a_log(traces: &[Trace]) -> Result<(), TraceError> {
+    let mut files = BTreeMap::new();
     for (file, trace) in traces.iter().enumerate() {
         for ((_, number), line) in &trace.lines {
             if let Line::Append { node, .. } = line
-                && *seen.files.entry(node).or_insert(file) != file
+                && *files.entry(node).or_insert(file) != file
             {
-                let other = traces[seen.files[node.as_str()]].files[0].display();
+                let other = traces[files[node]].files[0].display();
                 let reason =
                     format!("{other} also has log events of {node}: expected one file per node");
                 return Err(TraceError { file: trace.files[0].clone(), line: *number, reason });
             }
         }
     }
-    let begins_at_zero = |trace: &Trace| {
-        let first = trace.lines.iter().find(|(_, line)| matches!(line, Line::Append { .. }));
-        !matches!(first, Some((_, Line::Append { offset: 1.., .. })))
-    };
-    seen.is_whole = traces.len() == header.nodes.len() && traces.iter().all(begins_at_zero);
-    for (file, trace) in traces.iter().enumerate() {
-        trace.lines.iter().for_each(|((_, number), line)| seen.look_at((file, *number), line));
-    }
-    seen.compare(header.epoch);
-    let doubt = seen.doubt(header).filter(|_| traces.len() >= header.nodes.len());
-    Ok((seen.found, doubt))
+    Ok(())
 }
 
-#[derive(Default)]
-struct Seen<'t> {
-    nodes: BTreeMap<&'t str, Node>,
-    appends: Vec<Append>,
-    /// The written record for each epoch and offset.
-    written: BTreeMap<(u32, u32), Record>,
-    /// The committed record for each offset, and the line that reports it.
-    committed: BTreeMap<u32, (Record, FileLine)>,
-    /// Acknowledged writes, and the lines that report them.
-    acknowledged: Vec<(u32, FileLine)>,
-    /// Writes that wait for all in-sync replicas.
-    waits_for_all: BTreeSet<u32>,
-    /// The number of requests of each write, less its refusals, and the last refusal.
-    attempts: BTreeMap<u32, (i64, Option<FileLine>)>,
-    /// The nodes that have had each record, by epoch and offset.
-    copies: BTreeMap<(u32, u32), BTreeSet<&'t str>>,
-    /// Each node that has taken the record at an offset for committed, with the epoch that it knew of then.
-    claims: BTreeMap<u32, Vec<(&'t str, u32)>>,
-    leaders: BTreeMap<u32, &'t str>,
-    /// The elections that winners have logged themselves: the epoch, the last record of the winner's log after its
-    /// offset, and the line.
-    elections: Vec<Election>,
-    /// The file that has the log of each node.
-    files: BTreeMap<&'t str, usize>,
-    /// Whether each file belongs to one node, and no log begins in its middle.
-    is_whole: bool,
-    found: Across,
-}
-
-impl<'t> Seen<'t> {
-    fn test(&mut self, property: PropertyId, fails: Option<(FileLine, FileLine, String)>) {
-        *self.found.tested.entry(property.name()).or_default() += 1;
-        let is_known = |found: &Contradiction| found.property == property;
-        if let Some((place, other, words)) = fails
-            && !self.found.contradictions.iter().any(is_known)
+/// A line for the invariants; `None` if it tells them nothing.
+fn told(line: &Line, called: &TraceNames) -> Option<Told> {
+    let node = line.node().and_then(|name| called.node_of(name).ok());
+    Some(match line {
+        Line::Append { offset, epoch, key, value, write, .. } => {
+            let entry = called.terms.entry(*epoch, called.record_of(key, value)?);
+            let entry = write.map_or(entry, |write| entry.of_write(WriteId(write)));
+            let (offset, epoch) = (Offset(offset.saturating_add(1)), LeaderEpoch(*epoch));
+            Told::Append { node: node?, offset, entry, epoch }
+        }
+        Line::Truncate { end, .. } => Told::Truncate { node: node?, end: Offset(*end) },
+        Line::Hw { end, .. } => Told::Hw { node: node?, end: Offset(*end) },
+        Line::Crash { .. } => Told::Crash(node?),
+        Line::Restart { .. } => Told::Restart(node?),
+        Line::Elect { epoch, .. } => Told::Elect { node: node?, epoch: LeaderEpoch(*epoch) },
+        Line::Leader { epoch, .. } => Told::Leader { node, epoch: LeaderEpoch(*epoch) },
+        Line::Isr { isr } => Told::Isr(called.nodes_of(isr).ok()?),
+        Line::Fetch { handled, .. } => {
+            Told::Fetch { packet: packet_in(line, called)?, is_handled: *handled }
+        }
+        Line::Write { write, ack, .. } => {
+            Told::Write(WriteId(*write), ack_level(ack).unwrap_or(AckLevel::AllIsr))
+        }
+        Line::Refuse { write } => Told::Refuse(WriteId(*write)),
+        Line::Ack { write, accepted: true } => Told::Accept(WriteId(*write)),
+        Line::Read { level, key, value, end, .. }
+            if read_level_named(level) == Some(ReadLevel::Linearizable) =>
         {
-            self.found.contradictions.push(Contradiction { property, place, other, words });
+            let value = value.as_ref().and_then(|value| called.value_of(value));
+            Told::LinearizableRead {
+                node: node?,
+                key: called.key_of(key)?,
+                value,
+                end: Offset(*end),
+            }
         }
-    }
-
-    fn look_at(&mut self, place: FileLine, line: &'t Line) {
-        match line {
-            Line::Append { node, offset, epoch, key, value, write } => {
-                let (key, value, append) = (key.clone(), value.clone(), self.appends.len());
-                let record = Record { epoch: *epoch, key, value, write: *write, place, append };
-                let first = self.written.entry((*epoch, *offset)).or_insert_with(|| record.clone());
-                let fails = (!first.is(&record)).then(|| {
-                    let words = format!(
-                        "offset {offset} is {}, and {}",
-                        record.in_words(),
-                        first.in_words()
-                    );
-                    (place, first.place, words)
-                });
-                first.write = first.write.or(*write);
-                self.copies.entry((*epoch, *offset)).or_default().insert(node);
-                let node = self.nodes.entry(node).or_default();
-                node.truncate(*offset);
-                let previous = offset.checked_sub(1).and_then(|it| Some(node.log.get(&it)?.append));
-                self.appends.push(Append { offset: *offset, epoch: *epoch, previous });
-                node.log.insert(*offset, record.clone());
-                node.epoch = node.epoch.max(*epoch);
-                if *offset < node.high_watermark && !node.may_forget {
-                    self.commit(*offset, record, place);
-                }
-                self.test(InvariantId::EpochOrder, fails);
-            }
-            Line::Truncate { node, end } => self.nodes.entry(node).or_default().truncate(*end),
-            Line::Hw { node: name, end } => {
-                let node = self.nodes.entry(name).or_default();
-                let before = std::mem::replace(&mut node.high_watermark, *end);
-                let (may_forget, epoch) = (node.may_forget, node.epoch);
-                node.may_forget &= node.is_down;
-                let claims = node.log.range(node.claimed.min(*end)..*end);
-                let claims: Vec<_> =
-                    claims.map(|(offset, record)| (*offset, record.clone())).collect();
-                if let Some((last, _)) = claims.last() {
-                    node.claimed = last + 1;
-                }
-                if !may_forget {
-                    let fails = (*end < before).then(|| {
-                        (place, place, format!("the HW of {name} went back from {before} to {end}"))
-                    });
-                    self.test(InvariantId::HwMonotonicity, fails);
-                }
-                for (offset, record) in claims {
-                    self.claims.entry(offset).or_default().push((name, epoch));
-                    self.commit(offset, record, place);
-                }
-            }
-            Line::Crash { node, .. } => {
-                let node = self.nodes.entry(node).or_default();
-                (node.is_down, node.may_forget) = (true, true);
-            }
-            Line::Restart { node } => self.nodes.entry(node).or_default().is_down = false,
-            Line::Elect { node, epoch } => {
-                self.leaders.insert(*epoch, node);
-                let is_free = || self.is_whole && self.files.values().all(|&it| it != place.0);
-                if self.files.get(&**node).map_or_else(is_free, |&it| it == place.0) {
-                    let node = self.nodes.entry(node).or_default();
-                    node.epoch = node.epoch.max(*epoch);
-                    let last = node.log.last_key_value().map(|(offset, it)| (*offset, it.clone()));
-                    self.elections
-                        .extend((last.is_some() || self.is_whole).then_some((*epoch, last, place)));
-                }
-            }
-            Line::Write { write, ack, .. } => {
-                self.attempts.entry(*write).or_default().0 += 1;
-                self.waits_for_all.extend((ack != "LEADER" && ack != "1").then_some(*write));
-            }
-            Line::Refuse { write } => {
-                let (open, refusal) = self.attempts.entry(*write).or_default();
-                (*open, *refusal) = (*open - 1, Some(place));
-            }
-            Line::Ack { write, accepted: true } => self.acknowledged.push((*write, place)),
-            _ => {}
-        }
-    }
-
-    fn commit(&mut self, offset: u32, record: Record, place: FileLine) {
-        let fails = match self.committed.get(&offset) {
-            None => {
-                self.committed.insert(offset, (record, place));
-                None
-            }
-            Some((first, other)) if !first.is(&record) => {
-                let words = format!(
-                    "offset {offset} is committed as {}, and as {}",
-                    record.in_words(),
-                    first.in_words()
-                );
-                Some((place, *other, words))
-            }
-            Some(_) => None,
-        };
-        self.test(InvariantId::CommittedPrefixAgreement, fails);
-    }
+        Line::Step { .. } | Line::Tick {} => Told::Step,
+        _ => return None,
+    })
 }

@@ -83,22 +83,27 @@ impl Trace {
     /// # Errors
     /// If the first line names unknown nodes, or there are too many names.
     pub fn into_scenario(self) -> Result<Scenario<TraceModel>, TraceError> {
-        let Self { header, lines, files } = self;
-        let error = |(file, line): (usize, usize), reason| {
-            let file: &PathBuf = &files[file];
-            TraceError { file: file.clone(), line, reason }
+        let model = TraceModel::of(std::slice::from_ref(&self))?;
+        Ok(Scenario::new(model, self.lines.into_iter().map(|(_, line)| line).collect()))
+    }
+}
+
+impl TraceModel {
+    /// The model of the files of one cluster, with the first line of the first.
+    pub(super) fn of(traces: &[Trace]) -> Result<Self, TraceError> {
+        let header = &traces[0].header;
+        let lines = traces.iter().flat_map(|trace| trace.lines.iter().map(move |it| (trace, it)));
+        let error = |index: Option<usize>, reason| {
+            let line = index.and_then(|index| lines.clone().nth(index));
+            let (trace, (file, line)) =
+                line.map_or((&traces[0], (0, 1)), |(it, line)| (it, line.0));
+            TraceError { file: trace.files[file].clone(), line, reason }
         };
-        let all = lines.iter().map(|(_, line)| line);
-        let called = TraceNames::all(&header, &all).map_err(|(place, reason)| {
-            error(place.map_or((0, 1), |place| lines[place].0), reason)
-        })?;
-        Mirror::new(&header, &called).map_err(|reason| error((0, 1), reason))?;
-        let model = TraceModel {
-            title: format!("trace of {}", header.nodes.join(", ")),
-            header: Arc::new(header),
-            called: Arc::new(called),
-        };
-        Ok(Scenario::new(model, lines.into_iter().map(|(_, line)| line).collect()))
+        let called = TraceNames::all(header, &lines.clone().map(|(_, (_, line))| line))
+            .map_err(|(index, reason)| error(index, reason))?;
+        Mirror::new(header, &called).map_err(|reason| error(None, reason))?;
+        let title = format!("trace of {}", header.nodes.join(", "));
+        Ok(Self { title, header: Arc::new(header.clone()), called: Arc::new(called) })
     }
 }
 

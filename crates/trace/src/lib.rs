@@ -23,6 +23,7 @@ mod record;
 mod recorder;
 mod requirements;
 mod search;
+mod terms;
 mod text;
 mod traced;
 

@@ -2,17 +2,19 @@
 
 mod clients;
 mod commits;
+mod view;
 
 use crate::line::{Header, Line};
 use crate::names::TraceNames;
+use crate::terms::CATCH_UP;
 use arrayvec::ArrayVec;
 use clients::Write;
-use commits::Commits;
-use highwater_invariants::vocabulary::commit::WeakCommits;
+pub(super) use clients::ack_level;
+use highwater_invariants::distributed::{Commits, MAY_NOT_HAVE_HEARD, Receiver};
 use highwater_invariants::{
     Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View, WriteId,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The state of a partition after some lines of its trace.
 #[derive(Clone, Debug)]
@@ -21,24 +23,18 @@ pub struct Mirror {
     pub(super) leader: Option<NodeId>,
     pub(super) epoch: LeaderEpoch,
     pub(super) isr: NodeSet,
-    pub(super) committed: Offset,
+    /// The ISR at the beginning of this step, and the last one with enough members.
+    earlier_isr: NodeSet,
+    large_isr: NodeSet,
     pub(super) replicas: Vec<Replica>,
     min_insync_replicas: usize,
     tells_commits: bool,
     tells_steps: bool,
-    /// Nodes that lost data in a crash. Until they restart, further lines can report what was lost.
-    losing: NodeSet,
-    /// Nodes that crashed, and have reported no HW since their restart. A HW need not be on disk, so it may go back.
-    forgetting: NodeSet,
+    waives_catch_up: bool,
     /// Whether a model has recorded the trace. Its answers are never late, and all its nodes know the current epoch.
     is_simulated: bool,
     commits: Commits,
     writes: BTreeMap<WriteId, Write>,
-    /// The outcomes of writes that a later line could contradict.
-    refused: BTreeSet<WriteId>,
-    committed_writes: BTreeMap<WriteId, (Offset, Entry)>,
-    /// A write that is both refused and committed, until a checker takes it.
-    pub(super) refused_commit: Option<(Offset, Entry)>,
     /// Why the last line may or may not be a violation.
     doubt: Option<&'static str>,
     /// An append below `min.insync.replicas`, whose step may yet report that the ISR has grown.
@@ -56,12 +52,17 @@ pub(super) struct Replica {
     pub belief: Option<Belief>,
     /// The latest epoch that its lines show it to know of.
     epoch: LeaderEpoch,
-    /// Its revision when the last packet arrived.
-    revision_at_packet: Option<u64>,
+    /// That epoch at its last `hw` line.
+    epoch_of_hw: LeaderEpoch,
+    /// Whether it has cut its log below its HW since that last changed.
+    has_cut_committed: bool,
+    has_fetched: bool,
+    /// Its state when the last packet arrived.
+    at_packet: Option<Receiver>,
+    /// The last ISR that it has believed in, or had as the leader.
+    isr: NodeSet,
     /// The ISR when it last led, unless it has learned of a later epoch.
     led_with: Option<NodeSet>,
-    /// The entries that it has lost in crashes. It may have confirmed them before.
-    lost: BTreeMap<Offset, Entry>,
     revision: u64,
     rewrites: u64,
     /// Value of `rewrites` when the log last became durable.
@@ -98,24 +99,22 @@ impl Mirror {
         let leader = header.leader.as_deref().map(|leader| called.node_of(leader)).transpose()?;
         let isr = header.isr.as_deref().map_or(Ok(all), |isr| called.nodes_of(isr))?;
         let durable = header.tells_syncs.then(Vec::new);
-        let replica = Replica { durable, epoch: LeaderEpoch(header.epoch), ..Replica::default() };
+        let epoch = LeaderEpoch(header.epoch);
+        let replica = Replica { durable, epoch, epoch_of_hw: epoch, isr, ..Replica::default() };
         Ok(Self {
             alive: all,
             leader,
-            epoch: LeaderEpoch(header.epoch),
+            epoch,
             isr,
-            committed: Offset::ZERO,
+            earlier_isr: isr,
+            large_isr: isr,
             replicas: vec![replica; called.nodes()],
             min_insync_replicas: header.min_insync_replicas,
             tells_commits: header.tells_commits,
             tells_steps: header.tells_steps,
-            losing: NodeSet::EMPTY,
-            forgetting: NodeSet::EMPTY,
-            is_simulated: header.tells_commits && header.model.is_some(),
-            commits: Commits::new(isr),
-            refused: BTreeSet::new(),
-            committed_writes: BTreeMap::new(),
-            refused_commit: None,
+            waives_catch_up: called.terms.waives(CATCH_UP),
+            is_simulated: header.tells_commits && header.tells_steps && header.model.is_some(),
+            commits: Commits::default(),
             doubt: None,
             writes: BTreeMap::new(),
             deferred_append: None,
@@ -138,12 +137,15 @@ impl Mirror {
                 events = self.take_log(line, called)?;
             }
             Line::Hw { node, end } => {
-                events = self.take_high_watermark(node_of(node)?, Offset(*end));
+                events.extend(self.take_high_watermark(node_of(node)?, Offset(*end), called));
             }
-            Line::Commit { end } => events.extend(self.commit(None, Offset(*end))),
+            Line::Commit { end } => events.extend(self.take_commit(Offset(*end))),
             Line::Isr { isr } => {
                 self.isr = nodes_of(isr)?;
-                self.review_commits(..);
+                if let Some(leader) = self.leader {
+                    self.replicas[leader.index()].isr = self.isr;
+                }
+                self.review(..);
             }
             Line::Elect { node, epoch } => {
                 let node = node_of(node)?;
@@ -161,12 +163,7 @@ impl Mirror {
             Line::Crash { node, lost_unsynced } => {
                 let node = node_of(node)?;
                 self.alive.remove(node);
-                if !self.is_simulated {
-                    self.forgetting.insert(node);
-                }
-                if *lost_unsynced && !self.tells_steps {
-                    self.losing.insert(node);
-                }
+                self.commits.excuses.crash(node);
                 events.push(Event::Crashed { node, lost_unfsynced: *lost_unsynced });
             }
             Line::Down { node } => {
@@ -175,21 +172,22 @@ impl Mirror {
                 }
             }
             Line::Restart { node } => {
-                let node = node_of(node)?;
-                if !self.alive.insert(node) {
+                if !self.alive.insert(node_of(node)?) {
                     return Err("the node is up already");
                 }
-                self.losing.remove(node);
             }
             Line::Belief { node, leads, isr, end } => {
                 let belief =
                     Belief { leads: *leads, isr: nodes_of(isr)?, high_watermark: Offset(*end) };
-                self.change(node_of(node)?, |replica| replica.belief = Some(belief));
+                self.change(node_of(node)?, |it| (it.belief, it.isr) = (Some(belief), belief.isr));
             }
             Line::Write { .. } | Line::Refuse { .. } | Line::Ack { .. } | Line::Read { .. } => {
                 events.extend(self.take_client(line, called)?);
             }
-            line => events.extend(Some(said(line, called)?).filter(|&it| self.is_judged(it))),
+            line => {
+                events.push(said(line, called)?);
+                self.note_packet(events[0]);
+            }
         }
         self.report_deferred(line, &mut events);
         self.note_demand(line);
@@ -208,18 +206,16 @@ impl Mirror {
                     return Err("the log does not end at this offset");
                 }
                 let offset = Offset(*offset + 1);
-                let (key, value) = called.record_of(key, value).ok_or(UNKNOWN)?;
-                let entry = Entry::new(LeaderEpoch(*epoch), key, value);
+                let entry =
+                    called.terms.entry(*epoch, called.record_of(key, value).ok_or(UNKNOWN)?);
                 let write = write.map(WriteId);
                 // Only the leader reports the number of the write; followers copy the same record.
                 let entry =
                     write.map_or_else(|| self.copied(offset, entry), |write| entry.of_write(write));
-                self.change(node, |replica| {
-                    replica.log.push(entry);
-                    replica.lost.remove(&offset);
-                });
+                self.change(node, |replica| replica.log.push(entry));
+                self.commits.regain(node, offset, entry);
                 self.learn(node, LeaderEpoch(*epoch));
-                self.review_commits(offset..=offset);
+                self.review(offset..=offset);
                 events
                     .extend(write.and_then(|write| self.note_append(node, write, (offset, entry))));
             }
@@ -229,16 +225,15 @@ impl Mirror {
                 if *end > before {
                     return Err("the log does not go that far");
                 }
+                if !self.alive.contains(node) {
+                    self.commits.lose(node, &self.replicas[node.index()].log, *end as usize);
+                }
                 // Implementations also report truncations that remove nothing.
-                let is_loss = !self.is_simulated && !self.alive.contains(node);
                 self.change(node, |replica| {
-                    let removed =
-                        (*end + 1..).map(Offset).zip(replica.log[*end as usize..].iter().copied());
-                    replica.lost.extend(removed.filter(|_| is_loss));
                     replica.log.truncate(*end as usize);
                     replica.rewrites += u64::from(*end < before);
+                    replica.has_cut_committed |= *end < before.min(replica.high_watermark.0);
                 });
-                events.extend(self.repeat_crash(node));
             }
             Line::Sync { node, end } => {
                 let node = node_of(node)?;
@@ -265,27 +260,22 @@ impl Mirror {
         }
     }
 
-    /// Whether the checkers get this event. A node need not reject the packet of another epoch before it knows of a
-    /// later one.
-    fn is_judged(&mut self, event: Event) -> bool {
-        let (Event::PacketArrived(packet) | Event::PacketHandled(packet)) = event else {
-            return true;
-        };
+    /// Notes the epoch of a packet, and whether its receiver obeys a leader whose successor it may know of.
+    fn note_packet(&mut self, event: Event) {
+        let (Event::PacketArrived(packet) | Event::PacketHandled(packet)) = event else { return };
         self.learn(packet.receiver, packet.leader_epoch);
-        let (replica, epoch) = (&mut self.replicas[packet.receiver.index()], packet.leader_epoch);
-        let is_judged = self.is_simulated || epoch < replica.epoch || epoch == self.epoch;
-        if matches!(event, Event::PacketArrived(_)) {
-            replica.revision_at_packet = Some(replica.revision);
-        } else if replica.revision_at_packet.take().is_some_and(|it| it != replica.revision)
-            && !is_judged
-            && epoch < self.epoch
-        {
-            self.doubt = Some(
-                "stale-epoch-rejection: the node obeys an earlier leader, and no line shows whether it knew of the \
-                 new one. Log a `fetch` of the new epoch when it learns of it; if it could not know, omit this one",
-            );
+        if self.leader == Some(packet.receiver) && matches!(event, Event::PacketArrived(_)) {
+            self.replicas[packet.receiver.index()].isr = self.isr;
         }
-        is_judged
+        let is_in_doubt = packet.leader_epoch < self.epoch && packet.has_authority(self);
+        let now = is_in_doubt.then(|| self.receiver(packet.receiver));
+        let replica = &mut self.replicas[packet.receiver.index()];
+        replica.has_fetched = true;
+        if matches!(event, Event::PacketArrived(_)) {
+            replica.at_packet = now;
+        } else if replica.at_packet.take().zip(now).is_some_and(|(before, now)| before != now) {
+            self.doubt = Some(MAY_NOT_HAVE_HEARD);
+        }
     }
 
     /// The append to report now. The lines of one step are in no certain order, so an `isr` line may yet admit this one.
@@ -309,11 +299,6 @@ impl Mirror {
         }
     }
 
-    /// Repeats the crash event when a further line reports lost data.
-    fn repeat_crash(&self, node: NodeId) -> Option<Event> {
-        self.losing.contains(node).then_some(Event::Crashed { node, lost_unfsynced: true })
-    }
-
     /// Returns another node's copy of `entry` if that copy has the number of its write; otherwise `entry` itself. Equal
     /// content means the same record, because only one node writes at an offset in one epoch.
     fn copied(&self, offset: Offset, entry: Entry) -> Entry {
@@ -330,17 +315,24 @@ impl Mirror {
     }
 }
 
+/// The packet of a `fetch` line.
+pub(super) fn packet_in(line: &Line, called: &TraceNames) -> Option<Packet> {
+    let Line::Fetch { node, from, leader, epoch, .. } = line else { return None };
+    let [source, receiver, source_leader] = [from, node, leader].map(|it| called.node_of(it).ok());
+    let leader_epoch = LeaderEpoch(*epoch);
+    Some(Packet {
+        source: source?,
+        receiver: receiver?,
+        source_leader: source_leader?,
+        leader_epoch,
+    })
+}
+
 /// Handles a line that changes no state.
 fn said(line: &Line, called: &TraceNames) -> Result<Event, Misfit> {
-    let node_of = |name: &String| called.node_of(name).map_err(|_| "there is no such node");
     Ok(match line {
-        Line::Fetch { node, from, leader, epoch, handled } => {
-            let packet = Packet {
-                source: node_of(from)?,
-                receiver: node_of(node)?,
-                source_leader: node_of(leader)?,
-                leader_epoch: LeaderEpoch(*epoch),
-            };
+        Line::Fetch { handled, .. } => {
+            let packet = packet_in(line, called).ok_or("there is no such node")?;
             if *handled { Event::PacketHandled(packet) } else { Event::PacketArrived(packet) }
         }
         Line::Tick {} => Event::Ticked,
@@ -360,82 +352,4 @@ fn said(line: &Line, called: &TraceNames) -> Result<Event, Misfit> {
         }
         _ => Event::OperationEnded,
     })
-}
-
-/// Traces do not report the data derived from a log.
-impl View for Mirror {
-    fn nodes(&self) -> NodeSet {
-        NodeSet::first(self.replicas.len())
-    }
-
-    fn alive(&self) -> NodeSet {
-        self.alive
-    }
-
-    fn leader(&self) -> Option<NodeId> {
-        self.leader
-    }
-
-    fn leader_epoch(&self) -> LeaderEpoch {
-        self.epoch
-    }
-
-    fn isr(&self) -> NodeSet {
-        self.isr
-    }
-
-    fn min_insync_replicas(&self) -> usize {
-        self.min_insync_replicas
-    }
-
-    fn high_watermark(&self) -> Offset {
-        self.committed
-    }
-
-    fn log(&self, node: NodeId) -> &[Entry] {
-        &self.replicas[node.index()].log
-    }
-
-    fn applied_high_watermark(&self, node: NodeId) -> Offset {
-        self.replicas[node.index()].high_watermark
-    }
-
-    fn durable(&self, node: NodeId) -> Option<&[Entry]> {
-        self.replicas[node.index()].durable.as_deref()
-    }
-
-    fn belief(&self, node: NodeId) -> Option<Belief> {
-        self.replicas[node.index()].belief
-    }
-
-    fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
-        self.entry(node, offset) == Some(entry)
-            || self.replicas[node.index()].lost.get(&offset) == Some(&entry)
-    }
-
-    fn weak_commits(&self) -> Option<&WeakCommits> {
-        (!self.is_simulated).then_some(&self.commits.weak)
-    }
-
-    fn witness(&self) -> Option<NodeId> {
-        let reaches = |&member: &NodeId| self.log_end_offset(member) >= self.committed;
-        self.commits.node.or(self.live_leader()).or_else(|| self.live_isr().iter().find(reaches))
-    }
-
-    fn revision(&self) -> Option<u64> {
-        Some(self.revision)
-    }
-
-    fn node_revision(&self, node: NodeId) -> Option<u64> {
-        Some(self.replicas[node.index()].revision)
-    }
-
-    fn is_surely_durable(&self, node: NodeId) -> bool {
-        let replica = &self.replicas[node.index()];
-        replica.rewrites == replica.rewrites_at_sync
-    }
-
-    fn log_rewrites(&self, node: NodeId) -> Option<u64> {
-        Some(self.replicas[node.index()].rewrites)
-    }
 }

@@ -4,11 +4,14 @@ use crate::line::{Header, Line};
 use crate::mirror::{Mirror, Misfit};
 use crate::misfit;
 use crate::names::TraceNames;
+use crate::terms::PARTS;
+use highwater_base::text::expected;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_invariants::distributed::Seen;
 use highwater_invariants::{
-    Canonical, Checker, Entry, Event, Evidence, Fact, Findings, GENERAL, INVARIANTS, InvariantId,
-    Names, NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
+    Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, INVARIANTS, InvariantId, Names,
+    NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
 };
 use std::sync::Arc;
 
@@ -24,6 +27,27 @@ pub struct TraceModel {
 }
 
 impl TraceModel {
+    /// Declares that the protocol does not promise an invariant, or one of the parts `catch-up`, `follower-hw` and
+    /// `fresh-reads`. Without `epoch-order`, records are compared by their values alone.
+    ///
+    /// # Errors
+    /// If there is no such name.
+    pub fn except(&mut self, name: &str) -> Result<(), String> {
+        let names = self.properties().into_iter().map(|it| it.name()).chain(PARTS);
+        let Some(known) = names.clone().find(|&it| it == name) else {
+            return Err(format!("a trace has no invariant {name:?}; {}", expected(name, names)));
+        };
+        let waivers = &mut Arc::make_mut(&mut self.called).terms.waivers;
+        waivers.extend((!waivers.contains(&known)).then_some(known));
+        Ok(())
+    }
+
+    /// Whether the trace logs no HW, so that a record counts as committed once it is acknowledged.
+    #[doc(hidden)]
+    pub fn lacks_hw(&self) -> bool {
+        self.called.terms.lacks_hw
+    }
+
     /// Explains why a line contradicts earlier ones. `misfit` is the general reason.
     pub fn misfit_in_words(&self, mirror: &Mirror, line: &Line, misfit: Misfit) -> String {
         misfit::in_words(mirror, line, &self.called, misfit)
@@ -180,16 +204,20 @@ impl Checked for TraceModel {
 
     fn usual(&self) -> Selection {
         let named = &self.header.invariants;
-        let known = self.properties().into_iter();
-        if named.is_empty() {
-            return Selection::of(&known.filter(|&one| GENERAL.contains(one)).collect::<Vec<_>>());
-        }
-        let named = known.filter(|one| named.iter().any(|named| named == one.name()));
-        Selection::of(&named.collect::<Vec<_>>())
+        let is_usual = |&one: &PropertyId| match named[..] {
+            _ if self.called.terms.excepts(one) => false,
+            [] => GENERAL.contains(one),
+            _ => named.iter().any(|named| named == one.name()),
+        };
+        Selection::of(&self.properties().into_iter().filter(is_usual).collect::<Vec<_>>())
+    }
+
+    fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
+        self.called.terms.waivers.iter().map(|&name| (name, "--except")).collect()
     }
 
     fn watch(&self, mirror: &Mirror, selection: Selection, _: &mut Findings) -> Checker {
-        Checker::new(selection, mirror)
+        Checker::new(self.called.terms.testable(selection), mirror)
     }
 
     fn apply_watched(
@@ -203,15 +231,7 @@ impl Checked for TraceModel {
             Ok(events) => events,
             Err(misfit) => return Outcome::Refused(misfit),
         };
-        if let Some((offset, entry)) = mirror.refused_commit.take() {
-            let evidence = Evidence::new(
-                "refused-write-committed",
-                "the write {entry} was refused, but it is committed at offset {@offset}",
-            )
-            .with("entry", Fact::Entry(Some(entry)))
-            .with("offset", Fact::Offset(offset));
-            checker.report(InvariantId::MinInsyncAdmission, evidence, findings);
-        }
+        Seen::Outcomes.check(checker, mirror, findings);
         let mut watch = Watch { checker, findings };
         for event in events {
             watch.observe(event, mirror);
@@ -223,7 +243,8 @@ impl Checked for TraceModel {
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        evidence.in_words(&*self.called)
+        let words = evidence.in_words(&*self.called);
+        self.called.terms.hint(evidence).map_or(words.clone(), |hint| format!("{words}. {hint}"))
     }
 
     fn identify_ghost(&self, checker: &Checker, words: &mut Words) {

@@ -1,8 +1,9 @@
 //! Maps the names in a trace to ids.
 
 use crate::line::{Header, Line};
+use crate::terms::Terms;
 use highwater_invariants::{
-    Entry, KeyId, MAX_NODE_IDS, Names, NodeId, NodeSet, Offset, ValueId, WriteId,
+    Entry, InvariantId, KeyId, MAX_NODE_IDS, Names, NodeId, NodeSet, Offset, ValueId, WriteId,
 };
 use highwater_sim::{Bytes, Interner, InternerFull};
 use std::collections::HashMap;
@@ -12,6 +13,8 @@ use std::collections::HashMap;
 pub struct TraceNames {
     nodes: Vec<String>,
     written: Written,
+    /// They are here because [`Header`] and `TraceModel` can gain no field, and the names reach every check.
+    pub(super) terms: Terms,
 }
 
 /// The names of keys and values.
@@ -89,7 +92,7 @@ impl TraceNames {
         {
             return Err(format!("`nodes`: two are called {}", nodes[twice]));
         }
-        Ok(Self { nodes, written: Written::default() })
+        Ok(Self { nodes, written: Written::default(), terms: Terms::default() })
     }
 
     /// The names of a trace's nodes, keys and values.
@@ -101,6 +104,7 @@ impl TraceNames {
         lines: &(impl Iterator<Item = &'l Line> + Clone),
     ) -> Result<Self, (Option<usize>, String)> {
         let mut called = Self::new(header).map_err(|why| (None, why))?;
+        called.terms = Terms::of(header, lines);
         let learn = |called: &mut Self| {
             let mut lines = lines.clone().enumerate();
             lines.try_for_each(|(place, line)| called.learn(line).map_err(|why| (Some(place), why)))
@@ -258,6 +262,9 @@ impl Names for TraceNames {
     }
 
     fn entry(&self, entry: Entry) -> String {
+        if self.terms.excepts(InvariantId::EpochOrder) {
+            return self.record(entry);
+        }
         format!("{} of epoch {}", self.record(entry), entry.leader_epoch())
     }
 }

@@ -39,6 +39,8 @@ pub struct Shadow {
     committed_data: Table,
     applied_high_watermark: Offset,
     applied_before: Offset,
+    /// The number of excused falls of its HW.
+    falls: u8,
     change: LogChange,
     changed: bool,
     revision: Option<u64>,
@@ -47,7 +49,7 @@ pub struct Shadow {
 
 highwater_types::clone_in_place!(Shadow:
     copied { log }
-    cloned { data, committed_data, applied_high_watermark, applied_before, change, changed, revision, rewrites });
+    cloned { data, committed_data, applied_high_watermark, applied_before, falls, change, changed, revision, rewrites });
 
 impl Shadow {
     /// Whether the replica may have changed since the previous state check.
@@ -60,7 +62,7 @@ impl Shadow {
         self.change
     }
 
-    /// The applied high watermark at the previous state check, or after a later crash that lowered it.
+    /// The applied high watermark at the previous state check, or after a later fall that has an excuse.
     pub fn applied_before(&self) -> Offset {
         self.applied_before
     }
@@ -107,6 +109,11 @@ impl Shadow {
     pub(super) fn observe<V: View>(&mut self, view: &V, node: NodeId) {
         self.revision = view.node_revision(node);
         self.changed = true;
+        if let Some(falls) = view.commits().map(|it| it.excuses.falls(node))
+            && std::mem::replace(&mut self.falls, falls) != falls
+        {
+            self.note_loss(view, node);
+        }
         self.compare_with_view(view, node);
     }
 

@@ -1,6 +1,7 @@
 //! `acked-durability`: acknowledged writes are kept.
 
 use crate::InvariantId;
+use crate::distributed::files::{Answer, Files, IF_COMPLETE, Record, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
@@ -89,6 +90,32 @@ impl Invariant for AckedDurability {
         ghost.on_leader = acknowledged.len();
         ghost.leader = Some(leader);
         Ok(())
+    }
+}
+
+/// Checks several files. After a retry, a write has several records, and one is enough.
+pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+    for &Answer { write, place, .. } in &files.answers {
+        let mut records = files.records_of(write);
+        let Some(first) = records.clone().next() else { continue };
+        let rival =
+            |record: &Record| files.committed(record.offset).filter(|(it, _)| !it.is(record.entry));
+        let acknowledged = (first.offset, first.entry);
+        if let Some((committed, other)) = rival(first)
+            && records.clone().all(|it| rival(it).is_some())
+        {
+            let sentence =
+                "{entry} was acknowledged at offset {@offset}, where {found} is committed";
+            let evidence =
+                lost("acked-not-in-history", sentence, acknowledged, Some(committed.entry));
+            verdicts.fail(AckedDurability::ID, [place, other], evidence, None);
+        } else if files.overview.is_complete() && records.all(|it| it.keepers.is_empty()) {
+            let sentence = "{entry} was acknowledged, but is in no log at the end";
+            let evidence = lost("acked-on-no-node", sentence, acknowledged, None);
+            verdicts.fail(AckedDurability::ID, [place; 2], evidence, Some(IF_COMPLETE));
+        } else {
+            verdicts.pass(AckedDurability::ID);
+        }
     }
 }
 

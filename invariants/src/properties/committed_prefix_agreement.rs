@@ -1,11 +1,13 @@
 //! `committed-prefix-agreement`: replicas agree on committed entries.
 
 use crate::InvariantId;
+use crate::distributed::files::{Files, IF_LEADING, Place, Record, Verdicts};
+use crate::distributed::{Seen, Sight};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{
-    Entry, Event, Evidence, Fact, MAX_NODE_IDS, NodeId, NodeSet, Offset, View, entry_at,
-    first_difference,
+    Entry, Event, Evidence, Fact, LeaderEpoch, MAX_NODE_IDS, NodeId, NodeSet, Offset, View,
+    entry_at, first_difference,
 };
 use highwater_types::canonical::{Canonical, Sink};
 
@@ -15,6 +17,10 @@ use highwater_types::canonical::{Canonical, Sink};
 ///
 /// A live, isolated, deposed leader can legitimately have uncommitted entries below the group's high watermark. So
 /// replicas outside the ISR must agree only on applied entries.
+///
+/// Among nodes and in traces, an entry stays committed when all that knew so have crashed, and no node claims a HW that
+/// none has reached. Among nodes, a snapshot has only committed entries, and each member of the ISR has all of them,
+/// unless it has lost them in a crash; for traces, `hw-within-isr` checks the members.
 #[derive(Debug)]
 pub struct CommittedPrefixAgreement;
 
@@ -86,12 +92,13 @@ impl Invariant for CommittedPrefixAgreement {
         view: &V,
         tested: &mut u64,
     ) -> Result<(), Finding> {
-        if V::IS_DISTRIBUTED {
+        let is_distributed = view.sight() != Sight::Whole;
+        if is_distributed {
             check_claims(ledger, view)?;
         }
         let Some(checks) = ghost.all_have_history(ledger, view) else {
             compare_all(ledger, view, tested)?;
-            return if V::IS_DISTRIBUTED { compare_with_history(ledger, view) } else { Ok(()) };
+            return if is_distributed { compare_with_history(ledger, view) } else { Ok(()) };
         };
         *tested += checks;
         Ok(())
@@ -251,185 +258,185 @@ fn leader_lacks_history(ledger: &Ledger, log: &[Entry], leader: NodeId) -> Evide
         .with("end", Fact::Offset(Offset(log.len() as u32)))
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::{Dice, Partition, Run, entry, nodes};
+/// A snapshot at the beginning of a node's log.
+#[derive(Clone, Copy, Debug)]
+pub struct Snapshot {
+    /// The node.
+    pub node: NodeId,
+    /// The offset and the epoch of its last entry.
+    pub end: (Offset, LeaderEpoch),
+    /// The entry at that offset: the committed one, or else the one in the node's log before the step.
+    pub known: Option<Entry>,
+    /// The node's HW.
+    pub high_watermark: Offset,
+}
 
-    const LOG: [Entry; 3] = [entry(1, 0, 0), entry(1, 0, 1), entry(1, 0, 2)];
-    const OTHER: Entry = entry(2, 0, 7);
-
-    fn committed(offset: u32) -> Run {
-        Run::new(InvariantId::CommittedPrefixAgreement, Partition::with_log(&LOG, offset))
-    }
-
-    #[test]
-    fn isr_members_must_agree_through_hw() {
-        let mut run = committed(2);
-        run.partition.set_log(2, &[LOG[0], OTHER, LOG[2]]);
-        run.partition.apply(2, 0);
-        run.check();
-        run.assert_violated(
-            "isr-members-disagree",
-            "node-1 and node-3 are both in the ISR and HW is 2, but at offset 2 node-1 has k0=v1 of epoch 1 and node-3 has k0=v7 of epoch 2",
-        );
-    }
-
-    #[test]
-    fn all_replicas_must_agree_on_applied_entries() {
-        let mut run = committed(2);
-        run.partition.set_isr(nodes([0]));
-        run.partition.set_log(1, &[LOG[0], OTHER]);
-        run.partition.apply(1, 2);
-        run.check();
-        run.assert_violated(
-            "applied-prefixes-disagree",
-            "node-1 and node-2 have both applied offset 2 as committed (HW is 2), but node-1 has k0=v1 of epoch 1 there and node-2 has k0=v7 of epoch 2",
-        );
-    }
-
-    #[test]
-    fn applied_uncommitted_entries_are_compared() {
-        let mut run = committed(0);
-        run.partition.set_isr(nodes([0]));
-        run.partition.set_log(1, &[OTHER]);
-        run.partition.apply(0, 1);
-        run.partition.apply(1, 1);
-        run.check();
-        run.assert_violated(
-            "applied-prefixes-disagree",
-            "node-1 and node-2 have both applied offset 1 as committed (HW is 0), but node-1 has k0=v0 of epoch 1 there and node-2 has k0=v7 of epoch 2",
-        );
-    }
-
-    #[test]
-    fn isr_members_must_agree_on_entries_applied_beyond_hw() {
-        for appliers in [2, 3] {
-            let mut run = committed(1);
-            run.partition.set_log(1, &[LOG[0], OTHER]);
-            (0..appliers).for_each(|index| run.partition.apply(index, 2));
-            run.check();
-            run.assert_violated(
-                "applied-prefixes-disagree",
-                "node-1 and node-2 have both applied offset 2 as committed (HW is 1), but node-1 has k0=v1 of epoch 1 there and node-2 has k0=v7 of epoch 2",
+/// Checks a snapshot, or the ISR.
+#[inline]
+pub(crate) fn check_seen<V: View>(seen: Seen, ledger: &Ledger, view: &V) -> Option<Evidence> {
+    match seen {
+        Seen::Snapshot(snapshot) => wrongly_compacted(snapshot, ledger.history()),
+        Seen::Isr => {
+            // A leader cannot know that a member has lost an entry in a crash.
+            let has_had = |node, offset, entry| view.has_had(node, offset, entry);
+            let wording = (
+                "isr-member-lacks-committed-entry",
+                "{committed} was committed at offset {@offset}, but {node}, a member of the ISR {nodes}, has {found} there",
             );
+            lacking(view, ledger.history(), view.isr(), has_had, wording)
         }
-    }
-
-    #[test]
-    fn the_live_leader_must_have_every_committed_entry() {
-        let mut run = committed(2);
-        run.partition.set_log(1, &LOG[..1]);
-        run.partition.elect(1);
-        run.check();
-        run.assert_violated(
-            "leader-lacks-committed-entry",
-            "k0=v1 of epoch 1 was committed at offset 2, but the log of the live leader node-2 ends at 1",
-        );
-    }
-
-    #[test]
-    fn the_live_leader_must_not_replace_committed_entries() {
-        let mut run = committed(2);
-        run.partition.set_isr(nodes([1]));
-        run.partition.set_log(1, &[OTHER, LOG[1], LOG[2]]);
-        run.partition.elect(1);
-        run.check();
-        run.assert_violated(
-            "leader-replaced-committed-entry",
-            "k0=v0 of epoch 1 was committed at offset 1, but the live leader node-2 has k0=v7 of epoch 2 there",
-        );
-    }
-
-    #[test]
-    fn a_leader_without_history_is_found_after_hw_fell_to_zero() {
-        let mut run = committed(2);
-        run.partition.commit(0);
-        for index in 0..3 {
-            run.partition.set_log(index, &[]);
-        }
-        run.check();
-        run.assert_violated(
-            "leader-lacks-committed-entry",
-            "k0=v0 of epoch 1 was committed at offset 1, but the log of the live leader node-1 ends at 0",
-        );
-    }
-
-    #[test]
-    fn agreement_with_the_longest_log_is_sufficient() {
-        let mut outcomes = [0, 0];
-        for seed in 0..5000 {
-            let mut dice = Dice(seed);
-            let lies_one_in = 4 + dice.below(40);
-            let logs: Vec<Vec<Entry>> = (0..2 + dice.below(4))
-                .map(|_| {
-                    let entries = (0..dice.below(5)).map(|value| (value, dice.one_in(lies_one_in)));
-                    entries.map(|(value, lies)| entry(1, u16::from(lies), value)).collect()
-                })
-                .collect();
-            let held = |node: NodeId| logs[node.index()].as_slice();
-            let nodes = NodeSet::first(logs.len());
-            let pairs = || nodes.iter().flat_map(|a| nodes.iter().map(move |b| (a, b)));
-            let expected = pairs().all(|(a, b)| first_difference(held(a), held(b)).is_none());
-            let mut tested = 0;
-            assert_eq!(agree(nodes, held, &mut tested), expected, "{logs:?}");
-            let both =
-                |&(a, b): &(NodeId, NodeId)| a < b && !held(a).is_empty() && !held(b).is_empty();
-            if expected {
-                assert_eq!(tested, pairs().filter(both).count() as u64);
-            }
-            outcomes[usize::from(expected)] += 1;
-        }
-        assert!(outcomes[0] > 1000 && outcomes[1] > 1000, "{outcomes:?}");
-    }
-
-    #[test]
-    fn uncommitted_and_unapplied_entries_may_differ() {
-        let mut run = committed(2);
-        run.partition.set_log(1, &[LOG[0], LOG[1], OTHER]);
-        run.partition.set_log(2, &[LOG[0], OTHER]);
-        run.partition.apply(2, 1);
-        run.partition.set_isr(nodes([0, 1]));
-        run.check();
-        run.assert_holds();
-    }
-
-    #[test]
-    fn crashed_nodes_are_not_checked() {
-        let mut run = committed(2);
-        run.partition.set_log(1, &[OTHER, OTHER]);
-        run.partition.crash(1, false);
-        run.partition.set_isr(nodes([1]));
-        run.check();
-        run.partition.set_isr(nodes([0, 1, 2]));
-        run.partition.set_log(2, &[]);
-        run.partition.crash(2, true);
-        run.check();
-        run.assert_holds();
-        run.partition.crash(0, false);
-        let tested = run.tested();
-        run.check();
-        assert_eq!(run.tested(), tested);
-    }
-
-    #[test]
-    fn before_anything_is_committed_nothing_is_tested() {
-        let mut run = committed(0);
-        run.partition.set_log(1, &[OTHER]);
-        run.check();
-        run.assert_untested();
-    }
-
-    #[test]
-    fn a_replaced_last_entry_is_not_reported_as_missing() {
-        let mut run = committed(2);
-        run.partition.set_isr(nodes([1]));
-        run.partition.set_log(1, &[LOG[0], OTHER]);
-        run.partition.elect(1);
-        run.check();
-        run.assert_violated(
-            "leader-replaced-committed-entry",
-            "k0=v1 of epoch 1 was committed at offset 2, but the live leader node-2 has k0=v7 of epoch 2 there",
-        );
+        _ => None,
     }
 }
+
+/// Evidence against the first of `nodes` that lacks a committed entry, according to `has`. It gets this kind and this
+/// sentence.
+#[inline]
+pub fn lacking<V: View>(
+    view: &V,
+    history: &[Entry],
+    nodes: NodeSet,
+    has: impl Fn(NodeId, Offset, Entry) -> bool,
+    (kind, sentence): (&'static str, &'static str),
+) -> Option<Evidence> {
+    let mut suspects =
+        nodes.iter().filter(|&node| !view.log(node).starts_with(history) && view.keeps_log(node));
+    suspects.find_map(|node| {
+        let mut entries = (1..).map(Offset).zip(history);
+        let (offset, &committed) = entries.find(|&(offset, &entry)| !has(node, offset, entry))?;
+        let evidence = Evidence::new(kind, sentence)
+            .with("node", Fact::Node(node))
+            .with("nodes", Fact::Nodes(nodes))
+            .with("offset", Fact::Offset(offset))
+            .with("committed", Fact::Entry(Some(committed)));
+        Some(evidence.with("found", Fact::Entry(view.entry(node, offset))))
+    })
+}
+
+fn wrongly_compacted(snapshot: Snapshot, history: &[Entry]) -> Option<Evidence> {
+    let Snapshot { node, end: (end, epoch), known, high_watermark } = snapshot;
+    // One step may both commit and compact an entry.
+    let committed = high_watermark.max(Offset(history.len() as u32));
+    let evidence = match known {
+        _ if end > committed => {
+            let sentence = "{node} has a snapshot up to offset {@offset}, but HW is {hw}";
+            Evidence::new("uncommitted-entry-compacted", sentence)
+                .with("hw", Fact::Offset(committed))
+        }
+        None => Evidence::new(
+            "unknown-entry-compacted",
+            "{node} has a snapshot up to offset {@offset}, which was neither committed nor in its log; if one step \
+             appends, commits and compacts an entry, compact in a later step",
+        ),
+        Some(known) if known.leader_epoch() != epoch => {
+            let sentence = "the snapshot of {node} ends with epoch {epoch} at offset {@offset}, but {committed} was committed there";
+            Evidence::new("wrong-entry-compacted", sentence)
+                .with("epoch", Fact::Count(epoch.0.into()))
+                .with("committed", Fact::Entry(Some(known)))
+        }
+        Some(_) => return None,
+    };
+    Some(evidence.with("node", Fact::Node(node)).with("offset", Fact::Offset(end)))
+}
+
+/// Checks several files: all nodes commit the same record at an offset, and later leaders have it and keep it.
+pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+    let mut fail = |places, evidence: Evidence, committed: &Record, doubt| {
+        let evidence = evidence
+            .with("offset", Fact::Offset(committed.offset))
+            .with("committed", Fact::Entry(Some(committed.entry)));
+        verdicts.fail(CommittedPrefixAgreement::ID, places, evidence, doubt);
+    };
+    let found = |record: &Record| Fact::Entry(Some(record.entry));
+    let mut agreeing = 0;
+    for claims in files.claims.values() {
+        let first = &files.records[claims[0].record];
+        for claim in claims {
+            let record = &files.records[claim.record];
+            if first.is(record.entry) {
+                agreeing += 1;
+                continue;
+            }
+            let sentence = "offset {@offset} is committed as {found}, and as {committed}";
+            let evidence = Evidence::new("committed-again", sentence).with("found", found(record));
+            fail([claim.place, claims[0].place], evidence, first, None);
+        }
+    }
+    for record in &files.records {
+        if let Some((committed, other)) = committed_before(files, record.offset, record.epoch)
+            && !committed.is(record.entry)
+        {
+            let sentence = "{found} is written at offset {@offset}, where {committed} is committed";
+            let evidence = Evidence::new("leader-replaced-committed-entry", sentence);
+            fail([record.place, other], evidence.with("found", found(record)), committed, None);
+        }
+    }
+    let divergences = divergences(files);
+    for &(epoch, last, place) in &files.elections {
+        let lacking = last.map_or([Some(Offset(1)), None], |last| {
+            [lack_shown_by(files, &files.records[files.appends[last].0]), divergences[last]]
+        });
+        let mut lacking = lacking.into_iter().flatten();
+        if let Some((committed, other)) = lacking.find_map(|it| committed_before(files, it, epoch))
+        {
+            let sentence = "the leader of epoch {epoch} lacks {committed}, which is committed at offset {@offset}";
+            let evidence = Evidence::new("leader-lacks-committed-entry", sentence);
+            fail([place, other], evidence.with("epoch", Fact::LeaderEpoch(epoch)), committed, None);
+        }
+    }
+    for &(record, act) in files.cuts.values() {
+        let record = &files.records[record];
+        if let Some(other) = files.commit_of(record) {
+            let sentence = "{node}, the leader of epoch {epoch}, cuts {committed} from its log, which is committed at offset {@offset}";
+            let evidence = Evidence::new("leader-lacks-committed-entry", sentence)
+                .with("node", Fact::Node(act.node))
+                .with("epoch", Fact::LeaderEpoch(act.epoch));
+            let doubt = (act.epoch < files.overview.last_epoch).then_some(IF_LEADING);
+            fail([act.place, other], evidence, record, doubt);
+        }
+    }
+    verdicts.tested[CommittedPrefixAgreement::ID.index()] += agreeing;
+}
+
+/// The record at `offset`, and the line of its commit, if the leader of `epoch` must have it. A later leader may commit
+/// the record of an early epoch, so the epoch of the record alone proves nothing.
+fn committed_before(files: &Files, offset: Offset, epoch: LeaderEpoch) -> Option<(&Record, Place)> {
+    let overview = &files.overview;
+    let commit @ (record, _) = files.committed(offset).filter(|(it, _)| it.epoch < epoch)?;
+    let mut claims = files.claims[&offset].iter().filter_map(|it| it.by);
+    // A deposed leader may have the HW from that later one.
+    let is_by_earlier_leader = claims.clone().all(|(_, known)| known <= epoch)
+        && claims.any(|(node, known)| {
+            let was_reelected = overview.leaders.range(epoch..).any(|(_, it)| *it == node);
+            known < epoch && overview.leaders.get(&known) == Some(&node) && !was_reelected
+        });
+    let is_by_sure_leader =
+        record.commits.iter().any(|&act| act.epoch < epoch && overview.is_sure(act));
+    (epoch == overview.last_epoch || is_by_earlier_leader || is_by_sure_leader).then_some(commit)
+}
+
+/// An offset at which a log with this last record lacks the commit, if there is one. It needs no earlier record, so it
+/// also serves a file that begins in the middle of a log.
+fn lack_shown_by(files: &Files, last: &Record) -> Option<Offset> {
+    let (&offset, _) = files.claims.range(..=last.offset).next_back()?;
+    let (committed, _) = files.committed(offset)?;
+    if offset == last.offset && committed.is(last.entry) {
+        return offset.0.checked_add(1).map(Offset);
+    }
+    let is_later = committed.entry.leader_epoch() > last.entry.leader_epoch();
+    (offset == last.offset || is_later).then_some(offset)
+}
+
+/// For the log after each append, the first offset at which another record is committed.
+fn divergences(files: &Files) -> Vec<Option<Offset>> {
+    let mut all: Vec<Option<Offset>> = Vec::with_capacity(files.appends.len());
+    for &(record, previous) in &files.appends {
+        let Record { offset, entry, .. } = files.records[record];
+        let differs = files.committed(offset).is_some_and(|(it, _)| !it.is(entry));
+        all.push(previous.and_then(|it| all[it]).or(differs.then_some(offset)));
+    }
+    all
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,6 +1,8 @@
 //! `epoch-order`: epochs never decrease, and an epoch and an offset identify an entry.
 
 use crate::InvariantId;
+use crate::distributed::Sight;
+use crate::distributed::files::{Files, Record, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Log, NodeId, Offset, View};
@@ -10,8 +12,8 @@ use std::ops::Range;
 
 /// Epochs never decrease along a log. One (epoch, offset) identifies one entry in the whole history.
 ///
-/// In a distributed view, an entry that is uncommitted and in no log any more gives up its name: a leader that loses an
-/// entry which nobody has seen may go on in its epoch.
+/// Among nodes and in traces, an entry that is uncommitted and in no log any more gives up its name: a leader that loses
+/// an entry which nobody has seen may go on in its epoch.
 #[derive(Debug)]
 pub struct EpochOrder;
 
@@ -127,7 +129,7 @@ impl Invariant for EpochOrder {
         }
         let is_rewritten =
             |node| matches!(ledger.replica(node).log_change(), LogChange::Rewritten { .. });
-        if V::IS_DISTRIBUTED && ledger.changed().iter().any(is_rewritten) {
+        if view.sight() != Sight::Whole && ledger.changed().iter().any(is_rewritten) {
             *ghost = Stamped::default();
             for log in view.nodes().iter().map(|node| view.log(node)).chain([ledger.history()]) {
                 for (&entry, offset) in log.iter().zip(1..) {
@@ -136,6 +138,31 @@ impl Invariant for EpochOrder {
             }
         }
         Ok(())
+    }
+}
+
+/// Checks several files. A record gives up its name if the only node that has had it has lost it in a crash.
+pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+    let is_forgotten = |it: &Record| {
+        it.copies.len() == 1
+            && it.losers == it.copies
+            && it.keepers.is_empty()
+            && files.commit_of(it).is_none()
+    };
+    for records in files.written.values() {
+        let mut records =
+            records.iter().map(|&it| &files.records[it]).filter(|it| !is_forgotten(it));
+        let Some(first) = records.next() else { continue };
+        let Some(other) = records.next() else {
+            verdicts.tested[EpochOrder::ID.index()] += first.copies.len() as u64;
+            continue;
+        };
+        let sentence = "offset {@offset} is {entry}, and {other}";
+        let evidence = Evidence::new("epoch-and-offset-name-two-entries", sentence)
+            .with("offset", Fact::Offset(first.offset))
+            .with("entry", Fact::Entry(Some(other.entry)))
+            .with("other", Fact::Entry(Some(first.entry)));
+        verdicts.fail(EpochOrder::ID, [other.place, first.place], evidence, None);
     }
 }
 

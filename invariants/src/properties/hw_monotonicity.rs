@@ -1,12 +1,16 @@
 //! `hw-monotonicity`: committed entries stay committed.
 
 use crate::InvariantId;
+use crate::distributed::files::{Place, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
-use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
+use crate::vocabulary::{Event, Evidence, Fact, MAX_NODE_IDS, NodeId, NodeSet, Offset, View};
 
 /// The partition's high watermark never decreases. A replica's applied high watermark decreases only if the replica
 /// crashes and loses data.
+///
+/// A node or a traced process may keep its HW in memory, so any crash excuses a fall. Under the waiver `follower-hw`,
+/// so does a new leader.
 #[derive(Debug)]
 pub struct HwMonotonicity;
 
@@ -36,20 +40,102 @@ impl Invariant for HwMonotonicity {
             let replica = ledger.replica(node);
             let (before, now) = (replica.applied_before(), view.applied_high_watermark(node));
             if now < before {
-                let sentence = if view.claimed_high_watermark(node) > now {
-                    "{node} claims that offset {before} is committed, but has cut its log back to {after}"
-                } else {
-                    "the applied HW of {node} went back from {before} to {after}, without a crash that lost data"
-                };
-                return Err(Evidence::new("applied-hw-decreased", sentence)
-                    .with("node", Fact::Node(node))
-                    .with("before", Fact::Offset(before))
-                    .with("after", Fact::Offset(now))
-                    .into());
+                let claimed = view.claimed_high_watermark(node);
+                return Err(replica_went_back(node, [before, now], claimed).into());
             }
         }
         Ok(())
     }
+}
+
+/// The reasons for which nodes and traced processes may lower their HW.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Excuses {
+    /// The nodes that have crashed, and have shown no HW since their restart.
+    crashed: NodeSet,
+    /// The nodes whose HW is from an earlier epoch than their own.
+    with_old_hw: NodeSet,
+    /// For each node, the number of excused falls. The ledger looks only at whether it changes.
+    falls: [u8; MAX_NODE_IDS],
+}
+
+impl Excuses {
+    /// The node may forget its HW, until it has restarted and shown one.
+    #[inline]
+    pub fn crash(&mut self, node: NodeId) {
+        self.crashed.insert(node);
+    }
+
+    /// Under the waiver `follower-hw`: the node has learned of a new epoch, whose leader may know a lower HW.
+    #[inline]
+    pub fn enter_epoch(&mut self, node: NodeId) {
+        self.with_old_hw.insert(node);
+    }
+
+    /// Notes that a node shows its HW, and returns whether that may move so. `follows` tells whether the node is a
+    /// follower that keeps the entries below its old HW.
+    #[inline]
+    pub fn allow(
+        &mut self,
+        node: NodeId,
+        [before, after]: [Offset; 2],
+        is_up: bool,
+        follows: impl FnOnce() -> bool,
+    ) -> bool {
+        let has_crashed = if is_up { self.crashed.remove(node) } else { self.has_crashed(node) };
+        let is_first_in_epoch = after != before && self.with_old_hw.remove(node);
+        if after >= before {
+            return true;
+        }
+        let is_excused = has_crashed || is_first_in_epoch && follows();
+        let falls = &mut self.falls[node.index()];
+        *falls = falls.wrapping_add(is_excused.into());
+        is_excused
+    }
+
+    /// The nodes whose next change of HW may be a fall under `follower-hw`.
+    pub const fn with_old_hw(&self) -> NodeSet {
+        self.with_old_hw
+    }
+
+    #[inline]
+    pub(crate) const fn has_crashed(&self, node: NodeId) -> bool {
+        self.crashed.contains(node)
+    }
+
+    #[inline]
+    pub(crate) const fn falls(&self, node: NodeId) -> u8 {
+        self.falls[node.index()]
+    }
+}
+
+/// Checks a line in one of several files. `is_allowed` is the answer of [`Excuses::allow`].
+pub(crate) fn check_line(
+    node: NodeId,
+    [before, after]: [Offset; 2],
+    is_allowed: bool,
+    place: Place,
+    verdicts: &mut Verdicts,
+) {
+    if is_allowed {
+        verdicts.pass(HwMonotonicity::ID);
+    } else {
+        let evidence = replica_went_back(node, [before, after], after);
+        verdicts.fail(HwMonotonicity::ID, [place; 2], evidence, None);
+    }
+}
+
+#[cold]
+fn replica_went_back(node: NodeId, [before, after]: [Offset; 2], claimed: Offset) -> Evidence {
+    let sentence = if claimed > after {
+        "{node} claims that offset {before} is committed, but has cut its log back to {after}"
+    } else {
+        "the applied HW of {node} went back from {before} to {after}, without a crash that lost data"
+    };
+    Evidence::new("applied-hw-decreased", sentence)
+        .with("node", Fact::Node(node))
+        .with("before", Fact::Offset(before))
+        .with("after", Fact::Offset(after))
 }
 
 #[cold]

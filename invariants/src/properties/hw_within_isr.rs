@@ -3,9 +3,10 @@
 use crate::InvariantId;
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
-use crate::vocabulary::{Event, Evidence, Fact, Offset, View};
+use crate::vocabulary::{Event, Evidence, Fact, Offset, View, entry_at};
 
-/// The high watermark does not exceed the log end of any live ISR member.
+/// The high watermark does not exceed the log end of any live ISR member. In a trace, a member may lack
+/// entries that it has lost in a crash: no other node can know.
 #[derive(Debug)]
 pub struct HwWithinIsr;
 
@@ -18,7 +19,7 @@ impl Invariant for HwWithinIsr {
     #[inline]
     fn check<V: View>(
         (): &mut (),
-        _ledger: &Ledger,
+        ledger: &Ledger,
         _event: Event,
         view: &V,
         tested: &mut u64,
@@ -29,7 +30,12 @@ impl Invariant for HwWithinIsr {
         }
         for member in view.live_isr().iter() {
             *tested += 1;
-            if view.log_end_offset(member) < high_watermark {
+            // A node that had the last committed entry had all of them.
+            let has_lost_it = || {
+                let lost = view.commits().zip(entry_at(ledger.history(), high_watermark));
+                lost.is_some_and(|(commits, last)| commits.has_lost(member, high_watermark, last))
+            };
+            if view.log_end_offset(member) < high_watermark && !has_lost_it() {
                 return Err(Evidence::new(
                     "isr-member-behind-hw",
                     "{member} is alive and in the ISR, but its log ends at {end}, below HW {hw}",

@@ -1,12 +1,18 @@
 //! `linearizable-read-below-hw`: a linearizable read returns only committed data.
 
 use crate::InvariantId;
+use crate::distributed::Sight;
+use crate::distributed::files::{Files, IF_COMPLETE, Read, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
-use crate::vocabulary::{Event, Evidence, Fact, ReadLevel, View};
+use crate::vocabulary::{Entry, Event, Evidence, Fact, KeyId, Offset, ReadLevel, ValueId, View};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A linearizable or lease read returns the last committed value of the key, and an offset that does not exceed the
 /// high watermark.
+///
+/// Among nodes and in traces a read takes time, and a commit may overtake it. So its value may be an earlier committed
+/// one; `client-linearizability` decides how much earlier.
 #[derive(Debug)]
 pub struct LinearizableReadBelowHw;
 
@@ -28,28 +34,25 @@ impl Invariant for LinearizableReadBelowHw {
             return Ok(());
         };
         *tested += 1;
-        let committed = ledger.committed().get(key);
-        // A read that takes time may return an earlier value. `client-linearizability` decides how much earlier.
-        let was_committed = |value| {
-            ledger.history().iter().rev().any(|entry| (entry.key(), entry.value()) == (key, value))
-        };
-        let evidence = if V::IS_DISTRIBUTED && !value.is_none_or(was_committed) {
-            Evidence::new(
-                "read-not-committed",
-                "a read at {node} returned {value}, which is not committed; HW is {hw}",
-            )
-        } else if !V::IS_DISTRIBUTED && value != committed {
-            Evidence::new(
-                "read-not-last-committed",
-                "a linearizable read of {key} at {node} returned {value}, but the last committed value is {committed}",
-            )
-        } else if offset > view.high_watermark() {
-            Evidence::new(
+        let (committed, history) = (ledger.committed().get(key), ledger.history());
+        let values = |entries| latest_values(entries, key);
+        let is_overtaken =
+            || history.get(..offset.entries()).is_some_and(|it| values(it).next() == value);
+        let evidence = match view.sight() {
+            // Nodes do not say how far they have read.
+            Sight::Nodes if value.is_some_and(|value| values(history).all(|it| it != value)) => {
+                Evidence::new(
+                    "read-not-committed",
+                    "a read at {node} returned {value}, which is not committed; HW is {hw}",
+                )
+            }
+            Sight::Whole if value != committed => not_last_committed(),
+            Sight::Trace if value != committed && !is_overtaken() => not_last_committed(),
+            _ if offset > view.high_watermark() => Evidence::new(
                 "read-above-hw",
                 "a linearizable read of {key} at {node} reported offset {offset}, above HW {hw}",
-            )
-        } else {
-            return Ok(());
+            ),
+            _ => return Ok(()),
         };
         Err(evidence
             .with("node", Fact::Node(node))
@@ -62,11 +65,79 @@ impl Invariant for LinearizableReadBelowHw {
     }
 }
 
+/// The values of a key, the latest first.
+fn latest_values(entries: &[Entry], key: KeyId) -> impl Iterator<Item = ValueId> {
+    entries.iter().rev().filter(move |it| it.key() == key).map(|it| it.value())
+}
+
+#[cold]
+fn not_last_committed() -> Evidence {
+    Evidence::new(
+        "read-not-last-committed",
+        "a linearizable read of {key} at {node} returned {value}, but the last committed value is {committed}",
+    )
+}
+
+const UNLESS_OTHERS_KNEW: &str = "That is a violation unless another node had committed it by then; let the node log \
+    `hw` before it answers";
+
+/// Checks the reads in several files, each against the HW in the file of its node.
+pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+    if files.reads.is_empty() || files.overview.cluster.lacks_hw {
+        return;
+    }
+    let (mut values, mut offsets) = (BTreeMap::new(), BTreeSet::new());
+    for (record, _) in files.claims.keys().filter_map(|&offset| files.committed(offset)) {
+        let (key, value) = (record.entry.key(), record.entry.value());
+        values.insert((key, record.offset), value);
+        offsets.insert((key, value, record.offset));
+    }
+    for read @ &Read { node, key, value, end, place, own_hw, leads_in } in &files.reads {
+        let at_end = values.range((key, Offset::ZERO)..=(key, end)).next_back().map(|it| *it.1);
+        let later =
+            |value| offsets.range((key, value, end)..=(key, value, Offset(u32::MAX))).next();
+        // The end of what the node has read. Unless the files have all records, the value may be older than they are.
+        let is_as_told = value == at_end || !files.overview.is_whole;
+        let needed = if is_as_told { Some(end) } else { value.and_then(later).map(|it| it.2) };
+        let doubt = match needed.filter(|&it| it <= files.high_watermark) {
+            None => (own_hw.is_none() && leads_in.is_none()).then_some(IF_COMPLETE),
+            Some(needed) if own_hw.is_some_and(|hw| needed <= hw) => {
+                verdicts.pass(LinearizableReadBelowHw::ID);
+                continue;
+            }
+            Some(_) if own_hw.is_none() => continue,
+            Some(needed) => (!is_first_to_know(files, read, needed)).then_some(UNLESS_OTHERS_KNEW),
+        };
+        let evidence = match needed {
+            None => Evidence::new(
+                "read-not-committed",
+                "a read at {node} returned {value}, which no file shows to be committed as the last value up to {offset}, or later",
+            ),
+            Some(_) => Evidence::new(
+                "read-above-hw",
+                "a read at {node} returned {value} from its log up to {offset}, above HW {hw}",
+            ),
+        };
+        let evidence = evidence
+            .with("node", Fact::Node(node))
+            .with("value", Fact::Value(value))
+            .with("offset", Fact::Offset(needed.unwrap_or(end)))
+            .with("hw", Fact::Offset(own_hw.unwrap_or(files.high_watermark)));
+        verdicts.fail(LinearizableReadBelowHw::ID, [place; 2], evidence, doubt);
+    }
+}
+
+/// Whether no node can have known of the commit at `offset` before the reader: it has written that record as the
+/// leader, and no successor has committed it.
+fn is_first_to_know(files: &Files, read: &Read, offset: Offset) -> bool {
+    let own = read.leads_in.and_then(|epoch| files.written.get(&(epoch, offset))?.first());
+    own.map(|&it| &files.records[it]).is_some_and(|it| !it.is_committed_after(it.epoch))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::testing::{Partition, Run, entry, node, value};
-    use crate::vocabulary::{KeyId, Offset, ValueId};
 
     fn read(level: ReadLevel, value: Option<ValueId>, offset: u32) -> Event {
         Event::ReadServed { level, node: node(0), key: KeyId(0), value, offset: Offset(offset) }

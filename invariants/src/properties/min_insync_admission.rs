@@ -2,9 +2,11 @@
 
 use crate::InvariantId;
 use crate::digest::Digest;
+use crate::distributed::files::{Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, Verdicts};
+use crate::distributed::{Seen, Sight, Voters};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;
-use crate::vocabulary::commit::Commit;
+use crate::vocabulary::commit::{Commit, Demand, copies};
 use crate::vocabulary::{
     AckLevel, Entry, Event, Evidence, Fact, NodeId, NodeSet, Offset, View, WriteId, entry_at,
 };
@@ -15,7 +17,9 @@ use std::collections::BTreeSet;
 /// When it is accepted, all of them are alive and have this entry, and the high watermark includes it. A write refused
 /// at admission does not change the log.
 ///
-/// For nodes and traces, the ISR and the copies are those at the commit of the entry.
+/// Among nodes and in traces an answer takes time, and may come from any node. So the ISR and the copies are those at
+/// the commit of the entry, or those of the latest leader since. A member may be down, and may have lost the entry in a
+/// crash. Without an ISR, a quorum must have had the entry.
 #[derive(Debug)]
 pub struct MinInsyncAdmission;
 
@@ -83,9 +87,7 @@ impl Invariant for MinInsyncAdmission {
             Event::WriteSubmitted { write, ack, .. } => {
                 let log_of = |leader| LogIdentity::of(view, leader);
                 ghost.log = view.leader().map(|leader| (write, leader, log_of(leader)));
-                // A distributed view reports no appends.
                 if ack == AckLevel::AllIsr
-                    && !V::IS_DISTRIBUTED
                     && let Some(earlier) = ghost.last.replace(write)
                 {
                     ghost.earlier.get_or_insert_default().insert(earlier);
@@ -99,13 +101,16 @@ impl Invariant for MinInsyncAdmission {
                         *tested += 1;
                         // While an answer travels, the leader may append other writes, or be deposed.
                         let mut new = view.log(leader).iter().skip(before.entries);
-                        if view.weak_commits().is_some()
-                            && !V::IS_DISTRIBUTED
+                        if view.sight() == Sight::Trace
                             && new.all(|it| it.write().is_some_and(|it| it != write))
                         {
                             return Ok(());
                         }
-                        refused_without_trace(before, LogIdentity::of(view, leader), leader)
+                        let after = LogIdentity::of(view, leader);
+                        if after == before {
+                            return Ok(());
+                        }
+                        Err(refusal_changed_log(leader, [before.entries, after.entries]).into())
                     }
                     _ => Ok(()),
                 }
@@ -148,24 +153,18 @@ impl Invariant for MinInsyncAdmission {
     }
 }
 
-fn refused_without_trace(
-    before: LogIdentity,
-    after: LogIdentity,
-    leader: NodeId,
-) -> Result<(), Finding> {
-    if before == after {
-        return Ok(());
-    }
-    Err(Evidence::new(
+#[cold]
+fn refusal_changed_log(leader: NodeId, [before, after]: [usize; 2]) -> Evidence {
+    Evidence::new(
         "refused-write-changed-log",
         "a write was refused at admission, yet the log of {leader}, of {before} entries, did not stay as it was, and has {after} now",
     )
     .with("leader", Fact::Node(leader))
-    .with("before", Fact::Count(before.entries as u64))
-    .with("after", Fact::Count(after.entries as u64))
-    .into())
+    .with("before", Fact::Count(before as u64))
+    .with("after", Fact::Count(after as u64))
 }
 
+/// Checks an acknowledgement by the present state.
 #[inline]
 fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(), Finding> {
     let isr = view.isr();
@@ -177,8 +176,9 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
             .with("found", Fact::Entry(found))
     };
     let has_had = |node| view.has_had(node, offset, entry);
-    if V::IS_DISTRIBUTED && isr.is_empty() {
-        let holders: NodeSet = view.nodes().iter().filter(|&node| has_had(node)).collect();
+    let is_distributed = view.sight() != Sight::Whole;
+    if is_distributed && isr.is_empty() {
+        let holders = copies(view, offset, entry);
         if holders.len() < view.min_insync_replicas() {
             let sentence = "the write {entry} at offset {@offset} was accepted while only {holders} had it, fewer than the quorum of {min}";
             return Err(accepted("accepted-without-quorum", sentence)
@@ -189,7 +189,7 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
         let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}";
         return Err(accepted("accepted-below-min-insync", sentence).into());
     }
-    if let Some(dead) = isr.without(view.alive()).iter().next().filter(|_| !V::IS_DISTRIBUTED) {
+    if let Some(dead) = isr.without(view.alive()).iter().next().filter(|_| !is_distributed) {
         let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted while {member}, a member of the ISR {isr}, is down";
         return Err(on_member("accepted-with-dead-isr-member", sentence, dead).into());
     }
@@ -198,10 +198,188 @@ fn accepted_rightly<V: View>(offset: Offset, entry: Entry, view: &V) -> Result<(
         return Err(on_member("accepted-without-isr-member", sentence, member).into());
     }
     if view.high_watermark() < offset {
-        let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted, but HW is {hw}";
-        return Err(accepted("accepted-above-hw", sentence).into());
+        return Err(accepted("accepted-above-hw", ABOVE_HW).into());
     }
     Ok(())
+}
+
+const ABOVE_HW: &str = "the ALL_ISR write {entry} at offset {@offset} was accepted, but HW is {hw}";
+
+/// Checks an append, a refusal or a commit of nodes or of a trace.
+#[inline]
+pub(crate) fn check_seen<V: View>(seen: Seen, view: &V) -> Option<Evidence> {
+    match seen {
+        // The step may change the ISR and append in either order.
+        Seen::Append { node, offset, entry, demands } => {
+            let is_below = demands.into_iter().all(Demand::has_small_isr);
+            is_below.then(|| appended_below_minimum(node, offset, entry, demands[1]))
+        }
+        Seen::RefusedEntry { node, lengths } => Some(refusal_changed_log(node, lengths)),
+        Seen::Votes { node, from, voters } => without_quorum(node, from, voters, view),
+        Seen::Outcomes => {
+            let (offset, entry) = view.commits()?.refused()?;
+            Some(refused_but_committed(offset, entry))
+        }
+        Seen::Snapshot(_) | Seen::Isr => None,
+    }
+}
+
+/// The first commit after `from` whose entry has never had a quorum of any leader's voters.
+fn without_quorum<V: View>(
+    node: NodeId,
+    from: Offset,
+    voters: Voters,
+    view: &V,
+) -> Option<Evidence> {
+    let commits = view.commits()?;
+    let offsets = (from.0 + 1..=view.high_watermark().0).map(Offset);
+    let mut entries = offsets.filter_map(|offset| Some((offset, view.entry(node, offset)?)));
+    let (offset, entry) = entries.find(|&new| commits.voted(from).all(|it| it != new))?;
+    let holders = copies(view, offset, entry);
+    let all = || voters.sets.into_iter().flat_map(NodeSet::iter).collect();
+    let sentence = "{node} has committed {entry} at offset {@offset} while only {holders} had it, no quorum of the voters {voters}";
+    let evidence = Evidence::new("committed-without-quorum", sentence)
+        .with("node", Fact::Node(node))
+        .with("entry", Fact::Entry(Some(entry)))
+        .with("offset", Fact::Offset(offset))
+        .with("holders", Fact::Nodes(holders));
+    Some(
+        evidence
+            .with("voters", Fact::Nodes(voters.set_without_quorum(holders).unwrap_or_else(all))),
+    )
+}
+
+const IF_ISR_IS_LOGGED: &str = "That is a violation if the leader logs each change of its ISR";
+
+/// Checks several files. The ISR is the one in the file of the leader.
+pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+    let if_logged = files.has_foreign_isr.then_some(IF_ISR_IS_LOGGED);
+    for &(record, act) in &files.admissions {
+        let Record { offset, entry, .. } = files.records[record];
+        let Some(demand) = files.overview.small_isr(act) else { continue };
+        let evidence = appended_below_minimum(act.node, offset, entry, demand);
+        verdicts.fail(MinInsyncAdmission::ID, [act.place; 2], evidence, if_logged);
+    }
+    for answer in &files.answers {
+        check_own_hw(files, answer, verdicts);
+        check_commit(files, answer, if_logged, verdicts);
+        check_copies(files, answer, verdicts);
+    }
+    for (&write, &(open, refusal)) in &files.attempts {
+        let mut records = files.records_of(write);
+        if let Some(place) = refusal.filter(|_| open <= 0)
+            && let Some((record, other)) = records.find_map(|it| Some((it, files.commit_of(it)?)))
+        {
+            let evidence = refused_but_committed(record.offset, record.entry);
+            verdicts.fail(MinInsyncAdmission::ID, [place, other], evidence, None);
+        }
+    }
+}
+
+/// A leader acknowledges a record that it has written only after its own commit, unless it passes on the answer of
+/// another leader.
+fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let (overview, records) = (&files.overview, files.records_of(answer.write));
+    let Some((act, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
+    let Some(own) = records.clone().find(|it| it.epoch == act.epoch && it.offset > hw) else {
+        return;
+    };
+    let is_committed_by_others = records.clone().any(|it| {
+        it.commits.iter().any(|commit| commit.epoch != act.epoch)
+            || files.commit_of(it).is_some()
+                && (it.epoch != act.epoch || !overview.with_hw.contains(act.node))
+    });
+    if !is_committed_by_others {
+        let is_sure = act.epoch == overview.last_epoch || !own.commits.is_empty();
+        let evidence = Evidence::new("accepted-above-hw", ABOVE_HW)
+            .with("entry", Fact::Entry(Some(own.entry)))
+            .with("offset", Fact::Offset(own.offset))
+            .with("hw", Fact::Offset(hw));
+        let doubt = (!is_sure).then_some(IF_LEADING);
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, doubt);
+    }
+}
+
+/// An acknowledged record was committed with a large enough ISR, or the ISR has grown before the answer.
+fn check_commit(
+    files: &Files,
+    answer: &Answer,
+    if_logged: Option<&'static str>,
+    verdicts: &mut Verdicts,
+) {
+    let overview = &files.overview;
+    let Some(record) = files.records_of(answer.write).find(|it| !it.commits.is_empty()) else {
+        return;
+    };
+    let is_sound = |act: Act| overview.small_isr(act).is_none() || act.mended.is_some();
+    let mut commits = record.commits.iter().copied();
+    let own = answer.leader.and_then(|(leader, _)| {
+        commits.clone().find(|it| it.epoch == leader.epoch && it.place < answer.place)
+    });
+    let (weak, is_sure) = match own {
+        // In the leader's file, the order is known.
+        Some(own) => {
+            let is_excused = own.mended.is_some_and(|it| it < answer.place)
+                || commits.any(|it| it.epoch < own.epoch && is_sound(it));
+            ((!is_excused).then_some(own), overview.is_sure(own))
+        }
+        None => {
+            let last = commits.clone().max_by_key(|it| it.epoch).filter(|_| !commits.any(is_sound));
+            (last, last.is_some_and(|it| it.epoch == overview.last_epoch))
+        }
+    };
+    if let Some((act, demand)) = weak.and_then(|it| Some((it, overview.small_isr(it)?))) {
+        let commit = Commit { node: act.node, entry: record.entry, demand, copies: record.copies };
+        let may_be_inherited = record.epoch < act.epoch && !overview.is_complete();
+        let doubt = if_logged
+            .or((!is_sure).then_some(IF_LEADING))
+            .or(may_be_inherited.then_some(IF_COMPLETE));
+        let evidence = weakly_committed(record.offset, commit);
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place, act.place], evidence, doubt);
+    } else if if_logged.is_none()
+        && record.commits.iter().any(|&it| it.isr.is_some() && overview.small_isr(it).is_none())
+    {
+        verdicts.pass(MinInsyncAdmission::ID);
+    }
+}
+
+/// Enough logs have had an acknowledged record. The files cannot show when.
+fn check_copies(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let cluster = files.overview.cluster;
+    let minimum = if cluster.minimum == 0 { cluster.nodes / 2 + 1 } else { cluster.minimum };
+    let most = files.records_of(answer.write).max_by_key(|it| it.copies.len());
+    if let Some(record) = most.filter(|it| it.copies.len() < minimum)
+        && files.overview.is_complete()
+    {
+        let sentence =
+            "{entry} was acknowledged, but only {copies} of the {min} needed logs had it";
+        let evidence = Evidence::new("accepted-without-quorum", sentence)
+            .with("entry", Fact::Entry(Some(record.entry)))
+            .with("copies", Fact::Count(record.copies.len() as u64))
+            .with("min", Fact::Count(minimum as u64));
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
+    }
+}
+
+#[cold]
+fn appended_below_minimum(node: NodeId, offset: Offset, entry: Entry, demand: Demand) -> Evidence {
+    let sentence = "{node} appended {entry} at offset {@offset} with the ISR {isr}, fewer than min.insync.replicas = {min}";
+    Evidence::new("appended-below-min-insync", sentence)
+        .with("node", Fact::Node(node))
+        .with("entry", Fact::Entry(Some(entry)))
+        .with("offset", Fact::Offset(offset))
+        .with("isr", Fact::Nodes(demand.isr))
+        .with("min", Fact::Count(demand.minimum as u64))
+}
+
+#[cold]
+fn refused_but_committed(offset: Offset, entry: Entry) -> Evidence {
+    Evidence::new(
+        "refused-write-committed",
+        "the write {entry} was refused, but it is committed at offset {@offset}",
+    )
+    .with("entry", Fact::Entry(Some(entry)))
+    .with("offset", Fact::Offset(offset))
 }
 
 #[cold]
@@ -248,181 +426,4 @@ fn evidence<V: View>(
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::{Partition, Run, entry, nodes, value};
-    use crate::vocabulary::KeyId;
-
-    const LOG: [Entry; 2] = [entry(1, 0, 0), entry(1, 1, 1)];
-    const ACCEPTED: Event = answered(true, AckLevel::AllIsr, 2);
-
-    const fn answered(accepted: bool, ack: AckLevel, offset: u32) -> Event {
-        Event::WriteAnswered {
-            write: WriteId(0),
-            ack,
-            accepted,
-            offset: Offset(offset),
-            entry: LOG[1],
-        }
-    }
-
-    fn after(event: Event, change: impl FnOnce(&mut Partition)) -> Run {
-        let mut run = Run::new(InvariantId::MinInsyncAdmission, Partition::with_log(&LOG, 2));
-        change(&mut run.partition);
-        run.tell(event);
-        run
-    }
-
-    #[test]
-    fn an_acceptance_needs_min_insync_members() {
-        after(ACCEPTED, |partition| partition.set_isr(nodes([0]))).assert_violated(
-            "accepted-below-min-insync",
-            "the ALL_ISR write k1=v1 of epoch 1 at offset 2 was accepted with the ISR {node-1}, fewer than min.insync.replicas = 2",
-        );
-    }
-
-    #[test]
-    fn an_acceptance_needs_every_member_alive() {
-        let kill = |partition: &mut Partition| {
-            partition.crash(2, false);
-            partition.set_isr(nodes([0, 1, 2]));
-        };
-        after(ACCEPTED, kill).assert_violated(
-            "accepted-with-dead-isr-member",
-            "the ALL_ISR write k1=v1 of epoch 1 at offset 2 was accepted while node-3, a member of the ISR {node-1, node-2, node-3}, is down",
-        );
-    }
-
-    #[test]
-    fn an_acceptance_needs_that_same_entry_on_every_member() {
-        after(ACCEPTED, |partition| partition.set_log(1, &LOG[..1])).assert_violated(
-            "accepted-without-isr-member",
-            "the ALL_ISR write k1=v1 of epoch 1 at offset 2 was accepted, but node-2, a member of the ISR {node-1, node-2, node-3}, has nothing there",
-        );
-        for other in [entry(2, 1, 1), entry(1, 0, 1), entry(1, 1, 0)] {
-            let run = after(ACCEPTED, |partition| partition.set_log(1, &[LOG[0], other, LOG[0]]));
-            assert_eq!(run.findings().violations[0].evidence.kind(), "accepted-without-isr-member");
-        }
-    }
-
-    #[test]
-    fn an_acceptance_needs_hw_at_or_past_the_entry() {
-        after(ACCEPTED, |partition| partition.set_high_watermark(1)).assert_violated(
-            "accepted-above-hw",
-            "the ALL_ISR write k1=v1 of epoch 1 at offset 2 was accepted, but HW is 1",
-        );
-    }
-
-    #[test]
-    fn an_acceptance_at_offset_zero_is_a_violation() {
-        after(answered(true, AckLevel::AllIsr, 0), |_| ()).assert_violated(
-            "accepted-without-isr-member",
-            "the ALL_ISR write k1=v1 of epoch 1 at offset 0 was accepted, but node-1, a member of the ISR {node-1, node-2, node-3}, has nothing there",
-        );
-    }
-
-    #[test]
-    fn a_valid_acceptance_passes() {
-        after(ACCEPTED, |_| ()).assert_holds();
-        let shrink = |partition: &mut Partition| {
-            partition.set_isr(nodes([0, 1]));
-            partition.set_log(2, &[]);
-            partition.append_everywhere(entry(1, 0, 3));
-            partition.commit(3);
-        };
-        after(ACCEPTED, shrink).assert_holds();
-    }
-
-    #[test]
-    fn other_answers_are_not_checked() {
-        let shrink = |partition: &mut Partition| partition.set_isr(nodes([0]));
-        after(answered(false, AckLevel::AllIsr, 2), shrink).assert_untested();
-        after(answered(true, AckLevel::Leader, 2), shrink).assert_untested();
-    }
-
-    fn submitted(ack: AckLevel) -> Run {
-        let mut run = Run::new(InvariantId::MinInsyncAdmission, Partition::with_log(&LOG, 2));
-        run.tell(Event::WriteSubmitted { write: WriteId(3), key: KeyId(0), value: value(2), ack });
-        run
-    }
-
-    #[test]
-    fn a_refused_write_must_not_change_the_log() {
-        let refused = Event::WriteRefused { write: WriteId(3) };
-        for ack in [AckLevel::AllIsr, AckLevel::Leader] {
-            let mut run = submitted(ack);
-            run.partition.append(0, entry(1, 0, 2));
-            run.tell(refused);
-            run.assert_violated(
-                "refused-write-changed-log",
-                "a write was refused at admission, yet the log of node-1, of 2 entries, did not stay as it was, and has 3 now",
-            );
-            let mut run = submitted(ack);
-            run.partition.set_log(0, &[LOG[1], LOG[0]]);
-            run.tell(refused);
-            run.assert_violated(
-                "refused-write-changed-log",
-                "a write was refused at admission, yet the log of node-1, of 2 entries, did not stay as it was, and has 2 now",
-            );
-            let mut run = submitted(ack);
-            run.tell(refused);
-            run.assert_holds();
-        }
-    }
-
-    #[test]
-    fn only_leader_writes_are_appended_below_the_minimum() {
-        let appended = |ack, isr: NodeSet, later_writes| {
-            let mut run = submitted(ack);
-            for write in (4..).take(later_writes).map(WriteId) {
-                run.tell(Event::WriteSubmitted {
-                    write,
-                    key: KeyId(0),
-                    value: value(3),
-                    ack: AckLevel::AllIsr,
-                });
-            }
-            run.partition.set_isr(isr);
-            run.partition.append(0, entry(1, 0, 2));
-            run.tell(Event::WriteAppended {
-                write: WriteId(3),
-                offset: Offset(3),
-                entry: entry(1, 0, 2),
-            });
-            run
-        };
-        for later_writes in 0..3 {
-            appended(AckLevel::AllIsr, nodes([0]), later_writes).assert_violated(
-                "appended-below-min-insync",
-                "the ALL_ISR write k0=v2 of epoch 1 was appended at offset 3 with the ISR {node-1}, fewer than min.insync.replicas = 2",
-            );
-            appended(AckLevel::AllIsr, nodes([0, 1]), later_writes).assert_untested();
-            appended(AckLevel::Leader, nodes([0]), later_writes).assert_untested();
-        }
-    }
-
-    #[test]
-    fn a_refusal_is_checked_against_its_own_write() {
-        let mut run = submitted(AckLevel::AllIsr);
-        run.partition.append(0, entry(1, 0, 2));
-        run.tell(Event::WriteRefused { write: WriteId(4) });
-        run.assert_untested();
-    }
-
-    #[test]
-    fn an_appended_write_must_not_be_refused() {
-        let (offset, entry) = (Offset(3), entry(1, 0, 2));
-        let refused_after_append_of = |write| {
-            let mut run = submitted(AckLevel::AllIsr);
-            run.partition.append(0, entry);
-            run.tell(Event::WriteAppended { write, offset, entry });
-            run.tell(Event::WriteRefused { write: WriteId(3) });
-            run
-        };
-        refused_after_append_of(WriteId(3)).assert_violated(
-            "refused-write-changed-log",
-            "a write was refused at admission, yet the log of node-1, of 2 entries, did not stay as it was, and has 3 now",
-        );
-        refused_after_append_of(WriteId(2)).assert_untested();
-    }
-}
+mod tests;

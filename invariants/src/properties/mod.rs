@@ -5,27 +5,27 @@
 
 // The macro below cannot declare these: rustfmt and cargo-mutants would not find their files.
 mod acked_by_leader;
-mod acked_durability;
+pub(crate) mod acked_durability;
 mod client_linearizability;
 mod committed_data_replay;
 mod committed_on_min_insync;
-mod committed_prefix_agreement;
+pub(crate) mod committed_prefix_agreement;
 mod durable_prefix;
-mod epoch_order;
+pub(crate) mod epoch_order;
 mod follower_catch_up;
-mod hw_monotonicity;
+pub(crate) mod hw_monotonicity;
 mod hw_within_isr;
 mod isr_membership;
 mod leader_election;
 mod leader_in_isr;
-mod linearizable_read_below_hw;
-mod min_insync_admission;
+pub(crate) mod linearizable_read_below_hw;
+pub(crate) mod min_insync_admission;
 mod own_hw_monotonicity;
 mod quiescence;
 mod read_levels;
 mod recovery;
 mod repeatable_reads;
-mod stale_epoch_rejection;
+pub(crate) mod stale_epoch_rejection;
 mod strong_isr;
 mod truncation_above_own_hw;
 mod valid_high_watermark;

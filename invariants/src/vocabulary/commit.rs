@@ -17,9 +17,15 @@ pub struct Demand {
 
 impl Demand {
     #[inline]
-    fn is_met_by(self, copies: NodeSet) -> bool {
+    pub(crate) fn is_met_by(self, copies: NodeSet) -> bool {
         let counted = if self.isr.is_empty() { copies } else { self.isr };
         counted.len() >= self.minimum && self.isr.without(copies).is_empty()
+    }
+
+    /// Whether it has an ISR, with fewer members than the minimum.
+    #[inline]
+    pub(crate) fn has_small_isr(self) -> bool {
+        (1..self.minimum).contains(&self.isr.len())
     }
 }
 
@@ -77,7 +83,8 @@ impl WeakCommits {
     }
 }
 
+/// The nodes that have had an entry.
 #[inline]
-fn copies<V: View>(view: &V, offset: Offset, entry: Entry) -> NodeSet {
+pub(crate) fn copies<V: View>(view: &V, offset: Offset, entry: Entry) -> NodeSet {
     view.nodes().iter().filter(|&node| view.has_had(node, offset, entry)).collect()
 }

@@ -1,5 +1,6 @@
 //! Events that models report to checkers.
 
+use crate::properties::stale_epoch_rejection;
 use crate::vocabulary::{
     Entry, KeyId, LeaderEpoch, NodeId, Offset, Settled, ValueId, View, WriteId,
 };
@@ -138,12 +139,7 @@ impl Packet {
     /// [distributed](View::IS_DISTRIBUTED) view: whether its receiver knows of no later epoch.
     #[inline]
     pub fn has_authority<V: View>(self, view: &V) -> bool {
-        if V::IS_DISTRIBUTED {
-            return self.leader_epoch >= view.known_epoch(self.receiver);
-        }
-        self.leader_epoch == view.leader_epoch()
-            && view.leader() == Some(self.source)
-            && view.leader() == Some(self.source_leader)
+        stale_epoch_rejection::flaw_of(self, view).is_none()
     }
 }
 

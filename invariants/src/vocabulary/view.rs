@@ -1,5 +1,6 @@
 //! The partition as a checker sees it.
 
+use crate::distributed::{Commits, Receiver, Sight};
 use crate::vocabulary::commit::WeakCommits;
 use crate::vocabulary::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, Table, entry_at};
 
@@ -86,14 +87,43 @@ pub trait View {
     /// such a loss.
     #[inline]
     fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
-        entry_at(self.log(node), offset) == Some(entry) || self.lossy().contains(node)
+        entry_at(self.log(node), offset) == Some(entry)
+            || self.lossy().contains(node)
+            || self.commits().is_some_and(|it| it.has_lost(node, offset, entry))
     }
 
     /// The commits with too few copies, if answers can be late. `None` if a write is answered as it is committed.
     #[doc(hidden)]
     #[inline]
     fn weak_commits(&self) -> Option<&WeakCommits> {
+        self.commits().map(Commits::weak)
+    }
+
+    /// The tracker of commits, in the views of nodes and traces.
+    #[doc(hidden)]
+    #[inline]
+    fn commits(&self) -> Option<&Commits> {
         None
+    }
+
+    /// How this view comes about.
+    #[doc(hidden)]
+    #[inline]
+    fn sight(&self) -> Sight {
+        if Self::IS_DISTRIBUTED { Sight::Nodes } else { Sight::Whole }
+    }
+
+    /// Whether `node` keeps a log, unlike a proxy or a witness.
+    #[doc(hidden)]
+    #[inline]
+    fn keeps_log(&self, _node: NodeId) -> bool {
+        true
+    }
+
+    /// All that a message could change at `node`.
+    #[doc(hidden)]
+    fn receiver(&self, node: NodeId) -> Receiver {
+        Receiver::of(self, node)
     }
 
     /// In a distributed view, the number of committed entries that [`View::catching_up`] must get.

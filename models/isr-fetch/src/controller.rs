@@ -2,7 +2,7 @@
 
 use crate::protocol::{Isr, Message, Partition};
 use highwater_engine::collections::Set;
-use highwater_nodes::{Electing, Id, Io, Node};
+use highwater_nodes::{Assigning, Assignment, Electing, Id, Io, Node};
 
 /// Owns the ISR, and elects leaders from it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -51,6 +51,12 @@ impl Node for Controller {
 impl Electing for Controller {
     fn electable(&self) -> Set<Id> {
         self.0.isr
+    }
+}
+
+impl Assigning for Controller {
+    fn assignment(&self) -> Assignment {
+        Assignment::new(self.0.epoch, self.0.leader, self.0.isr)
     }
 }
 

@@ -31,6 +31,7 @@ pub fn model() -> Nodes<Broker> {
         .with_controller::<Controller>()
         .with_log_invariants()
         .with_electable::<Controller>()
+        .with_assignment::<Controller>()
         .refusing_below_min_insync()
 }
 

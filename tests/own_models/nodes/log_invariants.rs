@@ -134,7 +134,8 @@ impl Naive {
             require(
                 "stale-epoch-rejection",
                 epoch >= old.epoch
-                    || (&old.log, old.hw, old.epoch) == (&new.log, new.hw, new.epoch),
+                    || (&old.log, old.hw, old.epoch, old.leads)
+                        == (&new.log, new.hw, new.epoch, new.leads),
             );
         }
         for replica in &replicas {

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any
 
+from ._assignment import Assigning
 from ._declarations import Option, UsageError
 from ._encoding import Decoder, Encoder, EncodingError, attributes, decode, encode
 from ._guard import Guard
@@ -156,6 +157,9 @@ def view_of(node: Node) -> Json:
     view: Json = {"summary": role.summary(node), "recovering": bool(role.is_recovering(node))}
     if (electable := role.electable(node)) is not None:
         view["electable"] = sorted(electable)
+    if isinstance(node, Assigning):
+        shown = type(node).assignment(node)
+        view["assignment"] = vars(shown) | {"isr": sorted(shown.isr)}
     if (log := role.view(node)) is not None:
         if not isinstance(log, Log):
             raise UsageError(f"{role.__name__}.view must return a highwater.Log or None")

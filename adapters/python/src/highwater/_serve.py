@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import Literal, NoReturn
 
+from ._assignment import Assigning
 from ._declarations import Claim, Option, Rule, UsageError
 from ._failure import failure
 from ._guard import Guard
@@ -79,6 +80,7 @@ def serve(
         "linearizable": claims is None,
         "log": replica.view is not Node.view,
         "electable": controller and controller.electable is not Node.electable,
+        "assignment": controller and issubclass(controller, Assigning),
         "torn-writes": tear,
         "corruption": corrupt,
     }

@@ -1,5 +1,6 @@
 //! Coverage of a search: generated and refused operations, tested premises, and reached branches of the protocol.
 
+use highwater_base::account::UNCHECKED;
 use highwater_base::text::counted;
 use highwater_engine::model::{Checked, Facts, Kind};
 use highwater_engine::search::{Answered, Tally};
@@ -88,7 +89,11 @@ pub(super) fn not_applicable_json<M: Checked>(model: &M) -> Option<Value> {
 /// A line for each invariant that cannot apply.
 pub(super) fn not_applicable_text(reasons: &Value) -> String {
     let line = |(name, why): (_, &Value)| {
-        format!("NOT APPLICABLE: {name} ({})\n", why.as_str().unwrap_or_default())
+        let why = why.as_str().unwrap_or_default();
+        match why.strip_prefix(UNCHECKED) {
+            Some(how) => format!("NOT CHECKED: {name} ({how})\n"),
+            None => format!("NOT APPLICABLE: {name} ({why})\n"),
+        }
     };
     fields(reasons).map(line).collect()
 }

@@ -2,12 +2,23 @@
 //! and then makes it electable.
 
 use crate::checks::logs::Logs;
-use crate::checks::replicas;
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, MessageName, Step};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
+use highwater_invariants::distributed::lacking;
 use highwater_invariants::{Entry, Evidence, NodeId, NodeSet, View};
+
+/// The kinds and the sentences of violations.
+const ELECTABLE: (&str, &str) = (
+    "electable-node-lacks-committed-entry",
+    "{committed} was committed at offset {@offset}, but {node} has {found} there, and the controller may elect any of {nodes}",
+);
+
+const READMITTED: (&str, &str) = (
+    "readmitted-node-lacks-committed-entry",
+    "{committed} was committed at offset {@offset}, and {node} has lost it in a crash; the controller has heard from it since, and yet made it electable",
+);
 
 /// The nodes that the controller may elect, and what it could know of their losses.
 #[derive(Clone, Debug, Default)]
@@ -39,10 +50,10 @@ impl Electable {
     /// after the step.
     #[inline]
     pub fn note(&mut self, world: &World, (step, effects): (&Step, &Effects), logs: &Logs) {
-        if logs.lost.is_empty() {
+        if logs.commits.lost().len() == 0 {
             return self.losers.clear();
         }
-        let has_lost = |id: Id| logs.lost.iter().any(|&(node, ..)| node == id.into());
+        let has_lost = |id: Id| logs.commits.lost().any(|(node, ..)| node == id.into());
         let crashed = step.node().filter(|_| step.is_crash() || effects.has_stopped);
         self.losers.retain(|it| has_lost(it.node) && Some(it.node) != crashed);
         if let Some(node) =
@@ -84,9 +95,8 @@ impl Electable {
         let (nodes, has) =
             (self.nodes(), |node, offset, entry| logs.entry(node, offset) == Some(entry));
         let has_had = |node, offset, entry| logs.has_had(node, offset, entry);
-        replicas::lacking(logs, history, nodes, has_had, replicas::ELECTABLE).or_else(|| {
-            replicas::lacking(logs, history, nodes.and(readmitted), has, replicas::READMITTED)
-        })
+        lacking(logs, history, nodes, has_had, ELECTABLE)
+            .or_else(|| lacking(logs, history, nodes.and(readmitted), has, READMITTED))
     }
 
     /// A digest for the fingerprint, under the current symmetry renaming; `None` if no node has lost entries.

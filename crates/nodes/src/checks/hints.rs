@@ -1,8 +1,8 @@
 //! Hints in reports, for violations that a correct protocol also shows if its model lacks a declaration.
 
-use crate::Fault;
 use crate::log_view::value_in;
 use crate::setup::{Part, Setup};
+use crate::{Fault, Id};
 use highwater_invariants::{Evidence, Fact};
 
 const OWN_EPOCHS: &str = "If a new leader stores entries under its own epoch, as in Paxos, declare \
@@ -16,6 +16,9 @@ const RECOVERING: &str = "If a restarted node needs its peers to recover, let `N
 
 const FALLING_HW: &str = "If a follower may learn a lower HW from a new leader, as in Kafka, declare \
     `.except(\"follower-hw\", reason)`.";
+
+const ANY_EPOCH: &str = "If the controller may act on this message in any epoch, as on a registration, give the message \
+    no epoch.";
 
 /// The sentence that follows the evidence, if there is one.
 pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
@@ -33,6 +36,11 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
         _ if differ_only_in_epoch => Some(OWN_EPOCHS),
         "applied-hw-decreased" if setup.controller.is_some() && setup.checks(Part::FollowerHw) => {
             Some(FALLING_HW)
+        }
+        "stale-epoch-obeyed"
+            if evidence.facts().contains(&("receiver", Fact::Node(Id::CONTROLLER.into()))) =>
+        {
+            Some(ANY_EPOCH)
         }
         "logs-stay-different" | "replica-stays-out" => Some(NO_CATCH_UP),
         "no-write-accepted" | "no-live-leader" | "committed-entry-lost" if limits_crashes => {

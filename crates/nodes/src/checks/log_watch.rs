@@ -3,9 +3,8 @@
 use crate::checks::commits::Commit;
 use crate::checks::electable::Electable;
 use crate::checks::logs::Logs;
-use crate::checks::quorums::Quorums;
+use crate::checks::snapshots;
 use crate::checks::stated::{APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT};
-use crate::checks::{replicas, snapshots};
 use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::recovery::Recovered;
 use crate::setup::Part;
@@ -14,9 +13,10 @@ use crate::{Answer, Id, LogView, MessageName, Request, Step, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Words;
 use highwater_engine::symmetry::digest;
+use highwater_invariants::distributed::Seen;
 use highwater_invariants::{
-    AckLevel, Canonical, Checker, Entry, Event, Evidence, Fact, Findings, Ledger, NodeId, NodeSet,
-    Offset, Packet, PropertyId, ReadLevel, Renaming, Selection, Sink, View, Violation, WriteId,
+    AckLevel, Canonical, Checker, Entry, Event, Evidence, Fact, Findings, Ledger, NodeId, Offset,
+    Packet, PropertyId, ReadLevel, Renaming, Selection, Sink, View, Violation, WriteId,
     clone_in_place,
 };
 use std::hash::Hasher;
@@ -30,7 +30,6 @@ pub(super) struct LogWatch {
     awaits_commit: bool,
     /// Number of committed entries that [`LogWatch::take_commit`] has passed.
     reported: usize,
-    quorums: Quorums,
     /// Whether `applied-state` is checked and holds so far.
     checks_applied: bool,
     /// The nodes whose applied state has changed in this step.
@@ -41,16 +40,12 @@ pub(super) struct LogWatch {
     kinds_with_epochs: Vec<u32>,
     /// The revision of the logs at the last [`LogWatch::check_replicas`].
     compared: Option<u64>,
-    /// Under `except("follower-hw")`: the nodes whose HW is from an earlier epoch than their own.
-    with_old_hw: NodeSet,
     /// Whether the voters have changed by a reconfiguration: at a leader, or at a node whose log has advanced.
     pub has_reconfigured: bool,
 }
 
-clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, quorums, checks_applied, applying,
-    electable, compared, with_old_hw, has_reconfigured });
-
-const ACK: AckLevel = AckLevel::AllIsr;
+clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, checks_applied, applying,
+    electable, compared, has_reconfigured });
 
 impl LogWatch {
     pub fn new(
@@ -69,13 +64,11 @@ impl LogWatch {
             logs,
             awaits_commit: selection.contains(LEADER_BEFORE_COMMIT),
             reported: 0,
-            quorums: Quorums::default(),
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
             electable: selection.contains(ELECTABLE).then(Electable::default),
             kinds_with_epochs: Vec::new(),
             compared: None,
-            with_old_hw: NodeSet::EMPTY,
             has_reconfigured: false,
         };
         for node in Id::all(simulator.nodes) {
@@ -101,49 +94,42 @@ impl LogWatch {
         self.checker.observe(event, &self.logs, findings);
     }
 
+    #[inline]
+    fn see(&mut self, seen: Seen, findings: &mut Findings) {
+        seen.check(&mut self.checker, &self.logs, findings);
+    }
+
     /// Reads a node's view after a step, and updates the logs.
     fn look(&mut self, simulator: Simulator<'_>, world: &World, id: Id, findings: &mut Findings) {
-        let Self { logs, checker, with_old_hw, .. } = self;
         let (node, mut log, is_up) =
             (id.into(), log_of(simulator, world, id), !world.shared.down.contains(&id));
-        let before = logs.of(node);
         if log.extras.is_some()
-            && let Some(evidence) =
-                snapshots::restore(id, &mut log, before, checker.ledger().history())
+            && let Some(snapshot) =
+                snapshots::restore(id, &mut log, self.logs.of(node), self.ledger().history())
         {
-            checker.report(PropertyId::CommittedPrefixAgreement, evidence, findings);
+            self.see(Seen::Snapshot(snapshot), findings);
         }
         if !is_up {
             // The view of a node that is down comes from a trial restart, which must not commit anything.
-            log.committed = log.committed.min(logs.high_watermark());
+            log.committed = log.committed.min(self.logs.high_watermark());
             log.claimed = log.committed;
         }
         if simulator.refuses_below_minimum
-            && let Some(evidence) = replicas::appended_below_minimum(id, before, &log)
+            && let Some(append) = self.logs.append_in(node, &log)
         {
-            checker.report(PropertyId::MinInsyncAdmission, evidence, findings);
+            self.see(append, findings);
         }
-        if !simulator.checks(Part::FollowerHw) && log.epoch > before.epoch {
-            with_old_hw.insert(node);
-        }
-        let may_fall = log.committed != before.committed
-            && with_old_hw.remove(node)
-            && !log.leads
-            && log.has_prefix_of(before, before.committed.entries());
-        if log.extras.is_none() && !logs.has_voters {
-            logs.update(node, log, is_up);
+        self.logs.note_hw(node, &log, is_up, !simulator.checks(Part::FollowerHw));
+        if log.extras.is_none() && !self.logs.has_voters {
+            self.logs.update(node, log, is_up);
         } else {
             self.update_with_extras(id, log, is_up, findings);
-        }
-        if may_fall {
-            // To the ledger, this event means only that the node has forgotten its HW.
-            self.observe(Event::Crashed { node, lost_unfsynced: true }, findings);
         }
     }
 
     /// Updates the logs from a view that may have applied state or voters.
     fn update_with_extras(&mut self, id: Id, log: LogView, is_up: bool, findings: &mut Findings) {
-        let (Self { logs, checker, quorums, applying, .. }, node) = (&mut *self, id.into());
+        let (Self { logs, applying, .. }, node) = (&mut *self, id.into());
         let before = logs.of(node);
         let progress =
             |it: &LogView| (it.committed, it.entries.len(), it.applied().map(|it| it.entries));
@@ -154,15 +140,16 @@ impl LogWatch {
         if is_up && (log.applied() != before.applied() || !logs.alive.contains(node)) {
             applying.insert(id);
         }
-        let (members, committed, revision) =
-            (before.members(), logs.high_watermark(), logs.revision());
+        let (members, from, revision) = (before.members(), logs.high_watermark(), logs.revision());
         logs.has_voters |= log.members().is_some();
         logs.update(node, log, is_up);
-        if logs.has_voters
-            && logs.revision() != revision
-            && let Some(evidence) = quorums.check(logs, node, members, committed.entries())
-        {
-            checker.report(PropertyId::MinInsyncAdmission, evidence, findings);
+        if logs.has_voters && logs.revision() != revision {
+            logs.note_voters(node, members, from);
+            // An ISR takes the place of majorities.
+            if logs.of(node).isr.is_empty() {
+                let voters = logs.voters(node, logs.of(node).members());
+                self.see(Seen::Votes { node, from, voters }, findings);
+            }
         }
         self.has_reconfigured |= has_reconfigured;
     }
@@ -170,6 +157,14 @@ impl LogWatch {
     fn look_at_controller(&mut self, simulator: Simulator<'_>, world: &World) {
         if self.electable.as_mut().is_some_and(|it| it.ask(simulator, world)) {
             self.compared = None;
+        }
+        if let Some(ask) = simulator.assignment {
+            self.logs.assignment = None;
+            world.hosts[simulator.nodes].process.inspect(&mut |controller| {
+                let shown =
+                    ask(controller).expect("`with_assignment` needs the type of the controller");
+                self.logs.assignment = Some(shown);
+            });
         }
     }
 
@@ -187,21 +182,11 @@ impl LogWatch {
     /// Checks that the ISR and the electable nodes have the committed entries.
     #[inline]
     fn check_replicas(&mut self, findings: &mut Findings) {
-        let Self { logs, checker, electable, compared, .. } = self;
-        if std::mem::replace(compared, logs.revision()) == logs.revision() {
+        if std::mem::replace(&mut self.compared, self.logs.revision()) == self.logs.revision() {
             return;
         }
-        // A leader cannot know that a member has lost an entry in a crash.
-        let has_had = |node, offset, entry| logs.has_had(node, offset, entry);
-        if let Some(evidence) = replicas::lacking(
-            logs,
-            checker.ledger().history(),
-            logs.isr(),
-            has_had,
-            replicas::IN_ISR,
-        ) {
-            checker.report(PropertyId::CommittedPrefixAgreement, evidence, findings);
-        }
+        self.see(Seen::Isr, findings);
+        let Self { logs, checker, electable, .. } = self;
         let (Some(known), history) = (&*electable, checker.ledger().history()) else { return };
         findings.tested[ELECTABLE.index()] +=
             u64::from(!history.is_empty() && !known.nodes().is_empty());
@@ -285,39 +270,25 @@ impl LogWatch {
         findings: &mut Findings,
     ) {
         let id = step.node().filter(|&id| id != Id::CONTROLLER);
-        let node = id.map(NodeId::from);
-        let afterwards = node.and_then(|node| match *step {
-            // A crash erases the HW that the node knew. Its surviving HW is known only at the restart.
-            _ if step.is_crash() || effects.has_stopped || matches!(step, Step::Restart { .. }) => {
-                Some(Event::Crashed { node, lost_unfsynced: true })
+        let mut stale = None;
+        match (step, id) {
+            _ if effects.has_stopped => {}
+            (&Step::Deliver { from, to, .. }, _) => {
+                stale = self.arrive(simulator, [from, to], effects.message.as_ref(), findings);
             }
-            Step::Deliver { from, .. } => {
-                let leader_epoch = epoch_of(self.epoch_of(simulator, effects.message.as_ref()?)?);
-                let source = from.into();
-                let packet = Packet { source, receiver: node, source_leader: source, leader_epoch };
-                (!packet.has_authority(&self.logs)).then(|| {
-                    self.observe(Event::PacketArrived(packet), findings);
-                    Event::PacketHandled(packet)
-                })
-            }
-            Step::Write { value, .. } => {
-                let (write, refused) =
-                    (write_of(value), (id?, Request::Write(value), Answer::Refused));
+            (&Step::Write { value, .. }, Some(id))
+                if effects.answers.contains(&(id, Request::Write(value), Answer::Refused)) =>
+            {
                 // The step may append other writes.
-                let is_appended = || {
-                    let log = log_of(simulator, world, refused.0);
-                    log.entries.iter().any(|&entry| value_in(entry) == Some(value))
-                };
-                (effects.answers.contains(&refused) && is_appended()).then(|| {
-                    let submitted =
-                        Event::WriteSubmitted { write, key: KEY, value: value_id(value), ack: ACK };
-                    self.logs.serving = Some(node);
-                    self.observe(submitted, findings);
-                    Event::WriteRefused { write }
-                })
+                let (before, after) =
+                    (self.logs.log(id.into()), log_of(simulator, world, id).entries);
+                if after != before && after.iter().any(|&entry| value_in(entry) == Some(value)) {
+                    let lengths = [before.len(), after.len()];
+                    self.see(Seen::RefusedEntry { node: id.into(), lengths }, findings);
+                }
             }
-            _ => None,
-        });
+            _ => {}
+        }
         if world.simulation.is_some() {
             Id::all(simulator.nodes).for_each(|id| self.look(simulator, world, id, findings));
         } else if let Some(id) = id {
@@ -329,8 +300,8 @@ impl LogWatch {
         if step.node() == Some(Id::CONTROLLER) {
             self.look_at_controller(simulator, world);
         }
-        if let Some(event) = afterwards {
-            self.observe(event, findings);
+        if let Some(packet) = stale {
+            self.observe(Event::PacketHandled(packet), findings);
         }
         for (id, request, answer) in &effects.answers {
             self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
@@ -353,6 +324,24 @@ impl LogWatch {
         }
     }
 
+    /// Reports the arrival of a message that its receiver must reject, and returns it.
+    #[inline]
+    fn arrive(
+        &mut self,
+        simulator: Simulator<'_>,
+        [from, to]: [Id; 2],
+        message: Option<&MessageName>,
+        findings: &mut Findings,
+    ) -> Option<Packet> {
+        let message = message.filter(|_| to != Id::CONTROLLER || self.logs.assignment.is_some())?;
+        let (leader_epoch, source) = (epoch_of(self.epoch_of(simulator, message)?), from.into());
+        let packet = Packet { source, receiver: to.into(), source_leader: source, leader_epoch };
+        (!packet.has_authority(&self.logs)).then(|| {
+            self.observe(Event::PacketArrived(packet), findings);
+            packet
+        })
+    }
+
     fn check_answer(
         &mut self,
         node: NodeId,
@@ -367,9 +356,9 @@ impl LogWatch {
         match (request, answer) {
             (Request::Write(value), Answer::Done) => {
                 let (offset, entry) = self.entry_of(value);
-                let write = write_of(value);
+                let (write, ack) = (WriteId(value.index() as u32), AckLevel::AllIsr);
                 self.observe(
-                    Event::WriteAnswered { write, ack: ACK, accepted: true, offset, entry },
+                    Event::WriteAnswered { write, ack, accepted: true, offset, entry },
                     findings,
                 );
             }
@@ -396,22 +385,25 @@ impl LogWatch {
 
     /// Adds this ghost state to a fingerprint. The caller must have activated `renaming`.
     pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
-        let with_old_hw = renaming.map_or(self.with_old_hw, |it| it.set(self.with_old_hw));
+        let (commits, with_old_hw) = (&self.logs.commits, self.logs.commits.excuses.with_old_hw());
+        let with_old_hw = renaming.map_or(with_old_hw, |it| it.set(with_old_hw));
         let epoch = self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1);
         words.word(
             epoch << 17 | u64::from(self.has_reconfigured) << 16 | u64::from(with_old_hw.bits()),
         );
-        words.word((self.logs.lost.len() as u64) << 32 | self.reported as u64);
-        let lost = self.logs.lost.iter().map(|&(node, offset, entry)| {
+        words.word((commits.lost().len() as u64) << 32 | self.reported as u64);
+        let lost = commits.lost().map(|(node, offset, entry)| {
             digest(&(Id::new(node.index()), offset, entry.leader_epoch(), value_in(entry)))
         });
         lost.reduce(u128::wrapping_add).into_iter().for_each(|sum| words.write_u128(sum));
         if let Some(losers) = self.electable.as_ref().and_then(|it| it.digest(renaming.is_some())) {
             words.write_u128(losers);
         }
-        self.logs.weak.0.keys().for_each(|offset| words.word(!u64::from(offset.0)));
+        commits.weak().0.keys().for_each(|offset| words.word(!u64::from(offset.0)));
         if self.logs.has_voters {
-            words.write_u128(self.quorums.digest());
+            let voted = commits.voted(commits.high_watermark());
+            let each = voted.map(|(offset, it)| digest(&(offset, it.leader_epoch(), value_in(it))));
+            words.write_u128(each.fold(1, u128::wrapping_add));
         }
         match renaming {
             Some(renaming) => self.checker.encode_renamed(renaming, &mut RenamingValues(words)),
@@ -423,10 +415,6 @@ impl LogWatch {
 #[inline]
 fn log_of(simulator: Simulator<'_>, world: &World, node: Id) -> LogView {
     world.log(simulator, node).expect("a model with log invariants has logs").comparable(&simulator)
-}
-
-const fn write_of(value: Value) -> WriteId {
-    WriteId(value.index() as u32)
 }
 
 /// Encodes entries with the new names of their values.

@@ -1,11 +1,12 @@
 //! The logs of all replicas, as the invariants of a partition see them.
 
-use crate::log_view::final_members;
-use crate::{Id, LogView};
-use highwater_invariants::vocabulary::commit::{Demand, WeakCommits};
-use highwater_invariants::vocabulary::entry_at;
+use crate::log_view::{final_members, value_in};
+use crate::members::Members;
+use crate::{Assignment, Id, LogView};
+use highwater_invariants::distributed::{Commits, Receiver, Seen, Tracking, Voters};
+use highwater_invariants::vocabulary::commit::Demand;
 use highwater_invariants::{
-    Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
+    Belief, Entry, LeaderEpoch, NodeId, NodeSet, Offset, Stamped, View, clone_in_place,
 };
 
 /// The partition, put together from what each replica knows.
@@ -16,17 +17,15 @@ use highwater_invariants::{
 pub(super) struct Logs {
     replicas: Vec<Stamped<Replica>>,
     pub alive: NodeSet,
-    /// The entries that nodes have lost in crashes, and not got again. Each may have been confirmed before.
-    pub lost: Vec<(NodeId, Offset, Entry)>,
+    pub commits: Commits,
+    /// What the controller has last shown, if it does and is up.
+    pub assignment: Option<Assignment>,
     /// Whether a running node has removed entries.
     pub has_truncated: bool,
     /// The latest epoch in which a node has led.
     pub epoch: Option<LeaderEpoch>,
     leader: Option<NodeId>,
-    high_watermark: Offset,
-    /// The node that knew this HW first.
-    witness: Option<NodeId>,
-    /// The node whose request or answer is being checked. It counts as the leader.
+    /// The node whose answer is being checked. It counts as the leader.
     pub serving: Option<NodeId>,
     /// Whether views give voters. Commits are then checked for a quorum, and acknowledgements only for their commit.
     pub has_voters: bool,
@@ -34,12 +33,11 @@ pub(super) struct Logs {
     pub exempt: NodeSet,
     /// The number of committed entries that all other replicas must get in recovery.
     pub target: usize,
-    pub weak: WeakCommits,
     revision: u64,
 }
 
 clone_in_place!(Logs:
-    plain { alive, has_truncated, epoch, leader, high_watermark, witness, serving, has_voters, exempt, target, revision } copied { lost } each { replicas } cloned { weak });
+    plain { alive, has_truncated, epoch, leader, assignment, serving, has_voters, exempt, target, revision } copied {} each { replicas } cloned { commits });
 
 #[derive(Debug, Default)]
 struct Replica {
@@ -55,17 +53,15 @@ impl Logs {
         Self {
             replicas: (0..nodes).map(|_| Stamped::default()).collect(),
             alive: NodeSet::first(nodes),
-            lost: Vec::new(),
+            commits: Commits::default(),
+            assignment: None,
             target: usize::MAX,
             has_truncated: false,
             epoch: None,
             leader: None,
-            high_watermark: Offset::ZERO,
-            witness: None,
             serving: None,
             has_voters: false,
             exempt: if catch_up { NodeSet::EMPTY } else { NodeSet::first(nodes) },
-            weak: WeakCommits::default(),
             revision: 0,
         }
     }
@@ -73,6 +69,30 @@ impl Logs {
     #[inline]
     pub fn of(&self, node: NodeId) -> &LogView {
         &self.replicas[node.index()].log
+    }
+
+    /// The first value of a client that a leader has appended in the step that leads to `log`.
+    #[inline]
+    pub fn append_in(&self, node: NodeId, log: &LogView) -> Option<Seen> {
+        let before = Some(self.of(node)).filter(|before| before.leads && log.leads)?;
+        let new = log.entries.get(before.entries.len()..)?;
+        let index = before.entries.len() + new.iter().position(|&it| value_in(it).is_some())?;
+        let (offset, entry) = (Offset(index as u32 + 1), log.entries[index]);
+        Some(Seen::Append { node, offset, entry, demands: [before, log].map(|it| self.demand(it)) })
+    }
+
+    /// Tells the tracker of the HW in `log`, which a node shows after a step.
+    #[inline]
+    pub fn note_hw(&mut self, node: NodeId, log: &LogView, is_up: bool, waives_follower_hw: bool) {
+        let (before, excuses) = (&self.replicas[node.index()].log, &mut self.commits.excuses);
+        if !is_up {
+            excuses.crash(node);
+        }
+        if waives_follower_hw && log.epoch > before.epoch {
+            excuses.enter_epoch(node);
+        }
+        let follows = || !log.leads && log.has_prefix_of(before, before.committed.entries());
+        excuses.allow(node, [before.committed, log.committed], is_up, follows);
     }
 
     /// Records the state of a replica after a step.
@@ -84,22 +104,18 @@ impl Logs {
         // Entries can also vanish at a restart, which may find fewer than the trial restart did.
         if !log.entries.starts_with(&self.of(node).entries) {
             if !is_up || has_turned {
-                let before = (1..).map(Offset).zip(&self.replicas[node.index()].log.entries);
-                self.lost.extend(before.map(|(offset, &entry)| (node, offset, entry)));
+                let before = &self.replicas[node.index()].log.entries;
+                let kept = before.iter().zip(&log.entries).take_while(|(old, new)| old == new);
+                self.commits.lose(node, before, kept.count());
             } else {
                 self.has_truncated = true;
             }
         }
-        self.lost.retain(|&(loser, offset, entry)| {
-            loser != node || entry_at(&log.entries, offset) != Some(entry)
-        });
+        self.commits.regain_all(node, &log.entries);
         if log.leads {
             self.epoch = self.epoch.max(Some(log.epoch));
         }
-        let committed = self.high_watermark;
-        if log.committed > self.high_watermark {
-            (self.high_watermark, self.witness) = (log.committed, Some(node));
-        }
+        let has_committed = self.commits.claim(node, log.committed);
         self.revision += 1;
         let replica = Replica { log, revision: self.revision };
         let before = std::mem::replace(&mut *self.replicas[node.index()], replica).log;
@@ -109,15 +125,13 @@ impl Logs {
         // If two lead in one epoch, the sound one must not hide the other.
         let rival = leaders.find(|&other| Some(other) != first && self.lacks_committed(other));
         self.leader = rival.or(first);
-        if self.high_watermark > committed || !self.weak.0.is_empty() {
-            self.note_commits(node, &before, committed);
+        if has_committed || !self.commits.weak().0.is_empty() {
+            self.note_demands(node, &before);
         }
     }
 
-    /// Records the commits of a step that have too few copies. `before` and `committed` are the node's view and the HW
-    /// before the step.
-    fn note_commits(&mut self, node: NodeId, before: &LogView, committed: Offset) {
-        let mut weak = std::mem::take(&mut self.weak);
+    /// Tells the tracker which copies the commits of a step need. `before` is the node's view before the step.
+    fn note_demands(&mut self, node: NodeId, before: &LogView) {
         let (after, leader) = (self.of(node), self.leader.map(|it| self.of(it)));
         let views = match (before.leads, after.leads) {
             (true, true) => [before, after],
@@ -125,11 +139,33 @@ impl Logs {
             (false, true) => [after; 2],
             (false, false) => [leader.filter(|it| it.quorum.is_some()).unwrap_or(after); 2],
         };
-        weak.0.extend(WeakCommits::among(self, node, committed, views.map(|it| self.demand(it))));
-        if let Some(leader) = leader {
-            weak.review(self, ..=leader.committed, self.demand(leader));
+        let latest = leader.map(|it| (it.committed, self.demand(it)));
+        self.judge_commits(views.map(|it| self.demand(it)));
+        if let Some((committed, demand)) = latest {
+            self.review_commits(..=committed, demand);
         }
-        self.weak = weak;
+    }
+
+    /// Tells the tracker whose votes count after a step of `node`. `members` and `from` are its members and the HW
+    /// before the step.
+    pub fn note_voters(&mut self, node: NodeId, members: Option<Members>, from: Offset) {
+        let end = self.high_watermark();
+        for other in self.nodes().iter() {
+            if self.of(other).leads || other == node && end > from {
+                let voters = self.voters(other, self.of(other).members());
+                self.count_votes(other, voters, [from, self.log_end_offset(other)]);
+            }
+        }
+        // One step may commit a membership change under the old voters, and then apply it. The entries that it
+        // leaves uncommitted get no such credit: it may have appended them after the change.
+        if members.is_some() {
+            self.count_votes(node, self.voters(node, members), [from, end]);
+        }
+    }
+
+    pub fn voters(&self, node: NodeId, members: Option<Members>) -> Voters {
+        let all = self.with_log().iter().map(|node| Id::new(node.index())).collect();
+        members.unwrap_or_default().or_all(all).with_quorum(self.of(node).quorum)
     }
 
     fn demand(&self, log: &LogView) -> Demand {
@@ -139,7 +175,7 @@ impl Logs {
     }
 
     pub fn with_log(&self) -> NodeSet {
-        self.nodes().iter().filter(|&node| !self.of(node).is_absent).collect()
+        self.nodes().iter().filter(|&node| self.keeps_log(node)).collect()
     }
 
     /// Whether a node lacks an entry that some node considers committed.
@@ -148,6 +184,13 @@ impl Logs {
             let committed = log.entries.len().min(log.committed.0 as usize);
             !self.of(node).entries.starts_with(&log.entries[..committed])
         })
+    }
+}
+
+impl Tracking for Logs {
+    #[inline]
+    fn tracker(&mut self) -> &mut Commits {
+        &mut self.commits
     }
 }
 
@@ -181,7 +224,7 @@ impl View for Logs {
     }
 
     fn high_watermark(&self) -> Offset {
-        self.high_watermark
+        self.commits.high_watermark()
     }
 
     fn log(&self, node: NodeId) -> &[Entry] {
@@ -193,7 +236,27 @@ impl View for Logs {
     }
 
     fn known_epoch(&self, node: NodeId) -> LeaderEpoch {
+        if node == Id::CONTROLLER.into() {
+            return self.assignment.map(|it| it.epoch).unwrap_or_default();
+        }
         self.of(node).epoch
+    }
+
+    fn belief(&self, node: NodeId) -> Option<Belief> {
+        let &LogView { leads, isr, committed, .. } = self.of(node);
+        Some(Belief { leads, isr, high_watermark: committed })
+    }
+
+    fn receiver(&self, node: NodeId) -> Receiver {
+        if node != Id::CONTROLLER.into() {
+            return Receiver::of(self, node);
+        }
+        let Assignment { epoch, leader, isr } = self.assignment.unwrap_or_default();
+        Receiver { epoch, leader, isr, ..Receiver::default() }
+    }
+
+    fn keeps_log(&self, node: NodeId) -> bool {
+        !self.of(node).is_absent
     }
 
     fn claimed_high_watermark(&self, node: NodeId) -> Offset {
@@ -213,16 +276,13 @@ impl View for Logs {
         self.target
     }
 
-    fn has_had(&self, node: NodeId, offset: Offset, entry: Entry) -> bool {
-        self.entry(node, offset) == Some(entry) || self.lost.contains(&(node, offset, entry))
-    }
-
-    fn weak_commits(&self) -> Option<&WeakCommits> {
-        Some(&self.weak)
+    #[inline]
+    fn commits(&self) -> Option<&Commits> {
+        Some(&self.commits)
     }
 
     fn witness(&self) -> Option<NodeId> {
-        self.witness
+        self.commits.witness()
     }
 
     fn revision(&self) -> Option<u64> {

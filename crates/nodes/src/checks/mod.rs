@@ -6,8 +6,6 @@ mod hints;
 mod linearizability;
 mod log_watch;
 mod logs;
-mod quorums;
-mod replicas;
 mod situations;
 mod snapshots;
 mod stated;

@@ -1,9 +1,10 @@
-//! Checks of snapshots and of applied state, against the committed history.
+//! Snapshots and applied state, beside the committed history.
 
 use crate::log_view::value_in;
 use crate::state_machine::{Applied, StateMachine};
 use crate::{Id, LogView};
 use highwater_base::debug_text::brief;
+use highwater_invariants::distributed::Snapshot;
 use highwater_invariants::{Entry, Evidence, Fact, Offset};
 
 /// Fills in the entries that a view's snapshot replaces, so that the other checks see whole logs. They come from the
@@ -13,32 +14,14 @@ pub(super) fn restore(
     log: &mut LogView,
     before: &LogView,
     history: &[Entry],
-) -> Option<Evidence> {
-    let (compacted, committed) = (log.compacted(), history.len().max(log.committed.entries()));
+) -> Option<Snapshot> {
+    let compacted = log.compacted();
     let snapshot = &mut log.entries[..compacted];
-    let epoch = snapshot.last()?.leader_epoch();
+    let end = (Offset(compacted as u32), snapshot.last()?.leader_epoch());
     let known = history.iter().chain(before.entries.iter().skip(history.len()));
-    snapshot.iter_mut().zip(known).for_each(|(entry, known)| *entry = *known);
-    let last = snapshot[compacted - 1];
-    let evidence = if compacted > committed {
-        let sentence = "{node} has a snapshot up to offset {@offset}, but HW is {hw}";
-        Evidence::new("uncommitted-entry-compacted", sentence)
-            .with("hw", Fact::Offset(Offset(committed as u32)))
-    } else if compacted > history.len().max(before.entries.len()) {
-        Evidence::new(
-            "unknown-entry-compacted",
-            "{node} has a snapshot up to offset {@offset}, which was neither committed nor in its log; if one step \
-             appends, commits and compacts an entry, compact in a later step",
-        )
-    } else if last.leader_epoch() != epoch {
-        let sentence = "the snapshot of {node} ends with epoch {epoch} at offset {@offset}, but {committed} was committed there";
-        Evidence::new("wrong-entry-compacted", sentence)
-            .with("epoch", Fact::Count(epoch.0.into()))
-            .with("committed", Fact::Entry(Some(last)))
-    } else {
-        return None;
-    };
-    Some(at(evidence, node, compacted))
+    let filled = snapshot.iter_mut().zip(known).map(|(entry, known)| *entry = *known).count();
+    let known = (filled == compacted).then(|| snapshot[compacted - 1]);
+    Some(Snapshot { node: node.into(), end, known, high_watermark: log.committed })
 }
 
 /// The violation of `applied-state`, if there is one.
@@ -65,10 +48,6 @@ pub(super) fn misapplied(
             Evidence::told("wrong-applied-state", words)
         }
     };
-    Some(at(evidence, node, *entries))
-}
-
-fn at(evidence: Evidence, node: Id, offset: usize) -> Evidence {
-    let offset = Offset(offset.try_into().unwrap_or(u32::MAX));
-    evidence.with("node", Fact::Node(node.into())).with("offset", Fact::Offset(offset))
+    let offset = Offset((*entries).try_into().unwrap_or(u32::MAX));
+    Some(evidence.with("node", Fact::Node(node.into())).with("offset", Fact::Offset(offset)))
 }

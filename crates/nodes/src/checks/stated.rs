@@ -68,7 +68,7 @@ const ALL: [PropertyId; 13] = [
     stated(
         PropertyId::StaleEpochRejection,
         "a message of an earlier epoch than its receiver knows changes neither the receiver's log, nor its HW, nor \
-         its epoch",
+         its epoch, nor the ISR, nor who leads",
     ),
     stated(
         PropertyId::MinInsyncAdmission,
@@ -128,7 +128,16 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
     let whole =
         asked_for(setup).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?)));
     let parts = Part::NAMES.into_iter().zip(setup.excepted_parts);
-    whole.chain(parts.filter_map(|(name, why)| Some((name, why?)))).collect()
+    let hides_assignment = setup.controller.is_some()
+        && setup.assignment.is_none()
+        && selection(setup).contains(PropertyId::StaleEpochRejection);
+    let how = if setup.hosted.is_some() {
+        "not checked: show its epoch, leader and ISR by `Assigning`, or the claim `assignment`"
+    } else {
+        "not checked: show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"
+    };
+    let controller = hides_assignment.then_some(("stale-epoch-rejection at the controller", how));
+    whole.chain(parts.filter_map(|(name, why)| Some((name, why?)))).chain(controller).collect()
 }
 
 /// The names in evidence and notices.

@@ -3,7 +3,9 @@
 use super::{Mirror, Misfit, UNKNOWN};
 use crate::line::Line;
 use crate::names::TraceNames;
-use highwater_invariants::{AckLevel, Entry, Event, KeyId, NodeId, Offset, ValueId, WriteId};
+use highwater_invariants::{
+    AckLevel, Entry, Event, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId,
+};
 use highwater_sim::read_level_named;
 
 /// A write of a client.
@@ -32,50 +34,58 @@ impl Mirror {
                     let is_retry = (known.record, known.ack) == ((key, value), ack);
                     return if is_retry { Ok(None) } else { Err("another write has this number") };
                 }
-                self.refused.remove(&write);
-                if self
-                    .committed_writes
-                    .get(&write)
-                    .is_some_and(|(_, it)| (it.key(), it.value()) != (key, value))
-                {
-                    self.committed_writes.remove(&write);
-                }
+                self.commits.ask(write, (key, value));
                 self.writes.insert(write, Write { record: (key, value), ack, appended: None });
                 Event::WriteSubmitted { write, key, value, ack }
             }
             Line::Refuse { write } => {
                 let write = WriteId(*write);
                 self.writes.remove(&write).ok_or("nobody asked for this write")?;
-                self.refused.insert(write);
-                self.refused_commit = self.committed_writes.get(&write).copied();
+                self.commits.refuse(write);
                 Event::WriteRefused { write }
             }
             Line::Ack { write, accepted } => {
                 let (write, accepted) = (WriteId(*write), *accepted);
                 let &Write { ack, appended, .. } =
                     self.writes.get(&write).ok_or("nobody asked for this write")?;
+                let commits = accepted && ack == AckLevel::AllIsr && called.terms.lacks_hw;
                 // After a retry, the answer is about the copy that was committed.
-                let Some((offset, entry)) = self.committed_writes.get(&write).copied().or(appended)
-                else {
+                let copy = self.commits.entry_of(write);
+                let copy = copy.or_else(|| commits.then(|| self.uncommitted(write))?);
+                let Some((offset, entry)) = copy.or(appended) else {
                     // A failed write may be appended later.
                     let misfit = "it was accepted, and no leader appended it";
                     return if accepted { Err(misfit) } else { Ok(None) };
                 };
                 self.writes.remove(&write);
+                if commits {
+                    self.commit_answered(offset, entry);
+                }
                 if accepted {
-                    self.committed_writes.remove(&write);
+                    self.commits.accept(write);
                 }
                 Event::WriteAnswered { write, ack, accepted, offset, entry }
             }
-            Line::Read { level, node, key, value, end } => Event::ReadServed {
-                level: read_level_named(level).ok_or("level is LOCAL, LEADER or LINEARIZABLE")?,
-                node: called.node_of(node).map_err(|_| "there is no such node")?,
-                key: called.key_of(key).ok_or(UNKNOWN)?,
-                value: value.as_ref().map(value_of).transpose()?,
-                offset: Offset(*end),
-            },
+            Line::Read { level, node, key, value, end } => {
+                let level =
+                    read_level_named(level).ok_or("level is LOCAL, LEADER or LINEARIZABLE")?;
+                let node = called.node_of(node).map_err(|_| "there is no such node")?;
+                let key = called.key_of(key).ok_or(UNKNOWN)?;
+                let (value, offset) = (value.as_ref().map(value_of).transpose()?, Offset(*end));
+                if level == ReadLevel::Linearizable && called.terms.lacks_hw {
+                    self.commit_read(node, offset);
+                }
+                Event::ReadServed { level, node, key, value, offset }
+            }
             _ => return Ok(None),
         }))
+    }
+
+    /// The entry of a write above the HW in the leader's log.
+    fn uncommitted(&self, write: WriteId) -> Option<(Offset, Entry)> {
+        let (log, from) = (self.log(self.leader?), self.high_watermark().entries());
+        let index = from + log.get(from..)?.iter().position(|it| it.write() == Some(write))?;
+        Some((Offset(index as u32 + 1), log[index]))
     }
 
     /// Whether a client waits for the answer to this write.
@@ -89,7 +99,7 @@ impl Mirror {
         write.is_none_or(|write| match (write.ack, write.appended) {
             (_, None) => false,
             (AckLevel::Leader, Some(_)) => true,
-            (_, Some((offset, _))) => self.committed >= offset,
+            (_, Some((offset, _))) => self.high_watermark() >= offset,
         })
     }
 
@@ -111,7 +121,7 @@ impl Mirror {
 }
 
 /// The ack level with this name. The values of Kafka's `acks` are names too.
-fn ack_level(name: &str) -> Option<AckLevel> {
+pub(crate) fn ack_level(name: &str) -> Option<AckLevel> {
     match name {
         "LEADER" | "1" => Some(AckLevel::Leader),
         "ALL_ISR" | "all" | "-1" => Some(AckLevel::AllIsr),

@@ -1,94 +1,99 @@
-//! What is committed, and with which copies. As for nodes, it is all that any node has taken for committed.
+//! Tells the tracker of commits what the lines show.
 
-use super::{Events, Mirror};
+use super::Mirror;
 use crate::line::Line;
-use highwater_invariants::vocabulary::commit::{Demand, WeakCommits};
-use highwater_invariants::{Event, NodeId, NodeSet, Offset, View};
+use crate::names::TraceNames;
+use crate::terms::FOLLOWER_HW;
+use highwater_invariants::distributed::{Commits, Tracking};
+use highwater_invariants::vocabulary::commit::Demand;
+use highwater_invariants::{Entry, Event, NodeId, NodeSet, Offset, View};
 use std::ops::RangeBounds;
 
-#[derive(Clone, Debug)]
-pub(super) struct Commits {
-    /// The node that knew the greatest HW first.
-    pub node: Option<NodeId>,
-    pub weak: WeakCommits,
-    /// The last offset whose commit is judged. In a step, an entry may follow the HW that commits it.
-    judged: Offset,
-    /// The ISR at the beginning of this step.
-    earlier_isr: NodeSet,
-}
-
-impl Commits {
-    pub fn new(earlier_isr: NodeSet) -> Self {
-        Self { node: None, weak: WeakCommits::default(), judged: Offset::ZERO, earlier_isr }
+impl Tracking for Mirror {
+    fn tracker(&mut self) -> &mut Commits {
+        &mut self.commits
     }
 }
 
 impl Mirror {
     /// Handles a node's new HW.
-    pub(super) fn take_high_watermark(&mut self, node: NodeId, end: Offset) -> Events {
-        let (mut events, is_up) = (Events::new(), self.alive.contains(node));
-        let is_forgotten =
-            self.forgetting.contains(node) && end < self.applied_high_watermark(node);
-        self.change(node, |replica| replica.high_watermark = end);
-        if is_forgotten {
-            events.push(Event::Crashed { node, lost_unfsynced: true });
-        } else {
-            events.extend(self.repeat_crash(node));
+    pub(super) fn take_high_watermark(
+        &mut self,
+        node: NodeId,
+        end: Offset,
+        called: &TraceNames,
+    ) -> Option<Event> {
+        let (is_up, leads) = (self.alive.contains(node), self.leader == Some(node));
+        let (replica, excuses) = (&mut self.replicas[node.index()], &mut self.commits.excuses);
+        // Without `fetch` lines, a trace does not show when a follower meets its new leader.
+        let may_be_behind = replica.epoch < self.epoch && !replica.has_fetched;
+        if (replica.epoch > replica.epoch_of_hw || may_be_behind)
+            && called.terms.waives(FOLLOWER_HW)
+        {
+            excuses.enter_epoch(node);
         }
-        if is_up {
-            self.forgetting.remove(node);
-        }
+        let before = std::mem::replace(&mut replica.high_watermark, end);
+        excuses.allow(node, [before, end], is_up, || !leads && !replica.has_cut_committed);
+        (replica.epoch_of_hw, replica.revision) = (replica.epoch, replica.revision + 1);
+        replica.has_cut_committed &= before == end;
         // A follower may learn of a commit before it has the entry.
-        let leads = self.leader == Some(node);
         let end = if leads { end } else { end.min(self.log_end_offset(node)) };
-        if !self.tells_commits && is_up && end > self.committed {
-            let is_deposed = !leads && self.replicas[node.index()].led_with.is_some();
-            events.extend(self.commit(Some(node), end).filter(|_| !is_deposed));
+        let from = self.high_watermark();
+        if self.tells_commits || !is_up || !self.commits.claim(node, end) {
+            return None;
         }
-        events
+        self.judge();
+        let is_deposed = !leads && self.replicas[node.index()].led_with.is_some();
+        (!is_deposed).then_some(Event::HighWatermarkAdvanced { from })
     }
 
-    pub(super) fn commit(&mut self, node: Option<NodeId>, end: Offset) -> Option<Event> {
-        let from = std::mem::replace(&mut self.committed, end);
-        self.commits.node = node;
-        self.judge_commits();
+    pub(super) fn take_commit(&mut self, end: Offset) -> Option<Event> {
+        let from = self.high_watermark();
+        self.commits.declare(end);
+        self.judge();
         (end > from).then_some(Event::HighWatermarkAdvanced { from })
     }
 
-    fn judge_commits(&mut self) {
-        let from = self.commits.judged;
-        let Some(node) = self.witness().filter(|_| !self.is_simulated && from < self.committed)
-        else {
-            return;
-        };
-        let former = self.replicas[node.index()].led_with.filter(|_| self.leader != Some(node));
-        let demands =
-            [former.unwrap_or(self.commits.earlier_isr), self.isr].map(|isr| self.demand(isr));
-        let weak: Vec<_> = WeakCommits::among(self, node, from, demands).collect();
-        self.commits.weak.0.extend(weak);
-        let entries = self.replicas[node.index()].log.iter().take(self.committed.entries());
-        for (offset, &entry) in (from.0 + 1..).map(Offset).zip(entries.skip(from.entries())) {
-            self.commits.judged = offset;
-            let Some(write) = entry.write() else { continue };
-            self.committed_writes.insert(write, (offset, entry));
-            if self.refused.contains(&write) {
-                self.refused_commit = Some((offset, entry));
-            }
+    /// In a trace without a HW: takes an entry for committed, since it is acknowledged.
+    pub(super) fn commit_answered(&mut self, offset: Offset, entry: Entry) {
+        let mut nodes = self.leader.into_iter().chain(self.nodes().iter());
+        if let Some(node) = nodes.find(|&node| self.entry(node, offset) == Some(entry))
+            && self.commits.claim(node, offset)
+        {
+            // The answer may come after the ISR has shrunk.
+            self.judge_commits([self.large_isr, self.isr].map(|isr| self.demand(isr)));
         }
     }
 
+    /// In a trace without a HW: takes the entries that a node has read for committed, if they have their copies.
+    pub(super) fn commit_read(&mut self, node: NodeId, end: Offset) {
+        if let Some(entry) = self.entry(node, end)
+            && self.is_replicated(end, entry, self.demand(self.large_isr))
+        {
+            self.commit_answered(end, entry);
+        }
+    }
+
+    fn judge(&mut self) {
+        let Some(node) = self.witness().filter(|_| !self.is_simulated) else { return };
+        let former = self.replicas[node.index()].led_with.filter(|_| self.leader != Some(node));
+        let isrs = [former.unwrap_or(self.earlier_isr), self.isr];
+        self.judge_commits(isrs.map(|isr| self.demand(isr)));
+    }
+
     /// Judges the commits at these offsets again, after a change of their copies or of the ISR.
-    pub(super) fn review_commits(&mut self, offsets: impl RangeBounds<Offset>) {
-        self.judge_commits();
-        let mut weak = std::mem::take(&mut self.commits.weak);
-        weak.review(self, offsets, self.demand(self.isr));
-        self.commits.weak = weak;
+    pub(super) fn review(&mut self, offsets: impl RangeBounds<Offset>) {
+        self.judge();
+        self.review_commits(offsets, self.demand(self.isr));
     }
 
     /// Remembers the ISR after a line, for commits later in its step and by a leader that is deposed later.
     pub(super) fn note_demand(&mut self, line: &Line) {
         if !self.tells_steps || matches!(line, Line::Step { .. } | Line::Tick {}) {
-            self.commits.earlier_isr = self.isr;
+            self.earlier_isr = self.isr;
+        }
+        if self.isr.len() >= self.min_insync_replicas {
+            self.large_isr = self.isr;
         }
         if let Some(leader) = self.leader.filter(|&it| self.isr.is_empty() || self.isr.contains(it))
         {
@@ -98,13 +103,7 @@ impl Mirror {
 
     fn demand(&self, isr: NodeSet) -> Demand {
         let is_majority = isr.is_empty() && self.min_insync_replicas == 0;
-        Demand {
-            isr,
-            minimum: if is_majority {
-                self.replicas.len() / 2 + 1
-            } else {
-                self.min_insync_replicas
-            },
-        }
+        let majority = self.replicas.len() / 2 + 1;
+        Demand { isr, minimum: if is_majority { majority } else { self.min_insync_replicas } }
     }
 }

@@ -1,13 +1,16 @@
 //! The command `validate trace`.
 
 use crate::commands::validate::trace::TraceReport;
-use crate::lab::{Exit, Failed, Lab, Pages, print, print_json, width};
+use crate::lab::options::InvariantOptions;
+use crate::lab::{Exit, Failed, Lab, Pages, parse, print, print_json, width};
 use bytesize::ByteSize;
 use clap::Args;
 use highwater_base::files::replace;
-use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError};
+use highwater_engine::model::Checked;
+use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError, TraceModel};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// The traces to check, and the output options.
 #[derive(Args, Debug)]
@@ -17,7 +20,15 @@ pub(in crate::commands::validate) struct TraceCommand {
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
-    /// Also check whether this model allows the trace; the trace's first line can set the model's parameters
+    #[command(flatten)]
+    invariants: InvariantOptions,
+
+    /// Give up these invariants, or these parts of one: follower-hw, fresh-reads, catch-up
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = parse::name)]
+    except: Vec<String>,
+
+    /// Also check whether this model allows the trace, and keeps its own invariants, whatever --invariant and --except
+    /// say; the trace's first line can set the model's parameters
     #[arg(long, value_name = "MODEL")]
     against: Option<String>,
 
@@ -48,9 +59,8 @@ pub(in crate::commands::validate) struct TraceCommand {
 
 impl TraceCommand {
     pub(in crate::commands::validate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
-        let failed = |error: TraceError| Failed::from(error.to_string());
-        let traces = self.files.iter().map(|file| Trace::read(file)).collect::<Result<Vec<_>, _>>();
-        let traces = traces.map_err(failed)?;
+        let traces =
+            self.files.iter().map(|file| Trace::read(file)).collect::<Result<Vec<_>, _>>()?;
         let fit = self.fit(lab, &traces)?;
         let place = |line| traces[0].place(line).1;
         let compared = match &self.against {
@@ -61,7 +71,7 @@ impl TraceCommand {
             let why = self.limit_of(&fit);
             (to_text(&fit, place, compared, why), to_json(&fit, place, compared, why), fit.ending)
         });
-        let report = TraceReport::new(traces).map_err(failed)?;
+        let report = TraceReport::with(traces, |model| self.select(model))?;
         if let Some(out) = &self.html {
             Pages::write_one(out, &report.picture().html())?;
         }
@@ -86,6 +96,20 @@ impl TraceCommand {
         })
     }
 
+    /// Applies `--invariant` and `--except`.
+    fn select(&self, model: &mut TraceModel) -> Result<(), Failed> {
+        let named = self.invariants.names();
+        if !named.is_empty() {
+            self.invariants.selection(model, model.usual())?;
+            Arc::make_mut(&mut model.header).invariants = named.to_vec();
+        }
+        if let Some(both) = self.except.iter().find(|it| named.contains(it)) {
+            return Err(Failed::from(format!("--invariant and --except both name {both}")));
+        }
+        let mut waivers = self.except.iter();
+        waivers.try_for_each(|it| model.except(it).map_err(|why| format!("--except: {why}").into()))
+    }
+
     /// Names the limit that ended a search without a result.
     const fn limit_of(&self, fit: &Fit) -> &'static str {
         if fit.states >= self.max_states {
@@ -105,7 +129,7 @@ impl TraceCommand {
         if let Some(out) = self.scenario_out.as_deref().filter(|out| out.exists()) {
             return Err(failed(out, "already exists; choose another name".into()));
         }
-        require_beginning(trace).map_err(|error| Failed::from(error.to_string()))?;
+        require_beginning(trace)?;
         let fit = lab.fit_within(model, trace, self.max_states, self.max_memory)?;
         if let (Some(out), Ending::Fits(found)) = (&self.scenario_out, &fit.ending) {
             replace(out, found.scenario.as_bytes())

@@ -6,15 +6,18 @@ use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Run, Scenario};
 use highwater_engine::scenario::ScenarioFile;
 use highwater_render::Picture;
-use highwater_trace::{Across, Line, Trace, TraceError, TraceModel, across_with_doubt};
+use highwater_trace::{Across, Contradiction, Line, Trace, TraceError, TraceModel};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
 const SEVERAL: &str = "\
-The order of events across nodes is uncertain, so only order-independent invariants are checked.
-To check all invariants, let all nodes write to one file.
+Each node is judged by its own file, and between files only what holds in any order is compared.
+To check the rest, such as which replicas had a record at its commit, let all nodes write to one file.
 ";
+
+const NO_HW: &str =
+    "The trace has no `hw` line, so a record counts as committed when it is acknowledged.\n";
 
 /// A line of a trace, with a remark.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,45 +60,71 @@ impl TraceReport {
     /// # Panics
     /// If there is no trace.
     pub fn new(traces: Vec<Trace>) -> Result<Self, TraceError> {
-        let traces = match <[Trace; 1]>::try_from(traces) {
-            Ok([trace]) => return Self::of(trace),
-            Err(several) => several,
+        Self::with(traces, |_| Ok(()))
+    }
+
+    /// Like [`TraceReport::new`]. `adjust` may change the trace's model first, as by [`TraceModel::except`].
+    ///
+    /// # Errors
+    /// As for [`TraceReport::new`], and those of `adjust`.
+    ///
+    /// # Panics
+    /// If there is no trace.
+    pub fn with<E: From<TraceError>>(
+        traces: Vec<Trace>,
+        adjust: impl FnOnce(&mut TraceModel) -> Result<(), E>,
+    ) -> Result<Self, E> {
+        let (trace, several) = match <[Trace; 1]>::try_from(traces) {
+            Ok([trace]) => (trace, None),
+            Err(several) => (Trace::merged(several.clone())?, Some(several)),
         };
-        let (Across { contradictions, mut tested }, doubt) = across_with_doubt(&traces)?;
-        for main in &PropertyId::GENERAL[..5] {
-            tested.entry(main.name()).or_default();
+        let places: Vec<_> = trace.lines.iter().map(|(place, _)| *place).collect();
+        let files = trace.files.clone();
+        let mut scenario = trace.into_scenario()?;
+        adjust(&mut scenario.model)?;
+        Ok(match several {
+            None => Self::of_one(scenario, &files, &places),
+            Some(traces) => Self::of_several(scenario, &files, &traces)?,
+        })
+    }
+
+    fn of_several(
+        scenario: Scenario<TraceModel>,
+        files: &[PathBuf],
+        traces: &[Trace],
+    ) -> Result<Self, TraceError> {
+        let model = &scenario.model;
+        let (Across { contradictions, mut tested }, doubts) = model.across(traces)?;
+        // The others need an order, and are worth a mention only if they were asked for.
+        let is_expected =
+            |it: &PropertyId| is_main(it.name()) || !model.header.invariants.is_empty();
+        for expected in model.usual().among(&model.properties()).filter(is_expected) {
+            tested.entry(expected.name()).or_default();
         }
-        let files: Vec<_> = traces.iter().map(|trace| trace.files[0].clone()).collect();
-        let violations = contradictions.into_iter().map(|found| {
-            let (other, line) = found.other;
-            let words = format!("{} ({}:{line})", found.words, files[other].display());
-            let (file, line) = found.place;
-            let property = Some(found.property.name());
-            Remark { file: files[file].clone(), line, property, words }
-        });
-        let violations = violations.collect();
-        let merged = Trace::merged(traces)?;
+        let remark = |Contradiction { property, place, other, words }, is_violation: bool| {
+            let other =
+                (other != place).then(|| format!(" ({}:{})", files[other.0].display(), other.1));
+            let (file, words) = (files[place.0].clone(), words + &other.unwrap_or_default());
+            Remark { file, line: place.1, property: is_violation.then(|| property.name()), words }
+        };
         Ok(Self {
-            lines: merged.lines.len(),
-            violations,
+            lines: scenario.operations.len(),
+            violations: contradictions.into_iter().map(|it| remark(it, true)).collect(),
             misfits: Vec::new(),
-            doubts: Vec::from_iter(doubt.map(|((file, line), words)| Remark {
-                file: files[file].clone(),
-                line,
-                property: None,
-                words,
-            })),
+            doubts: doubts.into_iter().map(|it| remark(it, false)).collect(),
             tested: tested.into_iter().collect(),
             is_of_several: true,
-            scenario: merged.into_scenario()?,
+            scenario,
             selection: Selection::NONE,
         })
     }
 
-    fn of(trace: Trace) -> Result<Self, TraceError> {
-        let places: Vec<_> = trace.lines.iter().map(|(place, _)| *place).collect();
-        let files = trace.files.clone();
-        let scenario = trace.into_scenario()?;
+    /// `places` has the file and the number of each line.
+    fn of_one(
+        scenario: Scenario<TraceModel>,
+        files: &[PathBuf],
+        places: &[(usize, usize)],
+    ) -> Self {
         let model = &scenario.model;
         let selection = model.usual();
         let mut run = Run::of(&scenario, selection);
@@ -107,7 +136,7 @@ impl TraceReport {
         // Why a violation from here on proves nothing.
         let mut caveat = None;
         for (index, (line, &(file, number))) in
-            scenario.operations.iter().zip(&places).chain(closing).enumerate()
+            scenario.operations.iter().zip(places).chain(closing).enumerate()
         {
             let remark = |property, words| {
                 let file = files[file].clone();
@@ -126,9 +155,12 @@ impl TraceReport {
             }
             let is_wanted =
                 doubts.is_empty() && selection.contains(PropertyId::StaleEpochRejection);
-            doubts.extend(
-                run.state().doubt().filter(|_| is_wanted).map(|why| remark(None, why.into())),
-            );
+            doubts.extend(run.state().doubt().filter(|_| is_wanted).map(|why| {
+                remark(
+                    None,
+                    format!("stale-epoch-rejection: the node obeys an earlier leader. {why}"),
+                )
+            }));
             for failure in &run.failures()[known..] {
                 let (name, words) =
                     (failure.property().name(), model.explain(&failure.violation.evidence));
@@ -147,7 +179,7 @@ impl TraceReport {
         // A picture must not show a violation that proves nothing.
         let selection =
             if violations.is_empty() && !doubts.is_empty() { Selection::NONE } else { selection };
-        Ok(Self {
+        Self {
             lines,
             violations,
             misfits,
@@ -156,7 +188,7 @@ impl TraceReport {
             is_of_several: false,
             scenario,
             selection,
-        })
+        }
     }
 
     /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit or cannot be judged.
@@ -175,10 +207,12 @@ impl TraceReport {
 
     /// Whether one of the five main invariants was tested. If the trace selects none of them, any other counts.
     fn tests_main_invariant(&self) -> bool {
-        let is_main = |name: &str| PropertyId::GENERAL[..5].iter().any(|main| main.name() == name);
-        let selected = &self.scenario.model.header.invariants;
-        let are_left_out = !selected.is_empty() && !selected.iter().any(|name| is_main(name));
+        let are_left_out = !self.tested.iter().any(|(name, _)| is_main(name));
         self.tested.iter().any(|&(name, times)| times > 0 && (are_left_out || is_main(name)))
+    }
+
+    fn waivers(&self) -> Vec<&'static str> {
+        self.scenario.model.not_applicable().into_iter().map(|(name, _)| name).collect()
     }
 
     /// The run as lanes.
@@ -202,6 +236,10 @@ impl TraceReport {
         if !untested.is_empty() {
             text.push_str(&format!("NOT TESTED: {}\n", untested.join(", ")));
         }
+        let waivers = self.waivers();
+        if !waivers.is_empty() {
+            text.push_str(&format!("NOT APPLICABLE: {} (--except)\n", waivers.join(", ")));
+        }
         let times: u64 = self.tested.iter().map(|(_, times)| times).sum();
         let tested = self.tested.len() - untested.len();
         let (verdict, lines) = (self.verdict(), counted(self.lines as u64, "line"));
@@ -209,6 +247,9 @@ impl TraceReport {
         let times = counted(times, "time");
         if self.tests_nothing() {
             text.push_str("The trace tests none of the five main invariants. Log `hw`, `ack`, `read` or `fetch` events too.\n");
+        }
+        if self.scenario.model.lacks_hw() && !self.tests_nothing() {
+            text.push_str(NO_HW);
         }
         if self.is_of_several {
             text.push_str(SEVERAL);
@@ -238,6 +279,12 @@ impl TraceReport {
             "misfits": remarks(&self.misfits),
             "undecided": remarks(&self.doubts),
             "tested": tested.collect::<serde_json::Map<_, _>>(),
+            "excepted": self.waivers(),
         })
     }
+}
+
+/// Whether it is one of the five main invariants.
+fn is_main(name: &str) -> bool {
+    PropertyId::GENERAL[..5].iter().any(|main| main.name() == name)
 }

@@ -1,0 +1,22 @@
+"""What a controller shows of its partition."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+
+@dataclass
+class Assignment:
+    """What a controller has decided. A message of an earlier epoch must change none of it."""
+
+    epoch: int
+    """The latest epoch that the controller has begun, as `epoch_of` counts them."""
+    leader: int | None
+    isr: Iterable[int]
+
+
+class Assigning:
+    """A second base class for a controller, so that `stale-epoch-rejection` is checked there."""
+
+    def assignment(self) -> Assignment:
+        """The epoch, the leader and the ISR. It must not change the node."""
+        raise NotImplementedError(f"{type(self).__name__} must define `assignment`")

@@ -1,0 +1,106 @@
+//! With a trace for each node, one file can prove a violation; what needs an order between files cannot.
+
+use super::trace_verdicts::{lines, require_with, trace};
+use serde_json::json;
+
+/// The first write in the leader's file, and two records in those of its followers.
+const LEADER: &str = "write v1; append 1 0 1 v1; hw 1 1; ack v1; write v2;";
+const SECOND: &str = "append 2 0 1 v1; hw 2 1; append 2 1 1 v2;";
+const THIRD: &str = "append 3 0 1 v1; hw 3 1; append 3 1 1 v2;";
+
+/// `more` continues the files of the three nodes, and may begin further ones.
+#[track_caller]
+fn require(options: &str, more: &[&str], code: i32, words: &str) {
+    let starts = [LEADER, SECOND, THIRD];
+    let file = |index: usize| {
+        let text = [starts.get(index), more.get(index)].map(|it| it.copied().unwrap_or_default());
+        trace(json!({}), &lines(&text.concat()))
+    };
+    require_with(options, &(0..more.len().max(3)).map(file).collect::<Vec<_>>(), code, words);
+}
+
+#[test]
+fn a_leaders_file_shows_its_admissions() {
+    for (leader, code, words) in [
+        ("append 1 1 1 v2; hw 1 2; isr 1; ack v2", 0, "clean"),
+        ("append 1 1 1 v2; isr 1; hw 1 2; isr 1 2; ack v2", 0, "clean"),
+        ("append 1 1 1 v2; isr 1; hw 1 2; ack v2; isr 1 2", 1, "committed it with the ISR {1}"),
+        ("isr 1; append 1 1 1 v2", 1, "appended 2 of epoch 1 at offset 1 with the ISR {1}"),
+        ("append 1 1 1 v2; ack v2; hw 1 2", 1, "was accepted, but HW is 1"),
+    ] {
+        require("", &[leader], code, words);
+    }
+}
+
+#[test]
+fn a_later_leader_does_not_hide_a_weak_commit() {
+    let weak = "append 1 1 1 v2; isr 1; hw 1 2; ack v2;";
+    let successor = "elect 2 2; isr 2 3; hw 2 2";
+    require("", &[&format!("{weak} fetch 1 2 2"), successor], 1, "min-insync-admission");
+    // Without `fetch` lines, node 1 may have had this HW from its successor.
+    require("", &[weak, successor], 3, "UNDECIDED min-insync-admission");
+}
+
+#[test]
+fn an_isr_in_another_file_proves_nothing() {
+    let (leader, controller) = ("append 1 1 1 v2; isr 1; hw 1 2; ack v2", "isr 1; isr 1 2");
+    require("", &[leader, "", "", controller], 3, "if the leader logs each change");
+    let untested = "NOT TESTED: linearizable-read-below-hw, min-insync-admission";
+    require("", &["append 1 1 1 v2; hw 1 2; ack v2", "", "", controller], 0, untested);
+}
+
+#[test]
+fn a_nodes_file_shows_its_reads() {
+    for (files, code, words) in [
+        (["append 1 1 1 v2; hw 1 2; read 1 2 v2", "read 2 1 v1"], 0, "clean"),
+        (["append 1 1 1 v2; read 1 2 v2; hw 1 2", ""], 1, "above HW 1"),
+        (["append 1 1 1 v2; read 1 1 v2; hw 1 2", ""], 1, "above HW 1"),
+        (["append 1 1 1 v2; hw 1 2; read 1 2 v1", ""], 1, "as the last value up to 2"),
+        (["append 1 1 1 v2", "read 2 2 v2"], 1, "no file shows to be committed"),
+        (["append 1 1 1 v2; hw 1 2", "read 2 2 v2"], 3, "unless another node had committed it"),
+    ] {
+        require("", &files, code, words);
+    }
+}
+
+#[test]
+fn a_nodes_file_shows_whom_it_obeys() {
+    let (leader, successor) = ("append 1 1 1 v2; append 1 2 1 v3", "elect 2 2");
+    let obeys = "fetch 3 1 1; append 3 2 1 v3; handled 3 1 1";
+    for (third, code, words) in [
+        (format!("{obeys}; fetch 3 2 2; handled 3 2 2"), 0, "clean"),
+        (format!("fetch 3 2 2; handled 3 2 2; {obeys}"), 1, "stale-epoch-rejection"),
+        (format!("elect 2 2; {obeys}"), 3, "whether it knew of the new leader"),
+    ] {
+        require("", &[leader, successor, &third], code, words);
+    }
+}
+
+#[test]
+fn a_leader_cuts_no_committed_record() {
+    let (leader, cut) = ("append 1 1 1 v2; hw 1 2; ack v2", "elect 2 2; truncate 2 1");
+    require("", &[leader, cut], 1, "the leader of epoch 2, cuts 2 of epoch 1");
+    require("", &[leader, cut, "elect 3 3"], 3, "unless the node had heard of a later leader");
+    require("", &[leader, "elect 2 2; crash 2; truncate 2 1"], 0, "clean");
+    require("", &["append 1 1 1 v2", cut], 0, "clean");
+}
+
+#[test]
+fn the_options_apply_to_several_files() {
+    let files = ["append 1 1 1 v2", "elect 2 2", "fetch 3 2 2; hw 3 0; handled 3 2 2"];
+    require("", &files, 1, "--except follower-hw");
+    require("--except follower-hw", &files, 0, "NOT APPLICABLE: follower-hw");
+    require("--except hw-monotonicity", &files, 0, "clean");
+    require("--invariant hw-within-isr", &files, 3, "NOT TESTED: hw-within-isr\n");
+    let paxos = ["append 1 1 1 v2", "elect 2 2; truncate 2 0; append 2 0 2 v1; hw 2 1"];
+    require("", &paxos, 1, "--except epoch-order");
+    require("--except epoch-order", &paxos, 0, "clean");
+}
+
+#[test]
+fn a_record_that_only_its_leader_had_is_forgotten() {
+    let again =
+        "append 1 1 1 v2; append 1 2 1 v3; crash 1; truncate 1 2; restart 1; append 1 2 1 v4";
+    require("", &[again], 0, "clean");
+    require("", &[again, "append 2 2 1 v3"], 1, "epoch-order");
+}
