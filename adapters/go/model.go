@@ -21,7 +21,9 @@ type Model struct {
 	Seeds   uint32   `json:"seeds,omitempty"`
 	Rules   []Rule   `json:"rules,omitempty"`
 	Options []Option `json:"options,omitempty"`
-	Claims  []Claim  `json:"claims,omitempty"`
+	// Claims are the properties to check. An empty slice asks for panics alone.
+	// With nil, a search is undecided.
+	Claims []Claim `json:"claims,omitzero"`
 	// Except maps each invariant that does not apply to the reason.
 	Except map[string]string `json:"except,omitempty"`
 	// Faults is the default of --faults, as in "drop,crash".

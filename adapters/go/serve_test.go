@@ -122,3 +122,11 @@ func TestModelAnswersWithoutInstance(t *testing.T) {
 	expect(t, model, `{"disks":[]}`, `{"op":"corrupt","disk":2}`)
 	expect(t, model, `{"error":"bad"}`, `{"op":"option","name":"t","value":"bad"}`)
 }
+
+func TestOnlyEmptyClaimsAskForPanicsAlone(t *testing.T) {
+	model := (&probe{}).model()
+	model.Claims = []hw.Claim{}
+	expect(t, model, `"controller":{},"claims":[],"clock_drift"`, `{"op":"hello"}`)
+	model.Claims = nil
+	expect(t, model, `"controller":{},"clock_drift"`, `{"op":"hello"}`)
+}

@@ -1,6 +1,6 @@
 """A lock that opens after eight actions in the right order. It declares all that it can.
 
-Usage: declared.py [blind|rereads]
+Usage: declared.py [blind|rereads|untested|forgetful|asserting]
 """
 
 import json
@@ -19,11 +19,16 @@ HELLO = {
     "invariants": [{"name": "closed", "help": "the lock stays closed"}],
     "situations": ["depth 1", "depth 9"],
     "refused_faults": {"io_error": "a lock has no disk"},
+    "untested_faults": ["lose_disk"] if "untested" in sys.argv else [],
     "rules": [
         {"name": "jam", "help": "The third pin sticks", "off": True, "was_on": True},
         {"name": "oil", "help": "Does nothing", "off": True},
     ],
 }
+if {"forgetful", "asserting"} & {*sys.argv}:
+    HELLO |= {"invariants": [], "replica": {}, "faults": "crash"}
+if "asserting" in sys.argv:
+    HELLO["claims"] = []
 nodes: dict[int, dict[str, Any]] = {}
 
 

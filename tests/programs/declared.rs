@@ -40,6 +40,22 @@ fn a_clean_result_names_the_rules_and_what_never_happened() {
 }
 
 #[test]
+fn an_untested_fault_is_accepted_and_named() {
+    let search = "search --sequences 100 --with known-bugs --faults crash,lose_disk";
+    for (mode, is_named) in [("", false), ("untested", true)] {
+        assert_eq!(run(&Folder::new(), search, mode, 0).contains("the fault lose_disk"), is_named);
+    }
+    run(&Folder::new(), &format!("{search} --require-coverage"), "untested", 3);
+}
+
+#[test]
+fn only_explicit_empty_claims_ask_for_assertions() {
+    let text = run(&Folder::new(), "search --sequences 20", "asserting", 0);
+    assert!(text.starts_with("clean (only the program's own assertions"), "{text}");
+    run(&Folder::new(), "search --sequences 20", "forgetful", 3);
+}
+
+#[test]
 fn a_report_blames_the_right_step_or_none() {
     for (mode, when) in [("rereads", "before operation 3"), ("", "from the start")] {
         let text = run(&opened(&["jam"]), "replay run.json", mode, 1);

@@ -11,7 +11,7 @@ final class Hello {
             """
             {"protocol": "highwater-node/1", "name": "apache-kafka", "nodes": 3, "steps": [40, 200], "seeds": 10,
              "faults": "drop,reorder,cut,pause,crash,power_loss", "files": ["checkpoints", "segments"],
-             "refused_faults": {"io_error": "io_error would never reach Kafka's code; leave that fault out"},
+             "untested_faults": ["io_error"],
              "rereads_config": true, "counts_from_zero": true,
              "claims": ["log", "electable", "assignment", "refusing-below-min-insync"],
              "except": {"follower-hw": "a follower takes the HW of a new leader, which may be lower",

@@ -9,6 +9,7 @@ use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Outcome, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
+use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
@@ -88,6 +89,11 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn not_applicable(&self) -> Vec<(&'static str, &'static str)> {
         checks::not_applicable(&self.setup)
+    }
+
+    fn usual(&self) -> Selection {
+        let all = Selection::of(&self.properties());
+        if self.setup.declared.only_assertions { all.with(NO_PANIC) } else { all }
     }
 
     fn usual_sequences() -> Sequences<Self> {

@@ -36,6 +36,10 @@ pub struct Hosted {
     pub invariants: Vec<(&'static str, &'static str)>,
     /// The names of the faults that the nodes cannot simulate, each with the reason.
     pub refused_faults: Vec<(&'static str, &'static str)>,
+    /// The names of the faults that do not reach the nodes' code, and so never count as tested.
+    pub untested_faults: Vec<&'static str>,
+    /// Whether the nodes ask for their own assertions alone, which makes `no-panic` a default.
+    pub only_assertions: bool,
     /// Whether reports count offsets from 0.
     pub counts_from_zero: bool,
 }

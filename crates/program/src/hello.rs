@@ -32,8 +32,8 @@ pub(crate) struct Hello {
     pub rules: Vec<Rule>,
     #[serde(default)]
     pub options: Vec<Setting>,
-    #[serde(default)]
-    pub claims: Vec<Claim>,
+    /// An empty list asks for the program's own assertions; a missing one may be forgotten.
+    pub claims: Option<Vec<Claim>>,
     #[serde(default)]
     pub except: BTreeMap<String, Text>,
     pub faults: Option<String>,
@@ -57,7 +57,18 @@ pub(crate) struct Hello {
     #[serde(default)]
     pub refused_faults: BTreeMap<String, Text>,
     #[serde(default)]
+    pub untested_faults: Vec<Name>,
+    #[serde(default)]
     pub counts_from_zero: bool,
+    /// Whether the program answers the request `notes`.
+    #[serde(default)]
+    pub notes: bool,
+}
+
+impl Hello {
+    pub fn claims(&self) -> &[Claim] {
+        self.claims.as_deref().unwrap_or_default()
+    }
 }
 
 #[derive(Deserialize)]

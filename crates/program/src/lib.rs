@@ -45,6 +45,9 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
     let exit = lab()
         .register(Registration { strict, ..Registration::new(model) }.with_liveness())
         .main_with(arguments);
+    for note in program.notes()? {
+        eprintln!("NOTE: {}", highwater_base::text::printable(&note));
+    }
     if let Some(why) = program.stop().filter(|_| exit == Exit::Clean.into()) {
         failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));
     }

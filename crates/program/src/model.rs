@@ -13,13 +13,17 @@ use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{Action, Hosted, Limit, Nodes, Value};
 
+/// The faults for which a result says whether they were tested.
+const OPTIONAL_FAULTS: [&str; 5] =
+    ["lose_disk", "controller", "torn_write", "corruption", "io_error"];
+
 pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     check(hello)?;
     let mut model = Nodes::new(hello.nodes, Config::usual());
     if hello.controller.is_some() {
         model = model.with_controller::<Remote>();
     }
-    model = hello.claims.iter().copied().fold(model, claiming);
+    model = hello.claims().iter().copied().fold(model, claiming);
     model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
     model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
     if let Some(files) = hello.files {
@@ -52,7 +56,14 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.invariants = hello.invariants.iter().map(|it| (it.name.0, it.help.0)).collect();
     let refused = hello.refused_faults.iter();
     hosted.refused_faults = refused.map(|(name, why)| (lasting(name.clone()), why.0)).collect();
-    hosted.describe(&mut model);
+    hosted.untested_faults = hello.untested_faults.iter().map(|it| it.0).collect();
+    hosted.clone().describe(&mut model);
+    if hello.claims.is_some() && model.properties().is_empty() {
+        // Nodes that show a log have forgotten its claim. A failing start is left for the command to report.
+        let _ = caught(|| model.start(0));
+        hosted.only_assertions = !Remote::has_unchecked_logs();
+        hosted.describe(&mut model);
+    }
     let mut names = std::collections::BTreeSet::new();
     if let Some(twice) = model.properties().iter().find(|it| !names.insert(it.name())) {
         return Err(format!("invariants: the name {} is taken", twice.name()));
@@ -66,7 +77,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
 }
 
 fn check(hello: &Hello) -> Result<(), String> {
-    let claims = |claim| hello.claims.contains(&claim);
+    let claims = |claim| hello.claims().contains(&claim);
     let actions = hello.controller.iter().chain([&hello.replica]).flat_map(|role| &role.actions);
     let is_option = |name| hello.options.iter().any(|it| it.name == name);
     let demands = [
@@ -74,6 +85,10 @@ fn check(hello: &Hello) -> Result<(), String> {
         (
             hello.situations.len() <= 32 && hello.situations.iter().all(|it| !it.0.contains('.')),
             "situations: give at most 32, without a dot in their names",
+        ),
+        (
+            hello.untested_faults.iter().all(|it| OPTIONAL_FAULTS.contains(&it.0)),
+            "untested_faults: give lose_disk, controller, torn_write, corruption or io_error",
         ),
         ((1..=8).contains(&hello.nodes), "nodes: give 1 to 8"),
         (

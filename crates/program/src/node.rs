@@ -136,6 +136,11 @@ impl fmt::Debug for Remote {
 }
 
 impl Remote {
+    /// Whether a view has had a log that no claim checks.
+    pub fn has_unchecked_logs() -> bool {
+        WARNED.is_completed()
+    }
+
     /// The coverage features of a node's last step.
     pub fn features(node: &dyn std::any::Any) -> &[u64] {
         node.downcast_ref::<Self>()
@@ -197,15 +202,16 @@ impl Remote {
     }
 }
 
+static WARNED: Once = Once::new();
+
 /// Warns once if views have logs that no claim checks.
 fn warn_of_unchecked_logs(reply: &Reply) {
     use Claim::{AppliedValues, Assignment, Electable, Log, RefusingBelowMinInsync};
-    static WARNED: Once = Once::new();
     let checks_logs = |it: &Claim| {
         matches!(it, Log | AppliedValues | Assignment | Electable | RefusingBelowMinInsync)
     };
     if reply.view.as_ref().is_some_and(|it| it.log.is_some())
-        && !program().hello.claims.iter().any(checks_logs)
+        && !program().hello.claims().iter().any(checks_logs)
     {
         WARNED.call_once(|| {
             eprintln!("NOT CHECKED: the logs in the nodes' views; add the claim \"log\"");
@@ -248,13 +254,13 @@ fn flaw(reply: &Reply, id: Id, is_start: bool) -> Option<String> {
         None if is_up && is_start => Some("view: a start needs one"),
         Some(view)
             if controller.is_some()
-                && view.electable.is_some() != hello.claims.contains(&Claim::Electable) =>
+                && view.electable.is_some() != hello.claims().contains(&Claim::Electable) =>
         {
             Some("view.electable: give it if, and only if, hello has the claim `electable`")
         }
         Some(view)
             if controller.is_some()
-                && view.assignment.is_some() != hello.claims.contains(&Claim::Assignment) =>
+                && view.assignment.is_some() != hello.claims().contains(&Claim::Assignment) =>
         {
             Some("view.assignment: give it if, and only if, hello has the claim `assignment`")
         }

@@ -11,7 +11,7 @@ use highwater_base::panics::Panic;
 use highwater_base::parallel::lock;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ffi::OsString;
 use std::fmt::{Display, Write};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -77,6 +77,8 @@ pub(crate) struct Question<'q> {
     pub flaw: &'q dyn Fn(&Reply) -> Option<String>,
 }
 
+type Notes = BTreeMap<String, BTreeSet<String>>;
+
 /// A process with its instances.
 struct Host {
     child: Child,
@@ -114,6 +116,21 @@ impl Program {
             limit,
             failures,
         }))
+    }
+
+    /// What the processes have noticed about the code, as a line for each heading.
+    pub fn notes(&self) -> Result<Vec<String>, String> {
+        let mut all = Notes::new();
+        for (_, host) in lock(&self.idle).iter_mut().filter(|_| self.hello.notes) {
+            host.child.send("{\"op\":\"notes\"}\n");
+            if host.child.receive().is_ok() {
+                for (heading, items) in host.child.parse::<Notes>("notes")? {
+                    all.entry(heading).or_default().extend(items);
+                }
+            }
+        }
+        let line = |(heading, items)| format!("{heading}: {}", Vec::from_iter(items).join("; "));
+        Ok(all.into_iter().filter(|(_, items)| !items.is_empty()).map(line).collect())
     }
 
     /// Ends all processes. Returns the limit that a step has exceeded, if one has.

@@ -3,6 +3,7 @@
 use highwater_base::account::UNCHECKED;
 use highwater_base::text::counted;
 use highwater_engine::model::{Checked, Facts, Kind};
+use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Answered, Tally};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
@@ -10,7 +11,8 @@ use serde_json::{Map, Value, json};
 /// Counts operations, reached branches, and how often each default or selected property was tested. All counts can be
 /// summed over shards.
 pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Value {
-    let selected: Vec<_> = model.usual().or(selection).among(&model.properties()).collect();
+    let mut selected: Vec<_> = model.usual().or(selection).among(&model.properties()).collect();
+    selected.extend(model.usual().contains(NO_PANIC).then_some(NO_PANIC));
     let (reasons, counted) = (not_applicable_json(model), model.run_facts().counted);
     counts_json(&model.facts(), tally, &selected, reasons, counted)
 }
@@ -51,7 +53,7 @@ fn counts_json(
     let properties = selected.iter().map(|property| {
         let index = property.index();
         let counts = json!({
-            "tested": tally.tested[index],
+            "tested": if *property == NO_PANIC { tally.sequences } else { tally.tested[index] },
             "violated_sequences": tally.violated[index],
             "undecided_sequences": tally.undecided[index],
         });

@@ -217,6 +217,8 @@ impl SearchResult {
             if self.findings.is_empty() { why.into() } else { String::new() }
         } else if self.checked_nothing() {
             " (nothing was checked)".into()
+        } else if self.findings.is_empty() && self.coverage["invariants"]["no-panic"].is_object() {
+            " (only the program's own assertions were checked, as its empty claims ask)".into()
         } else if undecided.is_empty() {
             String::new()
         } else if self.verdict == SearchVerdict::Undecided {

@@ -126,9 +126,11 @@ pub(crate) struct Situations {
 impl Situations {
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
         let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
-        for (bits, count) in
-            numbers(simulator).map(|bit| self.reached >> bit).chain(own).zip(counts)
-        {
+        let reached = simulator.declared.untested_faults.iter().fold(self.reached, |all, &name| {
+            let is_it = |it: &&str| it.strip_prefix("claimed_faults.") == Some(name);
+            SITUATIONS.iter().position(is_it).map_or(all, |bit| all & !(1 << bit))
+        });
+        for (bits, count) in numbers(simulator).map(|bit| reached >> bit).chain(own).zip(counts) {
             *count += u64::from(bits & 1);
         }
     }
