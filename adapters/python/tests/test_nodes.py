@@ -98,3 +98,7 @@ def test_advice_names_python_calls(highwater, examples, tmp_path):
     source = (examples / "fixed_leader.py").read_text()
     (tmp_path / "replica.py").write_text(source.replace("self.broadcast(", "self.send(2, "))
     assert 'excepted={"catch-up": reason}' in highwater(1, "search --sequences 20", "replica.py")
+
+
+def test_empty_claims_ask_for_assertions_alone(search):
+    assert search(0, "pass").startswith("clean (only the program's own assertions were checked")

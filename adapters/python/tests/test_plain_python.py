@@ -46,11 +46,6 @@ def test_dicts_keep_their_order_and_loggers_are_ordinary(search, command):
     [
         (ticks("pass", prefix="async "), "line 5: `tick` is async"),
         (ticks("yield"), "line 5: `tick` is async or a generator"),
-        (ticks("self.heard[0].add(1)", shared="heard = [set()]"), "line 3: a step changes `heard`"),
-        (ticks("Replica.count += 1", shared="count = 0"), "line 3: a step changes `count`"),
-        (ticks("global last; last = 1"), "line 7: a step changes `last`"),
-        (ticks("from time import monotonic; monotonic()"), "line 7: `monotonic` reads the real"),
-        (ticks("import datetime; datetime.datetime.now()"), "line 7: `now` reads the real clock"),
         (ticks("self.peers = []"), "line 7: `peers` belongs to highwater.Node"),
     ],
 )

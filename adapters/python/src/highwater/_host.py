@@ -11,11 +11,17 @@ from ._encoding import Decoder, Encoder, EncodingError, attributes, decode, enco
 from ._guard import Guard
 from ._lines import executed, fork
 from ._node import CONTROLLER, Log, Node, Step, Stopped, call
+from ._process import Process
+from ._rebuilt import Rebuilt
+from ._shared import Changes
 from ._text import Printer
+from ._twin import Instance, Json, Twins, conduct
 
-Json = dict[str, Any]
 Tear = Callable[[Any, Any], Iterable[Any]]
 Corrupt = Callable[[Any], Iterable[Any]]
+
+AFTER_START = 1_000_000
+"""The nanoseconds at which each step of a rebuilt node begins, so that equal states stay equal."""
 
 
 @dataclass
@@ -27,16 +33,24 @@ class Host:
     tear: Tear | None
     corrupt: Corrupt | None
     guard: Guard
-    instances: dict[int, tuple[Node, Json]] = field(default_factory=dict)
+    instances: dict[int, tuple[Instance, Json]] = field(default_factory=dict)
+    plain_starts: set[str] = field(default_factory=set)
+    """The starts that change no shared variable."""
+
+    def __post_init__(self) -> None:
+        self.twins = Twins(self.guard, self.create, self.act)
+        self.rebuilt = Rebuilt(self.twins)
 
     def answer(self, request: Json) -> Json | None:
         match request["op"]:
             case "start" | "receive" | "timeout" | "write" | "read" | "act":
-                return self.step(self.node_for(request), request)
+                return self.checked_step(self.instance_for(request), request)
             case "compare":
                 return self.compare(request["steps"])
             case "hello":
                 return self.hello
+            case "notes":
+                return self.guard.notes()
             case "forget":
                 self.instances.pop(request["instance"], None)
                 return None
@@ -55,32 +69,72 @@ class Host:
                 raise UsageError(f"unknown op {other!r}: use the library of this release")
         return {"disks": [encode(disk) for disk in disks]}
 
-    def node_for(self, request: Json) -> Node:
-        instance = request.get("instance")
-        if instance is not None and request["op"] != "start":
-            node, cluster = self.instances[instance]
+    def instance_for(self, request: Json) -> Instance:
+        number = request.get("instance")
+        if number is not None and request["op"] != "start":
+            instance, cluster = self.instances[number]
             cluster["config"] = request.get("config", cluster["config"])
             request.update(cluster)
-            return node
-        role = self.controller if self.controller and request["id"] == CONTROLLER else self.replica
-        node = role.__new__(role)
-        Decoder(node).fill(node, request.get("state", {}))
-        if instance is not None:
-            self.instances[instance] = (
-                node,
+            return instance
+        instance = self.create(request, Process())
+        if number is not None:
+            self.instances[number] = (
+                instance,
                 {key: request.get(key, 0) for key in ("id", "nodes", "seed", "config")},
             )
-        return node
+        return instance
 
-    def step(self, node: Node, request: Json) -> Json:
+    def create(self, request: Json, process: Process) -> Instance:
+        role = self.controller if self.controller and request["id"] == CONTROLLER else self.replica
+        node = role.__new__(role)
+        if request["op"] != "start":
+            Decoder(node).fill(node, request.get("state", {}))
+            process.changes = process.changes or self.changes_of_start(request)
+            process.elapsed = AFTER_START
+        return Instance(node, process)
+
+    def changes_of_start(self, request: Json) -> Changes:
+        """The shared variables for a rebuilt node, since its `start` may have set them up."""
+        start = {key: request[key] for key in ("id", "nodes", "seed", "config")}
+        if (key := repr(start)) in self.plain_starts:
+            return {}
+        files = request["id"] != CONTROLLER and self.hello["files"]
+        start |= {"op": "start", "disk": dict.fromkeys(files) if files else None}
+        changes = self.twins.repeat([start], ())[0].process.changes
+        if not changes:
+            self.plain_starts.add(key)
+        return changes
+
+    def checked_step(self, instance: Instance, request: Json) -> Json:
+        """Takes a step, and refuses the program if the simulation hides what it depends on."""
+        instance.steps.append(request)
+        try:
+            reply = self.step(instance, request)
+        except Exception as error:
+            self.twins.check(instance, request, type(error))
+            raise
+        if instance.twin or instance.process.changes or instance.process.causes:
+            self.twins.check(instance, request, conduct(reply))
+        if "instance" not in request and request["op"] != "start":
+            self.rebuilt.check(request, reply, instance.process.changes)
+        return reply
+
+    def step(self, instance: Instance, request: Json) -> Json:
+        return self.guard.run(instance.process, lambda: self.reply(instance.node, request))
+
+    def act(self, node: Node, request: Json) -> Json:
         config, roles = SimpleNamespace(**request["config"]), (self.controller, self.replica)
         step = node._highwater = Step(request, config, self.hello["clock_drift"] is not None, roles)
         try:
-            self.guard.run(lambda: handle(node, request))
+            handle(node, request)
         except Stopped:
             return {"effects": step.effects}
-        view = view_of(node)
-        reply: Json = {"effects": step.effects, "view": view}
+        return {"effects": step.effects, "view": view_of(node)}
+
+    def reply(self, node: Node, request: Json) -> Json:
+        reply = self.act(node, request)
+        if (view := reply.get("view")) is None:
+            return reply
         is_blank = self.hello["reports_state"] and "log" not in view and view["summary"] is None
         needs_state = "instance" not in request
         if needs_state or is_blank or "wants_state" in request:
@@ -99,34 +153,39 @@ class Host:
     def compare(self, steps: list[Json]) -> Json:
         """Takes the last step with a node that has had all others, and with a rebuilt one."""
 
-        def live() -> Node:
-            node = self.node_for(steps[0])
+        def live() -> Instance:
+            node = self.create(steps[0], Process())
             for step in steps[:-1]:
                 self.step(node, step | {"instance": None})
+                node.process.elapsed = AFTER_START
             return node
 
-        def outcome(node: Node) -> str:
+        def rebuilt() -> Instance:
+            return self.create(steps[-1], Process())
+
+        def outcome(node: Instance) -> str:
             try:
                 return repr(self.step(node, steps[-1]))
             except Exception as error:  # noqa: BLE001
                 return type(error).__name__
 
-        def lines(node: Node) -> list[str]:
-            return executed(lambda: outcome(node), self.guard.files.values())
+        def lines(node: Instance) -> list[str]:
+            return executed(lambda: outcome(node), self.guard.code.files)
 
         try:
-            is_same = outcome(live()) == outcome(self.node_for(steps[-1]))
+            is_same = outcome(live()) == outcome(rebuilt())
         except Exception:  # noqa: BLE001
             is_same = False
         if is_same:
             return {}
         if len(steps) > 2 and (earlier := self.compare(steps[:-1])):
             return earlier
-        at = fork(lines(live()), lines(self.node_for(steps[-1])))
+        at = fork(lines(live()), lines(rebuilt()))
         return {
             "error": f"{at}: this step differs for a node that is rebuilt from its attributes, so "
             "`explore` and `live` cannot judge this code; `search` can. The usual causes are a "
-            "comparison with a constant object (use an Enum), a cache, and the order of a set"
+            "comparison with a constant object (use an Enum), a cache, a variable of a module or "
+            "class, and the order of a set"
         }
 
 
@@ -168,4 +227,7 @@ def view_of(node: Node) -> Json:
             for name, it in vars(log).items()
             if it is not None
         } | {"entries": list(log.entries)}
+        if log.applied:
+            # The list may be a shared variable, which loses its content after the step.
+            view["log"]["applied"] = log.applied[0], list(log.applied[1])
     return view

@@ -1,6 +1,7 @@
 """The entry point of a program."""
 
 import json
+import os
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
@@ -10,9 +11,10 @@ from ._assignment import Assigning
 from ._declarations import Claim, Option, Rule, UsageError
 from ._failure import failure
 from ._guard import Guard
-from ._host import Corrupt, Host, Json, Tear
+from ._host import Corrupt, Host, Tear
 from ._node import Node
 from ._pipes import pipes
+from ._twin import Json
 
 CALLS = {
     "except": 'serve(..., excepted={"NAME": reason})',
@@ -46,6 +48,7 @@ def serve(
     recovery_ticks: int | None = None,
     epoch: str | None = None,
     version: str | None = None,
+    harmless: Sequence[str] = (),
 ) -> None:
     """Runs nodes for Highwater until standard input ends.
 
@@ -58,7 +61,7 @@ def serve(
         rules: Guards by name, each with its description. Nodes read them from `config`.
         options: Command-line options by name. Nodes read them from `config`.
         claims: The properties to check; "linearizable" by default. A replica that defines `view`
-            always claims "log".
+            always claims "log". For any other, `[]` asks for the program's own assertions alone.
         excepted: Invariants that do not apply, each with the reason.
         faults: The default of `--faults`.
         serving_while_down: Claims that clients are served while this many nodes are down.
@@ -72,6 +75,8 @@ def serve(
         recovery_ticks: The minimum time that recovery gets after faults have stopped.
         epoch: The protocol's word for an epoch, such as "term".
         version: The version of the code, which findings record.
+        harmless: Names that cannot affect a node, and are not checked: variables, which all nodes
+            then share, and functions that read the clock or start a thread or timer.
     """
     if sys.stdin.isatty():
         sys.exit(f"Run these nodes with: highwater search --program 'python3 {sys.argv[0]}'")
@@ -114,7 +119,9 @@ def serve(
         "epoch": epoch,
         "calls": CALLS,
     }
-    guard = Guard(filter(None, (replica, controller)))
+    if os.environ.get("HIGHWATER_NOTES"):
+        hello["notes"] = True
+    guard = Guard(filter(None, (replica, controller)), harmless)
     run(Host(hello, replica, controller, options, tear, corrupt, guard))
 
 

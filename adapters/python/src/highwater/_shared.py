@@ -1,0 +1,200 @@
+"""Gives each node its own copy of the variables of modules, classes and functions.
+
+Between steps, every value has its original content. A node's changes are put in before its step, and
+taken out after it.
+"""
+
+import gc
+import itertools
+import sys
+from collections import deque
+from collections.abc import Iterator
+from contextlib import suppress
+from enum import Enum, EnumType
+from functools import partial
+from operator import is_
+from types import BuiltinMethodType, CellType, FunctionType, MethodType, ModuleType
+from typing import Any
+
+from ._cells import CONTAINERS, Container, Namespace, Slots, is_special
+from ._code import Code, nested
+from ._encoding import SCALARS, slots_of
+
+Changes = dict[Container, Any]
+Part = tuple[str, Any]
+
+PLAIN = {"types", "collections", "argparse"}
+"""The standard modules whose objects only hold data."""
+CONCURRENT = {"threading", "queue", "logging"}
+"""The standard modules whose objects other threads use, so that their content must stay."""
+
+
+class Shared:
+    """The mutable values that the user's modules can reach."""
+
+    def __init__(self, code: Code, words: set[str]) -> None:
+        self.code = code
+        self.cells: dict[int, Container] = {}
+        self.changing: dict[Container, None] = {}
+        self.opaque: dict[tuple[str, str], tuple[Any, str]] = {}
+        """Caches and counters that cannot be copied, by file and name, with their first state."""
+        self.numbers: set[int] = set()
+        """The constants in the code."""
+        self.words = words
+        """The attributes and global names that the code uses."""
+        self.scan()
+
+    def scan(self) -> None:
+        """Finds the values, and takes their present content for the original."""
+        modules = self.code.modules
+        todo: deque[tuple[str, str, Any]] = deque()
+        todo.extend((file, "", sys.modules.get(name)) for name, file in modules.items())
+        roots = {id(it) for _, _, it in todo}
+        todo.extend((modules.get(it.__module__, ""), "", it) for it in self.code.roles)
+        seen: dict[int, Any] = {id(sys.modules): None}
+        while todo:
+            file, name, value = todo.popleft()
+            if type(value) is int:
+                self.numbers.add(value)
+            elif type(value) not in SCALARS and id(value) not in seen:
+                if self.code.is_harmless(name) and not callable(value):
+                    continue
+                if isinstance(value, ModuleType) and id(value) not in roots:
+                    continue
+                seen[id(value)] = value
+                if isinstance(value, type | FunctionType):
+                    file = modules.get(value.__module__, file)
+                todo.extend((file, *part) for part in self.parts(file, name, value))
+        self.limits = sorted({10**6} | {it - by for it in self.numbers if it > 7 for by in (0, 1)})
+        self.rebase()
+
+    def parts(self, file: str, name: str, value: Any) -> Iterator[Part]:
+        """Watches a value if it can change. Yields its parts, each with the name of its variable."""
+        kind = value if isinstance(value, type) else type(value)
+        if isinstance(value, Enum | EnumType):
+            return
+        if isinstance(value, FunctionType):
+            yield from self.parts_of_function(file, value)
+        elif isinstance(value, MethodType):
+            yield from ((name, value.__self__), (name, value.__func__))
+        elif isinstance(value, BuiltinMethodType):
+            yield name, value.__self__
+        elif isinstance(value, staticmethod | classmethod):
+            yield name, value.__func__
+        elif isinstance(value, property):
+            yield from ((name, value.fget), (name, value.fset))
+        elif isinstance(value, partial):
+            yield from ((name, it) for it in (value.func, *value.args, *value.keywords.values()))
+        elif type(value) is itertools.count or type(value).__name__ == "_lru_cache_wrapper":
+            self.opaque.setdefault((file, name), (value, state_of(value)))
+            yield name, getattr(value, "__wrapped__", None)
+        elif isinstance(value, tuple):
+            yield from ((name, it) for it in value)
+        elif isinstance(value, CONTAINERS):
+            self.watch(value, Container(file, name, value))
+            yield from ((name, it) for it in (value.values() if isinstance(value, dict) else value))
+        elif isinstance(value, ModuleType | CellType):
+            yield from self.attributes(file, name if kind is CellType else "", value)
+        elif kind.__module__ in self.code.modules or (value is not kind and is_plain(kind)):
+            if value is kind or not any(root(it) in CONCURRENT for it in kind.__mro__):
+                yield from self.attributes(file, name, value)
+            yield from ((name, it) for it in (type(value), *kind.__bases__))
+
+    def parts_of_function(self, file: str, function: FunctionType) -> Iterator[Part]:
+        code = function.__code__
+        if code.co_filename not in self.code.files:
+            yield function.__name__, getattr(function, "__wrapped__", None)
+            return
+        for it in nested(code):
+            self.numbers.update(number for number in it.co_consts if type(number) is int)
+            self.words.update(it.co_names)
+        positional = reversed(code.co_varnames[: code.co_argcount])
+        yield from zip(positional, reversed(function.__defaults__ or ()))
+        yield from (function.__kwdefaults__ or {}).items()
+        cells = zip(code.co_freevars, function.__closure__ or ())
+        yield from (it for it in cells if it[0] != "__class__")
+        yield from self.attributes(file, function.__name__, function)
+
+    def attributes(self, file: str, name: str, owner: Any) -> Iterator[Part]:
+        views: list[Any] = [vars(owner)] if hasattr(owner, "__dict__") else []
+        is_object = not isinstance(owner, type | FunctionType | ModuleType)
+        if type(owner) is CellType or (
+            is_object and set(slots_of(owner.__class__)) - {"__weakref__"}
+        ):
+            views.append(Slots(owner))
+        for view in views:
+            cell = Namespace(file, name, view, owner, self.code)
+            self.watch(view if type(view) is dict else owner, cell)
+            for key, it in cell.original.items():
+                if not is_special(key) or isinstance(it, FunctionType | staticmethod):
+                    yield cell.label(key), it
+
+    def watch(self, holder: object, cell: Container) -> None:
+        self.cells.setdefault(id(holder), cell).rebase()
+
+    def add(self, value: list[Any]) -> None:
+        """Watches a list that is no variable of the user, from its present content on."""
+        if id(value) not in self.cells:
+            cell = self.cells[id(value)] = Container("", "", value)
+            self.changing[cell] = None
+
+    def rebase(self) -> None:
+        """Prepares the quick test of the values that no step has changed yet."""
+        steady = [it for it in self.cells.values() if it not in self.changing]
+        self.lives, self.originals = [it.live for it in steady], [it.original for it in steady]
+        # `log = []` replaces a value by an equal one, which only its identity shows.
+        self.holders = [
+            gc.get_referents(it.live)[0] if isinstance(getattr(it, "owner", 0), type) else it.live
+            for it in steady
+            if any(isinstance(part, CONTAINERS) or id(part) in self.cells for part in held(it))
+        ]
+        self.held = gc.get_referents(*self.holders)
+
+    def is_steady(self) -> bool:
+        # Arrays refuse to be compared.
+        with suppress(Exception):
+            now = gc.get_referents(*self.holders)
+            return self.lives == self.originals and all(map(is_, now, self.held))
+        return False
+
+    def put_in(self, changes: Changes) -> None:
+        for cell, change in changes.items():
+            cell.apply(change)
+
+    def take_out(self) -> Changes:
+        """Restores the original content of all values, and returns their changes."""
+        is_steady = self.is_steady()
+        changes = {}
+        for cell in self.changing if is_steady else self.cells.values():
+            if (change := cell.change()) is not None:
+                changes[cell] = change
+                cell.undo(change)
+        if not is_steady:
+            self.changing.update(dict.fromkeys(changes))
+            # A harmless variable may change at each step.
+            self.changing.update((it, None) for it in self.cells.values() if it.has_common_change)
+            self.rebase()
+        return changes
+
+    def used_opaque(self) -> list[tuple[str, str]]:
+        """The file and name of each cache or counter that all nodes share, and that has changed."""
+        return [key for key, (value, first) in self.opaque.items() if state_of(value) != first]
+
+
+def root(kind: type) -> str:
+    return kind.__module__.partition(".")[0]
+
+
+def is_plain(kind: type) -> bool:
+    return root(kind) in PLAIN
+
+
+def held(cell: Container) -> Any:
+    content = cell.original
+    if isinstance(cell, Namespace):
+        return [it for key, it in content.items() if not is_special(key)]
+    return content.values() if isinstance(content, dict) else content
+
+
+def state_of(opaque: Any) -> str:
+    return repr(opaque if type(opaque) is itertools.count else opaque.cache_info())
