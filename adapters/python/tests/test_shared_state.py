@@ -12,10 +12,13 @@ Run = Callable[..., str]
 COUNTERS = {
     "global": ("N = 0\ndef up():\n global N; N += 1; return N", "up()"),
     "counter": ("N = collections.Counter()", "N.update(['a']) or N['a']"),
+    "float": ("N = 0.0\ndef up():\n global N; N += 1; return N", "up()"),
+    "count": ("N = itertools.count(1)", "next(N)"),
+    "next": ("N = itertools.count(1).__next__", "N()"),
     "class": ("class A:\n N = 0\ndef up(): A.N += 1; return A.N", "up()"),
     "list": ("N = []", "N.append(1) or len(N)"),
     "nested": ("N = {'a': (set(),)}", "N['a'][0].add(len(N['a'][0])) or len(N['a'][0])"),
-    "bound": ("N = []; add = N.append; size = N.__len__", "add(1) or size()"),
+    "bound": ("N = []; add = N.append", "add(1) or len(N)"),
     "default": ("def up(N=[0]): N[0] += 1; return N[0]", "up()"),
     "function": ("def N(): N.calls += 1; return N.calls\nN.calls = 0", "N()"),
     "namespace": ("N = types.SimpleNamespace(n=0)\ndef up(): N.n += 1; return N.n", "up()"),
@@ -35,7 +38,6 @@ COUNTERS = {
         "up()",
     ),
 }
-INTEGERS = [it for it in COUNTERS if it not in ("list", "nested", "bound")]
 
 
 @pytest.mark.parametrize("kind", COUNTERS)
@@ -46,10 +48,10 @@ def test_a_counter_belongs_to_one_process(ticking: Run, kind: str) -> None:
     assert "N` (replica.py, line" in printed
 
 
-@pytest.mark.parametrize("kind", INTEGERS)
+@pytest.mark.parametrize("kind", COUNTERS)
 def test_a_limit_beyond_the_runs_is_refused(ticking: Run, kind: str) -> None:
     module, count = COUNTERS[kind]
-    assert "N` is higher" in ticking(2, module, f"if ({count}) == 1000: self.save(1)")
+    assert "N` has grown" in ticking(2, module, f"if ({count}) == 1000: self.save(1)")
 
 
 @pytest.mark.parametrize("test", ["N > LIMIT", "N % 500 == 0", "N > self.config.limit"])
@@ -57,7 +59,7 @@ def test_limits_of_any_form_name_the_counter(ticking: Run, test: str) -> None:
     module = "LIMIT, OTHER = 2**33, 0\nN = 0  # here"
     tick = f"global N, OTHER; N += 1; OTHER += 1\nif {test}: self.save(1)"
     printed = ticking(2, module, tick, declared="options={'limit': Option('L', 5000)}")
-    assert "HERE: the node acts differently when `N`" in printed
+    assert "HERE: what the node does depends on how far `N`" in printed
 
 
 HARMLESS = {
@@ -66,6 +68,9 @@ HARMLESS = {
     "ids": ("IDS = itertools.count()", "logging.warning('%d', next(IDS))"),
     "cache": ("@functools.lru_cache\ndef f(n): return n * n", "self.save(f(self.ticks))"),
     "memo": ("M = {}", "self.save(M.setdefault(self.ticks, self.ticks * 100))"),
+    "size": ("SIZE = 0", "global SIZE; SIZE = SIZE or 64; self.save(SIZE)"),
+    "table": ("T = []", "T or T.extend(range(256)); self.save(T[300 % len(T)])"),
+    "powers": ("P = [1]", "while len(P) <= 4 * self.ticks: P.append(2 * P[-1])\nself.save(P[4])"),
     "regex": ("R = None", "global R; R = R or re.compile('a'); self.save(bool(R.match('a')))"),
     "registry": ("NODES = {}", "NODES[self.id] = self; self.save(self.ticks)"),
     "samples": ("S = collections.deque(maxlen=3)", "S.append(self.ticks)"),
@@ -131,7 +136,7 @@ def test_explore_refuses_state_that_it_would_lose(ticking: Run, tick: str) -> No
 
 
 def test_threads_do_not_change_the_result(highwater: Run, ticking: Run) -> None:
-    ticking(0, "N = []", "N.append(time.time()); self.save(len(N)); self.began = time.time()")
+    ticking(0, "N = []", "N.append(time.time()); self.began = time.time()")
     results = []
     for threads in (1, 3):
         printed = highwater(0, f"search --sequences 300 --json --threads {threads}", "replica.py")

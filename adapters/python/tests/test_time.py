@@ -34,7 +34,9 @@ def test_a_lease_by_any_clock_is_refused(ticking: Run, kind: str) -> None:
     assert "HERE: the real clock changes" in ticking(2, module, tick, f"self.began = {now}")
 
 
-@pytest.mark.parametrize("test", ["age > 0.05", "age > 365 * 86400", "10 < age < 60"])
+@pytest.mark.parametrize(
+    "test", ["age > 0.05", "age > 365 * 86400", "10 < age < 60", "time.gmtime().tm_hour < 9"]
+)
 def test_short_and_long_timeouts_are_refused(ticking: Run, test: str) -> None:
     tick = f"age = time.time() - self.began\nif {test}: self.save(1)"
     ticking(2, "", tick, "self.began = time.time()")

@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import pytest
-
 from highwater import _text
 
 HERE = Path(__file__).parent

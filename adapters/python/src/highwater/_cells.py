@@ -14,7 +14,7 @@ CONTAINERS = (OrderedDict, dict, list, set, deque, bytearray)
 MISSING: Any = object()
 
 
-class Container:
+class Cell:
     """A dict, list, set, deque or bytearray. Its change is a copy of its whole content."""
 
     has_common_change = False
@@ -66,7 +66,7 @@ class Container:
         self.live[key] = value
 
 
-class Namespace(Container):
+class Namespace(Cell):
     """The attributes of a module, class, function or object. Its change has those that differ."""
 
     def __init__(self, file: str, name: str, live: Any, owner: Any, code: Code) -> None:
@@ -143,6 +143,21 @@ class Slots:
 
     def __eq__(self, other: object) -> bool:
         return self.copy() == other
+
+
+class Count:
+    """Stands for an `itertools.count`, whose position cannot be set."""
+
+    def __init__(self, real: Any) -> None:
+        self.value = next(real)
+        self.step = next(real) - self.value
+
+    def __iter__(self) -> "Count":
+        return self
+
+    def __next__(self) -> Any:
+        self.value += self.step
+        return self.value - self.step
 
 
 def assignable(value: Any) -> Iterable[tuple[Any, Any]]:

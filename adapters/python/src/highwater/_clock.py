@@ -83,9 +83,8 @@ CLOCKS: dict[str, Callable[..., Any]] = {
     "time_ns": lambda ns: WALL + ns,
     "clock_gettime": lambda ns, clock: by_number(ns, clock) / SECOND,
     "clock_gettime_ns": by_number,
-    **dict.fromkeys(STEADY, steady),
-    **{f"{name}_ns": uptime for name in STEADY},
 }
+CLOCKS |= dict.fromkeys(STEADY, steady) | {f"{name}_ns": uptime for name in STEADY}
 TAKE_SECONDS = ("localtime", "gmtime", "ctime")
 DATES: dict[tuple[type, str], Callable[..., Any]] = {
     (date, "today"): lambda ns, kind: kind.fromtimestamp(wall(ns)),

@@ -31,9 +31,12 @@ def nested(code: CodeType) -> Iterator[CodeType]:
 @cache
 def definition(file: str, name: str) -> str:
     """The first line that assigns or defines a name."""
-    word = re.escape(name.rpartition(".")[2])
+    owner, _, word = map(re.escape, name.rpartition("."))
     assigns = re.compile(rf"(?<!self\.)\b{word}\b[^=(]*=|def {word}\b")
-    lines = enumerate(linecache.getlines(file), 1)
+    lines = list(enumerate(linecache.getlines(file), 1))
+    lines = lines[
+        next((it for it, text in lines if re.search(rf"class {owner}\b[(:]", text)), 1) - 1 :
+    ]
     return place(file, next((number for number, it in lines if assigns.search(it)), 1))
 
 

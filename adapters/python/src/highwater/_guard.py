@@ -119,7 +119,7 @@ class Guard:
 
         return {
             "each node had its own copy of": named(self.changed),
-            "all nodes shared": named(self.shared.used_opaque()),
+            "all nodes shared the cache of": named(self.shared.used_caches()),
             "a simulated clock was read, and moving it changed nothing, at": list(self.clocks),
             "not simulated, though it outlives a step": list(self.background.noted),
             "not checked, because declared harmless": [f"`{it}`" for it in self.code.harmless],

@@ -6,6 +6,7 @@ taken out after it.
 
 import gc
 import itertools
+import math
 import sys
 from collections import deque
 from collections.abc import Iterator
@@ -13,14 +14,22 @@ from contextlib import suppress
 from enum import Enum, EnumType
 from functools import partial
 from operator import is_
-from types import BuiltinMethodType, CellType, FunctionType, MethodType, ModuleType
+from types import (
+    BuiltinMethodType,
+    CellType,
+    FunctionType,
+    MethodType,
+    MethodWrapperType,
+    ModuleType,
+)
 from typing import Any
 
-from ._cells import CONTAINERS, Container, Namespace, Slots, is_special
+from ._cells import CONTAINERS, Cell, Count, Namespace, Slots, is_special
 from ._code import Code, nested
 from ._encoding import SCALARS, slots_of
+from ._replace import replace_everywhere
 
-Changes = dict[Container, Any]
+Changes = dict[Cell, Any]
 Part = tuple[str, Any]
 
 PLAIN = {"types", "collections", "argparse"}
@@ -34,10 +43,10 @@ class Shared:
 
     def __init__(self, code: Code, words: set[str]) -> None:
         self.code = code
-        self.cells: dict[int, Container] = {}
-        self.changing: dict[Container, None] = {}
-        self.opaque: dict[tuple[str, str], tuple[Any, str]] = {}
-        """Caches and counters that cannot be copied, by file and name, with their first state."""
+        self.cells: dict[int, Cell] = {}
+        self.changing: dict[Cell, None] = {}
+        self.caches: dict[tuple[str, str], tuple[Any, object]] = {}
+        """The caches of `functools`, which cannot be copied, each with its first statistics."""
         self.numbers: set[int] = set()
         """The constants in the code."""
         self.words = words
@@ -54,8 +63,8 @@ class Shared:
         seen: dict[int, Any] = {id(sys.modules): None}
         while todo:
             file, name, value = todo.popleft()
-            if type(value) is int:
-                self.numbers.add(value)
+            if is_number(value):
+                self.numbers.add(int(value))
             elif type(value) not in SCALARS and id(value) not in seen:
                 if self.code.is_harmless(name) and not callable(value):
                     continue
@@ -65,6 +74,9 @@ class Shared:
                 if isinstance(value, type | FunctionType):
                     file = modules.get(value.__module__, file)
                 todo.extend((file, *part) for part in self.parts(file, name, value))
+        # Replacing a count has changed its holders.
+        for cell in self.cells.values():
+            cell.rebase()
         self.limits = sorted({10**6} | {it - by for it in self.numbers if it > 7 for by in (0, 1)})
         self.rebase()
 
@@ -77,7 +89,7 @@ class Shared:
             yield from self.parts_of_function(file, value)
         elif isinstance(value, MethodType):
             yield from ((name, value.__self__), (name, value.__func__))
-        elif isinstance(value, BuiltinMethodType):
+        elif isinstance(value, BuiltinMethodType | MethodWrapperType):
             yield name, value.__self__
         elif isinstance(value, staticmethod | classmethod):
             yield name, value.__func__
@@ -85,13 +97,20 @@ class Shared:
             yield from ((name, value.fget), (name, value.fset))
         elif isinstance(value, partial):
             yield from ((name, it) for it in (value.func, *value.args, *value.keywords.values()))
-        elif type(value) is itertools.count or type(value).__name__ == "_lru_cache_wrapper":
-            self.opaque.setdefault((file, name), (value, state_of(value)))
-            yield name, getattr(value, "__wrapped__", None)
+        elif kind is itertools.count:
+            count = Count(value)
+            nexts = [it for it in gc.get_referrers(value) if type(it) is MethodWrapperType]
+            replace_everywhere(
+                [(value, count), *((it, getattr(count, it.__name__)) for it in nexts)]
+            )
+            yield name, count
+        elif kind.__name__ == "_lru_cache_wrapper":
+            self.caches.setdefault((file, name), (value, value.cache_info()))
+            yield name, value.__wrapped__
         elif isinstance(value, tuple):
             yield from ((name, it) for it in value)
         elif isinstance(value, CONTAINERS):
-            self.watch(value, Container(file, name, value))
+            self.watch(value, Cell(file, name, value))
             yield from ((name, it) for it in (value.values() if isinstance(value, dict) else value))
         elif isinstance(value, ModuleType | CellType):
             yield from self.attributes(file, name if kind is CellType else "", value)
@@ -106,7 +125,7 @@ class Shared:
             yield function.__name__, getattr(function, "__wrapped__", None)
             return
         for it in nested(code):
-            self.numbers.update(number for number in it.co_consts if type(number) is int)
+            self.numbers.update(map(int, filter(is_number, it.co_consts)))
             self.words.update(it.co_names)
         positional = reversed(code.co_varnames[: code.co_argcount])
         yield from zip(positional, reversed(function.__defaults__ or ()))
@@ -125,17 +144,17 @@ class Shared:
         for view in views:
             cell = Namespace(file, name, view, owner, self.code)
             self.watch(view if type(view) is dict else owner, cell)
-            for key, it in cell.original.items():
+            for key, it in cell.content().items():
                 if not is_special(key) or isinstance(it, FunctionType | staticmethod):
                     yield cell.label(key), it
 
-    def watch(self, holder: object, cell: Container) -> None:
-        self.cells.setdefault(id(holder), cell).rebase()
+    def watch(self, holder: object, cell: Cell) -> None:
+        self.cells.setdefault(id(holder), cell)
 
     def add(self, value: list[Any]) -> None:
         """Watches a list that is no variable of the user, from its present content on."""
         if id(value) not in self.cells:
-            cell = self.cells[id(value)] = Container("", "", value)
+            cell = self.cells[id(value)] = Cell("", "", value)
             self.changing[cell] = None
 
     def rebase(self) -> None:
@@ -176,9 +195,13 @@ class Shared:
             self.rebase()
         return changes
 
-    def used_opaque(self) -> list[tuple[str, str]]:
-        """The file and name of each cache or counter that all nodes share, and that has changed."""
-        return [key for key, (value, first) in self.opaque.items() if state_of(value) != first]
+    def used_caches(self) -> list[tuple[str, str]]:
+        """The file and name of each cache that a step has used."""
+        return [key for key, (cache, first) in self.caches.items() if cache.cache_info() != first]
+
+
+def is_number(value: Any) -> bool:
+    return type(value) is int or (type(value) is float and math.isfinite(value))
 
 
 def root(kind: type) -> str:
@@ -186,15 +209,11 @@ def root(kind: type) -> str:
 
 
 def is_plain(kind: type) -> bool:
-    return root(kind) in PLAIN
+    return root(kind) in PLAIN or kind is Count
 
 
-def held(cell: Container) -> Any:
+def held(cell: Cell) -> Any:
     content = cell.original
     if isinstance(cell, Namespace):
         return [it for key, it in content.items() if not is_special(key)]
     return content.values() if isinstance(content, dict) else content
-
-
-def state_of(opaque: Any) -> str:
-    return repr(opaque if type(opaque) is itertools.count else opaque.cache_info())

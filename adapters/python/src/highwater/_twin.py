@@ -10,10 +10,11 @@ from typing import Any
 from zlib import crc32
 
 from ._code import definition
+from ._counters import high_counters, numbers
 from ._declarations import UsageError
 from ._guard import Guard
 from ._node import Node
-from ._process import Cause, Process, integers
+from ._process import Cause, Process
 from ._shared import Changes
 
 Json = dict[str, Any]
@@ -58,8 +59,10 @@ class Twins:
         process.luck = crc32(repr(request | {"instance": 0}).encode(), process.luck)
 
         def step() -> Json:
-            process.raise_counters(self.guard.shared, node)
-            return self.step(node, request)
+            if not process.changes:
+                return self.step(node, request)
+            with high_counters(self.guard.shared, process, node):
+                return self.step(node, request)
 
         try:
             return conduct(self.guard.run(process, step))
@@ -76,7 +79,7 @@ class Twins:
         process = instance.process
         if instance.twin:
             own = self.take(instance.twin, request)
-        elif process.causes or process.has_news or self.has_integers(instance):
+        elif process.causes or process.has_news or self.has_numbers(instance):
             instance.twin, own = self.repeat(instance.steps, Moves(has_counters=True))
         else:
             return
@@ -93,8 +96,8 @@ class Twins:
             alone = (it for it in causes if self.repeat(instance.steps, [it])[1] != outcome)
             raise refusal(next(alone, causes[0])) if causes else unrepeatable(process.changes)
 
-    def has_integers(self, instance: Instance) -> bool:
-        return any(integers(self.guard.shared, instance.process.changes, instance.node))
+    def has_numbers(self, instance: Instance) -> bool:
+        return any(numbers(self.guard.shared, instance.process.changes, instance.node))
 
 
 def refusal(cause: Cause) -> UsageError:
@@ -106,9 +109,9 @@ def refusal(cause: Cause) -> UsageError:
             f'informs people, pass harmless=["{name}"] to serve'
         )
     return UsageError(
-        f"{at}: the node acts differently when `{name}` is higher, but that is no attribute of "
-        "the node. Keep it in an attribute that `start` creates, and make its limit an option "
-        "that a short run can reach"
+        f"{at}: what the node does depends on how far `{name}` has grown, which is no attribute of "
+        "the node. Keep it in an attribute that `start` creates. If it has a limit, make that an "
+        "option, so that a short run can reach it"
     )
 
 

@@ -294,7 +294,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                 let mut checked = self.names(explored.checked, |_| true);
                 checked.extend(explored.checked.contains(NO_PANIC).then(|| NO_PANIC.name()));
                 let checked = checked.join(", ");
-                let of = if self.not_checked().is_empty() {
+                let of = if self.not_checked().is_empty() && checked != NO_PANIC.name() {
                     String::new()
                 } else {
                     format!(" of {checked}")

@@ -1,0 +1,92 @@
+"""Finds the numbers and lengths that grow in shared variables, and makes them high for a twin."""
+
+import builtins
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from types import SimpleNamespace
+from typing import Any, NamedTuple
+
+from ._cells import CONTAINERS, Cell, Namespace, assignable
+from ._code import definition
+from ._encoding import SCALARS
+from ._node import Node
+from ._process import Process
+from ._shared import Changes, Shared
+
+LENGTH = object()
+"""The key that stands for the length of a container."""
+
+
+class Number(NamedTuple):
+    cell: Cell
+    name: str
+    holder: Any
+    """The cell itself, or a value in it that a step has created."""
+    key: Any
+    value: float
+
+    def container(self) -> Any:
+        return self.cell.live if self.holder is self.cell else self.holder
+
+
+def numbers(shared: Shared, changes: Changes, node: Node) -> Iterator[Number]:
+    """The numbers in a node's changes, also inside the values that its steps have created."""
+    # Attributes of the node are not shared state, even if a registry refers to them.
+    skipped = {id(node), *map(id, getattr(node, "__dict__", {}).values())}
+
+    def inside(cell: Cell, holder: Any, entries: Iterable[Any], depth: int) -> Iterator[Number]:
+        for name, key, value in entries:
+            kind = type(value)
+            if kind is int or kind is float:
+                yield Number(cell, name, holder, key, value)
+            elif depth and kind not in SCALARS and id(value) not in skipped:
+                if kind.__module__ in shared.code.modules or kind is SimpleNamespace:
+                    value = (
+                        value if isinstance(value, CONTAINERS) else getattr(value, "__dict__", 0)
+                    )
+                if isinstance(value, CONTAINERS) and id(value) not in shared.cells:
+                    yield Number(cell, name, value, LENGTH, len(value))
+                    yield from inside(
+                        cell, value, [(name, *it) for it in assignable(value)], depth - 1
+                    )
+
+    for cell, change in changes.items():
+        if cell.name and not isinstance(cell, Namespace):
+            yield Number(cell, cell.name, cell, LENGTH, len(change))
+        yield from inside(cell, cell, cell.entries(change), 2)
+
+
+@contextmanager
+def high_counters(shared: Shared, process: Process, node: Node) -> Iterator[None]:
+    """Sets each number that has grown near a constant of the code, which is a likely limit."""
+    lengths, seen = {}, Counter[str]()
+    for it in numbers(shared, process.changes, node):
+        place, value = (id(it.holder), it.key), it.value
+        seen[it.name] += 1
+        # A number that is set only once, as by `start`, is no counter.
+        if value > process.numbers.get(place, value):
+            process.counters.add(place)
+        if place in process.counters:
+            cause = (definition(it.cell.file, it.name), it.name, False)
+            process.causes[cause] = None
+            if cause in process.moves:
+                limit = shared.limits[
+                    process.draw(f"{it.name} {seen[it.name]}", len(shared.limits))
+                ]
+                if it.key is LENGTH:
+                    lengths[id(it.container())] = it.container(), max(limit - int(value), 0)
+                else:
+                    value = type(value)(limit)
+                    (it.cell.assign if it.holder is it.cell else it.holder.__setitem__)(
+                        it.key, value
+                    )
+        process.numbers[place] = value
+    real = len
+    if lengths:
+        # No content would be plausible, so only the length changes.
+        builtins.len = lambda it, /: real(it) + (lengths[id(it)][1] if id(it) in lengths else 0)
+    try:
+        yield
+    finally:
+        builtins.len = real
