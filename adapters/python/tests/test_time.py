@@ -63,6 +63,12 @@ def test_a_time_for_people_gets_a_verdict(ticking: Run, tick: str, command: str)
     assert "NOTE: a simulated clock was read" in printed
 
 
+@pytest.mark.parametrize("command", ["search --sequences 20", "explore --operations timeout=6"])
+def test_a_time_that_acts_in_a_later_step_is_refused(ticking: Run, command: str) -> None:
+    tick = "self.save(self.slow); began = time.time(); self.slow = time.time() - began > 1  # here"
+    assert "HERE: the real clock" in ticking(2, "", tick, "self.slow = False", command=command)
+
+
 def test_a_bug_beside_a_clock_is_found(ticking: Run) -> None:
     assert "HERE" in ticking(1, "", "print(time.time()); assert self.ticks < 3  # here")
 

@@ -1,5 +1,6 @@
 """The kinds of mutable values, each with a way to take its changes out and to put them back."""
 
+from ast import literal_eval
 from collections import OrderedDict, deque
 from collections.abc import Iterable
 from contextlib import suppress
@@ -149,8 +150,8 @@ class Count:
     """Stands for an `itertools.count`, whose position cannot be set."""
 
     def __init__(self, real: Any) -> None:
-        self.value = next(real)
-        self.step = next(real) - self.value
+        # Only its text shows the position without changing it.
+        self.value, self.step = (*literal_eval(f"[{repr(real)[6:-1]}]"), 1)[:2]
 
     def __iter__(self) -> "Count":
         return self

@@ -6,7 +6,7 @@ Python's own modules, such as `logging` and `threading`, keep the real ones.
 import gc
 import time
 from collections.abc import Callable
-from datetime import UTC, date, datetime
+from datetime import UTC, date, datetime, tzinfo
 from types import BuiltinFunctionType, FrameType
 from typing import Any
 
@@ -43,8 +43,8 @@ def simulate_clocks(read: Read) -> None:
             if is_given or is_standard(frame.f_code.co_filename) or not (now := read(frame)):
                 return real(*arguments)
             seconds = wall(sum(now))
-            present = seconds if real.__name__ in TAKE_SECONDS else time.localtime(seconds)
-            return real(*arguments[:place], present)
+            moment = seconds if real.__name__ in TAKE_SECONDS else time.localtime(seconds)
+            return real(*arguments[:place], moment)
 
         return Replacement(real, call)
 
@@ -63,6 +63,10 @@ def simulate_clocks(read: Read) -> None:
 
 def wall(ns: int) -> float:
     return (WALL + ns) / SECOND
+
+
+def present(ns: int, kind: type[datetime], tz: tzinfo | None = None) -> datetime:
+    return kind.fromtimestamp(wall(ns), tz)
 
 
 def uptime(ns: int) -> int:
@@ -88,6 +92,6 @@ CLOCKS |= dict.fromkeys(STEADY, steady) | {f"{name}_ns": uptime for name in STEA
 TAKE_SECONDS = ("localtime", "gmtime", "ctime")
 DATES: dict[tuple[type, str], Callable[..., Any]] = {
     (date, "today"): lambda ns, kind: kind.fromtimestamp(wall(ns)),
-    (datetime, "now"): lambda ns, kind, tz=None: kind.fromtimestamp(wall(ns), tz),
-    (datetime, "utcnow"): lambda ns, kind: kind.fromtimestamp(wall(ns), UTC).replace(tzinfo=None),
+    (datetime, "now"): present,
+    (datetime, "utcnow"): lambda ns, kind: present(ns, kind, UTC).replace(tzinfo=None),
 }

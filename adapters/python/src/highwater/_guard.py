@@ -90,7 +90,10 @@ class Guard:
             try:
                 real(loader, module)
                 self.background.imported(module)
-                self.code.add(module.__name__, loader.path)
+                is_users = self.code.add(module.__name__, loader.path)
+                # Decoding a message can import its class between steps.
+                if is_users and not process and threading.get_ident() not in self.outsiders:
+                    self.shared.scan()
             finally:
                 if process:
                     self.add_outsiders(threads)

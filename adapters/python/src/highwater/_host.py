@@ -1,6 +1,7 @@
 """Answers the requests of the protocol highwater-node/1."""
 
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any
@@ -173,10 +174,17 @@ class Host:
             return executed(lambda: outcome(node), self.guard.code.files)
 
         try:
-            is_same = outcome(live()) == outcome(rebuilt())
+            node = live()
+            is_same = outcome(node) == outcome(rebuilt())
         except Exception:  # noqa: BLE001
             is_same = False
         if is_same:
+            # A clock or counter may change only an attribute at first, so a twin needs the whole path.
+            if node.process.causes or node.process.changes:
+                node = self.create(steps[0], Process())
+                with suppress(Exception):
+                    for step in steps:
+                        self.checked_step(node, step | {"instance": None})
             return {}
         if len(steps) > 2 and (earlier := self.compare(steps[:-1])):
             return earlier

@@ -1,4 +1,4 @@
-"""Replaces built-in functions wherever the program already holds them."""
+"""Replaces built-in functions and objects wherever the program already holds them."""
 
 import gc
 import sys
@@ -8,7 +8,7 @@ from typing import Any
 
 
 def replace_everywhere(pairs: list[tuple[Any, Any]]) -> None:
-    """Replaces each first function by the second: in variables, attributes and default arguments."""
+    """Replaces each first value by the second: in variables, attributes and default arguments."""
     new = {id(old): it for old, it in pairs}
     holders = gc.get_referrers(*(old for old, _ in pairs))
     own = {id(vars(it)) for _, it in pairs if isinstance(it, Replacement)}

@@ -21,6 +21,7 @@ from types import (
     MethodType,
     MethodWrapperType,
     ModuleType,
+    SimpleNamespace,
 )
 from typing import Any
 
@@ -32,7 +33,7 @@ from ._replace import replace_everywhere
 Changes = dict[Cell, Any]
 Part = tuple[str, Any]
 
-PLAIN = {"types", "collections", "argparse"}
+PLAIN = {"collections", "argparse"}
 """The standard modules whose objects only hold data."""
 CONCURRENT = {"threading", "queue", "logging"}
 """The standard modules whose objects other threads use, so that their content must stay."""
@@ -97,14 +98,14 @@ class Shared:
             yield from ((name, value.fget), (name, value.fset))
         elif isinstance(value, partial):
             yield from ((name, it) for it in (value.func, *value.args, *value.keywords.values()))
-        elif kind is itertools.count:
+        elif type(value) is itertools.count and repr(value).count("(") == 1:
             count = Count(value)
             nexts = [it for it in gc.get_referrers(value) if type(it) is MethodWrapperType]
             replace_everywhere(
                 [(value, count), *((it, getattr(count, it.__name__)) for it in nexts)]
             )
             yield name, count
-        elif kind.__name__ == "_lru_cache_wrapper":
+        elif type(value).__name__ == "_lru_cache_wrapper":
             self.caches.setdefault((file, name), (value, value.cache_info()))
             yield name, value.__wrapped__
         elif isinstance(value, tuple):
@@ -112,6 +113,8 @@ class Shared:
         elif isinstance(value, CONTAINERS):
             self.watch(value, Cell(file, name, value))
             yield from ((name, it) for it in (value.values() if isinstance(value, dict) else value))
+            if kind.__module__ in self.code.modules:
+                yield from self.attributes(file, name, value)
         elif isinstance(value, ModuleType | CellType):
             yield from self.attributes(file, name if kind is CellType else "", value)
         elif kind.__module__ in self.code.modules or (value is not kind and is_plain(kind)):
@@ -209,7 +212,7 @@ def root(kind: type) -> str:
 
 
 def is_plain(kind: type) -> bool:
-    return root(kind) in PLAIN or kind is Count
+    return root(kind) in PLAIN or kind in (SimpleNamespace, Count)
 
 
 def held(cell: Cell) -> Any:
