@@ -16,6 +16,7 @@ const protocol = "highwater-node/1"
 // request is a line from Highwater. Its keys are these names in lower case.
 type request struct {
 	Op, Name, Kind, Scratch   string
+	Level                     string
 	Instance, Seed            uint64
 	ID, From, Peer            ID
 	Nodes                     int
@@ -138,9 +139,20 @@ func (i *instance) run(r *request, model *Model) {
 	case "write":
 		var value Value
 		Data(r.Value).Decode(&value)
-		as[Writer](i.node).Write(&i.io, value)
+		if r.Level == "" {
+			as[Writer](i.node).Write(&i.io, value)
+		} else {
+			as[LeaderWriter](i.node).LeaderWrite(&i.io, value)
+		}
 	case "read":
-		as[Reader](i.node).Read(&i.io, r.Read)
+		switch r.Level {
+		case "leader":
+			as[LeaderReader](i.node).LeaderRead(&i.io, r.Read)
+		case "local":
+			as[LocalReader](i.node).LocalRead(&i.io, r.Read)
+		default:
+			as[Reader](i.node).Read(&i.io, r.Read)
+		}
 	case "act":
 		as[Actor](i.node).Act(&i.io, r.Name, r.Peer)
 	default:

@@ -111,6 +111,10 @@ const (
 	RefusingBelowMinInsync  Claim = "refusing-below-min-insync"  // a leader with a small ISR refuses writes
 	CatchingUpWithoutWrites Claim = "catching-up-without-writes" // followers catch up in an idle cluster
 	WithoutReads            Claim = "without-reads"              // clients only write
+	LeaderWrites            Claim = "leader-writes"              // replicas are [LeaderWriter]
+	LeaderReads             Claim = "leader-reads"               // replicas are [LeaderReader]
+	LocalReads              Claim = "local-reads"                // replicas are [LocalReader]
+	CommittedReads          Claim = "committed-reads"            // those two return only committed values
 )
 
 // Limit is a number of replicas, or [Minority].

@@ -36,6 +36,15 @@ type Writer interface{ Write(io *IO, value Value) }
 // Reader is a node that takes clients' reads.
 type Reader interface{ Read(io *IO, read Read) }
 
+// LeaderWriter is a node under the claim [LeaderWrites]. Such a write may be lost after its answer.
+type LeaderWriter interface{ LeaderWrite(io *IO, value Value) }
+
+// LeaderReader is a node under the claim [LeaderReads]. Only a leader answers, from its log.
+type LeaderReader interface{ LeaderRead(io *IO, read Read) }
+
+// LocalReader is a node under the claim [LocalReads]. It answers from its own log.
+type LocalReader interface{ LocalRead(io *IO, read Read) }
+
 // Actor is a node with [Role.Actions]. Only [Action.WithPeer] gives peer a meaning.
 type Actor interface {
 	Act(io *IO, action string, peer ID)

@@ -130,3 +130,14 @@ func TestOnlyEmptyClaimsAskForPanicsAlone(t *testing.T) {
 	model.Claims = nil
 	expect(t, model, `"controller":{},"clock_drift"`, `{"op":"hello"}`)
 }
+
+func (*probe) LeaderWrite(io *hw.IO, value hw.Value) { io.Acknowledge(value) }
+func (*probe) LeaderRead(io *hw.IO, read hw.Read)    { io.RefuseRead(read) }
+func (*probe) LocalRead(io *hw.IO, read hw.Read)     { io.AnswerValue(read, 2) }
+
+func TestEachLevelHasItsHandler(t *testing.T) {
+	model := new(probe).model()
+	expect(t, model, `{"acknowledge":3}`, start, `{"op":"write","value":3,"level":"leader"}`)
+	expect(t, model, `{"refuse_read":1}`, start, `{"op":"read","read":1,"level":"leader"}`)
+	expect(t, model, `{"read":1,"value":2}`, start, `{"op":"read","read":1,"level":"local"}`)
+}

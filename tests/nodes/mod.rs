@@ -4,6 +4,7 @@ mod checks;
 mod clocks;
 mod contract;
 mod disks;
+mod levels;
 mod recovery;
 mod views;
 mod waived_recovery;

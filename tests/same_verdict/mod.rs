@@ -17,12 +17,13 @@ use protocol::{Bug, Changes, NODES, Run, Step};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 
-const BUGS: [(Bug, &str); 6] = [
+const BUGS: [(Bug, &str); 7] = [
     (Bug::HwFalls, "hw-monotonicity"),
     (Bug::UncleanElection, "committed-prefix-agreement"),
     (Bug::ObeysOldLeader, "stale-epoch-rejection"),
     (Bug::TakesOldIsr, "stale-epoch-rejection"),
     (Bug::IgnoresMinimum, "min-insync-admission"),
+    (Bug::AnswersAtAppend, "min-insync-admission"),
     (Bug::ReadsToEnd, "linearizable-read-below-hw"),
 ];
 
@@ -38,6 +39,7 @@ fn for_each_seed(number: u64, check: impl Fn(u64, &[Run])) {
             first_epoch: dice.pick(&[0, 7]),
             followers_show_isr: dice.chance(1, 2),
             rotation: dice.pick(&[0, 1, 2]),
+            has_weak_requests: dice.chance(1, 2),
         };
         let both = [Changes { first_epoch: 1, ..Changes::default() }, changes];
         let bugs = BUGS.map(|(bug, _)| Some(bug)).into_iter().chain([None]);

@@ -15,6 +15,7 @@ pub enum Bug {
     ObeysOldLeader,
     TakesOldIsr,
     IgnoresMinimum,
+    AnswersAtAppend,
     ReadsToEnd,
 }
 
@@ -28,6 +29,8 @@ pub struct Changes {
     pub retries: bool,
     pub first_epoch: u32,
     pub followers_show_isr: bool,
+    /// Whether clients also send `LEADER` writes and `LOCAL` reads.
+    pub has_weak_requests: bool,
     /// Each node has the name of the one so many places after it.
     pub rotation: usize,
 }
@@ -134,12 +137,15 @@ impl Run {
         let [node, peer] = [(); 2].map(|()| dice.below(NODES as u32) as usize);
         let (choice, pick) = (dice.below(40), dice.below(1000) as usize);
         let Replica { leads, is_down, .. } = self.replicas[node];
+        let is_weak = self.changes.has_weak_requests && (choice == 28 || pick % 2 == 0);
         match choice {
             0..14 if !self.wire.is_empty() => self.deliver(pick % self.wire.len(), bug),
             _ if is_down => self.switch(node, "restart"),
             0..22 if leads && peer != node && !self.replicas[peer].is_down => self.send(node, peer),
             22..28 if leads => self.commit(node, bug),
-            28..31 if leads => self.write(node),
+            28 if leads && is_weak => self.leader_write(node),
+            28..31 if leads => self.write(node, bug),
+            31 if is_weak => self.local_read(node),
             31 if node == self.leader => self.read(node, bug),
             32..37 if node != self.leader => self.change_isr(node, choice == 32),
             37 if node != self.leader => self.elect(node, bug),
@@ -265,15 +271,38 @@ impl Run {
     fn answer(&mut self, now: usize) {
         for (_, node, value) in self.answers.extract_if(.., |it| it.0 <= now).collect::<Vec<_>>() {
             let node = if self.replicas[node].is_down { self.leader } else { node };
-            self.act(
-                node,
-                vec![json!({"acknowledge": value})],
-                vec![json!({"event": "ack", "write": value, "accepted": true})],
-            );
+            self.acknowledge(node, value);
         }
     }
 
-    fn write(&mut self, node: usize) {
+    /// It needs no ISR, and is answered at once.
+    fn leader_write(&mut self, node: usize) {
+        self.requests += 1;
+        let (value, replica) = (self.requests, &mut self.replicas[node]);
+        replica.log.push((replica.epoch, value));
+        let operation =
+            json!({"op": "leader_write", "node": self.id(node), "value": format!("v{value}")});
+        let line = json!({"event": "write", "write": value, "value": value, "ack": "LEADER"});
+        self.record(node, operation, vec![], vec![line]);
+        self.acknowledge(node, value);
+    }
+
+    fn local_read(&mut self, node: usize) {
+        let log = &self.replicas[node].log;
+        let (Some(&(_, value)), end) = (log.last(), log.len()) else { return };
+        self.requests += 1;
+        let operation = json!({"op": "local_read", "node": self.id(node), "read": self.requests});
+        let effect = json!({"answer_value": {"read": self.requests, "value": value}});
+        let line = json!({"event": "read", "level": "LOCAL", "node": self.name(node), "end": end, "value": value});
+        self.record(node, operation, vec![effect], vec![line]);
+    }
+
+    fn acknowledge(&mut self, node: usize, value: usize) {
+        let line = json!({"event": "ack", "write": value, "accepted": true});
+        self.act(node, vec![json!({"acknowledge": value})], vec![line]);
+    }
+
+    fn write(&mut self, node: usize, bug: Option<Bug>) {
         self.requests += 1;
         let (value, replica) = (self.requests, &mut self.replicas[node]);
         let (mut effects, mut lines) = (vec![], vec![request(value)]);
@@ -290,6 +319,12 @@ impl Run {
             effects,
             lines,
         );
+        // Without a HW so far, a trace could be of a protocol that has none.
+        let can_break =
+            node == self.leader && self.replicas[node].hw > 0 && self.waiting.contains(&value);
+        if can_break && self.breaks(bug, Bug::AnswersAtAppend) {
+            self.acknowledge(node, value);
+        }
     }
 
     fn retry(&mut self, node: usize) {

@@ -13,7 +13,7 @@ HELLO = {
     "reports_state": True,
     "replica": {"actions": [{"name": "go"}]},
     "options": [{"name": "script", "help": "The number of the script", "default": 0}],
-    "claims": ["refusing-below-min-insync"],
+    "claims": ["refusing-below-min-insync", "leader-writes", "local-reads"],
     "except": {"recovery": "the script ends"},
 }
 

@@ -2,7 +2,9 @@
 
 use super::protocol::{NODES, Shown, Step};
 use highwater::machine::Declared;
-use highwater::nodes::{Action, Answer, Id, Io, LogNode, LogView, Node, Nodes, Request, Value};
+use highwater::nodes::{
+    Action, Answer, Id, Io, Level, LogNode, LogView, Node, Nodes, Request, Value,
+};
 use serde_json::Value as Json;
 use std::fmt;
 
@@ -31,7 +33,11 @@ pub struct Puppet {
 }
 
 pub fn model(script: Script) -> Nodes<Puppet> {
-    Nodes::new(NODES, script).refusing_below_min_insync().except("recovery", "the script ends")
+    Nodes::new(NODES, script)
+        .with_leader_writes()
+        .with_reads_at(Level::Local)
+        .refusing_below_min_insync()
+        .except("recovery", "the script ends")
 }
 
 impl Puppet {
@@ -80,6 +86,10 @@ impl Node for Puppet {
     }
 
     fn request(&mut self, _: Request, io: &mut Io<Self>) {
+        self.play(io);
+    }
+
+    fn weak_request(&mut self, _: Request, _: Level, io: &mut Io<Self>) {
         self.play(io);
     }
 

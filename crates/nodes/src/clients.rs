@@ -23,18 +23,31 @@ pub enum Request {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Read(pub(crate) u16);
 
+/// The level of a request that promises less than `ALL_ISR` writes and `LINEARIZABLE` reads do: see
+/// [`Node::weak_request`](crate::Node::weak_request).
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[non_exhaustive]
+pub enum Level {
+    /// A read of any node's log.
+    Local,
+    /// A read of a leader's log; or a write that is answered once that log has it, and may be lost (`acks=1`).
+    Leader,
+}
+
 /// An answer to a [`Request`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Answer {
     /// The write has taken effect, for good.
     Done,
-    /// The request has had no effect, and never will. If that is unknown, give no answer.
+    /// The request has had no effect, and never will. If that is unknown, give no answer, or [`Answer::Failed`].
     Refused,
     /// The value of the register, or the last committed value of the log; `None` before the first write.
     Value(Option<Value>),
     /// All committed values of the log.
     Log(Vec<Value>),
+    /// The write has failed, but may take effect all the same. To the checks, that is no answer.
+    Failed,
 }
 
 impl fmt::Debug for Read {
@@ -68,9 +81,15 @@ impl Answer {
         matches!(
             (self, request),
             (Self::Refused, _)
-                | (Self::Done, Request::Write(_))
+                | (Self::Done | Self::Failed, Request::Write(_))
                 | (Self::Value(_) | Self::Log(_), Request::Read(_))
         )
+    }
+
+    /// Whether the client has got what it asked for.
+    #[inline]
+    pub(crate) const fn serves(&self) -> bool {
+        !matches!(self, Self::Refused | Self::Failed)
     }
 
     /// The answer as pictures show it, after the request.
@@ -78,6 +97,7 @@ impl Answer {
         match self {
             Self::Done => "is done".into(),
             Self::Refused => "is refused".into(),
+            Self::Failed => "fails, but may take effect".into(),
             Self::Value(None) => "returns nothing".into(),
             Self::Value(Some(value)) => format!("returns {value}"),
             Self::Log(values) => match &values[..] {

@@ -36,7 +36,8 @@ impl<'s, N: Node> Io<'s, N> {
                 node.receive(from, message.clone(), self);
             }
             Input::Timeout(timer) => node.timeout(timer, self),
-            Input::Request(request) => node.request(request, self),
+            Input::Request(request, None) => node.request(request, self),
+            Input::Request(request, Some(level)) => node.weak_request(request, level, self),
             Input::Action(action, peer) => node.act(action, peer, self),
         }
     }
@@ -61,6 +62,14 @@ impl<'s, N: Node> Io<'s, N> {
     /// each run, node and start.
     pub fn seed(&self) -> u64 {
         self.seed
+    }
+
+    /// A number that this node has never got before, even if it has lost its disk since. It stands for a random
+    /// identifier, so compare it only for equality. A node's first one is 0.
+    pub fn nonce(&mut self) -> u16 {
+        let Context { id, shared, .. } = &mut self.context;
+        let next = &mut shared.disks.get_or_insert_default().nonces[id.index()];
+        std::mem::replace(next, next.wrapping_add(1))
     }
 
     /// This node.

@@ -54,6 +54,7 @@ mod generate;
 mod hosted;
 mod in_memory;
 mod io;
+mod levels;
 mod liveness;
 mod log_view;
 mod members;
@@ -76,7 +77,7 @@ mod world;
 
 pub use action::Action;
 pub use assignment::Assignment;
-pub use clients::{Answer, Read, Request};
+pub use clients::{Answer, Level, Read, Request};
 pub use cluster::Cluster;
 #[doc(hidden)]
 pub use disk::{Disk, Loss};

@@ -182,8 +182,14 @@ impl<N: Node> Model for Nodes<N> {
         }
     }
 
-    fn for_liveness(&self) -> Option<(Self, &'static str)> {
+    fn for_exploration(&self) -> Self {
         let mut model = self.clone();
+        N::for_exploration(Arc::make_mut(&mut model.config));
+        model
+    }
+
+    fn for_liveness(&self) -> Option<(Self, &'static str)> {
+        let mut model = self.for_exploration();
         // Timers fire without a budget, so each further copy of a retransmitted message multiplies the states.
         model.setup.copies = 1;
         Some((model, liveness::BOUNDS))

@@ -1,6 +1,6 @@
 //! The traits that a user implements.
 
-use crate::{Action, Assignment, Cluster, Id, Io, LogView, Nodes, Request};
+use crate::{Action, Assignment, Cluster, Id, Io, Level, LogView, Nodes, Request};
 use highwater_engine::collections::Set;
 use highwater_engine::live::{Promise, leads_to};
 use highwater_engine::machine::Declared;
@@ -114,6 +114,15 @@ pub trait Node: Sized + 'static {
         panic!("a client sends {request:?}, but `Node::request` is not implemented");
     }
 
+    /// Handles a request at a weak level, which the model has declared by [`Nodes::with_leader_writes`] or
+    /// [`Nodes::with_reads_at`].
+    fn weak_request(&mut self, request: Request, level: Level, io: &mut Io<Self>) {
+        let _ = io;
+        panic!(
+            "a client sends {request:?} at the level {level:?}, but `Node::weak_request` is not implemented"
+        );
+    }
+
     /// Handles one of [`Node::ACTIONS`]. `peer` is this node itself for an action without one.
     fn act(&mut self, action: &'static str, peer: Id, io: &mut Io<Self>) {
         let _ = (peer, io);
@@ -144,6 +153,18 @@ pub trait Node: Sized + 'static {
     /// Gives the nodes clocks whose rates differ by at most this percentage: see [`Io::now`]. Only the replicas'
     /// implementation counts, not the controller's.
     fn clock_drift(config: &Self::Config) -> Option<u8> {
+        let _ = config;
+        None
+    }
+
+    /// Changes the default configuration for `explore` and `live`, as to one without clocks.
+    fn for_exploration(config: &mut Self::Config) {
+        let _ = config;
+    }
+
+    /// The most nodes that may lose power or their disks in one run, by both faults together. It holds beside the limit
+    /// of each. Only the replicas' implementation counts.
+    fn most_lossy(config: &Self::Config) -> Option<usize> {
         let _ = config;
         None
     }

@@ -3,7 +3,7 @@
 use crate::faults::Faults;
 use crate::in_memory::{InMemory, Plain};
 use crate::replayed::Replayed;
-use crate::setup::{LogAccess, Part, Role, Setup};
+use crate::setup::{LogAccess, Part, Role, Setup, Weak};
 use crate::storage::{Storage, Ways};
 use crate::world::{Factories, Process, Simulator};
 use crate::{Assigning, Electing, Fault, Limit, LogNode, Node, Value, checks};
@@ -99,11 +99,13 @@ impl<N: Node> Nodes<N> {
             has_writes: false,
             has_reads: false,
             is_linearizable: false,
+            weak: Weak::default(),
             recovery_ticks: 1024,
             log: None,
             state_machine: None,
             storage: Storage::default(),
             clock_drift: |config| N::clock_drift(config.downcast_ref::<Arc<_>>()?),
+            most_lossy: |config| N::most_lossy(config.downcast_ref::<Arc<_>>()?),
             message_summary: |message| N::message_summary(message.get()?),
             excepted: Vec::new(),
             excepted_parts: Default::default(),

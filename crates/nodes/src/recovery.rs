@@ -347,9 +347,7 @@ impl Recovery<'_> {
         if let Outcome::Halted(limit) = self.stage.apply(&step, &mut effects) {
             return Err(limit);
         }
-        for (_, request, _) in
-            effects.answers.iter().filter(|(_, _, answer)| *answer != Answer::Refused)
-        {
+        for (_, request, _) in effects.answers.iter().filter(|(_, _, answer)| answer.serves()) {
             match request {
                 Request::Write(value) => {
                     self.result.is_written |= value.index() >= self.first_value.into();

@@ -3,7 +3,7 @@
 use crate::disk::{Disk, Loss};
 use crate::setup::{Setup, View};
 use crate::world::{Context, Effects, Input, Local, Process, Shared, Timers};
-use crate::{Id, Io, LogView, MessageName, Node, Request};
+use crate::{Id, Io, Level, LogView, MessageName, Node, Request};
 use highwater_engine::symmetry::digest;
 use highwater_engine::system::History;
 use std::any::Any;
@@ -39,7 +39,7 @@ enum Cause<D> {
     Start(Option<D>),
     Message(Id, MessageName),
     Timeout(&'static str),
-    Request(Request),
+    Request(Request, Option<Level>),
     Action(&'static str, Id),
 }
 
@@ -87,7 +87,7 @@ impl<N: Node> Recorded<N> {
             Cause::Start(ref disk) => *node = Some(N::start(disk.clone(), io)),
             Cause::Message(from, ref message) => io.run(node, Input::Message(from, message)),
             Cause::Timeout(timer) => io.run(node, Input::Timeout(timer)),
-            Cause::Request(request) => io.run(node, Input::Request(request)),
+            Cause::Request(request, level) => io.run(node, Input::Request(request, level)),
             Cause::Action(action, peer) => io.run(node, Input::Action(action, peer)),
         }
         let running = node.as_ref().filter(|_| !io.context.effects.has_stopped);
@@ -129,7 +129,7 @@ impl<N: Node> Process for Replayed<N> {
             Input::Start => Cause::Start(self.disk.read().cloned()),
             Input::Message(from, message) => Cause::Message(from, message.clone()),
             Input::Timeout(timer) => Cause::Timeout(timer),
-            Input::Request(request) => Cause::Request(request),
+            Input::Request(request, level) => Cause::Request(request, level),
             Input::Action(action, peer) => Cause::Action(action, peer),
         };
         let known = self.history.inputs().next().map(|last| Arc::clone(&last.surroundings));

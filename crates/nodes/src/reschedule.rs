@@ -182,13 +182,10 @@ impl Search<'_> {
 
 /// Adapts a step to this state, by resolving its message or renumbering its request; `None` if that is impossible.
 fn fitted(simulator: Simulator<'_>, world: &World, mut step: Step) -> Option<Step> {
-    match &mut step {
-        Step::Write { value, .. } => *value = world.shared.clients.next_value()?,
-        Step::Read { read, .. } => *read = world.shared.clients.next_read()?,
-        Step::Deliver { .. } | Step::Drop { .. } | Step::Duplicate { .. } => {
-            return world.resolved(&simulator, &step);
-        }
-        _ => {}
+    if step.message_mut().is_some() {
+        return world.resolved(&simulator, &step);
     }
+    let clients = &world.shared.clients;
+    step.renumber(|| clients.next_value(), || clients.next_read())?;
     Some(step)
 }

@@ -2,12 +2,13 @@
 
 use crate::faults::Faults;
 use crate::state_machine::StateMachine;
-use crate::step::OUTCOMES_MAX;
+use crate::step::{self, OUTCOMES_MAX};
 use crate::storage::Storage;
 use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
 use highwater_base::debug_text::{beginning_of, brief};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
+use highwater_engine::model::Kind;
 use highwater_invariants::PropertyId;
 use std::any::Any;
 use std::ops::RangeInclusive;
@@ -29,6 +30,7 @@ pub(crate) struct Setup {
     pub has_writes: bool,
     pub has_reads: bool,
     pub is_linearizable: bool,
+    pub weak: Weak,
     /// The minimum number of ticks before recovery fails.
     pub recovery_ticks: u32,
     pub log: Option<LogAccess>,
@@ -36,6 +38,8 @@ pub(crate) struct Setup {
     pub storage: Storage,
     /// [`Node::clock_drift`](crate::Node::clock_drift).
     pub clock_drift: fn(&dyn Any) -> Option<u8>,
+    /// [`Node::most_lossy`](crate::Node::most_lossy).
+    pub most_lossy: fn(&dyn Any) -> Option<usize>,
     /// [`Node::message_summary`](crate::Node::message_summary).
     pub message_summary: fn(&MessageName) -> Option<String>,
     /// Invariants that cannot apply, each with the reason.
@@ -77,6 +81,35 @@ pub(crate) type Wording = &'static [(&'static str, &'static str)];
 pub(crate) type Electable = fn(&dyn Any) -> Option<Set<Id>>;
 
 pub(crate) type Assigned = fn(&dyn Any) -> Option<Assignment>;
+
+/// The weak requests that a model serves.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Weak {
+    /// The kinds of steps, a bit each.
+    kinds: u32,
+    /// Whether weak reads return only committed values.
+    pub reads_committed: bool,
+}
+
+impl Weak {
+    pub const fn add(&mut self, kind: Kind) {
+        self.kinds |= 1 << kind.0;
+    }
+
+    #[inline]
+    pub const fn has(self, kind: Kind) -> bool {
+        self.kinds >> kind.0 & 1 == 1
+    }
+
+    #[inline]
+    pub const fn has_any(self) -> bool {
+        self.kinds > 0
+    }
+
+    pub const fn has_reads(self) -> bool {
+        self.has(step::LEADER_READ) || self.has(step::LOCAL_READ)
+    }
+}
 
 /// A part of an invariant that a model can give up alone.
 #[derive(Clone, Copy, Debug)]

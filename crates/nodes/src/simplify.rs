@@ -1,18 +1,20 @@
 //! Simpler steps, for shrinking.
 
-use crate::clients::Clients;
 use crate::setup::Setup;
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Read, Step, Value};
 use highwater_base::panics::caught;
 use highwater_engine::model::{Operation, Outcome};
 
-/// Adds simpler forms of a step: a milder fault, or the same step with choice 0.
+/// Adds simpler forms of a step: a milder fault, a strong write, or the same step with choice 0.
 pub(crate) fn simpler(step: &Step, simpler: &mut Vec<Step>) {
     match (step, step.node()) {
         (Step::Crash { .. }, _) => {}
         (_, Some(node)) if step.is_crash() => {
             simpler.extend([Step::Crash { node }, Step::PowerLoss { node, keep: 0 }]);
+        }
+        (&Step::LeaderWrite { node, value, choice }, _) => {
+            simpler.push(Step::Write { node, value, choice });
         }
         (&Step::Drift { slow }, _) => {
             simpler.extend(slow.iter().map(|node| Step::Drift { slow: slow - [node].into() }));
@@ -99,11 +101,7 @@ pub(crate) fn without_nodes(
 pub(crate) fn with_new_numbers(mut steps: Vec<Step>) -> Vec<Step> {
     let (mut values, mut reads) = (Value::all(Value::COUNT), (1..=u16::MAX).map(Read));
     for step in &mut steps {
-        match step {
-            Step::Write { value, .. } => *value = values.next().unwrap_or(*value),
-            Step::Read { read, .. } => *read = reads.next().unwrap_or(*read),
-            _ => {}
-        }
+        step.renumber(|| values.next(), || reads.next());
     }
     steps
 }
@@ -118,13 +116,8 @@ pub(crate) fn renumbered(simulator: Simulator<'_>, steps: &[Step]) -> Option<Vec
         if outcome.as_ref().is_ok_and(Outcome::is_refused) {
             continue;
         }
-        let (mut same, Clients { writes, reads, .. }) =
-            (effects.into_offered(step.clone()), &new.shared.clients);
-        match &mut same {
-            Step::Write { value, .. } => *value = Value::new((*writes).into()),
-            Step::Read { read, .. } => *read = Read(reads + 1),
-            _ => {}
-        }
+        let (mut same, clients) = (effects.into_offered(step.clone()), &new.shared.clients);
+        same.renumber(|| clients.next_value(), || clients.next_read())?;
         if let Some((from, to, message)) = same.message_mut() {
             // Both runs send corresponding messages in the same order.
             let taken = before.find(from, to, message, false)?;

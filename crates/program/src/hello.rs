@@ -134,8 +134,30 @@ pub(crate) enum Claim {
     RefusingBelowMinInsync,
     CatchingUpWithoutWrites,
     WithoutReads,
+    LeaderWrites,
+    LeaderReads,
+    LocalReads,
+    CommittedReads,
     TornWrites,
     Corruption,
+}
+
+impl Claim {
+    /// Whether it includes the invariants of a log.
+    pub const fn checks_logs(self) -> bool {
+        use Claim::{
+            CatchingUpWithoutWrites, Clients, Corruption, Linearizable, TornWrites, WithoutReads,
+        };
+        !matches!(
+            self,
+            Clients
+                | Linearizable
+                | CatchingUpWithoutWrites
+                | WithoutReads
+                | TornWrites
+                | Corruption
+        )
+    }
 }
 
 /// How the program's library writes the declarations that reports suggest.

@@ -11,7 +11,7 @@ use highwater_base::panics::caught;
 use highwater_base::text::lasting;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
-use highwater_nodes::{Action, Hosted, Limit, Nodes, Value};
+use highwater_nodes::{Action, Hosted, Level, Limit, Nodes, Value};
 
 /// The faults for which a result says whether they were tested.
 const OPTIONAL_FAULTS: [&str; 5] =
@@ -24,6 +24,9 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         model = model.with_controller::<Remote>();
     }
     model = hello.claims().iter().copied().fold(model, claiming);
+    if hello.claims().contains(&Claim::CommittedReads) {
+        model = model.reading_only_committed();
+    }
     model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
     model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
     if let Some(files) = hello.files {
@@ -108,6 +111,12 @@ fn check(hello: &Hello) -> Result<(), String> {
             "claims: `assignment` needs a controller",
         ),
         (
+            claims(Claim::LeaderReads)
+                || claims(Claim::LocalReads)
+                || !claims(Claim::CommittedReads),
+            "claims: `committed-reads` needs `leader-reads` or `local-reads`",
+        ),
+        (
             hello.seeds == 0 || !hello.reports_state,
             "seeds: nodes that report their state use `choose` instead",
         ),
@@ -148,6 +157,11 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::RefusingBelowMinInsync => model.refusing_below_min_insync(),
         Claim::CatchingUpWithoutWrites => model.catching_up_without_writes(),
         Claim::WithoutReads => model.without_reads(),
+        Claim::LeaderWrites => model.with_leader_writes(),
+        Claim::LeaderReads => model.with_reads_at(Level::Leader),
+        Claim::LocalReads => model.with_reads_at(Level::Local),
+        // It must follow the two before.
+        Claim::CommittedReads => model,
         Claim::TornWrites => model.with_torn_writes(Limit::All, |before, disk| {
             damaged(&format!(
                 r#""op":"tear","before":{},"disk":{disk}"#,

@@ -9,7 +9,7 @@ use crate::reply::{Effect, Message, Reply, Sent, View, values};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{
-    Answer, Assigning, Assignment, Electing, Hosted, Id, Io, LogNode, LogView, Node, Request,
+    Answer, Assigning, Assignment, Electing, Hosted, Id, Io, Level, LogNode, LogView, Node, Request,
 };
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -41,7 +41,7 @@ enum Input {
     Start(Disk),
     Receive(Id, Arc<Message>),
     Timeout(&'static str),
-    Request(Request),
+    Request(Request, Option<Level>),
     Act(&'static str, Id),
 }
 
@@ -72,16 +72,19 @@ impl fmt::Display for Step {
                 write!(f, r#""op":"receive","from":{from},"kind":"{kind}","body":{body}"#)
             }
             Input::Timeout(name) => write!(f, r#""op":"timeout","name":"{name}""#),
-            Input::Request(Request::Write(value)) => {
+            Input::Request(Request::Write(value), _) => {
                 write!(f, r#""op":"write","value":{}"#, value.index() + 1)
             }
-            Input::Request(Request::Read(read)) => {
+            Input::Request(Request::Read(read), _) => {
                 write!(f, r#""op":"read","read":{}"#, serde_json::json!(read))
             }
             Input::Act(name, peer) => {
                 write!(f, r#""op":"act","name":"{name}","peer":{}"#, NodeNumber(*peer))
             }
         }?;
+        if let Input::Request(_, Some(level)) = self.input {
+            write!(f, r#","level":"{}""#, if level == Level::Local { "local" } else { "leader" })?;
+        }
         if let Some((id, nodes, seed, config)) = &self.cluster {
             write!(
                 f,
@@ -206,12 +209,8 @@ static WARNED: Once = Once::new();
 
 /// Warns once if views have logs that no claim checks.
 fn warn_of_unchecked_logs(reply: &Reply) {
-    use Claim::{AppliedValues, Assignment, Electable, Log, RefusingBelowMinInsync};
-    let checks_logs = |it: &Claim| {
-        matches!(it, Log | AppliedValues | Assignment | Electable | RefusingBelowMinInsync)
-    };
     if reply.view.as_ref().is_some_and(|it| it.log.is_some())
-        && !program().hello.claims().iter().any(checks_logs)
+        && !program().hello.claims().iter().any(|it| it.checks_logs())
     {
         WARNED.call_once(|| {
             eprintln!("NOT CHECKED: the logs in the nodes' views; add the claim \"log\"");
@@ -328,7 +327,11 @@ impl Node for Remote {
     }
 
     fn request(&mut self, request: Request, io: &mut Io<Self>) {
-        self.step(Input::Request(request), io);
+        self.step(Input::Request(request, None), io);
+    }
+
+    fn weak_request(&mut self, request: Request, level: Level, io: &mut Io<Self>) {
+        self.step(Input::Request(request, Some(level)), io);
     }
 
     fn act(&mut self, action: &'static str, peer: Id, io: &mut Io<Self>) {

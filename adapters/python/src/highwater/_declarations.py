@@ -12,6 +12,10 @@ Claim = Literal[
     "refusing-below-min-insync",
     "catching-up-without-writes",
     "without-reads",
+    "leader-writes",
+    "leader-reads",
+    "local-reads",
+    "committed-reads",
 ]
 
 

@@ -208,9 +208,10 @@ def handle(node: Node, request: Json) -> None:
         case "timeout":
             call(role.timeout, node, request["name"])
         case "write":
-            call(role.write, node, request["value"])
+            call(role.leader_write if "level" in request else role.write, node, request["value"])
         case "read":
-            call(role.read, node, request["read"])
+            reads = {None: role.read, "leader": role.leader_read, "local": role.local_read}
+            call(reads[request.get("level")], node, request["read"])
         case "start":
             role.__init__(node)
             call(role.start, node, decode(request["disk"]))

@@ -132,6 +132,18 @@ class Node:
             'a client reads: define read(self, read), or add "without-reads" to claims'
         )
 
+    def leader_write(self, value: int) -> None:
+        """Under the claim "leader-writes": handles a write that may be lost after its answer."""
+        raise UsageError('the claim "leader-writes" needs leader_write(self, value)')
+
+    def leader_read(self, read: int) -> None:
+        """Under the claim "leader-reads": handles a read of a leader's log."""
+        raise UsageError('the claim "leader-reads" needs leader_read(self, read)')
+
+    def local_read(self, read: int) -> None:
+        """Under the claim "local-reads": handles a read of this node's log."""
+        raise UsageError('the claim "local-reads" needs local_read(self, read)')
+
     # Observations, which must not change the node
 
     def view(self) -> Log | None:

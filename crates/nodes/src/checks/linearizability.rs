@@ -33,9 +33,12 @@ struct Write {
     finished: Time,
     /// Its position in the known beginning of the order, from 1; `NEVER` if it is not in there.
     position: u16,
+    /// Whether it may be lost although it is acknowledged.
+    is_weak: bool,
 }
 
-const UNWRITTEN: Write = Write { began: NEVER, last_began: 0, finished: NEVER, position: NEVER };
+const UNWRITTEN: Write =
+    Write { began: NEVER, last_began: 0, finished: NEVER, position: NEVER, is_weak: false };
 
 /// The observations of clients, as far as later answers depend on them.
 #[derive(Debug)]
@@ -55,7 +58,7 @@ clone_in_place!(Linearizability: copied { writes, reads, longest } cloned { comm
 
 impl Default for Linearizability {
     fn default() -> Self {
-        let nothing = Write { began: 0, last_began: 0, finished: 0, position: 0 };
+        let nothing = Write { began: 0, last_began: 0, finished: 0, position: 0, is_weak: false };
         Self { writes: vec![nothing], reads: Vec::new(), longest: Vec::new(), committed: 0, now: 1 }
     }
 }
@@ -79,6 +82,19 @@ impl Linearizability {
         }
     }
 
+    /// Begins a request at a weak level. A write then counts as one without an answer, and a read does not count.
+    pub fn ask_weak(&mut self, request: Request) {
+        if let Request::Write(value) = request {
+            self.ask(request);
+            self.writes[place(Some(value))].is_weak = true;
+        }
+    }
+
+    /// Whether it is an open read that counts.
+    pub fn awaits(&self, request: Request) -> bool {
+        self.reads.iter().any(|&(open, _)| Request::Read(open) == request)
+    }
+
     /// Begins a read that may miss any finished write.
     pub fn ask_stale(&mut self, read: Read) {
         self.reads.push((read, 0));
@@ -89,16 +105,20 @@ impl Linearizability {
         let checked = match (request, answer) {
             (Request::Write(value), Answer::Refused) => self.refuse(value),
             (Request::Write(value), _) => {
-                self.finish(place(Some(value)));
+                if answer.serves() && !self.writes[place(Some(value))].is_weak {
+                    self.finish(place(Some(value)));
+                }
                 Ok(())
             }
             (Request::Read(read), _) => {
-                let open = self.reads.iter().position(|&(open, _)| open == read);
-                let (_, began) = self.reads.remove(open.expect("the read is open"));
+                let Some(open) = self.reads.iter().position(|&(open, _)| open == read) else {
+                    return Ok(());
+                };
+                let (_, began) = self.reads.remove(open);
                 match answer {
                     Answer::Value(value) => self.read_register(place(*value), began),
                     Answer::Log(values) => self.read_log(values, began),
-                    Answer::Done | Answer::Refused => Ok(()),
+                    Answer::Done | Answer::Refused | Answer::Failed => Ok(()),
                 }
             }
         };

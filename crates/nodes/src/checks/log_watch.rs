@@ -4,7 +4,10 @@ use crate::checks::commits::Commit;
 use crate::checks::electable::Electable;
 use crate::checks::logs::Logs;
 use crate::checks::snapshots;
-use crate::checks::stated::{APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT};
+use crate::checks::stated::{
+    APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS,
+};
+use crate::checks::weak::WeakRequests;
 use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::recovery::Recovered;
 use crate::setup::Part;
@@ -36,6 +39,9 @@ pub(super) struct LogWatch {
     applying: Set<Id>,
     /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
     electable: Option<Electable>,
+    weak: WeakRequests,
+    /// Those of `leader-writes` and `weak-reads` that are checked and hold so far.
+    of_weak: Selection,
     /// The kinds of messages seen with a nonzero epoch. Needed only if a program's epoch 0 may mean "no epoch".
     kinds_with_epochs: Vec<u32>,
     /// The revision of the logs at the last [`LogWatch::check_replicas`].
@@ -45,7 +51,7 @@ pub(super) struct LogWatch {
 }
 
 clone_in_place!(LogWatch: copied { kinds_with_epochs } cloned { logs, checker, awaits_commit, reported, checks_applied, applying,
-    electable, compared, has_reconfigured });
+    electable, weak, of_weak, compared, has_reconfigured });
 
 impl LogWatch {
     pub fn new(
@@ -56,8 +62,8 @@ impl LogWatch {
     ) -> Self {
         let logs = Logs::new(simulator.nodes, simulator.checks(Part::CatchUp));
         // These reuse the indices of unrelated invariants, which the partition's checker must not enable.
-        let of_partition =
-            selection.without(APPLIED_STATE).without(ELECTABLE).without(LEADER_BEFORE_COMMIT);
+        let own = [APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS];
+        let of_partition = own.into_iter().fold(selection, Selection::without);
         let mut watch = Self {
             // Snapshots need the history, whatever is checked.
             checker: Checker::new(of_partition, &logs).keeping_ledger(),
@@ -67,6 +73,8 @@ impl LogWatch {
             checks_applied: selection.contains(APPLIED_STATE),
             applying: Set::new(),
             electable: selection.contains(ELECTABLE).then(Electable::default),
+            weak: WeakRequests::default(),
+            of_weak: selection.and(Selection::of(&[LEADER_WRITES, WEAK_READS])),
             kinds_with_epochs: Vec::new(),
             compared: None,
             has_reconfigured: false,
@@ -115,9 +123,12 @@ impl LogWatch {
             log.claimed = log.committed;
         }
         if simulator.refuses_below_minimum
-            && let Some(append) = self.logs.append_in(node, &log)
+            && let Some(append) = self.logs.append_in(node, &log, &self.weak)
         {
             self.see(append, findings);
+        }
+        if simulator.weak.has_any() {
+            self.weak.look(id, &log, self.logs.of(node).leads);
         }
         self.logs.note_hw(node, &log, is_up, !simulator.checks(Part::FollowerHw));
         if log.extras.is_none() && !self.logs.has_voters {
@@ -271,12 +282,17 @@ impl LogWatch {
     ) {
         let id = step.node().filter(|&id| id != Id::CONTROLLER);
         let mut stale = None;
+        if simulator.weak.has_any()
+            && let (Some((request, Some(level))), Some(id)) = (step.request(), id)
+        {
+            self.weak.ask((request, level), id, self.logs.of(id.into()));
+        }
         match (step, id) {
             _ if effects.has_stopped => {}
             (&Step::Deliver { from, to, .. }, _) => {
                 stale = self.arrive(simulator, [from, to], effects.message.as_ref(), findings);
             }
-            (&Step::Write { value, .. }, Some(id))
+            (&(Step::Write { value, .. } | Step::LeaderWrite { value, .. }), Some(id))
                 if effects.answers.contains(&(id, Request::Write(value), Answer::Refused)) =>
             {
                 // The step may append other writes.
@@ -305,7 +321,11 @@ impl LogWatch {
         }
         for (id, request, answer) in &effects.answers {
             self.logs.serving = (*id != Id::CONTROLLER).then(|| NodeId::from(*id));
-            self.check_answer((*id).into(), *request, answer, findings);
+            if self.weak.has(*request) {
+                self.check_weak_answer(simulator, (*id, *request, answer), findings);
+            } else {
+                self.check_answer((*id).into(), *request, answer, findings);
+            }
         }
         self.logs.serving = None;
         self.end_step(simulator, findings);
@@ -342,6 +362,42 @@ impl LogWatch {
         })
     }
 
+    fn check_weak_answer(
+        &mut self,
+        simulator: Simulator<'_>,
+        told @ (_, request, answer): (Id, Request, &Answer),
+        findings: &mut Findings,
+    ) {
+        // Reports name such a write if it is lost.
+        if let (Request::Write(value), Answer::Done) = (request, answer) {
+            self.observe(self.acknowledgement(value, AckLevel::Leader), findings);
+        }
+        let committed = simulator.weak.reads_committed.then(|| {
+            // The ledger gets the commits of this step only at its end.
+            let (history, end) = (self.ledger().history(), self.logs.high_watermark().entries());
+            let latest = self.logs.witness().map(|witness| self.logs.log(witness));
+            latest
+                .and_then(|log| log.get(..end))
+                .filter(|_| end > history.len())
+                .unwrap_or(history)
+                .to_vec()
+        });
+        let evidence = self.weak.answer(told, &self.logs, committed.as_deref());
+        let property = if request.value().is_some() { LEADER_WRITES } else { WEAK_READS };
+        if self.of_weak.contains(property) {
+            findings.tested[property.index()] += u64::from(answer.serves());
+            if let Some(evidence) = evidence {
+                self.of_weak = self.of_weak.without(property);
+                findings.violations.push(Violation { property, evidence });
+            }
+        }
+    }
+
+    fn acknowledgement(&self, value: Value, ack: AckLevel) -> Event {
+        let (write, (offset, entry)) = (WriteId(value.index() as u32), self.entry_of(value));
+        Event::WriteAnswered { write, ack, accepted: true, offset, entry }
+    }
+
     fn check_answer(
         &mut self,
         node: NodeId,
@@ -355,12 +411,7 @@ impl LogWatch {
         };
         match (request, answer) {
             (Request::Write(value), Answer::Done) => {
-                let (offset, entry) = self.entry_of(value);
-                let (write, ack) = (WriteId(value.index() as u32), AckLevel::AllIsr);
-                self.observe(
-                    Event::WriteAnswered { write, ack, accepted: true, offset, entry },
-                    findings,
-                );
+                self.observe(self.acknowledgement(value, AckLevel::AllIsr), findings);
             }
             (_, Answer::Value(value)) => self.observe(read(*value), findings),
             (_, Answer::Log(values)) => {
@@ -368,7 +419,7 @@ impl LogWatch {
                     self.observe(read(Some(value)), findings);
                 }
             }
-            (_, Answer::Done | Answer::Refused) => {}
+            (_, Answer::Done | Answer::Refused | Answer::Failed) => {}
         }
     }
 
@@ -399,6 +450,7 @@ impl LogWatch {
         if let Some(losers) = self.electable.as_ref().and_then(|it| it.digest(renaming.is_some())) {
             words.write_u128(losers);
         }
+        self.weak.digest().into_iter().for_each(|sum| words.write_u128(sum));
         commits.weak().0.keys().for_each(|offset| words.word(!u64::from(offset.0)));
         if self.logs.has_voters {
             let voted = commits.voted(commits.high_watermark());

@@ -1,8 +1,9 @@
 //! The logs of all replicas, as the invariants of a partition see them.
 
+use crate::checks::weak::WeakRequests;
 use crate::log_view::{final_members, value_in};
 use crate::members::Members;
-use crate::{Assignment, Id, LogView};
+use crate::{Assignment, Id, LogView, Request};
 use highwater_invariants::distributed::{Commits, Receiver, Seen, Tracking, Voters};
 use highwater_invariants::vocabulary::commit::Demand;
 use highwater_invariants::{
@@ -71,12 +72,14 @@ impl Logs {
         &self.replicas[node.index()].log
     }
 
-    /// The first value of a client that a leader has appended in the step that leads to `log`.
+    /// The first value of a strong write that a leader has appended in the step that leads to `log`.
     #[inline]
-    pub fn append_in(&self, node: NodeId, log: &LogView) -> Option<Seen> {
+    pub fn append_in(&self, node: NodeId, log: &LogView, weak: &WeakRequests) -> Option<Seen> {
         let before = Some(self.of(node)).filter(|before| before.leads && log.leads)?;
         let new = log.entries.get(before.entries.len()..)?;
-        let index = before.entries.len() + new.iter().position(|&it| value_in(it).is_some())?;
+        let is_strong =
+            |&entry: &Entry| value_in(entry).is_some_and(|it| !weak.has(Request::Write(it)));
+        let index = before.entries.len() + new.iter().position(is_strong)?;
         let (offset, entry) = (Offset(index as u32 + 1), log.entries[index]);
         Some(Seen::Append { node, offset, entry, demands: [before, log].map(|it| self.demand(it)) })
     }

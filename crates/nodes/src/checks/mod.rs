@@ -9,6 +9,7 @@ mod logs;
 mod situations;
 mod snapshots;
 mod stated;
+mod weak;
 
 pub(crate) use hints::hint;
 pub(crate) use situations::{SITUATIONS, situations};
@@ -107,19 +108,18 @@ impl Checks {
                     .push(Violation { property, evidence: Evidence::told("reported", words) });
             }
         }
-        let request = match *step {
-            Step::Write { value, .. } => Some(Request::Write(value)),
-            Step::Read { read, .. } => Some(Request::Read(read)),
-            _ => None,
-        };
+        let request = step.request();
         match (&mut self.clients, request) {
-            (Some(clients), Some(Request::Read(read))) if !simulator.checks(Part::FreshReads) => {
+            (Some(clients), Some((request, Some(_)))) => clients.ask_weak(request),
+            (Some(clients), Some((Request::Read(read), _)))
+                if !simulator.checks(Part::FreshReads) =>
+            {
                 clients.ask_stale(read);
             }
-            (Some(clients), Some(request)) => clients.ask(request),
+            (Some(clients), Some((request, _))) => clients.ask(request),
             _ => {}
         }
-        if let (Some(commits), Some(Request::Write(value))) = (&mut self.commits, request) {
+        if let (Some(commits), Some((Request::Write(value), _))) = (&mut self.commits, request) {
             commits.ask(value);
         }
         if self.log.as_ref().is_some_and(|log| log.has_new_commit()) {
@@ -127,7 +127,8 @@ impl Checks {
         }
         for (_, request, answer) in &effects.answers {
             let is_read = matches!(answer, Answer::Value(_) | Answer::Log(_));
-            findings.tested[LINEARIZABLE.index()] += u64::from(is_read && self.clients.is_some());
+            let is_tested = is_read && self.clients.as_ref().is_some_and(|it| it.awaits(*request));
+            findings.tested[LINEARIZABLE.index()] += u64::from(is_tested);
             check(&mut self.commits, COMMITTED_VALUES, findings, |it| it.answer(*request, answer));
             check(&mut self.clients, LINEARIZABLE, findings, |it| it.answer(*request, answer));
         }

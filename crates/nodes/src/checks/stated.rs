@@ -3,7 +3,7 @@
 use crate::log_view::value_in;
 use crate::picture::with_own_epochs;
 use crate::setup::{Part, Setup};
-use crate::{Id, Value};
+use crate::{Id, Value, step};
 use highwater_invariants::{Entry, KeyId, Names, NodeId, Offset, PropertyId, Selection, ValueId};
 
 const fn stated(invariant: PropertyId, statement: &'static str) -> PropertyId {
@@ -52,10 +52,24 @@ pub(super) const ELECTABLE: PropertyId = PropertyId::new(
     "every node that the controller may elect has every committed entry, except those that it has lost in a crash before the controller could know",
 );
 
+/// Reuses an index, like [`COMMITTED_VALUES`].
+pub(super) const LEADER_WRITES: PropertyId = PropertyId::new(
+    PropertyId::WeakIsr.index(),
+    "leader-writes",
+    "a LEADER write is in a leader's log when it is answered",
+);
+
+pub(super) const WEAK_READS: PropertyId = PropertyId::new(
+    PropertyId::LeaderInIsr.index(),
+    "weak-reads",
+    "a LOCAL or LEADER read returns a prefix of its node's log, with all that the node has applied; only a leader \
+     answers a LEADER read",
+);
+
 /// The first index of users' properties. It must not grow, or released models could run out of indices.
 pub(crate) const FREE: usize = 23;
 
-const ALL: [PropertyId; 13] = [
+const ALL: [PropertyId; 15] = [
     stated(
         PropertyId::HwMonotonicity,
         "the HW that a node knows decreases only if the node crashes",
@@ -87,6 +101,8 @@ const ALL: [PropertyId; 13] = [
     RECOVERY,
     ELECTABLE,
     LEADER_BEFORE_COMMIT,
+    LEADER_WRITES,
+    WEAK_READS,
 ];
 
 /// The built-in invariant with this name.
@@ -101,6 +117,8 @@ fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static
         setup.log.is_some()
             && (setup.state_machine.is_some() || !is(it, APPLIED_STATE))
             && (setup.electable.is_some() || !is(it, ELECTABLE))
+            && (setup.weak.has(step::LEADER_WRITE) || !is(it, LEADER_WRITES))
+            && (setup.weak.has_reads() || !is(it, WEAK_READS))
             || setup.is_linearizable && is(it, LINEARIZABLE)
             || setup.has_writes && is(it, RECOVERY)
     });

@@ -17,7 +17,7 @@ use highwater_invariants::MAX_NODES;
 
 /// The weights of the kinds of steps, unless a profile has others.
 pub(super) const WEIGHTS: [u32; KINDS] =
-    [160, 16, 64, 8, 6, 3, 4, 2, 1, 2, 1, 1, 1, 1, 6, 6, 12, 2, 2, 8, 1, 2, 8];
+    [160, 16, 64, 8, 6, 3, 4, 2, 1, 2, 1, 1, 1, 1, 6, 6, 12, 2, 2, 8, 1, 2, 8, 4, 2, 2];
 
 /// Maximum weight. Greater weights are reduced to this.
 pub(super) const WEIGHT_MAX: u32 = 1 << 24;
@@ -151,8 +151,8 @@ impl<'m> Steps<'m> {
         let Self { simulator, rng, candidates, active, .. } = self;
         candidates.clear();
         world.offer_kind(*simulator, kind, candidates);
-        let is_request =
-            [step::WRITE, step::READ, step::ACT].contains(&kind) && !candidates.is_empty();
+        let at_leader = [step::WRITE, step::READ, step::ACT, step::LEADER_WRITE, step::LEADER_READ];
+        let is_request = at_leader.contains(&kind) && !candidates.is_empty();
         let leads = |&node: &Id| {
             world.runs(node) && world.log(*simulator, node).is_some_and(|log| log.leads)
         };
@@ -161,6 +161,8 @@ impl<'m> Steps<'m> {
         let is_preferred = |step: &Step| match *step {
             Step::Write { node, .. }
             | Step::Read { node, .. }
+            | Step::LeaderWrite { node, .. }
+            | Step::LeaderRead { node, .. }
             | Step::Act { node, peer: Some(_), .. } => leaders.contains(&node),
             Step::Act { .. } => true,
             Step::Cut { from, .. } => from == *active,

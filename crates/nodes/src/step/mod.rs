@@ -5,7 +5,7 @@ mod spelling;
 
 pub use names::{MessageName, TimerName};
 
-use crate::{Fault, Id, Read, Value};
+use crate::{Fault, Id, Level, Read, Request, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::model::{Class, Kind};
 use highwater_engine::operations;
@@ -63,6 +63,12 @@ operations! {
         IoError "the disk of {node} will fail once, after {after} more writes and syncs" { node: Id, after: u8 },
         /// A node loses power, and its two files keep different numbers of the unsynced writes.
         UnevenPowerLoss "power loss at {node}: of its unsynced writes, the first file keeps {first}, and the second file {second}" { node: Id, first: u16, second: u16 },
+        /// A client asks a node to write a new value at the level `LEADER`.
+        LeaderWrite "LEADER write {value} at {node}{choice}" { node: Id, value: Value, choice: u8 as Choice },
+        /// A client asks a node to read at the level `LEADER`.
+        LeaderRead "LEADER read {read} at {node}{choice}" { node: Id, read: Read, choice: u8 as Choice },
+        /// A client asks a node to read at the level `LOCAL`.
+        LocalRead "LOCAL read {read} at {node}{choice}" { node: Id, read: Read, choice: u8 as Choice },
     }
 }
 
@@ -81,7 +87,7 @@ macro_rules! kinds {
 
 kinds! {
     DELIVER TIMEOUT TICK WRITE READ ACT DROP DUPLICATE CUT PARTITION PAUSE CRASH POWER_LOSS LOSE_DISK HEAL RESUME RESTART
-    WAIT DRIFT TORN_WRITE CORRUPTION IO_ERROR UNEVEN_POWER_LOSS
+    WAIT DRIFT TORN_WRITE CORRUPTION IO_ERROR UNEVEN_POWER_LOSS LEADER_WRITE LEADER_READ LOCAL_READ
 }
 
 /// Maximum number of outcomes of a step: its choice is a byte.
@@ -92,13 +98,21 @@ pub(crate) const KINDS: usize = Step::NAMES.len();
 /// The kinds that need a declaration. Without it, they affect neither random runs nor the meaning of fuzz inputs.
 pub(crate) const OPTIONAL: Range<usize> = WAIT.0..KINDS;
 
+/// The kinds of weak requests.
+pub(crate) const WEAK: Range<usize> = LEADER_WRITE.0..KINDS;
+
 /// The names in the bounds of an exploration.
 pub(crate) const CLASSES: &[&str] = Step::NAMES.split_at(UNEVEN_POWER_LOSS.0).0;
 
-/// The budget against which a kind counts. Uneven power losses share that of ordinary ones.
+/// The budget against which a kind counts. Uneven power losses and weak requests share those of ordinary ones.
 #[inline]
 pub(crate) const fn class_of(kind: Kind) -> Class {
-    Class(if kind.0 == UNEVEN_POWER_LOSS.0 { POWER_LOSS.0 } else { kind.0 })
+    Class(match kind {
+        UNEVEN_POWER_LOSS => POWER_LOSS.0,
+        LEADER_WRITE => WRITE.0,
+        LEADER_READ | LOCAL_READ => READ.0,
+        _ => kind.0,
+    })
 }
 
 /// The fault that a model must declare to get steps of this kind.
@@ -130,6 +144,9 @@ impl Step {
             Self::Timeout { node, .. }
             | Self::Write { node, .. }
             | Self::Read { node, .. }
+            | Self::LeaderWrite { node, .. }
+            | Self::LeaderRead { node, .. }
+            | Self::LocalRead { node, .. }
             | Self::Act { node, .. }
             | Self::Pause { node }
             | Self::Crash { node }
@@ -144,6 +161,37 @@ impl Step {
             Self::Partition { nodes } | Self::Drift { slow: nodes } => nodes.first(),
             Self::Tick | Self::Heal | Self::Wait { .. } => None,
         }
+    }
+
+    /// A client's request, if the step has one, with its level if that is weak.
+    #[inline]
+    pub(crate) const fn request(&self) -> Option<(Request, Option<Level>)> {
+        Some(match *self {
+            Self::Write { value, .. } => (Request::Write(value), None),
+            Self::Read { read, .. } => (Request::Read(read), None),
+            Self::LeaderWrite { value, .. } => (Request::Write(value), Some(Level::Leader)),
+            Self::LeaderRead { read, .. } => (Request::Read(read), Some(Level::Leader)),
+            Self::LocalRead { read, .. } => (Request::Read(read), Some(Level::Local)),
+            _ => return None,
+        })
+    }
+
+    /// Gives a request the next value or the next number of a read; `None` if there is none left.
+    pub(crate) fn renumber(
+        &mut self,
+        next_value: impl FnOnce() -> Option<Value>,
+        next_read: impl FnOnce() -> Option<Read>,
+    ) -> Option<()> {
+        match self {
+            Self::Write { value, .. } | Self::LeaderWrite { value, .. } => *value = next_value()?,
+            Self::Read { read, .. }
+            | Self::LeaderRead { read, .. }
+            | Self::LocalRead { read, .. } => {
+                *read = next_read()?;
+            }
+            _ => {}
+        }
+        Some(())
     }
 
     /// Whether it is a fault that takes its node down.
@@ -180,6 +228,9 @@ impl Step {
             Self::Timeout { node, .. }
             | Self::Write { node, .. }
             | Self::Read { node, .. }
+            | Self::LeaderWrite { node, .. }
+            | Self::LeaderRead { node, .. }
+            | Self::LocalRead { node, .. }
             | Self::Pause { node }
             | Self::Crash { node }
             | Self::PowerLoss { node, .. }
@@ -215,6 +266,9 @@ impl Step {
             | Self::Timeout { choice, .. }
             | Self::Write { choice, .. }
             | Self::Read { choice, .. }
+            | Self::LeaderWrite { choice, .. }
+            | Self::LeaderRead { choice, .. }
+            | Self::LocalRead { choice, .. }
             | Self::Act { choice, .. }
             | Self::Restart { choice, .. } => Some(choice),
             _ => None,

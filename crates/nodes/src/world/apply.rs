@@ -5,10 +5,10 @@ use crate::setup::Setup;
 use crate::world::down_log::DownLog;
 use crate::world::wire::InFlight;
 use crate::world::{Effects, Input, Simulator, World, tell};
-use crate::{Action, Fault, Id, MessageName, Request, Step};
+use crate::{Action, Fault, Id, Level, MessageName, Request, Step};
 use highwater_base::text::expected;
 use highwater_engine::collections::Set;
-use highwater_engine::model::Outcome;
+use highwater_engine::model::{Operation, Outcome};
 use highwater_engine::panel::Story;
 use highwater_engine::sim::NetworkFault;
 
@@ -103,10 +103,16 @@ impl World {
                 (node, Input::Timeout(timer.name), choice)
             }
             Step::Write { node, value, choice } => {
-                (node, self.ask(Request::Write(value), node, setup.has_writes)?, choice)
+                (node, self.ask((Request::Write(value), None), node, setup.has_writes)?, choice)
             }
             Step::Read { node, read, choice } => {
-                (node, self.ask(Request::Read(read), node, setup.has_reads)?, choice)
+                (node, self.ask((Request::Read(read), None), node, setup.has_reads)?, choice)
+            }
+            Step::LeaderWrite { node, choice, .. }
+            | Step::LeaderRead { node, choice, .. }
+            | Step::LocalRead { node, choice, .. } => {
+                let request = step.request().expect("these steps have one");
+                (node, self.ask(request, node, setup.weak.has(step.kind()))?, choice)
             }
             Step::Tick => {
                 require(self.simulation.is_some(), "only a simulation has ticks")?;
@@ -184,12 +190,17 @@ impl World {
         self.shared.wire.find(from, to, name, is_in_order).ok_or("there is no such message")
     }
 
-    fn ask(&mut self, request: Request, node: Id, is_made: bool) -> Possible<Input<'static>> {
+    fn ask(
+        &mut self,
+        (request, level): (Request, Option<Level>),
+        node: Id,
+        is_made: bool,
+    ) -> Possible<Input<'static>> {
         require(is_made, "the clients make no such requests")?;
         require(node != Id::CONTROLLER, "the controller has no clients")?;
         self.require_running(node)?;
         self.shared.clients.ask(request, node)?;
-        Ok(Input::Request(request))
+        Ok(Input::Request(request, level))
     }
 
     /// Applies a step that runs no code of a node. Returns its message, if it has one.

@@ -140,7 +140,7 @@ impl Context<'_> {
         let id = self.id;
         assert!(
             answer.fits(request),
-            "{id} answers {request:?} with {answer:?}, but a write takes Done or Refused, and a read takes Value, Log or Refused"
+            "{id} answers {request:?} with {answer:?}, but a write takes Done, Failed or Refused, and a read takes Value, Log or Refused"
         );
         assert!(
             self.shared.clients.knows(request),

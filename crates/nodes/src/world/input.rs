@@ -1,6 +1,6 @@
 //! The inputs of a node.
 
-use crate::{Id, MessageName, Request};
+use crate::{Id, Level, MessageName, Request};
 
 /// The cause of a node's step.
 #[derive(Clone, Copy, Debug)]
@@ -8,6 +8,7 @@ pub(crate) enum Input<'m> {
     Start,
     Message(Id, &'m MessageName),
     Timeout(&'static str),
-    Request(Request),
+    /// The level is `None` for a strong request.
+    Request(Request, Option<Level>),
     Action(&'static str, Id),
 }

@@ -24,6 +24,11 @@ impl World {
         if fault == Fault::Crash && faults.most(fault, nodes) < nodes {
             hit.extend(self.recovering(&simulator) - [Id::CONTROLLER].into());
         }
+        if let Some(most) = simulator.most_lossy(fault) {
+            let lossy =
+                (shared.without_power | shared.without_disk | hit) - [Id::CONTROLLER].into();
+            require(lossy.len() <= most, NOT_CLAIMED)?;
+        }
         require(self.is_within(simulator, faults.limit(fault), hit), NOT_CLAIMED)
     }
 
@@ -35,10 +40,11 @@ impl World {
     /// Counts a fault against its limit, if it can hit the node.
     pub(super) fn hit(&mut self, simulator: Simulator<'_>, fault: Fault, node: Id) -> Possible {
         self.may_hit(simulator, fault, node)?;
+        let most = simulator.faults.most(fault, simulator.nodes);
         self.shared.note(
             fault,
             node,
-            simulator.faults.most(fault, simulator.nodes) < simulator.nodes,
+            most < simulator.nodes || simulator.most_lossy(fault).is_some(),
         );
         Ok(())
     }

@@ -176,7 +176,10 @@ impl World {
                 choice: 0,
                 setup: simulator.setup,
                 timers: &mut Timers::default(),
-                shared: &mut Shared::aside(id, Local { clock, failing: 0 }),
+                shared: &mut Shared::aside(
+                    id,
+                    Local { clock, failing: 0, ..self.shared.local(id) },
+                ),
                 effects: &mut effects,
                 story: None,
             };

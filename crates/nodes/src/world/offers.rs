@@ -149,8 +149,24 @@ impl World {
                     self.offer_disk_faults(&simulator, kind, node, steps);
                 }
             }
+            None if step::WEAK.contains(&kind.0) => self.offer_weak(&simulator, kind, steps),
             None if kind == step::WAIT => self.offer_waits(&simulator, |step| steps.push(step)),
             None => self.offer_drifts(&simulator, |step| steps.push(step)),
+        }
+    }
+
+    fn offer_weak(&self, setup: &Setup, kind: Kind, steps: &mut Vec<Step>) {
+        let (clients, choice) = (&self.shared.clients, 0);
+        for node in Id::all(setup.nodes).filter(|&node| self.runs(node)) {
+            steps.extend(match kind {
+                step::LEADER_WRITE => {
+                    clients.next_value().map(|value| Step::LeaderWrite { node, value, choice })
+                }
+                step::LEADER_READ => {
+                    clients.next_read().map(|read| Step::LeaderRead { node, read, choice })
+                }
+                _ => clients.next_read().map(|read| Step::LocalRead { node, read, choice }),
+            });
         }
     }
 

@@ -33,7 +33,7 @@ impl Services {
             let turn = turn.saturating_add(u8::from(before != Some(node)));
             self.nodes[node.index()] = Service { serves: true, turn, writes: writes + 1 };
         } else {
-            self.nodes[node.index()].serves = *answer != Answer::Refused;
+            self.nodes[node.index()].serves = answer.serves();
         }
     }
 }

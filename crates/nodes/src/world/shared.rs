@@ -22,7 +22,7 @@ pub(crate) struct Shared {
     pub now: u64,
     pub services: Services,
     pub clocks: Option<Box<Clocks>>,
-    /// `None` until a disk fails or a node stops itself.
+    /// `None` until a disk fails, or a node stops itself or takes a nonce.
     pub disks: Option<Box<Disks>>,
 }
 
@@ -39,6 +39,8 @@ pub(crate) struct Disks {
     pub stopped: Set<Id>,
     /// For each node: which of its next writes and syncs fails, from 1; 0 for none.
     pub failing: [u8; MAX_NODES + 1],
+    /// For each node, its next [nonce](crate::Io::nonce).
+    pub nonces: [u16; MAX_NODES + 1],
 }
 
 impl Disks {
@@ -48,12 +50,12 @@ impl Disks {
         std::mem::replace(failing, failing.saturating_sub(1)) == 1
     }
 
-    /// One node's disk faults, packed into a number; 0 if it has had none.
-    pub fn of(&self, node: Id) -> u16 {
+    /// One node's disk faults and nonces, packed into a number; 0 if it has had none.
+    pub fn of(&self, node: Id) -> u32 {
         let sets = [self.torn, self.corrupt, self.with_errors, self.stopped];
-        sets.iter().fold(self.failing[node.index()].into(), |bits, set| {
-            bits << 1 | u16::from(set.contains(&node))
-        })
+        let counts =
+            u32::from(self.nonces[node.index()]) << 8 | u32::from(self.failing[node.index()]);
+        sets.iter().fold(counts, |bits, set| bits << 1 | u32::from(set.contains(&node)))
     }
 }
 
@@ -62,25 +64,28 @@ impl Disks {
 pub(crate) struct Local {
     pub clock: Option<u64>,
     pub failing: u8,
+    pub nonce: u16,
 }
 
 impl Shared {
     /// A throwaway [`Shared`], for a step whose effects are discarded.
-    pub fn aside(node: Id, Local { clock, failing }: Local) -> Self {
+    pub fn aside(node: Id, Local { clock, failing, nonce }: Local) -> Self {
         let mut shared = Self { clients: Clients::all_served(), ..Self::default() };
         if let Some(clock) = clock {
             shared.clocks.insert(Box::new(Clocks::new(0))).now[node.index()] = clock;
         }
-        if failing > 0 {
-            shared.disks.get_or_insert_default().failing[node.index()] = failing;
+        if (failing, nonce) != (0, 0) {
+            let disks = shared.disks.get_or_insert_default();
+            (disks.failing[node.index()], disks.nonces[node.index()]) = (failing, nonce);
         }
         shared
     }
 
     #[inline]
     pub fn local(&self, node: Id) -> Local {
-        let failing = self.disks.as_ref().map_or(0, |disks| disks.failing[node.index()]);
-        Local { clock: self.clock(node), failing }
+        let of_disks = |disks: &Disks| (disks.failing[node.index()], disks.nonces[node.index()]);
+        let (failing, nonce) = self.disks.as_deref().map_or((0, 0), of_disks);
+        Local { clock: self.clock(node), failing, nonce }
     }
 
     #[inline]

@@ -3,7 +3,7 @@
 use crate::setup::Setup;
 use crate::world::process::Process;
 use crate::world::simulation::AnySimulation;
-use crate::{Action, Id, step};
+use crate::{Action, Fault, Id, step};
 use highwater_engine::model::Kind;
 use std::any::Any;
 
@@ -37,6 +37,13 @@ impl Simulator<'_> {
         (self.clock_drift)(self.config)
     }
 
+    /// [`Node::most_lossy`](crate::Node::most_lossy), if `fault` counts against it.
+    #[inline]
+    pub fn most_lossy(self, fault: Fault) -> Option<usize> {
+        matches!(fault, Fault::PowerLoss | Fault::LoseDisk)
+            .then(|| (self.setup.most_lossy)(self.config))?
+    }
+
     /// Whether the model has declared what an [optional](step::OPTIONAL) kind of steps needs.
     pub fn declares(self, kind: Kind) -> bool {
         match step::fault_of(kind) {
@@ -44,6 +51,7 @@ impl Simulator<'_> {
                 self.faults.has(fault)
                     && (kind != step::UNEVEN_POWER_LOSS || self.storage.files.is_some())
             }
+            None if step::WEAK.contains(&kind.0) => self.weak.has(kind),
             None => self.drift().is_some_and(|drift| kind == step::WAIT || drift > 0),
         }
     }

@@ -76,7 +76,7 @@ fn in_words(setup: &Setup, message: &MessageName, story: &Story) -> String {
 }
 
 pub(crate) fn answer(actor: usize, request: Request, answer: &Answer, story: &mut Story) {
-    let kind = if *answer == Answer::Refused { &REFUSED } else { &ANSWERED };
+    let kind = if answer.serves() { &ANSWERED } else { &REFUSED };
     story.happen(kind, Some(actor), [format!("{request:?} {}", answer.in_words()).into()]);
 }
 
@@ -86,7 +86,7 @@ pub(crate) fn input(actor: usize, input: Input<'_>, clock: Option<u64>, story: &
         Input::Start => story.happen(&RESTARTED, Some(actor), []),
         _ => story.act(actor),
     }
-    if let (Some(clock), Input::Start | Input::Request(_)) = (clock, input) {
+    if let (Some(clock), Input::Start | Input::Request(..)) = (clock, input) {
         story.happen(
             &TIME,
             Some(actor),

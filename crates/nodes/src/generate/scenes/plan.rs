@@ -4,7 +4,7 @@ use super::{EMPTY_MAX, Move, PROGRESS_MAX, Scenes};
 use crate::generate::rng::{pick, weighted};
 use crate::generate::steps::WEIGHT_MAX;
 use crate::standing::Standings;
-use crate::step::{self, KINDS};
+use crate::step;
 use crate::world::World;
 use crate::{Fault, Id};
 use highwater_base::dice::Dice;
@@ -128,7 +128,7 @@ impl Scenes<'_> {
             self.first_fresh = wire.next_id();
             self.late.clear();
         }
-        let kind = weighted(&mut self.rng, &self.weights).unwrap_or(KINDS - 1);
+        let kind = weighted(&mut self.rng, &self.weights).unwrap_or(step::UNEVEN_POWER_LOSS.0);
         let stopped = world.shared.stopped().into_iter().filter(|_| self.rng.chance(1, 2));
         self.moves.extend(stopped.map(|node| Move::At(step::RESTART, node)));
         self.plan_stale_reads(standings);
@@ -146,7 +146,9 @@ impl Scenes<'_> {
                     .for_each(|_| self.moves.extend([Move::Timer, Move::Talk(60)]));
             }
             step::TICK => self.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None }),
-            step::WRITE => self.moves.push_back(Move::At(step::WRITE, leader)),
+            kind @ (step::WRITE | step::LEADER_WRITE) => {
+                self.moves.push_back(Move::At(kind, leader))
+            }
             kind if STOPS.contains(&kind) => {
                 self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
             }
