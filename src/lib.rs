@@ -45,7 +45,8 @@
 //! With the feature `protocols`, which is on by default:
 //!
 //! * [`isr`]: a Kafka-style replicated partition. Start with [`isr::IsrGroup`].
-//! * [`isr_fetch`]: the same kind of partition as nodes, whose acknowledgements are messages.
+//! * [`isr_distributed`]: the whole protocol as nodes, over messages, timers and disks.
+//! * [`isr_fetch`]: a small example of the same kind.
 //! * [`async_primary`], [`wal`], [`raft`]: asynchronous replication, log shipping, Raft.
 //! * [`kip`], [`kraft`]: the published specifications of Kafka's replication.
 //! * [`kafka`]: Kafka as released, with failures of brokers.
@@ -70,6 +71,9 @@ pub use highwater_experiments::family;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_isr as isr;
+#[doc(inline)]
+#[cfg(feature = "protocols")]
+pub use highwater_isr_distributed as isr_distributed;
 #[doc(inline)]
 #[cfg(feature = "protocols")]
 pub use highwater_isr_fetch as isr_fetch;

@@ -3,7 +3,7 @@
 mod out_of_memory;
 
 use highwater::lab::System;
-use highwater::{async_primary, family, isr_fetch, kip, raft, validate, wal};
+use highwater::{async_primary, family, isr_distributed, isr_fetch, kip, raft, validate, wal};
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
@@ -17,6 +17,7 @@ fn main() -> ExitCode {
         )
         .register_all(highwater_isr::registrations())
         .register(isr_fetch::registration())
+        .register(isr_distributed::registration())
         .register_all(highwater_kafka::registrations())
         .register_all([
             async_primary::registration().into_any(),

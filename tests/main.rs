@@ -3,6 +3,7 @@
 
 mod architecture;
 mod five_invariants;
+mod five_invariants_distributed;
 mod isr;
 mod nodes;
 mod search;

@@ -34,7 +34,7 @@ jobs:
           - { name: nightly-2, job: search --shard 2/4 --corpus corpus --fuzz-dir fuzz }
           - { name: nightly-3, job: search --shard 3/4 --corpus corpus --fuzz-dir fuzz }
           - { name: nightly-4, job: search --shard 4/4 --corpus corpus --fuzz-dir fuzz }
-          - { name: isr-fetch, job: "search --model isr:fetch" }
+          - { name: isr-distributed, job: "search --model isr:distributed" }
           - { name: kafka-code, job: kafka-code }
           - { name: history_file, job: parser history_file }
           - { name: trace_file, job: parser trace_file }
@@ -78,7 +78,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        searches: ["nightly-*", isr-fetch, kafka-code]
+        searches: ["nightly-*", isr-distributed, kafka-code]
     steps:
       - uses: actions/checkout@v7
 

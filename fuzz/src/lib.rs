@@ -8,7 +8,7 @@ mod protocol;
 pub use arguments::plant;
 pub use highwater_base::text::call_program;
 pub use mutators::{cross, mutate};
-pub use protocol::run_model;
+pub use protocol::{from_environment, run_model};
 
 use highwater_fuzzing::{Bug, Fuzzed};
 use libfuzzer_sys::Corpus;

@@ -67,7 +67,7 @@ fn a_scenario_with_anything_unknown_is_refused_with_its_place() {
     refused_change(
         "\"isr\"",
         "\"paxos\"",
-        &["at model: ", "paxos", "expected one of isr, isr:fetch, kip:"],
+        &["at model: ", "paxos", "expected one of isr, isr:fetch, isr:distributed, kip:"],
     );
     refused_change("\"model\": \"isr\",", "", &["missing field \"model\""]);
     refused_change(

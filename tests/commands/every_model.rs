@@ -59,6 +59,7 @@ macro_rules! kinds {
 kinds! {
     isr: built_in("isr", "--variant hardened", &[]);
     isr_fetch: own(("highwater", "isr:fetch"), "--without keep-hw", &[NO_LIVENESS]);
+    isr_distributed: own(("highwater", "isr:distributed"), "--without keep-hw", &[NO_LIVENESS]);
     asynchronous: built_in("async", "--variant hardened", &[NO_LIVENESS]);
     wal: built_in("wal", "--variant hardened", &[NO_LIVENESS]);
     raft: own(("highwater", "raft"), "--without vote-once", &[NO_LIVENESS]);

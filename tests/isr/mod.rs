@@ -5,6 +5,7 @@ mod added_properties;
 mod allocation;
 mod arbitrary;
 mod authoritative_reads;
+mod distributed;
 mod equal_values;
 mod fetch;
 mod fuzz_corpus;

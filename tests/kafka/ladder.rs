@@ -57,7 +57,7 @@ fn bad_input_is_refused_with_a_reason() {
     };
     refused(
         "--model kip:999",
-        "unknown model \"kip:999\"; did you mean kip:279? expected one of isr, isr:fetch, kip:truncate-to-hw",
+        "unknown model \"kip:999\"; did you mean kip:279? expected one of isr, isr:fetch, isr:distributed, kip:truncate-to-hw",
     );
     refused(
         "--model kip:320 --variant hardened",

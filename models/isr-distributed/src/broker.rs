@@ -1,0 +1,246 @@
+//! A broker: it registers with the controller, takes the role that it is given, and passes each input to that role.
+
+use crate::config::{Config, INTERVAL};
+use crate::follower::Follower;
+use crate::leader::{self, Leader};
+use crate::log::{Log, Offset};
+use crate::messages::{BrokerEpoch, Heartbeat, Incarnation, Message, Partition, Registration};
+use highwater_engine::model::BadParameter;
+use highwater_nodes::{Answer, Id, Level, LogNode, LogView, Node, Request};
+use std::ops::RangeInclusive;
+
+pub type Io<'s> = highwater_nodes::Io<'s, Broker>;
+
+const TICK: &str = "tick";
+
+/// A replica of the partition. Only its log is on disk.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Broker {
+    incarnation: Incarnation,
+    replica: Replica,
+    role: Role,
+}
+
+/// What both roles work on.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Replica {
+    pub log: Log,
+    pub high_watermark: Offset,
+    /// The latest metadata.
+    pub partition: Partition,
+    /// `None` until the controller has registered this process.
+    pub broker_epoch: Option<BrokerEpoch>,
+    pub min_insync: usize,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum Role {
+    /// It is not registered, or there is no leader.
+    Idle,
+    Follower(Follower),
+    Leader(Box<Leader>),
+}
+
+impl Node for Broker {
+    type Config = Config;
+    type Message = Message;
+    type Disk = Log;
+
+    const BOUNDS: &'static str = "deliver=7,write=1,timeout=2,read+power_loss=1,restart";
+    const LENGTHS: RangeInclusive<u32> = 20..=300;
+
+    fn start(disk: Option<Log>, io: &mut Io) -> Self {
+        let log = disk.unwrap_or_default();
+        let replica = Replica {
+            high_watermark: log.start(),
+            log,
+            partition: Partition::default(),
+            broker_epoch: None,
+            min_insync: io.config().min_insync,
+        };
+        let mut broker = Self { incarnation: io.nonce(), replica, role: Role::Idle };
+        if broker.incarnation == Registration::FIRST.incarnation {
+            broker.on_metadata(Partition::new(io.nodes()), Registration::FIRST, io);
+        } else {
+            broker.report(io);
+        }
+        io.set_timer(TICK, INTERVAL);
+        broker
+    }
+
+    fn receive(&mut self, from: Id, message: Message, io: &mut Io) {
+        let replica = &mut self.replica;
+        match (message, &mut self.role) {
+            (Message::Metadata(partition, own), _) => self.on_metadata(partition, own, io),
+            (Message::Lease(lease), Role::Leader(it)) => it.on_lease(lease, replica, io),
+            (Message::Refuse(epoch), Role::Leader(it)) => it.on_refusal(epoch, replica, io),
+            (Message::Fetch(fetch), Role::Leader(it)) => it.on_fetch(from, fetch, replica, io),
+            (Message::Records(reply, records), Role::Follower(it)) => {
+                it.on_records(reply, records, replica, io);
+            }
+            (Message::Diverged(reply, keep), Role::Follower(it)) => {
+                it.on_diverged(reply, keep, replica, io);
+            }
+            (Message::Snapshot(reply, snapshot), Role::Follower(it)) => {
+                it.on_snapshot(reply, snapshot, replica, io);
+            }
+            _ => {}
+        }
+    }
+
+    fn timeout(&mut self, timer: &'static str, io: &mut Io) {
+        match &mut self.role {
+            Role::Leader(it) if timer == leader::LAG_TIMER => it.on_lag_timeout(&self.replica, io),
+            _ => self.on_tick(io),
+        }
+    }
+
+    /// An `ALL_ISR` write, or a `LINEARIZABLE` read.
+    fn request(&mut self, request: Request, io: &mut Io) {
+        match (request, &mut self.role) {
+            (Request::Write(value), Role::Leader(it)) => it.on_write(value, &mut self.replica, io),
+            (Request::Read(read), Role::Leader(it)) => it.on_read(read, &mut self.replica, io),
+            _ => io.answer(request, Answer::Refused),
+        }
+    }
+
+    fn weak_request(&mut self, request: Request, level: Level, io: &mut Io) {
+        let latest = Answer::Value(self.replica.log.state_at(Offset::MAX).value);
+        match (request, &mut self.role) {
+            (Request::Write(value), Role::Leader(it)) => {
+                it.on_leader_write(value, &mut self.replica, io);
+            }
+            (Request::Read(_), Role::Leader(_)) => io.answer(request, latest),
+            (Request::Read(_), _) if level == Level::Local => io.answer(request, latest),
+            _ => io.answer(request, Answer::Refused),
+        }
+    }
+
+    fn check_config(&Config { min_insync, .. }: &Config, nodes: usize) -> Result<(), BadParameter> {
+        if min_insync <= nodes {
+            return Ok(());
+        }
+        let reason =
+            format!("a minimum of {min_insync} exceeds the number of nodes; give at most {nodes}");
+        Err(BadParameter::new("min_insync", reason))
+    }
+
+    fn clock_drift(config: &Config) -> Option<u8> {
+        config.has_leases().then_some(config.drift)
+    }
+
+    fn for_exploration(config: &mut Config) {
+        config.leases = 0;
+    }
+
+    /// A committed record has `min_insync` copies, and one must survive.
+    fn most_lossy(config: &Config) -> Option<usize> {
+        Some(config.min_insync - 1 + config.excess_losses)
+    }
+
+    fn message_summary(message: &Message) -> Option<String> {
+        Some(message.to_string())
+    }
+}
+
+impl Broker {
+    fn on_metadata(&mut self, partition: Partition, registration: Registration, io: &mut Io) {
+        let (known, rules) = (self.replica.partition, io.config());
+        if partition.controller_epoch < known.controller_epoch && rules.fence_old_metadata
+            || partition == known && rules.keep_proposal
+        {
+            return;
+        }
+        let is_registered = registration.incarnation == self.incarnation;
+        self.replica.broker_epoch = is_registered.then_some(registration.broker_epoch);
+        self.replica.partition = partition;
+        match &mut self.role {
+            Role::Leader(it) if partition.has_leader_of(known) => it.on_isr(&mut self.replica, io),
+            Role::Follower(_) if partition.has_leader_of(known) && is_registered => {}
+            _ => self.change_role(io),
+        }
+    }
+
+    fn change_role(&mut self, io: &mut Io) {
+        if let Role::Leader(leader) = &mut self.role {
+            leader.resign(io);
+        }
+        let is_registered = self.replica.broker_epoch.is_some();
+        self.role = match self.replica.partition.leader {
+            Some(leader) if leader == io.id() && is_registered => {
+                Role::Leader(Box::new(Leader::new(&mut self.replica, io)))
+            }
+            Some(leader) if leader != io.id() && (is_registered || !io.config().register_first) => {
+                Role::Follower(Follower::new(leader, &self.replica, io))
+            }
+            _ => Role::Idle,
+        };
+        // A leader needs a lease, and a partition without one needs candidates.
+        if is_registered && !matches!(self.role, Role::Follower(_)) {
+            self.report(io);
+        }
+    }
+
+    /// Any message may be lost, so all requests are repeated.
+    fn on_tick(&mut self, io: &mut Io) {
+        io.set_timer(TICK, INTERVAL);
+        self.report(io);
+        match &self.role {
+            Role::Leader(leader) => leader.repeat_proposal(io),
+            Role::Follower(follower) => follower.fetch(&self.replica, io),
+            Role::Idle => {}
+        }
+        self.replica.compact(io);
+    }
+
+    /// Sends the controller a heartbeat, or asks it to register this process.
+    fn report(&self, io: &mut Io) {
+        let Replica { log, partition, broker_epoch, .. } = &self.replica;
+        let wants_lease = matches!(self.role, Role::Leader(_)) && io.config().has_leases();
+        let message = match broker_epoch {
+            None => Message::Register(self.incarnation),
+            Some(_) => Message::Heartbeat(Heartbeat {
+                controller_epoch: partition.controller_epoch,
+                sent_at: wants_lease.then(|| io.now()),
+                log_end: partition.leader.is_none().then(|| log.end()),
+            }),
+        };
+        io.send(Id::CONTROLLER, message);
+    }
+}
+
+impl Replica {
+    /// Writes the log without a sync. Copies on other brokers make up for that.
+    pub fn save(&self, io: &mut Io) {
+        io.save(self.log.clone());
+    }
+
+    pub fn has_min_insync(&self) -> bool {
+        self.partition.isr.len() >= self.min_insync
+    }
+
+    fn compact(&mut self, io: &mut Io) {
+        let rules = io.config();
+        let end = if rules.compact_committed { self.high_watermark } else { self.log.end().offset };
+        if self.log.compact(end.saturating_sub(rules.retention)) {
+            self.save(io);
+        }
+    }
+}
+
+impl LogNode for Broker {
+    fn log(&self) -> LogView {
+        let Replica { log, high_watermark, partition, min_insync, .. } = &self.replica;
+        let records = log.records.iter().map(|record| (record.epoch, record.value));
+        let view = LogView::new(partition.leader_epoch, records, *high_watermark)
+            .after_snapshot(log.snapshot.end.epoch, log.start());
+        match self.role {
+            Role::Leader(_) => view.leading(true).with_isr(partition.isr, *min_insync),
+            _ => view,
+        }
+    }
+
+    fn epoch_of(message: &Message) -> Option<u64> {
+        message.leader_epoch().map(u64::from)
+    }
+}

@@ -1,0 +1,132 @@
+//! The parameters, the timeouts, and a rule for each safeguard.
+
+use highwater_engine::declare_model;
+use std::time::Duration;
+
+/// The ticks between two heartbeats, fetches or retries of a broker. A tick is a millisecond on its clock.
+pub const INTERVAL: u16 = 3;
+/// The ticks after which a follower that has not reached the log's end leaves the ISR.
+pub const LAG: u16 = 12;
+/// The ticks after which the controller deposes a silent leader.
+pub const SESSION: u16 = 20;
+
+declare_model! {
+    pub struct Config "isr:distributed" {
+        /// The smallest ISR that commits writes.
+        pub(crate) min_insync: usize = 1..=8,
+        /// The number of committed records that a log keeps; a snapshot replaces earlier ones.
+        pub(crate) retention: usize = 0..=1000,
+        /// 1: leaders read under a lease; 0: there are no clocks, and a round of fetches confirms a read.
+        pub(crate) leases: u8 = 0..=1,
+        /// The percentage by which one clock may outrun another.
+        pub(crate) drift: u8 = 0..=100,
+        /// The number of brokers that may lose data beyond the min.insync - 1 that the protocol survives.
+        pub(crate) excess_losses: usize = 0..=8,
+
+        /// A leader refuses an ALL_ISR write while its ISR is below the minimum.
+        pub(crate) refuse_below_min_insync: bool,
+        /// The HW stands still while the ISR is below the minimum, so those who leave it stay eligible.
+        pub(crate) hold_hw_below_min_insync: bool,
+        /// A follower joins the ISR only with all records of earlier epochs, since a new leader's HW may lag.
+        pub(crate) join_with_inherited: bool,
+        /// The HW waits for a joining follower from the proposal on, which may be in force already.
+        pub(crate) wait_for_joiner: bool,
+        /// A leader keeps its proposal when it gets metadata that it knows (Kafka: the late metadata record).
+        pub(crate) keep_proposal: bool,
+        /// A leader ignores a fetch of an earlier leader epoch.
+        pub(crate) fence_old_fetches: bool,
+        /// A leader ignores a fetch of a follower's earlier process, which may have had records that are lost.
+        pub(crate) fence_old_processes: bool,
+
+        /// A LINEARIZABLE read returns the value at the HW, not that at the log's end.
+        pub(crate) read_below_hw: bool,
+        /// A new leader answers a LINEARIZABLE read only once its HW has reached the records of earlier epochs.
+        pub(crate) read_after_inherited: bool,
+        /// A LINEARIZABLE read needs a lease, or else a round of fetches.
+        pub(crate) confirm_reads: bool,
+        /// A lease is shorter than a session, by the drift of the clocks.
+        pub(crate) allow_for_drift: bool,
+
+        /// A follower ignores the leader of an earlier epoch.
+        pub(crate) fence_old_leaders: bool,
+        /// A follower takes an answer only for the log that it has fetched with.
+        pub(crate) match_answers: bool,
+        /// A follower keeps its HW when a new leader reports a lower one.
+        pub(crate) keep_hw: bool,
+        /// A follower removes the records that the leader does not have, found by their epochs.
+        pub(crate) truncate_by_epoch: bool,
+        /// A follower syncs its log when it removes records, so that no power loss brings them back.
+        pub(crate) sync_truncation: bool,
+        /// A snapshot replaces only committed records.
+        pub(crate) compact_committed: bool,
+        /// A broker ignores metadata of an earlier controller epoch.
+        pub(crate) fence_old_metadata: bool,
+        /// A broker fetches only once it is registered (Kafka: the fetch before the registration).
+        pub(crate) register_first: bool,
+
+        /// The controller accepts a proposal only in the controller epoch for which it was made.
+        pub(crate) fence_old_proposals: bool,
+        /// A refusal ends the controller epoch, so that no copy of the proposal counts (Kafka: the late request).
+        pub(crate) end_epoch_on_refusal: bool,
+        /// A follower joins the ISR only with the broker epoch of its present process.
+        pub(crate) check_broker_epoch: bool,
+        /// A broker that restarts is no longer in the ISR or eligible, since it may have lost records.
+        pub(crate) distrust_restarted: bool,
+        /// If all candidates have restarted, the controller waits for each, and elects the one with the latest record.
+        pub(crate) elect_longest_log: bool,
+        /// The controller elects nobody while a lease may be valid.
+        pub(crate) wait_out_lease: bool,
+        /// The controller syncs a decision before it tells anybody.
+        pub(crate) sync_decisions: bool,
+    }
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Self {
+            min_insync: 2,
+            retention: 2,
+            leases: 1,
+            drift: 25,
+            excess_losses: 0,
+            refuse_below_min_insync: true,
+            hold_hw_below_min_insync: true,
+            join_with_inherited: true,
+            wait_for_joiner: true,
+            keep_proposal: true,
+            fence_old_fetches: true,
+            fence_old_processes: true,
+            read_below_hw: true,
+            read_after_inherited: true,
+            confirm_reads: true,
+            allow_for_drift: true,
+            fence_old_leaders: true,
+            match_answers: true,
+            keep_hw: true,
+            truncate_by_epoch: true,
+            sync_truncation: true,
+            compact_committed: true,
+            fence_old_metadata: true,
+            register_first: true,
+            fence_old_proposals: true,
+            end_epoch_on_refusal: true,
+            check_broker_epoch: true,
+            distrust_restarted: true,
+            elect_longest_log: true,
+            wait_out_lease: true,
+            sync_decisions: true,
+        }
+    }
+}
+
+impl Config {
+    pub(crate) const fn has_leases(&self) -> bool {
+        self.leases > 0
+    }
+
+    /// The time on the slowest clock in which a session can pass on the fastest.
+    pub(crate) fn lease(&self) -> Duration {
+        let drift = if self.allow_for_drift { self.drift.into() } else { 0 };
+        Duration::from_millis(SESSION.into()) * 100 / (100 + drift)
+    }
+}

@@ -1,0 +1,254 @@
+//! The controller: it registers brokers, owns the ISR, and elects leaders that have every committed record.
+
+use crate::config::{Config, SESSION};
+use crate::log::Position;
+use crate::messages::{
+    Heartbeat, Incarnation, Joiner, Lease, Message, Partition, Proposal, Registration, numbers,
+};
+use highwater_engine::collections::{Map, Set};
+use highwater_nodes::{Assigning, Assignment, Electing, Id, Node};
+
+type Io<'s> = highwater_nodes::Io<'s, Controller>;
+
+const SESSION_TIMER: &str = "session";
+
+/// What the controller keeps on its disk.
+///
+/// The ISR, the eligible and the restarted brokers are at least `min_insync` together, and each has had every committed
+/// record. Fewer than that lose data, so one of them still has all.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Decisions {
+    partition: Partition,
+    /// The brokers that have left the ISR while it was below the minimum. Nothing has been committed since.
+    eligible: Set<Id>,
+    /// The brokers that would be eligible, but have restarted, and so may have lost records.
+    restarted: Set<Id>,
+    registrations: Map<Id, Registration, 8>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Controller {
+    decisions: Decisions,
+    /// Whether the last leader's session is running. Until it ends, that leader may serve reads.
+    is_in_session: bool,
+    /// The former leaders that have been silent since their sessions ended.
+    fenced: Set<Id>,
+    /// The ends of logs, as brokers have reported them in this controller epoch.
+    log_ends: Map<Id, Position, 8>,
+}
+
+impl Node for Controller {
+    type Config = Config;
+    type Message = Message;
+    type Disk = Decisions;
+
+    const CHOOSES: bool = true;
+
+    fn start(disk: Option<Decisions>, io: &mut Io) -> Self {
+        let decisions = disk.unwrap_or_else(|| Decisions {
+            partition: Partition::new(io.nodes()),
+            eligible: Set::new(),
+            restarted: Set::new(),
+            registrations: io.nodes().map(|id| (id, Registration::FIRST)).collect(),
+        });
+        let mut controller =
+            Self { decisions, is_in_session: false, fenced: Set::new(), log_ends: Map::new() };
+        // The last process may have granted a lease just before it ended.
+        controller.renew_session(io);
+        controller
+    }
+
+    fn receive(&mut self, from: Id, message: Message, io: &mut Io) {
+        match message {
+            Message::Register(incarnation) => self.on_register(from, incarnation, io),
+            Message::Heartbeat(heartbeat) => self.on_heartbeat(from, heartbeat, io),
+            Message::Propose(proposal) => self.on_proposal(from, proposal, io),
+            _ => {}
+        }
+    }
+
+    /// The leader's session has ended.
+    fn timeout(&mut self, _: &'static str, io: &mut Io) {
+        self.is_in_session = false;
+        let silent = self.decisions.partition.leader;
+        if let Some(leader) = silent {
+            self.fenced.insert(leader);
+            self.decisions.remove(leader, io.config());
+        }
+        if self.elect_from_isr(io) || silent.is_some() {
+            self.decide(io);
+        }
+    }
+
+    fn summary(&self) -> Option<String> {
+        let Decisions { partition, eligible, restarted, .. } = self.decisions;
+        let listed = |(label, brokers): (_, Set<Id>)| {
+            if brokers.is_empty() {
+                String::new()
+            } else {
+                format!(", {label} {}", numbers(brokers))
+            }
+        };
+        let others = [("eligible", eligible), ("restarted", restarted)].map(listed).concat();
+        Some(format!("{partition}{others}"))
+    }
+}
+
+impl Controller {
+    /// The controller cannot tell which of two processes is the later one. If it takes the wrong one, the other registers
+    /// again.
+    fn on_register(&mut self, from: Id, incarnation: Incarnation, io: &mut Io) {
+        let decisions = &mut self.decisions;
+        if decisions.registrations[&from].incarnation == incarnation {
+            return self.inform(from, io);
+        }
+        let broker_epoch = decisions.partition.controller_epoch + 1;
+        decisions.registrations.insert(from, Registration { incarnation, broker_epoch });
+        if io.config().distrust_restarted {
+            decisions.remove(from, io.config());
+            decisions.restarted.extend(decisions.eligible.remove(&from).then_some(from));
+        } else {
+            decisions.partition.leader.take_if(|leader| *leader == from);
+        }
+        self.elect_from_isr(io);
+        self.decide(io);
+    }
+
+    fn on_heartbeat(&mut self, from: Id, heartbeat: Heartbeat, io: &mut Io) {
+        let Partition { controller_epoch, leader_epoch, leader, .. } = self.decisions.partition;
+        self.fenced.remove(&from);
+        if leader == Some(from) {
+            self.renew_session(io);
+            if let Some(sent_at) = heartbeat.sent_at {
+                io.send(from, Message::Lease(Lease { leader_epoch, sent_at }));
+            }
+        }
+        if heartbeat.controller_epoch == controller_epoch {
+            self.log_ends.extend(heartbeat.log_end.map(|end| (from, end)));
+        } else {
+            self.inform(from, io);
+        }
+        if let Some(candidate) = self.candidate(from, io.config()).filter(|_| self.may_elect(io)) {
+            self.elect(candidate, io);
+            self.decide(io);
+        }
+    }
+
+    fn on_proposal(&mut self, from: Id, proposal: Proposal, io: &mut Io) {
+        let (partition, rules) = (self.decisions.partition, io.config());
+        let is_current = proposal.leader_epoch == partition.leader_epoch
+            && partition.leader.is_some()
+            && (proposal.controller_epoch == partition.controller_epoch
+                || !rules.fence_old_proposals);
+        if !is_current {
+            return self.inform(from, io);
+        }
+        if proposal.joiner.is_none_or(|joiner| self.may_join(joiner, rules)) {
+            self.decisions.set_isr(proposal.isr, rules);
+            return self.decide(io);
+        }
+        // The leader then stops waiting for the joiner, which a later copy of the proposal might find fit.
+        if rules.end_epoch_on_refusal {
+            self.decide(io);
+        }
+        io.send(from, Message::Refuse(proposal.controller_epoch));
+    }
+
+    /// The fetch that has shown the joiner to be in sync may be from a process whose records are lost.
+    fn may_join(&self, Joiner { id, broker_epoch }: Joiner, rules: &Config) -> bool {
+        let present = self.decisions.registrations[&id].broker_epoch;
+        let is_outlived = broker_epoch.is_some_and(|epoch| epoch != present);
+        !(self.fenced.contains(&id) || is_outlived && rules.check_broker_epoch)
+    }
+
+    // Elections
+
+    fn may_elect(&self, io: &Io) -> bool {
+        let rules = io.config();
+        let may_be_leased = self.is_in_session && rules.has_leases() && rules.wait_out_lease;
+        self.decisions.partition.leader.is_none() && !may_be_leased
+    }
+
+    /// Elects any member of the ISR, if there is one and a leader is needed. If it is down, its session ends too.
+    fn elect_from_isr(&mut self, io: &mut Io) -> bool {
+        let isr = self.decisions.partition.isr;
+        let is_possible = self.may_elect(io) && !isr.is_empty();
+        if is_possible {
+            let leader = io.choose(isr);
+            self.elect(leader, io);
+        }
+        is_possible
+    }
+
+    /// A broker with every committed record, now that `alive` has sent a heartbeat.
+    fn candidate(&self, alive: Id, rules: &Config) -> Option<Id> {
+        let (trusted, restarted) = (self.electable(), self.decisions.restarted);
+        if !trusted.is_empty() {
+            return trusted.contains(&alive).then_some(alive);
+        }
+        // A log that lacks a committed record is a prefix of those that have all.
+        let reported = restarted.iter().filter_map(|id| Some((*self.log_ends.get(&id)?, id)));
+        let is_complete = reported.clone().count() == restarted.len() || !rules.elect_longest_log;
+        reported.max().filter(|_| is_complete).map(|(_, id)| id)
+    }
+
+    fn elect(&mut self, leader: Id, io: &mut Io) {
+        self.decisions.set_isr(self.decisions.partition.isr | [leader].into(), io.config());
+        let partition = &mut self.decisions.partition;
+        (partition.leader, partition.leader_epoch) = (Some(leader), partition.leader_epoch + 1);
+        self.renew_session(io);
+    }
+
+    fn renew_session(&mut self, io: &mut Io) {
+        self.is_in_session = true;
+        io.set_timer(SESSION_TIMER, SESSION);
+    }
+
+    // Decisions
+
+    /// Begins the next controller epoch, with the changes so far.
+    fn decide(&mut self, io: &mut Io) {
+        self.decisions.partition.controller_epoch += 1;
+        self.log_ends.clear();
+        io.save(self.decisions.clone());
+        if io.config().sync_decisions {
+            io.sync();
+        }
+        io.nodes().for_each(|broker| self.inform(broker, io));
+    }
+
+    fn inform(&self, broker: Id, io: &mut Io) {
+        let Decisions { partition, registrations, .. } = &self.decisions;
+        io.send(broker, Message::Metadata(*partition, registrations[&broker]));
+    }
+}
+
+impl Decisions {
+    fn set_isr(&mut self, isr: Set<Id>, rules: &Config) {
+        let before = std::mem::replace(&mut self.partition.isr, isr);
+        (self.eligible, self.restarted) = if isr.len() < rules.min_insync {
+            ((self.eligible | before) - isr, self.restarted - isr)
+        } else {
+            (Set::new(), Set::new())
+        };
+    }
+
+    /// Takes a broker out of the ISR, and deposes it if it leads.
+    fn remove(&mut self, broker: Id, rules: &Config) {
+        self.partition.leader.take_if(|leader| *leader == broker);
+        self.set_isr(self.partition.isr - [broker].into(), rules);
+    }
+}
+
+impl Electing for Controller {
+    fn electable(&self) -> Set<Id> {
+        self.decisions.partition.isr | self.decisions.eligible
+    }
+}
+
+impl Assigning for Controller {
+    fn assignment(&self) -> Assignment {
+        let Partition { leader_epoch, leader, isr, .. } = self.decisions.partition;
+        Assignment::new(leader_epoch, leader, isr)
+    }
+}

@@ -1,0 +1,43 @@
+//! The model `isr:distributed`: ISR replication of one partition, as one could build it. Its nodes know each other only
+//! by messages, timers and their own disks. The README explains the protocol.
+
+mod broker;
+mod config;
+mod controller;
+mod follower;
+mod leader;
+mod log;
+mod messages;
+
+pub use broker::Broker;
+
+use config::Config;
+use controller::Controller;
+use highwater_fuzzing::FuzzTarget;
+use highwater_nodes::{Fault, Level, Limit, Nodes};
+use highwater_registry::Registration;
+
+/// Three brokers and a controller, with all rules and `min.insync.replicas=2`.
+pub fn model() -> Nodes<Broker> {
+    Nodes::new(3, Config::default())
+        .with_controller::<Controller>()
+        .with_assignment::<Controller>()
+        .with_electable::<Controller>()
+        .refusing_below_min_insync()
+        .with_leader_writes()
+        .with_reads_at(Level::Leader)
+        .with_reads_at(Level::Local)
+        .surviving(Fault::LoseDisk, Limit::All)
+        .surviving(Fault::Controller, Limit::All)
+}
+
+/// The model with its description and its fuzz target, for a `Lab`.
+#[inline]
+pub fn registration() -> Registration<Nodes<Broker>> {
+    const TARGET: &str = "isr_distributed_ops";
+    let targets =
+        &[FuzzTarget { name: TARGET, quarters: 4, seeds: TARGET, takes_operations: true }];
+    Registration { targets, ..Registration::new(model()) }.with_description(
+        "the whole protocol over messages: levels, leases, retention, and brokers that lose data",
+    )
+}
