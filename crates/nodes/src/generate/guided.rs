@@ -3,13 +3,14 @@
 use super::Strategy;
 use super::coverage::Coverage;
 use super::features::{Hit, Hits};
-use super::scenes::Scenes;
+use super::scenes::{Plot, RaceShare, Scenes};
 use super::script::{Script, Segment};
 use crate::Step;
 use crate::world::{Simulator, World};
 use highwater_engine::search::SequenceOptions;
 
 pub(super) struct GuidedRun<'m> {
+    simulator: Simulator<'m>,
     script: Script,
     scenes: Scenes<'m>,
     coverage: Coverage<'m>,
@@ -19,7 +20,6 @@ pub(super) struct GuidedRun<'m> {
     begun: u32,
     /// Minimum number of steps.
     shortest: u32,
-    is_slow: bool,
     hits: Hits,
     report: Option<Box<dyn FnOnce(Vec<Hit>) + 'm>>,
 }
@@ -27,12 +27,12 @@ pub(super) struct GuidedRun<'m> {
 impl<'m> GuidedRun<'m> {
     pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, script: Script) -> Self {
         Self {
+            simulator,
             script,
             scenes: Scenes::idle(simulator, options),
             coverage: Coverage::new(simulator),
             segments: 0,
             begun: 0,
-            is_slow: simulator.is_slow(),
             shortest: *options.operations.start(),
             hits: Hits::default(),
             report: None,
@@ -57,8 +57,10 @@ impl<'m> GuidedRun<'m> {
             if *segments == script.prefix.len() {
                 self.coverage.end_prefix(world);
             }
-            scenes.may_race |= script.is_late(*segments);
-            self.coverage.serves_races = scenes.may_race;
+            if script.is_late(*segments) {
+                scenes.races = RaceShare::later(self.simulator);
+            }
+            self.coverage.serves_races = scenes.races != RaceShare::Nothing;
             scenes.interrupt(script.rng(*segments));
             (*segments, self.begun) = (*segments + 1, 0);
         }
@@ -86,7 +88,8 @@ impl Strategy for GuidedRun<'_> {
                 self.coverage.after_scene(world, hits);
             }
             // Starting real code takes long, so its runs go through a whole race.
-            let scenes = self.script.new_scenes(self.scenes.is_racing && self.is_slow);
+            let is_long = self.scenes.plot() == Plot::Races && self.simulator.is_slow();
+            let scenes = self.script.new_scenes(is_long);
             let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
             if is_done || self.scenes.is_over() {
                 break;

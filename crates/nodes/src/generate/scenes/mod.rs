@@ -4,16 +4,19 @@
 //!
 //! So one part of the cluster makes progress, while the rest becomes stale.
 //!
-//! [`plan`] and [`races`] draw a scene as a list of moves, and [`play`] turns those into steps.
+//! A run's [`style`] has one of two plots, [`splits`] or [`races`]. That draws each scene as a list of moves, and [`play`]
+//! turns those into steps.
 
 mod holds;
-mod plan;
 mod play;
 mod races;
+mod splits;
+mod style;
+
+pub(super) use style::{Plot, RaceShare};
 
 use super::Strategy;
 use crate::standing::Standings;
-use crate::step::KINDS;
 use crate::world::{Simulator, World};
 use crate::{Id, Request, Step};
 use highwater_base::dice::Dice;
@@ -23,15 +26,19 @@ use highwater_engine::search::SequenceOptions;
 use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES};
 use holds::Holds;
-use races::Phase;
+use races::Race;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
+use style::Style;
 
 /// Number of steps after which a side stops trying to get a write answered.
 const PROGRESS_MAX: u32 = 150;
 
 /// Number of scenes without a step after which a run ends.
 const EMPTY_MAX: u32 = 64;
+
+/// Before a run ends for lack of steps, it tries this number of other styles.
+const RESTYLES: u32 = 16;
 
 /// A part of a scene.
 enum Move {
@@ -68,27 +75,18 @@ pub(super) struct Scenes<'m> {
     pub steps: u32,
     /// Number of steps at which the run ends.
     pub length: u32,
-    /// The weights of scenes, by the kind of their first step. A delivery stands for late messages, a tick for progress.
-    weights: [u32; KINDS],
+    style: Style,
+    /// The share of races among the styles that are drawn from now on.
+    pub races: RaceShare,
     /// The kinds of steps that the user has ruled out, a bit each.
     forbidden: u32,
-    keeps_copies: bool,
-    /// A scene delays all messages in flight with probability 1 / `holds_one_in`.
-    holds_one_in: u32,
-    /// A scene draws a new side with probability 1 / `splits_one_in`.
-    splits_one_in: u32,
     side: Set<Id>,
     moves: VecDeque<Move>,
     /// A message is delayed if its id is below this one, or is in `late`.
     first_fresh: MessageId,
     late: Vec<MessageId>,
-    /// Whether the scenes are those of [`races`].
-    pub is_racing: bool,
-    pub may_race: bool,
-    phase: Phase,
     holds: Holds,
-    /// The replica that races leave out, and bring back.
-    victim: Option<Id>,
+    race: Race,
     /// The node that has taken the last step.
     active: Id,
     /// Number of scenes since the last step.
@@ -110,7 +108,7 @@ impl<'m> Scenes<'m> {
         scenes
     }
 
-    /// A run of maximum length. Call `restyle` before planning a scene.
+    /// A run of maximum length. Call `interrupt` before planning a scene.
     pub fn idle(simulator: Simulator<'m>, options: &'m SequenceOptions) -> Self {
         let zero = options.weights.iter().filter(|(_, weight)| *weight == 0);
         Self {
@@ -119,23 +117,48 @@ impl<'m> Scenes<'m> {
             rng: Dice::new(0, 0),
             steps: 0,
             length: *options.operations.end(),
-            weights: [0; KINDS],
+            style: Style::default(),
+            races: RaceShare::at_first(simulator),
             forbidden: zero.map(|(kind, _)| 1 << kind.0).sum(),
-            keeps_copies: false,
-            holds_one_in: 1,
-            splits_one_in: 1,
             side: simulator.all(),
             moves: VecDeque::new(),
             first_fresh: MessageId(0),
             late: Vec::new(),
-            is_racing: false,
-            may_race: simulator.is_slow(),
-            phase: Phase::Leave,
             holds: Holds::default(),
-            victim: None,
+            race: Race::default(),
             active: Id::new(0),
             empty: 0,
             is_interrupted: false,
+        }
+    }
+
+    /// Draws a new style for the following scenes.
+    fn restyle(&mut self, mut rng: Dice) {
+        self.style = Style::draw(self.simulator, self.options, self.races, &mut rng);
+        self.rng = rng;
+    }
+
+    /// Ends the scene, and switches to another RNG. The next scene usually targets the node of the last step.
+    pub fn interrupt(&mut self, rng: Dice) {
+        self.restyle(rng);
+        self.moves.clear();
+        self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
+    }
+
+    pub const fn plot(&self) -> Plot {
+        self.style.plot
+    }
+
+    /// Draws the next scene.
+    pub fn plan(&mut self, world: &World, standings: &Standings) {
+        self.empty += 1;
+        // This style has nothing left to do, but another may.
+        if self.empty >= EMPTY_MAX - RESTYLES {
+            self.restyle(self.rng.clone());
+        }
+        match self.plot() {
+            Plot::Splits => self.plan_split(world, standings),
+            Plot::Races => self.plan_race(world, standings),
         }
     }
 

@@ -1,6 +1,6 @@
 //! Turns the moves of a scene into steps.
 
-use super::{Move, PROGRESS_MAX, Scenes};
+use super::{Move, PROGRESS_MAX, Plot, Scenes};
 use crate::generate::rng::{next_timer, pick, vary, weighted};
 use crate::standing::Standings;
 use crate::world::{InFlight, World};
@@ -34,7 +34,8 @@ impl Scenes<'_> {
 
     /// The step that keeps a copy of a message before it is delivered.
     fn copy(&mut self, world: &World, step: &Step) -> Option<Step> {
-        let (&Step::Deliver { from, to, ref message, .. }, true) = (step, self.keeps_copies) else {
+        let (&Step::Deliver { from, to, ref message, .. }, true) = (step, self.style.keeps_copies)
+        else {
             return None;
         };
         let wire = &world.shared.wire;
@@ -176,7 +177,7 @@ impl Scenes<'_> {
             }
         }
         let &one = pick(rng, &ready)?;
-        if self.is_racing && holds.is_ambushed(wire, one, rng) {
+        if self.style.plot == Plot::Races && holds.is_ambushed(wire, one, rng) {
             holds.add(wire, one, late, rng);
             return self.talk(world);
         }

@@ -14,10 +14,19 @@ use highwater_engine::sim::MessageId;
 /// Enough steps for the side to deliver its messages.
 const TALK: Move = Move::Talk(40);
 
+/// How far the present race has come.
+#[derive(Default)]
+pub(super) struct Race {
+    phase: Phase,
+    /// The replica that is left out, and brought back.
+    victim: Option<Id>,
+}
+
 /// The scenes of a race, in their order.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Phase {
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+enum Phase {
     /// The cluster goes on without the victim, and a failure detector fires.
+    #[default]
     Leave,
     /// The victim comes back.
     Return,
@@ -46,7 +55,7 @@ impl Scenes<'_> {
         self.holds.ambush = None;
         self.plan_stale_reads(standings);
         self.moves.extend(world.shared.down.into_iter().map(|node| Move::At(step::RESTART, node)));
-        self.phase = match self.phase {
+        self.race.phase = match self.race.phase {
             Phase::Leave => {
                 self.plan_hold(cast, 3);
                 self.plan_action(cast);
@@ -100,8 +109,8 @@ impl Scenes<'_> {
         if let Some(&message) = pick(&mut self.rng, &sent) {
             self.holds.add(wire, message, &mut self.late, &mut self.rng);
         }
-        self.phase = self.rng.pick(&[
-            self.phase,
+        self.race.phase = self.rng.pick(&[
+            self.race.phase,
             Phase::Leave,
             Phase::Disturb,
             Phase::Disturb,
@@ -121,7 +130,7 @@ impl Scenes<'_> {
         };
         let weights: Vec<_> = Id::all(self.simulator.nodes).map(weight).collect();
         let drawn = weighted(&mut self.rng, &weights).map_or(any, Id::new);
-        Cast { leader, victim: *self.victim.get_or_insert(drawn) }
+        Cast { leader, victim: *self.race.victim.get_or_insert(drawn) }
     }
 
     /// With probability `sixths` / 6, holds one kind of message, or a link between the leader and the controller.
@@ -133,7 +142,7 @@ impl Scenes<'_> {
         if self.rng.chance(2, 5) {
             let node = self.rng.pick(&[leader, leader, leader, victim]);
             self.holds.ambush = Some(Ambush::Kind(self.holds.any_kind(&mut self.rng), node));
-        } else if self.phase == Phase::Leave || self.rng.chance(1, 4) {
+        } else if self.race.phase == Phase::Leave || self.rng.chance(1, 4) {
             // If a whole link were held from the start, the ISR would never change.
             let (from, to) = self.rng.pick(&[up, down, down]);
             self.holds.ambush = Some(Ambush::Link(from, to));
@@ -143,7 +152,7 @@ impl Scenes<'_> {
     }
 
     fn plan_action(&mut self, Cast { leader, victim }: Cast) {
-        if self.rng.chance(self.weights[step::ACT.0], 48) {
+        if self.rng.chance(self.style.weights[step::ACT.0], 48) {
             let node = self.rng.pick(&[
                 leader,
                 leader,
@@ -192,7 +201,8 @@ impl Scenes<'_> {
     fn plan_healing(&mut self, world: &World, Cast { leader, .. }: Cast) {
         self.holds.end(&world.shared.wire, &mut self.late);
         self.late.clear();
-        (self.first_fresh, self.side, self.victim) = (MessageId(0), self.simulator.all(), None);
+        (self.first_fresh, self.side, self.race.victim) =
+            (MessageId(0), self.simulator.all(), None);
         let followers =
             Id::all(self.simulator.nodes).filter(|&it| it != leader || self.rng.chance(1, 2));
         self.moves.extend(followers.map(Move::ShortTimer).chain([TALK]));

@@ -1,22 +1,17 @@
-//! Draws the scenes of a run, and its *style*: the probabilities of each kind of scene.
+//! The usual scenes: the cluster splits, one thing happens, and one side goes on without the other.
 
-use super::{EMPTY_MAX, Move, PROGRESS_MAX, Scenes};
+use super::{Move, PROGRESS_MAX, Scenes};
+use crate::Id;
 use crate::generate::rng::{pick, weighted};
-use crate::generate::steps::WEIGHT_MAX;
 use crate::standing::Standings;
 use crate::step;
 use crate::world::World;
-use crate::{Fault, Id};
-use highwater_base::dice::Dice;
 use highwater_engine::model::Kind;
 use highwater_engine::sim::MessageId;
 use smallvec::SmallVec;
 
 /// Number of steps after which a side stops waiting for a new leader.
 const ELECTION_MAX: u32 = 60;
-
-/// Before a run ends for lack of steps, it tries this number of other styles.
-const RESTYLES: u32 = 16;
 
 /// The faults that stop a node. A scene restarts it at once.
 const STOPS: [Kind; 6] = [
@@ -29,52 +24,6 @@ const STOPS: [Kind; 6] = [
 ];
 
 impl Scenes<'_> {
-    /// Draws a new style for the following scenes.
-    pub fn restyle(&mut self, mut rng: Dice) {
-        let (setup, weights) = (self.simulator.setup, &mut self.weights);
-        let has = |fault| setup.faults.has(fault);
-        let stops = [Fault::Crash, Fault::PowerLoss, Fault::LoseDisk].map(has);
-        let of_stop = 6 / stops.iter().filter(|&&it| it).count().max(1) as u32;
-        let usual = [
-            (step::DELIVER, 6),
-            (step::TIMEOUT, 6),
-            (step::TICK, 6),
-            (step::WRITE, 6 * u32::from(setup.has_writes)),
-            (step::READ, 6 * u32::from(setup.has_reads)),
-            (step::ACT, 6 * u32::from(setup.ids().any(|it| !setup.role(it).actions.is_empty()))),
-            (step::CRASH, of_stop * u32::from(stops[0])),
-            (step::POWER_LOSS, of_stop * u32::from(stops[1])),
-            (step::LOSE_DISK, of_stop * u32::from(stops[2])),
-        ];
-        for (kind, weight) in usual {
-            weights[kind.0] = weight * rng.pick(&[0, 1, 2, 4]);
-        }
-        for kind in step::OPTIONAL.filter(|&kind| self.simulator.declares(Kind(kind))) {
-            weights[kind] = rng.pick(&[0, 0, 3, 12]);
-        }
-        weights[step::DELIVER.0] += 6;
-        for &(kind, weight) in &self.options.weights {
-            weights[kind.0] = weight.min(WEIGHT_MAX);
-        }
-        self.keeps_copies = has(Fault::Duplicate) && rng.chance(1, 4);
-        self.holds_one_in = rng.pick(&[1, 2, 4]);
-        self.splits_one_in = rng.pick(&[2, 4, 8]);
-        let can_race =
-            setup.controller.is_some() && setup.log.is_some() && self.options.weights.is_empty();
-        // A slow search has too few runs to meet a race by chance.
-        self.is_racing =
-            can_race && self.may_race && rng.chance(if setup.is_slow() { 3 } else { 1 }, 4);
-        self.keeps_copies &= !self.is_racing;
-        self.rng = rng;
-    }
-
-    /// Ends the scene, and switches to another RNG. The next scene usually targets the node of the last step.
-    pub fn interrupt(&mut self, rng: Dice) {
-        self.restyle(rng);
-        self.moves.clear();
-        self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
-    }
-
     /// Redraws which messages are delayed, and plans a crash, a late message or a timeout at the node of the last step.
     fn plan_in_window(&mut self, world: &World, leader: Id) {
         let (wire, node, rng) = (&world.shared.wire, self.active, &mut self.rng);
@@ -101,19 +50,11 @@ impl Scenes<'_> {
     }
 
     /// Draws the next scene.
-    pub fn plan(&mut self, world: &World, standings: &Standings) {
+    pub(super) fn plan_split(&mut self, world: &World, standings: &Standings) {
         let (setup, wire) = (self.simulator.setup, &world.shared.wire);
         let leaders = self.leaders(standings);
-        self.empty += 1;
-        // This style has nothing left to do, but another may.
-        if self.empty >= EMPTY_MAX - RESTYLES {
-            self.restyle(self.rng.clone());
-        }
-        if self.is_racing {
-            return self.plan_race(world, standings);
-        }
         self.holds.end(wire, &mut self.late);
-        if self.is_interrupted || self.rng.chance(1, self.splits_one_in) {
+        if self.is_interrupted || self.rng.chance(1, self.style.splits_one_in) {
             self.split(leaders.last().copied());
         }
         let any = self.any_node();
@@ -124,11 +65,12 @@ impl Scenes<'_> {
         let outside = (setup.all() - self.side).first().unwrap_or(any);
         let node = self.rng.pick(&[any, self.active, leader, outside]);
         // On a FIFO link, a late message would block all others.
-        if self.rng.chance(1, self.holds_one_in) && !setup.is_fifo() {
+        if self.rng.chance(1, self.style.holds_one_in) && !setup.is_fifo() {
             self.first_fresh = wire.next_id();
             self.late.clear();
         }
-        let kind = weighted(&mut self.rng, &self.weights).unwrap_or(step::UNEVEN_POWER_LOSS.0);
+        let kind =
+            weighted(&mut self.rng, &self.style.weights).unwrap_or(step::UNEVEN_POWER_LOSS.0);
         let stopped = world.shared.stopped().into_iter().filter(|_| self.rng.chance(1, 2));
         self.moves.extend(stopped.map(|node| Move::At(step::RESTART, node)));
         self.plan_stale_reads(standings);
