@@ -1,5 +1,6 @@
 //! What a model may claim beyond the usual recovery.
 
+use highwater::explore::{Bounds, Exploration, Explored};
 use highwater::model::Operation;
 use highwater::run::Scenario;
 use highwater::{nodes::*, prelude::*};
@@ -119,4 +120,27 @@ fn as_many_nodes_stay_down_as_claimed() {
     assert_eq!(violated(serving(Limit::Minority), &[write, crash(2)]), CLEAN);
     assert_eq!(violated(serving(Limit::Minority), &[crash(2), crash(3)]), CLEAN);
     assert_eq!(violated(serving(Limit::AtMost(2)), &[crash(2), crash(3)]), stalled);
+}
+
+/// With `keep_going`, an exploration plays each recovery to its end.
+#[test]
+fn known_recoveries_change_no_verdict_and_no_count() {
+    fn explored<N: Node>(model: &Nodes<N>, bounds: &str, keep_going: bool) -> Explored<Nodes<N>> {
+        let bounds = Bounds::parse::<Nodes<N>>(bounds).unwrap();
+        let model = &model.offering_classes(&|class| bounds.offers(class));
+        Exploration { bounds, keep_going, ..Exploration::of(model) }.run(|| true, |_| ())
+    }
+    fn compare<N: Node>(model: &Nodes<N>, bounds: &str) -> bool {
+        let [short, whole] = [false, true].map(|keep_going| explored(model, bounds, keep_going));
+        let first = |it: &Explored<Nodes<N>>| {
+            it.counterexamples.iter().map(|it| it.scenario.operations.len()).min()
+        };
+        assert_eq!(first(&short), first(&whole), "{bounds}");
+        assert!(!whole.is_clean() || short.counts == whole.counts, "{bounds}");
+        whole.is_clean()
+    }
+    let bounds = "deliver=4,write=1,timeout=1,read+crash+drop=1,restart";
+    assert!(compare(&highwater::isr_fetch::model(), bounds));
+    assert!(compare(&model(true), "deliver,write=2,timeout=1,drop=1"));
+    assert!(!compare(&model(true), "deliver,write=2,power_loss=1,restart"));
 }

@@ -12,6 +12,7 @@ pub mod machine;
 pub mod model;
 pub mod panel;
 pub mod property;
+pub mod recoveries;
 pub mod run;
 pub mod scenario;
 pub mod search;

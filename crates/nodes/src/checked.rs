@@ -3,12 +3,13 @@
 use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
-use crate::world::{Effects, tell};
+use crate::world::{Effects, World, tell};
 use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Outcome, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
+use highwater_engine::recoveries::Recoveries;
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
@@ -66,17 +67,42 @@ impl<N: Node> Nodes<N> {
         }
         outcome
     }
+}
 
-    /// A [`Stage`] that checks each step of recovery.
-    fn checking<'p>(
-        &'p self,
-        cluster: &'p mut Cluster<N>,
-        ghost: &'p mut Ghost<N>,
-        findings: &'p mut Findings,
-    ) -> impl Stage {
-        (cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
-            self.apply_checked(None, cluster, (step, effects), ghost, findings)
+/// A [`Stage`] that checks each step of recovery.
+struct Checking<'p, N: Node> {
+    model: &'p Nodes<N>,
+    cluster: &'p mut Cluster<N>,
+    ghost: &'p mut Ghost<N>,
+    findings: &'p mut Findings,
+    known: Option<&'p mut Recoveries>,
+}
+
+impl<N: Node> Stage for Checking<'_, N> {
+    fn world(&mut self) -> &mut World {
+        &mut self.cluster.world
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        self.model.apply_checked(None, self.cluster, (step, effects), self.ghost, self.findings)
+    }
+
+    fn knows_rest(&mut self, position: &dyn Fn(&mut Words)) -> bool {
+        let is_clean = self.findings.violations.is_empty();
+        let Some(known) = self.known.as_mut().filter(|_| is_clean) else { return false };
+        known.pass(self.findings, &|words| {
+            position(words);
+            self.cluster.world.identify_with_schedule(words);
+            self.model.identify_ghost(self.ghost, words);
         })
+    }
+}
+
+impl<N: Node> Checking<'_, N> {
+    fn recover(mut self) -> Option<&'static str> {
+        let recovered = recovery::recover(self.model.simulator(), &mut self);
+        let ended = recovered.map(|it| self.ghost.checks.end_recovery(it, self.findings));
+        ended.err().filter(|&limit| limit != recovery::KNOWN)
     }
 }
 
@@ -148,7 +174,8 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
-        recovery::stop_faults(self.simulator(), &mut self.checking(cluster, ghost, findings)).err()
+        let mut stage = Checking { model: self, cluster, ghost, findings, known: None };
+        recovery::stop_faults(self.simulator(), &mut stage).err()
     }
 
     fn recover(
@@ -157,9 +184,16 @@ impl<N: Node> Checked for Nodes<N> {
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Option<&'static str> {
-        let recovered =
-            recovery::recover(self.simulator(), &mut self.checking(cluster, ghost, findings));
-        recovered.map(|recovered| ghost.checks.end_recovery(recovered, findings)).err()
+        Checking { model: self, cluster, ghost, findings, known: None }.recover()
+    }
+
+    fn recover_knowing(
+        &self,
+        (cluster, ghost): (&mut Cluster<N>, &mut Ghost<N>),
+        findings: &mut Findings,
+        known: &mut Recoveries,
+    ) -> Option<&'static str> {
+        Checking { model: self, cluster, ghost, findings, known: Some(known) }.recover()
     }
 
     fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {

@@ -11,11 +11,15 @@ use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Limit, Request, Step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
-use highwater_engine::model::Outcome;
+use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::PropertyId;
+use std::hash::Hash;
 
 /// Number of times that clients try again. Elections with random timeouts can fail many times in a row.
 const ROUNDS: u64 = 64;
+
+/// To look up a state costs as much as the steps of a tick.
+const TICKS_PER_LOOKUP: u64 = 4;
 
 /// The result of recovery.
 #[derive(Clone, Copy, Debug, Default)]
@@ -51,7 +55,15 @@ pub(crate) enum Stall {
 pub(crate) trait Stage {
     fn world(&mut self) -> &mut World;
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome;
+
+    /// Whether the rest of this recovery is known to be clean. `position` writes all that decides it, besides the state.
+    fn knows_rest(&mut self, _position: &dyn Fn(&mut Words)) -> bool {
+        false
+    }
 }
+
+/// Ends a recovery like a limit, because of [`Stage::knows_rest`].
+pub(crate) const KNOWN: Halted = "the rest of the recovery is known";
 
 impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Stage for (&mut S, F) {
     fn world(&mut self) -> &mut World {
@@ -241,10 +253,29 @@ impl Recovery<'_> {
                 (next_attempt, asked_for) = (now + wait, Some(is_read));
             } else {
                 self.tick(next_attempt)?;
+                self.end_if_known((round, attempt, next_attempt, asked_for))?;
             }
         }
         self.result.ticks = self.stage.world().shared.now;
         Ok(())
+    }
+
+    /// Ends the last phase if the stage knows its rest. `clients` is the state of the loop in [`Self::serve`].
+    fn end_if_known(&mut self, clients: impl Hash) -> Result<(), Halted> {
+        let Self { stage, dice, first_value, first_read, result, .. } = self;
+        let world = stage.world();
+        if !world.shared.now.is_multiple_of(TICKS_PER_LOOKUP) || !spared(world).is_empty() {
+            return Ok(());
+        }
+        let position = |words: &mut Words| {
+            // Two draws stand for the state of the dice.
+            let mut dice = dice.clone();
+            let draws = [(); 2].map(|()| dice.below(u32::MAX));
+            let Recovered { is_read, is_written, target, had_too_few_fit, .. } = *result;
+            (draws, *first_value, *first_read, &clients).hash(words);
+            (is_read, is_written, target, had_too_few_fit).hash(words);
+        };
+        if stage.knows_rest(&position) { Err(KNOWN) } else { Ok(()) }
     }
 
     /// The number of ticks that a client waits for an answer: at first, and at most. The longest timer may be an idle

@@ -9,6 +9,7 @@ use crate::explore::recent::Recent;
 use crate::explore::reduction::{Chosen, Reduction};
 use crate::explore::refusals::{Refusals, faulty_refusal};
 use crate::model::{Checked, Words};
+use crate::recoveries::Recoveries;
 use crate::run::Phase;
 use highwater_base::stop;
 use highwater_types::{Findings, PropertyId, Violation};
@@ -108,6 +109,7 @@ pub(super) struct Buffers<M: Checked> {
     offered: Vec<Vec<M::Operation>>,
     chosen: Chosen,
     refusals: Refusals,
+    recoveries: Recoveries,
 }
 
 /// How states are expanded.
@@ -145,6 +147,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
             offered: vec![Vec::new(); self.depth],
             chosen: Chosen::default(),
             refusals: Refusals::of(self.roots),
+            recoveries: Recoveries::default(),
         }
     }
 
@@ -156,7 +159,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         is_careful: bool,
     ) -> Expanded {
         let mut expanded = Expanded::new(piece.states.len(), Counts::new::<M>());
-        let Buffers { words, recent, path, offered, chosen, refusals } = buffers;
+        let Buffers { words, recent, path, offered, chosen, refusals, recoveries } = buffers;
         // `recent` may hold successors from a later piece. They must not be skipped here, because a state belongs to
         // its first parent.
         recent.clear();
@@ -206,7 +209,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
                 }
             }
             if self.second_phase {
-                self.finish(node, next, index, &mut findings, &mut expanded);
+                self.finish((node, index), next, recoveries, &mut findings, &mut expanded);
             }
             if self.expands && self.space.model.is_within_bounds(&node.state) {
                 let offered = &mut offered[self.depth - 1];
@@ -329,18 +332,28 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
     /// Checks quiescence and recovery from a state, as a run does after its last operation.
     fn finish(
         &self,
-        node: &Node<M>,
+        (node, index): (&Node<M>, usize),
         next: &mut Node<M>,
-        index: usize,
+        recoveries: &mut Recoveries,
         findings: &mut Findings,
         expanded: &mut Expanded,
     ) {
         next.clone_from(node);
         let (model, Node { state, ghost, .. }) = (self.space.model, next);
         let mut halted = model.settle(state, ghost, findings);
+        // The identity of a ghost does not say which properties it has stopped checking.
+        let checks_all = !self.keep_going && findings.violations.is_empty();
         note_all(&mut expanded.of_states, findings, index, None, Phase::Quiescence);
         if halted.is_none() {
-            halted = model.recover(state, ghost, findings);
+            recoveries.begin();
+            halted = if checks_all {
+                model.recover_knowing((state, ghost), findings, recoveries)
+            } else {
+                model.recover(state, ghost, findings)
+            };
+            if halted.is_none() && findings.violations.is_empty() {
+                recoveries.succeed(findings);
+            }
             note_all(&mut expanded.of_states, findings, index, None, Phase::Recovery);
         }
         // If a limit ended the phase, the check is incomplete.

@@ -4,6 +4,7 @@ use crate::bytes::{Choices, Codec};
 use crate::explore::{Expand, Expander, Exploration};
 use crate::model::{Model, Outcome, Places, RunFacts, Words, continuation, nearby};
 use crate::panel::{Notices, Story};
+use crate::recoveries::Recoveries;
 use crate::search::Sequences;
 use crate::search::shrink::Target;
 use highwater_base::dice::Dice;
@@ -148,6 +149,17 @@ pub trait Checked: Model {
     ) -> Option<&'static str> {
         let _ = (state, ghost, findings);
         None
+    }
+
+    /// Like [`Checked::recover`], but may stop at a moment from which the rest is known.
+    #[doc(hidden)]
+    fn recover_knowing(
+        &self,
+        (state, ghost): (&mut Self::State, &mut Self::Ghost),
+        findings: &mut Findings,
+        _known: &mut Recoveries,
+    ) -> Option<&'static str> {
+        self.recover(state, ghost, findings)
     }
 
     /// Runs quiescence like [`Checked::settle`], and reports its events.

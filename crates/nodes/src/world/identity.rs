@@ -48,6 +48,15 @@ impl World {
         self.encode(false, 0, Purpose::Liveness, words);
     }
 
+    /// Writes an identity that also has all that a schedule depends on: the time, and the order of all messages.
+    pub fn identify_with_schedule(&self, words: &mut Words) {
+        self.identify_in_order(words);
+        words.word(self.shared.now);
+        self.hosts.iter().flat_map(|host| &host.timers.set).for_each(|it| words.word(it.due));
+        let links = self.shared.wire.messages().map(|it| it.from.index() << 8 | it.to.index());
+        links.for_each(|link| words.word(link as u64));
+    }
+
     fn encode(&self, reorders: bool, renamed_values: usize, purpose: Purpose, words: &mut Words) {
         let (shared, is_renamed) = (&self.shared, purpose == Purpose::Renamed);
         let digest = |host: &Host| host.process.digest(&host.timers);
