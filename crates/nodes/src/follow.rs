@@ -130,7 +130,8 @@ impl<N: Node> Follower<'_, N> {
                 else {
                     break;
                 };
-                let filler = self.model.setup.draw_choice(filler.clone(), &mut self.dice);
+                let mut filler = filler.clone();
+                self.model.setup.draw_choice(&mut filler, &mut self.dice);
                 if self.apply(&mut trial, &filler) && self.apply(&mut trial, step) {
                     *cluster = trial;
                     return true;

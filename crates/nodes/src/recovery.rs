@@ -372,8 +372,8 @@ impl Recovery<'_> {
         Ok(())
     }
 
-    fn take(&mut self, step: Step) -> Result<Effects, Halted> {
-        let step = self.simulator.draw_choice(step, &mut self.dice);
+    fn take(&mut self, mut step: Step) -> Result<Effects, Halted> {
+        self.simulator.draw_choice(&mut step, &mut self.dice);
         let mut effects = Effects::default();
         if let Outcome::Halted(limit) = self.stage.apply(&step, &mut effects) {
             return Err(limit);

@@ -175,8 +175,9 @@ impl Search<'_> {
             ];
             world.offer_kind(*simulator, dice.pick(&kinds), candidates);
         }
-        let step = candidates.get(dice.below(candidates.len() as u32) as usize)?.clone();
-        Some(simulator.draw_choice(step, dice))
+        let mut step = candidates.get(dice.below(candidates.len() as u32) as usize)?.clone();
+        simulator.draw_choice(&mut step, dice);
+        Some(step)
     }
 }
 

@@ -207,19 +207,14 @@ impl Setup {
 
     /// Draws the choice of a step, if its node makes any.
     #[inline]
-    pub fn draw_choice(&self, step: Step, dice: &mut Dice) -> Step {
-        let chooses = self.replica.chooses || self.controller.as_ref().is_some_and(|it| it.chooses);
-        if chooses { self.with_choice(step, dice) } else { step }
-    }
-
-    #[inline(never)]
-    fn with_choice(&self, mut step: Step, dice: &mut Dice) -> Step {
-        if step.node().is_some_and(|node| self.role(node).chooses)
+    pub fn draw_choice(&self, step: &mut Step, dice: &mut Dice) {
+        let any = self.replica.chooses || self.controller.as_ref().is_some_and(|it| it.chooses);
+        if any
+            && step.node().is_some_and(|node| self.role(node).chooses)
             && let Some(choice) = step.choice_mut()
         {
             *choice = dice.below(OUTCOMES_MAX as u32) as u8;
         }
-        step
     }
 
     /// A message in reports and pictures.

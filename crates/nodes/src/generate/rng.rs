@@ -37,7 +37,8 @@ pub(super) fn vary(setup: &Setup, world: &World, mut step: Step, rng: &mut Dice)
         }
         _ => {}
     }
-    setup.draw_choice(step, rng)
+    setup.draw_choice(&mut step, rng);
+    step
 }
 
 /// The next timer of these nodes by a true clock. Each may be late by half its length, as timers of elections are.

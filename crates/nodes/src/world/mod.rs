@@ -166,7 +166,20 @@ impl World {
     }
 
     /// The log of a replica; for one that is down, the log that it would start with. `None` if the model has no logs.
+    #[inline]
     pub fn log(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
+        let mut log = self.hosts[id.index()].process.log(simulator.log?.view);
+        if log.is_none() {
+            log = self.log_at_restart(simulator, id);
+        }
+        if let Some(log) = log.as_mut().filter(|_| self.shared.down.contains(&id)) {
+            log.leads = false;
+        }
+        log
+    }
+
+    #[cold]
+    fn log_at_restart(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
         let (view, Host { process, down_log, .. }) =
             (simulator.log?.view, &*self.hosts[id.index()]);
         let start = |clock| {
@@ -193,7 +206,6 @@ impl World {
                 .filter(|_| !effects.has_stopped)
                 .unwrap_or_else(|| Some(LogView::default()))
         };
-        let log = process.log(view).or_else(|| down_log.get(start))?;
-        Some(if self.shared.down.contains(&id) { log.leading(false) } else { log })
+        down_log.get(start)
     }
 }

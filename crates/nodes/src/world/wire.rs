@@ -68,7 +68,9 @@ impl Wire {
     /// The messages of one link, the oldest first.
     #[inline]
     pub fn between(&self, from: Id, to: Id) -> impl Iterator<Item = InFlight> {
-        self.messages().filter(move |message| message.from == from && message.to == to)
+        let (from, to): (NodeId, NodeId) = (from.into(), to.into());
+        let all = self.network.messages().enumerate();
+        all.filter(move |(_, (_, it))| it.source == from && it.destination == to).map(InFlight::new)
     }
 
     #[inline]
