@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-/// Builds a file or a folder of `examples`, and returns the executable.
+/// Builds `highwater`, or a file or a folder of `examples`, and returns the executable.
 pub(crate) fn build(name: &str) -> Result<PathBuf> {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args([
@@ -28,6 +28,8 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
             return Err(format!("go cannot build {name}").into());
         }
         cargo.args(["--bin", "highwater"]);
+    } else if name == "highwater" {
+        cargo.args(["--bin", name]);
     } else {
         cargo.args(["--example", name]);
     }

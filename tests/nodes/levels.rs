@@ -43,7 +43,9 @@ impl Node for Pose {
     fn act(&mut self, _: &'static str, _: Id, io: &mut Io<Self>) {
         let (pose, answer) = NEXT.take();
         *self = pose;
-        answer.into_iter().for_each(|(request, answer)| io.answer(request, answer));
+        if let Some((request, answer)) = answer {
+            io.answer(request, answer);
+        }
     }
 }
 
@@ -90,7 +92,7 @@ fn compare(seed: u64) -> Option<&'static str> {
     let model = model.with_reads_at(Level::Local).with_reads_at(Level::Leader);
     let model = if claims_committed { model.reading_only_committed() } else { model };
     let is_weak = |name| ["leader-writes", "weak-reads"].contains(&name);
-    let weak = Vec::from_iter(model.properties().into_iter().filter(|it| is_weak(it.name())));
+    let weak: Vec<_> = model.properties().into_iter().filter(|it| is_weak(it.name())).collect();
     let mut run = Run::new(&model, 0, Selection::of(&weak));
     let (mut poses, mut open, mut writes) = (vec![[Pose::default(); 2]], Vec::<Asked>::new(), 0);
     for number in 1..40 {

@@ -303,7 +303,7 @@ fn only_a_known_epoch_protects_the_isr_and_the_leader() {
         }
     }
     let unchecked =
-        |model: &Nodes<Puppet>| Vec::from_iter(model.not_applicable().iter().map(|it| it.0));
+        |model: &Nodes<Puppet>| model.not_applicable().iter().map(|it| it.0).collect::<Vec<_>>();
     assert_eq!(unchecked(&hidden), ["stale-epoch-rejection at the controller"]);
     assert_eq!(unchecked(&shown), CLEAN);
 }

@@ -30,7 +30,9 @@ def test_isr_has_the_states_and_verdicts_of_rust(highwater, examples, code, argu
 
 def test_a_controller_that_obeys_a_deposed_leader_is_found(highwater, examples, tmp_path):
     source = (examples / "isr.py").read_text()
-    obedient = source.replace("if epoch == self.epoch:\n            self.isr", "if True:\n            self.isr")
+    obedient = source.replace(
+        "if epoch == self.epoch:\n            self.isr", "if True:\n            self.isr"
+    )
     assert obedient != source
     search = "search --sequences 300 --invariant stale-epoch-rejection --shrink-for 1s"
     (tmp_path / "shown.py").write_text(obedient)

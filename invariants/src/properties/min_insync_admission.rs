@@ -316,17 +316,14 @@ fn check_commit(
     let own = answer.leader.and_then(|(leader, _)| {
         commits.clone().find(|it| it.epoch == leader.epoch && it.place < answer.place)
     });
-    let (weak, is_sure) = match own {
+    let (weak, is_sure) = if let Some(own) = own {
         // In the leader's file, the order is known.
-        Some(own) => {
-            let is_excused = own.mended.is_some_and(|it| it < answer.place)
-                || commits.any(|it| it.epoch < own.epoch && is_sound(it));
-            ((!is_excused).then_some(own), overview.is_sure(own))
-        }
-        None => {
-            let last = commits.clone().max_by_key(|it| it.epoch).filter(|_| !commits.any(is_sound));
-            (last, last.is_some_and(|it| it.epoch == overview.last_epoch))
-        }
+        let is_excused = own.mended.is_some_and(|it| it < answer.place)
+            || commits.any(|it| it.epoch < own.epoch && is_sound(it));
+        ((!is_excused).then_some(own), overview.is_sure(own))
+    } else {
+        let last = commits.clone().max_by_key(|it| it.epoch).filter(|_| !commits.any(is_sound));
+        (last, last.is_some_and(|it| it.epoch == overview.last_epoch))
     };
     if let Some((act, demand)) = weak.and_then(|it| Some((it, overview.small_isr(it)?))) {
         let commit = Commit { node: act.node, entry: record.entry, demand, copies: record.copies };

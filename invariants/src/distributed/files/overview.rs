@@ -33,7 +33,9 @@ impl Overview {
             ..Self::default()
         };
         for (file, lines) in files.iter().enumerate() {
-            lines.iter().for_each(|&(_, told)| overview.note(overview.owners[file], told));
+            for &(_, told) in lines {
+                overview.note(overview.owners[file], told);
+            }
         }
         overview
     }

@@ -89,7 +89,7 @@ impl Scenes<'_> {
             }
             step::TICK => self.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None }),
             kind @ (step::WRITE | step::LEADER_WRITE) => {
-                self.moves.push_back(Move::At(kind, leader))
+                self.moves.push_back(Move::At(kind, leader));
             }
             kind if STOPS.contains(&kind) => {
                 self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
