@@ -46,7 +46,7 @@ impl Node for Broker {
     type Message = Message;
     type Disk = Log;
 
-    const BOUNDS: &'static str = "deliver=7,write=1,timeout=2,read+power_loss=1,restart";
+    const BOUNDS: &'static str = "deliver=8,write=1,read=1,timeout+power_loss=1,restart";
     const LENGTHS: RangeInclusive<u32> = 20..=300;
 
     fn start(disk: Option<Log>, io: &mut Io) -> Self {

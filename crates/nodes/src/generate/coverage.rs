@@ -1,6 +1,7 @@
 //! Computes the coverage features of a run from its steps and states.
 
 use super::features::{Family, Hits};
+use super::scenes::has_races;
 use crate::shape::words;
 use crate::standing::{Facts, Standing, Standings, mixed};
 use crate::world::{Effects, InFlight, Simulator, World};
@@ -19,11 +20,10 @@ pub(super) struct Coverage<'m> {
     /// The next message id at the last update of `standings`.
     looked: u32,
     nodes: [Watched; MAX_NODES + 1],
-    /// For each link, its last delivery: the next message id at that time, and the kind of the message.
-    arrived: [[(u32, u32); MAX_NODES + 1]; MAX_NODES + 1],
+    /// For each link, the next message id at its last delivery.
+    arrived: [[u32; MAX_NODES + 1]; MAX_NODES + 1],
     /// The input of the last step; `None` within the prefix.
     input: Option<Input>,
-    pub serves_races: bool,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -54,16 +54,7 @@ struct Input {
 impl<'m> Coverage<'m> {
     pub fn new(simulator: Simulator<'m>) -> Self {
         let (standings, nodes, arrived, input) = Default::default();
-        Self {
-            simulator,
-            standings,
-            changed: simulator.all(),
-            looked: 0,
-            nodes,
-            arrived,
-            input,
-            serves_races: false,
-        }
+        Self { simulator, standings, changed: simulator.all(), looked: 0, nodes, arrived, input }
     }
 
     /// Brings the standings up to date, and returns them.
@@ -123,7 +114,7 @@ impl<'m> Coverage<'m> {
                 if is_new && let Some(found) = wire.find(from, to, message, simulator.is_fifo()) {
                     (staleness, outdated) = (self.staleness(found), self.outdated(found));
                 }
-                self.arrived[from.index()][to.index()] = (next, message.kind());
+                self.arrived[from.index()][to.index()] = next;
                 message.kind().into()
             }
             Step::Timeout { ref timer, .. } => words(timer.as_str()),
@@ -155,34 +146,23 @@ impl<'m> Coverage<'m> {
         if outdated != 0 {
             hits.add(Family::Stale, &[input, outdated, change, after.leads.into()]);
         }
-        if (reshaped, change, sent) == (0, 0, 0) || !world.runs(node) {
-            return;
-        }
-        hits.add(Family::Transition, &[input, staleness, sent, change, reshaped]);
-        for late in wire.messages().filter(|&it| it.to == node && self.is_overtaken(world, it)) {
-            hits.add(Family::Overtaken, &[input, sent, change, kind(late)]);
-        }
-        if (reshaped, change) != (0, 0) {
-            for other in self.simulator.ids().filter(|&other| other != node) {
-                let of_other = self.nodes[other.index()].shape;
-                hits.add(Family::Pair, &[shape, of_other, self.relation(node, other)]);
-            }
+        if (reshaped, change, sent) != (0, 0, 0) && world.runs(node) {
+            hits.add(Family::Transition, &[input, staleness, sent, change, reshaped]);
         }
     }
 
     /// Adds the features of the state after a scene.
     pub fn after_scene(&mut self, world: &World, hits: &mut Hits) {
-        let (facts, wire) = (self.standings(world).facts(), &world.shared.wire);
+        let (facts, wire) = (self.standings(world).facts().coarse(), &world.shared.wire);
         let Self { simulator, standings, .. } = &*self;
-        hits.add(Family::State, &[facts.state()]);
         if standings.all().iter().any(|it| !it.voters.is_empty()) {
-            add_voters(standings, facts.coarse(), hits);
+            add_voters(standings, facts, hits);
         }
         // Real code would have to be replayed for each trial.
         if world.shared.clocks.is_some() && !simulator.replica.is_replayed {
             add_leases(self, world, hits);
         }
-        let state = facts.coarse().state();
+        let state = facts.state();
         for message in wire.messages() {
             let kind = wire.content(message).kind().into();
             hits.add(Family::Message, &[state, kind, self.staleness(message)]);
@@ -196,18 +176,6 @@ impl<'m> Coverage<'m> {
         }
     }
 
-    /// How the logs of two nodes compare.
-    fn relation(&self, one: Id, other: Id) -> u64 {
-        let counts = |one: Id, other: Id| {
-            let it = self.standings.of(one);
-            it.isr.contains(other.into()) || it.voters.contains(&other)
-        };
-        let [a, b] = [one, other].map(|node| self.standings.of(node));
-        let facts = bits([a.leads, b.leads, counts(one, other), counts(other, one)]);
-        let orders = [a.epoch.cmp(&b.epoch), a.entries.cmp(&b.entries), a.last.cmp(&b.last)];
-        orders.into_iter().fold(facts, |word, order| word << 2 | (order as i8 + 1) as u64)
-    }
-
     /// A bit for each event since a message was sent: its sender changed epoch or restarted, its receiver restarted.
     fn staleness(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
         let [from, to] = [from, to].map(|node| self.nodes[node.index()]);
@@ -217,7 +185,7 @@ impl<'m> Coverage<'m> {
     /// A bit for each change of epoch, role or ISR at a message's sender or receiver since it was sent. Always 0 in
     /// runs that cannot have races.
     fn outdated(&self, InFlight { id, from, to, .. }: InFlight) -> u64 {
-        if !self.serves_races || self.simulator.controller.is_none() {
+        if !has_races(self.simulator) {
             return 0;
         }
         let [from, to] = [from, to].map(|node| self.nodes[node.index()]);
@@ -225,12 +193,6 @@ impl<'m> Coverage<'m> {
             [from.advanced, from.regrouped, to.advanced, to.regrouped]
                 .map(|first| id.0 < first.into()),
         )
-    }
-
-    /// Whether a message of another kind has arrived on the link since this one was sent.
-    fn is_overtaken(&self, world: &World, message: InFlight) -> bool {
-        let (next, kind) = self.arrived[message.from.index()][message.to.index()];
-        u64::from(next) > message.id.0 && kind != world.shared.wire.content(message).kind()
     }
 }
 
@@ -291,7 +253,7 @@ fn add_leases(coverage: &Coverage<'_>, world: &World, hits: &mut Hits) {
             let has_restarted = |it: &Id| {
                 *it != node
                     && standings.of(*it).epoch == leader.epoch
-                    && nodes[it.index()].restarted >= arrived[node.index()][it.index()].0.max(1)
+                    && nodes[it.index()].restarted >= arrived[node.index()][it.index()].max(1)
             };
             let numbers = [
                 Id::all(simulator.nodes).filter(has_restarted).count(),

@@ -8,8 +8,6 @@ use crate::standing::mixed;
 /// A kind of coverage feature.
 #[derive(Clone, Copy)]
 pub(super) enum Family {
-    /// The abstract state.
-    State,
     /// The coarse abstract state, with the kind and the staleness of a message in flight.
     Message,
     /// Two nodes that know different voters.
@@ -18,11 +16,7 @@ pub(super) enum Family {
     Lease,
     /// A kind of input, with the kinds of messages that the node has sent, and the change of its log and its shape.
     Transition,
-    /// A transition, with the kind of an overtaken message to the same node.
-    Overtaken,
-    /// The shapes of two nodes, and how their logs compare.
-    Pair,
-    /// The kind of a message that arrived after its sender or receiver had changed its epoch, role or ISR.
+    /// For races: the kind of a message that arrived after its sender or receiver had changed its epoch, role or ISR.
     Stale,
     /// A feature that a program has reported, with the kind of input.
     Reported,
@@ -32,7 +26,7 @@ pub(super) enum Family {
 
 impl Family {
     /// How often a run continues from a feature of each family.
-    pub const WEIGHTS: [u32; 10] = [1, 2, 3, 2, 1, 1, 2, 2, 6, 4];
+    pub const WEIGHTS: [u32; 7] = [2, 3, 2, 1, 2, 6, 4];
 }
 
 /// A digest, with its family in the last four bits.

@@ -3,14 +3,13 @@
 use super::Strategy;
 use super::coverage::Coverage;
 use super::features::{Hit, Hits};
-use super::scenes::{Plot, RaceShare, Scenes};
+use super::scenes::{Plot, Scenes};
 use super::script::{Script, Segment};
 use crate::Step;
 use crate::world::{Simulator, World};
 use highwater_engine::search::SequenceOptions;
 
 pub(super) struct GuidedRun<'m> {
-    simulator: Simulator<'m>,
     script: Script,
     scenes: Scenes<'m>,
     coverage: Coverage<'m>,
@@ -27,7 +26,6 @@ pub(super) struct GuidedRun<'m> {
 impl<'m> GuidedRun<'m> {
     pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, script: Script) -> Self {
         Self {
-            simulator,
             script,
             scenes: Scenes::idle(simulator, options),
             coverage: Coverage::new(simulator),
@@ -57,10 +55,6 @@ impl<'m> GuidedRun<'m> {
             if *segments == script.prefix.len() {
                 self.coverage.end_prefix(world);
             }
-            if script.is_late(*segments) {
-                scenes.races = RaceShare::later(self.simulator);
-            }
-            self.coverage.serves_races = scenes.races != RaceShare::Nothing;
             scenes.interrupt(script.rng(*segments));
             (*segments, self.begun) = (*segments + 1, 0);
         }
@@ -88,8 +82,7 @@ impl Strategy for GuidedRun<'_> {
                 self.coverage.after_scene(world, hits);
             }
             // Starting real code takes long, so its runs go through a whole race.
-            let is_long = self.scenes.plot() == Plot::Races && self.simulator.is_slow();
-            let scenes = self.script.new_scenes(is_long);
+            let scenes = self.script.new_scenes(self.scenes.plot() == Plot::Races);
             let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
             if is_done || self.scenes.is_over() {
                 break;

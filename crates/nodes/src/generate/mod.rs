@@ -1,8 +1,8 @@
 //! Random runs of a cluster. No strategy is best for all bugs, so the runs of a search take turns:
 //!
 //! * [`steps`] draws each step alone, with weights and slow links of the run's own.
-//! * [`scenes`] lets one thing happen, and then lets some nodes talk while other messages wait. With a controller, some
-//!   scenes are *races*, which hold a message while the ISR changes.
+//! * [`scenes`] lets one thing happen, and then lets some nodes talk while other messages wait. In a slow program with
+//!   a controller, most scenes are *races*, which hold a message while the ISR changes.
 //! * [`guided`] is a coverage-guided fuzzer, in the manner of Go-Explore (Ecoffet and others, Nature 2021).
 //!
 //! The fuzzer computes coverage [`features`] from each step, such as "this kind of message made the node truncate its

@@ -1,7 +1,6 @@
 //! The input of a guided run. It names the RNGs that draw the steps, so it takes a few bytes whatever the messages are.
 
 use highwater_base::dice::Dice;
-use highwater_engine::search::next_stop;
 
 /// The steps that one RNG draws.
 #[derive(Clone, Copy, Debug, Default)]
@@ -38,11 +37,6 @@ impl Script {
     pub fn new_scenes(&self, is_long: bool) -> u32 {
         let is_in_lease = self.prefix.last().is_some_and(|it| it.is_in_lease);
         (2 + (self.sequence % 3) as u32) * if is_in_lease { 3 } else { 1 + u32::from(is_long) }
-    }
-
-    /// Whether a segment was drawn after the first round, in which ordinary scenes find more than races.
-    pub fn is_late(&self, segment: usize) -> bool {
-        self.author(segment) >= next_stop(1)
     }
 
     fn author(&self, segment: usize) -> u64 {

@@ -13,7 +13,7 @@ mod races;
 mod splits;
 mod style;
 
-pub(super) use style::{Plot, RaceShare};
+pub(super) use style::{Plot, has_races};
 
 use super::Strategy;
 use crate::standing::Standings;
@@ -76,8 +76,6 @@ pub(super) struct Scenes<'m> {
     /// Number of steps at which the run ends.
     pub length: u32,
     style: Style,
-    /// The share of races among the styles that are drawn from now on.
-    pub races: RaceShare,
     /// The kinds of steps that the user has ruled out, a bit each.
     forbidden: u32,
     side: Set<Id>,
@@ -118,7 +116,6 @@ impl<'m> Scenes<'m> {
             steps: 0,
             length: *options.operations.end(),
             style: Style::default(),
-            races: RaceShare::at_first(simulator),
             forbidden: zero.map(|(kind, _)| 1 << kind.0).sum(),
             side: simulator.all(),
             moves: VecDeque::new(),
@@ -134,7 +131,7 @@ impl<'m> Scenes<'m> {
 
     /// Draws a new style for the following scenes.
     fn restyle(&mut self, mut rng: Dice) {
-        self.style = Style::draw(self.simulator, self.options, self.races, &mut rng);
+        self.style = Style::draw(self.simulator, self.options, &mut rng);
         self.rng = rng;
     }
 

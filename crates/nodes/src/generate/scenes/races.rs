@@ -1,4 +1,4 @@
-//! Scenes for clusters with a controller. Their races follow one pattern: a message is held while the cluster moves on
+//! Scenes for slow programs with a controller. Their races follow one pattern: a message is held while the cluster moves on
 //! to a later epoch or ISR. Then it arrives, and a write is committed without one follower, the *victim*.
 //!
 //! Apart from the held messages the cluster works well, so a run goes through many such changes.

@@ -18,32 +18,10 @@ pub(in crate::generate) enum Plot {
     Races,
 }
 
-/// The share of styles whose plot is [`Plot::Races`], in a cluster with a controller.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::generate) enum RaceShare {
-    /// In the first round of a search, splits find more.
-    Nothing,
-    Quarter,
-    /// A slow search has too few runs to meet a race by chance.
-    ThreeQuarters,
-}
-
-impl RaceShare {
-    pub fn at_first(simulator: Simulator<'_>) -> Self {
-        if simulator.is_slow() { Self::ThreeQuarters } else { Self::Nothing }
-    }
-
-    pub fn later(simulator: Simulator<'_>) -> Self {
-        if simulator.is_slow() { Self::ThreeQuarters } else { Self::Quarter }
-    }
-
-    fn draw(self, rng: &mut Dice) -> Plot {
-        match self {
-            Self::Quarter if rng.chance(1, 4) => Plot::Races,
-            Self::ThreeQuarters if rng.chance(3, 4) => Plot::Races,
-            _ => Plot::Splits,
-        }
-    }
+/// A slow search has too few runs to meet a race by chance. In a fast one, splits find the same bugs sooner.
+#[inline]
+pub(in crate::generate) fn has_races(simulator: Simulator<'_>) -> bool {
+    simulator.is_slow() && simulator.controller.is_some() && simulator.log.is_some()
 }
 
 #[derive(Default)]
@@ -60,20 +38,14 @@ pub(super) struct Style {
 }
 
 impl Style {
-    pub fn draw(
-        simulator: Simulator<'_>,
-        options: &SequenceOptions,
-        races: RaceShare,
-        rng: &mut Dice,
-    ) -> Self {
+    pub fn draw(simulator: Simulator<'_>, options: &SequenceOptions, rng: &mut Dice) -> Self {
         let weights = draw_weights(simulator, options, rng);
         let keeps_copies = simulator.faults.has(Fault::Duplicate) && rng.chance(1, 4);
         let (holds_one_in, splits_one_in) = (rng.pick(&[1, 2, 4]), rng.pick(&[2, 4, 8]));
         // A race follows its phases, so it would ignore the user's weights.
-        let can_race =
-            simulator.controller.is_some() && simulator.log.is_some() && options.weights.is_empty();
-        let plot = if can_race { races.draw(rng) } else { Plot::Splits };
-        let keeps_copies = keeps_copies && plot == Plot::Splits;
+        let is_race = has_races(simulator) && options.weights.is_empty() && rng.chance(3, 4);
+        let plot = if is_race { Plot::Races } else { Plot::Splits };
+        let keeps_copies = keeps_copies && !is_race;
         Self { plot, weights, keeps_copies, holds_one_in, splits_one_in }
     }
 }
