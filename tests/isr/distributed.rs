@@ -39,7 +39,7 @@ fn the_chapters_experiments_have_their_outcomes() {
         ("fenced-leader", &["node-3: Records [v1]", "r1 is refused", "v1 fails"]),
     ];
     for (name, events) in experiments {
-        require_in_order(&replay(name, ""), &[events, &["clean"]].concat());
+        require_in_order(&replay(name, ""), &[events, &["no invariant is violated"]].concat());
     }
     assert!(!replay("fenced-leader", "").contains("[v1@1] HW 0, epoch 2"));
 }

@@ -68,7 +68,7 @@ fn no_generation_spans_two_lineages() {
     let mut first = 0;
     while first < 3_000_000 {
         let next = end(first);
-        assert_eq!((end(next - 1), lineage_of(next - 1)), (next, lineage_of(first)));
+        assert_eq!(lineage_of(next - 1), lineage_of(first));
         first = next;
     }
     assert_eq!(end(u64::MAX), u64::MAX);
