@@ -59,6 +59,13 @@ fn a_record_that_nobody_has_gives_up_its_offset() {
 }
 
 #[test]
+fn a_deposed_first_leader_may_take_a_leader_write() {
+    let mut all = lines("isr 2 3; elect 2 2; write v1; append 1 0 1 v1; ack v1; hw 2 0");
+    all[2]["ack"] = "LEADER".into();
+    require_with("", &[trace(json!({}), &all)], 0, "clean");
+}
+
+#[test]
 fn another_nodes_fetch_hides_no_stale_one() {
     let start = format!("{FIRST} append 1 1 1 v2; elect 2 2; fetch 3 2 2; handled 3 2 2;");
     let between =

@@ -340,7 +340,10 @@ impl Run {
     fn read(&mut self, node: usize, bug: Option<Bug>) {
         let Replica { log, hw, .. } = self.replicas[node].clone();
         let Some(&(_, value)) = log.last() else { return };
-        if hw == log.len() || self.waiting.contains(&value) && self.breaks(bug, Bug::ReadsToEnd) {
+        // With answers but no HW so far, a trace could be of a protocol that has none.
+        let can_break =
+            self.waiting.contains(&value) && (hw > 0 || !self.changes.has_weak_requests);
+        if hw == log.len() || can_break && self.breaks(bug, Bug::ReadsToEnd) {
             self.requests += 1;
             let effect = json!({"answer_value": {"read": self.requests, "value": value}});
             let line = json!({"event": "read", "level": "LINEARIZABLE", "node": self.name(node), "end": log.len(), "value": value});

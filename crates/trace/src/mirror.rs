@@ -101,6 +101,10 @@ impl Mirror {
         let durable = header.tells_syncs.then(Vec::new);
         let epoch = LeaderEpoch(header.epoch);
         let replica = Replica { durable, epoch, epoch_of_hw: epoch, isr, ..Replica::default() };
+        let mut replicas = vec![replica; called.nodes()];
+        if let Some(leader) = leader {
+            replicas[leader.index()].led_with = Some(isr);
+        }
         Ok(Self {
             alive: all,
             leader,
@@ -108,7 +112,7 @@ impl Mirror {
             isr,
             earlier_isr: isr,
             large_isr: isr,
-            replicas: vec![replica; called.nodes()],
+            replicas,
             min_insync_replicas: header.min_insync_replicas,
             tells_commits: header.tells_commits,
             tells_steps: header.tells_steps,
