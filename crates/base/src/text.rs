@@ -95,17 +95,20 @@ fn expected_among(name: &str, known: &[&str]) -> String {
     }
 }
 
-/// The known name that the user probably meant: it contains the typed text, or differs from it by at most one edit per
-/// three letters.
+/// The known name that the user probably meant: a word of it begins with the typed text, or it differs from that by at
+/// most one edit per three letters, or it contains that.
 fn nearest<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
     let name = name.trim().to_lowercase();
     let letters = name.chars().count();
-    let part = known.iter().copied().find(|known| letters > 2 && known.contains(&name));
-    part.or_else(|| {
+    let parts = || known.iter().copied().filter(|known| letters > 2 && known.contains(&name));
+    let begins_word = |known: &&str| {
+        known.match_indices(&name).any(|(at, _)| !known[..at].ends_with(char::is_alphabetic))
+    };
+    let misspelt = || {
         let distance = |known: &&str| strsim::osa_distance(&name, &known.to_lowercase());
-        let near = known.iter().copied().min_by_key(distance)?;
-        (distance(&near) <= letters / 3).then_some(near)
-    })
+        known.iter().copied().min_by_key(distance).filter(|near| distance(near) <= letters / 3)
+    };
+    parts().find(begins_word).or_else(misspelt).or_else(|| parts().next())
 }
 
 /// A table with a frame. The first row is the heading.
