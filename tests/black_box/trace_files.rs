@@ -42,6 +42,18 @@ fn a_later_leader_does_not_hide_a_weak_commit() {
 }
 
 #[test]
+fn a_node_may_relay_what_the_files_do_not_show() {
+    let early = "append 1 1 1 v2; ack v2; hw 1 2";
+    require("", &[early, "elect 2 2"], 3, "UNDECIDED min-insync-admission");
+    require("", &[early, "hw 2 2; elect 2 2"], 1, "was accepted, but HW is 1");
+    // A retry may follow where the file of the second leader ends.
+    let replaced = "truncate 2 1; elect 2 2; append 2 1 2 v3; hw 2 2";
+    require("", &["append 1 1 1 v2", replaced, "ack v2"], 3, "UNDECIDED acked-durability");
+    require("", &["append 1 1 1 v2; ack v2", replaced], 1, "VIOLATED acked-durability");
+    require("", &["append 1 1 1 v2", replaced, "", "ack v2"], 1, "VIOLATED acked-durability");
+}
+
+#[test]
 fn an_isr_in_another_file_proves_nothing() {
     let (leader, controller) = ("append 1 1 1 v2; isr 1; hw 1 2; ack v2", "isr 1; isr 1 2");
     require("", &[leader, "", "", controller], 3, "if the leader logs each change");

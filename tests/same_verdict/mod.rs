@@ -171,7 +171,11 @@ fn a_correct_run_is_not_violated_for_missing_lines() {
             // Files end when they are collected, and that is not at one moment.
             let mut cut = each.clone();
             for file in &mut cut {
-                file.lines.truncate(dice.below(2 * file.lines.len() as u32 + 1) as usize);
+                // If no file shows its successor, a leader that relays an answer looks like one that answers too soon.
+                let elected = file.lines.iter().rposition(|(_, line)| line.kind() == "elect");
+                let least = elected.filter(|_| run.changes.relay > 0).map_or(0, |it| it + 1);
+                file.lines
+                    .truncate(least.max(dice.below(2 * file.lines.len() as u32 + 1) as usize));
             }
             for file in each.iter_mut().chain([&mut one]) {
                 file.lines.retain(|(_, line)| !omitted.contains(&line.kind()));

@@ -1,7 +1,7 @@
 //! `acked-durability`: acknowledged writes are kept.
 
 use crate::InvariantId;
-use crate::distributed::files::{Answer, Files, IF_COMPLETE, Record, Verdicts};
+use crate::distributed::files::{Answer, Files, IF_COMPLETE, Overview, Record, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
@@ -95,7 +95,7 @@ impl Invariant for AckedDurability {
 
 /// Checks several files. After a retry, a write has several records, and one is enough.
 pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
-    for &Answer { write, place, .. } in &files.answers {
+    for answer @ &Answer { write, place, .. } in &files.answers {
         let mut records = files.records_of(write);
         let Some(first) = records.clone().next() else { continue };
         let rival =
@@ -108,7 +108,8 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
                 "{entry} was acknowledged at offset {@offset}, where {found} is committed";
             let evidence =
                 lost("acked-not-in-history", sentence, acknowledged, Some(committed.entry));
-            verdicts.fail(AckedDurability::ID, [place, other], evidence, None);
+            let doubt = may_mean_a_retry(files, answer).then_some(IF_COMPLETE);
+            verdicts.fail(AckedDurability::ID, [place, other], evidence, doubt);
         } else if files.overview.is_complete() && records.all(|it| it.keepers.is_empty()) {
             let sentence = "{entry} was acknowledged, but is in no log at the end";
             let evidence = lost("acked-on-no-node", sentence, acknowledged, None);
@@ -117,6 +118,16 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
             verdicts.pass(AckedDurability::ID);
         }
     }
+}
+
+/// Whether a node may only pass on the answer for another copy of the write, in files that end before that copy.
+fn may_mean_a_retry(files: &Files, answer: &Answer) -> bool {
+    let Overview { owners, cluster, .. } = &files.overview;
+    let is_of_client = owners[answer.place.0].is_empty() && owners.len() > cluster.nodes;
+    let is_meant = |record: &Record| {
+        !record.commits.is_empty() || answer.leader.is_some_and(|(it, _)| it.epoch == record.epoch)
+    };
+    !is_of_client && !files.records_of(answer.write).any(is_meant)
 }
 
 #[cold]

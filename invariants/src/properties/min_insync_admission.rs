@@ -290,7 +290,12 @@ fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
                 && (it.epoch != act.epoch || !overview.with_hw.contains(act.node))
     });
     if !is_committed_by_others {
-        let is_sure = act.epoch == overview.last_epoch || !own.commits.is_empty();
+        // A successor that has learned of the commit as a follower was elected after the answer.
+        let successor = overview.leaders.iter().find(|(epoch, _)| **epoch > act.epoch);
+        let mut claims = files.claims.get(&own.offset).into_iter().flatten();
+        let is_sure = act.epoch == overview.last_epoch
+            || successor
+                .is_some_and(|(_, &it)| claims.any(|claim| claim.by == Some((it, act.epoch))));
         let evidence = Evidence::new("accepted-above-hw", ABOVE_HW)
             .with("entry", Fact::Entry(Some(own.entry)))
             .with("offset", Fact::Offset(own.offset))

@@ -168,15 +168,19 @@ impl Reading {
         }
     }
 
+    /// Whether the present file shows no node, and each node has a file, but none shows this one.
+    fn may_be_file_of(&self, node: NodeId) -> bool {
+        let Overview { owners, is_whole, .. } = &self.files.overview;
+        self.owners.is_empty() && *is_whole && owners.iter().all(|it| !it.contains(node))
+    }
+
     /// `isr` is that of the line before.
     fn elect(&mut self, node: NodeId, epoch: LeaderEpoch, isr: Option<NodeSet>) {
-        let Overview { owners, is_whole, .. } = &self.files.overview;
-        let has_no_file = *is_whole && owners.iter().all(|it| !it.contains(node));
-        if !(self.owners.contains(node) || self.owners.is_empty() && has_no_file) {
+        if !(self.owners.contains(node) || self.may_be_file_of(node)) {
             return;
         }
         let last = self.replicas[node.index()].log.last_key_value().map(|(_, &append)| append);
-        if last.is_some() || *is_whole {
+        if last.is_some() || self.files.overview.is_whole {
             self.files.elections.push((epoch, last, self.place));
         }
         self.learn(node, epoch);
@@ -191,6 +195,9 @@ impl Reading {
     fn take_isr(&mut self, isr: NodeSet) {
         self.previous_isr = Some(isr);
         self.isrs.insert(isr.bits());
+        if self.files.overview.leaders.get(&self.epoch).is_some_and(|&it| self.may_be_file_of(it)) {
+            self.isrs_of_leaders.insert(isr.bits());
+        }
         for node in self.owners.iter() {
             let replica = &mut self.replicas[node.index()];
             (replica.isr, replica.earlier_isr) = (Some(isr), replica.earlier_isr.or(Some(isr)));
