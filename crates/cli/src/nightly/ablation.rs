@@ -10,8 +10,11 @@ use highwater_engine::search::{Campaign, Ended, SequenceOptions, Stop};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-/// Maximum number of sequences for each rule.
-const SEQUENCES_MAX: u64 = 1_000_000;
+/// A rule is reported if this many sequences do not need it.
+const SEQUENCES_MIN: u64 = 1_000_000;
+
+/// While time is left, the search goes on to this number: a rare bug would be missed in some nights.
+const SEQUENCES_MAX: u64 = 5 * SEQUENCES_MIN;
 
 /// The time limit of the stage in a run with this budget.
 pub(super) fn time_limit(budget: Duration) -> Duration {
@@ -75,7 +78,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
             }
         } else if !(journal.go_on)() {
             return (Ending::Interrupted, format!("{caught} rules caught so far"));
-        } else if results.ended == Ended::Interrupted {
+        } else if results.ended == Ended::Interrupted && results.tally.sequences < SEQUENCES_MIN {
             out_of_time.push(name);
         } else if results.tally.undecided.iter().any(|&count| count > 0) {
             return (
