@@ -60,7 +60,9 @@ fn a_record_that_nobody_has_gives_up_its_offset() {
 
 #[test]
 fn a_deposed_first_leader_may_take_a_leader_write() {
-    let mut all = lines("isr 2 3; elect 2 2; write v1; append 1 0 1 v1; ack v1; hw 2 0");
+    let deposed = "isr 2 3; elect 2 2; write v1; append 1 0 1 v1; ack v1;";
+    let mut all =
+        lines(&format!("{deposed} write v2; append 2 0 2 v2; append 3 0 2 v2; hw 2 1; ack v2"));
     all[2]["ack"] = "LEADER".into();
     require_with("", &[trace(json!({}), &all)], 0, "clean");
 }

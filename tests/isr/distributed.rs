@@ -41,7 +41,8 @@ fn the_chapters_experiments_have_their_outcomes() {
     for (name, events) in experiments {
         require_in_order(&replay(name, ""), &[events, &["no invariant is violated"]].concat());
     }
-    assert!(!replay("fenced-leader", "").contains("[v1@1] HW 0, epoch 2"));
+    // Only node 3 can end with an empty log in epoch 2: it has not taken the late records.
+    require_in_order(&replay("fenced-leader", ""), &["v1 fails", "[] HW 0, epoch 2"]);
 }
 
 #[test]
