@@ -38,8 +38,8 @@ function eventLabels(picture, { events }) {
     .map(({ kind, values, message }) => {
       if (kind.name === DELIVERED) {
         const words = inShort(picture.messages[message].words);
-        // The first number usually identifies the message.
-        return [`gets ${words}`, words, withoutFields(words).replace(/^(\D*\d+).*$/s, '$1')];
+        // The first number usually identifies the message. A part of a list, such as an ISR, would mislead.
+        return [`gets ${words}`, words, withoutFields(words).replace(/^(\D*\d+(?:,\d+)*).*$/s, '$1')];
       }
       if (kind.labels.length === 0) return [wordsOf(picture, { kind, values, message })];
       return kind.labels.map((label) => label.replace(/\{(\d+)\}/g, (_, place) => values[place] ?? ''));
