@@ -36,13 +36,15 @@ fn the_chapters_experiments_have_their_outcomes() {
             "snapshot",
             &["node-3: Snapshot up to 2", "node-3: Records [v3] after 2", "r1 returns v3"],
         ),
-        ("fenced-leader", &["node-3: Records [v1]", "r1 is refused", "v1 fails"]),
+        // Only node 3 can end with an empty log in epoch 2: it has not taken the late records.
+        (
+            "fenced-leader",
+            &["node-3: Records [v1]", "r1 is refused", "v1 fails", "[] HW 0, epoch 2"],
+        ),
     ];
     for (name, events) in experiments {
         require_in_order(&replay(name, ""), &[events, &["no invariant is violated"]].concat());
     }
-    // Only node 3 can end with an empty log in epoch 2: it has not taken the late records.
-    require_in_order(&replay("fenced-leader", ""), &["v1 fails", "[] HW 0, epoch 2"]);
 }
 
 #[test]
