@@ -126,3 +126,38 @@ fn a_higher_minimum_waits_if_an_earlier_step_sets_acks() {
         folder.topic("", "1,2,3 Isr: 1 Elr:").run("risk t --kafka-version 3.6 --acks 1 --all", 0);
     assert!(text.contains("Set acks=all") && !text.contains("--add-config min.insync"), "{text}");
 }
+
+const FIVE_BROKERS: &str = "ID HOST PORT STATE\n1 a 1 unfenced\n2 b 1 unfenced\n3 c 1 unfenced\n4 d 1 unfenced\n5 e 1 fenced\n";
+
+#[test]
+fn a_removed_replica_that_is_eligible_gets_a_warning_and_stops_moves() {
+    let folder = Folder::new();
+    folder.write("brokers", FIVE_BROKERS);
+    let line = "risk t brokers features.txt --all --racks 1=a,2=a,3=a,4=b,5=c";
+    let warning = "WARNING: a removed replica is still eligible to lead t-0 (broker 4).";
+    let words = |text: String| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let text = words(folder.topic(USUAL, "1,2,3 Isr: 1,2,3 Elr:").run(line, 0));
+    assert!(!text.contains(warning) && text.contains("--execute"), "{text}");
+    assert!(text.contains("If a broker fails during the move"), "{text}");
+    for state in ["1,2,3 Isr: 1,2,3 Elr: 4", "1,2 Isr: 1,2 Elr: 4", "1,2,3 Isr: 1 Elr: 2,4"] {
+        let text = words(folder.topic(USUAL, state).run(line, 0));
+        assert!(text.contains(warning) && !text.contains("--execute"), "{text}");
+    }
+}
+
+#[test]
+fn a_move_is_not_cancelled_if_a_new_replica_would_stay_eligible() {
+    let folder = Folder::new();
+    folder.write("brokers", FIVE_BROKERS);
+    for (members, is_safe) in
+        [("1,2,4 Elr:", true), ("1 Elr: 2", true), ("1,4 Elr:", false), ("1 Elr: 5", false)]
+    {
+        let (isr, elr) = members.split_once(" Elr:").unwrap();
+        let state =
+            format!("1,4,5,2,3 Isr: {isr} Adding Replicas: 4,5 Removing Replicas: 2,3 Elr:{elr}");
+        folder.topic(USUAL, &state);
+        let actions = folder.risk("t brokers features.txt", 0)["summary"]["actions"].to_string();
+        assert_eq!(actions.contains("--cancel"), is_safe, "{actions}");
+        assert_eq!(actions.contains("Do not cancel it for t-0"), !is_safe, "{actions}");
+    }
+}

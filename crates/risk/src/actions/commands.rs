@@ -41,10 +41,16 @@ impl Script {
         changes: &[Change],
     ) -> impl Iterator<Item = &'static str> {
         let raises = changes.iter().any(|it| matches!(it, Change::MinInsyncReplicas(_)));
+        let removes =
+            !self.assignment.is_empty() && changes.iter().any(|it| matches!(it, Change::Spread(_)));
         let all = [
             (
                 self.assignment.len() > SMALL_MOVE,
                 "So large a move can starve clients: add --throttle BYTES_PER_SECOND to --execute.",
+            ),
+            (
+                removes && cluster.may_have_elr(),
+                "If a broker fails during the move, run risk again before any further one: a removed replica can stay eligible to lead.",
             ),
             (
                 raises && cluster.may_have_elr() && !self.commands.is_empty(),

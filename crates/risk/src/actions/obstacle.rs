@@ -11,6 +11,8 @@ pub(crate) enum Obstacle {
     StopsConsumers,
     /// A change of `min.insync.replicas` clears the eligible leader replicas, and the last known leader with them.
     ClearsEligible,
+    /// A move could make a removed replica that is still eligible a replica again, without its log.
+    RemovedEligible,
     UnknownMinimum,
     DifferingMinimums,
     MinimumOfBrokers,
@@ -36,6 +38,7 @@ impl Obstacle {
             Self::BreaksRequirement => "BREAKS A REQUIREMENT",
             Self::Moving => "after the running reassignment",
             Self::OutOfSync | Self::ClearsEligible => "once all replicas are in sync",
+            Self::RemovedEligible => "once no removed replica is eligible",
             Self::TooFewBrokers => "needs more brokers",
             Self::MinimumAboveReplicas => "may stop writes during the move",
             Self::UnknownFeatures | Self::UnknownBrokers | Self::DifferingBrokers => {
@@ -54,6 +57,9 @@ impl Obstacle {
             Self::ClearsEligible => {
                 "Wait until all replicas are in sync: now it would clear the eligible leader replicas, which can leave a \
                  partition offline."
+            }
+            Self::RemovedEligible => {
+                "Wait until Elr names only replicas: a move now could give the lead to a broker that has deleted its log."
             }
             Self::UnknownMinimum => {
                 "First look up min.insync.replicas, which may be higher already: add kafka-topics.sh --describe."
@@ -158,6 +164,10 @@ impl Obstacle {
                         && (it.situation.for_writes.caps_min_isr() || cluster.is_version_guessed)
                 };
                 first_of([
+                    (
+                        chosen.iter().any(|it| !it.removed_eligible.is_empty()),
+                        Self::RemovedEligible,
+                    ),
                     (cluster.is_moving, Self::Moving),
                     (cluster.may_hide_move || chosen.iter().any(is_unsettled), Self::OutOfSync),
                     (chosen.iter().any(lacks_room), Self::TooFewBrokers),

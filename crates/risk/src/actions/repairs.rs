@@ -57,8 +57,19 @@ pub(super) fn repairs(cluster: &Cluster) -> Vec<Action> {
     let added = cluster.partitions.iter().flat_map(|it| it.ids(it.adding.unwrap_or_default()));
     let dead: BTreeSet<_> = added.filter(|id| cluster.down.contains(id)).collect();
     if !dead.is_empty() {
-        let words = "cannot end during the outage: if that lasts, cancel it with kafka-reassign-partitions.sh --cancel";
-        all.push((format!("The move to {} {words}.", brokers_in_words(dead)), false));
+        let unsafe_ones = cluster.partitions.iter().filter(|it| it.is_unsafe_to_cancel());
+        let names: Vec<_> = unsafe_ones.map(Partition::name).collect();
+        let advice = if names.is_empty() || !cluster.may_have_elr() {
+            ": if that lasts, cancel it with kafka-reassign-partitions.sh --cancel".into()
+        } else {
+            format!(
+                ". Do not cancel it for {} before the old replicas are back in sync: a new one would delete its log, \
+                 and stay eligible to lead",
+                some_of(&names)
+            )
+        };
+        let dead = brokers_in_words(dead);
+        all.push((format!("The move to {dead} cannot end during the outage{advice}."), false));
     }
     let loses = |failures| cluster.loses_quorum(failures) == Ok(true);
     all.extend(

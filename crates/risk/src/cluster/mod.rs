@@ -79,6 +79,8 @@ pub(crate) struct Partition {
     pub(crate) is_throttled: bool,
     /// The replicas that a running reassignment adds; `None` if there is none.
     pub(crate) adding: Option<Replicas>,
+    /// The eligible leader replicas that are no longer replicas, and so have deleted their logs.
+    pub(crate) removed_eligible: Vec<u32>,
     pub(crate) situation: Situation,
     pub(crate) room: Room,
 }
@@ -119,6 +121,14 @@ impl Partition {
         let all = [isr.or(elr), last_leader.into_iter().collect()].into_iter();
         let first = all.filter(|_| leader.is_none()).find(|it| !it.is_empty());
         self.ids(first.unwrap_or_default())
+    }
+
+    /// Whether cancelling its reassignment would remove a replica that then stays eligible.
+    pub(crate) fn is_unsafe_to_cancel(&self) -> bool {
+        let (Observed { isr, elr, .. }, adding) =
+            (self.situation.observed, self.adding.unwrap_or_default());
+        !adding.and(isr.or(elr)).is_empty()
+            && isr.minus(adding).len() < self.situation.for_writes.min_isr()
     }
 
     /// Whether the operator is about to stop a working member of its ISR.
@@ -262,6 +272,7 @@ impl Cluster {
         let rack_of = |id: &u32| self.brokers[id].as_ref();
         let [settings, for_writes] =
             settings.map(|it| Settings { replication_factor: line.replicas.len() as u8, ..it });
+        let eligible = line.elr.as_deref().unwrap_or_default();
         let last_known = these(&line.last_known_elr);
         let situation = Situation {
             settings,
@@ -270,7 +281,7 @@ impl Cluster {
             observed: Observed {
                 leader: these(line.leader.as_slice()).iter().next(),
                 isr: these(&line.isr),
-                elr: these(line.elr.as_deref().unwrap_or_default()),
+                elr: these(eligible),
                 last_leader: last_known.iter().next().filter(|_| last_known.len() == 1),
                 up: select(&|id| self.up.contains(id) && !line.isr.contains(id)),
                 down: select(&|id| self.down.contains(id)),
@@ -288,6 +299,11 @@ impl Cluster {
             minimum_depends_on_place,
             is_throttled: features.is_throttled,
             adding: line.adding.as_deref().map(these),
+            removed_eligible: eligible
+                .iter()
+                .copied()
+                .filter(|id| !line.replicas.contains(id))
+                .collect(),
             situation,
             room,
         });

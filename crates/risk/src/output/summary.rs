@@ -140,6 +140,7 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
     let cluster = report.cluster;
     let mut lines = vec![size(cluster)];
     lines.extend((!cluster.is_imagined).then(|| health(cluster)));
+    lines.extend(removed_eligible(cluster));
     if cluster.is_hypothetical && !cluster.is_imagined {
         lines.insert(1, "WHAT IF: the options differ from the files. For steps and commands, run risk without them.".into());
     }
@@ -178,6 +179,22 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
         report.usual.survives().map_or(0, |count| count + 1)
     ));
     lines
+}
+
+/// Warns of brokers that the controller may elect although a reassignment has removed them.
+fn removed_eligible(cluster: &Cluster) -> Option<String> {
+    let harmed = cluster.partitions.iter().filter(|it| !it.removed_eligible.is_empty());
+    let each = |it: &Partition| {
+        format!("{} ({})", it.name(), brokers_in_words(it.removed_eligible.iter().copied()))
+    };
+    let names: Vec<_> = harmed.map(each).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "WARNING: a removed replica is still eligible to lead {}. Do not assign it again while Elr names it: it has \
+             deleted its log, and its election would empty the partition.",
+            some_of(&names)
+        )
+    })
 }
 
 /// The mildest failure that stops the controllers' quorum.
