@@ -1,4 +1,4 @@
-"""A controller and three brokers on loopback, behind relays, with Kafka's default timeouts."""
+"""A controller and its brokers on loopback, behind relays, with Kafka's default timeouts."""
 
 import socket
 import subprocess
@@ -9,6 +9,7 @@ from relays import HOST, Gates, Relay
 CONTROLLER = 100
 BROKERS = [1, 2, 3]
 NODES = [CONTROLLER, *BROKERS]
+SPARE = 4
 CLUSTER_ID = "highwaterhighwaterhigA"
 JAVA = ["java", "-Xmx400m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 
@@ -16,15 +17,17 @@ JAVA = ["java", "-Xmx400m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 class Cluster:
     """Keeps the settings, output and data of each node in `folder`."""
 
-    def __init__(self, jars: Path, folder: Path) -> None:
+    def __init__(self, jars: Path, folder: Path, nodes: list[int] = NODES) -> None:
+        self.nodes = nodes
+        self.brokers = [node for node in nodes if node != CONTROLLER]
         self.java = [*JAVA, "-cp", f"{jars}/*"]
         self.folder = folder
         self.gates = Gates()
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
         # Each socket reserves the port of a node until it starts.
-        self.reserved = {node: socket.create_server((HOST, 0)) for node in NODES}
+        self.reserved = {node: socket.create_server((HOST, 0)) for node in nodes}
         self.relays = {
-            node: Relay(self.reserved[node].getsockname()[1], self.gates) for node in NODES
+            node: Relay(self.reserved[node].getsockname()[1], self.gates) for node in nodes
         }
 
     def format(self, node: int, session_seconds: int = 9) -> None:

@@ -1,4 +1,4 @@
-"""Three losses in which the controller takes broker 2 for complete, and elects it cleanly."""
+"""Four losses in which the controller takes broker 2 for complete, and elects it cleanly."""
 
 import contextlib
 import os
@@ -6,7 +6,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from cluster import BROKERS, Cluster
+from cluster import BROKERS, SPARE, Cluster
 from confluent_kafka.admin._config import AlterConfigOpType, ConfigEntry, ConfigResource
 from relays import ALTER_PARTITION, BROKER_HEARTBEAT, FETCH, Message
 from topic import TOPIC_SETTINGS, Topic, say, wait_for
@@ -145,4 +145,28 @@ def removed_replica(cluster: Cluster) -> Topic:
     for broker in 1, 3:
         cluster.start(broker)
     race.wait_for_isr(BROKERS)
+    return race
+
+
+def moved_replica(cluster: Cluster) -> Topic:
+    """Like `removed_replica`, but with the usual minimum, and always three replicas."""
+    race = Topic(cluster, "race")
+    race.write("v0")
+    for broker in 1, 3:
+        cluster.stop(broker)
+    say("brokers 1 and 3 have stopped")
+    reassign(race, [1, 3, SPARE])
+    # Before 4.3, the move waits for the stopped brokers.
+    wait_for("the move", lambda: not (cluster.folder / f"2/{race.name}-0").exists(), 60)
+    race.wait_for_isr([SPARE])
+    Schedule(cluster)
+    hold_broker_2(cluster)
+    reassign(race, [2, 3, SPARE])
+    cluster.stop(SPARE)
+    say(f"broker {SPARE} has stopped")
+    cluster.gates.closed.clear()
+    for broker in 1, 3, SPARE:
+        cluster.start(broker)
+    race.wait_for_isr([2, 3, SPARE])
+    wait_for("the deletion", lambda: not (cluster.folder / f"1/{race.name}-0").exists())
     return race

@@ -1,8 +1,8 @@
-"""Show on four real processes that Kafka loses an acknowledged record.
+"""Show on real processes that Kafka loses an acknowledged record.
 
 docs/reference/kafka-losses.md explains each race.
 Needs Java and `pip install confluent-kafka`.
-Exit codes: 0 if nothing is lost, 1 if the record is lost, 2 for bad input, 3 if inconclusive.
+Exit codes: 0 if nothing is lost, 1 for a loss or a stall, 2 for bad input, 3 if inconclusive.
 """
 
 import argparse
@@ -16,9 +16,10 @@ from functools import partial
 from pathlib import Path
 
 import confluent_kafka as kafka
-from cluster import BROKERS, CONTROLLER, NODES, Cluster
-from false_eligibility import raised_minimum, removed_replica, unregistered_fetch
+from cluster import CONTROLLER, NODES, SPARE, Cluster
+from false_eligibility import moved_replica, raised_minimum, removed_replica, unregistered_fetch
 from late_messages import retry_expansion, shrink_and_expand, with_control
+from short_leadership import StallError, leader_again, stale_epoch_file
 from topic import Topic, say, wait_for
 
 RACES: dict[str, Callable[[Cluster], Topic]] = {
@@ -27,22 +28,26 @@ RACES: dict[str, Callable[[Cluster], Topic]] = {
     "raised-minimum": raised_minimum,
     "unregistered-fetch": unregistered_fetch,
     "removed-replica": removed_replica,
+    "moved-replica": moved_replica,
+    "leader-again": leader_again,
+    "stale-epoch-file": stale_epoch_file,
 }
 
 
 def lost_records(cluster: Cluster, name: str) -> list[str]:
-    for node in NODES:
+    for node in cluster.nodes:
         # That broker must restart within its session, which a busy machine misses with 9 s.
         cluster.format(node, 45 if name == "unregistered-fetch" else 9)
-    for node in NODES:
+    for node in cluster.nodes:
         cluster.start(node)
-    wait_for("the start", lambda: all(cluster.has_logged(n, "Kafka Server started") for n in NODES))
+    for node in cluster.nodes:
+        wait_for("the start", partial(cluster.has_logged, node, "Kafka Server started"))
 
     topic = RACES[name](cluster)
     say(f"a consumer reads {topic.consume()}")
     is_unclean = cluster.has_logged(CONTROLLER, "unclean election")
     say(f"the controller has logged {'an' if is_unclean else 'no'} unclean election")
-    return sorted(topic.acknowledged.difference(*map(topic.on_disk, BROKERS)))
+    return sorted(topic.acknowledged.difference(*map(topic.on_disk, cluster.brokers)))
 
 
 def main() -> int:
@@ -65,9 +70,13 @@ def main() -> int:
 
     logging.disable()
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    nodes = [*NODES, SPARE] if arguments.race == "moved-replica" else NODES
     try:
-        with contextlib.closing(Cluster(jars, folder.resolve())) as cluster:
+        with contextlib.closing(Cluster(jars, folder.resolve(), nodes)) as cluster:
             lost = lost_records(cluster, arguments.race)
+    except StallError as error:
+        say(f"STALLED: {error}")
+        return 1
     except (OSError, RuntimeError, subprocess.SubprocessError, kafka.KafkaException) as error:
         say(f"INCONCLUSIVE: {error}; see {folder}/*.log")
         return 3

@@ -87,7 +87,7 @@ class Topic:
         self.send(record)
         self.wait_for_ack(record)
 
-    def wait_for_isr(self, isr: list[int]) -> None:
+    def wait_for_isr(self, isr: list[int], seconds: float = 240) -> None:
         def is_reached() -> bool:
             time.sleep(0.2)
             try:
@@ -96,14 +96,17 @@ class Topic:
                 return False
             if sorted(partition.isrs) != isr:
                 return False
-            logs = {broker: self.on_disk(broker) for broker in BROKERS}
+            logs = {broker: self.on_disk(broker) for broker in self.cluster.brokers}
             say(f"leader {partition.leader}, ISR {isr}, logs {logs}")
             return True
 
-        wait_for(f"the ISR {isr}", is_reached)
+        wait_for(f"the ISR {isr}", is_reached, seconds)
 
     def on_disk(self, broker: int) -> list[str]:
-        segment = self.cluster.segment(broker, self.name)
+        try:
+            segment = self.cluster.segment(broker, self.name)
+        except FileNotFoundError:
+            return []
         return [record for record in RECORDS if marker(record) in segment]
 
     def consume(self) -> list[str]:
