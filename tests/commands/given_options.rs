@@ -69,7 +69,7 @@ fn a_fixed_number_of_values_limits_the_writes() {
 #[test]
 fn results_name_the_fixed_parameters() {
     let search = "search --variant hardened --nodes 5 --min-insync-replicas 3 --sequences 50";
-    run(search, 0).stdout(contains(", fixed: --nodes 5 --min-insync-replicas 3\n")).stderr("");
+    run(search, 0).stdout(contains(", given: --nodes 5 --min-insync-replicas 3\n")).stderr("");
     let json = run(&format!("{search} --json"), 0).json();
     assert_eq!(json["options"]["fixed"], json!({"nodes": 5, "min_insync_replicas": 3}));
     let help = run("search --help", 0).text();

@@ -55,7 +55,16 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
                 draw_extras(log, setup, actor);
                 actor.cells.extend(world.hosts[place].process.summary().map(|words| ("", words)));
             }
-            None => actor.cells = vec![("", world.hosts[place].process.in_words())],
+            None => {
+                // A node may have given up its log.
+                (actor.epoch, actor.marks) = Default::default();
+                actor.log.write(Vec::new());
+                // The disk of a program with real code has whole files.
+                let hides_disk = setup.is_slow() && place < logs.len() && shared.down.contains(&id);
+                let process = &world.hosts[place].process;
+                let words = if hides_disk { "no log".into() } else { process.in_words() };
+                actor.cells = vec![("", words)];
+            }
         }
     }
 }

@@ -27,6 +27,14 @@ struct Alike {
     words: String,
     places: Vec<String>,
     count: usize,
+    is_message: bool,
+}
+
+impl Alike {
+    /// How often it happens at each of its places.
+    fn rate(&self) -> usize {
+        self.count / self.places.len().max(1)
+    }
 }
 
 impl Picture {
@@ -78,7 +86,9 @@ impl Picture {
             let pattern: String = words.chars().filter(|it| !it.is_ascii_digit()).collect();
             let known =
                 all.iter().position(|known| known.pattern == pattern).unwrap_or_else(|| {
-                    all.push(Alike { pattern, words: String::new(), places: Vec::new(), count: 0 });
+                    let (words, places) = Default::default();
+                    let is_message = event.message.is_some();
+                    all.push(Alike { pattern, words, places, count: 0, is_message });
                     all.len() - 1
                 });
             let known = &mut all[known];
@@ -86,8 +96,10 @@ impl Picture {
             known.places.extend(place.filter(|place| !known.places.contains(place)));
         }
         all.retain(|alike| alike.count > 2);
-        // Rare events come first: they tell more than heartbeats do.
-        sort::by_key(&mut all, |alike| alike.count);
+        // Messages that outrun every timer and client answer each other in a loop, and come first. Rare events follow:
+        // they tell more than heartbeats do.
+        let paced = all.iter().filter(|it| !it.is_message).map(Alike::rate).max().unwrap_or(0);
+        sort::by_key(&mut all, |it| (it.rate() <= 2 * paced, it.count));
         let line = |Alike { words, mut places, count, .. }| {
             sort::by_key(&mut places, String::clone);
             let places = match places.len() {

@@ -10,5 +10,5 @@ pub(crate) fn fixed_in_words(fixed: &Value) -> String {
         format!(" --{} {value}", name.replace('_', "-"))
     };
     let options: String = fixed.as_object().into_iter().flatten().map(option).collect();
-    if options.is_empty() { options } else { printable(&format!(", fixed:{options}")) }
+    if options.is_empty() { options } else { printable(&format!(", given:{options}")) }
 }

@@ -314,7 +314,8 @@ function chip(picture, index, actor, { offset, epoch }, left, y, room) {
     .map((step) => step && picture.logs.at(step.actors[actor].log, offset))
     .find((found) => found?.epoch === epoch);
   const when = shortEpoch(picture, epoch);
-  const choices = [entry && `${offset}: ${entry.text} · ${when}`, `${offset} · ${when}`].filter(Boolean);
+  const place = shownOffset(picture, offset);
+  const choices = [entry && `${place}: ${entry.text} · ${when}`, `${place} · ${when}`].filter(Boolean);
   const isTraced = offset === picture.violations[0]?.offset;
   const font = isTraced ? `650 ${FONT}` : FONT;
   const text = choices.find((choice) => measure(choice, font) + 12 <= room) ?? choices.at(-1);

@@ -200,7 +200,8 @@ function drawRemedies({ remedies, violations }, go) {
       { title: [...says, ...instead].join('\n') },
       names,
       when,
-      instead.length > 0 ? `; ${clipped(instead[0], LONGEST_HEADLINE)}` : says.length > 0 && `: ${says[0]}`,
+      says.length > 0 && `: ${says.map(sentence).join(' ')}`,
+      instead.length > 0 && [says.length > 0 ? html('br', {}) : '; ', clipped(instead.join('; '), LONGEST_HEADLINE)],
     );
   };
   const list = (some) => html('ul', {}, some.map(line));

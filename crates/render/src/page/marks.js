@@ -37,7 +37,10 @@ function eventLabels(picture, { events }) {
     .filter((event) => !event.kind.appends && !isSaid(event) && !isSend(event) && !isStep(event))
     .map(({ kind, values, message }) => {
       if (kind.name === DELIVERED) {
-        const words = inShort(picture.messages[message].words);
+        const whole = picture.messages[message].words;
+        const isr = isrIn(whole);
+        if (isr) return [whole.slice(0, whole.indexOf(isr)) + isr, `${whole.split(' ')[0]} ${isr}`, isr];
+        const words = inShort(whole);
         // The first number usually identifies the message. A part of a list, such as an ISR, would mislead.
         return [`gets ${words}`, words, withoutFields(words).replace(/^(\D*\d+(?:,\d+)*).*$/s, '$1')];
       }

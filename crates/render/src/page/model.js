@@ -288,6 +288,9 @@ function failuresIn(picture, step) {
 /** The offset in a message's text, or 0. */
 const offsetIn = (words) => Number(/\boffset (\d+)/.exec(words)?.[1] ?? 0);
 
+/** The ISR that a text names, as in `ISR [1, 2]`; undefined if there is none. */
+const isrIn = (words) => /\bISR (?:\[[\d, ]*\]|\d+(?:,\d+)*)/.exec(words)?.[0];
+
 /** A short text for a message: the offset of its entry, if it has one. */
 function inShort(words) {
   if (offsetIn(words) > 0) return `offset ${offsetIn(words)}`;

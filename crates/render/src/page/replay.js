@@ -100,6 +100,10 @@ function drawRows() {
   view.fill();
 }
 
+/** An ISR is what a message is about, so its text gets more lines. */
+const MOST_LINES_WITH_ISR = 8;
+const namesIsr = (words) => isrIn(words) !== undefined;
+
 function heightOfWords({ number, phase, words, answer }, { isNarrow, words: width, number: column }) {
   const free = isNarrow ? width - 14 : width - column - 24;
   // All digits have the same width, so only few words of a long run must be measured.
@@ -116,7 +120,7 @@ function heightOfWords({ number, phase, words, answer }, { isNarrow, words: widt
     return Math.min(most, count);
   };
   // A phase has a line of its own, unless the column is narrow.
-  const ofWords = number === null && isNarrow ? lines(`${phase}: ${words}`) : lines(words) + Number(number === null);
+  const ofWords = number === null && isNarrow ? lines(`${phase}: ${words}`) : lines(words, namesIsr(words) ? MOST_LINES_WITH_ISR : undefined) + Number(number === null);
   const ofAnswer = ['', 'done'].includes(answer) ? 0 : lines(`→ ${answer}`, 2);
   return 14 + 17 * (ofWords + ofAnswer);
 }
@@ -154,7 +158,7 @@ function operationRow(row) {
     span('number', row.violations.length > 0 && '✗ ', isAgain(picture, row.index) && '∞ ', numbers),
     ' ',
     number === null && span('phase', `${phase}: `),
-    html('span', { class: 'words', title: words }, withNames(picture, words)),
+    html('span', { class: namesIsr(words) ? 'words long' : 'words', title: words }, withNames(picture, words)),
     answer === 'done' || answer === ''
       ? span('unseen', ` — ${answer}`)
       : html('span', { class: 'answer', title: answer }, refused ? '⊘ ' : '→ ', answer),
