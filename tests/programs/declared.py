@@ -1,6 +1,6 @@
 """A lock that opens after eight actions in the right order. It declares all that it can.
 
-Usage: declared.py [blind|rereads|untested|forgetful|asserting]
+Usage: declared.py [blind|rereads|untested|forgetful|asserting|draws=JSON]
 """
 
 import json
@@ -29,6 +29,9 @@ if {"forgetful", "asserting"} & {*sys.argv}:
     HELLO |= {"invariants": [], "replica": {}, "faults": "crash"}
 if "asserting" in sys.argv:
     HELLO["claims"] = []
+for draws in (it.removeprefix("draws=") for it in sys.argv if it.startswith("draws=")):
+    length = {"name": "pins", "help": "The length of the code", "default": 8, "max": 8}
+    HELLO |= {"options": [length], "draws": json.loads(draws)}
 nodes: dict[int, dict[str, Any]] = {}
 
 
@@ -38,7 +41,8 @@ def answer(step: dict[str, Any]) -> dict[str, Any]:
     if step["op"] == "start":
         return {"view": {}}
     node["typed"] += "x" if node["jam"] and len(node["typed"]) == 2 else step["name"]
-    check = {"invariant": "closed", "violated": "it opens" if node["typed"] == CODE else None}
+    is_open = node["typed"] == CODE[: node.get("pins")]
+    check = {"invariant": "closed", "violated": "it opens" if is_open else None}
     is_told = CODE.startswith(node["typed"]) and "blind" not in sys.argv
     features = [f"depth {len(node['typed'])}"] if is_told else []
     return {"effects": [{"check": check}], "features": features}

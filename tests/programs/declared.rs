@@ -72,3 +72,34 @@ fn a_file_keeps_a_rule_that_is_no_longer_a_default() {
     run(&opened(&["jam"]), "replay run.json --with known-bugs", "", 0);
     run(&opened(&["jam"]), "replay run.json --invariant no-panic", "", 0);
 }
+
+#[test]
+fn a_search_draws_the_parameters_that_are_not_given() {
+    let mode = r#"blind 'draws=[{}, {"pins": 2, "nodes": 2}]'"#;
+    let found = run(&Folder::new(), "search --sequences 500 --json", mode, 1);
+    let found: serde_json::Value =
+        serde_json::Deserializer::from_str(&found).into_iter().next().unwrap().unwrap();
+    let parameters = &found["findings"][0]["scenario"]["parameters"];
+    assert_eq!([&parameters["pins"], &parameters["nodes"]], [2, 2]);
+    for given in ["--pins 8", "--nodes 1"] {
+        run(&Folder::new(), &format!("search --sequences 500 {given}"), mode, 0);
+    }
+    for (draw, why) in [("jam", "draws: name only options"), ("pins", "draws: pins: 9 ")] {
+        let refusal = run(&Folder::new(), "search", &format!(r#"'draws=[{{"{draw}": 9}}]'"#), 2);
+        assert!(refusal.contains(why), "{refusal}");
+    }
+}
+
+#[test]
+fn a_finding_of_an_assertion_is_met_by_a_declared_invariant_at_the_same_step() {
+    for (operation, code) in [(8, 0), (7, 1)] {
+        let folder = opened(&["jam"]);
+        let mut file: serde_json::Value = folder.read("run.json").parse().unwrap();
+        file["expect"] =
+            json!({"verdict": "violated", "invariant": "no-panic", "operation": operation});
+        folder.write("run.json", file.to_string());
+        run(&folder, "replay run.json", "", code);
+        let shrunk = run(&folder, "shrink run.json", "", 2 * code);
+        assert_eq!(shrunk.contains("VIOLATED closed"), code == 0, "{shrunk}");
+    }
+}

@@ -4,6 +4,8 @@ use crate::checks::FREE;
 use crate::setup::{Role, Wording};
 use crate::world::World;
 use crate::{Action, Io, Node, Nodes};
+use highwater_base::text::expected;
+use highwater_engine::model::{Model, Parameter};
 use highwater_invariants::PropertyId;
 use std::any::Any;
 use std::ops::RangeInclusive;
@@ -18,6 +20,8 @@ pub struct Hosted {
     pub reports_state: bool,
     /// Number of seeds that a search draws from.
     pub seeds: u32,
+    /// Values of parameters, by their names in files. Each run of a search has one entry, if there are any.
+    pub draws: Vec<Draw>,
     /// [`Node::LENGTHS`].
     pub lengths: Option<RangeInclusive<u32>>,
     /// [`LogNode::EPOCH`](crate::LogNode::EPOCH).
@@ -44,6 +48,8 @@ pub struct Hosted {
     pub counts_from_zero: bool,
 }
 
+pub(crate) type Draw = serde_json::Map<String, serde_json::Value>;
+
 type Features = fn(&dyn Any) -> &[u64];
 
 /// The empty declarations, for nodes in Rust.
@@ -66,6 +72,22 @@ impl Hosted {
         (setup.seeds, setup.hosted) = (self.seeds, Some(self.wording));
         // The leak is bounded, because a process runs only one program.
         setup.declared = Box::leak(Box::new(self));
+    }
+
+    /// The model with one of [`Hosted::draws`].
+    ///
+    /// # Errors
+    /// The entry names no parameter, or a value that its parameter cannot have.
+    pub fn drawn<N: Node>(model: &Nodes<N>, draw: &Draw) -> Result<Nodes<N>, String> {
+        let (mut model, parameters) = (model.clone(), Nodes::parameters());
+        for (name, value) in draw {
+            let Some(parameter) = parameters.iter().find(|it| it.name() == name) else {
+                let expected = expected(name, parameters.iter().map(Parameter::name));
+                return Err(format!("there is no parameter {name:?}; {expected}"));
+            };
+            parameter.set(&mut model, value).map_err(|why| format!("{name}: {why}"))?;
+        }
+        Ok(model)
     }
 
     #[inline]

@@ -28,6 +28,9 @@ pub(crate) struct Hello {
     pub omits_zero_epoch: bool,
     #[serde(default)]
     pub seeds: u32,
+    /// Values of parameters, of which each run of a search has one entry.
+    #[serde(default)]
+    pub draws: Vec<serde_json::Map<String, Json>>,
     #[serde(default)]
     pub rules: Vec<Rule>,
     #[serde(default)]

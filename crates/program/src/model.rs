@@ -49,6 +49,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         .map(|it| it.map(role).unwrap_or_default());
     (hosted.reports_state, hosted.seeds) = (program().form != Form::Instance, hello.seeds);
     hosted.is_zero_ambiguous = hello.omits_zero_epoch;
+    hosted.draws.clone_from(&hello.draws);
     hosted.lengths = hello.steps.map(|[min, max]| min..=max);
     hosted.epoch = hello.epoch.map(|it| it.0);
     hosted.wording = wording(&hello.calls).leak();
@@ -75,6 +76,9 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         for parameter in Nodes::parameters().iter().filter(|it| it.name() == "faults") {
             parameter.set_text(&mut model, faults).map_err(|why| format!("faults: {why}"))?;
         }
+    }
+    for draw in &hello.draws {
+        Hosted::drawn(&model, draw).map_err(|why| format!("draws: {why}"))?;
     }
     Ok(model)
 }
@@ -131,6 +135,14 @@ fn check(hello: &Hello) -> Result<(), String> {
         (
             hello.files.is_none() || !claims(Claim::TornWrites) && !claims(Claim::Corruption),
             "files: only a disk with one file can be damaged",
+        ),
+        (
+            hello.draws.iter().flatten().all(|(name, _)| {
+                ["faults", "copies"].contains(&&**name)
+                    || name == "nodes" && hello.fewest_nodes.is_none()
+                    || hello.options.iter().any(|it| it.name.0 == name)
+            }),
+            "draws: name only options, faults, copies, and nodes unless `fewest_nodes` is given",
         ),
         (actions.filter_map(|it| it.needs).all(is_option), "actions: `needs` must name an option"),
         (

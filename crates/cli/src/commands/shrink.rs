@@ -9,7 +9,7 @@ use clap::Args;
 use highwater_base::input;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
-use highwater_engine::run::run;
+use highwater_engine::run::{NO_PANIC, run};
 use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
@@ -75,7 +75,15 @@ impl Shrink {
         let scenario = ScenarioFile::parse(&registered.model, &self.file, bytes)?;
         require_writable(&self.out)?;
         let named = self.invariants.selection(&scenario.scenario.model, scenario.usual())?;
+        // A program's own invariant may have taken the place of its assertion.
+        let is_met_without_panic = |expected: Expectation| {
+            matches!(expected, Expectation::Violated { property, .. } if property == NO_PANIC) && {
+                let verdict = run(&scenario.scenario, named);
+                verdict.failure_of(NO_PANIC).is_none() && expected.judge(&verdict) == Some(true)
+            }
+        };
         let selection = match scenario.expectation {
+            Some(expected) if is_met_without_panic(expected) => named,
             Some(Expectation::Violated { property, .. }) if named.contains(property) => {
                 Selection::only(property)
             }

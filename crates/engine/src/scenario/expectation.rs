@@ -1,8 +1,11 @@
 //! The expected result of a scenario.
 
-use crate::run::{Failure, Phase, Verdict};
+use crate::run::{Failure, NO_PANIC, Phase, Verdict};
 use highwater_types::PropertyId;
 use serde_json::{Value, json};
+
+/// The kind of a violation that a program's node has reported.
+const REPORTED: &str = "reported";
 
 /// The expected result of a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -66,6 +69,19 @@ impl Expectation {
             Self::Violated { property, .. } => {
                 if let Some(failure) = verdict.failure_of(property) {
                     return Some(Self::of(failure) == self);
+                }
+                // A program may have turned an assertion into an invariant of its own.
+                let takes_its_place = |it: &Failure| {
+                    it.violation.evidence.kind() == REPORTED
+                        && self
+                            == Self::Violated {
+                                property: NO_PANIC,
+                                operation: it.operation,
+                                phase: it.phase,
+                            }
+                };
+                if verdict.failures.iter().any(takes_its_place) {
+                    return Some(true);
                 }
                 // A limit may have ended the run before the expected violation: then the result is unknown.
                 let was_decided =

@@ -64,7 +64,9 @@ impl Corpus {
         let family = weighted(rng, &weights)?;
         // Prefer rarely used entries to rarely hit ones: many runs pass through a race window, but only those that
         // branch there explore it.
-        let takes_turns = family == Family::Reported as usize && rng.chance(3, 4);
+        let is_reported =
+            [Family::Reported, Family::Situation].map(|it| it as usize).contains(&family);
+        let takes_turns = is_reported && rng.chance(3, 4);
         let entries = &mut self.entries[family];
         let candidates = (0..CANDIDATES).map(|_| rng.below(entries.len() as u32) as usize);
         // The offsets keep one hit or one step from making a great difference.

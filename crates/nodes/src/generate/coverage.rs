@@ -142,6 +142,12 @@ impl<'m> Coverage<'m> {
         let sent = sent.fold(0, |kinds, it| kinds | 1 << (mixed(kind(it)) >> 58));
         for &feature in self.simulator.declared.features_of(world, self.simulator.place(node)) {
             hits.add(Family::Reported, &[input, feature]);
+            if self.simulator.declared.situations.iter().any(|&(it, _)| it == feature) {
+                let all = self.standings.all();
+                let committed = all.iter().map(|it| it.committed).max().unwrap_or(0);
+                let state = bits([committed > 0, all.iter().any(|it| it.entries > committed)]);
+                hits.add(Family::Situation, &[feature, state, self.simulator.nodes as u64]);
+            }
         }
         if outdated != 0 {
             hits.add(Family::Stale, &[input, outdated, change, after.leads.into()]);

@@ -22,11 +22,13 @@ pub(super) enum Family {
     Reported,
     /// A kind of message in flight from an epoch that all nodes have forgotten, with the coarse state.
     Forgotten,
+    /// A situation that a program has declared, with the number of nodes, and whether entries are committed or not yet.
+    Situation,
 }
 
 impl Family {
     /// How often a run continues from a feature of each family.
-    pub const WEIGHTS: [u32; 7] = [2, 3, 2, 1, 2, 6, 4];
+    pub const WEIGHTS: [u32; 8] = [2, 3, 2, 1, 2, 6, 4, 6];
 }
 
 /// A digest, with its family in the last four bits.

@@ -82,7 +82,7 @@ impl Strategy for GuidedRun<'_> {
                 self.coverage.after_scene(world, hits);
             }
             // Starting real code takes long, so its runs go through a whole race.
-            let scenes = self.script.new_scenes(self.scenes.plot() == Plot::Races);
+            let scenes = self.script.new_scenes(self.scenes.plot() != Plot::Splits);
             let is_done = is_new && self.begun >= scenes && steps >= self.shortest;
             if is_done || self.scenes.is_over() {
                 break;

@@ -2,7 +2,8 @@
 //!
 //! * [`steps`] draws each step alone, with weights and slow links of the run's own.
 //! * [`scenes`] lets one thing happen, and then lets some nodes talk while other messages wait. In a slow program with
-//!   a controller, most scenes are *races*, which hold a message while the ISR changes.
+//!   a controller, most scenes are *races*, which hold a message while the ISR changes, or *incidents*, in which an
+//!   operator acts while nodes are away.
 //! * [`guided`] is a coverage-guided fuzzer, in the manner of Go-Explore (Ecoffet and others, Nature 2021).
 //!
 //! The fuzzer computes coverage [`features`] from each step, such as "this kind of message made the node truncate its
@@ -25,14 +26,15 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
+use crate::hosted::Draw;
 use crate::world::{Simulator, World};
-use crate::{Cluster, Node, Nodes, Step, simplify};
+use crate::{Cluster, Hosted, Node, Nodes, Step, simplify};
 use features::Hit;
 use generations::Generations;
 use guided::GuidedRun;
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
-use highwater_engine::model::{Kind, Model, run_near, starts_of};
+use highwater_engine::model::{Fixed, Kind, Model, run_near, starts_of};
 use highwater_engine::search::{Guide, Guided, Profile, SequenceOptions, Sequences};
 use highwater_invariants::{MAX_NODES, PropertyId, Selection};
 use highwater_sim::profiles;
@@ -112,6 +114,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
         let mut counting = model.clone();
         counting.setup.counts_situations = true;
         Box::new(Guided(Generator {
+            variants: variants(&counting, fixed),
             model: counting,
             options: options.clone(),
             turns: Turn::all(model.simulator(), options),
@@ -121,6 +124,13 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             draws_seed: model.setup.seeds > 0 && !fixed.contains("system_seed"),
         }))
     })
+}
+
+/// The model with each of a program's [draws](crate::Hosted::draws) that changes no fixed parameter.
+fn variants<N: Node>(model: &Nodes<N>, fixed: &Fixed) -> Vec<Nodes<N>> {
+    let is_free = |draw: &&Draw| !draw.keys().any(|name| fixed.contains(name));
+    let free = model.setup.declared.draws.iter().filter(is_free);
+    free.filter_map(|draw| Hosted::drawn(model, draw).ok()).collect()
 }
 
 /// A run that resembles the given one.
@@ -134,6 +144,8 @@ pub(crate) fn near<N: Node>(model: &Nodes<N>, given: (usize, &[Step]), index: u6
 
 struct Generator<N: Node> {
     model: Nodes<N>,
+    /// If there are any, each run has one of these in place of `model`.
+    variants: Vec<Nodes<N>>,
     options: SequenceOptions,
     turns: &'static [Turn],
     generations: Generations,
@@ -150,7 +162,11 @@ impl<N: Node> Generator<N> {
     }
 
     fn start(&self, model: &Nodes<N>, rng: &mut Dice) -> usize {
-        let starts = self.starts[model.setup.nodes];
+        let starts = if self.variants.is_empty() {
+            self.starts[model.setup.nodes]
+        } else {
+            starts_of(model)
+        };
         if let Ok(starts) = starts.try_into() {
             return rng.below(starts) as usize;
         }
@@ -186,7 +202,9 @@ impl<N: Node> Generator<N> {
 
 impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     fn model(&self, rng: &mut Dice) -> Cow<'_, Nodes<N>> {
-        let (mut model, setup) = (Cow::Borrowed(&self.model), &self.model.setup);
+        let drawn = if self.variants.is_empty() { None } else { rng::pick(rng, &self.variants) };
+        let model = drawn.unwrap_or(&self.model);
+        let (mut model, setup) = (Cow::Borrowed(model), &model.setup);
         if let Some(fewest) = self.fewest.filter(|&fewest| fewest < setup.nodes) {
             model.to_mut().setup.nodes = rng.within(&(fewest as u32..=setup.nodes as u32)) as usize;
         }

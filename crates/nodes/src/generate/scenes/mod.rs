@@ -4,10 +4,11 @@
 //!
 //! So one part of the cluster makes progress, while the rest becomes stale.
 //!
-//! A run's [`style`] has one of two plots, [`splits`] or [`races`]. That draws each scene as a list of moves, and [`play`]
-//! turns those into steps.
+//! A run's [`style`] has a plot: [`splits`], [`races`] or [`incidents`]. That draws each scene as a list of moves, and
+//! [`play`] turns those into steps.
 
 mod holds;
+mod incidents;
 mod play;
 mod races;
 mod splits;
@@ -18,7 +19,7 @@ pub(super) use style::{Plot, has_races};
 use super::Strategy;
 use crate::standing::Standings;
 use crate::world::{Simulator, World};
-use crate::{Id, Request, Step};
+use crate::{Action, Id, Request, Step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
@@ -44,6 +45,8 @@ const RESTYLES: u32 = 16;
 enum Move {
     /// Any step of this kind at this node.
     At(Kind, Id),
+    /// An action of this node.
+    Command(Id),
     /// The side exchanges messages for at most this many steps.
     Talk(u32),
     /// The side exchanges messages and fires timers until a write is answered. `write` is the pending one, with its
@@ -85,6 +88,7 @@ pub(super) struct Scenes<'m> {
     late: Vec<MessageId>,
     holds: Holds,
     race: Race,
+    last_action: Option<Action>,
     /// The node that has taken the last step.
     active: Id,
     /// Number of scenes since the last step.
@@ -123,6 +127,7 @@ impl<'m> Scenes<'m> {
             late: Vec::new(),
             holds: Holds::default(),
             race: Race::default(),
+            last_action: None,
             active: Id::new(0),
             empty: 0,
             is_interrupted: false,
@@ -156,6 +161,7 @@ impl<'m> Scenes<'m> {
         match self.plot() {
             Plot::Splits => self.plan_split(world, standings),
             Plot::Races => self.plan_race(world, standings),
+            Plot::Incidents => self.plan_incident(world, standings),
         }
     }
 

@@ -4,7 +4,7 @@ use super::{Move, PROGRESS_MAX, Plot, Scenes};
 use crate::generate::rng::{next_timer, pick, vary, weighted};
 use crate::standing::Standings;
 use crate::world::{InFlight, World};
-use crate::{Id, Request, Step, step};
+use crate::{Action, Id, Request, Step, step};
 use highwater_engine::model::{Kind, Operation};
 use smallvec::SmallVec;
 
@@ -50,6 +50,7 @@ impl Scenes<'_> {
         match planned {
             Move::Copied(step) => Some(step),
             Move::At(kind, node) => self.at(world, kind, node),
+            Move::Command(node) => self.command(world, node),
             Move::Timer => next_timer(&self.simulator, world, self.side, &mut self.rng),
             Move::LongTimer(node) => {
                 let weights: SmallVec<[_; 8]> = self
@@ -148,6 +149,23 @@ impl Scenes<'_> {
             _ => step.node().is_none_or(|it| it == node),
         });
         pick(&mut self.rng, &candidates).cloned()
+    }
+
+    fn command(&mut self, world: &World, node: Id) -> Option<Step> {
+        let actions: Vec<_> = self.simulator.actions(node).filter(|_| world.runs(node)).collect();
+        let weight = |it: &Action| {
+            let of_peers = if matches!(it, Action::WithPeer(_)) { 2 } else { 1 };
+            // A second command of the same kind undoes the first, or builds on it.
+            of_peers + if Some(*it) == self.last_action { 2 * actions.len() as u32 / 3 } else { 0 }
+        };
+        let weights: Vec<_> = actions.iter().map(weight).collect();
+        let action = actions[weighted(&mut self.rng, &weights)?];
+        self.last_action = Some(action);
+        let any = Id::new(self.rng.below(self.simulator.nodes as u32) as usize);
+        let leader = self.leaders(&Standings::new(self.simulator, world)).pop().unwrap_or(any);
+        let peer =
+            matches!(action, Action::WithPeer(_)).then(|| self.rng.pick(&[leader, any, any]));
+        Some(Step::Act { node, action: action.name().into(), peer, choice: 0 })
     }
 
     /// A timer of 0 ticks, or a fresh message, within the side.

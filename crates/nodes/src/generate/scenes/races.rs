@@ -12,7 +12,7 @@ use crate::{Id, step};
 use highwater_engine::sim::MessageId;
 
 /// Enough steps for the side to deliver its messages.
-const TALK: Move = Move::Talk(40);
+pub(super) const TALK: Move = Move::Talk(40);
 
 /// How far the present race has come.
 #[derive(Default)]
@@ -161,7 +161,7 @@ impl Scenes<'_> {
                 Id::CONTROLLER,
                 Id::CONTROLLER,
             ]);
-            self.moves.push_back(Move::At(step::ACT, node));
+            self.moves.push_back(Move::Command(node));
         }
     }
 

@@ -16,6 +16,8 @@ pub(in crate::generate) enum Plot {
     Splits,
     /// See [`super::races`].
     Races,
+    /// See [`super::incidents`].
+    Incidents,
 }
 
 /// A slow search has too few runs to meet a race by chance. In a fast one, splits find the same bugs sooner.
@@ -44,7 +46,12 @@ impl Style {
         let (holds_one_in, splits_one_in) = (rng.pick(&[1, 2, 4]), rng.pick(&[2, 4, 8]));
         // A race follows its phases, so it would ignore the user's weights.
         let is_race = has_races(simulator) && options.weights.is_empty() && rng.chance(3, 4);
-        let plot = if is_race { Plot::Races } else { Plot::Splits };
+        let has_operator = is_race && simulator.ids().any(|it| simulator.actions(it).count() > 0);
+        let plot = match is_race {
+            true if has_operator && rng.chance(2, 5) => Plot::Incidents,
+            true => Plot::Races,
+            false => Plot::Splits,
+        };
         let keeps_copies = keeps_copies && !is_race;
         Self { plot, weights, keeps_copies, holds_one_in, splits_one_in }
     }
