@@ -13,9 +13,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import kafka.cluster.Partition;
@@ -26,6 +30,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.DelayedActionQueue;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -49,7 +54,7 @@ final class BrokerNode implements Host.Node {
     private static final Option<?> IDLE_PURGATORY =
         Option.apply(new DelayedOperationPurgatory<>("", new Clock().timer, 0, 1000, false, true));
     /** After a tick, 500 ms have passed. After the other timer, replica.lag.time.max.ms has. */
-    private static final String TICK = "tick", LAG = "replica-lag";
+    static final String TICK = "tick", LAG = "replica-lag";
 
     Settings settings;
     final LogDirectory directory;
@@ -62,6 +67,7 @@ final class BrokerNode implements Host.Node {
     final Disk disk = new Disk(this);
     final Producer producer = new Producer(this);
     private final Reader reader = new Reader(this);
+    private final BrokerChecks checks = new BrokerChecks(this);
     private final BrokerView view = new BrokerView(this);
     /** Checks that need the log as it is after the step. */
     final List<Runnable> afterSaving = new ArrayList<>();
@@ -75,7 +81,12 @@ final class BrokerNode implements Host.Node {
     BrokerNode(int id, Settings settings, Path scratch, Step start) throws Exception {
         this.settings = settings;
         directory = new LogDirectory(id, scratch, start.line);
-        var failures = new LogDirFailureChannel(1);
+        var failures = new LogDirFailureChannel(1) {
+            /** Kafka's thread would end the JVM. The error that it logs is a violation already. */
+            @Override public String takeNextOfflineLogDir() throws InterruptedException {
+                return new SynchronousQueue<String>().take();
+            }
+        };
         var cache = Release.metadataCache(id);
         var logs = Release.logManager(directory.config, cache, clock, failures);
         link.previousEpoch = Reflection.<OptionalLong>call(logs, "readBrokerEpochFromCleanShutdownFiles").orElse(-1);
@@ -102,9 +113,9 @@ final class BrokerNode implements Host.Node {
         if (step.body.path("incarnation").asInt(directory.incarnation) != directory.incarnation) return;
         boolean wasCaughtUp = link.isCaughtUp();
         dispatch();
-        replicas.tryCompleteActions();
         if (!wasCaughtUp && link.isCaughtUp() && !link.serves) link.contact(false);
         List.copyOf(fetchers).forEach(Fetcher::begin);
+        if (settings.has("flush-epochs")) disk.mayHaveNewCheckpoints |= clock.runAtOnce("leader-epoch-cache-flush");
         if (applied > 0 && !disk.isRemoved && !isAssigned()) {
             // To the invariants, only a node that stops may give up its records.
             disk.isRemoved = true;
@@ -113,6 +124,8 @@ final class BrokerNode implements Host.Node {
         disk.afterStep();
         afterSaving.forEach(Runnable::run);
         afterSaving.clear();
+        if (!step.name.equals("start")) checks.afterStep();
+        apis.afterStep();
         producer.afterStep();
         reader.afterStep();
         if (link.mayStop) shutDown();
@@ -153,8 +166,13 @@ final class BrokerNode implements Host.Node {
             case Producer.RETRY -> producer.retry();
             case "read" -> reader.read(step);
             case "delete-records" -> {
-                // The offset -1 stands for the HW.
-                if (leads()) partition().deleteRecordsOnLeader(-1);
+                if (leads()) apis.deleteRecords(-1);
+            }
+            case "delete-one-record" -> {
+                if (leads()) apis.deleteRecords(partition().logStartOffset() + 1);
+            }
+            case "delete-all-records" -> {
+                if (leads()) apis.deleteRecords(partition().localLogOrException().logEndOffset());
             }
             case "roll" -> roll();
             case "Fetch" -> apis.serveFollower(step);
@@ -168,6 +186,8 @@ final class BrokerNode implements Host.Node {
             }
             default -> throw new LinkageError(step.name + " is not simulated");
         }
+        // KafkaApis does this after each request, and nothing does it at other times.
+        replicas.tryCompleteActions();
     }
 
     /** Retention deletes the earlier segments, and the active one rolls. */
@@ -183,6 +203,7 @@ final class BrokerNode implements Host.Node {
     private void start() throws Exception {
         if (directory.incarnation > 1) {
             disk.restart();
+            link.stoppedIn = disk.stoppedIn;
             link.contact(false);
             return;
         }
@@ -190,6 +211,7 @@ final class BrokerNode implements Host.Node {
         link.epoch = initial.cluster.registration(directory.config.nodeId()).epoch();
         link.serves = true;
         publish(initial.records.stream().map(ApiMessageAndVersion::message).toList());
+        disk.isRemoved = !isAssigned();
         clock.pass(0);
     }
 
@@ -209,6 +231,7 @@ final class BrokerNode implements Host.Node {
 
     private void publish(List<ApiMessage> records) throws Exception {
         boolean isFirst = applied == 0;
+        int[] former = leads() ? assignment().replicas : null;
         var delta = new MetadataDelta.Builder().setImage(image).build();
         records.forEach(delta::replay);
         applied += records.size();
@@ -216,11 +239,18 @@ final class BrokerNode implements Host.Node {
         call(replicas.metadataCache(), "setImage", image);
         if (isFirst) {
             Release.loadLogs(replicas, image);
-            // ReplicaManager.startup would also start a thread for failed directories.
-            clock.later(0, directory.config.replicaLagTimeMaxMs() / 2, () -> call(replicas, "maybeShrinkIsr"));
+            disk.stoppedIn = -1;
+            replicas.startup();
+            // That has started a thread for failed directories.
+            call(get(replicas, "logDirFailureHandler"), "initiateShutdown");
         }
         boolean hasNewConfig = !isFirst && delta.configsDelta() != null;
         if (hasNewConfig && settings.has("minimum-before-isr")) configure();
+        if (former != null && partition().localLogOrException().highWatermark() < disk.entries.end) {
+            step.reach(Situation.MINIMUM_WITH_UNCOMMITTED, hasNewConfig);
+            step.reach(Situation.REPLICAS_WITH_UNCOMMITTED, !Arrays.equals(former, assignment().replicas));
+        }
+        if (settings.has("reset-followers")) resetFollowers();
         if (delta.topicsDelta() != null && !keepsPendingIsr()) replicas.applyDelta(delta.topicsDelta(), image);
         if (isFirst) replicas.startHighWatermarkCheckPointThread();
         if (hasNewConfig) configure();
@@ -233,8 +263,31 @@ final class BrokerNode implements Host.Node {
         replicas.logManager().updateTopicConfig(PARTITION.topic(), properties, false, false);
     }
 
-    private boolean isAssigned() {
-        return Replicas.contains(image.topics().getPartition(PARTITION.topicId(), 0).replicas, id());
+    /** A leader that has skipped an epoch cannot know whom its followers have followed meanwhile. */
+    private void resetFollowers() {
+        Partition partition = partition();
+        if (partition == null || assignment().leaderEpoch <= partition.getLeaderEpoch() + 1) return;
+        for (Object it : each(partition.remoteReplicas())) call(it, "resetReplicaState", 0L, 0L, true, false);
+    }
+
+    /** The partition by this broker's metadata. */
+    PartitionRegistration assignment() { return image.topics().getPartition(PARTITION.topicId(), 0); }
+
+    private boolean isAssigned() { return Replicas.contains(assignment().replicas, id()); }
+
+    /** The effective min.insync.replicas by this broker's metadata. */
+    int minimum() {
+        String configured = image.configs().configMapForResource(MetadataLog.TOPIC).get(Settings.MIN_INSYNC);
+        return Math.min(Integer.parseInt(configured), assignment().replicas.length);
+    }
+
+    /** The leader's idea of each follower's log end; -1 before its first fetch. */
+    Map<Integer, Long> followerOffsets() {
+        var all = new TreeMap<Integer, Long>();
+        for (Object it : each(partition().remoteReplicas())) {
+            all.put(call(it, "brokerId"), call(call(it, "stateSnapshot"), "logEndOffset"));
+        }
+        return all;
     }
 
     boolean leads() { return link.serves && partition() != null && partition().isLeader(); }
@@ -242,7 +295,7 @@ final class BrokerNode implements Host.Node {
     private boolean keepsPendingIsr() {
         Partition partition = partition();
         return settings.has("keep-pending-isr") && partition != null && partition.partitionState().isInflight()
-            && partition.getPartitionEpoch() == image.topics().getPartition(PARTITION.topicId(), 0).partitionEpoch;
+            && partition.getPartitionEpoch() == assignment().partitionEpoch;
     }
 
     /** Null until the first metadata has come, and without a replica. */
@@ -250,9 +303,10 @@ final class BrokerNode implements Host.Node {
 
     private void shutDown() throws Exception {
         clock.pass(0);
+        var channels = disk.channels();
         replicas.shutdown(true);
         replicas.logManager().shutdown(link.epoch);
-        disk.afterShutdown();
+        disk.afterShutdown(channels);
         step.effects.add("stop");
     }
 

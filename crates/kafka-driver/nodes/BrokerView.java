@@ -1,7 +1,6 @@
 package org.apache.kafka.controller;
 
 import static org.apache.kafka.controller.Reflection.each;
-import static org.apache.kafka.controller.Settings.PARTITION;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -50,8 +49,12 @@ final class BrokerView {
                             "committed",
                             Math.min(broker.directory.checkpointedHw(), broker.disk.entries.end));
         }
-        return log.put("epoch", partition.getLeaderEpoch())
-                .put("committed", partition.localLogOrException().highWatermark());
+        long hw = partition.localLogOrException().highWatermark();
+        // With a minimum of 1, a leader commits before it serves anyone. That shows once it does.
+        if (partition.isLeader() && !broker.leads()) {
+            hw = Math.min(hw, shown.at("/log/committed").asLong());
+        }
+        return log.put("epoch", partition.getLeaderEpoch()).put("committed", hw);
     }
 
     private String showFollower(ObjectNode view) throws IOException {
@@ -71,14 +74,8 @@ final class BrokerView {
         var isr = new TreeSet<Integer>(each(partition.partitionState().isr()));
         var joining = new TreeSet<Integer>(each(partition.partitionState().maximalIsr()));
         joining.removeAll(isr);
-        int configured =
-                Integer.parseInt(
-                        broker.image
-                                .configs()
-                                .configMapForResource(MetadataLog.TOPIC)
-                                .get(Settings.MIN_INSYNC));
-        var known = broker.image.topics().getPartition(PARTITION.topicId(), 0);
-        int minimum = Math.min(configured, known.replicas.length);
+        var known = broker.assignment();
+        int minimum = broker.minimum();
         isr.forEach(
                 showLog(view).put("leads", true).put("min_insync", minimum).putArray("isr")::add);
         String pending =
@@ -89,6 +86,7 @@ final class BrokerView {
                 view,
                 "ISR " + isr,
                 pending,
+                followerOffsets(),
                 "minimum " + minimum,
                 "partition epoch " + partition.getPartitionEpoch());
         boolean isFragile =
@@ -102,6 +100,14 @@ final class BrokerView {
                         pending.isEmpty(),
                         ahead,
                         isFragile);
+    }
+
+    /** As in "followers at [2: 1, 3: ?]", where broker 3 has not fetched yet. */
+    private String followerOffsets() {
+        var all = new ArrayList<String>();
+        broker.followerOffsets()
+                .forEach((id, offset) -> all.add(id + ": " + (offset < 0 ? "?" : offset)));
+        return all.isEmpty() ? "" : "followers at " + all;
     }
 
     private void summarize(ObjectNode view, String... facts) {

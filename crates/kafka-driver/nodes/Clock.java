@@ -14,7 +14,7 @@ import org.apache.kafka.server.util.timer.TimerTask;
 
 /** A node's time, with the tasks of Kafka's scheduler and timers. It moves only when a step says so. */
 final class Clock implements Time {
-    private record Task(long due, long period, Runnable work) {}
+    private record Task(String name, long due, long period, Runnable work) {}
 
     static final long START = 1_000_000_000L;
     private static final ScheduledFuture<?> NO_FUTURE = proxy(ScheduledFuture.class, it -> {});
@@ -22,10 +22,10 @@ final class Clock implements Time {
     private final List<Task> tasks = new ArrayList<>();
     private long now = START;
 
-    final Timer timer = proxy(Timer.class, it -> later(((TimerTask) it[0]).delayMs, -1, (Runnable) it[0]));
+    final Timer timer = proxy(Timer.class, it -> later("", ((TimerTask) it[0]).delayMs, -1, (Runnable) it[0]));
     final KafkaScheduler scheduler = new KafkaScheduler(1, true, "") {
         @Override public ScheduledFuture<?> schedule(String name, Runnable work, long delay, long period) {
-            later(delay, period, work);
+            later(name, delay, period, work);
             return NO_FUTURE;
         }
     };
@@ -38,7 +38,17 @@ final class Clock implements Time {
         throw new LinkageError("a step waits");
     }
 
-    void later(long delay, long period, Runnable work) { tasks.add(new Task(now + delay, period, work)); }
+    private void later(String name, long delay, long period, Runnable work) {
+        tasks.add(new Task(name, now + delay, period, work));
+    }
+
+    /** Runs the tasks whose names begin in this way. Returns whether there are any. */
+    boolean runAtOnce(String prefix) {
+        var meant = tasks.stream().filter(it -> it.name.startsWith(prefix)).toList();
+        tasks.removeAll(meant);
+        meant.forEach(it -> it.work.run());
+        return !meant.isEmpty();
+    }
 
     /** Moves the clock, and runs each task that is due, once. Returns whether one of them may have written a file. */
     boolean pass(long ms) {
@@ -46,7 +56,7 @@ final class Clock implements Time {
         var due = tasks.stream().filter(it -> it.due <= now).sorted(Comparator.comparingLong(Task::due)).toList();
         tasks.removeIf(it -> it.due <= now);
         for (Task it : due) {
-            if (it.period > 0 && it.period < Long.MAX_VALUE) later(it.period, it.period, it.work);
+            if (it.period > 0 && it.period < Long.MAX_VALUE) later(it.name, it.period, it.period, it.work);
             it.work.run();
         }
         return !due.stream().allMatch(it -> it.work instanceof TimerTask);

@@ -13,6 +13,8 @@ import org.apache.kafka.server.common.NodeToControllerChannelManager;
 /** A broker's requests to the controller. It stands for BrokerLifecycleManager, which has its own thread. */
 final class ControllerLink {
     long epoch = -1, previousEpoch = -1;
+    /** What {@code previousEpoch} should be, by our own notes. */
+    long stoppedIn = -1;
     boolean serves, leaves, mayStop;
     private final BrokerNode broker;
     /** The AlterPartition request in flight. */
@@ -48,7 +50,7 @@ final class ControllerLink {
                 + (isRetry ? ", again" : "");
             broker.step.send(Step.CONTROLLER, "BrokerRegistration", summary, "" + incarnation)
                 .put("incarnation", incarnation).put("previous", previousEpoch).put("retry", isRetry)
-                .put("lostIn", broker.disk.lostIn);
+                .put("lostIn", broker.disk.lostIn).put("stoppedIn", stoppedIn);
         } else {
             String summary = leaves ? "shutting down" : serves ? "running" : isCaughtUp() ? "ready" : "starting";
             broker.step.send(Step.CONTROLLER, "BrokerHeartbeat", summary, incarnation + "@" + offset)
@@ -60,6 +62,11 @@ final class ControllerLink {
 
     void receive(Step step) throws IOException {
         if (step.name.equals("BrokerRegistrationResponse")) {
+            // A broker that has forgotten the deletion of its whole log would truncate it, and so not be complete.
+            if (broker.applied == 0 && step.body.get("kept").asBoolean() && broker.settings.keepsLastEligible()) {
+                broker.directory.restoreLogStart(broker.disk.entries.deleted.size());
+                broker.disk.mayHaveNewCheckpoints = true;
+            }
             if (epoch < 0) epoch = step.body.get("epoch").asLong();
         } else if (step.name.equals("BrokerHeartbeatResponse")) {
             mayStop = step.body.get("stop").asBoolean();

@@ -1,18 +1,14 @@
 package org.apache.kafka.controller;
 
-import static org.apache.kafka.controller.Settings.PARTITION;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DuplicateBrokerRegistrationException;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -23,14 +19,23 @@ final class ControllerNode implements Host.Node {
     private static final String SESSION = "session-";
     private static final int SESSION_TICKS = 20;
 
+    /** The registration of a new process, with the truth about the end of its former one. */
+    record Restart(int id, boolean isClean, boolean isKeptByWorkaround) {}
+
     Settings settings;
     MetadataLog log;
+    /** That of the current step, or null. */
+    Restart restart;
+    final Operator operator = new Operator(this);
     private final ControllerView view = new ControllerView(this);
     /** For each broker: its latest process that has made contact, and the number of records that this has confirmed. */
     final int[] incarnation = new int[9], confirmed = new int[9];
+    /** For each broker: its latest process that a workaround has kept eligible. */
+    private final int[] kept = new int[9];
+    /** The broker epochs of the processes whose wish to stop has been followed by an earlier heartbeat. */
+    final Set<Long> revived = new HashSet<>();
     /** For each broker: the correlation of its latest AlterPartition request that has arrived. */
     private final int[][] latestRequest = new int[9][2];
-    private boolean hasRaisedMinimum;
     /** Number of records after the last change of the minimum. */
     int configured;
 
@@ -43,6 +48,8 @@ final class ControllerNode implements Host.Node {
 
     @Override public void handle(Step step) throws IOException {
         int before = log.records.size();
+        var former = log.partition();
+        restart = null;
         if (step.line.has("config")) settings = Settings.of(step.line);
         log.electsUnfenced = Release.IS_4_0 && settings.has("elect-unfenced");
         log.forgetsRemoved = settings.has("forget-removed");
@@ -58,43 +65,27 @@ final class ControllerNode implements Host.Node {
             case "BrokerRegistration" -> register(step);
             case "BrokerHeartbeat" -> heartbeat(step);
             case "AlterPartition" -> alterPartition(step);
-            case "elect-preferred" -> log.commit(log.replication.maybeBalancePartitionLeaders());
-            case "reassign" -> {
-                var replicas = new ArrayList<>(settings.ids());
-                Collections.rotate(replicas, 1 - step.line.get("peer").asInt());
-                reassign(replicas);
-            }
-            case "reassign-without" -> {
-                var others = settings.ids().stream().filter(id -> id != step.line.get("peer").asInt()).toList();
-                if (others.size() >= settings.minimum()) reassign(others);
-            }
-            case "change-min-insync" -> changeMinimum();
             case "fail-over" -> {
                 log = new MetadataLog(log.records);
                 settings.ids().forEach(id -> step.setTimer(SESSION + id, SESSION_TICKS));
                 step.reach(Situation.FAILOVER, true);
             }
             default -> {
-                log.expire(Integer.parseInt(step.name.substring(SESSION.length())));
-                while (log.commit(log.replication.maybeFenceOneStaleBroker())) continue;
+                if (step.isAction()) operator.act(step);
+                else fence(Integer.parseInt(step.name.substring(SESSION.length())));
             }
         }
-        String summary = view.show(step);
+        if (log.records.size() > before) new ControllerChecks(this, step, former, log.partition()).run();
+        String summary = view.show(step, former);
         for (int id : settings.ids()) {
             boolean hasAsked = step.body.path("incarnation").asInt() == incarnation[id] && step.from() == id;
             if (log.records.size() > (hasAsked ? confirmed[id] : before)) sendMetadata(step, id, summary);
         }
     }
 
-    int minimum() { return settings.minimum() + (hasRaisedMinimum ? 1 : 0); }
-
-    /** Kafka clears the eligible replicas at any change of the minimum. */
-    private void changeMinimum() {
-        if (settings.fixesMinimum() || settings.has("wait-for-leader") && !log.partition().hasLeader()) return;
-        if (settings.keepsIntactEligible() && log.partition().isr.length < settings.minimum()) return;
-        hasRaisedMinimum = !hasRaisedMinimum;
-        log.configure(Settings.MIN_INSYNC, "" + minimum());
-        configured = log.records.size();
+    private void fence(int id) {
+        log.expire(id);
+        while (log.commit(log.replication.maybeFenceOneStaleBroker())) continue;
     }
 
     private void register(Step step) {
@@ -107,21 +98,33 @@ final class ControllerNode implements Host.Node {
         // By the time of a retry, the former process's session is over, although it may not be fenced yet.
         long registered = log.registered(id);
         if (step.body.get("retry").asBoolean() && registered < process) log.expire(id);
-        boolean isIntact = settings.keepsIntactEligible() && step.body.get("lostIn").asInt() <= registered;
-        long previous = isIntact ? log.cluster.registration(id).epoch() : step.body.get("previous").asLong();
+        long former = log.cluster.registration(id).epoch();
+        boolean isClean = step.body.get("stoppedIn").asLong() == former;
+        boolean isKept = !isClean && step.body.get("lostIn").asInt() <= registered && isNeeded(id);
         try {
-            long epoch = log.register(id, process, previous);
+            long epoch = log.register(id, process, isKept ? former : step.body.get("previous").asLong());
+            if (registered != process) restart = new Restart(id, isClean, isKept);
+            if (registered != process && isKept) kept[id] = process;
             step.send(id, "BrokerRegistrationResponse", "broker epoch " + epoch, "" + process)
-                .put("incarnation", process).put("epoch", epoch);
+                .put("incarnation", process).put("epoch", epoch).put("kept", kept[id] == process);
         } catch (DuplicateBrokerRegistrationException refused) {
             // The broker tries again.
         }
+    }
+
+    /** Whether a workaround takes the crash of this broker for a clean stop, if it has lost nothing. */
+    private boolean isNeeded(int id) {
+        return settings.keepsIntactEligible() || settings.keepsLastEligible()
+            && Operator.complete(log.partition()).stream().allMatch(other -> other == id || settings.canLose(other));
     }
 
     private void heartbeat(Step step) {
         JsonNode body = step.body;
         int id = step.from(), process = body.get("incarnation").asInt(), offset = body.get("offset").asInt();
         if (process == incarnation[id]) confirmed[id] = Math.max(confirmed[id], offset + 1);
+        if (log.cluster.registration(id).inControlledShutdown() && !body.get("leaves").asBoolean()) {
+            revived.add(body.get("epoch").asLong());
+        }
         try {
             var reply = log.heartbeat(new BrokerHeartbeatRequestData().setBrokerId(id).setBrokerEpoch(body.get("epoch")
                 .asLong())
@@ -160,20 +163,14 @@ final class ControllerNode implements Host.Node {
         }
     }
 
-    private void reassign(List<Integer> replicas) {
-        var partition = new AlterPartitionReassignmentsRequestData.ReassignablePartition().setReplicas(replicas);
-        var topic = new AlterPartitionReassignmentsRequestData.ReassignableTopic().setName(PARTITION.topic())
-            .setPartitions(List.of(partition));
-        log.commit(log.replication.alterPartitionReassignments(new AlterPartitionReassignmentsRequestData()
-            .setTopics(List.of(topic))));
-    }
-
     private void sendMetadata(Step step, int id, String summary) {
         ArrayNode records = step.send(id, "Metadata", summary, incarnation[id] + "@" + confirmed[id] + "-"
             + log.records.size())
             .put("incarnation", incarnation[id]).put("first", confirmed[id]).putArray("records");
-        step.showAs("to partition epoch " + log.partition().partitionEpoch
-            + (configured > confirmed[id] ? ", minimum " + minimum() : ""));
+        var it = log.partition();
+        step.showAs((it.hasLeader() ? "leader " + it.leader : "no leader") + ", ISR " + Arrays.toString(it.isr)
+            + ", partition epoch " + it.partitionEpoch
+            + (configured > confirmed[id] ? ", minimum " + operator.minimum() : ""));
         for (var record : log.records.subList(confirmed[id], log.records.size())) {
             Step.write(record.message(), record.version(), records.addObject().put("type", record.message().apiKey()));
         }

@@ -8,12 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Shows the controller to the invariants, the pictures and the search, and checks its decisions.
- */
+/** Shows the controller to the invariants, the pictures and the search. */
 final class ControllerView {
     private final ControllerNode controller;
-    private PartitionRegistration before;
     private List<Integer> electable = List.of();
     private String election = "";
 
@@ -22,20 +19,16 @@ final class ControllerView {
     }
 
     /** Returns the text by which saved findings name metadata, so it must not change. */
-    String show(Step step) {
+    String show(Step step, PartitionRegistration before) {
         MetadataLog log = controller.log;
         PartitionRegistration it = log.partition();
         var ids = controller.settings.ids();
         var fenced = ids.stream().filter(id -> log.cluster.registration(id).fenced()).toList();
         var refused =
                 ids.stream().filter(id -> controller.incarnation[id] > log.registered(id)).toList();
-        if (fenced.contains(it.leader)) {
-            step.answer.put("failed", "the controller has elected a fenced broker");
+        if (it.partitionEpoch != before.partitionEpoch) {
+            noteChange(step, before, it);
         }
-        if (before != null && it.partitionEpoch != before.partitionEpoch) {
-            judge(step, it, fenced);
-        }
-        before = it;
         String text =
                 (it.hasLeader() ? "leader " + it.leader : "no leader")
                         + " in epoch "
@@ -49,7 +42,7 @@ final class ControllerView {
         String summary =
                 text
                         + ", minimum "
-                        + controller.minimum()
+                        + controller.operator.minimum()
                         + election
                         + listed("last known leader", Replicas.toList(it.lastKnownElr))
                         + listed(
@@ -76,31 +69,7 @@ final class ControllerView {
         return text;
     }
 
-    private void judge(Step step, PartitionRegistration it, List<Integer> fenced) {
-        for (int id : Replicas.copyWithout(it.isr, before.isr)) {
-            step.check(
-                    "unfenced-isr",
-                    !fenced.contains(id),
-                    "node-" + id + " is fenced, and joins the ISR");
-        }
-        for (int id : it.replicas) {
-            boolean isNew =
-                    !Replicas.contains(before.replicas, id)
-                            || Replicas.contains(before.addingReplicas, id);
-            // A further reassignment takes the replicas of an unfinished one as given.
-            boolean isReplaced =
-                    step.name.startsWith("reassign") && Replicas.contains(before.replicas, id);
-            if (isNew && !isReplaced && !Replicas.contains(it.addingReplicas, id)) {
-                step.reach(Situation.ADDITION, true);
-                step.check(
-                        "reassignment-in-sync",
-                        Replicas.contains(it.isr, id),
-                        "the reassignment is complete, but the added node-"
-                                + id
-                                + " is not in the ISR");
-            }
-        }
-        step.reach(Situation.REMOVAL, it.replicas.length < before.replicas.length);
+    private void noteChange(Step step, PartitionRegistration before, PartitionRegistration it) {
         if (it.leader != before.leader) {
             boolean isEligible = Replicas.contains(before.elr, it.leader);
             boolean isUnclean =

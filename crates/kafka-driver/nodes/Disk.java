@@ -1,5 +1,8 @@
 package org.apache.kafka.controller;
 
+import static org.apache.kafka.controller.Reflection.call;
+import static org.apache.kafka.controller.Reflection.each;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -8,7 +11,9 @@ import kafka.cluster.Partition;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Copies a broker's files to its simulated disk, and decides what a power loss can take. */
@@ -29,6 +34,9 @@ final class Disk {
      * none.
      */
     int lostIn;
+
+    /** The broker epoch of a clean stop, until the next process has loaded its log; else -1. */
+    long stoppedIn = -1;
 
     boolean mayHaveNewCheckpoints = true;
     private final BrokerNode broker;
@@ -51,6 +59,7 @@ final class Disk {
         JsonNode notes = broker.step.line.at("/disk/checkpoints");
         notes.path("deleted").forEach(entries.deleted::add);
         isRemoved = notes.path("removed").asBoolean();
+        stoppedIn = notes.path("stoppedIn").asLong(-1);
         synced = broker.step.line.at("/disk/segments/synced").asInt();
         Segments segments = broker.directory.segments();
         var intact = segments.batches().stream().takeWhile(Segments.Batch::isValid).toList();
@@ -70,15 +79,39 @@ final class Disk {
         saveCheckpoints();
     }
 
-    void afterShutdown() throws IOException {
+    /** The files that have undeleted records. Ask for them before Kafka closes them. */
+    List<WatchedChannel> channels() throws IOException, IllegalAccessException {
+        var all = new ArrayList<WatchedChannel>();
+        for (Object log : each(broker.replicas.logManager().allLogs())) {
+            for (LogSegment segment : Reflection.<LogSegment>each(call(log, "logSegments"))) {
+                if (segment.readNextOffset() > entries.deleted.size()) {
+                    all.add(WatchedChannel.of(segment));
+                }
+            }
+        }
+        return all;
+    }
+
+    void afterShutdown(List<WatchedChannel> channels) throws IOException {
         if (isRemoved) {
             entries.deleted.removeAll();
         }
         Segments segments = broker.directory.segments();
         entries.read(segments.firstOffset(), segments.batches());
-        synced = entries.end;
+        boolean isSynced =
+                channels.stream().noneMatch(it -> it.isDirty)
+                        && (Math.max(synced, entries.deleted.size()) >= entries.end
+                                || channels.stream().anyMatch(it -> it.wasForced));
+        broker.step.check(
+                "eligible-replicas",
+                isSynced,
+                () -> "node-" + broker.id() + " stops cleanly, but has not synced its log");
+        synced = isSynced ? entries.end : synced;
         saveSegments(segments);
-        broker.step.effect("sync");
+        if (isSynced) {
+            broker.step.effect("sync");
+        }
+        stoppedIn = broker.link.epoch;
         mayHaveNewCheckpoints = true;
         saveCheckpoints();
     }
@@ -147,7 +180,7 @@ final class Disk {
         save(SEGMENTS, content);
     }
 
-    /** Kafka syncs each checkpoint as it writes it. Our own notes stand beside them. */
+    /** Our own notes stand beside the checkpoints, and are always durable. */
     private void saveCheckpoints() throws IOException {
         if (mayHaveNewCheckpoints) {
             checkpoints = broker.directory.checkpoints();
@@ -155,13 +188,31 @@ final class Disk {
         }
         ObjectNode content =
                 Step.JSON.createObjectNode().put("starts", broker.directory.incarnation);
-        content.put("removed", isRemoved).put("lostIn", lostIn);
+        content.put("removed", isRemoved).put("lostIn", lostIn).put("stoppedIn", stoppedIn);
         content.put("end", broker.settings.syncsEachRecord() ? 0 : entries.end);
         content.putArray("deleted").addAll(entries.deleted);
         content.set("files", checkpoints);
-        if (save(CHECKPOINTS, content)) {
+        var unsynced = new ArrayList<String>();
+        checkpoints.fieldNames().forEachRemaining(unsynced::add);
+        unsynced.removeIf(
+                it -> !broker.directory.isUnsynced(it) || broker.settings.spares(broker.id()));
+        if (save(CHECKPOINTS, zeroed(content, unsynced))) {
             broker.step.effect("sync").put("file", CHECKPOINTS);
         }
+        if (!unsynced.isEmpty()) {
+            unsynced.forEach(content.putArray("unsynced")::add);
+            save(CHECKPOINTS, content);
+        }
+    }
+
+    /** After a power loss, a file that was renamed without a sync can have its length alone. */
+    private static ObjectNode zeroed(ObjectNode content, List<String> names) throws IOException {
+        ObjectNode left = names.isEmpty() ? content : content.deepCopy();
+        ObjectNode files = (ObjectNode) left.get("files");
+        for (String name : names) {
+            files.put(name, new byte[files.get(name).binaryValue().length]);
+        }
+        return left;
     }
 
     private boolean save(String file, ObjectNode content) {

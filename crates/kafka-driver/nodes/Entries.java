@@ -3,7 +3,9 @@ package org.apache.kafka.controller;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** A broker's whole log as the invariants see it: the leader epoch and the value of each record. */
@@ -21,12 +23,18 @@ final class Entries {
      */
     int end;
 
+    /** The values that were written without idempotence, so that a retry would repeat them. */
+    final Set<Integer> anonymous = new HashSet<>();
+
     /** Takes the batches of segments that begin at this offset. */
     void read(int first, List<Segments.Batch> batches) {
         all = Step.JSON.createArrayNode();
         fill(first);
         for (var it : batches) {
             fill(it.offset());
+            if (!it.hasProducer()) {
+                anonymous.add(it.value());
+            }
             if (it.offset() < deleted.size()) {
                 all.add(deleted.get(it.offset()));
             } else {
@@ -60,6 +68,10 @@ final class Entries {
     /** The value at an offset, or 0. */
     int valueAt(long offset) {
         return all.path((int) offset).path(1).asInt();
+    }
+
+    int epochAt(long offset) {
+        return all.path((int) offset).path(0).asInt();
     }
 
     /** The offset of a value, or -1. */

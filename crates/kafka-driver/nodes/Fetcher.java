@@ -1,13 +1,15 @@
 package org.apache.kafka.controller;
 
 import static org.apache.kafka.controller.Reflection.call;
-import static org.apache.kafka.controller.Reflection.get;
 import static org.apache.kafka.controller.Reflection.inside;
 import static org.apache.kafka.controller.Reflection.make;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import kafka.server.BlockingSend;
 import kafka.server.FailedPartitions;
 import kafka.server.RemoteLeaderEndPoint;
@@ -48,10 +50,28 @@ final class Fetcher implements BlockingSend {
         var endPoint = make(RemoteLeaderEndPoint.class, BrokerNode.VERSION_BY_NAME, "", this, broker.directory.config,
             new FetchSessionHandler(Release.logContext(), leader.id()), broker.replicas, Release.<Object>quota(),
                 broker.epochSupplier);
-        thread = new FetcherThread(broker.replicas, endPoint, failed) {
+        thread = new FetcherThread(broker.replicas, withoutWaiting(endPoint), failed) {
             @Override public void start() {}
         };
         broker.fetchers.add(this);
+    }
+
+    /** In {@link #begin}, a fetch is sent, and returns nothing. So Kafka's loop ends its turn by itself. */
+    private Object withoutWaiting(RemoteLeaderEndPoint real) {
+        Class<?>[] type = {Reflection.type("LeaderEndPoint", "org.apache.kafka.server", "kafka.server")};
+        return Proxy.newProxyInstance(getClass().getClassLoader(), type, (self, method, arguments) -> {
+            if (method.getName().equals("fetch") && responses.isEmpty()) {
+                ask(((FetchRequest.Builder) arguments[0]).build());
+                return Release.map(Map.of());
+            }
+            try {
+                Object result = method.invoke(real, arguments);
+                if (method.getName().equals("buildFetch")) fetch = inside(call(result, "result"));
+                return result;
+            } catch (InvocationTargetException thrown) {
+                throw thrown.getCause();
+            }
+        });
     }
 
     static FetcherManager manager(BrokerNode broker) {
@@ -109,10 +129,7 @@ final class Fetcher implements BlockingSend {
     void begin() {
         if (awaited != null || backsOff || thread.partitionCount() == 0) return;
         responses.clear();
-        call(thread, "maybeTruncate");
-        Object states = Release.fetchStates(call(get(thread, "partitionStates"), "partitionStateMap"));
-        fetch = inside(call(call(thread.leader(), "buildFetch", states), "result"));
-        if (fetch != null) ask(Reflection.<FetchRequest.Builder>call(fetch, "fetchRequest").build());
+        thread.doWork();
     }
 
     void resume(Step step) throws IOException {
@@ -124,6 +141,5 @@ final class Fetcher implements BlockingSend {
         taken = 0;
         backsOff = step.body.get("error").asInt() != 0;
         call(thread, "processFetchRequest", call(fetch, "partitionData"), call(fetch, "fetchRequest"));
-        call(thread, "completeDelayedFetchRequests");
     }
 }

@@ -64,6 +64,7 @@ public final class Host {
         switch (line.get("op").asText()) {
             case "hello":
                 scratch = Path.of(line.get("scratch").asText());
+                WatchedFile.install();
                 // Registering metrics with JMX is slow.
                 KafkaYammerMetrics.defaultRegistry().removeListener(get(KafkaYammerMetrics.INSTANCE, "jmxReporter"));
                 LoggerFactory.getLogger("").error("a test");
@@ -88,6 +89,9 @@ public final class Host {
             if (step.name.equals("start")) {
                 var settings = Settings.of(line);
                 int id = line.get("id").asInt();
+                if (settings.spareBrokers() >= settings.brokers()) {
+                    return Step.JSON.createObjectNode().put("error", "--spares: give fewer than --nodes");
+                }
                 instances.put(instance, id == Step.CONTROLLER ? new ControllerNode(settings)
                     : new BrokerNode(id, settings, scratch, step));
             }

@@ -44,7 +44,10 @@ final class LogDirectory {
                 Files.write(path.resolve(file.getKey()), file.getValue().binaryValue());
             }
         }
+        start.at("/disk/checkpoints/unsynced").forEach(name -> WatchedFile.UNSYNCED.add(path.resolve(name.asText())));
     }
+
+    boolean isUnsynced(String checkpoint) { return WatchedFile.UNSYNCED.contains(path.resolve(checkpoint)); }
 
     private static KafkaConfig configure(int id, Path path) {
         var values = new HashMap<>(Map.of(
@@ -85,7 +88,12 @@ final class LogDirectory {
     int checkpointedHw() throws IOException {
         Path file = path.resolve("replication-offset-checkpoint");
         String[] words = ("0 " + (Files.exists(file) ? Files.readString(file) : "")).split("\\s+");
-        return Integer.parseInt(words[words.length - 1]);
+        return words[words.length - 1].matches("\\d+") ? Integer.parseInt(words[words.length - 1]) : 0;
+    }
+
+    void restoreLogStart(int offset) throws IOException {
+        Files.writeString(path.resolve("log-start-offset-checkpoint"),
+            "0\n1\n" + PARTITION.topic() + " 0 " + offset + "\n");
     }
 
     private List<String> names(String folder) {
@@ -94,6 +102,7 @@ final class LogDirectory {
     }
 
     void delete() throws IOException {
+        WatchedFile.UNSYNCED.removeIf(it -> it.startsWith(path));
         Utils.delete(path.toFile());
         SPARE.get(config.nodeId()).push(config);
     }

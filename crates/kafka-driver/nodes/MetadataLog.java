@@ -90,7 +90,8 @@ final class MetadataLog {
         }
         var topic = new CreateTopicsRequestData.CreatableTopic().setName(TOPIC.name()).setNumPartitions(-1)
             .setReplicationFactor((short) -1);
-        topic.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment().setBrokerIds(settings.ids()));
+        topic.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment()
+            .setBrokerIds(settings.replicas()));
         var request = new CreateTopicsRequestData();
         request.topics().add(topic);
         ControllerResult<?> created = invoke(replication, "createTopics", context((short) 7), request, Set.of(), false);
@@ -113,10 +114,26 @@ final class MetadataLog {
         commit(ControllerResult.of(List.of(new ApiMessageAndVersion(record, (short) 0)), null));
     }
 
-    void configure(String name, String value) {
-        var changes = Map.of(name, Map.entry(AlterConfigOp.OpType.SET, value));
-        ApiError error = commit(invoke(configs, "incrementalAlterConfig", TOPIC, changes, false));
+    private void configure(String name, String value) {
+        ApiError error = commit(configuration(TOPIC, name, value));
         if (error.isFailure()) throw new LinkageError(error.messageWithFallback());
+    }
+
+    ControllerResult<ApiError> configuration(ConfigResource of, String name, String value) {
+        var changes = Map.of(name, Map.entry(AlterConfigOp.OpType.SET, value));
+        return invoke(configs, "incrementalAlterConfig", of, changes, false);
+    }
+
+    /** The partition as it would be after this result. */
+    PartitionRegistration after(ControllerResult<?> result) {
+        var it = partition();
+        for (var record : result.records()) {
+            if (record.message() instanceof PartitionChangeRecord change) it = it.merge(change);
+            else if (record.message() instanceof ClearElrRecord) {
+                it = it.merge(new PartitionChangeRecord().setEligibleLeaderReplicas(List.of()));
+            }
+        }
+        return it;
     }
 
     <T> T commit(ControllerResult<T> result) {

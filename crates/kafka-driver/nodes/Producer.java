@@ -3,12 +3,13 @@ package org.apache.kafka.controller;
 import org.apache.kafka.common.protocol.Errors;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
 /**
  * The producers at one broker. Each record has its own, which retries when the broker becomes
- * leader.
+ * leader. One with acks=1 is not idempotent, and never retries.
  */
 final class Producer {
     static final String RETRY = "producer-retry";
@@ -20,6 +21,9 @@ final class Producer {
 
     /** The values that have been in this broker's log, and that it has not acknowledged. */
     private final TreeSet<Integer> unanswered = new TreeSet<>();
+
+    /** The values whose requests wait for an answer. */
+    private final List<Integer> waiting = new ArrayList<>();
 
     private int seen;
     private int ledEpoch;
@@ -45,6 +49,7 @@ final class Producer {
     }
 
     void afterStep() {
+        waiting.forEach(this::checkWaiting);
         if (broker.settings.isPlain()) {
             return;
         }
@@ -53,6 +58,7 @@ final class Producer {
             unanswered.add(entries.valueAt(seen));
         }
         unanswered.remove(0);
+        unanswered.removeAll(entries.anonymous);
         // A producer gives up before its record is deleted.
         entries.deleted.forEach(it -> unanswered.remove(it.get(1).asInt()));
         while (unanswered.size() > WINDOW) {
@@ -66,19 +72,38 @@ final class Producer {
         }
     }
 
+    private void checkWaiting(int value) {
+        boolean leads = broker.leads();
+        broker.step.check(
+                "prompt-answers",
+                leads
+                        && broker.disk.entries.offsetOf(value)
+                                >= broker.partition().localLogOrException().highWatermark(),
+                () ->
+                        "the producer of v%d still waits at node-%d, which %s"
+                                .formatted(
+                                        value,
+                                        broker.id(),
+                                        leads ? "has committed it" : "no longer leads"));
+    }
+
     boolean hasLostRecord() {
         return unanswered.stream().anyMatch(it -> broker.disk.entries.offsetOf(it) < 0);
     }
 
     /** {@code first} is the step of the first attempt, or null for a retry. */
     private void send(int value, Step first) {
-        long producer = broker.settings.isPlain() ? -1 : value;
+        boolean isWeak = first != null && first.line.has("level");
+        long producer = broker.settings.isPlain() || isWeak ? -1 : value;
+        waiting.add(value);
         Release.append(
                 broker.replicas,
+                (short) (isWeak ? 1 : -1),
                 producer,
                 ByteBuffer.allocate(4).putInt(value).array(),
                 response -> {
                     Step step = broker.step;
+                    waiting.remove((Integer) value);
                     step.feature("produce " + response.error);
                     // After any other error, the record may be in the log.
                     boolean isRefused =
@@ -95,11 +120,12 @@ final class Producer {
                                                 "record-offsets",
                                                 broker.disk.entries.valueAt(response.baseOffset)
                                                         == value,
-                                                "v"
-                                                        + value
-                                                        + " is acknowledged at offset "
-                                                        + response.baseOffset
-                                                        + ", but is not there"));
+                                                () ->
+                                                        "v"
+                                                                + value
+                                                                + " is acknowledged at offset "
+                                                                + response.baseOffset
+                                                                + ", but is not there"));
                     }
                 });
     }

@@ -21,6 +21,9 @@ final class Reader {
      */
     static final String TOLD = "ClientKnows";
 
+    /** A consumer's fetch.max.wait.ms, which outlasts some ticks. */
+    private static final int WAIT_MS = 10_000;
+
     private final BrokerNode broker;
 
     /**
@@ -44,6 +47,9 @@ final class Reader {
             return;
         }
         values.forEach(step.effect("answer_log").put("read", read).putArray("values")::add);
+        if (step.line.has("level")) {
+            awaitNext(values.size());
+        }
         long latest = broker.settings.isPlain() ? -1 : latestOffset();
         if (latest > told) {
             told = latest;
@@ -58,18 +64,30 @@ final class Reader {
         }
     }
 
+    private static FetchRequest request(int offset, int waitMs) {
+        var wanted =
+                new FetchRequest.PartitionData(
+                        PARTITION.topicId(), offset, -1, 1 << 20, Optional.empty());
+        return FetchRequest.Builder.forConsumer(
+                        (short) 13, waitMs, 1, Map.of(PARTITION.topicPartition(), wanted))
+                .build();
+    }
+
+    /** The consumer stays for the next record. {@link Apis} checks that it gets that in time. */
+    private void awaitNext(int offset) {
+        broker.apis.fetch(
+                request(offset, WAIT_MS),
+                (data, batches) ->
+                        broker.step.reach(
+                                Situation.WAITING_CONSUMER, !batches.isEmpty() && !broker.leads()));
+    }
+
     /** A fetch returns records of one segment. Returns whether the first one has succeeded. */
     private boolean fetchRest(List<Integer> values) {
         int from = values.size();
-        var wanted =
-                new FetchRequest.PartitionData(
-                        PARTITION.topicId(), from, -1, 1 << 20, Optional.empty());
-        var request =
-                FetchRequest.Builder.forConsumer(
-                        (short) 13, 0, 0, Map.of(PARTITION.topicPartition(), wanted));
         boolean[] isServed = {false};
         broker.apis.fetch(
-                request.build(),
+                request(from, 0),
                 (data, batches) -> {
                     isServed[0] = data.errorCode() == 0;
                     for (var it : batches) {
@@ -77,7 +95,9 @@ final class Reader {
                         broker.step.check(
                                 "record-offsets",
                                 isNext,
-                                "a consumer gets no intact record for offset " + values.size());
+                                () ->
+                                        "a consumer gets no intact record for offset "
+                                                + values.size());
                         if (isNext) {
                             values.add(it.value());
                         }
@@ -107,14 +127,15 @@ final class Reader {
             broker.step.check(
                     "latest-offset",
                     latest >= told,
-                    "a client was told the latest offset "
-                            + told
-                            + " in leader epoch "
-                            + toldIn
-                            + ", and node-"
-                            + broker.id()
-                            + " tells it "
-                            + latest);
+                    () ->
+                            "a client was told the latest offset "
+                                    + told
+                                    + " in leader epoch "
+                                    + toldIn
+                                    + ", and node-"
+                                    + broker.id()
+                                    + " tells it "
+                                    + latest);
         }
     }
 

@@ -128,8 +128,9 @@ final class Release {
         call(log, has(log, "closeQuietly") ? "closeQuietly" : "closeHandlers");
     }
 
-    static Object fetchStates(Map<?, ?> states) {
-        return IS_4_0 ? CollectionConverters.asScala(states) : states;
+    /** A map as the fetcher's interfaces have it. */
+    static Object map(Map<?, ?> it) {
+        return IS_4_0 ? CollectionConverters.asScala(it) : it;
     }
 
     static FetchParams fetchParams(FetchRequest it, Optional<ClientMetadata> client) {
@@ -147,9 +148,10 @@ final class Release {
                 FetchParams.class, all.subList(IS_4_0 ? 0 : 1, all.size()).toArray());
     }
 
-    /** Appends one record with acks=all. The producer -1 is not idempotent. */
+    /** Appends one record. The producer -1 is not idempotent. */
     static void append(
             ReplicaManager replicas,
+            short acks,
             long producer,
             byte[] value,
             Consumer<ProduceResponse.PartitionResponse> respond) {
@@ -179,7 +181,7 @@ final class Release {
                 replicas,
                 "appendRecords",
                 120_000L,
-                (short) -1,
+                acks,
                 false,
                 AppendOrigin.CLIENT,
                 CollectionConverters.asScala(batches),

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The files of a log's segments, by their paths. Each is named after its first offset. */
 record Segments(TreeMap<String, byte[]> files) {
     /** A batch, which has one record. {@code end} is its last position in its file. */
-    record Batch(int offset, int epoch, int value, boolean isValid, int end) {}
+    record Batch(int offset, int epoch, int value, boolean hasProducer, boolean isValid, int end) {}
 
     static List<Batch> batches(byte[] bytes) {
         var all = new ArrayList<Batch>();
@@ -32,6 +32,7 @@ record Segments(TreeMap<String, byte[]> files) {
                             (int) it.baseOffset(),
                             it.partitionLeaderEpoch(),
                             it.iterator().next().value().getInt(),
+                            it.hasProducerId(),
                             it.isValid(),
                             end));
         }

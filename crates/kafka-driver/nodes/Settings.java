@@ -44,7 +44,12 @@ record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Ma
 
     boolean syncsEachRecord() { return values.get(FLUSH).equals("1"); }
 
-    boolean keepsIntactEligible() { return has("keep-intact-eligible") && !syncsEachRecord(); }
+    boolean hasElr() { return values.get(ELR).equals("1"); }
+
+    boolean keepsLastEligible() { return has("keep-last-eligible") && !syncsEachRecord(); }
+
+    /** The wider workaround, whose effects are in the messages of saved findings. */
+    boolean keepsIntactEligible() { return has("keep-intact-eligible") && !keepsLastEligible() && !syncsEachRecord(); }
 
     boolean canLose(int id) { return !syncsEachRecord() && !spares(id); }
 
@@ -89,6 +94,11 @@ record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Ma
     boolean has(String rule) { return rules.get(rule).asBoolean(); }
 
     List<Integer> ids() { return IntStream.rangeClosed(1, brokers).boxed().toList(); }
+
+    int spareBrokers() { return rules.get("spares").asInt(); }
+
+    /** The replicas at the start. */
+    List<Integer> replicas() { return ids().subList(0, brokers - spareBrokers()); }
 
     static Uuid directory(int broker) { return new Uuid(9, 1000 + broker); }
 }

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -23,12 +26,15 @@ final class Step {
     final String name;
     final ObjectNode answer = JSON.createObjectNode();
     final ArrayNode effects = answer.putArray("effects");
+    private final Set<String> passed = new HashSet<>();
 
     Step(JsonNode line) {
         this.line = line;
         body = line.path("body");
         name = line.get(line.has("kind") ? "kind" : line.has("name") ? "name" : "op").asText();
     }
+
+    boolean isAction() { return line.get("op").asText().equals("act"); }
 
     int from() { return line.get("from").asInt(); }
 
@@ -66,8 +72,9 @@ final class Step {
     }
 
     /** Reports the check of an invariant that {@link Hello} declares. */
-    void check(String invariant, boolean holds, String violation) {
-        effect("check").put("invariant", invariant).put("violated", holds ? null : violation);
+    void check(String invariant, boolean holds, Supplier<String> violation) {
+        if (holds && !passed.add(invariant)) return;
+        effect("check").put("invariant", invariant).put("violated", holds ? null : violation.get());
     }
 
     /** States the leader epoch of the message that was just sent. */

@@ -10,9 +10,11 @@ macro_rules! sources {
 
 const COMMON: compiled::Sources<'_> = &sources!(
     "Apis",
+    "BrokerChecks",
     "BrokerNode",
     "BrokerView",
     "Clock",
+    "ControllerChecks",
     "ControllerLink",
     "ControllerNode",
     "ControllerView",
@@ -23,6 +25,7 @@ const COMMON: compiled::Sources<'_> = &sources!(
     "Host",
     "LogDirectory",
     "MetadataLog",
+    "Operator",
     "Producer",
     "Reader",
     "Reflection",
@@ -32,7 +35,8 @@ const COMMON: compiled::Sources<'_> = &sources!(
     "Situation",
     "StaticLoggerBinder",
     "Step",
-    "WatchedChannel"
+    "WatchedChannel",
+    "WatchedFile"
 );
 
 /// The command that starts the nodes, for `kafka` and `folder` as in [`command`](crate::command).

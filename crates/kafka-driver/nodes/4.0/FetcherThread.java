@@ -1,16 +1,16 @@
 package org.apache.kafka.controller;
 
 import kafka.server.FailedPartitions;
-import kafka.server.RemoteLeaderEndPoint;
+import kafka.server.LeaderEndPoint;
 import kafka.server.ReplicaFetcherThread;
 import kafka.server.ReplicaManager;
 
 /** The constructor of Kafka's class since 4.0. */
 class FetcherThread extends ReplicaFetcherThread {
-    FetcherThread(ReplicaManager replicas, RemoteLeaderEndPoint leader, FailedPartitions failed) {
+    FetcherThread(ReplicaManager replicas, Object leader, FailedPartitions failed) {
         super(
                 "fetcher",
-                leader,
+                (LeaderEndPoint) leader,
                 replicas.config(),
                 failed,
                 replicas,

@@ -1,13 +1,21 @@
 package org.apache.kafka.controller;
 
 import kafka.server.FailedPartitions;
-import kafka.server.RemoteLeaderEndPoint;
 import kafka.server.ReplicaFetcherThread;
 import kafka.server.ReplicaManager;
 
+import org.apache.kafka.server.LeaderEndPoint;
+
 /** The constructor of Kafka's class since 4.1. */
 class FetcherThread extends ReplicaFetcherThread {
-    FetcherThread(ReplicaManager replicas, RemoteLeaderEndPoint leader, FailedPartitions failed) {
-        super("fetcher", leader, replicas.config(), failed, replicas, Release.quota(), "");
+    FetcherThread(ReplicaManager replicas, Object leader, FailedPartitions failed) {
+        super(
+                "fetcher",
+                (LeaderEndPoint) leader,
+                replicas.config(),
+                failed,
+                replicas,
+                Release.quota(),
+                "");
     }
 }
