@@ -1,11 +1,11 @@
 """Breaks one safety rule of Kafka 4.4.0 at a time, and measures how soon `search` notices.
 
-A mutant is caught if a run fails on it, and passes on the original. Needs a JDK and Maven.
+A mutant is caught if a run fails on it with its own violation, and passes on the original. A row
+without a class changes options instead. Needs a JDK and Maven.
 Exits with 1 if fewer mutants are caught than --at-least says, or if a run fails on both.
 """
 
 import argparse
-import json
 import re
 import shutil
 import subprocess
@@ -16,6 +16,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ASM = HERE.parents[1] / "target" / "asm"
+NO_HARM = "-"
 
 
 def fetch_asm() -> None:
@@ -42,29 +43,31 @@ def mutate(original: Path, mutant: Path, class_name: str, method: str, change: s
         sys.exit(f"{original}: no jar has {entry}")
 
 
-def search(options: argparse.Namespace, name: str, mutant: Path, seed: int) -> bool:
+def search(options: argparse.Namespace, row: list[str], mutant: Path, seed: int) -> bool:
     """Prints a row, and returns whether the mutant is caught."""
+    name, class_name, _, change, _, shows = row
     out = options.out / name / str(seed)
-    command = [options.highwater, "search", "--kafka", mutant, "--with", options.rules, "--json"]
+    command = [options.highwater, "search", "--kafka", mutant, "--with", options.rules]
     command += ["--for", options.limit, "--shrink-for", options.shrink_for, "--threads", "1"]
-    done = subprocess.run(
-        [*command, "--seed", str(seed), "--out", out], capture_output=True, check=False
-    )
-    if done.returncode not in (0, 1):
-        sys.exit(f"{name}: exit code {done.returncode}\n{done.stderr.decode()}")
-    result, verdict = json.loads(done.stdout), "missed"
-    for finding in result["findings"]:
-        verdict = finding["scenario"]["expect"]["invariant"]
-        # With a rule, a replay must be clean. These are on already.
+    command += ["--seed", str(seed), "--out", out, *change.split() * (class_name == "-")]
+    shutil.rmtree(out, ignore_errors=True)
+    done = subprocess.run(command, capture_output=True, check=False, text=True)
+    report = " ".join(done.stdout.split())
+    effort = re.search(r"([\d,]+) sequences?, [\d,]+ operations? in (\d+)", report)
+    if done.returncode not in (0, 1) or not effort:
+        sys.exit(f"{name}: exit code {done.returncode}\n{done.stderr}")
+    for finding in out.glob("*.json"):
+        # With a rule, a replay must be clean.
         replay = [options.highwater, "replay", "--kafka", options.jars, "--with", options.rules]
-        if (
-            subprocess.run([*replay, finding["file"]], capture_output=True, check=False).returncode
-            != 0
-        ):
-            sys.exit(f"{finding['file']} fails on the original too")
-    runs, seconds = result["sequences"], result["timing"]["seconds"]
-    print(f"| {name} | {seed} | {runs} | {seconds:.0f} | {verdict} |", flush=True)
-    return done.returncode == 1
+        if subprocess.run([*replay, finding], capture_output=True, check=False).returncode != 0:
+            sys.exit(f"{finding} fails on the original too")
+    violated = re.findall(r"VIOLATED (\S+)", report)
+    is_caught = bool(re.search(f"VIOLATED (?:{shows.removeprefix(NO_HARM)})", report))
+    verdict = violated[0] if violated else "missed"
+    verdict += ", which is not its own bug" * (bool(violated) and not is_caught)
+    runs, seconds = effort.groups()
+    print(f"| {name} | {seed} | {runs} | {seconds} | {verdict} |", flush=True)
+    return is_caught
 
 
 def main() -> int:
@@ -85,13 +88,19 @@ def main() -> int:
     rows = [line.split("\t") for line in options.table.read_text().splitlines() if line]
     rows = [row for row in rows if row[0][0] != "#" and re.search(options.only, row[0])]
     print("| mutant | seed | runs | seconds | violates |\n|-|-:|-:|-:|-|")
-    caught = 0
-    for name, class_name, method, change, *_ in rows:
+    caught, harmful = 0, 0
+    for given in rows:
+        row = [*given, "", ""][:6]
+        # One seed is enough to notice that a harm has become known.
+        seeds = options.seeds[:1] if row[5] == NO_HARM else options.seeds
         with tempfile.TemporaryDirectory() as folder:
-            mutate(options.jars, Path(folder), class_name, method, change)
-            found = sum(search(options, name, Path(folder), seed) for seed in options.seeds)
-        caught += 2 * found > len(options.seeds)
-    print(f"\n{caught} of {len(rows)} mutants are caught")
+            mutant = options.jars if row[1] == "-" else Path(folder)
+            if row[1] != "-":
+                mutate(options.jars, mutant, *row[1:4])
+            found = sum(search(options, row, mutant, seed) for seed in seeds)
+        harmful += row[5] != NO_HARM
+        caught += row[5] != NO_HARM and 2 * found > len(seeds)
+    print(f"\n{options.table.stem}: {caught} of {harmful} with a known harm are caught\n")
     return int(caught < options.at_least)
 
 
