@@ -83,7 +83,7 @@ fn shards_with_other_fixed_parameters_are_not_merged() {
         let search = "search --variant hardened --keep-going --sequences 20 --json --shard";
         folder.write(file, folder.run(&format!("{search} {options}"), 0).text());
     }
-    folder.run("report merge a b", 0).stdout(contains("fixed: --nodes 4"));
+    folder.run("report merge a b", 0).stdout(contains("given: --nodes 4"));
     folder.run("report merge a c", 2).stderr(contains("fixed parameters"));
 }
 
@@ -92,7 +92,7 @@ fn lassos_have_the_given_parameters() {
     let folder = Folder::new();
     folder
         .run("live --sequences 50 --fair none --nodes 4 --out lassos", 1)
-        .stdout(contains("fixed: --nodes 4"));
+        .stdout(contains("given: --nodes 4"));
     let lassos = std::fs::read_dir(folder.path("lassos")).unwrap();
     let nodes = lassos.map(|file| {
         let lasso: Value = std::fs::read_to_string(file.unwrap().path()).unwrap().parse().unwrap();

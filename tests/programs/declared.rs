@@ -1,11 +1,15 @@
 //! A program's own features, situations, invariants and optional rules.
 
 use crate::support::command::{Folder, Printed};
+use predicates::str::contains;
 use serde_json::json;
 
+fn program(mode: &str) -> String {
+    super::raw(mode).replace("raw.py", "declared.py")
+}
+
 fn run(folder: &Folder, line: &str, mode: &str, code: i32) -> String {
-    let program = super::raw(mode).replace("raw.py", "declared.py");
-    folder.command(line).args(["--program", &program]).assert().code(code).text()
+    folder.command(line).args(["--program", &program(mode)]).assert().code(code).text()
 }
 
 /// A folder with the run that opens the lock.
@@ -85,8 +89,9 @@ fn a_search_draws_the_parameters_that_are_not_given() {
         run(&Folder::new(), &format!("search --sequences 500 {given}"), mode, 0);
     }
     for (draw, why) in [("jam", "draws: name only options"), ("pins", "draws: pins: 9 ")] {
-        let refusal = run(&Folder::new(), "search", &format!(r#"'draws=[{{"{draw}": 9}}]'"#), 2);
-        assert!(refusal.contains(why), "{refusal}");
+        let program = program(&format!(r#"'draws=[{{"{draw}": 9}}]'"#));
+        let ended = Folder::new().command("search").args(["--program", &program]).assert();
+        ended.code(2).stderr(contains(why));
     }
 }
 

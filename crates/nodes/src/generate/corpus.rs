@@ -16,6 +16,9 @@ const CANDIDATES: usize = 32;
 /// Each use of an entry counts as this many hits, so that other entries get their turn.
 const HITS_PER_USE: u32 = 4;
 
+/// Fewer entries of [`Family::Situation`] would each take a great share of the runs. They are reported features too.
+const SITUATIONS_MIN: usize = 8;
+
 #[derive(Default)]
 pub(super) struct Corpus {
     /// The entries of each family. They are kept apart, so that a large family does not crowd out the others.
@@ -60,6 +63,9 @@ impl Corpus {
         let mut weights = Family::WEIGHTS;
         for (weight, entries) in weights.iter_mut().zip(&self.entries) {
             *weight *= u32::from(!entries.is_empty());
+        }
+        if self.entries[Family::Situation as usize].len() < SITUATIONS_MIN {
+            weights[Family::Situation as usize] = 0;
         }
         let family = weighted(rng, &weights)?;
         // Prefer rarely used entries to rarely hit ones: many runs pass through a race window, but only those that
