@@ -49,22 +49,18 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
             ),
             (Look::Slow, shared.paused.contains(&id)),
         ]);
-        match logs.get(place).filter(|log| !log.is_absent).zip(setup.log) {
-            Some((log, access)) => {
-                draw_log(log, access, actor);
-                draw_extras(log, setup, actor);
-                actor.cells.extend(world.hosts[place].process.summary().map(|words| ("", words)));
-            }
-            None => {
-                // A node may have given up its log.
-                (actor.epoch, actor.marks) = Default::default();
-                actor.log.write(Vec::new());
-                // The disk of a program with real code has whole files.
-                let hides_disk = setup.is_slow() && place < logs.len() && shared.down.contains(&id);
-                let process = &world.hosts[place].process;
-                let words = if hides_disk { "no log".into() } else { process.in_words() };
-                actor.cells = vec![("", words)];
-            }
+        let process = &world.hosts[place].process;
+        if let Some((log, access)) = logs.get(place).filter(|log| !log.is_absent).zip(setup.log) {
+            draw_log(log, access, actor);
+            draw_extras(log, setup, actor);
+            actor.cells.extend(process.summary().map(|words| ("", words)));
+        } else {
+            // A node may have given up its log.
+            (actor.epoch, actor.marks) = Default::default();
+            actor.log.write(Vec::new());
+            // The disk of a program with real code has whole files.
+            let hides_disk = setup.is_slow() && place < logs.len() && shared.down.contains(&id);
+            actor.cells = vec![("", if hides_disk { "no log".into() } else { process.in_words() })];
         }
     }
 }
