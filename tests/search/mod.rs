@@ -2,6 +2,7 @@
 
 mod certify;
 mod determinism;
+mod explanations;
 mod regressions;
 mod shards;
 mod shrinking;

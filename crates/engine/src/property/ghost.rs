@@ -3,6 +3,8 @@
 use crate::model::{Checked, Model, Outcome, Places, Words, notable_answer};
 use crate::property::monitor::DynMonitor;
 use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
+use highwater_base::debug_text::beginning_of;
+use highwater_base::text::cut;
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
 use std::fmt;
 use std::hash::Hash;
@@ -59,6 +61,11 @@ impl<M: Model, L> Clone for PropertyGhost<M, L> {
 
 /// The kind of all violations of declared properties.
 const VIOLATED: &str = "violated";
+
+/// Maximum number of characters of a state that an explanation shows completely.
+const WHOLE_STATE_MAX: usize = 400;
+/// Number of characters that it shows of a longer one.
+const BEGINNING: usize = 120;
 
 impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
     /// Whether some property checks steps, so that the state before each must be kept.
@@ -218,9 +225,29 @@ impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
     }
 }
 
-/// Pages recognize the default text by its beginning, and show the state as a table instead.
+/// Pages recognize the default texts by `in state ` and ` The state was `, and show the state as a table instead.
 fn in_words<M: Model>(property: &Property<M>, model: &M, state: &M::State) -> String {
-    property.words.map_or_else(|| format!("in state {state:?}"), |words| words(model, state))
+    if let Some(words) = property.words {
+        return words(model, state);
+    }
+    match state_in_short(state) {
+        (whole, true) => format!("in state {whole}"),
+        (beginning, false) => format!(
+            "{} does not hold; to see why, give the property a `.showing(…)`. The state was {beginning}",
+            property.name
+        ),
+    }
+}
+
+/// The text of a state, or the beginning of a long one, and whether it is complete.
+pub(super) fn state_in_short(state: &impl fmt::Debug) -> (String, bool) {
+    // A character has at most four bytes.
+    let text = beginning_of(state, 4 * WHOLE_STATE_MAX);
+    if text.chars().count() <= WHOLE_STATE_MAX {
+        (text, true)
+    } else {
+        (cut(&text, BEGINNING), false)
+    }
 }
 
 fn step_in_words<M: Model>(model: &M, step: &Transition<'_, M>) -> String {

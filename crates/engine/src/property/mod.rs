@@ -125,7 +125,7 @@ pub const fn reachable<M: Model>(
 /// [`when`](Property::when): `no_deadlock("no-deadlock").when(|_, state| !state.is_done())`.
 pub const fn no_deadlock<M: Model>(name: &'static str) -> Property<M> {
     always(name, has_enabled_operation)
-        .showing(|_, state| format!("nothing can be done in {state:?}"))
+        .showing(|_, state| format!("nothing can be done in {}", ghost::state_in_short(state).0))
 }
 
 /// Whether some operation is possible in this state.
@@ -201,8 +201,8 @@ impl<M: Model> Property<M> {
         Self { past: Some(past), ..self }
     }
 
-    /// Describes a state that violates the property. Without it, the report shows the state itself. For a [`step`] or
-    /// a [`monitor`], it describes the state after the operation, and follows their own text.
+    /// Describes a state that violates the property. Without it, the report shows the state, or the beginning of a long
+    /// one. For a [`step`] or a [`monitor`], it describes the state after the operation, and follows their own text.
     #[must_use]
     pub const fn showing(self, words: fn(&M, &M::State) -> String) -> Self {
         Self { words: Some(words), ..self }
