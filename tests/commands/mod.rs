@@ -8,6 +8,7 @@ mod corpus;
 mod every_model;
 mod exit_codes;
 mod explore;
+mod former_assertions;
 mod github_action;
 mod given_options;
 mod help;

@@ -17,7 +17,7 @@ use highwater_base::input;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::live::Hunt;
 use highwater_engine::model::{Checked, Model, Scope};
-use highwater_engine::run::Scenario;
+use highwater_engine::run::{NO_PANIC, Scenario};
 use highwater_engine::scenario::{Expectation, Found, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Sequences, Source};
@@ -92,9 +92,9 @@ impl Regression {
             Some(Expectation::Violated { property, .. }) if !selection.contains(property) => {
                 (0, Outcome::Undecided("the invariant that it violated is not checked"))
             }
-            Some(Expectation::Violated { property, .. }) => {
+            Some(expected @ Expectation::Violated { property, .. }) => {
                 let as_saved = AnyScenario::parse(&registered.model, path, text.as_bytes()).ok();
-                let hunted = hunt::hunt(registered, file, as_saved.as_ref(), property);
+                let hunted = hunt::hunt(registered, file, as_saved.as_ref(), expected, selection);
                 searched = hunted.searched;
                 let outcome = match &hunted.violating {
                     Some(run) => save_moved(run, file.found, path)?,
@@ -177,13 +177,15 @@ fn renewal(file: &AnyScenario, property: PropertyId, path: &Path) -> String {
         .map(|one| format!(" --{} {}", one.option(), shell_quoted(&one.as_typed(model))))
         .collect();
     let folder = path.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let [name, property, folder] =
-        [model.name(), property.name(), &folder.to_string_lossy()].map(shell_quoted);
+    // A program may report a former panic under an invariant of its own.
+    let only = if property == NO_PANIC {
+        String::new()
+    } else {
+        format!(" --invariant {}", shell_quoted(property.name()))
+    };
+    let [name, folder] = [model.name(), &folder.to_string_lossy()].map(shell_quoted);
     let rules = RuleOptions::of(model).typed();
-    format!(
-        "{} search --model {name}{options}{rules} --invariant {property} --for 10m --out {folder}",
-        typed()
-    )
+    format!("{} search --model {name}{options}{rules}{only} --for 10m --out {folder}", typed())
 }
 
 /// Continues an endless run and similar ones under all fairness conditions, and checks the liveness properties.

@@ -262,10 +262,8 @@ impl Recorder {
     fn record<M: Checked>(self, file: &ScenarioFile<M>, verdict: &Verdict) -> Picture {
         let model = &file.scenario.model;
         let Self { panel, story, logs, steps, kinds, noticed, .. } = self;
-        let expected = match file.expectation {
-            Some(Expectation::Violated { property, .. }) => Some(property),
-            Some(Expectation::Clean) | None => None,
-        };
+        let expected =
+            file.expectation.and_then(|it| it.failure_in(verdict)).map(Failure::property);
         let mut failures: Vec<_> = verdict.failures.iter().collect();
         sort::by_key(&mut failures, |failure| Some(failure.property()) != expected);
         let notice = |(notice, step, phase): (Notice, usize, Phase)| NoticePicture {

@@ -14,7 +14,6 @@ use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
 use highwater_render::Picture;
-use highwater_types::Selection;
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::cell::Cell;
@@ -75,23 +74,25 @@ impl Shrink {
         let scenario = ScenarioFile::parse(&registered.model, &self.file, bytes)?;
         require_writable(&self.out)?;
         let named = self.invariants.selection(&scenario.scenario.model, scenario.usual())?;
-        // A program's own invariant may have taken the place of its assertion.
-        let is_met_without_panic = |expected: Expectation| {
-            matches!(expected, Expectation::Violated { property, .. } if property == NO_PANIC) && {
-                let verdict = run(&scenario.scenario, named);
-                verdict.failure_of(NO_PANIC).is_none() && expected.judge(&verdict) == Some(true)
+        let expected = scenario.expectation.filter(|it| match *it {
+            Expectation::Violated { property, .. } => named.contains(property),
+            Expectation::Clean => false,
+        });
+        let verdict = run(&scenario.scenario, expected.map_or(named, |it| it.shown_by(named)));
+        let failure = match expected {
+            Some(expected) => {
+                expected.failure_in(&verdict).or_else(|| verdict.failure_of(NO_PANIC))
             }
+            None => verdict.failures.first(),
         };
-        let selection = match scenario.expectation {
-            Some(expected) if is_met_without_panic(expected) => named,
-            Some(Expectation::Violated { property, .. }) if named.contains(property) => {
-                Selection::only(property)
-            }
-            Some(_) | None => named,
-        };
-        let verdict = run(&scenario.scenario, selection);
-        let Some(failure) = verdict.failures.first() else {
+        let Some(failure) = failure else {
             let file = input::name(&self.file).display();
+            if let Some(other) = verdict.failures.first() {
+                return Err(Failed::from(format!(
+                    "{file}: nothing to shrink: the expected violation does not occur; `--invariant {}` shrinks another",
+                    other.property().name()
+                )));
+            }
             if scenario.cycle_from.is_some() && verdict.is_clean() {
                 return Err(Failed::from(format!(
                     "{file}: nothing to shrink: it is a lasso that violates no invariant; `live` finds short lassos itself"

@@ -3,11 +3,12 @@
 use crate::lab::any::{AnyRegistration, AnyScenario};
 use highwater_base::parallel;
 use highwater_engine::model::Checked;
-use highwater_engine::run::{Run, Scenario, run};
+use highwater_engine::run::{Failure, NO_PANIC, Run, Scenario, run};
+use highwater_engine::scenario::Expectation;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Campaign, SequenceOptions, Source, Stop};
 use highwater_registry::any::AnyModel;
-use highwater_types::{PropertyId, Selection};
+use highwater_types::Selection;
 
 /// Number of runs that follow the saved one through changed code.
 const FOLLOWED: usize = 200;
@@ -33,21 +34,25 @@ pub(super) struct Hunted {
     pub is_conclusive: bool,
 }
 
-/// Looks for a violation of `property` under the rules of `file`. `as_saved` has the rules with which it was found.
+/// Looks for the `expected` violation under the rules of `file`. `as_saved` has the rules with which it was found.
 pub(super) fn hunt(
     registered: &AnyRegistration,
     file: &AnyScenario,
     as_saved: Option<&AnyScenario>,
-    property: PropertyId,
+    expected: Expectation,
+    checked: Selection,
 ) -> Hunted {
-    let (saved, selection) = (&file.scenario, Selection::only(property));
+    let (saved, possible) = (&file.scenario, expected.shown_by(checked));
     let Scenario { model, start, operations } = saved;
+    // If the run still fails under its own rules, it fits the code, and only the rules make the difference.
+    let shown = as_saved
+        .and_then(|it| expected.failure_in(&run(&it.scenario, possible)).map(Failure::property));
+    let (fits, selection) = (shown.is_some(), shown.map_or(possible, Selection::only));
+    let counts = |it: &Target| it.property == NO_PANIC || expected.is_about(it.property, it.kind);
     let violating = |scenario: Scenario<AnyModel>| {
-        let target = run(&scenario, selection).failures.first().map(Target::of)?;
+        let target = run(&scenario, selection).failures.iter().map(Target::of).find(counts)?;
         Some((scenario, target))
     };
-    // If the run still fails under its own rules, it fits the code, and only the rules make the difference.
-    let fits = as_saved.is_some_and(|it| violating(it.scenario.clone()).is_some());
     let followed = parallel::map(if fits { 0 } else { FOLLOWED }, |index| {
         let (operations, missed) = model.followed(*start, operations, index as u64)?;
         Some((violating(saved.with(operations.clone())), missed, operations))
@@ -81,7 +86,10 @@ pub(super) fn hunt(
     let searched = (EFFORT_FACTOR * effort.unwrap_or(0)).clamp(SEARCHED_MIN, SEARCHED_MAX);
     let (source, _) =
         registered.sequences.source_of_usual_length(model, &SequenceOptions::default());
-    let (seed, stop) = (file.found.map_or(0, |found| found.seed), Stop::AtFirstViolation);
+    let seed = file.found.map_or(0, |found| found.seed);
+    // A violation that does not count must not end the search.
+    let is_wide = selection.contains(NO_PANIC) && selection != Selection::only(NO_PANIC);
+    let stop = if is_wide { Stop::AtEnd } else { Stop::AtFirstViolation };
     let campaign = Campaign {
         source: &source,
         seed,
@@ -91,7 +99,11 @@ pub(super) fn hunt(
         check_determinism: false,
     };
     let results = campaign.run::<AnyModel>(|| true, |_| ());
-    let first = results.groups.iter().min_by_key(|(_, group)| group.first_sequence);
+    let first = results
+        .groups
+        .iter()
+        .filter(|(target, _)| counts(target))
+        .min_by_key(|(_, group)| group.first_sequence);
     let violating =
         first.map(|(target, group)| (source.draw(seed, group.first_sequence, Vec::new()), target));
     let has_searched =

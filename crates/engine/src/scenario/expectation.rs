@@ -1,7 +1,7 @@
 //! The expected result of a scenario.
 
 use crate::run::{Failure, NO_PANIC, Phase, Verdict};
-use highwater_types::PropertyId;
+use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 
 /// The kind of a violation that a program's node has reported.
@@ -60,28 +60,44 @@ impl Expectation {
         }
     }
 
+    /// Those of the `checked` properties under which the expected violation can occur.
+    #[doc(hidden)]
+    pub fn shown_by(self, checked: Selection) -> Selection {
+        match self {
+            Self::Violated { property, .. } if property != NO_PANIC => Selection::only(property),
+            Self::Violated { .. } | Self::Clean => checked,
+        }
+    }
+
+    /// Whether a violation of this kind can be the expected one. A program may have turned an assertion into an
+    /// invariant of its own.
+    #[doc(hidden)]
+    pub fn is_about(self, violated: PropertyId, kind: &str) -> bool {
+        let Self::Violated { property, .. } = self else { return false };
+        property == violated || (property == NO_PANIC && kind == REPORTED)
+    }
+
+    /// The failure of the expected property, or the one that has taken its place at the same step.
+    #[doc(hidden)]
+    pub fn failure_in(self, verdict: &Verdict) -> Option<&Failure> {
+        let Self::Violated { property, operation, phase } = self else { return None };
+        verdict.failure_of(property).or_else(|| {
+            verdict.failures.iter().find(|it| {
+                (it.operation, it.phase) == (operation, phase)
+                    && self.is_about(it.property(), it.violation.evidence.kind())
+            })
+        })
+    }
+
     /// Whether a run ended as expected; `None` if the expected property was not checked, or not completely. If a
     /// violation is expected, others may occur too.
     pub fn judge(self, verdict: &Verdict) -> Option<bool> {
         match self {
             Self::Clean if !verdict.failures.is_empty() => Some(false),
             Self::Clean => verdict.is_clean().then_some(true),
-            Self::Violated { property, .. } => {
-                if let Some(failure) = verdict.failure_of(property) {
-                    return Some(Self::of(failure) == self);
-                }
-                // A program may have turned an assertion into an invariant of its own.
-                let takes_its_place = |it: &Failure| {
-                    it.violation.evidence.kind() == REPORTED
-                        && self
-                            == Self::Violated {
-                                property: NO_PANIC,
-                                operation: it.operation,
-                                phase: it.phase,
-                            }
-                };
-                if verdict.failures.iter().any(takes_its_place) {
-                    return Some(true);
+            Self::Violated { property, operation, phase } => {
+                if let Some(failure) = self.failure_in(verdict) {
+                    return Some((failure.operation, failure.phase) == (operation, phase));
                 }
                 // A limit may have ended the run before the expected violation: then the result is unknown.
                 let was_decided =
