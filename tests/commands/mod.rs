@@ -18,6 +18,7 @@ mod nightly_causes;
 mod nightly_interrupted;
 mod nightly_issues;
 mod nightly_of_users;
+mod nightly_repeated;
 mod other_rules;
 mod scenario_errors;
 mod scenario_input;

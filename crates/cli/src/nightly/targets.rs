@@ -113,9 +113,8 @@ impl<M: Checked> Fuzzing<'_, M> {
     fn fuzz(&self, target: FuzzTarget, share: Duration) -> Result<(Ending, String), NightlyError> {
         let (journal, started) = (self.journal, Instant::now());
         let artifacts = absolute(&journal.plan.out.join("artifacts").join(target.name))?;
-        // Only new artifacts count, not those of earlier nights.
-        let (mut stats, mut known) = (Stats::default(), artifacts_in(&artifacts)?);
-        let earlier = known.len();
+        let earlier = artifacts_in(&artifacts)?;
+        let (mut stats, mut known) = (Stats::default(), Vec::<PathBuf>::new());
         for start in 1..=STARTS_MAX {
             let time = share.saturating_sub(started.elapsed());
             if start > 1 && (time < Duration::from_secs(1) || !(journal.go_on)()) {
@@ -127,6 +126,8 @@ impl<M: Checked> Fuzzing<'_, M> {
                 .unwrap_or_else(|error| journal.cannot_write(&log_file, &error));
             stats.add(&log);
             let mut new = artifacts_in(&artifacts)?;
+            // The artifact of an earlier night counts only if its input has failed again.
+            new.retain(|file| !earlier.contains(file) || names_artifact(&log, file));
             new.retain(|file| !known.contains(file));
             new.iter().try_for_each(|artifact| self.note(target, artifact, &log))?;
             let is_known_again = new.is_empty() && log.lines().any(is_of_an_artifact);
@@ -141,7 +142,7 @@ impl<M: Checked> Fuzzing<'_, M> {
                 break;
             }
         }
-        let found = known.len() - earlier;
+        let found = known.len();
         let is_idle = stats.executions == 0 && found == 0 && (journal.go_on)();
         let ending = if is_idle { Ending::NotRun } else { journal.ending() };
         Ok((ending, stats.in_words(started.elapsed(), found)))
@@ -228,6 +229,12 @@ fn crash_in<'l>(log: &'l str, target: FuzzTarget, artifact: &Path) -> (&'l str, 
 fn is_of_an_artifact(line: &str) -> bool {
     let [begins, goes_on] = ARTIFACT_WRITTEN;
     line.strip_prefix(begins).is_some_and(|rest| rest.contains(goes_on))
+}
+
+/// Whether libFuzzer says in this log that it has saved `file`.
+fn names_artifact(log: &str, file: &Path) -> bool {
+    let name = name_of(file);
+    log.lines().any(|line| is_of_an_artifact(line) && line.ends_with(&*name))
 }
 
 /// Creates the folder if it is missing, and returns its absolute path.
