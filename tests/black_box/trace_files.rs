@@ -116,3 +116,10 @@ fn a_record_that_only_its_leader_had_is_forgotten() {
     require("", &[again], 0, "clean");
     require("", &[again, "append 2 2 1 v3"], 1, "epoch-order");
 }
+
+#[test]
+fn a_clients_file_hides_no_wrong_read() {
+    let read = |value| format!("append 1 1 1 v2; read 1 1 {value}");
+    require("", &[&read("v1"), "", "", "write v3"], 0, "clean");
+    require("", &[&read("v2"), "", "", "write v3"], 1, "no file shows to be committed");
+}

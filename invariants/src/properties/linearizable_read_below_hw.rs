@@ -92,12 +92,14 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
         values.insert((key, record.offset), value);
         offsets.insert((key, value, record.offset));
     }
+    let shown = files.claims.keys().zip(1..).take_while(|&(&it, n)| it == Offset(n)).count();
     for read @ &Read { node, key, value, end, place, own_hw, leads_in } in &files.reads {
         let at_end = values.range((key, Offset::ZERO)..=(key, end)).next_back().map(|it| *it.1);
         let later =
             |value| offsets.range((key, value, end)..=(key, value, Offset(u32::MAX))).next();
-        // The end of what the node has read. Unless the files have all records, the value may be older than they are.
-        let is_as_told = value == at_end || !files.overview.is_whole;
+        // Unless the files have all records up to `end`, the value may be that of a missing one.
+        let has_all = files.overview.is_whole || (1..=shown).contains(&end.entries());
+        let is_as_told = value == at_end || !has_all;
         let needed = if is_as_told { Some(end) } else { value.and_then(later).map(|it| it.2) };
         let doubt = match needed.filter(|&it| it <= files.high_watermark) {
             None => (own_hw.is_none() && leads_in.is_none()).then_some(IF_COMPLETE),
