@@ -123,3 +123,10 @@ fn a_clients_file_hides_no_wrong_read() {
     require("", &[&read("v1"), "", "", "write v3"], 0, "clean");
     require("", &[&read("v2"), "", "", "write v3"], 1, "no file shows to be committed");
 }
+
+#[test]
+fn a_missing_file_may_have_the_commit_of_a_read() {
+    let files = [format!("{SECOND} read 2 2 v2"), THIRD.to_owned()];
+    let files = files.map(|it| trace(json!({}), &lines(&it)));
+    require_with("", &files, 3, "if the files are complete");
+}

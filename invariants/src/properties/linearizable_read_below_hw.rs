@@ -101,8 +101,9 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
         let has_all = files.overview.is_whole || (1..=shown).contains(&end.entries());
         let is_as_told = value == at_end || !has_all;
         let needed = if is_as_told { Some(end) } else { value.and_then(later).map(|it| it.2) };
+        let may_know_more = own_hw.is_none() || !files.overview.is_complete();
         let doubt = match needed.filter(|&it| it <= files.high_watermark) {
-            None => (own_hw.is_none() && leads_in.is_none()).then_some(IF_COMPLETE),
+            None => (may_know_more && leads_in.is_none()).then_some(IF_COMPLETE),
             Some(needed) if own_hw.is_some_and(|hw| needed <= hw) => {
                 verdicts.pass(LinearizableReadBelowHw::ID);
                 continue;
