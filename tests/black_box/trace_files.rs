@@ -130,3 +130,9 @@ fn a_missing_file_may_have_the_commit_of_a_read() {
     let files = files.map(|it| trace(json!({}), &lines(&it)));
     require_with("", &files, 3, "if the files are complete");
 }
+
+#[test]
+fn commit_and_down_lines_prove_no_violation() {
+    require("", &["append 1 1 1 v2; commit 2; ack v2; read 1 2 v2"], 0, "clean");
+    require("", &["down 1; truncate 1 0; hw 1 0; crash 1"], 0, "clean");
+}

@@ -35,7 +35,8 @@ pub(super) fn lines(text: &str) -> Vec<Value> {
                 json!({"node": node, "offset": offset, "epoch": epoch, "value": value, "write": value})
             }
             ("hw" | "truncate", &[node, end]) => json!({"node": node, "end": end}),
-            ("crash" | "restart", &[node]) => json!({"node": node}),
+            ("down" | "crash" | "restart", &[node]) => json!({"node": node}),
+            ("commit", &[end]) => json!({"end": end}),
             ("elect", &[node, epoch]) => json!({"node": node, "epoch": epoch}),
             ("isr", isr) => json!({"isr": isr}),
             ("write", &[value]) => json!({"write": value, "value": value, "ack": "ALL_ISR"}),

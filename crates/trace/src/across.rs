@@ -74,6 +74,9 @@ impl TraceModel {
             line: 1,
             reason,
         })?;
+        // Beside `commit` lines, a node's own HW may lag behind its answers.
+        let mut all = traces.iter().flat_map(|trace| &trace.lines);
+        let has_commits = all.any(|(_, line)| matches!(line, Line::Commit { .. }));
         let cluster = Cluster {
             nodes: called.nodes(),
             leader: start.leader(),
@@ -81,7 +84,7 @@ impl TraceModel {
             isr: start.isr(),
             minimum: start.min_insync_replicas(),
             tells_steps: self.header.tells_steps,
-            lacks_hw: called.terms.lacks_hw,
+            lacks_hw: called.terms.lacks_hw || has_commits,
             waives_follower_hw: called.terms.waives(FOLLOWER_HW),
         };
         let translated = |trace: &Trace| {
@@ -137,7 +140,7 @@ fn told(line: &Line, called: &TraceNames) -> Option<Told> {
         }
         Line::Truncate { end, .. } => Told::Truncate { node: node?, end: Offset(*end) },
         Line::Hw { end, .. } => Told::Hw { node: node?, end: Offset(*end) },
-        Line::Crash { .. } => Told::Crash(node?),
+        Line::Down { .. } | Line::Crash { .. } => Told::Crash(node?),
         Line::Restart { .. } => Told::Restart(node?),
         Line::Elect { epoch, .. } => Told::Elect { node: node?, epoch: LeaderEpoch(*epoch) },
         Line::Leader { epoch, .. } => Told::Leader { node, epoch: LeaderEpoch(*epoch) },

@@ -37,7 +37,7 @@ pub struct Cluster {
     pub minimum: usize,
     /// Whether [`Told::Step`] ends each step. Otherwise each line is one.
     pub tells_steps: bool,
-    /// Whether no HW is logged, so that only answers show what is committed.
+    /// Whether nodes need not log their HW before they answer, so that the answers show what is committed.
     pub lacks_hw: bool,
     /// Whether `follower-hw` is waived.
     pub waives_follower_hw: bool,
