@@ -136,3 +136,15 @@ fn commit_and_down_lines_prove_no_violation() {
     require("", &["append 1 1 1 v2; commit 2; ack v2; read 1 2 v2"], 0, "clean");
     require("", &["down 1; truncate 1 0; hw 1 0; crash 1"], 0, "clean");
 }
+
+#[test]
+fn a_write_is_kept_under_a_later_epoch() {
+    let file = |node: u32, start: &str| {
+        let mut all = lines(&format!("{start} truncate {node} 0"));
+        all.push(json!({"event": "append", "node": node, "offset": 0, "epoch": 2, "value": 1}));
+        trace(json!({}), &all)
+    };
+    let second = format!("{SECOND} elect 2 2;");
+    let files = [file(1, LEADER), file(2, &second), file(3, THIRD)];
+    require_with("--except epoch-order", &files, 0, "clean");
+}

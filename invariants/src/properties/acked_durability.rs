@@ -5,6 +5,7 @@ use crate::distributed::files::{Answer, Files, IF_COMPLETE, Overview, Record, Ve
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
+use std::collections::BTreeSet;
 
 /// An accepted `ALL_ISR` entry stays in the committed history and in every later live leader's log.
 #[derive(Debug)]
@@ -95,6 +96,13 @@ impl Invariant for AckedDurability {
 
 /// Checks several files. After a retry, a write has several records, and one is enough.
 pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+    // Without `epoch-order`, a log may keep an entry as the record of a later epoch.
+    let kept = files.records.iter().enumerate().filter(|(_, it)| !it.keepers.is_empty());
+    let kept: BTreeSet<_> = kept.map(|(index, it)| (it.offset, index)).collect();
+    let is_kept = |record: &Record| {
+        let mut there = kept.range((record.offset, 0)..=(record.offset, usize::MAX));
+        there.any(|&(_, index)| files.records[index].is(record.entry))
+    };
     for answer @ &Answer { write, place, .. } in &files.answers {
         let mut records = files.records_of(write);
         let Some(first) = records.clone().next() else { continue };
@@ -110,7 +118,7 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
                 lost("acked-not-in-history", sentence, acknowledged, Some(committed.entry));
             let doubt = may_mean_a_retry(files, answer).then_some(IF_COMPLETE);
             verdicts.fail(AckedDurability::ID, [place, other], evidence, doubt);
-        } else if files.overview.is_complete() && records.all(|it| it.keepers.is_empty()) {
+        } else if files.overview.is_complete() && !records.any(is_kept) {
             let sentence = "{entry} was acknowledged, but is in no log at the end";
             let evidence = lost("acked-on-no-node", sentence, acknowledged, None);
             verdicts.fail(AckedDurability::ID, [place; 2], evidence, Some(IF_COMPLETE));
