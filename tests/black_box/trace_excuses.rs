@@ -19,6 +19,8 @@ fn without_a_hw_answers_show_the_commits() {
     let all = format!("{copied} append 3 0 1 v1;");
     require("", &format!("{all} ack v1"), 0, "NOT TESTED: hw-monotonicity");
     require("", &format!("{all} read 2 1 v1; ack v1"), 0, "no `hw` line");
+    let of_model = trace(json!({"model": "raft"}), &lines(&format!("{all} ack v1")));
+    require_with("", &[of_model], 0, "no `hw` line");
     require("", &format!("{copied} isr 1 2; crash 2; isr 1; ack v1"), 0, "clean");
     require("", &format!("{copied} ack v1"), 1, "min-insync-admission");
     require("", &format!("{copied} read 2 1 v1; append 3 0 1 v1; ack v1"), 1, "read-below-hw");

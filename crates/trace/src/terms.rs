@@ -28,9 +28,9 @@ impl Terms {
         let lacks_writes = !has(|line| matches!(line, Line::Write { .. }));
         // If no write has succeeded, the HW may just not have moved yet.
         let lacks_hw = !header.tells_commits
-            && header.model.is_none()
             && !has(|line| matches!(line, Line::Hw { .. } | Line::Commit { .. }))
-            && (lacks_writes || has(|line| matches!(line, Line::Ack { accepted: true, .. })));
+            && (lacks_writes && header.model.is_none()
+                || has(|line| matches!(line, Line::Ack { accepted: true, .. })));
         Self { lacks_hw, lacks_writes, waivers: Vec::new() }
     }
 
