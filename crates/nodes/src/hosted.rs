@@ -4,8 +4,7 @@ use crate::checks::FREE;
 use crate::setup::{Role, Wording};
 use crate::world::World;
 use crate::{Action, Io, Node, Nodes};
-use highwater_base::text::expected;
-use highwater_engine::model::{Model, Parameter};
+use highwater_engine::model::Model;
 use highwater_invariants::PropertyId;
 use std::any::Any;
 use std::ops::RangeInclusive;
@@ -81,10 +80,8 @@ impl Hosted {
     pub fn drawn<N: Node>(model: &Nodes<N>, draw: &Draw) -> Result<Nodes<N>, String> {
         let (mut model, parameters) = (model.clone(), Nodes::parameters());
         for (name, value) in draw {
-            let Some(parameter) = parameters.iter().find(|it| it.name() == name) else {
-                let expected = expected(name, parameters.iter().map(Parameter::name));
-                return Err(format!("there is no parameter {name:?}; {expected}"));
-            };
+            let parameter = parameters.iter().find(|it| it.name() == name);
+            let parameter = parameter.ok_or_else(|| format!("there is no parameter {name:?}"))?;
             parameter.set(&mut model, value).map_err(|why| format!("{name}: {why}"))?;
         }
         Ok(model)
