@@ -122,6 +122,9 @@ fn a_clients_file_hides_no_wrong_read() {
     let read = |value| format!("append 1 1 1 v2; read 1 1 {value}");
     require("", &[&read("v1"), "", "", "write v3"], 0, "clean");
     require("", &[&read("v2"), "", "", "write v3"], 1, "no file shows to be committed");
+    let rival = "truncate 2 1; elect 2 2; append 2 1 2 v3; hw 2 2; read 2 2 v3";
+    let files = ["append 1 1 1 v2; hw 1 2", rival, "", "write v3"];
+    require("--invariant linearizable-read-below-hw", &files, 0, "clean");
 }
 
 #[test]

@@ -92,7 +92,14 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
         values.insert((key, record.offset), value);
         offsets.insert((key, value, record.offset));
     }
-    let shown = files.claims.keys().zip(1..).take_while(|&(&it, n)| it == Offset(n)).count();
+    // Where nodes have committed different records, a reader may have either.
+    let is_agreed = |offset: Offset| {
+        let claims = files.claims.get(&offset);
+        claims.is_some_and(|all| {
+            all.iter().all(|it| files.commit_of(&files.records[it.record]).is_some())
+        })
+    };
+    let shown = (1..=u32::MAX).map(Offset).take_while(|&it| is_agreed(it)).count();
     for read @ &Read { node, key, value, end, place, own_hw, leads_in } in &files.reads {
         let at_end = values.range((key, Offset::ZERO)..=(key, end)).next_back().map(|it| *it.1);
         let later =
