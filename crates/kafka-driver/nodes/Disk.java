@@ -154,7 +154,7 @@ final class Disk {
         Segments segments = broker.directory.segments();
         entries.startAt(shape.start, broker.step);
         entries.read(segments.firstOffset(), segments.batches());
-        if (wasForced && !isDirty || shape.end == 0 || broker.settings.spares(broker.id())) {
+        if (wasForced && !isDirty || shape.end == 0 || broker.settings.keepsUnsynced(broker.id())) {
             synced = (int) shape.end;
             saveSegments(segments);
             broker.step.effect("sync");
@@ -195,7 +195,9 @@ final class Disk {
         var unsynced = new ArrayList<String>();
         checkpoints.fieldNames().forEachRemaining(unsynced::add);
         unsynced.removeIf(
-                it -> !broker.directory.isUnsynced(it) || broker.settings.spares(broker.id()));
+                it ->
+                        !broker.directory.isUnsynced(it)
+                                || broker.settings.keepsUnsynced(broker.id()));
         if (save(CHECKPOINTS, zeroed(content, unsynced))) {
             broker.step.effect("sync").put("file", CHECKPOINTS);
         }

@@ -51,7 +51,7 @@ record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Ma
     /** The wider workaround, whose effects are in the messages of saved findings. */
     boolean keepsIntactEligible() { return has("keep-intact-eligible") && !keepsLastEligible() && !syncsEachRecord(); }
 
-    boolean canLose(int id) { return !syncsEachRecord() && !spares(id); }
+    boolean canLose(int id) { return !syncsEachRecord() && !keepsUnsynced(id); }
 
     boolean fixesMinimum() {
         return rules.get("operator").asInt() == 2 && rules.get("settings").asText().contains(MIN_INSYNC);
@@ -60,7 +60,7 @@ record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Ma
     int minimum() { return Integer.parseInt(values.get(MIN_INSYNC)); }
 
     /** Whether a broker keeps even unsynced records. KIP-966 survives losses on fewer brokers than the minimum. */
-    boolean spares(int id) {
+    boolean keepsUnsynced(int id) {
         return drawsUnsynced && Math.floorMod(id + 1 - seed / 2, brokers) >= Math.min(minimum(), brokers) - 1;
     }
 
