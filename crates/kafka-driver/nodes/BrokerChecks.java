@@ -80,13 +80,13 @@ final class BrokerChecks {
         Collection<Integer> isr = each(partition.partitionState().isr());
         Inputs before = inputs;
         inputs = new Inputs(end, partition.getPartitionEpoch(), broker.followerOffsets());
-        int higherMinimum = Math.max(minimum, broker.minimum());
+        int formerMinimum = minimum;
         minimum = broker.minimum();
         isr.forEach(id -> lastSeen.put(id, broker.clock.milliseconds()));
         if (step.name.equals("Fetch")) {
             lastSeen.put(step.from(), broker.clock.milliseconds());
         }
-        if (!inputs.equals(before) && isr.size() >= higherMinimum) {
+        if (!inputs.equals(before) && isr.size() >= Math.max(formerMinimum, minimum)) {
             checkHw(partition);
         }
         // A leader asks for one change at a time, even if metadata has overtaken the response.

@@ -5,7 +5,6 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 
 /** Checks what Kafka promises about one step of its controller. */
 record ControllerChecks(
@@ -88,9 +87,8 @@ record ControllerChecks(
                         && after.leader != before.leader) {
             return;
         }
-        for (int id :
-                IntStream.concat(IntStream.of(before.isr), IntStream.of(before.elr)).toArray()) {
-            boolean isKept = Replicas.contains(after.isr, id) || Replicas.contains(after.elr, id);
+        for (int id : Operator.candidates(before)) {
+            boolean isKept = Operator.candidates(after).contains(id);
             step.check(
                     "eligible-replicas",
                     isKept || id == unclean || !Replicas.contains(after.replicas, id),

@@ -6,7 +6,6 @@ import org.apache.kafka.metadata.Replicas;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Shows the controller to the invariants, the pictures and the search. */
 final class ControllerView {
@@ -56,8 +55,7 @@ final class ControllerView {
         // A process cannot lead before it is registered, and its registration takes the broker out
         // again.
         electable =
-                IntStream.concat(IntStream.of(it.isr), IntStream.of(it.elr))
-                        .boxed()
+                Operator.candidates(it).stream()
                         .filter(id -> Replicas.contains(it.replicas, id))
                         .filter(id -> electable.contains(id) || !refused.contains(id))
                         .toList();

@@ -32,6 +32,11 @@ final class Operator {
         return it.addingReplicas.length + it.removingReplicas.length > 0;
     }
 
+    /** The ISR, and then the ELR. */
+    static List<Integer> candidates(PartitionRegistration it) {
+        return IntStream.concat(IntStream.of(it.isr), IntStream.of(it.elr)).boxed().toList();
+    }
+
     int minimum() {
         return controller.settings.minimum() + (hasRaisedMinimum ? 1 : 0);
     }
@@ -195,7 +200,7 @@ final class Operator {
     /** The replicas that stay, and that the controller takes for complete. */
     static List<Integer> complete(PartitionRegistration it) {
         return IntStream.of(Replicas.copyWithout(it.replicas, it.removingReplicas))
-                .filter(id -> Replicas.contains(it.isr, id) || Replicas.contains(it.elr, id))
+                .filter(candidates(it)::contains)
                 .boxed()
                 .toList();
     }
