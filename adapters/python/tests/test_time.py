@@ -34,6 +34,32 @@ def test_a_lease_by_any_clock_is_refused(ticking: Run, kind: str) -> None:
     assert "HERE: the real clock changes" in ticking(2, module, tick, f"self.began = {now}")
 
 
+# The module, and an expression for `time.time` as it holds that.
+HOLDERS = {
+    "list": ("A = [time.time]", "A[0]"),
+    "named tuple": ("A = collections.namedtuple('A', 'now')(time.time)", "A.now"),
+    "nested tuple": ("A = ((time.time,),)", "A[0][0]"),
+    "ordered": ("A = collections.OrderedDict(now=time.time)", "A['now']"),
+    "factory": ("A = collections.defaultdict(time.time)", "A.default_factory"),
+    "static": ("class A:\n now = staticmethod(time.time)", "A.now"),
+    "slots": (
+        "@dataclasses.dataclass(slots=True, frozen=True)\nclass B:\n now: object\nA = B(time.time)",
+        "A.now",
+    ),
+}
+
+
+@pytest.mark.parametrize("kind", HOLDERS)
+def test_a_stored_clock_is_simulated(ticking: Run, kind: str) -> None:
+    module, clock = HOLDERS[kind]
+    tick = f"if {clock}() - BEGAN > 30: self.save(1)  # here"
+    assert "HERE: the real clock changes" in ticking(2, f"{module}\nBEGAN = time.time()", tick)
+
+
+def test_a_clock_can_be_pickled(ticking: Run) -> None:
+    ticking(0, "import pickle", "assert pickle.loads(pickle.dumps(time.time)) is time.time")
+
+
 @pytest.mark.parametrize(
     "test", ["age > 0.05", "age > 365 * 86400", "10 < age < 60", "time.gmtime().tm_hour < 9"]
 )

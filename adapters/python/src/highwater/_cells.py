@@ -4,6 +4,7 @@ from ast import literal_eval
 from collections import OrderedDict, deque
 from collections.abc import Iterable
 from contextlib import suppress
+from itertools import count
 from operator import is_
 from types import CellType, ModuleType
 from typing import Any
@@ -159,6 +160,11 @@ class Count:
     def __next__(self) -> Any:
         self.value += self.step
         return self.value - self.step
+
+
+def is_count(value: Any) -> bool:
+    """Whether a value is an `itertools.count` of plain numbers."""
+    return type(value) is count and repr(value).count("(") == 1
 
 
 def assignable(value: Any) -> Iterable[tuple[Any, Any]]:

@@ -4,10 +4,11 @@ import builtins
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from itertools import count
 from types import SimpleNamespace
 from typing import Any, NamedTuple
 
-from ._cells import CONTAINERS, Cell, Namespace, assignable
+from ._cells import CONTAINERS, Cell, Count, Namespace, assignable, is_count
 from ._code import definition
 from ._encoding import SCALARS
 from ._node import Node
@@ -25,6 +26,8 @@ class Number(NamedTuple):
     """The cell itself, or a value in it that a step has created."""
     key: Any
     value: float
+    step: float | None = None
+    """The step, if the value is the position of an `itertools.count`."""
 
     def container(self) -> Any:
         return self.cell.live if self.holder is self.cell else self.holder
@@ -40,6 +43,9 @@ def numbers(shared: Shared, changes: Changes, node: Node) -> Iterator[Number]:
             kind = type(value)
             if kind is int or kind is float:
                 yield Number(cell, name, holder, key, value)
+            elif is_count(value):
+                counter = Count(value)
+                yield Number(cell, name, holder, key, counter.value, counter.step)
             elif depth and kind not in SCALARS and id(value) not in skipped:
                 if kind.__module__ in shared.code.modules or kind is SimpleNamespace:
                     value = (
@@ -79,7 +85,7 @@ def high_counters(shared: Shared, process: Process, node: Node) -> Iterator[None
                 else:
                     value = type(value)(limit)
                     (it.cell.assign if it.holder is it.cell else it.holder.__setitem__)(
-                        it.key, value
+                        it.key, value if it.step is None else count(value, it.step)
                     )
         process.numbers[place] = value
     real = len

@@ -5,7 +5,6 @@ taken out after it.
 """
 
 import gc
-import itertools
 import math
 import sys
 from collections import deque
@@ -25,7 +24,7 @@ from types import (
 )
 from typing import Any
 
-from ._cells import CONTAINERS, Cell, Count, Namespace, Slots, is_special
+from ._cells import CONTAINERS, Cell, Count, Namespace, Slots, is_count, is_special
 from ._code import Code, nested
 from ._encoding import SCALARS, slots_of
 from ._replace import replace_everywhere
@@ -61,7 +60,8 @@ class Shared:
         todo.extend((file, "", sys.modules.get(name)) for name, file in modules.items())
         roots = {id(it) for _, _, it in todo}
         todo.extend((modules.get(it.__module__, ""), "", it) for it in self.code.roles)
-        seen: dict[int, Any] = {id(sys.modules): None}
+        # No other value may get a seen `id`. A deque keeps even a replaced one alive.
+        seen, alive = {id(sys.modules)}, deque[Any]()
         while todo:
             file, name, value = todo.popleft()
             if is_number(value):
@@ -71,7 +71,8 @@ class Shared:
                     continue
                 if isinstance(value, ModuleType) and id(value) not in roots:
                     continue
-                seen[id(value)] = value
+                seen.add(id(value))
+                alive.append(value)
                 if isinstance(value, type | FunctionType):
                     file = modules.get(value.__module__, file)
                 todo.extend((file, *part) for part in self.parts(file, name, value))
@@ -98,7 +99,7 @@ class Shared:
             yield from ((name, value.fget), (name, value.fset))
         elif isinstance(value, partial):
             yield from ((name, it) for it in (value.func, *value.args, *value.keywords.values()))
-        elif type(value) is itertools.count and repr(value).count("(") == 1:
+        elif is_count(value):
             count = Count(value)
             nexts = [it for it in gc.get_referrers(value) if type(it) is MethodWrapperType]
             replace_everywhere(
