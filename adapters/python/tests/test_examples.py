@@ -52,3 +52,9 @@ def test_findings_fail_until_the_bug_is_fixed(highwater, examples, tmp_path):
     check_findings([sys.executable, replica], tmp_path / "findings")
     with pytest.raises(AssertionError, match="exits with 2"):
         check_findings([sys.executable, replica], tmp_path / "misspelled")
+
+
+def test_runs_without_recovery_are_counted(highwater, examples):
+    printed = highwater(0, "search --sequences 140 --show-coverage", examples / "fixed_leader.py")
+    skipped = int(re.search(r"NOT JUDGED in (\d+) sequences: recovery", printed)[1])
+    assert skipped + int(re.search(r"\n  recovery +(\d+)", printed)[1]) == 140

@@ -1,4 +1,4 @@
-//! The end of every run: faults stop, clocks are true, and clients try until they are served.
+//! The end of a run: faults stop, clocks are true, and clients try until they are served.
 //!
 //! A model may claim more, which is tried first: that it serves while some nodes stay down, and that replicas catch up
 //! before any client comes.

@@ -32,12 +32,13 @@ enum Situation {
     UnjudgedService,
     UnjudgedCatchUp,
     UnjudgedWhileDown,
+    WithoutRecovery,
     /// The first of [`CLAIMED`].
     Claimed,
 }
 
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 23] = [
+pub(crate) const SITUATIONS: [&str; 24] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -56,6 +57,7 @@ pub(crate) const SITUATIONS: [&str; 23] = [
     "not_judged.service in recovery, because a change of voters left too few intact ones",
     "not_judged.the catch-up of a node that stopped over damaged data",
     "not_judged.service while nodes are down, because further nodes became unfit",
+    "not_judged.recovery, which most guided runs leave out to save time",
     "claimed_faults.lose_disk",
     "claimed_faults.controller",
     "claimed_faults.torn_write",
@@ -83,7 +85,8 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         .zip(CLAIMED)
         .filter(move |&(_, fault)| simulator.faults.has(fault));
     (0..end as usize)
-        .chain(rest as usize..Situation::Claimed as usize)
+        .chain(rest as usize..Situation::WithoutRecovery as usize)
+        .chain(simulator.is_slow().then_some(Situation::WithoutRecovery as usize))
         .chain(claimed.map(|(number, _)| number))
 }
 
@@ -126,7 +129,8 @@ pub(crate) struct Situations {
 impl Situations {
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
         let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
-        let reached = simulator.declared.untested_faults.iter().fold(self.reached, |all, &name| {
+        let reached = self.reached | u32::from(!self.is_over) << Situation::WithoutRecovery as u32;
+        let reached = simulator.declared.untested_faults.iter().fold(reached, |all, &name| {
             let is_it = |it: &&str| it.strip_prefix("claimed_faults.") == Some(name);
             SITUATIONS.iter().position(is_it).map_or(all, |bit| all & !(1 << bit))
         });
