@@ -176,10 +176,6 @@ fn main() -> ExitCode {
     let nodes = Nodes::<Tokio<Replica>>::replayed(7, Openraft)
         .with_sizes_from(3)
         .with_state_machine(<[Value]>::to_vec)
-        .catching_up_without_writes()
-        .except(
-            "epoch-order",
-            "a restarted leader reuses the ids of unsent entries that it has lost",
-        );
+        .catching_up_without_writes();
     Lab::new().model(nodes).main()
 }

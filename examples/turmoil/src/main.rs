@@ -144,7 +144,6 @@ fn main() -> ExitCode {
     let rules = TcpLog { await_backups: true };
     let nodes = Nodes::<Simulated<Turmoil<Replica>>>::simulated(3, rules)
         .with_log_invariants()
-        .except("stale-epoch-rejection", "there is only one epoch")
-        .except("epoch-order", "the primary reuses the offsets of unsent entries that it has lost");
+        .except("stale-epoch-rejection", "there is only one epoch");
     Lab::new().model(nodes).main()
 }
