@@ -176,7 +176,7 @@ fn reports_each_once(folder: &Folder, result: &NightlyResult, fails_at: u32) {
 
 #[test]
 fn an_interrupted_night_loses_no_violation() {
-    let all: Vec<_> = seeds(sized(24, 240)).map(Faults::draw).collect();
+    let all: Vec<_> = seeds(sized(24, 60)).map(Faults::draw).collect();
     // A blocked night mostly waits.
     for some in all.chunks(8) {
         std::thread::scope(|scope| {

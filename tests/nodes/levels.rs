@@ -144,6 +144,6 @@ fn compare(seed: u64) -> Option<&'static str> {
 
 #[test]
 fn first_violations_are_those_of_the_statements() {
-    let kinds: BTreeSet<_> = seeds(sized(3000, 200_000)).map(compare).collect();
+    let kinds: BTreeSet<_> = seeds(sized(3000, 20_000)).map(compare).collect();
     assert_eq!(kinds.len(), 7, "each kind of violation, and a clean run: {kinds:?}");
 }

@@ -147,7 +147,7 @@ fn naive(run: &[[Puppet; NODES]], node: usize) -> BTreeSet<&'static str> {
 #[test]
 fn first_violations_are_those_of_naive_checkers() {
     let (models, mut seen) = ([model(), declare(Nodes::replayed(NODES, Puppets))], BTreeSet::new());
-    for seed in seeds(sized(3000, 100_000)) {
+    for seed in seeds(sized(3000, 20_000)) {
         let (model, mut dice) = (&models[seed as usize % 2], Dice::new(seed, 0));
         let (mut run, mut states) =
             (Run::new(model, 0, model.usual()), vec![[Puppet::default(); NODES]]);

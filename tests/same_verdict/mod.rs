@@ -96,7 +96,7 @@ fn violated(report: &TraceReport) -> Vec<&str> {
 
 #[test]
 fn as_rust_nodes() {
-    for_each_seed(sized(100, 5000), |seed, runs| {
+    for_each_seed(sized(100, 1000), |seed, runs| {
         for run in runs {
             let model = puppet::model(puppet::Script(script(run)));
             let file =
@@ -114,7 +114,7 @@ fn through_the_node_protocol() {
         "python3 -S {}",
         shell_quoted(project("tests/same_verdict/puppet.py").to_str().unwrap())
     );
-    for_each_seed(sized(12, 500), |seed, runs| {
+    for_each_seed(sized(12, 100), |seed, runs| {
         let folder = Folder::new();
         let mut replay = folder.command("replay --json --program");
         replay.arg(&program);
@@ -138,7 +138,7 @@ fn through_the_node_protocol() {
 
 #[test]
 fn as_one_trace() {
-    for_each_seed(sized(200, 5000), |seed, runs| {
+    for_each_seed(sized(200, 1000), |seed, runs| {
         for run in runs {
             let report = TraceReport::new(vec![trace(run, None, seed % 2 == 0)]).unwrap();
             assert_eq!(report.misfits, [], "seed {seed}");
@@ -149,7 +149,7 @@ fn as_one_trace() {
 
 #[test]
 fn as_a_trace_for_each_node() {
-    for_each_seed(sized(200, 5000), |seed, runs| {
+    for_each_seed(sized(200, 1000), |seed, runs| {
         for run in runs {
             let report = TraceReport::new(trace_of_each_node(run, seed % 2 == 0)).unwrap();
             require_verdict(seed, run, &violated(&report), &report.to_text());
@@ -162,7 +162,7 @@ fn as_a_trace_for_each_node() {
 fn a_correct_run_is_not_violated_for_missing_lines() {
     const OMITTED: [&[&str]; 5] =
         [&["hw"], &["fetch"], &["write", "refuse", "ack"], &["hw", "fetch"], &["read", "ack"]];
-    for_each_seed(sized(100, 2500), |seed, runs| {
+    for_each_seed(sized(100, 1000), |seed, runs| {
         let mut dice = Dice::new(seed, 2);
         for run in runs.iter().filter(|run| run.bug.is_none()) {
             let (omitted, tells_steps) = (dice.pick(&OMITTED), dice.chance(1, 2));

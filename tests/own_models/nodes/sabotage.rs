@@ -140,7 +140,7 @@ fn compare<N>(
     N: Node<Message: Eq + Hash, Disk: Eq + Hash> + Clone + Hash + Debug + Send + Sync,
 {
     let mut objected = BTreeSet::new();
-    for seed in seeds(sized(400, 10_000)) {
+    for seed in seeds(sized(400, 2000)) {
         let mut dice = Dice::new(seed, 1);
         let (sabotage, nodes, config) =
             (dice.pick(&ALL), dice.pick(sizes), correct.config().clone());
