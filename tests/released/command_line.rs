@@ -1,5 +1,6 @@
 //! The released command line works: options, names, exit codes and JSON fields.
 
+mod nightly_summary;
 mod recorded;
 
 use assert_cmd::Command;
@@ -7,8 +8,8 @@ use assert_cmd::cargo::cargo_bin;
 use highwater_base::test_size::is_full;
 use rayon::prelude::*;
 
-/// Every command, option and possible value that `--help` of the released version lists.
-const OPTIONS: &str = include_str!("options.txt");
+/// Every command, option and possible value that `--help` of the released versions lists.
+const OPTIONS: &str = concat!(include_str!("options.txt"), include_str!("options-850572b8.txt"));
 /// Short runs that name every parameter, invariant, operation, rule and profile of each model.
 const MODELS: &str = include_str!("models.txt");
 const JSON_FIELDS: &str = include_str!("json-fields.txt");
