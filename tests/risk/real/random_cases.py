@@ -1,7 +1,7 @@
 """Plays random settings and failures on a real Kafka, and compares it with the model `kafka`.
 
 In the model, a case with an odd seed loses its acknowledged record, and one with an even seed
-keeps it. Exits with 1 if Kafka disagrees in any case, or agrees in none.
+keeps it. Exits with 1 if Kafka disagrees in any case, and with 3 if over a tenth were not forced.
 """
 
 import argparse
@@ -169,7 +169,9 @@ def main() -> int:
         f" ({counts['lost']} losses, {counts['survived']} survivals),"
         f" {counts['DISAGREES']} disagreed, {counts['not forced']} could not be forced"
     )
-    return 0 if agreed and not counts["DISAGREES"] else 1
+    if counts["DISAGREES"]:
+        return EXIT_VIOLATED
+    return 0 if agreed and 9 * counts["not forced"] <= agreed else EXIT_UNDECIDED
 
 
 if __name__ == "__main__":
