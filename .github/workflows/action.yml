@@ -3,11 +3,18 @@ name: action
 # `action.yml` as others use it.
 on:
   push:
+    branches: [main]
+    paths: [action.yml, ".ci/action-*", .github/workflows/action.yml]
+  pull_request:
     paths: [action.yml, ".ci/action-*", .github/workflows/action.yml]
   workflow_dispatch:
 
 permissions:
   contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
 
 jobs:
   search:

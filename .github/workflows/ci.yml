@@ -2,6 +2,7 @@ name: ci
 
 on:
   push:
+    branches: [main]
   pull_request:
 
 permissions:
@@ -47,7 +48,8 @@ jobs:
             ~/.cargo/registry/cache
             ~/.cargo/git/db
             target
-          key: cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-${{ hashFiles('Cargo.lock', '.ci/run') }}
+            fuzz/target
+          key: cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-${{ hashFiles('Cargo.lock', 'fuzz/Cargo.lock', '.ci/run') }}
           restore-keys: |
             cargo-${{ matrix.job }}-${{ runner.os }}-${{ env.RUSTC_KEY }}-
 

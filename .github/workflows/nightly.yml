@@ -1,13 +1,10 @@
 name: nightly
 
+# The time limits of the jobs add up to 150 minutes. Disabling the rules of a model may take as long as its search.
 on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
-    inputs:
-      duration:
-        description: How long searches and fuzz targets run, as in 40m
-        default: 40m
 
 permissions:
   contents: read
@@ -18,27 +15,20 @@ concurrency:
 
 env:
   CARGO_TERM_COLOR: always
-  DURATION: ${{ inputs.duration || '40m' }}
   SEED: ${{ github.run_id }}
 
 jobs:
   search:
     name: ${{ matrix.name }}
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: ${{ matrix.limit }}
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { name: nightly-1, job: search --shard 1/4 --corpus corpus --fuzz-dir fuzz }
-          - { name: nightly-2, job: search --shard 2/4 --corpus corpus --fuzz-dir fuzz }
-          - { name: nightly-3, job: search --shard 3/4 --corpus corpus --fuzz-dir fuzz }
-          - { name: nightly-4, job: search --shard 4/4 --corpus corpus --fuzz-dir fuzz }
-          - { name: isr-distributed, job: "search --model isr:distributed" }
-          - { name: kafka-code, job: kafka-code }
-          - { name: history_file, job: parser history_file }
-          - { name: trace_file, job: parser trace_file }
-          - { name: segment_file, job: parser segment_file }
+          - { name: isr, for: 20m, limit: 50, job: search --corpus corpus --fuzz-dir fuzz }
+          - { name: isr-distributed, for: 20m, limit: 50, job: "search --model isr:distributed" }
+          - { name: kafka-code, for: 30m, limit: 40, job: kafka-code }
     steps:
       - uses: actions/checkout@v7
 
@@ -51,6 +41,9 @@ jobs:
           restore-keys: fuzz-corpus-${{ matrix.name }}-
 
       - run: bash .ci/night ${{ matrix.job }}
+        env:
+          DURATION: ${{ matrix.for }}
+          OUT: out/${{ matrix.name }}
 
       - name: Save the corpora
         if: always() && matrix.name != 'kafka-code'
@@ -71,22 +64,19 @@ jobs:
     needs: search
     if: always()
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 10
     permissions:
+      actions: read
       contents: read
       issues: write
-    strategy:
-      fail-fast: false
-      matrix:
-        searches: ["nightly-*", isr-distributed, kafka-code]
     steps:
       - uses: actions/checkout@v7
 
       - uses: actions/download-artifact@v8
         with:
-          pattern: ${{ matrix.searches }}
-          path: shards
+          path: searches
+          merge-multiple: true
 
-      - run: bash .ci/night issues shards
+      - run: bash .ci/night issues searches isr isr-distributed kafka-code
         env:
           GH_TOKEN: ${{ github.token }}

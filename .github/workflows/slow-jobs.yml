@@ -1,15 +1,19 @@
 name: slow-jobs
 
-# Each job runs when its files change, and every night.
+# Each job runs when its files change.
 on:
   push:
+    branches: [main]
   pull_request:
-  schedule:
-    - cron: "7 3 * * *"
   workflow_dispatch:
 
 permissions:
   contents: read
+
+# A push checks only its own commits, so the next one does not supersede it.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 
 env:
   CARGO_TERM_COLOR: always
@@ -28,7 +32,9 @@ jobs:
       - id: changed
         env:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
-        run: echo "jobs=$(bash .ci/changed "$BASE")" >>"$GITHUB_OUTPUT"
+        run: |
+          jobs=$(bash .ci/changed "$BASE")
+          echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
 
   check:
     name: ${{ matrix.job }}

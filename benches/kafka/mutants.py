@@ -97,7 +97,12 @@ def main() -> int:
             mutant = options.jars if row[1] == "-" else Path(folder)
             if row[1] != "-":
                 mutate(options.jars, mutant, *row[1:4])
-            found = sum(search(options, row, mutant, seed) for seed in seeds)
+            found = 0
+            for tried, seed in enumerate(seeds, 1):
+                found += search(options, row, mutant, seed)
+                # With --at-least, only the majority matters.
+                if options.at_least and 2 * max(found, tried - found) > len(seeds):
+                    break
         harmful += row[5] != NO_HARM
         caught += row[5] != NO_HARM and 2 * found > len(seeds)
     print(f"\n{options.table.stem}: {caught} of {harmful} with a known harm are caught\n")
