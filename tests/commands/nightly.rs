@@ -396,9 +396,11 @@ fn a_stopped_night_ends_its_fuzzer() {
     let place = Folder::new();
     place.script(
         "cargo",
-        r#"case "$*" in *" build "*) exit 0;; esac; kill -TERM $PPID; exec sleep 9000"#,
+        r#"case "$*" in *" build "*) exit 0;; esac; echo $$ >fuzzer; kill -TERM $PPID; exec sleep 9000"#,
     );
     place.nightly(&["--shard", "2/2", "--threads", "1"]).assert().code(130);
+    let fuzzer = std::fs::read_to_string(place.path("fuzzer")).unwrap();
+    Command::new("sh").args(["-c", &format!("kill -0 {}", fuzzer.trim())]).assert().failure();
     assert!(
         place.markdown().contains("| fuzz isr_ops | **interrupted** |"),
         "{}",
