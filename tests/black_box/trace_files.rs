@@ -151,3 +151,24 @@ fn a_write_is_kept_under_a_later_epoch() {
     let files = [file(1, LEADER), file(2, &second), file(3, THIRD)];
     require_with("--except epoch-order", &files, 0, "clean");
 }
+
+#[test]
+fn an_acknowledged_write_needs_an_append() {
+    let unwritten = "write v3; ack v3";
+    require("", &[unwritten], 3, "write 3 was acknowledged, but no `append` names it");
+    require("", &["", "", "", unwritten], 3, "if the files are complete");
+
+    let leader = format!("{LEADER} {unwritten}");
+    let file = |text: &str| trace(json!({}), &lines(text));
+    // The append may be in a missing file, or before the beginning of one.
+    require_with("", &[file(&leader), file(SECOND)], 0, "clean");
+    require_with("", &[file(&leader), file(SECOND), file("append 3 1 1 v2")], 0, "clean");
+    let unnamed = [leader.as_str(), SECOND, THIRD].map(|text| {
+        let mut all = lines(text);
+        for line in all.iter_mut().filter(|it| it["event"] == "append") {
+            line.as_object_mut().unwrap().shift_remove("write");
+        }
+        trace(json!({}), &all)
+    });
+    require_with("", &unnamed, 0, "clean");
+}

@@ -105,7 +105,10 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
     };
     for answer @ &Answer { write, place, .. } in &files.answers {
         let mut records = files.records_of(write);
-        let Some(first) = records.clone().next() else { continue };
+        let Some(first) = records.clone().next() else {
+            check_unwritten(files, answer, verdicts);
+            continue;
+        };
         let rival =
             |record: &Record| files.committed(record.offset).filter(|(it, _)| !it.is(record.entry));
         let acknowledged = (first.offset, first.entry);
@@ -125,6 +128,18 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
         } else {
             verdicts.pass(AckedDurability::ID);
         }
+    }
+}
+
+/// No append names this acknowledged write. That means nothing if appends name no writes, or if its own may be in a
+/// missing file, or before the beginning of one.
+fn check_unwritten(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let names_writes = files.records.is_empty() || !files.of_write.is_empty();
+    if names_writes && files.overview.is_complete() && files.overview.has_beginnings {
+        let sentence = "write {write} was acknowledged, but no `append` names it";
+        let evidence = Evidence::new("acked-on-no-node", sentence)
+            .with("write", Fact::Count(u64::from(answer.write.0)));
+        verdicts.fail(AckedDurability::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
     }
 }
 

@@ -18,18 +18,22 @@ pub(crate) struct Overview {
     /// Whether any file has an `isr` line.
     pub tells_isr: bool,
     pub waits_for_all: BTreeSet<WriteId>,
+    /// Whether no log begins in its middle.
+    pub has_beginnings: bool,
     /// Whether each file belongs to one node, and no log begins in its middle.
     pub is_whole: bool,
 }
 
 impl Overview {
     pub fn of(cluster: Cluster, files: &[Vec<(usize, Told)>]) -> Self {
+        let has_beginnings = files.iter().all(|it| begins_at_start(it));
         let mut overview = Self {
             cluster,
             owners: owners(files),
             leaders: cluster.leader.map(|leader| (cluster.epoch, leader)).into_iter().collect(),
             last_epoch: cluster.epoch,
-            is_whole: files.len() == cluster.nodes && files.iter().all(|it| begins_at_start(it)),
+            has_beginnings,
+            is_whole: files.len() == cluster.nodes && has_beginnings,
             ..Self::default()
         };
         for (file, lines) in files.iter().enumerate() {
