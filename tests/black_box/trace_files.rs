@@ -172,3 +172,25 @@ fn an_acknowledged_write_needs_an_append() {
     });
     require_with("", &unnamed, 0, "clean");
 }
+
+#[test]
+fn a_hw_is_judged_at_the_end_of_a_step() {
+    let file = |steps: &str| {
+        let end = json!({"event": "step"});
+        let steps: Vec<_> = steps.split('|').map(lines).collect();
+        trace(json!({"tells_steps": true}), &steps.join(&end))
+    };
+    let [first, second, third] = [1, 2, 3].map(|node| format!("append {node} 0 1 v1 |"));
+    for (rest, code, words) in [
+        ("hw 1 0; hw 1 1 |", 0, "clean"),
+        ("crash 1; hw 1 0; restart 1 |", 0, "clean"),
+        ("hw 1 0 | hw 1 1 |", 1, "went back from 1 to 0"),
+        ("hw 1 0; hw 1 0 |", 1, "went back from 1 to 0"),
+        ("hw 1 0", 3, "UNDECIDED hw-monotonicity"),
+    ] {
+        let one = file(&format!("{first} {second} {third} hw 1 1 | {rest}"));
+        require_with("", &[one], code, words);
+        let leader = file(&format!("{first} hw 1 1 | {rest}"));
+        require_with("", &[leader, file(&second), file(&third)], code, words);
+    }
+}

@@ -109,19 +109,19 @@ impl Excuses {
     }
 }
 
-/// Checks a line in one of several files. `is_allowed` is the answer of [`Excuses::allow`].
-pub(crate) fn check_line(
+/// Checks a step in one of several files. `before` is the HW at its beginning, or after an excused fall.
+pub(crate) fn check_step(
     node: NodeId,
     [before, after]: [Offset; 2],
-    is_allowed: bool,
     place: Place,
+    doubt: Option<&'static str>,
     verdicts: &mut Verdicts,
 ) {
-    if is_allowed {
+    if after >= before {
         verdicts.pass(HwMonotonicity::ID);
     } else {
         let evidence = replica_went_back(node, [before, after], after);
-        verdicts.fail(HwMonotonicity::ID, [place; 2], evidence, None);
+        verdicts.fail(HwMonotonicity::ID, [place; 2], evidence, doubt);
     }
 }
 

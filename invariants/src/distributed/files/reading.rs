@@ -1,7 +1,7 @@
 //! Reads each file in its order, and follows what its nodes know.
 
 use crate::distributed::files::{
-    Act, Answer, Claim, Files, Overview, Place, Read, Record, Told, Verdicts,
+    Act, Answer, Claim, Files, IF_COMPLETE, Overview, Place, Read, Record, Told, Verdicts,
 };
 use crate::distributed::{Excuses, Receiver};
 use crate::properties::hw_monotonicity;
@@ -47,6 +47,9 @@ struct Reading {
     place: Place,
     /// The number of admissions before the present step.
     admitted: usize,
+    /// The nodes with `hw` lines in the present step: the least HW that each may have at its end, and the line of its
+    /// last fall.
+    floors: BTreeMap<NodeId, (Offset, Place)>,
     /// The ISR of the previous line, if it has one.
     previous_isr: Option<NodeSet>,
     /// The ISRs that any file has, and those that leaders have logged.
@@ -69,6 +72,7 @@ pub(super) fn read(overview: Overview, files: &[Vec<(usize, Told)>]) -> (Files, 
         epoch: cluster.epoch,
         place: (0, 0),
         admitted: 0,
+        floors: BTreeMap::new(),
         previous_isr: None,
         isrs: BTreeSet::new(),
         isrs_of_leaders: BTreeSet::new(),
@@ -85,6 +89,7 @@ pub(super) fn read(overview: Overview, files: &[Vec<(usize, Told)>]) -> (Files, 
         }
         // The step that is cut off may yet have admitted them.
         reading.files.admissions.truncate(reading.admitted);
+        reading.check_high_watermarks(Some(IF_COMPLETE));
     }
     reading.files.has_foreign_isr = !reading.isrs.is_subset(&reading.isrs_of_leaders);
     if cluster.lacks_hw {
@@ -214,7 +219,16 @@ impl Reading {
         }
     }
 
+    /// Within a step, a HW may fall and rise again.
+    fn check_high_watermarks(&mut self, doubt: Option<&'static str>) {
+        while let Some((node, (floor, place))) = self.floors.pop_first() {
+            let now = self.replicas[node.index()].high_watermark;
+            hw_monotonicity::check_step(node, [floor, now], place, doubt, &mut self.verdicts);
+        }
+    }
+
     fn end_step(&mut self) {
+        self.check_high_watermarks(None);
         self.admitted = self.files.admissions.len();
         for node in self.owners.iter() {
             self.replicas[node.index()].earlier_isr = self.replicas[node.index()].isr;
@@ -278,7 +292,13 @@ impl Reading {
         let before = std::mem::replace(&mut replica.high_watermark, end);
         let follows = || act.is_none_or(|it| !overview.is_sure(it)) && !replica.has_cut_committed;
         let may_move = self.excuses.allow(node, [before, end], !replica.is_down, follows);
-        hw_monotonicity::check_line(node, [before, end], may_move, self.place, &mut self.verdicts);
+        let (floor, place) = self.floors.entry(node).or_insert((before, self.place));
+        if end < before {
+            *place = self.place;
+            if may_move {
+                *floor = end.min(*floor);
+            }
+        }
         replica.has_cut_committed &= before == end;
 
         let fresh = replica.log.range((Excluded(replica.claimed.min(end)), Included(end)));
