@@ -10,8 +10,8 @@ use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, W
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
 use highwater_invariants::distributed::Seen;
 use highwater_invariants::{
-    Canonical, Checker, Entry, Event, Evidence, Findings, GENERAL, INVARIANTS, InvariantId, Names,
-    NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
+    Canonical, Checker, Entry, Event, Evidence, Fact, Findings, GENERAL, INVARIANTS, InvariantId,
+    Names, NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
 };
 use std::sync::Arc;
 
@@ -243,7 +243,13 @@ impl Checked for TraceModel {
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        let words = evidence.in_words(&*self.called);
+        let mut words = evidence.in_words(&*self.called);
+        // A trace need not have keys.
+        let is_empty =
+            |fact: &Fact| matches!(*fact, Fact::Key(key) if self.called.key_of("") == Some(key));
+        if evidence.facts().iter().any(|(_, fact)| is_empty(fact)) {
+            words = words.replace(" of \"\"", "").replace(" \"\"=", " ");
+        }
         self.called.terms.hint(evidence).map_or(words.clone(), |hint| format!("{words}. {hint}"))
     }
 
