@@ -1,6 +1,6 @@
 //! Every engine agrees with a naive reference, on random models and with random combinations of options.
 //!
-//! `HIGHWATER_CASES=FIRST..END` selects the seeds; the nightly run takes many more than the default.
+//! `HIGHWATER_CASES=FIRST..END` selects the seeds; the weekly run takes many more than the default.
 
 mod model;
 mod options;

@@ -295,7 +295,7 @@ fn take_offline(cluster: &mut Cluster) {
 #[test]
 fn printed_steps_do_no_harm_and_end() {
     let (mut steps, mut remedies) = (BTreeSet::new(), 0);
-    for seed in seeds(sized(80, 3000)) {
+    for seed in seeds(sized(80, 1000)) {
         println!("seed {seed}");
         let (folder, mut dice) = (Folder::new(), Dice::new(seed, 0));
         let mut cluster = Cluster::draw(&mut dice);

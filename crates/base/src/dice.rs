@@ -54,7 +54,7 @@ const fn split_mix(word: u64) -> u64 {
     word ^ (word >> 31)
 }
 
-/// The seeds of a property test: the first `usual` ones, or those of `HIGHWATER_CASES=FIRST..END`, as at night.
+/// The seeds of a property test: the first `usual` ones, or those of `HIGHWATER_CASES=FIRST..END`.
 ///
 /// # Panics
 /// If the variable has another form.

@@ -1,4 +1,4 @@
-//! The size of long tests: small by default, and full with `HIGHWATER_FULL=1`, as at night.
+//! The size of long tests: small by default, and full with `HIGHWATER_FULL=1`.
 
 /// Returns `quick`, or `full` if tests run at full size.
 ///
