@@ -6,6 +6,7 @@ mod comfort;
 mod harmless;
 mod inputs;
 mod message_orders;
+mod plans;
 mod precedence;
 mod quorum;
 mod truth;

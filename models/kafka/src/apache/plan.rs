@@ -156,14 +156,23 @@ impl<'m> PlanBuilder<'m> {
     }
 
     /// Whether a broker with a new disk can be elected at its first start is a race. At its second start it can.
+    /// Nobody fetches from it in between: a follower would join the ISR, and lead after the stop.
     fn start_with_new_disk(&mut self, node: &str) {
-        let start = (true, "starts with its new disk", Action::Start { node: node.into() });
-        let stop = (false, "is stopped once more", Action::Stop { node: node.into() });
-        for (up, words, action) in [start, stop] {
+        let mut others: Vec<String> = self.model.names(self.model.settings.replicas());
+        others.retain(|it| it != node && !self.held.contains(&("fetch", it.clone(), node.into())));
+        let fetches = || others.iter().map(|from| ("fetch".into(), from.clone(), node.into()));
+        let mut start: Vec<_> =
+            fetches().map(|(kind, from, to)| Action::Hold { kind, from, to }).collect();
+        start.push(Action::Start { node: node.into() });
+        let mut stop = vec![Action::Stop { node: node.into() }];
+        stop.extend(fetches().map(|(kind, from, to)| Action::Release { kind, from, to }));
+        for (up, words, actions) in
+            [(true, "starts with its new disk", start), (false, "is stopped once more", stop)]
+        {
             let nodes = [(node.into(), NodeView { up: Some(up), ..NodeView::default() })].into();
             self.stages.push(Stage {
                 words: format!("broker {node} {words}"),
-                actions: vec![action],
+                actions,
                 expected: ClusterView { nodes, ..ClusterView::default() },
                 ..Stage::default()
             });
