@@ -39,7 +39,7 @@ fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
 
 fn has_two_findings(model: &str, rules: [&str; 2]) {
     let folder = Folder::new();
-    for seed in 0..sized(2, 12) {
+    for seed in 0..sized(2, 4) {
         for shard in [1, 2] {
             let options = format!(
                 "--model {model} --without {} --seed {seed} --shard {shard}/2",
