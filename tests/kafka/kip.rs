@@ -244,8 +244,7 @@ fn switching_off_any_rule_of_kip_320_is_caught() {
 /// `docs/reference/kafka.md`.
 #[test]
 fn only_kip_320_protects_consumers() {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/kafka.md");
-    let page = std::fs::read_to_string(page).unwrap();
+    let page = include_str!("../../docs/reference/kafka.md");
     let small = [(3, 1), (2, 2), (3, 1), (3, 1), (3, 1)];
     let larger = [(2, 2), (3, 2), (3, 2), (3, 2), (3, 2)];
     for (invariant, sizes, expected) in [
