@@ -5,6 +5,7 @@ use highwater::nodes::{Node, Nodes, Step};
 use highwater::panel::{Panel, Story};
 use highwater::prelude::*;
 use highwater::run::Scenario;
+use std::collections::BTreeSet;
 
 #[derive(Clone, PartialEq, Debug)]
 enum Reply {
@@ -106,7 +107,10 @@ pub fn judge<N: Node>(scenario: &Scenario<Nodes<N>>) -> Option<Judgement> {
     let matters =
         |it: &&Call| it.reply.is_some() || shown.iter().any(|value| it.value() == Some(value));
     let relevant: Vec<_> = calls.iter().filter(|it| !it.is_refused()).filter(matters).collect();
-    require(has_order(&relevant, &mut Vec::new(), &sequence), "prefixes in real time");
+    require(
+        has_order(&relevant, &mut Vec::new(), &sequence, &mut BTreeSet::new()),
+        "prefixes in real time",
+    );
     let late = || calls.iter().filter(|call| call.began >= operations.len());
     let has_recovered = late().all(|call| {
         late().any(|it| {
@@ -175,7 +179,18 @@ fn parse(words: &str) -> Option<(String, Reply)> {
 }
 
 /// Whether the calls can take effect one by one after `done`, in agreement with real time and with `sequence`.
-fn has_order(calls: &[&Call], done: &mut Vec<String>, sequence: &[String]) -> bool {
+/// `tried` has the remaining calls of earlier attempts, with what those can see: without it, some runs take hours.
+fn has_order(
+    calls: &[&Call],
+    done: &mut Vec<String>,
+    sequence: &[String],
+    tried: &mut BTreeSet<(Vec<usize>, Vec<String>)>,
+) -> bool {
+    let reads_all = calls.iter().any(|call| matches!(call.reply, Some((_, Reply::All(_)))));
+    let visible = done[if reads_all { 0 } else { done.len().saturating_sub(1) }..].to_vec();
+    if !tried.insert((calls.iter().map(|call| call.began).collect(), visible)) {
+        return false;
+    }
     let Some(deadline) = calls.iter().filter_map(|call| Some(call.reply.as_ref()?.0)).min() else {
         return true;
     };
@@ -189,8 +204,8 @@ fn has_order(calls: &[&Call], done: &mut Vec<String>, sequence: &[String]) -> bo
             (None, Some((_, Reply::Last(last)))) => done.last() == last.first(),
             (None, reply) => reply.as_ref().is_some_and(|(_, it)| *it == Reply::All(done.clone())),
         };
-        let fits =
-            fits && has_order(&[&calls[..next], &calls[next + 1..]].concat(), done, sequence);
+        let fits = fits
+            && has_order(&[&calls[..next], &calls[next + 1..]].concat(), done, sequence, tried);
         done.truncate(before);
         fits
     })
