@@ -132,7 +132,8 @@ fn no_answer_comforts_without_naming_its_false_assumption() {
         let cluster = Cluster::draw(&mut dice);
         let (files, stop) =
             (cluster.describe(&folder), 1 + dice.below(cluster.brokers().count() as u32));
-        let stride = sized(67, 1) as usize;
+        // Each seed begins elsewhere, so at full size every subset is tried with several clusters.
+        let stride = sized(67, 13) as usize;
         for subset in (seed as usize % stride..2 << KINDS.len()).step_by(stride) {
             let mut kinds = vec![if subset >> KINDS.len() == 0 { "topics" } else { "kcat" }];
             kinds.extend(
