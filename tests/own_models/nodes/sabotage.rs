@@ -161,7 +161,13 @@ fn compare<N>(
         // The first sequences are one of each strategy.
         let run =
             Nodes::usual_sequences().source(&model, &options).draw(seed, seed % 3, Vec::new());
-        let Some(naive) = judge(&run) else { continue };
+        let naive = highwater::run::caught(|| judge(&run)).unwrap_or_else(|why| {
+            // The naive judge goes on after a violation, where a node may meet what it cannot handle.
+            let is_violated = !run.verdict().failures.is_empty();
+            assert!(sabotage != Sabotage::None && is_violated, "seed {seed}, {sabotage:?}: {why}");
+            None
+        });
+        let Some(naive) = naive else { continue };
         let violated: Vec<_> =
             run.verdict().failures.iter().map(|it| it.property().name()).collect();
         let objects = naive.breach.is_some() || !naive.has_recovered && naive.has_intact_majority;
