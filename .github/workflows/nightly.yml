@@ -37,8 +37,9 @@ jobs:
         uses: actions/cache/restore@v5
         with:
           path: fuzz/corpus
-          key: fuzz-corpus-${{ matrix.name }}-${{ github.run_id }}
-          restore-keys: fuzz-corpus-${{ matrix.name }}-
+          key: fuzz-corpus-${{ matrix.name }}-run-${{ github.run_id }}
+          # A prefix: without `run`, that of `isr` would also match `isr-distributed`.
+          restore-keys: fuzz-corpus-${{ matrix.name }}-run-
 
       - run: bash .ci/night ${{ matrix.job }}
         env:
@@ -50,7 +51,7 @@ jobs:
         uses: actions/cache/save@v5
         with:
           path: fuzz/corpus
-          key: fuzz-corpus-${{ matrix.name }}-${{ github.run_id }}
+          key: fuzz-corpus-${{ matrix.name }}-run-${{ github.run_id }}
 
       - name: Keep what was found
         if: always()
