@@ -98,6 +98,21 @@ fn a_leader_cuts_no_committed_record() {
 }
 
 #[test]
+fn a_followers_hw_may_come_from_a_later_leader() {
+    let lacking = "truncate 2 1; elect 2 2";
+    require("", &["append 1 1 1 v2; elect 1 3", lacking, "hw 3 2"], 0, "clean");
+    require("", &["append 1 1 1 v2; hw 1 2", lacking, "elect 3 3"], 1, "epoch 2 lacks");
+}
+
+#[test]
+fn only_a_follower_that_keeps_its_commits_may_lower_its_hw() {
+    let (options, leader) = ("--except follower-hw", "append 1 1 1 v2");
+    require(options, &[leader, "elect 2 2; hw 2 0"], 1, "HW of 2 went back");
+    let cuts = "fetch 3 2 2; truncate 3 0; hw 3 0; handled 3 2 2";
+    require(options, &[leader, "elect 2 2", cuts], 1, "HW of 3 went back");
+}
+
+#[test]
 fn the_options_apply_to_several_files() {
     let files = ["append 1 1 1 v2", "elect 2 2", "fetch 3 2 2; hw 3 0; handled 3 2 2"];
     require("", &files, 1, "--except follower-hw");
