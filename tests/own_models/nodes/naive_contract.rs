@@ -179,16 +179,18 @@ fn parse(words: &str) -> Option<(String, Reply)> {
 }
 
 /// Whether the calls can take effect one by one after `done`, in agreement with real time and with `sequence`.
-/// `tried` has the remaining calls of earlier attempts, with what those can see: without it, some runs take hours.
+/// `tried` has the remaining calls of earlier attempts, with the last value: without it, some runs take hours.
 fn has_order(
     calls: &[&Call],
     done: &mut Vec<String>,
     sequence: &[String],
-    tried: &mut BTreeSet<(Vec<usize>, Vec<String>)>,
+    tried: &mut BTreeSet<(Vec<usize>, Option<String>)>,
 ) -> bool {
-    let reads_all = calls.iter().any(|call| matches!(call.reply, Some((_, Reply::All(_)))));
-    let visible = done[if reads_all { 0 } else { done.len().saturating_sub(1) }..].to_vec();
-    if !tried.insert((calls.iter().map(|call| call.began).collect(), visible)) {
+    // `done` only grows. Without this, all orders of the writes would be tried before a read of the whole log.
+    let is_missed =
+        |call: &&Call| matches!(&call.reply, Some((_, Reply::All(all))) if !all.starts_with(done));
+    let remaining = calls.iter().map(|call| call.began).collect();
+    if calls.iter().any(is_missed) || !tried.insert((remaining, done.last().cloned())) {
         return false;
     }
     let Some(deadline) = calls.iter().filter_map(|call| Some(call.reply.as_ref()?.0)).min() else {
