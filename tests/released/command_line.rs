@@ -6,6 +6,8 @@ mod recorded;
 use assert_cmd::Command;
 use assert_cmd::cargo::cargo_bin;
 use highwater_base::test_size::is_full;
+use highwater_tests::command::{Folder, Printed};
+use highwater_tests::files::{files, project};
 use rayon::prelude::*;
 
 /// Every command, option and possible value that `--help` of the released versions lists.
@@ -64,4 +66,20 @@ fn a_missing_json_field_is_reported() {
     let list =
         "$ highwater list models --json\nexit 0\n/[]/name string\n/[]/never_released string\n";
     recorded::check(list, highwater);
+}
+
+/// Unlike a shrunk run, a long one passes through most of the protocol, and names hundreds of its messages.
+#[test]
+fn unshrunk_findings_keep_their_results() {
+    let findings = files(project("tests/released/findings/ef290e4c"));
+    assert!(findings.len() >= 20);
+    // A night only judges these files. `replay` would also explain each, which takes seconds.
+    let folder = Folder::new();
+    std::fs::create_dir_all(folder.path("corpus/regressions")).unwrap();
+    for file in &findings {
+        std::fs::copy(file, folder.path("corpus/regressions").join(file.file_name().unwrap()))
+            .unwrap();
+    }
+    let night = folder.command("nightly --out out --for 1ms --seed 0 --shard 2/2").assert().text();
+    assert!(night.contains(&format!(" replayed {} scenarios\n", findings.len())), "{night}");
 }

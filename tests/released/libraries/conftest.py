@@ -19,14 +19,17 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         release = item.path.relative_to(HERE).parts[0]
         if reason := reasons.pop((release, item.name), None):
             item.add_marker(pytest.mark.xfail(reason=reason, raises=AssertionError, strict=True))
-        elif item.path.name == "test_examples.py" and has_present_examples(HERE / release):
+        elif is_present(HERE / release, item.path):
             item.add_marker(pytest.mark.skip("the present tests run the same files"))
     if unknown := [name for release, name in reasons if release in releases]:
         raise pytest.UsageError(f"differences.tsv names no such tests: {unknown}")
 
 
-def has_present_examples(release: Path) -> bool:
-    files = [*release.glob("examples/python/*.py"), *release.glob("*/*/tests/test_examples.py")]
+def is_present(release: Path, tests: Path) -> bool:
+    """Whether a file of tests is unchanged, with the fixtures or examples that it runs."""
+    files = [tests, tests.with_name("conftest.py")]
+    if tests.name == "test_examples.py":
+        files = [tests, *release.glob("examples/python/*.py")]
     present = (HERE.parents[2] / it.relative_to(release) for it in files)
     return all(
         it.is_file() and it.read_bytes() == old.read_bytes() for it, old in zip(present, files)

@@ -1,0 +1,49 @@
+"""The commands of docs/guides/one-object.md print what the page shows."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+PROGRAMS = 'python3() { "$PYTHON" "$@"; }; highwater() { command "${HIGHWATER:-highwater}" "$@"; }'
+
+
+@pytest.fixture
+def blocks(examples):
+    page = (examples.parents[1] / "docs/guides/one-object.md").read_text()
+    found = re.findall(r"```\w+\n(.*?)```", page, re.DOTALL)
+    return dict(zip(["clean", "clean output", "bug", "bug output", "seeds"], found, strict=True))
+
+
+@pytest.fixture
+def shell(examples, tmp_path):
+    """Runs commands beside the example, checks their exit code, and returns their output."""
+    shutil.copy(examples / "traced_cluster.py", tmp_path)
+
+    def run(code, commands):
+        done = subprocess.run(
+            ["sh", "-ec", f"{PROGRAMS}\n{commands}"],
+            cwd=tmp_path,
+            env=os.environ | {"PYTHON": sys.executable},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert (done.returncode, done.stderr) == (code, ""), done.stdout
+        return done.stdout
+
+    return run
+
+
+def test_the_correct_cluster_is_clean(shell, blocks):
+    assert shell(0, blocks["clean"]) == blocks["clean output"]
+    assert shell(0, blocks["seeds"]).count("\nclean: ") == 20
+
+
+def test_an_unclean_election_loses_an_acknowledged_write(shell, blocks, tmp_path):
+    assert shell(1, blocks["bug"]).startswith(blocks["bug output"].removesuffix("...\n"))
+    assert (tmp_path / "page.html").exists()
+    assert "VIOLATED" in shell(1, blocks["seeds"].replace("--seed", "--bug --seed"))
