@@ -24,13 +24,13 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { job: lints, system: ubuntu-latest, command: bash .ci/run lints }
-          - { job: tests, system: ubuntu-latest, command: bash .ci/run tests }
-          - { job: kafka-code, system: ubuntu-latest, command: bash .ci/run kafka-code }
-          - { job: isr-ops, system: ubuntu-latest, command: bash .ci/run isr-ops }
+          - { job: lints, system: ubuntu-24.04, command: bash .ci/run lints }
+          - { job: tests, system: ubuntu-24.04, command: bash .ci/run tests }
+          - { job: kafka-code, system: ubuntu-24.04, command: bash .ci/run kafka-code }
+          - { job: isr-ops, system: ubuntu-24.04, command: bash .ci/run isr-ops }
           # `.ci/run` selects its own version of Rust. Most users have the latest.
-          - { job: latest-rust, system: ubuntu-latest, command: cargo test --release --workspace }
-          - { job: latest-rust, system: macos-latest, command: cargo test --release --workspace }
+          - { job: latest-rust, system: ubuntu-24.04, command: cargo test --release --workspace }
+          - { job: latest-rust, system: macos-15, command: cargo test --release --workspace }
     steps:
       - uses: actions/checkout@v7
 
@@ -40,6 +40,13 @@ jobs:
           rustup default stable
           rustc --version
           echo "RUSTC_KEY=$(rustc --version | git hash-object --stdin | cut -c 1-16)" >> "$GITHUB_ENV"
+
+      - uses: actions/setup-python@v6
+        if: matrix.job == 'tests'
+        with:
+          python-version: |
+            3.15
+            3.11
 
       - uses: actions/cache@v5
         with:

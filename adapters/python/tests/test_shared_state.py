@@ -53,7 +53,16 @@ def test_a_counter_belongs_to_one_process(ticking: Run, kind: str) -> None:
     assert "N` (replica.py, line" in printed
 
 
-@pytest.mark.parametrize("kind", COUNTERS)
+LENGTHS = [kind for kind, (_, count) in COUNTERS.items() if "len(" in count]
+
+
+@pytest.mark.parametrize("kind", LENGTHS)
+def test_a_length_beyond_the_runs_is_named_as_unchecked(ticking: Run, kind: str) -> None:
+    module, count = COUNTERS[kind]
+    assert "reaches in a run: `N`" in ticking(0, module, f"if ({count}) == 1000: self.save(1)")
+
+
+@pytest.mark.parametrize("kind", [it for it in COUNTERS if it not in LENGTHS])
 def test_a_limit_beyond_the_runs_is_refused(ticking: Run, kind: str) -> None:
     module, count = COUNTERS[kind]
     assert "N` has grown" in ticking(2, module, f"if ({count}) == 1000: self.save(1)")

@@ -1,6 +1,7 @@
 //! One process of the program: its pipes, and its limits of time and memory.
 
 use crate::arguments::Source;
+use crate::experiment::Experiment;
 use crate::failure::excerpt;
 use crate::hello::PROTOCOL;
 use highwater_base::parallel::lock;
@@ -10,6 +11,7 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::collections::VecDeque;
 use std::io::{BufRead, BufReader, Read, Write};
+use std::path::Path;
 use std::process::{ChildStderr, ChildStdin, ChildStdout, Stdio};
 use std::sync::{Arc, Mutex, Weak};
 use std::thread::{JoinHandle, sleep, spawn};
@@ -25,9 +27,12 @@ const ERRORS_MAX: usize = 2000;
 const LOOKS_PER_SECOND: u32 = 4;
 
 /// Why there is no answer.
+#[derive(Clone)]
 pub(crate) enum Silence {
     Died(String),
     Limit(String),
+    /// Either of these during an [`Experiment`], with the program's own words for that.
+    Experiment(String),
 }
 
 pub(crate) struct Child {
@@ -38,12 +43,12 @@ pub(crate) struct Child {
     listener: JoinHandle<()>,
     /// Its last answer.
     pub line: String,
-    _scratch: tempfile::TempDir,
+    scratch: tempfile::TempDir,
 }
 
 struct Watched {
     /// The process, or the limit for which it was killed.
-    group: Result<Group, String>,
+    group: Result<Group, Silence>,
     /// How often the watchdog has polled while the current answer was pending.
     waiting: Option<u64>,
 }
@@ -65,15 +70,16 @@ impl Child {
         let (watched, errors) =
             (Arc::new(Mutex::new(Watched { group: Ok(group), waiting: None })), Arc::default());
         let (weak, kept) = (Arc::downgrade(&watched), Arc::clone(&errors));
-        spawn(move || watch(&weak));
+        let folder = scratch.path().to_owned();
+        spawn(move || watch(&weak, &folder));
         let listener = spawn(move || listen(stderr, &kept));
         let hello = json!({"op": "hello", "protocol": PROTOCOL, "scratch": scratch.path().to_string_lossy()});
         let (output, line) = (BufReader::new(output), String::new());
-        let mut child = Self { input, output, watched, errors, listener, line, _scratch: scratch };
+        let mut child = Self { input, output, watched, errors, listener, line, scratch };
         child.send(&format!("{hello}\n"));
         match child.receive() {
             Ok(()) => Ok(child),
-            Err(Silence::Died(why) | Silence::Limit(why)) => {
+            Err(Silence::Died(why) | Silence::Limit(why) | Silence::Experiment(why)) => {
                 Err(format!("the program does not answer hello: it {why}{}", child.last_errors()))
             }
         }
@@ -105,10 +111,13 @@ impl Child {
     }
 
     fn cause_of_end(&self) -> Silence {
+        if let Some(experiment) = Experiment::in_progress(self.scratch.path()) {
+            return Silence::Experiment(experiment.error);
+        }
         // The exit status and the rest of standard error arrive shortly after standard output closes.
         for left in (0..1000).rev() {
             match &mut lock(&self.watched).group {
-                Err(limit) => return Silence::Limit(limit.clone()),
+                Err(limit) => return limit.clone(),
                 Ok(group) => {
                     if let Ok(Some(status)) = group.program().try_wait()
                         && (self.listener.is_finished() || left == 0)
@@ -176,23 +185,36 @@ fn listen(mut stderr: ChildStderr, kept: &Mutex<VecDeque<u8>>) {
 }
 
 /// Kills the process at a limit. It counts polls instead of seconds, so that a suspended machine causes no timeout.
-fn watch(watched: &Weak<Mutex<Watched>>) {
+fn watch(watched: &Weak<Mutex<Watched>>, scratch: &Path) {
     let (seconds, too_slow) = step_limit();
     let mib = std::env::var(MEMORY_VARIABLE)
         .ok()
         .and_then(|text| text.parse().ok())
         .unwrap_or(MEMORY_MIB);
+    let (mut experiment, mut its_looks) = (None, 0);
     loop {
         sleep(Duration::from_secs(1) / LOOKS_PER_SECOND);
         let Some(watched) = watched.upgrade() else { return };
         let Watched { group, waiting } = &mut *lock(&watched);
         *waiting = waiting.map(|looks| looks + 1);
-        if *waiting > Some(seconds.saturating_mul(LOOKS_PER_SECOND.into())) {
-            *group = Err(too_slow.clone());
+        let earlier = std::mem::replace(&mut experiment, Experiment::in_progress(scratch));
+        its_looks = if earlier.is_some() && earlier == experiment { its_looks + 1 } else { 0 };
+        let looks = |seconds: u64| seconds.saturating_mul(LOOKS_PER_SECOND.into());
+        // Killing the process removes its folder.
+        let silence = |why| match &experiment {
+            Some(Experiment { error, .. }) => Silence::Experiment(error.clone()),
+            None => Silence::Limit(why),
+        };
+        if group.is_err() {
+            return;
+        } else if *waiting > Some(looks(seconds))
+            || its_looks > looks(Experiment::seconds_max(seconds))
+        {
+            *group = Err(silence(too_slow.clone()));
         } else if group.as_ref().is_ok_and(|it| it.memory() >> 20 > mib) {
-            *group = Err(format!(
+            *group = Err(silence(format!(
                 "takes more than {mib} MiB of memory. If it needs that, raise {MEMORY_VARIABLE}"
-            ));
+            )));
         }
     }
 }

@@ -8,6 +8,7 @@ mod arguments;
 mod cache;
 mod child;
 mod config;
+mod experiment;
 mod failure;
 mod form;
 mod hello;

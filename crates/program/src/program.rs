@@ -212,6 +212,7 @@ impl Program {
                 lock(&self.idle).push((thread, host));
                 reply
             }
+            Err(Silence::Experiment(why)) => failure::end(Exit::BadInput, &why),
             Err(Silence::Limit(why)) => Reply { limit: Some(why), ..Reply::default() },
             Err(Silence::Died(why)) => {
                 let why = format!("the program {why}; HIGHWATER_STDERR=1 shows what it prints");

@@ -4,9 +4,11 @@ Python's own modules, such as `logging` and `threading`, keep the real ones.
 """
 
 import gc
+import threading
 import time
 from collections.abc import Callable
 from datetime import UTC, date, datetime, tzinfo
+from functools import cache
 from types import BuiltinFunctionType, FrameType
 from typing import Any
 
@@ -16,19 +18,46 @@ from ._replace import Replacement, replace_everywhere, replace_method
 SECOND = 10**9
 WALL = 1_700_000_000 * SECOND
 """The date at which each node starts."""
+IMPORTS = SECOND // 100
+"""The time before that date at which the imports begin."""
 
-Read = Callable[[FrameType], tuple[int, int] | None]
-"""The nanoseconds since the node's start and those that it has skipped, or None outside of steps."""
+Reading = tuple[int, int]
+"""The nanoseconds since that date, and those that the clock has skipped."""
 
 
-def simulate_clocks(read: Read) -> None:
+class Clocks:
+    """One time for the imports and the steps, so that a step may subtract a time of an import."""
+
+    def __init__(self) -> None:
+        self.in_step: Callable[[FrameType], Reading | None] = lambda _: None
+        self.outside = -IMPORTS
+        """The time of the imports."""
+        self.began, self.thread = time.monotonic_ns(), threading.get_ident()
+        simulate_clocks(self.read)
+
+    def read(self, frame: FrameType) -> Reading:
+        if reading := self.in_step(frame):
+            return reading
+        if threading.get_ident() != self.thread:
+            # A thread of an import runs beside the simulation, and really waits.
+            return self.outside + time.monotonic_ns() - self.began, 0
+        self.outside += 1000
+        return self.outside, 0
+
+
+@cache
+def clocks() -> Clocks:
+    """Begins to simulate the clocks, unless that has begun."""
+    return Clocks()
+
+
+def simulate_clocks(read: Callable[[FrameType], Reading]) -> None:
     def clock(real: Any, value: Callable[..., Any]) -> Replacement:
         def call(frame: FrameType, real: Any, *arguments: Any, **named: Any) -> Any:
             if not is_standard(frame.f_code.co_filename):
-                if now := read(frame):
-                    return value(sum(now), *arguments, **named)
+                return value(sum(read(frame)), *arguments, **named)
             # An event loop compares its `time()` with deadlines of the real clock.
-            elif frame.f_code.co_name == "time" and (back := frame.f_back):
+            if frame.f_code.co_name == "time" and (back := frame.f_back):
                 now = None if is_standard(back.f_code.co_filename) else read(back)
                 return real() + (now[1] / SECOND if now else 0)
             return real(*arguments, **named)
@@ -40,9 +69,9 @@ def simulate_clocks(read: Read) -> None:
 
         def call(frame: FrameType, real: Any, *arguments: Any) -> Any:
             is_given = len(arguments) > place and arguments[place] is not None
-            if is_given or is_standard(frame.f_code.co_filename) or not (now := read(frame)):
+            if is_given or is_standard(frame.f_code.co_filename):
                 return real(*arguments)
-            seconds = wall(sum(now))
+            seconds = wall(sum(read(frame)))
             moment = seconds if real.__name__ in TAKE_SECONDS else time.localtime(seconds)
             return real(*arguments[:place], moment)
 

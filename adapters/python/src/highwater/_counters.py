@@ -1,9 +1,7 @@
-"""Finds the numbers and lengths that grow in shared variables, and makes them high for a twin."""
+"""Finds the numbers and lengths that grow in shared variables, and raises the numbers for a twin."""
 
-import builtins
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
 from itertools import count
 from types import SimpleNamespace
 from typing import Any, NamedTuple
@@ -28,9 +26,6 @@ class Number(NamedTuple):
     value: float
     step: float | None = None
     """The step, if the value is the position of an `itertools.count`."""
-
-    def container(self) -> Any:
-        return self.cell.live if self.holder is self.cell else self.holder
 
 
 def numbers(shared: Shared, changes: Changes, node: Node) -> Iterator[Number]:
@@ -63,36 +58,28 @@ def numbers(shared: Shared, changes: Changes, node: Node) -> Iterator[Number]:
         yield from inside(cell, cell, cell.entries(change), 2)
 
 
-@contextmanager
-def high_counters(shared: Shared, process: Process, node: Node) -> Iterator[None]:
-    """Sets each number that has grown near a constant of the code, which is a likely limit."""
-    lengths, seen = {}, Counter[str]()
+def raise_counters(shared: Shared, process: Process, node: Node) -> set[tuple[str, str]]:
+    """Sets each number that has grown near a constant of the code, which is a likely limit.
+
+    Returns the place and name of each container that has grown. No larger one would be plausible.
+    """
+    containers, seen = set(), Counter[str]()
     for it in numbers(shared, process.changes, node):
         place, value = (id(it.holder), it.key), it.value
         seen[it.name] += 1
         # A number that is set only once, as by `start`, is no counter.
         if value > process.numbers.get(place, value):
             process.counters.add(place)
-        if place in process.counters:
+        if place in process.counters and it.key is LENGTH:
+            containers.add((definition(it.cell.file, it.name), it.name))
+        elif place in process.counters:
             cause = (definition(it.cell.file, it.name), it.name, False)
             process.causes[cause] = None
             if cause in process.moves:
-                limit = shared.limits[
-                    process.draw(f"{it.name} {seen[it.name]}", len(shared.limits))
-                ]
-                if it.key is LENGTH:
-                    lengths[id(it.container())] = it.container(), max(limit - int(value), 0)
-                else:
-                    value = type(value)(limit)
-                    (it.cell.assign if it.holder is it.cell else it.holder.__setitem__)(
-                        it.key, value if it.step is None else count(value, it.step)
-                    )
+                drawn = process.draw(f"{it.name} {seen[it.name]}", len(shared.limits))
+                value = type(value)(shared.limits[drawn])
+                (it.cell.assign if it.holder is it.cell else it.holder.__setitem__)(
+                    it.key, value if it.step is None else count(value, it.step)
+                )
         process.numbers[place] = value
-    real = len
-    if lengths:
-        # No content would be plausible, so only the length changes.
-        builtins.len = lambda it, /: real(it) + (lengths[id(it)][1] if id(it) in lengths else 0)
-    try:
-        yield
-    finally:
-        builtins.len = real
+    return containers

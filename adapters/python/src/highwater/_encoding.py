@@ -8,16 +8,19 @@ reference to one is `{"$ref": NUMBER}`. Messages and disks have a copy instead.
 import logging
 import math
 from collections import Counter, OrderedDict, defaultdict, deque
+from datetime import date, datetime, time, timedelta, timezone
 from enum import Enum
 from functools import cache
 from pkgutil import resolve_name
 from types import FunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from ._declarations import UsageError
 
 SCALARS = frozenset({int, str, bool, type(None)})
 MAPPINGS = {f"${it.__name__}": it for it in (dict, defaultdict, OrderedDict, Counter)}
+TIMES = frozenset({datetime, date, time, timedelta, timezone, ZoneInfo})
 
 
 class EncodingError(UsageError):
@@ -83,6 +86,21 @@ def order(key: Any) -> tuple[Any, ...]:
     return 4, repr(encode(key))
 
 
+def parts_of_time(value: Any) -> list[Any]:
+    match value:
+        case datetime() | time():
+            return [value.replace(tzinfo=None).isoformat(), value.tzinfo, value.fold]
+        case date():
+            return [value.isoformat()]
+        case timedelta():
+            return [value.days, value.seconds, value.microseconds]
+        case ZoneInfo(key=None):
+            raise EncodingError("a ZoneInfo from a file has no key")
+        case ZoneInfo():
+            return [value.key]
+    return list(value.__getinitargs__())
+
+
 class Encoder:
     """Encodes one value, or the attributes of one node."""
 
@@ -116,6 +134,8 @@ class Encoder:
             return value if math.isfinite(value) else {"$float": str(value)}
         if kind is bytes:
             return {"$bytes": value.hex()}
+        if kind in TIMES:
+            return {f"${kind.__name__}": self.items(parts_of_time(value))}
         if isinstance(value, Enum):
             # A combination of flags has no name of its own.
             return {
@@ -220,6 +240,17 @@ class Decoder:
                 value = bytes.fromhex(data)
             case "$bytearray":
                 value = self.share(bytearray.fromhex(data))
+            case "$datetime" | "$time":
+                naive = (time if tag == "$time" else datetime).fromisoformat(data[0])
+                value = naive.replace(tzinfo=self.value(data[1]), fold=data[2])
+            case "$date":
+                value = date.fromisoformat(*data)
+            case "$timedelta":
+                value = timedelta(*data)
+            case "$timezone":
+                value = timezone(*self.items(data))
+            case "$ZoneInfo":
+                value = ZoneInfo(*data)
             case "$name":
                 value = resolve(data)
             case "$logger":

@@ -12,7 +12,7 @@ from types import FrameType, ModuleType
 from typing import Any, TypeVar
 
 from ._background import Background
-from ._clock import simulate_clocks
+from ._clock import Reading, clocks
 from ._code import Code, definition
 from ._process import Process
 from ._shared import Shared
@@ -28,14 +28,18 @@ class Guard:
         self.process: Process | None = None
         self.changed: set[tuple[str, str]] = set()
         """The file and name of each variable that a step has changed."""
-        self.clocks: set[str] = set()
-        """The lines that have read a clock."""
+        self.clocks: set[tuple[str, str]] = set()
+        """The lines that have read a clock, each with its function."""
+        self.unbounded: set[tuple[str, str]] = set()
+        """The place and name of each variable that grows, but that no twin has tried at a limit."""
+        self.origin = max(clocks().outside, 0)
+        """The time at which each node starts, which is never before a time of the imports."""
         self.outsiders: set[int | None] = set()
         """The threads that imports have started."""
         self.unjudged: list[threading.Thread] = []
         self.add_outsiders([threading.current_thread()])
         words: set[str] = set()
-        simulate_clocks(self.read_clock)
+        clocks().in_step = self.read_clock
         self.background = Background(self.code, words, self.is_in_step)
         self.shared = Shared(self.code, words)
         self.hook_imports()
@@ -70,13 +74,14 @@ class Guard:
             if self.background.begun:
                 self.background.end_step()
 
-    def read_clock(self, frame: FrameType) -> tuple[int, int] | None:
+    def read_clock(self, frame: FrameType) -> Reading | None:
         if not self.process or not self.is_in_step():
             return None
         caller = self.code.caller(frame)
         if caller:
-            self.clocks.add(caller[0])
-        return self.process.read_clock(caller)
+            self.clocks.add(caller)
+        elapsed, skipped = self.process.read_clock(caller)
+        return self.origin + elapsed, skipped
 
     def hook_imports(self) -> None:
         """Python imports a module only once, so all nodes must see what an import in a step does."""
@@ -122,8 +127,13 @@ class Guard:
 
         return {
             "each node had its own copy of": named(self.changed),
+            "not checked beyond the size that it reaches in a run": [
+                f"`{name}` ({at})" for at, name in self.unbounded
+            ],
             "all nodes shared the cache of": named(self.shared.used_caches()),
-            "a simulated clock was read, and moving it changed nothing, at": list(self.clocks),
+            "a simulated clock was read, and moving it changed nothing, at": [
+                at for at, _ in self.clocks
+            ],
             "not simulated, though it outlives a step": list(self.background.noted),
             "not checked, because declared harmless": [f"`{it}`" for it in self.code.harmless],
         }

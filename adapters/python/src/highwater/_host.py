@@ -49,6 +49,7 @@ class Host:
             case "compare":
                 return self.compare(request["steps"])
             case "hello":
+                self.twins.notice.open(request.get("scratch"))
                 return self.hello
             case "notes":
                 return self.guard.notes()
@@ -112,6 +113,7 @@ class Host:
         try:
             reply = self.step(instance, request)
         except Exception as error:
+            self.twins.check_date(instance, error)
             self.twins.check(instance, request, type(error))
             raise
         if instance.twin or instance.process.changes or instance.process.causes:

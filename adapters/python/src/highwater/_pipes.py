@@ -16,8 +16,3 @@ def pipes() -> tuple[BinaryIO, BinaryIO]:
     sys.stdout.flush()
     sys.stdout = sys.stderr
     return requests, replies
-
-
-# Highwater sets this variable. Any other importer, such as pytest, keeps its output.
-if os.environ.pop("HIGHWATER_NODE", None):
-    pipes()

@@ -15,7 +15,7 @@ DAY = 86_400 * SECOND
 YEAR = 366 * DAY
 JUMPS = (0, SECOND // 50, SECOND, 20 * SECOND, 600 * SECOND, DAY, 40 * DAY, YEAR)
 SKIPPED_MIN = max((time.time_ns() - WALL) // YEAR + 1, 1) * YEAR
-"""Imports read the real clock, so a clock that jumps begins after the real date."""
+"""Files and earlier imports have real times, so a clock that jumps begins after the real date."""
 SKIPPED_MAX = 5000 * YEAR
 """After this time, jumps get small, because dates end with the year 9999."""
 
@@ -31,6 +31,7 @@ class Process:
     moves: Container[Cause] = ()
     elapsed: int = 0
     skipped: int = SKIPPED_MIN
+    has_read_clock: bool = False
     causes: dict[Cause, None] = field(default_factory=dict)
     """The clocks that it has read, and its counters."""
     has_news: bool = False
@@ -45,6 +46,7 @@ class Process:
     def read_clock(self, caller: tuple[str, str] | None) -> tuple[int, int]:
         """The elapsed and the skipped nanoseconds. Harmless code, without `caller`, skips none."""
         self.elapsed += READING
+        self.has_read_clock = True
         if caller is None:
             return self.elapsed, 0
         cause = (*caller, True)

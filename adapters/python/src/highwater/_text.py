@@ -6,7 +6,7 @@ from enum import Enum
 from types import FunctionType
 from typing import Any
 
-from ._encoding import SCALARS, attributes, order
+from ._encoding import SCALARS, TIMES, attributes, order
 
 
 class Printer:
@@ -35,6 +35,8 @@ class Printer:
             return value.name or str(value.value)
         if isinstance(value, (int, str, float, bytes, bytearray, logging.Logger)):
             return repr(value)
+        if type(value) in TIMES:
+            return repr(str(value))
         if isinstance(value, (list, deque)):
             return "[" + ", ".join(map(text, value)) + "]"
         if isinstance(value, tuple):

@@ -10,11 +10,12 @@ from typing import Any
 from zlib import crc32
 
 from ._code import definition
-from ._counters import high_counters, numbers
+from ._counters import numbers, raise_counters
 from ._declarations import UsageError
+from ._experiment import Notice
 from ._guard import Guard
 from ._node import Node
-from ._process import Cause, Process
+from ._process import SKIPPED_MIN, Cause, Process
 from ._shared import Changes
 
 Json = dict[str, Any]
@@ -52,6 +53,7 @@ class Twins:
     """Makes the node for a first step."""
     step: Callable[[Node, Json], Json]
     """Takes a step, without encoding the node."""
+    notice: Notice = field(default_factory=Notice)
 
     def take(self, instance: Instance, request: Json) -> object:
         """Takes a step in an experiment. Returns the node's conduct, or the type of its exception."""
@@ -59,20 +61,42 @@ class Twins:
         process.luck = crc32(repr(request | {"instance": 0}).encode(), process.luck)
 
         def step() -> Json:
-            if not process.changes:
-                return self.step(node, request)
-            with high_counters(self.guard.shared, process, node):
-                return self.step(node, request)
+            if process.changes:
+                self.guard.unbounded |= raise_counters(self.guard.shared, process, node)
+            self.notice.begin(self.suspects(process))
+            return self.step(node, request)
 
         try:
             return conduct(self.guard.run(process, step))
-        except (Exception, SystemExit, UsageError) as error:  # noqa: BLE001
+        except BaseException as error:  # noqa: BLE001
             return type(error)
+        finally:
+            self.notice.end()
 
-    def repeat(self, steps: list[Json], moves: Container[Cause]) -> tuple[Instance, object]:
-        """A new node that has taken these steps, and the outcome of the last."""
+    def suspects(self, process: Process) -> set[tuple[str, str]]:
+        moved = {(at, name) for at, name, _ in process.causes} | self.guard.clocks
+        return moved or {(definition(file, name), name) for file, name in self.guard.changed}
+
+    def repeat(
+        self, steps: list[Json], moves: Container[Cause], late: int = 0
+    ) -> tuple[Instance, object]:
+        """A new node that has taken these steps, `late` ns later, and the outcome of the last."""
         twin = self.create(steps[0], Process(moves=moves))
+        twin.process.elapsed += late
         return twin, [self.take(twin, it) for it in steps][-1]
+
+    def check_date(self, instance: Instance, error: Exception) -> None:
+        """Refuses the program if an exception may come from mixing real and simulated times."""
+
+        def fails(late: int) -> bool:
+            return self.repeat(instance.steps, (), late)[1] is type(error)
+
+        if instance.process.has_read_clock and not fails(SKIPPED_MIN) and fails(0):
+            raise UsageError(
+                f"the step fails with {error!r}, but not if the simulated clock begins after the "
+                "real date. If it uses a time from before `import highwater`, move that import to "
+                "the top of the program. For a timeout, use a timer"
+            ).with_traceback(error.__traceback__)
 
     def check(self, instance: Instance, request: Json, outcome: object) -> None:
         """Refuses the program unless the twin's step has the same outcome."""
@@ -90,11 +114,13 @@ class Twins:
         causes = list(reversed(instance.twin.process.causes))
         instance.twin, timed = self.repeat(instance.steps, Moves(has_counters=False))
         is_clock = timed != outcome
-        # A high counter may break an assumption, such as that it is an index. That proves nothing.
+        causes = [it for it in causes if it[2] == is_clock]
+        alone = (it for it in causes if self.repeat(instance.steps, [it])[1] != outcome)
         if is_clock or not isinstance(own, type):
-            causes = [it for it in causes if it[2] == is_clock]
-            alone = (it for it in causes if self.repeat(instance.steps, [it])[1] != outcome)
             raise refusal(next(alone, causes[0])) if causes else unrepeatable(process.changes)
+        # A high counter may break an assumption, such as that it is an index. That proves nothing,
+        # and the new twin leaves all counters alone.
+        self.guard.unbounded.update((at, name) for at, name, _ in causes)
 
     def has_numbers(self, instance: Instance) -> bool:
         return any(numbers(self.guard.shared, instance.process.changes, instance.node))
