@@ -18,7 +18,7 @@ concurrency:
 
 jobs:
   search:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7

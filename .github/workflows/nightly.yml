@@ -1,6 +1,6 @@
 name: nightly
 
-# The time limits of the jobs add up to 150 minutes. Disabling the rules of a model may take as long as its search.
+# The time limits of the jobs add up to 150 minutes. A finding makes a search take up to half as long again.
 on:
   schedule:
     - cron: "17 2 * * *"
@@ -20,15 +20,15 @@ env:
 jobs:
   search:
     name: ${{ matrix.name }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: ${{ matrix.limit }}
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { name: isr, for: 20m, limit: 50, job: search --corpus corpus --fuzz-dir fuzz }
-          - { name: isr-distributed, for: 20m, limit: 50, job: "search --model isr:distributed" }
-          - { name: kafka-code, for: 30m, limit: 40, job: kafka-code }
+          - { name: isr, for: 20m, limit: 45, job: search --corpus corpus --fuzz-dir fuzz }
+          - { name: isr-distributed, for: 20m, limit: 45, job: "search --model isr:distributed" }
+          - { name: kafka-code, for: 30m, limit: 55, job: kafka-code }
     steps:
       - uses: actions/checkout@v7
 
@@ -57,15 +57,24 @@ jobs:
         if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.name }}
+          name: found-${{ matrix.name }}
           path: out
           if-no-files-found: ignore
+
+      - name: Hand the program to the job issues
+        if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: program-${{ matrix.name }}
+          path: target/release/highwater
+          if-no-files-found: ignore
+          retention-days: 1
 
   issues:
     needs: search
     if: always()
-    runs-on: ubuntu-latest
-    timeout-minutes: 10
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
     permissions:
       actions: read
       contents: read
@@ -73,11 +82,24 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 
+      # The alarm must also sound if there is nothing to download.
       - uses: actions/download-artifact@v8
+        continue-on-error: true
         with:
+          pattern: found-*
           path: searches
           merge-multiple: true
 
-      - run: bash .ci/night issues searches isr isr-distributed kafka-code
+      - uses: actions/download-artifact@v8
+        continue-on-error: true
+        with:
+          pattern: program-*
+          path: programs
+
+      - name: Open issues
+        run: |
+          mkdir -p programs
+          HIGHWATER=$(find programs -type f -name highwater -exec chmod +x {} \; -print -quit) \
+            bash .ci/night issues searches isr isr-distributed kafka-code
         env:
           GH_TOKEN: ${{ github.token }}

@@ -20,7 +20,7 @@ env:
 
 jobs:
   choose:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     outputs:
       jobs: ${{ steps.changed.outputs.jobs }}
@@ -40,7 +40,7 @@ jobs:
     name: ${{ matrix.job }}
     needs: choose
     if: needs.choose.outputs.jobs != '[]'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false

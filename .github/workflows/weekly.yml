@@ -20,7 +20,7 @@ env:
 
 jobs:
   last:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:
       actions: read
@@ -40,7 +40,7 @@ jobs:
     name: ${{ matrix.job }}
     needs: last
     if: needs.last.outputs.commit != github.sha || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
       fail-fast: false
@@ -96,11 +96,22 @@ jobs:
             target/mutants/*/mutants.out
           if-no-files-found: ignore
 
+  # Toolchains change even if nothing here does.
+  newest:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+
+      - uses: mamba-org/setup-micromamba@v2
+
+      - run: bash .ci/night newest
+
   alarm:
-    needs: [last, check]
+    needs: [last, check, newest]
     # A job that exceeds its time limit counts as cancelled.
     if: ${{ !cancelled() && (contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')) }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:
       actions: read
