@@ -12,7 +12,7 @@ const NAMES_MAX: usize = 3;
 /// returns it as a file has it.
 pub(super) fn wrong_type(
     value: &Value,
-    accepted: impl FnMut(Value) -> Option<Value>,
+    accepted: &dyn Fn(Value) -> Option<Value>,
 ) -> Option<String> {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let in_a_list = Value::Array(vec![value.clone()]);

@@ -215,7 +215,7 @@ fn reason_of<M: Checked>(model: &M, operation: &Value, bad: &BadOperation) -> St
     };
     let is_of_serde = bad.reason.starts_with("invalid ");
     let reason = || if is_of_serde { in_words_of_json(&bad.reason) } else { bad.reason.clone() };
-    operation.get(&bad.field).and_then(|value| wrong_type(value, accepted)).unwrap_or_else(reason)
+    operation.get(&bad.field).and_then(|value| wrong_type(value, &accepted)).unwrap_or_else(reason)
 }
 
 /// Sets the parameters in the file, in the model's order, and disables the rules in `without`.
@@ -240,7 +240,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
                     // A list may have been read from texts, but a file has the model's own form.
                     Some(if value.is_array() { parameter.get(&model) } else { value })
                 };
-                (path, wrong_type(&value, accepted).unwrap_or(reason))
+                (path, wrong_type(&value, &accepted).unwrap_or(reason))
             })?;
         }
     }

@@ -21,8 +21,22 @@ pub(crate) fn plain_json<M: Model>(scenario: &Scenario<M>) -> String {
 fn json_of<M: Model>(
     Scenario { model, start, operations }: &Scenario<M>,
     name: &str,
+    outcome: (Option<Expectation>, Option<Found>),
+    cycle_from: Option<usize>,
+) -> String {
+    let configuration = (model.name(), rules_off(model), parameters_json(model));
+    let mut operations = operations.iter().map(|it| model.write_operation(it));
+    text_of(name, configuration, outcome, cycle_from, *start, &mut operations)
+}
+
+/// Not generic, so that all models share it.
+fn text_of(
+    name: &str,
+    (model, without, parameters): (&str, Vec<&str>, Map<String, Value>),
     (expectation, found): (Option<Expectation>, Option<Found>),
     cycle_from: Option<usize>,
+    start: usize,
+    operations: &mut dyn Iterator<Item = Value>,
 ) -> String {
     let mut text = String::from("{\n");
     let mut add = |name: &str, value: &Value| {
@@ -32,8 +46,7 @@ fn json_of<M: Model>(
     if !name.is_empty() {
         add("name", &json!(name));
     }
-    add("model", &model.name().into());
-    let without = rules_off(model);
+    add("model", &model.into());
     if !without.is_empty() {
         add("without", &json!(without));
     }
@@ -43,17 +56,16 @@ fn json_of<M: Model>(
     if let Some(found) = found {
         add("found", &found.to_json());
     }
-    let parameters = parameters_json(model);
     if !parameters.is_empty() {
         add("parameters", &Value::Object(parameters));
     }
     if let Some(from) = cycle_from {
         add("cycle_from", &from.into());
     }
-    if *start > 0 {
-        add("start", &(*start).into());
+    if start > 0 {
+        add("start", &start.into());
     }
-    let operations = operations.iter().map(|one| format!("    {}", model.write_operation(one)));
+    let operations = operations.map(|it| format!("    {it}"));
     let list = match operations.collect::<Vec<_>>().join(",\n") {
         none if none.is_empty() => "[]".into(),
         lines => format!("[\n{lines}\n  ]"),
