@@ -24,6 +24,7 @@ fn main() -> ExitCode {
             wal::registration().into_any(),
             raft::registration().into_any(),
         ])
+        .counterexamples(include!(concat!(env!("OUT_DIR"), "/counterexamples.rs")))
         .system(KAFKA)
         .command::<kip::Ladder>()
         .command::<family::Experiments>()

@@ -155,3 +155,32 @@ fn each_distinct_violation_is_saved_and_reported() {
         assert!(page.contains(&format!("href=\"{}\"", link.as_ref().unwrap())), "{signature}");
     }
 }
+
+#[test]
+fn unshrunk_findings_share_an_issue_that_their_cause_takes_over() {
+    let folder = Folder::new();
+    let without = |rule, seed, time| {
+        night(&folder, &["--without", rule, "--seed", seed, "--shrink-for", time])
+    };
+    for seed in ["1", "2"] {
+        let result = without("elect-from-isr", seed, "1ns");
+        assert!(result.findings.len() > 2);
+        assert!(result.stages.last().unwrap().did.contains("not fully shrunk"));
+        let [issue] = issues_after(&folder).try_into().unwrap();
+        assert!(issue.starts_with("Nightly: not-shrunk\n"), "{issue}");
+        for NightlyFinding { signature, file, .. } in &result.findings {
+            assert_eq!(issue.matches(&format!("### {signature}\n")).count(), 1, "{signature}");
+            assert!(folder.path(file.as_ref().unwrap()).is_file());
+        }
+    }
+    summary(&folder, "isr", &[("another-bug", &["another-bug"], &[])]);
+    assert_eq!(issues_after(&folder).len(), 2);
+    without("elect-from-isr", "3", "10m");
+    let issues = issues_after(&folder);
+    assert!(
+        issues.len() == 2 && issues[0].contains("### prevented-by-elect-from-isr"),
+        "{issues:?}"
+    );
+    without("hw-over-isr", "3", "10m");
+    assert_eq!(issues_after(&folder).len(), 3, "the issue has its cause");
+}

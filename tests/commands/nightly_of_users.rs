@@ -79,6 +79,8 @@ fn a_stored_finding_fails_until_its_bug_is_fixed() {
     fixed_leader(&folder, &format!("search --sequences 20000 {bug} --out corpus/regressions"))
         .code(1);
     let [file] = files(folder.path("corpus/regressions")).try_into().unwrap();
+    let by_stored = "1 of 1 rules caught, 1 by stored counterexamples";
+    assert!(!printed.contains(by_stored) && night(&folder, "").code(0).text().contains(by_stored));
     let tests = "--regression corpus/regressions";
     let printed = night(&folder, &format!("{tests} {bug}")).code(1).text();
     assert!(printed.contains("0 of 1 scenario passed; failed: "), "{printed}");
@@ -92,4 +94,30 @@ fn a_stored_finding_fails_until_its_bug_is_fixed() {
     }
     let printed = night(&folder, &format!("{tests} --shard 2/2")).code(0).text();
     assert!(printed.contains("1 of 1 scenario passed\n"), "{printed}");
+}
+
+#[test]
+fn the_program_has_a_counterexample_for_each_rule() {
+    for model in ["isr", "isr:distributed", "isr:fetch", "raft", "wal", "async"] {
+        let folder = Folder::new();
+        folder.command(&format!("nightly --out out --for 1ms --model {model}")).output().unwrap();
+        let stage = result(&folder).stages.into_iter().find(|it| it.name == "ablation").unwrap();
+        let all = stage.did.split(' ').next().unwrap();
+        assert_eq!(
+            stage.did,
+            format!("{all} of {all} rules caught, {all} by stored counterexamples")
+        );
+    }
+}
+
+#[test]
+fn a_harmless_scenario_shows_no_need_for_a_rule() {
+    let folder = Folder::new();
+    fixed_leader(&folder, "ablate --out corpus/regressions").code(0);
+    let [file] = files(folder.path("corpus/regressions")).try_into().unwrap();
+    let mut json: serde_json::Value = serde_json::from_slice(&fs::read(&file).unwrap()).unwrap();
+    json.as_object_mut().unwrap().remove("expect").unwrap();
+    json["operations"].as_array_mut().unwrap().truncate(1);
+    fs::write(&file, json.to_string()).unwrap();
+    assert!(night(&folder, "").code(0).text().contains("1 of 1 rules caught\n"));
 }

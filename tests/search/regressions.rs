@@ -44,6 +44,8 @@ macro_rules! with_all_scenarios {
         models.push(each(&RaftModel::default(), $check));
         models.extend(kraft::Preset::ALL.map(|preset| each(&KraftModel::of(preset), $check)));
         models.push(each(&WalModel::default(), $check));
+        models.push(each(&highwater::isr_distributed::model(), $check));
+        models.push(each(&highwater::isr_fetch::model(), $check));
         assert_eq!(models.iter().sum::<usize>(), regressions().len());
     };
 }

@@ -9,7 +9,7 @@ mod totals;
 use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::{error, print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
-use crate::nightly::{FuzzPlan, Journal, Plan, Project};
+use crate::nightly::{FuzzPlan, Journal, Plan, Project, quarter_of};
 use crate::regression::scenarios_below;
 use crate::report::{NightlyResult, NightlyVerdict, Stage};
 use clap::Args;
@@ -30,9 +30,9 @@ use text::Text;
 #[derive(Args, Debug)]
 #[command(after_help = "\
 Replays stored scenarios, searches as `search` does and with every profile, disables each safeguard in turn, and runs the
-fuzz targets. Searches get half of --for, or all if nothing is fuzzed. Disabling rules takes at most as long again as --for
-(10s if that is less), and building fuzz targets takes extra time. A stage that has nothing to check is left out, and the
-result says so.
+fuzz targets. Searches get half of --for, or all if nothing is fuzzed. Rules without a stored counterexample take at most
+--for again (at least 10s). After a finding, the search for hidden causes takes at most a quarter of --for instead (at least
+5s), and shrinking --shrink-for. Building fuzz targets takes extra time. A stage that has nothing to check is left out.
 
 It checks the variant with all rules. If that has smaller bounds than `search`, it searches with both.
 
@@ -56,6 +56,10 @@ pub(crate) struct Nightly {
     /// Run searches and fuzz targets for this time, as in 90s, 10m, 2h
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Duration,
+
+    /// Shrink findings for at most this time in all, new ones first [default: a quarter of --for, at least 5s]
+    #[arg(long, value_name = "TIME", value_parser = crate::lab::duration)]
+    shrink_for: Option<Duration>,
 
     /// Seed of all sequences [default: a random one]
     #[arg(long, default_value = "random", hide_default_value = true, value_name = "N", value_parser = parse::seed)]
@@ -116,6 +120,15 @@ impl Nightly {
             wider: configuration.wider.clone(),
             configuration: Some(configuration.stage(registered, given)),
             regression_tests: self.regression_files(lab)?.map(|files| (files, &test as _)),
+            shrink_for: self.shrink_for.unwrap_or(quarter_of(self.duration)),
+            stored: &|| {
+                let pinned = self.corpus().join("regressions");
+                stored::scenarios(
+                    lab,
+                    [&*pinned].into_iter().chain(self.regression.as_deref()),
+                    model,
+                )
+            },
             picture: &|file| lab.read(file).ok().as_ref().map(Picture::of),
             // The end of the night reports a file that cannot be written.
             publish: Some(&|result| drop(summary::write(result, &self.out))),
@@ -139,7 +152,7 @@ impl Nightly {
             duration: self.duration,
             shard: self.shard.unwrap_or((1, 1)),
             out: self.out.clone(),
-            corpus: self.corpus.clone().unwrap_or_else(|| "corpus".into()),
+            corpus: self.corpus().into(),
             fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
         };
         interrupt::listen()?;
@@ -167,6 +180,10 @@ impl Nightly {
             || pool.install(|| journal.run(&mut |stage| progress.set_message(stage.to_owned())));
         watch::rescuing(night, &rescue).inspect_err(|_| progress.finish_and_clear())?;
         end()
+    }
+
+    fn corpus(&self) -> &Path {
+        self.corpus.as_deref().unwrap_or(Path::new("corpus"))
     }
 
     fn fuzz_dir(&self) -> &Path {

@@ -30,6 +30,7 @@ pub struct Lab {
     pub(crate) commands: Vec<Box<dyn AnyCommand>>,
     pub(crate) systems: Vec<System>,
     pub(crate) examples: Vec<(&'static str, &'static str)>,
+    pub(crate) counterexamples: &'static [&'static str],
     /// Options that are taken from the command line before it is parsed, each after its command.
     pub(crate) early_options: Vec<(&'static str, clap::Arg)>,
 }
@@ -114,6 +115,12 @@ impl Lab {
     pub fn examples(mut self, command: &'static str, lines: &'static str) -> Self {
         self.examples.push((command, lines));
         self
+    }
+
+    /// Sets scenario files, each of which fails without a rule. `nightly` then need not search without that rule.
+    #[must_use]
+    pub fn counterexamples(self, texts: &'static [&'static str]) -> Self {
+        Self { counterexamples: texts, ..self }
     }
 
     /// The model with this name.

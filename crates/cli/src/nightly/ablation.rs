@@ -1,12 +1,12 @@
-//! Checks that disabling any safeguard leads to a violation.
+//! Checks that disabling any safeguard leads to a violation: in a stored scenario, or else in a search.
 
 use super::Journal;
-use super::searches::nondeterminism;
 use crate::report::{Ending, NightlyFinding};
 use highwater_base::text::typed;
-use highwater_engine::model::{Checked, Rule, ablated, rules_on};
+use highwater_engine::model::{Checked, Rule, ablated, rules_off, rules_on};
+use highwater_engine::run::Scenario;
 use highwater_engine::scenario::Found;
-use highwater_engine::search::{Campaign, Ended, SequenceOptions, Stop};
+use highwater_engine::search::{Campaign, Ended, SequenceOptions, Source, Stop, next_stop};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
@@ -16,10 +16,8 @@ const SEQUENCES_MIN: u64 = 1_000_000;
 /// While time is left, the search goes on to this number: a rare bug would be missed in some nights.
 const SEQUENCES_MAX: u64 = 5 * SEQUENCES_MIN;
 
-/// The time limit of the stage in a run with this budget.
-pub(super) fn time_limit(budget: Duration) -> Duration {
-    budget.max(Duration::from_secs(10))
-}
+/// The stage takes at most the night's duration again, or this time.
+const TIME_MIN: Duration = Duration::from_secs(10);
 
 /// Disables each rule in turn.
 pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
@@ -41,73 +39,137 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     if rules.is_empty() {
         return (Ending::LeftOut, format!("the model has no rules to disable{workarounds}"));
     }
-    let (mut caught, mut out_of_time) = (0, Vec::new());
-    let (started, limit) = (Instant::now(), time_limit(plan.duration));
-    for (rule, number) in rules.iter().zip(1..) {
-        let name = rule.name();
+    let (stored, mut hunts) = ((journal.project.stored)(), Vec::new());
+    for rule in &rules {
         let without = match ablated(&plan.model, rule) {
             Ok(without) => without,
             Err(bad) => {
-                let why = format!("without {name} it cannot be configured: {}", bad.reason);
+                let why =
+                    format!("without {} it cannot be configured: {}", rule.name(), bad.reason);
                 return (Ending::NotRun, why);
             }
         };
-        let (source, _) =
-            plan.sequences.source_of_usual_length(&without, &SequenceOptions::default());
+        if !stored.iter().any(|it| shows_need(it, rule, &plan.model)) {
+            let (source, _) =
+                plan.sequences.source_of_usual_length(&without, &SequenceOptions::default());
+            hunts.push(Hunt { rule, source, sequences: 0, has_given_up: false });
+        }
+    }
+    let replayed = rules.len() - hunts.len();
+    let caught = replayed + take_turns(journal, &mut hunts);
+    if !hunts.is_empty() && !(journal.go_on)() {
+        return (Ending::Interrupted, format!("{caught} rules caught so far"));
+    }
+    let mut did = format!("{caught} of {} rules caught", rules.len());
+    if replayed > 0 {
+        did += &format!(", {replayed} by stored counterexamples");
+    }
+    did += &workarounds;
+    let (mut ending, mut out_of_time) = (Ending::Ran, Vec::new());
+    for hunt in hunts {
+        if hunt.sequences < SEQUENCES_MIN {
+            out_of_time.push(hunt.rule.name());
+        } else if hunt.has_given_up {
+            did += &format!("; without {} the checker gave up in some sequences", hunt.rule.name());
+            ending = Ending::NotRun;
+        } else {
+            journal.note(hunt.not_caught(journal));
+        }
+    }
+    if out_of_time.is_empty() {
+        return (ending, did);
+    }
+    let remedy = "raise --for, or store their runs with `ablate --out corpus/regressions`";
+    (Ending::NotRun, format!("{did}; time ran out for {}; {remedy}", out_of_time.join(", ")))
+}
+
+/// Whether a scenario that lacks `rule` is clean with the rules of `model`, and fails without that one.
+fn shows_need<M: Checked>(scenario: &Scenario<M>, rule: &Rule<M>, model: &M) -> bool {
+    let verdict = |mut model: M| {
+        model.complete().ok()?;
+        model.start(scenario.start)?;
+        Some(Scenario { model, ..scenario.clone() }.verdict())
+    };
+    let with = scenario.model.under_rules_of(model);
+    rules_off(&scenario.model).contains(&rule.name())
+        && ablated(&with, rule).ok().and_then(verdict).is_some_and(|it| !it.failures.is_empty())
+        && verdict(with).is_some_and(|it| it.is_clean())
+}
+
+/// Searches in turns, so that a hard rule starves no other. Returns the number of caught rules, and leaves the others.
+fn take_turns<M: Checked>(journal: &Journal<'_, M>, hunts: &mut Vec<Hunt<'_, M>>) -> usize {
+    let (started, limit) = (Instant::now(), journal.plan.duration.max(TIME_MIN));
+    let go_on = || (journal.go_on)() && started.elapsed() < limit;
+    let mut caught = 0;
+    while go_on() && hunts.iter().any(|it| it.sequences < SEQUENCES_MAX) {
+        hunts.retain_mut(|hunt| {
+            let Some(repeats) = hunt.turn(journal, &go_on) else { return true };
+            caught += usize::from(repeats);
+            false
+        });
+    }
+    caught
+}
+
+/// The search without one rule.
+struct Hunt<'r, M: Checked> {
+    rule: &'r Rule<M>,
+    source: Box<dyn Source<M> + Send>,
+    sequences: u64,
+    has_given_up: bool,
+}
+
+impl<M: Checked> Hunt<'_, M> {
+    /// Searches about as many sequences again, up to a round. After a violation, returns whether it repeats.
+    fn turn(
+        &mut self,
+        journal: &Journal<'_, M>,
+        go_on: &(dyn Fn() -> bool + Sync),
+    ) -> Option<bool> {
+        let (plan, start) = (journal.plan, self.sequences);
         let campaign = |range: Range<u64>| Campaign {
-            source: &source,
+            source: &self.source,
             seed: plan.seed,
             range,
             selection: plan.model.usual(),
             stop: Stop::AtFirstViolation,
             check_determinism: false,
         };
-        // A rule that nothing needs must leave time for the later ones.
-        let left = limit.saturating_sub(started.elapsed());
-        let end = if number < rules.len() { limit.saturating_sub(left / 2) } else { limit };
-        let go_on = || (journal.go_on)() && started.elapsed() < end;
-        let results = campaign(0..SEQUENCES_MAX).run::<M>(go_on, |_| ());
-        if let Some((target, group)) = results.groups.iter().next() {
-            let sequence = group.candidates[0].sequence;
-            let again = campaign(sequence..sequence + 1).run::<M>(|| true, |_| ());
-            if again.groups.iter().any(|(it, _)| it == target) {
-                caught += 1;
-            } else {
-                let found = Found { seed: plan.seed, sequence };
-                journal.note(nondeterminism(target.property, Some(found), "ablation"));
-            }
-        } else if !(journal.go_on)() {
-            return (Ending::Interrupted, format!("{caught} rules caught so far"));
-        } else if results.ended == Ended::Interrupted && results.tally.sequences < SEQUENCES_MIN {
-            out_of_time.push(name);
-        } else if results.tally.undecided.iter().any(|&count| count > 0) {
-            return (
-                Ending::NotRun,
-                format!("without {name} the checker gave up in some sequences"),
-            );
-        } else {
-            let explanation = format!(
-                "{} sequences without the rule {name} violate nothing: either nothing needs it, \
-                 or the checker has a hole. If it only hides a known bug, declare it as a workaround. ({name}: {})",
-                results.tally.sequences,
-                rule.statement()
-            );
-            let signature = format!("ablation-{name}-not-caught");
-            let command = format!(
-                "{} ablate --model {} --rule {name} --seed {}",
-                typed(),
-                plan.model.name(),
-                plan.seed
-            );
-            journal.note(NightlyFinding {
-                command: Some(command),
-                ..NightlyFinding::other(signature, "ablation", explanation)
-            });
+        let end = (2 * start).max(16).min(next_stop(start + 1)).min(SEQUENCES_MAX);
+        let results = campaign(start..end).run::<M>(go_on, |_| ());
+        self.sequences = results.range.end;
+        self.has_given_up |= results.tally.undecided.iter().any(|&count| count > 0);
+        if let Ended::Unsound(unsound) = &results.ended {
+            let explanation = format!("without {}: {}", self.rule.name(), unsound.flaw);
+            journal.note(NightlyFinding::other("unsound".into(), "ablation", explanation));
+            return Some(false);
+        }
+        let (target, group) = results.groups.iter().next()?;
+        let sequence = group.candidates[0].sequence;
+        let again = campaign(sequence..sequence + 1).run::<M>(|| true, |_| ());
+        let repeats = again.groups.iter().any(|(it, _)| it == target);
+        if !repeats {
+            let found = Some(Found { seed: plan.seed, sequence });
+            journal.note(NightlyFinding::nondeterminism(target.property, found, "ablation"));
+        }
+        Some(repeats)
+    }
+
+    fn not_caught(&self, journal: &Journal<'_, M>) -> NightlyFinding {
+        let (plan, name) = (journal.plan, self.rule.name());
+        let explanation = format!(
+            "{} sequences without the rule {name} violate nothing: either nothing needs it, \
+             or the checker has a hole. If it only hides a known bug, declare it as a workaround. ({name}: {})",
+            self.sequences,
+            self.rule.statement()
+        );
+        let (model, seed) = (plan.model.name(), plan.seed);
+        NightlyFinding {
+            command: Some(format!(
+                "{} ablate --model {model} --rule {name} --seed {seed}",
+                typed()
+            )),
+            ..NightlyFinding::other(format!("ablation-{name}-not-caught"), "ablation", explanation)
         }
     }
-    let did = format!("{caught} of {} rules caught{workarounds}", rules.len());
-    if out_of_time.is_empty() {
-        return (Ending::Ran, did);
-    }
-    (Ending::NotRun, format!("{did}; time ran out for {}; raise --for", out_of_time.join(", ")))
 }

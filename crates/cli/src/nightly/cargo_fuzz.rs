@@ -1,6 +1,7 @@
 //! Runs `cargo fuzz`, and ends it when the night is stopped.
 
 use highwater_base::process_group::Group;
+use highwater_fuzzing::FuzzTarget;
 use std::io::{Read, Seek};
 use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
@@ -18,8 +19,12 @@ pub(super) struct CargoFuzz<'p> {
 pub(super) type Ended = (Option<ExitStatus>, String);
 
 impl<'p> CargoFuzz<'p> {
-    /// Builds the targets. A crate that needs nightly Rust gets it, if that is installed.
-    pub(super) fn build(project: &'p Path, go_on: &dyn Fn() -> bool) -> Result<Self, String> {
+    /// Builds these targets, and no others. A crate that needs nightly Rust gets it, if that is installed.
+    pub(super) fn build(
+        project: &'p Path,
+        targets: &[FuzzTarget],
+        go_on: &dyn Fn() -> bool,
+    ) -> Result<Self, String> {
         if !project.join("Cargo.toml").is_file() {
             return Err(format!(
                 "{}: no fuzz crate here; run it in the project's folder, or give --no-fuzz",
@@ -27,14 +32,14 @@ impl<'p> CargoFuzz<'p> {
             ));
         }
         let hint = "it needs a C++ compiler and cargo-fuzz (cargo install cargo-fuzz --locked)";
-        let build = |toolchain| {
-            let fuzz = Self { project, toolchain };
-            let (status, said) = run(&mut fuzz.command("build"), go_on)
+        let build_one = |fuzz: Self, target: &FuzzTarget| {
+            let (status, said) = run(fuzz.command("build").arg(target.name), go_on)
                 .map_err(|error| format!("cargo cannot be run: {error}; {hint}"))?;
             let why = said.lines().find(|line| line.starts_with("error")).unwrap_or(said.trim());
             let failed = || format!("cargo fuzz build fails: {why}; {hint}");
             status.filter(ExitStatus::success).map(|_| fuzz).ok_or_else(failed)
         };
+        let build = |toolchain| targets.iter().try_fold(Self { project, toolchain }, build_one);
         build(None).or_else(|why| build(Some("+nightly")).map_err(|_| why))
     }
 

@@ -179,7 +179,7 @@ impl Counts {
     }
 }
 
-/// Runs an input with this run's rules; a violation is saved and shrunk.
+/// Runs an input with this run's rules; a violation is saved.
 pub(super) fn note_if_violating<M: Checked>(
     journal: &Journal<'_, M>,
     input: Scenario<M>,
@@ -189,8 +189,8 @@ pub(super) fn note_if_violating<M: Checked>(
     let verdict = input.verdict();
     let runs = Violating::all((&input, &verdict.failures), None, stage);
     journal.save_new(runs.clone());
-    journal.shrink_saved(&|_| None, None);
-    journal.shrink_further(&runs, None);
+    journal.shrink_saved(&|_| None);
+    journal.state().backlog.further.extend(runs);
     verdict.failures.iter().for_each(|it| journal.state().saved.count(Target::of(it), 1));
     verdict
 }

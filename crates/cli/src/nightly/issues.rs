@@ -8,6 +8,9 @@ use std::collections::BTreeSet;
 /// The texts around a [`Record`]. GitHub does not show what is between them.
 const RECORD: [&str; 2] = ["<!-- highwater ", " -->"];
 
+/// Names the issue of findings that are not shrunk.
+const NOT_SHRUNK: &str = "not-shrunk";
+
 /// Opens an issue for each cause that has none, and adds new findings of the others to theirs, as comments. An issue
 /// counts if it is open, or was closed without a fix. Returns the signatures of new issues.
 ///
@@ -34,28 +37,39 @@ struct Record {
     /// The findings that it shows.
     signatures: BTreeSet<String>,
     symptoms: Symptoms,
+    /// The findings that it shows as they were drawn. One bug has many, so they are no symptoms.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    unshrunk: BTreeSet<String>,
+    /// Whether an issue has a record of a shrunk finding.
+    #[serde(skip)]
+    has_cause: bool,
 }
 
 impl Record {
     fn of(result: &NightlyResult, finding: &NightlyFinding) -> Self {
-        Self {
-            model: finding.scenario.as_ref().and_then(|it| it["model"].as_str()).map(str::to_owned),
-            signatures: [Symptoms::word(&finding.signature)].into(),
-            symptoms: result.symptoms_of(finding),
+        let model =
+            finding.scenario.as_ref().and_then(|it| it["model"].as_str()).map(str::to_owned);
+        let signatures = [Symptoms::word(&finding.signature)].into();
+        if finding.is_unshrunk() {
+            return Self { model, unshrunk: signatures, ..Self::default() };
         }
+        Self { model, signatures, symptoms: result.symptoms_of(finding), ..Self::default() }
     }
 
     /// The sum of the records of an issue and its comments. An issue of an earlier release has only its text.
     fn of_issue(Issue { signature, text, .. }: &Issue) -> Self {
         let symptoms = released::symptoms_in(signature, text);
         let signatures = symptoms.first.iter().cloned().chain([signature.clone()]).collect();
-        let mut all = Self { model: released::model_in(text), signatures, symptoms };
+        let mut all =
+            Self { model: released::model_in(text), signatures, symptoms, ..Self::default() };
         let records =
             text.lines().filter_map(|it| it.strip_prefix(RECORD[0])?.strip_suffix(RECORD[1]));
         for record in records.filter_map(|json| serde_json::from_str::<Self>(json).ok()) {
             all.model = all.model.or(record.model);
+            all.has_cause |= !record.signatures.is_empty();
             all.signatures.extend(record.signatures);
             all.symptoms.add(record.symptoms);
+            all.unshrunk.extend(record.unshrunk);
         }
         all
     }
@@ -72,7 +86,17 @@ impl Record {
     }
 
     fn shows(&self, finding: &Self) -> bool {
-        self.has_model_of(finding) && self.signatures.is_superset(&finding.signatures)
+        self.has_model_of(finding)
+            && self.signatures.is_superset(&finding.signatures)
+            && finding
+                .unshrunk
+                .iter()
+                .all(|it| self.unshrunk.contains(it) || self.signatures.contains(it))
+    }
+
+    /// Whether it has only findings that are not shrunk, of the model of `finding`.
+    fn awaits_cause(&self, finding: &Self) -> bool {
+        self.has_model_of(finding) && !self.has_cause && !self.unshrunk.is_empty()
     }
 
     fn resembles(&self, finding: &Self) -> bool {
@@ -97,19 +121,15 @@ pub(crate) fn tell(result: &NightlyResult) -> Told {
             return told;
         }
     };
-    let known: Vec<_> = issues.iter().map(Record::of_issue).collect();
+    let mut known: Vec<_> = issues.iter().map(Record::of_issue).collect();
+    // The first issue of a shrunk violation of this night.
+    let mut tonight = None;
     for cause in result.causes() {
         let mut records: Vec<_> = cause.iter().map(|it| Record::of(result, it)).collect();
-        let home_by = |fits: fn(&Record, &Record) -> bool| {
-            records.iter().find_map(|record| known.iter().position(|it| fits(it, record)))
-        };
-        let home = home_by(Record::shows).or_else(|| home_by(Record::resembles));
-        if home.is_some() {
-            // An issue that took on the symptoms of its comments would in the end resemble every bug.
-            for record in &mut records {
-                record.symptoms = Symptoms::default();
-            }
-        }
+        let home = home_of(&cause, &mut records, &mut known).map(|it| issues[it].id.clone());
+        let is_unshrunk = cause.iter().all(|it| it.is_unshrunk());
+        let home = tonight.clone().filter(|_| is_unshrunk).or(home);
+        let name = if is_unshrunk { NOT_SHRUNK } else { &cause[0].signature };
         let new = cause
             .iter()
             .zip(&records)
@@ -117,12 +137,13 @@ pub(crate) fn tell(result: &NightlyResult) -> Told {
         let mut texts =
             packed(&result.origin(), new.map(|(&finding, record)| (finding, record))).into_iter();
         let open = || {
-            let title = format!("{TITLE}{}", Symptoms::word(&cause[0].signature));
+            let title = format!("{TITLE}{}", Symptoms::word(name));
             let opened = github::open(&title, &texts.next().unwrap_or_default());
-            opened.inspect(|_| told.opened.push(cause[0].signature.clone()))
+            opened.inspect(|_| told.opened.push(name.into()))
         };
-        let issue = home.map_or_else(open, |home| Ok(issues[home].id.clone()));
+        let issue = home.map_or_else(open, Ok);
         let Ok(issue) = issue.map_err(|why| told.errors.push(why)) else { continue };
+        tonight = tonight.or(cause[0].invariant.as_ref().map(|_| issue.clone()));
         for text in texts {
             match github::comment(&issue, &text) {
                 Ok(()) => told.commented.push(issue.clone()),
@@ -132,6 +153,36 @@ pub(crate) fn tell(result: &NightlyResult) -> Told {
     }
     told.commented.dedup();
     told
+}
+
+/// The issue that a cause belongs to.
+fn home_of(
+    cause: &[&NightlyFinding],
+    records: &mut [Record],
+    known: &mut [Record],
+) -> Option<usize> {
+    let is_unshrunk = cause.iter().all(|it| it.is_unshrunk());
+    let home_by = |fits: &dyn Fn(&Record, &Record) -> bool| {
+        let mut telling = records.iter().filter(|it| is_unshrunk || it.unshrunk.is_empty());
+        telling.find_map(|record| known.iter().position(|it| fits(it, record)))
+    };
+    if is_unshrunk {
+        return home_by(&Record::awaits_cause).or_else(|| home_by(&Record::shows));
+    }
+    if let Some(home) = home_by(&Record::shows).or_else(|| home_by(&Record::resembles)) {
+        // An issue that took on the symptoms of its comments would in the end resemble every bug.
+        for record in records {
+            record.symptoms = Symptoms::default();
+        }
+        return Some(home);
+    }
+    // A later night shows what an earlier one could not shrink. Only one cause takes that issue over.
+    let home = home_by(&|issue, finding| {
+        let mut kinds = finding.symptoms.kinds.iter().chain(&finding.signatures);
+        issue.awaits_cause(finding) && kinds.any(|it| issue.unshrunk.contains(it))
+    })?;
+    known[home].has_cause = true;
+    Some(home)
 }
 
 /// The findings as few texts that GitHub accepts. Each begins with `origin`.

@@ -2,6 +2,7 @@
 
 use super::saved::Saved;
 use super::searches::Search;
+use super::shrinking::Backlog;
 use super::{Plan, Project};
 use crate::report::{
     Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
@@ -32,6 +33,7 @@ pub(super) struct State<M: Checked> {
     /// The findings that are not violations in saved scenarios.
     pub(super) others: Vec<(NightlyFinding, Symptoms)>,
     pub(super) saved: Saved<M>,
+    pub(super) backlog: Backlog<M>,
     /// The search in progress.
     pub(super) search: Option<Arc<Search<M>>>,
     pub(super) tally: Tally,
@@ -52,6 +54,7 @@ impl<'p, M: Checked> Journal<'p, M> {
             running: ("start".into(), Instant::now()),
             others: Vec::new(),
             saved: Saved::default(),
+            backlog: Backlog::new(project.shrink_for),
             search: None,
             tally: Tally::new::<M>(),
             unwritten: BTreeSet::new(),

@@ -4,6 +4,7 @@
 //! machine.
 
 mod ablation;
+mod budget;
 mod cargo_fuzz;
 mod corpora;
 mod github;
@@ -12,8 +13,10 @@ mod journal;
 mod regression_tests;
 mod saved;
 mod searches;
+mod shrinking;
 mod targets;
 
+pub(crate) use budget::quarter_of;
 pub use highwater_fuzzing::FuzzTarget;
 pub use issues::open_issues;
 pub(crate) use issues::tell;
@@ -23,6 +26,7 @@ use crate::lab::Failed;
 use crate::regression::Regression;
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage};
 use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::Sequences;
 use highwater_engine::watch::Unfinished;
@@ -72,6 +76,10 @@ pub(crate) struct Project<'p, M: Checked> {
     pub(crate) configuration: Option<Stage>,
     /// The files of the regression tests, if a folder of them is named, and the function that runs one.
     pub(crate) regression_tests: Option<(Vec<PathBuf>, &'p Test<'p>)>,
+    /// The time for shrinking, in all stages together.
+    pub(crate) shrink_for: Duration,
+    /// Reads the stored scenarios of the model, which may show that a rule is needed.
+    pub(crate) stored: &'p (dyn Fn() -> Vec<Scenario<M>> + Sync),
     /// Draws a scenario file of any model.
     pub(crate) picture: &'p (dyn Fn(&Path) -> Option<Picture> + Sync),
     /// Receives the result so far, after each change.
@@ -132,6 +140,8 @@ pub fn run<M: Checked>(
         wider: None,
         configuration: None,
         regression_tests: None,
+        shrink_for: quarter_of(plan.duration),
+        stored: &Vec::new,
         picture: &|_| None,
         publish: None,
         on_saved: &|_, _| (),
@@ -157,6 +167,8 @@ impl<M: Checked> Journal<'_, M> {
         if !self.state().saved.is_empty() {
             on_stage("causes");
             self.stage("causes", || searches::hidden(self, "causes"));
+            on_stage("shrinking");
+            self.stage("shrinking", || self.finish_shrinking());
         }
         Ok(())
     }
@@ -185,6 +197,7 @@ impl<M: Checked> Journal<'_, M> {
             let found = step.sequence.map(|sequence| search.found(sequence));
             self.save_new(Violating::all((&scenario, &failures), found, &search.stage));
         }
+        self.state().backlog.budget.share = budget::Share::All;
         search.shrink_saved(self);
     }
 }

@@ -6,17 +6,15 @@ use super::Journal;
 use super::journal::State;
 use crate::report::{Example, Finding, NightlyFinding, Symptoms, corrected, representatives};
 use highwater_base::files::{replace, save_beside};
-use highwater_base::{parallel, sort, stop};
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, Scenario};
 use highwater_engine::scenario::Found;
-use highwater_engine::search::shrink::{Case, Shrinker, Target};
+use highwater_engine::search::shrink::{Case, Target};
 use highwater_engine::watch::Symptom;
 use highwater_types::PropertyId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// The saved scenarios of a night.
@@ -25,14 +23,12 @@ pub(super) struct Saved<M: Checked> {
     /// The symptoms whose scenario is saved, or being saved.
     claimed: BTreeSet<Symptom>,
     announced: BTreeSet<PropertyId>,
-    /// The runs that wait to be shrunk, each with its index in `all`.
-    unshrunk: Vec<(usize, Violating<M>)>,
-    /// The length of the shortest explained run, by its rules and its way of failing.
-    shortest: BTreeMap<(String, Way), usize>,
+    /// The runs that were saved since the last shrinking, each with its index in `all`.
+    pub(super) unshrunk: Vec<(usize, Violating<M>)>,
 }
 
 /// The first violation of a run, and the one that its file expects.
-type Way = [Symptom; 2];
+pub(super) type Way = [Symptom; 2];
 
 struct One<M: Checked> {
     listed: NightlyFinding,
@@ -73,22 +69,12 @@ impl<M: Checked> Violating<M> {
         let case = Case { scenario: scenario.with(operations), failure: failure.clone() };
         Self { symptom, case, found, stage: stage.into() }
     }
-
-    /// The shrunk run, unless the violation does not recur.
-    fn shrunk(&self, limit: Option<Duration>) -> Option<Finding<M>> {
-        let started = Instant::now();
-        let proceed = || limit.is_none_or(|limit| started.elapsed() < limit);
-        let target = Target::of(&self.case.failure);
-        let case =
-            Shrinker::judged_by(&self.symptom, target, proceed).shrink(&self.case.scenario)?;
-        Some(Finding::new(&case, self.found))
-    }
 }
 
 impl<M: Checked> Default for Saved<M> {
     fn default() -> Self {
-        let (all, claimed, announced, unshrunk, shortest) = Default::default();
-        Self { all, claimed, announced, unshrunk, shortest }
+        let (all, claimed, announced, unshrunk) = Default::default();
+        Self { all, claimed, announced, unshrunk }
     }
 }
 
@@ -132,8 +118,11 @@ impl<M: Checked> Saved<M> {
             .map(|(other, &one)| (shrunk[other], one));
         let all = shrunk.chain(unshrunk.into_iter().map(|one| (one, one)));
         all.map(|(shown, one)| {
-            let count = one.listed.count;
-            (NightlyFinding { count, ..shown.listed.clone() }, shown.symptoms.clone())
+            let (count, kinds) = (one.listed.count, [one.kind.clone()].into());
+            (
+                NightlyFinding { count, ..shown.listed.clone() },
+                Symptoms { kinds, ..shown.symptoms.clone() },
+            )
         })
         .collect()
     }
@@ -167,92 +156,19 @@ impl<M: Checked> Journal<'_, M> {
         Some((finding, file?))
     }
 
-    /// Shrinks the runs that were saved as they were, each for at most `limit`. `sooner` may have a shorter one.
-    pub(super) fn shrink_saved(
-        &self,
-        sooner: &(dyn Fn(&Symptom) -> Option<Violating<M>> + Sync),
-        limit: Option<Duration>,
-    ) {
-        let mut runs = std::mem::take(&mut self.state().saved.unshrunk);
-        sort::by_key(&mut runs, |(_, run)| run.symptom.clone());
-        let examples = parallel::map(runs.len(), |number| {
-            let (index, run) = &runs[number];
-            if stop::is_overdue() {
-                return None;
-            }
-            let run = sooner(&run.symptom).unwrap_or_else(|| run.clone());
-            let Some(finding) = run.shrunk(limit) else {
-                self.note(super::searches::nondeterminism(
-                    run.symptom.property,
-                    run.found,
-                    &run.stage,
-                ));
-                return None;
-            };
-            let (way, example) = (way_of(&finding)?, Arc::new(Example::of(finding)));
-            self.is_shortest(&example.finding, &way);
-            self.put(Some(*index), way, &example, &run.stage);
-            Some((example, run.stage))
-        });
-        for (example, stage) in examples.into_iter().flatten() {
-            self.keep_parts(&example, &stage);
-        }
-    }
-
-    /// Shrinks further runs, and keeps those that have a new signature or are shorter.
-    pub(super) fn shrink_further(&self, runs: &[Violating<M>], limit: Option<Duration>) {
-        let shrunk = parallel::map(runs.len(), |number| {
-            let finding = (!stop::is_overdue()).then(|| runs[number].shrunk(limit))??;
-            Some((way_of(&finding)?, finding, &runs[number].stage))
-        });
-        let mut shrunk: Vec<_> = shrunk.into_iter().flatten().collect();
-        sort::by_key(&mut shrunk, |(_, finding, _)| length(finding));
-        // Explaining a run takes much longer than shrinking it.
-        shrunk.retain(|(way, finding, _)| self.is_shortest(finding, way));
-        let examples = parallel::map(shrunk.len(), |number| {
-            let (way, finding, stage) = &shrunk[number];
-            (!stop::is_overdue())
-                .then(|| (way.clone(), Arc::new(Example::of(finding.clone())), *stage))
-        });
-        let mut examples: Vec<_> = examples.into_iter().flatten().collect();
-        sort::by_key(&mut examples, |(_, example, _)| example.is_mixed());
-        for (way, example, stage) in examples {
-            self.keep_parts(&example, stage);
-            self.keep(way, &example, stage);
-        }
-    }
-
     /// The model with the rules that prevent the saved runs.
     pub(super) fn corrected(&self, model: &M) -> Option<M> {
         self.with_examples(|known| corrected(model, known))
     }
 
     /// Calls `look` without the lock, so it may run the model.
-    fn with_examples<T>(&self, look: impl FnOnce(&[&Example<M>]) -> T) -> T {
+    pub(super) fn with_examples<T>(&self, look: impl FnOnce(&[&Example<M>]) -> T) -> T {
         let all: Vec<_> = self.state().saved.examples().map(|(_, it)| Arc::clone(it)).collect();
         look(&all.iter().map(|it| &**it).collect::<Vec<_>>())
     }
 
-    /// Whether no run that fails in this way was as short. Notes its length.
-    fn is_shortest(&self, finding: &Finding<M>, way: &Way) -> bool {
-        let (key, mut state) = ((finding.file.scenario.model.title(), way.clone()), self.state());
-        let shortest = state.saved.shortest.entry(key).or_insert(usize::MAX);
-        length(finding) < std::mem::replace(shortest, length(finding).min(*shortest))
-    }
-
-    fn keep_parts(&self, example: &Example<M>, stage: &str) {
-        if stop::is_overdue() {
-            return;
-        }
-        for part in self.with_examples(|known| example.parts(known, self.go_on)) {
-            if let Some(way) = way_of(&part.finding) {
-                self.keep(way, &Arc::new(part), stage);
-            }
-        }
-    }
-
     /// Saves an example with a new signature, or puts it in place of a longer one that fails in the same way.
-    fn keep(&self, way: Way, example: &Arc<Example<M>>, stage: &str) {
+    pub(super) fn keep(&self, way: Way, example: &Arc<Example<M>>, stage: &str) {
         // A mixed run may count for another cause, so it cannot stand for a plain one.
         let is_alike = |it: &Example<M>| {
             it.signature == example.signature && (example.is_mixed() || !it.is_mixed())
@@ -274,7 +190,13 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Saves an example in place of the run with this index, or as a further one.
-    fn put(&self, index: Option<usize>, way: Way, example: &Arc<Example<M>>, stage: &str) {
+    pub(super) fn put(
+        &self,
+        index: Option<usize>,
+        way: Way,
+        example: &Arc<Example<M>>,
+        stage: &str,
+    ) {
         let earlier = index.and_then(|index| self.state().saved.all[index].file.clone());
         // If the shrunk run cannot be written, the file keeps the longer one.
         let (json, kind) = (example.finding.replayable_json(), kind_of(&example.finding));
@@ -314,7 +236,7 @@ impl<M: Checked> Journal<'_, M> {
     }
 }
 
-fn length<M: Checked>(finding: &Finding<M>) -> usize {
+pub(super) fn length<M: Checked>(finding: &Finding<M>) -> usize {
     finding.file.scenario.operations.len()
 }
 
@@ -323,7 +245,7 @@ fn kind_of<M: Checked>(finding: &Finding<M>) -> String {
 }
 
 /// `None` if the violation does not recur.
-fn way_of<M: Checked>(finding: &Finding<M>) -> Option<Way> {
+pub(super) fn way_of<M: Checked>(finding: &Finding<M>) -> Option<Way> {
     let verdict = finding.file.scenario.verdict();
     let (first, own) = (verdict.failures.first()?, verdict.failure_of(finding.property)?);
     let own = Symptom::of(own, first);

@@ -1,7 +1,8 @@
 //! Random searches: the usual mix, each profile, and those for bugs that others hide.
 
+use super::Journal;
+use super::budget::{Share, quarter_of};
 use super::saved::Violating;
-use super::{Journal, ablation};
 use crate::report::{Ending, HIDDEN_SEQUENCES, NightlyFinding, worth_shrinking};
 use highwater_base::parallel;
 use highwater_base::text::counted;
@@ -12,7 +13,6 @@ use highwater_engine::search::{
     Campaign, Ended, Groups, Profile, Results, SequenceOptions, Source, Stop, Tally, lineage_of,
 };
 use highwater_engine::watch::{Sighting, Sightings, Symptom};
-use highwater_types::PropertyId;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -90,13 +90,13 @@ fn stage<M: Checked>(
 }
 
 /// A search shrinks only a few runs of each kind of violation, so a frequent bug can hide a rare one. This searches again
-/// with the rules that prevent the known ones, until no new rule is needed. It has the time of ablation, which needs a
-/// clean model.
+/// with the rules that prevent the known ones, until no new rule is needed.
 pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Ending, String) {
+    journal.shrink_backlog(Share::ThreeQuarters);
+    journal.state().backlog.budget.share = Share::All;
     let (model, started) = (journal.widest(), Instant::now());
     let number = journal.state().tally.sequences.max(HIDDEN_SEQUENCES);
-    let (start, limit) =
-        (range(journal.plan.shard).start, ablation::time_limit(journal.plan.duration));
+    let (start, limit) = (range(journal.plan.shard).start, quarter_of(journal.plan.duration));
     let (mut searched, mut sequences) = (model.title(), 0);
     while let Some(corrected) = journal.corrected(model)
         && corrected.title() != searched
@@ -117,21 +117,6 @@ pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Endi
     (journal.ending(), format!("{sequences} with the rules of the findings looked for more"))
 }
 
-/// The finding for a violation that did not recur when its run was repeated.
-pub(super) fn nondeterminism(
-    property: PropertyId,
-    found: Option<Found>,
-    stage: &str,
-) -> NightlyFinding {
-    let (invariant, place) =
-        (property.name(), |it: Found| format!(" in sequence {} of seed {}", it.sequence, it.seed));
-    let explanation = format!(
-        "the violation of {invariant}{} did not reproduce",
-        found.map_or(String::new(), place)
-    );
-    NightlyFinding::other(format!("nondeterminism-{invariant}"), stage, explanation)
-}
-
 /// A search of one model.
 pub(super) struct Search<M: Checked> {
     pub(super) model: M,
@@ -139,8 +124,6 @@ pub(super) struct Search<M: Checked> {
     pub(super) seed: u64,
     pub(super) stage: String,
     sightings: Sightings,
-    /// The time for shrinking one run. Only slow runs need a limit.
-    shrink_limit: Option<Duration>,
 }
 
 impl<M: Checked> Search<M> {
@@ -148,10 +131,8 @@ impl<M: Checked> Search<M> {
         let (plan, options) =
             (journal.plan, SequenceOptions { profile, ..SequenceOptions::default() });
         let (source, _) = plan.sequences.source_of_usual_length(model, &options);
-        let limit = (plan.duration / 16).max(Duration::from_secs(1));
         Self {
             model: model.clone(),
-            shrink_limit: source.is_slow().then_some(limit),
             source,
             // With the seed of the mix, a profile would repeat some of its sequences.
             seed: profile.map_or(plan.seed, |_| xxh3_64(&plan.seed.to_le_bytes()) >> 16),
@@ -186,11 +167,12 @@ impl<M: Checked> Search<M> {
             pause(&|| search.save_sighted(journal));
             pause(&|| search.shrink_saved(journal));
         });
-        // Other runs of a known kind may be of another bug, or shrink further. Slow ones would take too long.
-        let is_hidden = stop == Stop::AtFirstViolation;
-        if is_hidden || !source.is_slow() {
-            let runs = search.candidates(&worth_shrinking(&results.groups, is_hidden));
-            journal.shrink_further(&runs, search.shrink_limit);
+        if stop == Stop::AtFirstViolation {
+            // The known causes are ruled out, so a known kind has a new one.
+            journal.shrink_further(&search.candidates(&worth_shrinking(&results.groups, true)));
+        } else if !source.is_slow() {
+            let runs = search.candidates(&results.groups);
+            journal.state().backlog.further.extend(runs);
         }
         let mut state = journal.state();
         results.groups.iter().for_each(|(target, group)| state.saved.count(target, group.count));
@@ -205,7 +187,7 @@ impl<M: Checked> Search<M> {
             let run = self.violating(&symptom, &sighting);
             if run.is_none() && journal.state().saved.claim(&symptom) {
                 let found = Some(self.found(sighting.sequence));
-                journal.note(nondeterminism(symptom.property, found, &self.stage));
+                journal.note(NightlyFinding::nondeterminism(symptom.property, found, &self.stage));
             }
             runs.extend(run);
         }
@@ -218,7 +200,7 @@ impl<M: Checked> Search<M> {
             let (_, sighting) = self.sightings.filtered(&|it| it == symptom).pop()?;
             self.violating(symptom, &sighting)
         };
-        journal.shrink_saved(&soonest, self.shrink_limit);
+        journal.shrink_saved(&soonest);
     }
 
     /// The candidates of `groups`. Shrinking may change what else they violate.

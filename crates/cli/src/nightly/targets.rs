@@ -43,7 +43,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
     };
     on_stage("building the fuzz targets");
     let mut cargo = None;
-    journal.stage("fuzz build", || match CargoFuzz::build(&plan.project, journal.go_on) {
+    journal.stage("fuzz build", || match CargoFuzz::build(&plan.project, targets, journal.go_on) {
         Ok(built) => {
             cargo = Some(built);
             (Ending::Ran, "built the fuzz targets".into())

@@ -113,11 +113,15 @@ impl NightlyResult {
         all.unwrap_or_else(|| released::symptoms_in(&finding.signature, &finding.explanation))
     }
 
-    /// The findings by probable cause, in their order.
+    /// The findings by probable cause, in their order. Those that are not shrunk and resemble no other form the last group.
     pub(crate) fn causes(&self) -> Vec<Vec<&NightlyFinding>> {
         let symptoms: Vec<_> = self.findings.iter().map(|it| self.symptoms_of(it)).collect();
         let causes = by_cause(&symptoms.iter().collect::<Vec<_>>()).into_iter();
-        causes.map(|cause| cause.into_iter().map(|it| &self.findings[it]).collect()).collect()
+        let causes = causes.map(|cause| cause.into_iter().map(|it| &self.findings[it]).collect());
+        let (unknown, mut causes): (Vec<Vec<_>>, Vec<_>) = causes
+            .partition(|cause: &Vec<&NightlyFinding>| cause.iter().all(|it| it.is_unshrunk()));
+        causes.extend((!unknown.is_empty()).then(|| unknown.concat()));
+        causes
     }
 
     /// The verdict, the variant, the seed, the shard, and the number of findings.
@@ -132,8 +136,10 @@ impl NightlyResult {
 
     pub(crate) fn findings_in_words(&self) -> String {
         let (findings, causes) = (self.findings.len() as u64, self.causes().len() as u64);
+        let unshrunk = self.findings.iter().filter(|it| it.is_unshrunk()).count();
         match findings {
             0 => "no findings".into(),
+            _ if unshrunk > 0 => format!("{}, {unshrunk} not shrunk", counted(findings, "finding")),
             _ if findings == causes => counted(findings, "finding"),
             _ => format!("{findings} findings of {}", counted(causes, "probable cause")),
         }
@@ -143,7 +149,13 @@ impl NightlyResult {
     fn arrange(&mut self) {
         let mut all = std::mem::take(&mut self.findings);
         sort::by_key(&mut all, |it| {
-            (it.rank(), it.scenario.is_none(), it.operations.len(), it.signature.clone())
+            (
+                it.is_unshrunk(),
+                it.rank(),
+                it.scenario.is_none(),
+                it.operations.len(),
+                it.signature.clone(),
+            )
         });
         for finding in all {
             match self.findings.iter_mut().find(|it| it.signature == finding.signature) {
@@ -155,7 +167,7 @@ impl NightlyResult {
         let mut causes = self.causes();
         sort::by_key(&mut causes, |cause| {
             let rarity = cause.iter().fold(u64::MAX, |rest, it| rest.saturating_sub(it.count));
-            (cause[0].rank(), rarity, cause[0].signature.clone())
+            (cause[0].is_unshrunk(), cause[0].rank(), rarity, cause[0].signature.clone())
         });
         self.findings = causes.into_iter().flatten().cloned().collect();
     }

@@ -4,14 +4,19 @@ use crate::report::{Example, Finding, Symptoms, rank};
 use highwater_base::text::{harmless, shell_quoted, typed};
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, NO_PANIC, Scenario};
+use highwater_engine::scenario::Found;
 use highwater_engine::watch::{PanicWords, Unfinished};
 use highwater_render::{Picture, TEXT_WIDTH};
+use highwater_types::PropertyId;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::Path;
 
 /// The signature of a step that has not ended.
 const UNFINISHED: &str = "unfinished-step";
+
+/// The end of the explanation of a run that is not shrunk. Stored summaries have no other mark for that.
+const NOT_SHRUNK: &str = "The night ended before this run was shrunk; `shrink` does that.";
 
 /// A problem that a nightly run has found.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -76,7 +81,7 @@ impl NightlyFinding {
             Symptoms::kind(invariant, &panic.map_or(finding.kind.into(), PanicWords::site));
         let symptoms = panic.map_or_else(|| Symptoms::named(&signature), Symptoms::of_panic);
         let explanation = format!(
-            "VIOLATED {invariant} {}\n  {}\n\nThe night ended before this run was shrunk; `shrink` does that.",
+            "VIOLATED {invariant} {}\n  {}\n\n{NOT_SHRUNK}",
             failure.phase.place_in_words(failure.operation),
             harmless(&evidence.replace('\n', " ")),
         );
@@ -92,6 +97,18 @@ impl NightlyFinding {
             scenario: step.json.as_ref().and_then(|json| json.parse().ok()),
             ..named
         }
+    }
+
+    /// The finding for a violation that did not recur when its run was repeated.
+    pub(crate) fn nondeterminism(property: PropertyId, found: Option<Found>, stage: &str) -> Self {
+        let (invariant, place) = (property.name(), |it: Found| {
+            format!(" in sequence {} of seed {}", it.sequence, it.seed)
+        });
+        let explanation = format!(
+            "the violation of {invariant}{} did not reproduce",
+            found.map_or(String::new(), place)
+        );
+        Self::other(format!("nondeterminism-{invariant}"), stage, explanation)
     }
 
     fn showing<M: Checked>(self, finding: &Finding<M>, file: Option<&Path>) -> Self {
@@ -117,6 +134,16 @@ impl NightlyFinding {
         self.signature != UNFINISHED
     }
 
+    /// Whether it is a run as a search has drawn it, whose cause is not known.
+    pub(crate) fn is_unshrunk(&self) -> bool {
+        self.explanation.ends_with(NOT_SHRUNK)
+    }
+
+    /// How the other findings of its group are related, if it is the first.
+    pub(crate) fn kinship(&self, of_one_bug: &'static str) -> &'static str {
+        if self.is_unshrunk() { "not shrunk either" } else { of_one_bug }
+    }
+
     /// Its place in a report, from the gravest: lost data, other violations, and findings without an invariant.
     pub(crate) fn rank(&self) -> usize {
         self.invariant.as_deref().map_or(usize::MAX, rank)
@@ -124,7 +151,8 @@ impl NightlyFinding {
 
     /// What its signature says besides its invariant, if it has one.
     pub(crate) fn cause_in_words(&self) -> Option<String> {
-        Some(Symptoms::in_words(&self.signature, self.invariant.as_ref()?))
+        let words = Symptoms::in_words(&self.signature, self.invariant.as_ref()?);
+        Some(if self.is_unshrunk() { format!("{words}, not shrunk") } else { words })
     }
 
     /// A finding without a scenario.

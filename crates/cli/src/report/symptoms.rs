@@ -31,6 +31,9 @@ pub(crate) struct Symptoms {
     /// The files and messages of its panics, which outlast a moved line.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) panics: BTreeSet<String>,
+    /// The signatures that its runs would have if they were not shrunk.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) kinds: BTreeSet<String>,
 }
 
 impl Symptoms {
@@ -105,6 +108,7 @@ impl Symptoms {
         self.first.extend(other.first);
         self.later.extend(other.later);
         self.panics.extend(other.panics);
+        self.kinds.extend(other.kinds);
     }
 }
 

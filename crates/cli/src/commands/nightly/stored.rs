@@ -3,8 +3,9 @@
 use crate::lab::rules::RuleOptions;
 use crate::lab::{Failed, Lab};
 use crate::nightly::Replayed;
-use crate::regression::Regression;
+use crate::regression::{Regression, scenarios_below};
 use highwater_engine::model::Model;
+use highwater_engine::run::Scenario;
 use highwater_engine::scenario::{Expectation, ScenarioError, text_in};
 use highwater_registry::any::AnyModel;
 use highwater_render::{Picture, TEXT_WIDTH};
@@ -13,6 +14,10 @@ use std::path::Path;
 /// Replays a scenario that must end as its file expects. The first paragraph of the text explains a difference.
 pub(super) fn replay(lab: &Lab, file: &Path) -> Result<Replayed, ScenarioError> {
     let scenario = lab.read(file)?;
+    // Explaining a run takes much longer than judging it.
+    if scenario.judge() == Some(true) {
+        return Ok(Replayed { is_as_expected: Some(true), text: String::new() });
+    }
     let picture = Picture::of(&scenario);
     let why = match (scenario.expectation, picture.violations.first()) {
         (Some(Expectation::Violated { property, .. }), None) => format!(
@@ -43,4 +48,16 @@ pub(super) fn regression_test(
     let author = lab.author(file, text_in(file)?.as_bytes())?;
     let model = if author.name() == model.name() { model } else { &author.strict };
     Regression::of(lab, file, &RuleOptions::of(model), None)
+}
+
+/// The scenarios of `model` in these folders and in the program. Other stages report the files that cannot be read.
+pub(super) fn scenarios<'f>(
+    lab: &Lab,
+    folders: impl Iterator<Item = &'f Path>,
+    model: &AnyModel,
+) -> Vec<Scenario<AnyModel>> {
+    let files = folders.flat_map(|it| scenarios_below(it, &|_| true).unwrap_or_default());
+    let built_in = lab.counterexamples.iter().map(|it| lab.parse(Path::new(""), it.as_bytes()));
+    let all = files.map(|it| lab.read(&it)).chain(built_in).flatten().map(|it| it.scenario);
+    all.filter(|it| it.model.name() == model.name()).collect()
 }

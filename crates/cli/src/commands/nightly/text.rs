@@ -79,7 +79,8 @@ impl Text<'_> {
             if !others.is_empty() {
                 let more = counted(cause.len() as u64 - 1, "more finding");
                 text.push_str(&line(&format!(
-                    "    {more}, probably of this bug: {}",
+                    "    {more}, {}: {}",
+                    cause[0].kinship("probably of this bug"),
                     others.join(", ")
                 )));
             }

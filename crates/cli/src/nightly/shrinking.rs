@@ -1,0 +1,171 @@
+//! Shrinks the runs of a night within one budget: first those that show something new, then others of known kinds.
+
+use super::Journal;
+use super::budget::{Budget, Share};
+use super::saved::{Violating, Way, length, way_of};
+use crate::report::{Ending, Example, Finding, NightlyFinding};
+use highwater_base::text::counted;
+use highwater_base::{parallel, sort, stop};
+use highwater_engine::model::Checked;
+use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::watch::Symptom;
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::time::{Duration, Instant};
+
+/// The runs that wait to be shrunk.
+pub(super) struct Backlog<M: Checked> {
+    pub(super) budget: Budget,
+    /// The only runs of their symptoms, each with its index among the saved ones.
+    new: Vec<(usize, Violating<M>)>,
+    /// Other runs of known kinds. They may be of another bug, or shrink further.
+    pub(super) further: Vec<Violating<M>>,
+    /// The length of the shortest explained run, by its rules and its way of failing.
+    shortest: BTreeMap<(String, Way), usize>,
+    /// Number of new runs whose time was too short.
+    cut_short: u64,
+}
+
+impl<M: Checked> Backlog<M> {
+    pub(super) fn new(limit: Duration) -> Self {
+        let (new, further, shortest, cut_short) = Default::default();
+        Self { budget: Budget::new(limit), new, further, shortest, cut_short }
+    }
+
+    /// Takes the shortest further run of each kind.
+    fn next_round(&mut self) -> Vec<Violating<M>> {
+        sort::by_key(&mut self.further, |run| run.case.scenario.operations.len());
+        let mut kinds = BTreeSet::new();
+        self.further.extract_if(.., |run| kinds.insert(Target::of(&run.case.failure))).collect()
+    }
+}
+
+impl<M: Checked> Journal<'_, M> {
+    /// Shrinks the runs that were saved as they were, while the budget lasts. `sooner` may have a shorter one.
+    pub(super) fn shrink_saved(&self, sooner: &dyn Fn(&Symptom) -> Option<Violating<M>>) {
+        let mut runs = take(&mut self.state().saved.unshrunk);
+        for (_, run) in &mut runs {
+            if let Some(sooner) = (!stop::is_overdue()).then(|| sooner(&run.symptom)).flatten() {
+                *run = sooner;
+            }
+        }
+        runs.append(&mut self.state().backlog.new);
+        // The first violation of a run is nearest to its bug.
+        sort::by_key(&mut runs, |(_, Violating { symptom, case, .. })| {
+            (symptom.is_later, case.scenario.operations.len(), symptom.clone())
+        });
+        self.state().backlog.budget.begin();
+        let next = AtomicUsize::new(0);
+        let examples = parallel::map(runs.len(), |_| {
+            let number = next.fetch_add(1, Relaxed);
+            Some((number, self.shrink_new(&runs[number])?))
+        });
+        let mut examples: Vec<_> = examples.into_iter().flatten().collect();
+        sort::by_key(&mut examples, |(number, _)| *number);
+        for (number, example) in examples {
+            self.keep_parts(&example, &runs[number].1.stage);
+        }
+        self.state().backlog.budget.end();
+    }
+
+    fn shrink_new(&self, (index, run): &(usize, Violating<M>)) -> Option<Arc<Example<M>>> {
+        if !self.may_shrink() {
+            self.state().backlog.new.push((*index, run.clone()));
+            return None;
+        }
+        let proceed = self.time_for_one();
+        let Some(finding) = shrunk(run, &proceed) else {
+            self.note(NightlyFinding::nondeterminism(run.symptom.property, run.found, &run.stage));
+            return None;
+        };
+        self.state().backlog.cut_short += u64::from(!proceed());
+        let (way, example) = (way_of(&finding)?, Arc::new(Example::of(finding)));
+        self.is_shortest(&example.finding, &way);
+        self.put(Some(*index), way, &example, &run.stage);
+        Some(example)
+    }
+
+    /// Shrinks all runs that wait, until this share of the budget is spent.
+    pub(super) fn shrink_backlog(&self, share: Share) {
+        self.state().backlog.budget.share = share;
+        self.shrink_saved(&|_| None);
+        while self.may_shrink() && !self.state().backlog.further.is_empty() {
+            let runs = self.state().backlog.next_round();
+            self.shrink_further(&runs);
+        }
+    }
+
+    /// Spends the rest of the budget, and says what it was enough for.
+    pub(super) fn finish_shrinking(&self) -> (Ending, String) {
+        self.shrink_backlog(Share::All);
+        let Backlog { budget, new, cut_short, .. } = &self.state().backlog;
+        let [spent, limit] = [budget.spent(), budget.limit].map(|it| it.as_secs_f64());
+        let mut did = format!("took {spent:.1} s of {limit:.1} s in all stages");
+        if let runs @ 1.. = new.len() as u64 + cut_short {
+            let runs = counted(runs, "saved run");
+            did += &format!("; {runs} not fully shrunk: run `shrink`, or raise --shrink-for");
+        }
+        (self.ending(), did)
+    }
+
+    /// Shrinks further runs, and keeps those that have a new signature or are shorter.
+    pub(super) fn shrink_further(&self, runs: &[Violating<M>]) {
+        self.state().backlog.budget.begin();
+        let shrunk = parallel::map(runs.len(), |number| {
+            let finding =
+                self.may_shrink().then(|| shrunk(&runs[number], &self.time_for_one()))??;
+            Some((way_of(&finding)?, finding, &runs[number].stage))
+        });
+        let mut shrunk: Vec<_> = shrunk.into_iter().flatten().collect();
+        sort::by_key(&mut shrunk, |(_, finding, _)| length(finding));
+        // Explaining a run takes much longer than shrinking it.
+        shrunk.retain(|(way, finding, _)| self.is_shortest(finding, way));
+        let examples = parallel::map(shrunk.len(), |number| {
+            let (way, finding, stage) = &shrunk[number];
+            self.may_shrink().then(|| (way.clone(), Arc::new(Example::of(finding.clone())), *stage))
+        });
+        let mut examples: Vec<_> = examples.into_iter().flatten().collect();
+        sort::by_key(&mut examples, |(_, example, _)| example.is_mixed());
+        for (way, example, stage) in examples {
+            self.keep_parts(&example, stage);
+            self.keep(way, &example, stage);
+        }
+        self.state().backlog.budget.end();
+    }
+
+    fn may_shrink(&self) -> bool {
+        !stop::is_overdue() && self.state().backlog.budget.is_open()
+    }
+
+    /// Whether a run that begins to shrink here has time left.
+    fn time_for_one(&self) -> impl Fn() -> bool {
+        let (started, limit) = (Instant::now(), self.state().backlog.budget.for_one());
+        move || started.elapsed() < limit
+    }
+
+    /// Whether no run that fails in this way was as short. Notes its length.
+    fn is_shortest(&self, finding: &Finding<M>, way: &Way) -> bool {
+        let (key, mut state) = ((finding.file.scenario.model.title(), way.clone()), self.state());
+        let shortest = state.backlog.shortest.entry(key).or_insert(usize::MAX);
+        length(finding) < std::mem::replace(shortest, length(finding).min(*shortest))
+    }
+
+    fn keep_parts(&self, example: &Example<M>, stage: &str) {
+        if !self.may_shrink() {
+            return;
+        }
+        for part in self.with_examples(|known| example.parts(known, &self.time_for_one())) {
+            if let Some(way) = way_of(&part.finding) {
+                self.keep(way, &Arc::new(part), stage);
+            }
+        }
+    }
+}
+
+/// The shrunk run, unless the violation does not recur.
+fn shrunk<M: Checked>(run: &Violating<M>, proceed: &dyn Fn() -> bool) -> Option<Finding<M>> {
+    let mut shrinker = Shrinker::judged_by(&run.symptom, Target::of(&run.case.failure), proceed);
+    Some(Finding::new(&shrinker.shrink(&run.case.scenario)?, run.found))
+}
