@@ -71,7 +71,7 @@ fn a_missing_json_field_is_reported() {
 /// Unlike a shrunk run, a long one passes through most of the protocol, and names hundreds of its messages.
 #[test]
 fn unshrunk_findings_keep_their_results() {
-    let findings = files(project("tests/released/findings/ef290e4c"));
+    let findings = files(project("tests/released/unshrunk/ef290e4c"));
     assert!(findings.len() >= 20);
     // A night only judges these files. `replay` would also explain each, which takes seconds.
     let folder = Folder::new();
