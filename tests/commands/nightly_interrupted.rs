@@ -169,7 +169,9 @@ fn reports_each_once(folder: &Folder, result: &NightlyResult, fails_at: u32) {
         assert_eq!(issues.len() - opened, usize::from(refused == Some("issue create")));
     }
     for finding in &result.findings {
-        let record = format!("\"signatures\":[\"{}\"]", finding.signature);
+        let is_shrunk = !finding.explanation.contains("before this run was shrunk");
+        let list = if is_shrunk { "signatures" } else { "unshrunk" };
+        let record = format!("\"{list}\":[\"{}\"]", finding.signature);
         assert_eq!(issues.concat().matches(&record).count(), 1, "{}", finding.signature);
     }
 }

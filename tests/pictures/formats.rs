@@ -38,6 +38,8 @@ fn picture(file: &Path) -> Picture {
         None if model == "isr" => of(&IsrModel::default(), file),
         None if model == "kip:async-isr" => of(&AsyncIsrModel::default(), file),
         None if model == "async" => of(&AsyncPrimaryModel::default(), file),
+        None if model == "isr:fetch" => of(&highwater::isr_fetch::model(), file),
+        None if model == "isr:distributed" => of(&highwater::isr_distributed::model(), file),
         None if model == "wal" => of(&WalModel::default(), file),
         None if model == "raft" => of(&RaftModel::default(), file),
         None => {

@@ -113,14 +113,17 @@ impl NightlyResult {
         all.unwrap_or_else(|| released::symptoms_in(&finding.signature, &finding.explanation))
     }
 
-    /// The findings by probable cause, in their order. Those that are not shrunk and resemble no other form the last group.
+    /// The findings by probable cause, in their order. Those that are not shrunk and resemble no other form one group.
     pub(crate) fn causes(&self) -> Vec<Vec<&NightlyFinding>> {
         let symptoms: Vec<_> = self.findings.iter().map(|it| self.symptoms_of(it)).collect();
         let causes = by_cause(&symptoms.iter().collect::<Vec<_>>()).into_iter();
         let causes = causes.map(|cause| cause.into_iter().map(|it| &self.findings[it]).collect());
         let (unknown, mut causes): (Vec<Vec<_>>, Vec<_>) = causes
             .partition(|cause: &Vec<&NightlyFinding>| cause.iter().all(|it| it.is_unshrunk()));
-        causes.extend((!unknown.is_empty()).then(|| unknown.concat()));
+        if !unknown.is_empty() {
+            let place = causes.iter().take_while(|it| it[0].invariant.is_some()).count();
+            causes.insert(place, unknown.concat());
+        }
         causes
     }
 
@@ -149,13 +152,7 @@ impl NightlyResult {
     fn arrange(&mut self) {
         let mut all = std::mem::take(&mut self.findings);
         sort::by_key(&mut all, |it| {
-            (
-                it.is_unshrunk(),
-                it.rank(),
-                it.scenario.is_none(),
-                it.operations.len(),
-                it.signature.clone(),
-            )
+            (it.rank(), it.scenario.is_none(), it.operations.len(), it.signature.clone())
         });
         for finding in all {
             match self.findings.iter_mut().find(|it| it.signature == finding.signature) {
@@ -167,7 +164,7 @@ impl NightlyResult {
         let mut causes = self.causes();
         sort::by_key(&mut causes, |cause| {
             let rarity = cause.iter().fold(u64::MAX, |rest, it| rest.saturating_sub(it.count));
-            (cause[0].is_unshrunk(), cause[0].rank(), rarity, cause[0].signature.clone())
+            (cause[0].rank(), rarity, cause[0].signature.clone())
         });
         self.findings = causes.into_iter().flatten().cloned().collect();
     }

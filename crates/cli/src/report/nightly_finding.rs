@@ -144,9 +144,10 @@ impl NightlyFinding {
         if self.is_unshrunk() { "not shrunk either" } else { of_one_bug }
     }
 
-    /// Its place in a report, from the gravest: lost data, other violations, and findings without an invariant.
-    pub(crate) fn rank(&self) -> usize {
-        self.invariant.as_deref().map_or(usize::MAX, rank)
+    /// Its place in a report, from the gravest: lost data, other violations, runs that are not shrunk, and
+    /// findings without an invariant.
+    pub(crate) fn rank(&self) -> (bool, usize) {
+        self.invariant.as_deref().map_or((true, usize::MAX), |it| (self.is_unshrunk(), rank(it)))
     }
 
     /// What its signature says besides its invariant, if it has one.
