@@ -115,6 +115,10 @@ const (
 	LeaderReads             Claim = "leader-reads"               // replicas are [LeaderReader]
 	LocalReads              Claim = "local-reads"                // replicas are [LocalReader]
 	CommittedReads          Claim = "committed-reads"            // those two return only committed values
+	ServingUnderLoad        Claim = "serving-under-load"         // steady writes succeed, and nobody leaves the ISR
+	FailingOver             Claim = "failing-over"               // a whole cluster serves again after one node dies
+	LossesInTurn            Claim = "losses-in-turn"             // a repaired replica does not count against the limits of losses
+	ClockResets             Claim = "clock-resets"               // [IO.Now] begins anew at a restart
 )
 
 // Limit is a number of replicas, or [Minority].

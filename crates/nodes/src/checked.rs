@@ -117,6 +117,10 @@ impl<N: Node> Checked for Nodes<N> {
         checks::not_applicable(&self.setup)
     }
 
+    fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
+        crate::stress::left_open(self.simulator(), is_search)
+    }
+
     fn usual(&self) -> Selection {
         let all = Selection::of(&self.properties());
         if self.setup.declared.only_assertions { all.with(NO_PANIC) } else { all }
@@ -231,6 +235,9 @@ impl<N: Node> Checked for Nodes<N> {
         if faults.has(Fault::Controller) && self.setup.controller.is_none() {
             return Some("the model has no controller; leave that fault out");
         }
+        if faults.has(Fault::ClockReset) && self.simulator().drift().is_none() {
+            return Some("the model has no clocks; leave clock_reset out");
+        }
         let mut refused = self.setup.declared.refused_faults.iter();
         refused.find(|(name, _)| faults.has_named(name)).map(|&(_, why)| why)
     }
@@ -270,6 +277,7 @@ impl<N: Node> Checked for Nodes<N> {
         if self.setup.catches_up_when_idle {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
         }
+        phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
         let counted = checks::situations(self.simulator());
         RunFacts { has_second_phase: true, phases, counted }
     }

@@ -4,6 +4,7 @@ use crate::log_view::{final_members, value_in};
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
+use highwater_invariants::Entry;
 
 /// The nodes that have stopped over damaged data.
 pub(crate) fn given_up(world: &World) -> Set<Id> {
@@ -52,10 +53,7 @@ impl Replicas {
     pub fn raise(&self, target: &mut Option<usize>) -> usize {
         let committed =
             self.best().map_or(&[][..], |(_, log)| &log.entries[..log.committed.entries()]);
-        let values = committed
-            .iter()
-            .rposition(|&entry| value_in(entry).is_some())
-            .map_or(0, |last| last + 1);
+        let values = end_of_values(committed);
         *target.insert(target.map_or(committed.len(), |target| target.max(values)))
     }
 
@@ -70,6 +68,19 @@ impl Replicas {
         (!lagging.is_empty()).then_some((lagging, *best))
     }
 
+    /// The nodes that do not know of the last committed value, and one that does.
+    pub fn unaware(&self) -> Option<(Set<Id>, Id)> {
+        let (best, log) = self.best()?;
+        let ends = self
+            .logs()
+            .map(|it| end_of_values(&it.entries[..log.committed.entries().min(it.entries.len())]));
+        // The snapshot of one node may hide a value that another still shows.
+        let end = ends.max()?;
+        let unaware = self.0.iter().filter(|(_, it)| it.committed.entries() < end);
+        Some((unaware.map(|&(node, _)| node).collect::<Set<_>>(), *best))
+            .filter(|it| !it.0.is_empty())
+    }
+
     /// Whether all have and apply the first `target` entries, and are in the ISR if there is one.
     pub fn have_converged(&self, target: usize) -> bool {
         let latest = self.logs().filter(|log| log.leads).max_by_key(|log| log.epoch);
@@ -80,4 +91,9 @@ impl Replicas {
             && self.lagging(target).is_none()
             && !self.logs().any(|log| log.has_unapplied(target))
     }
+}
+
+/// The number of entries up to the last value of a client.
+fn end_of_values(entries: &[Entry]) -> usize {
+    entries.iter().rposition(|&entry| value_in(entry).is_some()).map_or(0, |last| last + 1)
 }

@@ -35,6 +35,11 @@ pub enum Fault {
     /// One write or sync fails: see [`Io::try_save`](crate::Io::try_save). The limit counts nodes in the whole run. Not a
     /// default.
     IoError,
+    /// The limits of power losses and lost disks hold at a time, not for the whole run. A node counts until it has the
+    /// leader's whole log again, and is in its ISR if there is one. It needs the invariants of a log. Not a default.
+    LossesInTurn,
+    /// A node's [clock](crate::Io::now) begins anew at each restart, as a monotonic one does at a reboot. Not a default.
+    ClockReset,
 }
 
 /// The number of nodes that a fault may hit.
@@ -60,7 +65,7 @@ impl Limit {
     }
 }
 
-const NAMED: [(Fault, &str); 12] = [
+const NAMED: [(Fault, &str); 14] = [
     (Fault::Drop, "drop"),
     (Fault::Duplicate, "duplicate"),
     (Fault::Reorder, "reorder"),
@@ -73,6 +78,8 @@ const NAMED: [(Fault, &str); 12] = [
     (Fault::TornWrite, "torn_write"),
     (Fault::Corruption, "corruption"),
     (Fault::IoError, "io_error"),
+    (Fault::LossesInTurn, "losses_in_turn"),
+    (Fault::ClockReset, "clock_reset"),
 ];
 
 impl Fault {
@@ -101,6 +108,8 @@ impl Faults {
         limits[Fault::TornWrite as usize] = NEVER;
         limits[Fault::Corruption as usize] = NEVER;
         limits[Fault::IoError as usize] = NEVER;
+        limits[Fault::LossesInTurn as usize] = NEVER;
+        limits[Fault::ClockReset as usize] = NEVER;
         Self(limits)
     };
 

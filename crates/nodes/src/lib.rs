@@ -73,6 +73,7 @@ mod standing;
 mod state_machine;
 mod step;
 mod storage;
+mod stress;
 mod world;
 
 pub use action::Action;

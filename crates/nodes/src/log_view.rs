@@ -4,6 +4,7 @@ use crate::members::Members;
 use crate::setup::Setup;
 use crate::state_machine::Applied;
 use crate::{Id, Value};
+use highwater_engine::collections::Set;
 use highwater_invariants::{
     Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, PropertyId, ValueId, clone_in_place,
 };
@@ -205,6 +206,10 @@ impl LogView {
     pub(crate) fn has_prefix_of(&self, other: &Self, entries: usize) -> bool {
         let shown = self.compacted().max(other.compacted()).min(entries)..entries;
         self.entries.get(shown.clone()) == Some(&other.entries[shown])
+    }
+
+    pub(crate) fn in_sync(&self) -> Set<Id> {
+        self.isr.iter().map(|it| Id::new(it.index())).collect()
     }
 }
 

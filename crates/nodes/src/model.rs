@@ -2,9 +2,10 @@
 
 use crate::faults::Faults;
 use crate::step::{self, KINDS};
+use crate::stress::{STRESS, Stress};
 use crate::world::Effects;
 use crate::{
-    Cluster, MessageName, Node, Nodes, Step, generate, liveness, picture, recovery, simplify,
+    Cluster, Fault, MessageName, Node, Nodes, Step, generate, liveness, picture, recovery, simplify,
 };
 use highwater_base::text::expected;
 use highwater_engine::collections::Set;
@@ -65,7 +66,7 @@ impl<N: Node> Model for Nodes<N> {
         let faults = Parameter::new(
             "faults",
             "Faults to survive, among drop,duplicate,reorder,cut,pause,crash,power_loss,lose_disk,controller, \
-             torn_write,corruption,io_error; limit one as in crash=1 or lose_disk=minority",
+             torn_write,corruption,io_error,losses_in_turn,clock_reset; limit one as in crash=1 or lose_disk=minority",
             |it: &Self| it.setup.faults.to_string().into(),
             |it, value| {
                 it.setup.faults =
@@ -90,17 +91,30 @@ impl<N: Node> Model for Nodes<N> {
         all
     }
 
-    /// Only real code has a seed that a search draws.
+    /// Only real code has a seed that a search draws, and only a model with such a claim has a stress.
     fn own_parameters(&self) -> Vec<Parameter<Self>> {
         let is_real = self.setup.seeds > 0;
         let scoped = |one: Parameter<Self>| {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
         };
-        Self::parameters().into_iter().map(scoped).collect()
+        let stress =
+            (self.setup.serves_under_load || self.setup.fails_over).then(Stress::parameter);
+        Self::parameters().into_iter().map(scoped).chain(stress).collect()
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
         check_parameters(self)?;
+        if !self.setup.stress.is_claimed(&self.setup) {
+            let claim =
+                if self.setup.fails_over { "`.serving_under_load()`" } else { "`.failing_over()`" };
+            let why = self.setup.reworded(&format!("that needs the claim {claim}"));
+            return Err(BadParameter::new(STRESS, why));
+        }
+        if self.setup.faults.has(Fault::LossesInTurn) && self.setup.log.is_none() {
+            let why =
+                "losses_in_turn needs the logs, which show a repair; check the invariants of a log";
+            return Err(BadParameter::new("faults", why));
+        }
         let is_rule = |name: &str| Self::rules().iter().any(|rule| rule.name() == name);
         if let Some(&name) = N::WORKAROUNDS.iter().find(|name| !is_rule(name)) {
             let expected = expected(name, Self::rules().iter().map(Rule::name));
@@ -221,7 +235,9 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn complexity(&self, steps: &[Step]) -> u64 {
-        self.setup.nodes as u64 + steps.iter().map(simplify::complexity).sum::<u64>()
+        self.setup.nodes as u64
+            + u64::from(self.setup.stress != Stress::None)
+            + steps.iter().map(simplify::complexity).sum::<u64>()
     }
 
     fn simpler_operations(step: &Step, simpler: &mut Vec<Step>) {
@@ -237,6 +253,11 @@ impl<N: Node> Model for Nodes<N> {
 
     /// Never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
     fn simpler(&self, simpler: &mut Vec<Self>) {
+        if self.setup.stress != Stress::None {
+            let mut model = self.clone();
+            model.setup.stress = Stress::None;
+            simpler.push(model);
+        }
         for nodes in self.fewest_nodes().unwrap_or(usize::MAX)..self.setup.nodes {
             let mut model = self.clone();
             model.setup.nodes = nodes;

@@ -162,8 +162,9 @@ pub trait Node: Sized + 'static {
         let _ = config;
     }
 
-    /// The most nodes that may lose power or their disks in one run, by both faults together. It holds beside the limit
-    /// of each. Only the replicas' implementation counts.
+    /// The most nodes that may lose power or their disks in one run, by both faults together; with
+    /// [`Fault::LossesInTurn`](crate::Fault::LossesInTurn), at a time. It holds beside the limit of each.
+    /// Only the replicas' implementation counts.
     fn most_lossy(config: &Self::Config) -> Option<usize> {
         let _ = config;
         None

@@ -5,6 +5,7 @@ use crate::in_memory::{InMemory, Plain};
 use crate::replayed::Replayed;
 use crate::setup::{LogAccess, Part, Role, Setup, Weak};
 use crate::storage::{Storage, Ways};
+use crate::stress::Stress;
 use crate::world::{Factories, Process, Simulator};
 use crate::{Assigning, Electing, Fault, Limit, LogNode, Node, Value, checks};
 use highwater_engine::machine::Declared;
@@ -114,6 +115,9 @@ impl<N: Node> Nodes<N> {
             refuses_below_minimum: false,
             serves_without: Limit::AtMost(0),
             catches_up_when_idle: false,
+            serves_under_load: false,
+            fails_over: false,
+            stress: Stress::None,
             counts_situations: false,
             renames_nodes: false,
             renamed_values: 0,
@@ -285,7 +289,7 @@ impl<N: Node> Nodes<N> {
     }
 
     /// Claims that replicas get the committed entries without any new write. Recovery then waits for that before
-    /// clients come.
+    /// clients come. With [`Nodes::reading_only_committed`], they must learn the HW too.
     #[must_use]
     pub const fn catching_up_without_writes(mut self) -> Self {
         self.setup.catches_up_when_idle = true;

@@ -4,6 +4,7 @@ use crate::faults::Faults;
 use crate::state_machine::StateMachine;
 use crate::step::{self, OUTCOMES_MAX};
 use crate::storage::Storage;
+use crate::stress::Stress;
 use crate::{Action, Assignment, Fault, Id, Limit, LogView, MessageName, Step};
 use highwater_base::debug_text::{beginning_of, brief};
 use highwater_base::dice::Dice;
@@ -56,6 +57,10 @@ pub(crate) struct Setup {
     pub serves_without: Limit,
     /// Whether replicas get the committed entries without new writes.
     pub catches_up_when_idle: bool,
+    pub serves_under_load: bool,
+    pub fails_over: bool,
+    /// What follows the recovery of this run.
+    pub stress: Stress,
     /// Whether the checks count situations and abstract states, which only a search reports.
     pub counts_situations: bool,
     pub renames_nodes: bool,

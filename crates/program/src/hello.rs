@@ -143,6 +143,10 @@ pub(crate) enum Claim {
     CommittedReads,
     TornWrites,
     Corruption,
+    ServingUnderLoad,
+    FailingOver,
+    LossesInTurn,
+    ClockResets,
 }
 
 impl Claim {
@@ -159,6 +163,9 @@ impl Claim {
                 | WithoutReads
                 | TornWrites
                 | Corruption
+                | Self::ServingUnderLoad
+                | Self::FailingOver
+                | Self::ClockResets
         )
     }
 }

@@ -11,7 +11,7 @@ use highwater_base::panics::caught;
 use highwater_base::text::lasting;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
-use highwater_nodes::{Action, Hosted, Level, Limit, Nodes, Value};
+use highwater_nodes::{Action, Fault, Hosted, Level, Limit, Nodes, Value};
 
 /// The faults for which a result says whether they were tested.
 const OPTIONAL_FAULTS: [&str; 5] =
@@ -77,6 +77,13 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
             parameter.set_text(&mut model, faults).map_err(|why| format!("faults: {why}"))?;
         }
     }
+    for (claim, fault) in
+        [(Claim::LossesInTurn, Fault::LossesInTurn), (Claim::ClockResets, Fault::ClockReset)]
+    {
+        if hello.claims().contains(&claim) {
+            model = model.surviving(fault, Limit::All);
+        }
+    }
     for draw in &hello.draws {
         Hosted::drawn(&model, draw).map_err(|why| format!("draws: {why}"))?;
     }
@@ -121,6 +128,10 @@ fn check(hello: &Hello) -> Result<(), String> {
             "claims: `committed-reads` needs `leader-reads` or `local-reads`",
         ),
         (
+            hello.clock_drift.is_some() || !claims(Claim::ClockResets),
+            "claims: `clock-resets` needs `clock_drift`",
+        ),
+        (
             hello.seeds == 0 || !hello.reports_state,
             "seeds: nodes that report their state use `choose` instead",
         ),
@@ -162,7 +173,7 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
     match claim {
         Claim::Clients => model.with_clients(),
         Claim::Linearizable => model.linearizable(),
-        Claim::Log => model.with_log_invariants(),
+        Claim::Log | Claim::LossesInTurn => model.with_log_invariants(),
         Claim::AppliedValues => model.with_state_machine(<[Value]>::to_vec),
         Claim::Electable => model.with_electable::<Remote>(),
         Claim::Assignment => model.with_assignment::<Remote>(),
@@ -172,8 +183,10 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::LeaderWrites => model.with_leader_writes(),
         Claim::LeaderReads => model.with_reads_at(Level::Leader),
         Claim::LocalReads => model.with_reads_at(Level::Local),
-        // It must follow the two before.
-        Claim::CommittedReads => model,
+        Claim::ServingUnderLoad => model.serving_under_load(),
+        Claim::FailingOver => model.failing_over(),
+        // These must follow the reads, and the list of faults.
+        Claim::CommittedReads | Claim::ClockResets => model,
         Claim::TornWrites => model.with_torn_writes(Limit::All, |before, disk| {
             damaged(&format!(
                 r#""op":"tear","before":{},"disk":{disk}"#,
@@ -209,6 +222,10 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
     let mut all = vec![
         ("call `without_reads`", r#"add the claim "without-reads""#),
+        ("`.serving_under_load()`", r#""serving-under-load""#),
+        ("`.failing_over()`", r#""failing-over""#),
+        ("`Fault::LossesInTurn`", r#""losses-in-turn""#),
+        ("`Fault::ClockReset`", r#""clock-resets""#),
         ("`LogView::leading`", "`leads` in its log"),
         (
             "`LogView::with_applied` needs `Nodes::with_state_machine`",

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 /// The ticks between two heartbeats, fetches or retries of a broker. A tick is a millisecond on its clock.
 pub const INTERVAL: u16 = 3;
-/// The ticks after which a follower that has not reached the log's end leaves the ISR.
+/// The ticks after which a follower that has not caught up leaves the ISR.
 pub const LAG: u16 = 12;
 /// The ticks after which the controller deposes a silent leader.
 pub const SESSION: u16 = 20;
 
 declare_model! {
-    pub struct Config "isr:distributed" {
+    pub struct Settings "isr:distributed" {
         /// The smallest ISR that commits writes.
         pub(crate) min_insync: usize = 1..=8,
         /// The number of committed records that a log keeps; a snapshot replaces earlier ones.
@@ -37,6 +37,8 @@ declare_model! {
         pub(crate) fence_old_fetches: bool,
         /// A leader ignores a fetch of a follower's earlier process, which may have had records that are lost.
         pub(crate) fence_old_processes: bool,
+        /// A follower has caught up if it has what the leader had at its previous fetch, since writes may never pause.
+        pub(crate) keep_busy_followers: bool,
 
         /// A LINEARIZABLE read returns the value at the HW, not that at the log's end.
         pub(crate) read_below_hw: bool,
@@ -76,12 +78,14 @@ declare_model! {
         pub(crate) elect_longest_log: bool,
         /// The controller elects nobody while a lease may be valid.
         pub(crate) wait_out_lease: bool,
+        /// The controller grants no lease for the heartbeat of an earlier process, whose clock was another one.
+        pub(crate) fence_old_heartbeats: bool,
         /// The controller syncs a decision before it tells anybody.
         pub(crate) sync_decisions: bool,
     }
 }
 
-impl Default for Config {
+impl Default for Settings {
     fn default() -> Self {
         Self {
             min_insync: 2,
@@ -96,6 +100,7 @@ impl Default for Config {
             keep_proposal: true,
             fence_old_fetches: true,
             fence_old_processes: true,
+            keep_busy_followers: true,
             read_below_hw: true,
             read_after_inherited: true,
             confirm_reads: true,
@@ -114,12 +119,13 @@ impl Default for Config {
             distrust_restarted: true,
             elect_longest_log: true,
             wait_out_lease: true,
+            fence_old_heartbeats: true,
             sync_decisions: true,
         }
     }
 }
 
-impl Config {
+impl Settings {
     pub(crate) const fn has_leases(&self) -> bool {
         self.leases > 0
     }

@@ -16,6 +16,10 @@ Claim = Literal[
     "leader-reads",
     "local-reads",
     "committed-reads",
+    "serving-under-load",
+    "failing-over",
+    "losses-in-turn",
+    "clock-resets",
 ]
 
 

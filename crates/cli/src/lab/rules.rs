@@ -170,6 +170,11 @@ fn parse_omitting(
             parameters.remove(*name);
         }
     }
+    if let Some(Value::Object(parameters)) = fields.get_mut("parameters") {
+        // An earlier revision of the protocol lacks rules too.
+        let revised = model.own_parameters().into_iter().filter(|it| it.former().is_some());
+        parameters.extend(revised.map(|it| (it.name().into(), it.get(model))));
+    }
     fields.extend((!optional.is_empty()).then(|| ("without".into(), optional.into())));
     let parsed = ScenarioFile::parse(model, path, Value::Object(fields).to_string().as_bytes());
     // Only the file itself has the places that an error should name.

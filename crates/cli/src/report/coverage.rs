@@ -13,7 +13,7 @@ use serde_json::{Map, Value, json};
 pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Value {
     let mut selected: Vec<_> = model.usual().or(selection).among(&model.properties()).collect();
     selected.extend(model.usual().contains(NO_PANIC).then_some(NO_PANIC));
-    let (reasons, counted) = (not_applicable_json(model), model.run_facts().counted);
+    let (reasons, counted) = (not_applicable_json(model, true), model.run_facts().counted);
     counts_json(&model.facts(), tally, &selected, reasons, counted)
 }
 
@@ -81,10 +81,12 @@ fn counts_json(
 /// The field for invariants that cannot apply to a model. It is left out if there are none.
 pub(super) const NOT_APPLICABLE: &str = "not_applicable";
 
-/// The invariants that cannot apply, each with its reason.
-pub(super) fn not_applicable_json<M: Checked>(model: &M) -> Option<Value> {
+/// The invariants that cannot apply and whatever else is left open, each with its reason.
+pub(super) fn not_applicable_json<M: Checked>(model: &M, is_search: bool) -> Option<Value> {
     let reasons =
         model.not_applicable().into_iter().map(|(name, why)| (name.to_owned(), why.into()));
+    let open = model.left_open(is_search).into_iter();
+    let reasons = reasons.chain(open.map(|(name, how)| (name, format!("{UNCHECKED}{how}").into())));
     Some(reasons.collect::<Map<_, _>>()).filter(|reasons| !reasons.is_empty()).map(Value::Object)
 }
 
@@ -101,7 +103,7 @@ pub(super) fn not_applicable_text(reasons: &Value) -> String {
 }
 
 /// Fields that any coverage can have. All others are counters of the model.
-const COMMON: [&str; 9] = [
+const COMMON: [&str; 10] = [
     "operations",
     "invariants",
     "branches",
@@ -110,6 +112,7 @@ const COMMON: [&str; 9] = [
     SITUATIONS,
     NOT_JUDGED,
     CLAIMED_FAULTS,
+    CLAIMS,
     SYMPTOMS,
 ];
 
@@ -123,10 +126,22 @@ pub(super) const NOT_JUDGED: &str = "not_judged";
 /// The field in which nodes count the sequences with each fault that is not a default.
 const CLAIMED_FAULTS: &str = "claimed_faults";
 
-/// The faults that a model claims to survive, and that have never happened.
+/// The field in which nodes count the sequences that have tested load and failover.
+pub(super) const CLAIMS: &str = "claims";
+
+/// The faults that a model claims to survive, and that have never happened; and its claims that no run has tried.
 pub(crate) fn unmet_claims(coverage: &Value) -> impl Iterator<Item = String> {
-    let unmet = fields(&coverage[CLAIMED_FAULTS]).filter(|(_, count)| **count == 0);
-    unmet.map(|(name, _)| format!("the fault {name}"))
+    let unmet =
+        |part| fields(&coverage[part]).filter(|(_, count)| **count == 0).map(|(name, _)| name);
+    // They are parts of `recovery`. With too few nodes, no longer search could test a failover.
+    let is_due = |name: &&String| {
+        coverage["invariants"]["recovery"]["tested"].as_u64() > Some(0)
+            && !fields(&coverage[NOT_JUDGED])
+                .any(|(why, count)| why.starts_with(&format!("{name},")) && *count != 0)
+    };
+    unmet(CLAIMED_FAULTS)
+        .map(|name| format!("the fault {name}"))
+        .chain(unmet(CLAIMS).filter(is_due).cloned())
 }
 
 /// The field in which nodes count the sequences that have reached each situation.

@@ -236,7 +236,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             }
         }
         text.push_str(&not_applicable_text(
-            &not_applicable_json(self.exploration.model).unwrap_or_default(),
+            &not_applicable_json(self.exploration.model, false).unwrap_or_default(),
         ));
         if self.exploration.model.run_facts().has_second_phase && !self.exploration.second_phase {
             text.push_str("quiescence and recovery were not checked\n");
@@ -409,7 +409,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "bytes": explored.bytes,
             "bytes_on_disk": explored.bytes_on_disk,
         });
-        if let Some(reasons) = not_applicable_json(self.exploration.model) {
+        if let Some(reasons) = not_applicable_json(self.exploration.model, false) {
             json[NOT_APPLICABLE] = reasons;
         }
         json

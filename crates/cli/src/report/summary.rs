@@ -1,7 +1,7 @@
 //! What a search without a finding has tested, and what it has not, in a few lines.
 
 use crate::report::coverage::{
-    NOT_APPLICABLE, NOT_JUDGED, SITUATIONS, fields, has_situations, not_applicable_text,
+    CLAIMS, NOT_APPLICABLE, NOT_JUDGED, SITUATIONS, fields, has_situations, not_applicable_text,
     not_covered_of, unmet_claims,
 };
 use highwater_base::text::counted;
@@ -24,6 +24,11 @@ pub(super) fn summary(coverage: &Value, asked_for: &Value) -> String {
     let tested = named("invariants", |counts| counts["tested"] != 0);
     let mut text =
         list(&format!("{} tested", counted(tested.len() as u64, "invariant")), &tested, ",");
+    let claims = fields(&coverage[CLAIMS]).filter_map(|(name, count)| {
+        Some(format!("{name} in {}", counted(count.as_u64().filter(|&it| it > 0)?, "sequence")))
+    });
+    let claims: Vec<_> = claims.collect();
+    text += &list("service tested", &claims.iter().map(String::as_str).collect::<Vec<_>>(), ",");
     let mut untested = not_covered_of(coverage, asked_for);
     untested.extend(unmet_claims(coverage));
     text += &list("NOT TESTED", &untested.iter().map(String::as_str).collect::<Vec<_>>(), ",");

@@ -38,6 +38,12 @@ pub trait Checked: Model {
         Vec::new()
     }
 
+    /// What a clean search or exploration leaves open, each with the reason or the remedy.
+    #[doc(hidden)]
+    fn left_open(&self, _is_search: bool) -> Vec<(String, String)> {
+        Vec::new()
+    }
+
     /// The generator for searches, unless the model's registration names another.
     fn usual_sequences() -> Sequences<Self> {
         Sequences::default()

@@ -16,6 +16,8 @@ pub struct Parameter<M> {
     unit: &'static str,
     is_quiet: bool,
     usual: Option<Value>,
+    /// Whether `usual` is the value of earlier releases, and not the default.
+    is_revised: bool,
     scope: Scope,
     /// The minimum and the maximum of a number.
     range: Option<(i128, i128)>,
@@ -58,6 +60,7 @@ impl<M> Parameter<M> {
             unit: "",
             is_quiet: false,
             usual: None,
+            is_revised: false,
             scope: Scope::Model,
             range: None,
             choices: &[],
@@ -139,8 +142,20 @@ impl<M> Parameter<M> {
     where
         M: 'static,
     {
-        let Self { name, help, called, unit, is_quiet, usual, scope, range, choices, get, set } =
-            self;
+        let Self {
+            name,
+            help,
+            called,
+            unit,
+            is_quiet,
+            usual,
+            is_revised,
+            scope,
+            range,
+            choices,
+            get,
+            set,
+        } = self;
         Parameter {
             name,
             help,
@@ -148,6 +163,7 @@ impl<M> Parameter<M> {
             unit,
             is_quiet,
             usual,
+            is_revised,
             scope,
             range,
             choices,
@@ -178,6 +194,24 @@ impl<M> Parameter<M> {
     #[must_use]
     pub fn usually(self, usual: impl Into<Value>) -> Self {
         Self { usual: Some(usual.into()), ..self }
+    }
+
+    /// Sets the value for findings and checkpoints that were written before the model had this parameter.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn formerly(self, value: impl Into<Value>) -> Self {
+        Self { is_revised: true, ..self.usually(value) }
+    }
+
+    /// That value, if there is one.
+    #[doc(hidden)]
+    pub fn former(&self) -> Option<Value> {
+        self.usual.clone().filter(|_| self.is_revised)
+    }
+
+    /// Whether each saved scenario has it.
+    pub(crate) fn is_always_saved(&self) -> bool {
+        self.usual.is_none() && self.scope != Scope::Offers
     }
 
     /// Sets the scope.

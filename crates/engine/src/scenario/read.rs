@@ -223,7 +223,11 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
     let mut given = fields.object("parameters")?.unwrap_or_default();
     let inside = fields.path("parameters");
     let mut known = Vec::new();
-    for parameter in model.own_parameters().iter().filter(|one| one.scope() != Scope::Offers) {
+    let parameters = model.own_parameters();
+    // A handwritten file leaves parameters out to get their defaults.
+    let is_saved =
+        parameters.iter().all(|it| !it.is_always_saved() || given.contains_key(it.name()));
+    for parameter in parameters.iter().filter(|one| one.scope() != Scope::Offers) {
         known.push(parameter.name());
         // In older formats, some parameters are top-level fields.
         let at_the_top = fields.former.is_some_and(|it| it.at_the_top.contains(&parameter.name()));
@@ -232,7 +236,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
             Some(value) => (Some(value), Path::field(parameter.name())),
             None => (given.remove(parameter.name()), inside.clone().then(parameter.name())),
         };
-        if let Some(value) = value {
+        if let Some(value) = value.or_else(|| parameter.former().filter(|_| is_saved)) {
             parameter.set(model, &value).map_err(|reason| {
                 let accepted = |value: Value| {
                     let mut model = model.clone();

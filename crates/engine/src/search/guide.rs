@@ -16,6 +16,12 @@ pub trait Guide<M: Model>: Sync {
     /// The model of a sequence; it may have drawn parameters.
     fn model(&self, dice: &mut Dice) -> Cow<'_, M>;
 
+    /// [`Guide::model`] for sequence `index`. It may differ from that only in the phases after the operations.
+    #[doc(hidden)]
+    fn model_of_sequence(&self, dice: &mut Dice, _index: u64) -> Cow<'_, M> {
+        self.model(dice)
+    }
+
     /// Begins a sequence of that model. Returns the number of its initial state, and a function that draws the next
     /// operation, or `None` at the end.
     fn begin<'m>(
@@ -70,7 +76,7 @@ pub struct Guided<G>(pub G);
 impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
     fn draw(&self, seed: u64, index: u64, mut operations: Vec<M::Operation>) -> Scenario<M> {
         let mut dice = Dice::new(seed, self.0.ancestor(seed, index).unwrap_or(index));
-        let model = &*self.0.model(&mut dice);
+        let model = &*self.0.model_of_sequence(&mut dice, index);
         let (start, mut next) = self.0.begin_sequence(model, dice, (seed, index));
         operations.clear();
         // After a panic, the last operation is the one that causes it. Running the scenario reports it.
@@ -114,7 +120,7 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
                 continue;
             }
             let mut dice = Dice::new(job.seed, ancestor.unwrap_or(sequence));
-            let model = &*self.0.model(&mut dice);
+            let model = &*self.0.model_of_sequence(&mut dice, sequence);
             let begin = || self.0.begin_sequence(model, dice.clone(), (job.seed, sequence));
             runner.check(sequence, model, false, begin);
         }

@@ -15,8 +15,9 @@ pub(crate) use hints::hint;
 pub(crate) use situations::{SITUATIONS, situations};
 pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
-use crate::recovery::{Recovered, Stall};
+use crate::recovery::Recovered;
 use crate::setup::Part;
+use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Request, Step};
 use commits::Commits;
@@ -167,7 +168,9 @@ impl Checks {
         let is_excused =
             recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
         if let Some(situations) = &mut self.situations {
-            situations.end(&recovered, is_excused);
+            // A claim is a part of `recovery`.
+            let stress = if self.checks_recovery { recovered.stress } else { Stress::None };
+            situations.end(&Recovered { stress, ..recovered }, is_excused);
         }
         let (before, tested) = (findings.violations.len(), findings.tested[RECOVERY.index()]);
         // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
@@ -187,16 +190,7 @@ impl Checks {
         let request = if is_written { "read has been answered" } else { "write has been accepted" };
         let (kind, words) = match stall {
             _ if is_excused || !self.checks_recovery => return,
-            Some(Stall::WhileDown(down)) => (
-                "not-served-while-down",
-                format!("with only {down:?} down, no {request} in {ticks} ticks"),
-            ),
-            Some(Stall::WhileIdle(lagging, other)) => (
-                "no-catch-up-without-writes",
-                format!(
-                    "after {ticks} ticks without faults and without new writes, {lagging:?} lacks committed entries that {other} has"
-                ),
-            ),
+            Some(stall) => stall.evidence(ticks, request),
             None if !is_written => {
                 ("no-write-accepted", format!("{ticks} ticks after faults stopped no {request}"))
             }

@@ -1,12 +1,14 @@
 //! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
 
 use crate::checks::logs::Logs;
-use crate::recovery::Recovered;
+use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Setup;
 use crate::standing::{Standing, Standings};
+use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step};
 use highwater_base::text::lasting;
+use highwater_engine::collections::Set;
 use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::collections::BTreeMap;
@@ -35,10 +37,17 @@ enum Situation {
     WithoutRecovery,
     /// The first of [`CLAIMED`].
     Claimed,
+    LossAfterRepair = Self::Claimed as isize + CLAIMED.len() as isize,
+    ClockReset,
+    Load,
+    LongTimeout,
+    Failover,
+    TooFewLeft,
+    NotWhole,
 }
 
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 24] = [
+pub(crate) const SITUATIONS: [&str; 31] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -63,6 +72,13 @@ pub(crate) const SITUATIONS: [&str; 24] = [
     "claimed_faults.torn_write",
     "claimed_faults.corruption",
     "claimed_faults.io_error",
+    "situations.a node loses data after another is repaired",
+    "situations.a clock begins anew",
+    "claims.load",
+    "not_judged.load for longer than 1,024 ticks, although a timer needs that",
+    "claims.failover",
+    "not_judged.failover, because too few nodes would be left, or none may crash",
+    "not_judged.load or failover, because the cluster did not stay whole",
 ];
 
 /// The faults that a model has only if it claims them.
@@ -84,15 +100,29 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
     let claimed = (Situation::Claimed as usize..)
         .zip(CLAIMED)
         .filter(move |&(_, fault)| simulator.faults.has(fault));
+    let (load, failover) = (simulator.serves_under_load, simulator.fails_over);
+    let optional = [
+        (Situation::LossAfterRepair, simulator.faults.has(Fault::LossesInTurn)),
+        (
+            Situation::ClockReset,
+            simulator.faults.has(Fault::ClockReset) && simulator.drift().is_some(),
+        ),
+        (Situation::Load, load),
+        (Situation::LongTimeout, load),
+        (Situation::Failover, failover),
+        (Situation::TooFewLeft, failover),
+        (Situation::NotWhole, load || failover),
+    ];
     (0..end as usize)
         .chain(rest as usize..Situation::WithoutRecovery as usize)
         .chain(simulator.is_slow().then_some(Situation::WithoutRecovery as usize))
         .chain(claimed.map(|(number, _)| number))
+        .chain(optional.into_iter().filter(|it| it.1).map(|it| it.0 as usize))
 }
 
 /// The counters of a model.
 pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
-    // The engines need static lists. There are fewer than 200 different ones.
+    // The engines need static lists. A process has only a few different ones.
     static LISTS: Mutex<BTreeMap<(u32, usize), &[&str]>> = Mutex::new(BTreeMap::new());
     let own = simulator.declared.situations.iter();
     let key = (numbers(simulator).map(|number| 1 << number).sum(), own.len());
@@ -122,6 +152,8 @@ pub(crate) struct Situations {
     advanced: [u64; MAX_NODES + 1],
     /// The next message id before the step.
     sent: u64,
+    /// The nodes that have counted against a limit of losses.
+    lossy: Set<Id>,
     /// The HW, and the epoch of the node that has raised it last.
     commit: (u32, LeaderEpoch),
 }
@@ -150,6 +182,16 @@ impl Situations {
         self.reach(Situation::UnjudgedService, is_excused);
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
         self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
+        let Recovered { stress, unjudged, .. } = *recovered;
+        let is_judged =
+            stress != Stress::None && matches!(unjudged, None | Some(Unjudged::LongTimeout));
+        self.reach(
+            if stress == Stress::Load { Situation::Load } else { Situation::Failover },
+            is_judged,
+        );
+        self.reach(Situation::LongTimeout, unjudged == Some(Unjudged::LongTimeout));
+        self.reach(Situation::TooFewLeft, unjudged == Some(Unjudged::TooFewLeft));
+        self.reach(Situation::NotWhole, unjudged == Some(Unjudged::NotWhole));
     }
 
     #[inline]
@@ -165,6 +207,16 @@ impl Situations {
         for (bit, has_happened) in (Situation::Claimed as u32..).zip(happened) {
             self.reached |= u32::from(has_happened) << bit;
         }
+    }
+
+    fn note_loss(&mut self, world: &World) {
+        let lossy =
+            (world.shared.without_power | world.shared.without_disk) - [Id::CONTROLLER].into();
+        self.reach(
+            Situation::LossAfterRepair,
+            !lossy.is_subset(&self.lossy) && !self.lossy.is_subset(&lossy),
+        );
+        self.lossy.extend(lossy);
     }
 
     /// Records the situations of a step that has been applied.
@@ -205,6 +257,7 @@ impl Situations {
                 );
             }
             _ if step.is_crash() => {
+                self.note_loss(world);
                 let latest =
                     self.standings.all().iter().map(|it| it.epoch).max().filter(|it| it.0 > 0);
                 self.reach(
@@ -222,6 +275,7 @@ impl Situations {
                 );
             }
             Step::Restart { node, .. } => {
+                self.reach(Situation::ClockReset, true);
                 self.restarted[setup.place(node)] = self.sent;
                 self.reach(Situation::RestartFromSnapshot, before.compacted > 0);
             }

@@ -27,6 +27,7 @@ mod steps;
 mod tests;
 
 use crate::hosted::Draw;
+use crate::stress::{STRESS, Stress};
 use crate::world::{Simulator, World};
 use crate::{Cluster, Hosted, Node, Nodes, Step, simplify};
 use features::Hit;
@@ -121,6 +122,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             generations: Generations::default(),
             starts,
             fewest,
+            draws_stress: !fixed.contains(STRESS),
             draws_seed: model.setup.seeds > 0 && !fixed.contains("system_seed"),
         }))
     })
@@ -154,11 +156,21 @@ struct Generator<N: Node> {
     /// The smallest number of nodes, if that number is drawn.
     fewest: Option<usize>,
     draws_seed: bool,
+    draws_stress: bool,
 }
 
 impl<N: Node> Generator<N> {
     fn turn(&self, index: u64) -> Turn {
         self.turns[(index % self.turns.len() as u64) as usize]
+    }
+
+    fn stress(&self, index: u64) -> Stress {
+        let setup = &self.model.setup;
+        if self.draws_stress && setup.stress == Stress::None {
+            Stress::of_sequence(setup, index)
+        } else {
+            setup.stress
+        }
     }
 
     fn start(&self, model: &Nodes<N>, rng: &mut Dice) -> usize {
@@ -214,6 +226,14 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
         model
     }
 
+    fn model_of_sequence(&self, rng: &mut Dice, index: u64) -> Cow<'_, Nodes<N>> {
+        let (mut model, stress) = (self.model(rng), self.stress(index));
+        if model.setup.stress != stress {
+            model.to_mut().setup.stress = stress;
+        }
+        model
+    }
+
     fn begin<'m>(
         &'m self,
         model: &'m Nodes<N>,
@@ -228,7 +248,8 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
 
     /// Recovery takes half of the time of real code, and guided runs resemble each other.
     fn skips_later_phases(&self, index: u64, selection: Selection) -> bool {
-        let is_sampled = index.is_multiple_of(7) && selection.contains(PropertyId::Recovery);
+        let is_sampled = (index.is_multiple_of(7) || self.stress(index) != Stress::None)
+            && selection.contains(PropertyId::Recovery);
         self.model.setup.is_slow() && self.turn(index) == Turn::Guided && !is_sampled
     }
 

@@ -39,6 +39,9 @@ impl World {
         {
             story.answer(format!("refused: {why}; {valid}"));
         }
+        if simulator.faults.has(Fault::LossesInTurn) && tried.is_ok() {
+            self.note_repairs(simulator);
+        }
         match tried {
             Err(why) => Outcome::Refused(why),
             Ok(()) if self.shared.wire.len() > IN_FLIGHT_MAX => {
@@ -136,6 +139,9 @@ impl World {
                 require(self.shared.down.remove(&node), "the node is up")?;
                 self.hosts[setup.place(node)].down_log = DownLog::default();
                 self.shared.disks.iter_mut().for_each(|disks| _ = disks.stopped.remove(&node));
+                if setup.faults.has(Fault::ClockReset) {
+                    self.shared.clocks.iter_mut().for_each(|clocks| clocks.reset(node));
+                }
                 effects.is_restart = true;
                 (node, Input::Start, choice)
             }

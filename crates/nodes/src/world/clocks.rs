@@ -25,9 +25,14 @@ impl Clocks {
         }
     }
 
+    /// Begins a clock anew, before any time that its first process has read.
+    pub fn reset(&mut self, node: Id) {
+        self.now[node.index()] = 500 * TICK;
+    }
+
     /// The time since the start, on the first clock.
     pub fn elapsed_ticks(&self) -> u64 {
-        (self.now[0] - Self::new(0).now[0]) / TICK
+        self.now[0].saturating_sub(Self::new(0).now[0]) / TICK
     }
 
     fn slowness(&self, node: usize) -> u64 {

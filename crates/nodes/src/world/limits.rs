@@ -9,7 +9,7 @@ use highwater_engine::collections::Set;
 
 impl World {
     /// Whether a fault can hit a node, within its limit.
-    pub(super) fn may_hit(&self, simulator: Simulator<'_>, fault: Fault, node: Id) -> Possible {
+    pub fn may_hit(&self, simulator: Simulator<'_>, fault: Fault, node: Id) -> Possible {
         let (shared, faults, nodes) = (&self.shared, &simulator.faults, simulator.nodes);
         require(faults.has(fault), NOT_CLAIMED)?;
         require(!shared.down.contains(&node), "the node is down")?;

@@ -10,6 +10,7 @@ mod input;
 mod limits;
 mod offers;
 mod process;
+mod roles;
 mod services;
 mod shared;
 mod simulation;

@@ -35,6 +35,26 @@ impl World {
         self.shared.clocks.is_none() || self.until(node, timer) <= self.slack(setup)
     }
 
+    /// Whether a punctual timer fires in this tick.
+    pub fn is_due(&self, node: Id, timer: &Timer) -> bool {
+        if self.shared.clocks.is_some() {
+            self.until(node, timer) < TICK
+        } else {
+            timer.due <= self.shared.now
+        }
+    }
+
+    /// All such timers, in the order of their deadlines.
+    pub fn due_timers(&self, setup: &Setup) -> Vec<(Id, &'static str)> {
+        let mut due = Vec::new();
+        for node in setup.ids() {
+            let timers = self.hosts[setup.place(node)].timers.set.iter();
+            due.extend(timers.filter(|it| self.is_due(node, it)).map(|it| (node, it)));
+        }
+        highwater_base::sort::by_key(&mut due, |&(node, timer)| self.until(node, timer));
+        due.into_iter().map(|(node, timer)| (node, timer.name)).collect()
+    }
+
     /// Lets time pass until a timer may fire.
     #[inline]
     pub(super) fn await_timer(

@@ -36,6 +36,10 @@ forward! {
             Checked::not_applicable(self)
         }
 
+        fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
+            Checked::left_open(self, is_search)
+        }
+
         fn must_be_seen(&self) -> Selection {
             Checked::must_be_seen(self)
         }

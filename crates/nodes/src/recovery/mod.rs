@@ -1,18 +1,23 @@
 //! The end of a run: faults stop, clocks are true, and clients try until they are served.
 //!
 //! A model may claim more, which is tried first: that it serves while some nodes stay down, and that replicas catch up
-//! before any client comes.
+//! before any client comes. Some runs then put the recovered cluster under [stress].
 //!
 //! It consists of ordinary steps, so a violation in it can be written out and shrunk.
 
+mod stall;
+mod stress;
+
 use crate::convergence::{Replicas, given_up, stuck};
 use crate::setup::Part;
+use crate::stress::Stress;
 use crate::world::{Effects, InFlight, Simulator, World};
-use crate::{Answer, Id, Limit, Request, Step};
+use crate::{Answer, Id, Limit, Request, Step, Value, step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::PropertyId;
+use stall::{Stall, Wait};
 use std::hash::Hash;
 
 /// Number of times that clients try again. Elections with random timeouts can fail many times in a row.
@@ -40,15 +45,16 @@ pub(crate) struct Recovered {
     pub had_too_few_fit: bool,
     /// The claim that has failed; recovery ends there.
     pub stall: Option<Stall>,
+    pub stress: Stress,
+    /// Why the stress has shown less than the model claims.
+    pub unjudged: Option<Unjudged>,
 }
 
-/// A failure of what a model claims beyond the usual recovery.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Stall {
-    /// Clients are not served while these nodes are down.
-    WhileDown(Set<Id>),
-    /// Without new writes, these nodes lack entries that the other one knows to be committed.
-    WhileIdle(Set<Id>, Id),
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Unjudged {
+    NotWhole,
+    TooFewLeft,
+    LongTimeout,
 }
 
 /// A state, and a way to apply steps to it that also checks or reports them.
@@ -77,6 +83,8 @@ impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Stage fo
 
 /// The limit that has ended the run.
 type Halted = &'static str;
+
+const NO_NUMBERS: Halted = "the clients have no numbers left";
 
 /// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`.
 pub(crate) fn stop_faults(simulator: Simulator<'_>, stage: &mut dyn Stage) -> Result<(), Halted> {
@@ -130,7 +138,18 @@ pub(crate) fn recover(
     stage: &mut dyn Stage,
 ) -> Result<Recovered, Halted> {
     let (dice, result) = (Dice::new(0, 0), Recovered::default());
-    let mut recovery = Recovery { simulator, stage, dice, first_value: 0, first_read: 0, result };
+    let mut recovery = Recovery {
+        simulator,
+        stage,
+        dice,
+        first_value: 0,
+        first_read: 0,
+        open: Vec::new(),
+        failed: None,
+        writer: Id::new(0),
+        unjudged: None,
+        result,
+    };
     if simulator.has_writes {
         recovery.run()?;
         recovery.conclude();
@@ -151,6 +170,12 @@ struct Recovery<'r> {
     /// Numbers of requests before recovery. Answers to those prove nothing about it.
     first_value: u16,
     first_read: u16,
+    /// In a run with a stress: the writes without an answer, the first that has failed, and the node that took the last
+    /// successful one.
+    open: Vec<(Value, Id)>,
+    failed: Option<(Value, Id)>,
+    writer: Id,
+    unjudged: Option<Unjudged>,
     result: Recovered,
 }
 
@@ -173,7 +198,11 @@ impl Recovery<'_> {
         if self.simulator.catches_up_when_idle {
             self.idle()?;
         }
-        if self.result.stall.is_none() { self.serve() } else { Ok(()) }
+        if self.result.stall.is_some() {
+            return Ok(());
+        }
+        self.serve()?;
+        if self.simulator.stress == Stress::None { Ok(()) } else { self.stress() }
     }
 
     const fn is_served(&self) -> bool {
@@ -183,6 +212,7 @@ impl Recovery<'_> {
     fn conclude(&mut self) {
         let (is_served, world, result) = (self.is_served(), self.stage.world(), &mut self.result);
         (result.given_up, result.stuck) = (given_up(world), stuck(self.simulator, world));
+        (result.stress, result.unjudged) = (self.simulator.stress, self.unjudged);
         result.is_beyond_limits = !is_served && world.exceeds_limits(self.simulator);
     }
 
@@ -206,7 +236,8 @@ impl Recovery<'_> {
         ROUNDS + 2 * u64::from(self.first_value)
     }
 
-    /// Waits without clients, until no node lacks an entry that another one knows to be committed.
+    /// Waits without clients, until no node lacks an entry that another one knows to be committed. Readers of
+    /// committed values need the HW too.
     fn idle(&mut self) -> Result<(), Halted> {
         let (mut rounds, mut next_round) = (self.begin(), 0);
         while let Some(stall) = self.lagging() {
@@ -226,8 +257,13 @@ impl Recovery<'_> {
 
     fn lagging(&mut self) -> Option<Stall> {
         let replicas = Replicas::of(self.simulator, self.stage.world());
-        let (lagging, best) = replicas.lagging(replicas.raise(&mut self.result.target))?;
-        Some(Stall::WhileIdle(lagging, best))
+        let lagging = replicas.lagging(replicas.raise(&mut self.result.target));
+        lagging.map(|(nodes, best)| Stall::WhileIdle(nodes, best)).or_else(|| {
+            let weak = self.simulator.weak;
+            let (nodes, best) = (weak.reads_committed && weak.has(step::LOCAL_READ))
+                .then(|| replicas.unaware())??;
+            Some(Stall::Unaware(nodes, best))
+        })
     }
 
     /// Lets clients try until they are served and, if all nodes are up, all have caught up.
@@ -262,6 +298,9 @@ impl Recovery<'_> {
 
     /// Ends the last phase if the stage knows its rest. `clients` is the state of the loop in [`Self::serve`].
     fn end_if_known(&mut self, clients: impl Hash) -> Result<(), Halted> {
+        if self.simulator.stress != Stress::None {
+            return Ok(());
+        }
         let Self { stage, dice, first_value, first_read, result, .. } = self;
         let world = stage.world();
         if !world.shared.now.is_multiple_of(TICKS_PER_LOOKUP) || !spared(world).is_empty() {
@@ -314,7 +353,7 @@ impl Recovery<'_> {
             } else {
                 clients.next_value().map(|value| Step::Write { node, value, choice: 0 })
             };
-            let effects = self.take(step.ok_or("the clients have no numbers left")?)?;
+            let effects = self.take(step.ok_or(NO_NUMBERS)?)?;
             if !effects.answers.iter().any(|(_, _, answer)| *answer == Answer::Refused) {
                 break;
             }
@@ -346,15 +385,7 @@ impl Recovery<'_> {
         {
             self.take(Step::Wait { ticks })?;
         }
-        for _ in 0..in_flight {
-            let world = self.stage.world();
-            // A receiver may have stopped.
-            let Some(oldest) = world.shared.wire.messages().find(|it| world.runs(it.to)) else {
-                break;
-            };
-            let step = world.delivery(oldest);
-            self.take(step)?;
-        }
+        self.deliver(in_flight)?;
         for node in setup.ids() {
             // A long timer is late by a random time, as timers of elections are.
             let world = &*self.stage.world();
@@ -372,11 +403,29 @@ impl Recovery<'_> {
         Ok(())
     }
 
+    /// Delivers this number of messages, the oldest first.
+    #[inline]
+    fn deliver(&mut self, messages: usize) -> Result<(), Halted> {
+        for _ in 0..messages {
+            let world = self.stage.world();
+            // A receiver may have stopped.
+            let Some(oldest) = world.shared.wire.messages().find(|it| world.runs(it.to)) else {
+                break;
+            };
+            let step = world.delivery(oldest);
+            self.take(step)?;
+        }
+        Ok(())
+    }
+
     fn take(&mut self, mut step: Step) -> Result<Effects, Halted> {
         self.simulator.draw_choice(&mut step, &mut self.dice);
         let mut effects = Effects::default();
         if let Outcome::Halted(limit) = self.stage.apply(&step, &mut effects) {
             return Err(limit);
+        }
+        if self.simulator.stress != Stress::None {
+            self.follow_writes(&step, &effects);
         }
         for (_, request, _) in effects.answers.iter().filter(|(_, _, answer)| answer.serves()) {
             match request {

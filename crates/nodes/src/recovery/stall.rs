@@ -1,0 +1,137 @@
+//! The failures of what a model claims beyond the usual recovery, and who waits for whom in them.
+
+use crate::world::{Simulator, World};
+use crate::{Id, Value};
+use highwater_base::text::counted;
+use highwater_engine::collections::Set;
+use std::fmt;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Stall {
+    /// Clients are not served while these nodes are down.
+    WhileDown(Set<Id>),
+    /// Without new writes, these nodes lack entries that the other one knows to be committed.
+    WhileIdle(Set<Id>, Id),
+    /// They have the entries, but do not know that these are committed.
+    Unaware(Set<Id>, Id),
+    /// Under load, nodes leave the ISR, at most this number of entries behind.
+    LeftIsr {
+        left: Set<Id>,
+        leader: Id,
+        behind: usize,
+    },
+    /// Under load, a write at this node is refused or fails.
+    FailedWrite(Value, Id),
+    /// Under load, a write gets no answer.
+    OpenWrite(Value, Wait),
+    NoFailover {
+        dead: Id,
+        of_leader: bool,
+        wait: Wait,
+    },
+}
+
+impl Stall {
+    /// The kind and the sentence of its violation. `request` completes "no …".
+    pub fn evidence(self, ticks: u64, request: &str) -> (&'static str, String) {
+        let idle = format!("after {ticks} ticks without faults and without new writes");
+        let load = format!("after {} of steady writes without any fault", counted(ticks, "tick"));
+        match self {
+            Self::WhileDown(down) => (
+                "not-served-while-down",
+                format!("with only {down:?} down, no {request} in {ticks} ticks"),
+            ),
+            Self::WhileIdle(lagging, other) => (
+                "no-catch-up-without-writes",
+                format!("{idle}, {lagging:?} lacks committed entries that {other} has"),
+            ),
+            Self::Unaware(unaware, other) => (
+                "no-hw-without-writes",
+                format!(
+                    "{idle}, the readers at {unaware:?} wait for the HW of {other}: they cannot see a committed write"
+                ),
+            ),
+            Self::LeftIsr { left, leader, behind } => (
+                "isr-shrinks-under-load",
+                format!(
+                    "{load}, the leader {leader} stops waiting for {left:?}, which leaves the ISR with a lag of {}",
+                    counted(behind as u64, "record")
+                ),
+            ),
+            Self::FailedWrite(value, node) => (
+                "write-fails-under-load",
+                format!("{load}, {node} refuses or fails the write {value}"),
+            ),
+            Self::OpenWrite(value, wait) => (
+                "write-hangs-under-load",
+                format!(
+                    "{ticks} ticks after steady writes began, without any fault, {value} has no answer: {wait}"
+                ),
+            ),
+            Self::NoFailover { dead, of_leader, wait } => (
+                if of_leader {
+                    "not-served-after-leader-dies"
+                } else {
+                    "not-served-after-follower-dies"
+                },
+                format!("{ticks} ticks after {dead} died in a whole cluster, no {request}: {wait}"),
+            ),
+        }
+    }
+}
+
+/// Who keeps the clients waiting, as far as the views show it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Wait {
+    /// There are no views.
+    Unknown,
+    /// No running node leads. The controller may name this one.
+    ForLeader(Option<Id>),
+    /// The leader, the nodes that it waits for, and the reason.
+    ForFollowers(Id, Set<Id>, &'static str),
+    ForAnswer(Id),
+}
+
+impl Wait {
+    pub fn of(simulator: Simulator<'_>, world: &World) -> Self {
+        let Some((leader, log)) = world.leader(simulator) else {
+            let named =
+                world.assignment(simulator).and_then(|it| Some(Id::new(it.leader?.index())));
+            return if simulator.log.is_some() { Self::ForLeader(named) } else { Self::Unknown };
+        };
+        let (isr, down) = (log.in_sync(), world.shared.down);
+        let up = Id::all(simulator.nodes).collect::<Set<_>>() - down;
+        let is_small = !isr.is_empty() && Some(isr.len()) < log.quorum;
+        let lags = |&node: &Id| {
+            world
+                .log(simulator, node)
+                .is_some_and(|it| !it.is_absent && it.entries.len() < log.entries.len())
+        };
+        let reasons = [
+            (isr & down, "is down, but stays in the ISR"),
+            (if is_small { up - isr } else { Set::new() }, "is up, but does not join the ISR"),
+            (up.iter().filter(lags).collect(), "is up, but lacks entries"),
+        ];
+        let reason = reasons.into_iter().find(|(nodes, _)| !nodes.is_empty());
+        reason
+            .map_or(Self::ForAnswer(leader), |(nodes, why)| Self::ForFollowers(leader, nodes, why))
+    }
+}
+
+impl fmt::Display for Wait {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unknown => write!(f, "clients wait for the running nodes"),
+            Self::ForLeader(None) => write!(f, "all wait for a leader, but no running node leads"),
+            Self::ForLeader(Some(named)) => {
+                write!(f, "all wait for the controller, which still names {named} as the leader")
+            }
+            Self::ForFollowers(leader, nodes, why) => {
+                write!(f, "the leader {leader} waits for {nodes:?}, which {why}")
+            }
+            Self::ForAnswer(leader) => {
+                write!(f, "clients wait for the leader {leader}, although no running node lags")
+            }
+        }
+    }
+}
