@@ -128,7 +128,11 @@ impl Replica {
 }
 
 pub(crate) fn model() -> Nodes<Replica> {
-    Nodes::new(3, Abd { write_back: true, sync_before_ack: true }).linearizable().symmetric()
+    Nodes::new(3, Abd { write_back: true, sync_before_ack: true })
+        .linearizable()
+        .serving_under_load()
+        .failing_over()
+        .symmetric()
 }
 
 pub(crate) fn main() -> ExitCode {

@@ -1,7 +1,7 @@
 //! The model `isr:distributed`: the chapter's experiments, the losses that its rules stand for, and its limits.
 
 use crate::support::command::{Folder, Printed, run};
-use crate::support::files::project;
+use crate::support::files::{project, regression};
 use highwater_base::test_size::sized;
 
 /// The picture of a scenario in the model's folder, on lines that are wide enough for each event.
@@ -77,4 +77,62 @@ fn an_exploration_confirms_reads_without_clocks() {
     assert!(printed.contains("leases 0"), "{printed}");
     run(&format!("{explore} --nodes 2 --min-insync 1 --without confirm-reads"), 1);
     assert!(run(&format!("{explore} --leases 1"), 2).errors().contains("clocks"));
+}
+
+#[test]
+fn a_clean_search_says_what_service_it_has_tested() {
+    let search = |options: &str, code| {
+        run(&format!("search --model isr:distributed --sequences 200 {options}"), code).text()
+    };
+    require_in_order(&search("", 0), &["load in 3 sequences, failover in 6", "at a time"]);
+    let once = search("--faults crash,lose_disk --min-insync 3", 0);
+    require_in_order(&once, &["in a whole run", "losses in turn, clock resets", "too few nodes"]);
+    require_in_order(
+        &search("--stress none --without keep-busy-followers", 0),
+        &["NOT TESTED: load, failover"],
+    );
+    let busy = search("--without keep-busy-followers", 1);
+    require_in_order(&busy, &["leaves the ISR", "stress load", "PREVENTED BY keep-busy-followers"]);
+    run(
+        "explore --model isr:distributed --operations write=1 --without keep-busy-followers --stress load",
+        1,
+    );
+    assert!(
+        run("search --model isr:fetch --stress load", 2).errors().contains("serving_under_load")
+    );
+    assert!(
+        run("explore --model isr:distributed --faults clock_reset", 2)
+            .errors()
+            .contains("no clocks")
+    );
+}
+
+#[test]
+fn the_lease_of_an_earlier_process_needs_a_reset_clock() {
+    let (folder, file) =
+        (Folder::new(), regression("isr-distributed-without-fence-old-heartbeats.json"));
+    folder.write("run.json", std::fs::read_to_string(file).unwrap().replace(",clock_reset", ""));
+    assert!(!folder.run("replay run.json", 1).text().contains("VIOLATED"));
+}
+
+#[test]
+fn a_saved_run_keeps_its_revision_of_the_protocol() {
+    let (folder, file) =
+        (Folder::new(), regression("isr-distributed-without-keep-busy-followers.json"));
+    let mut json: serde_json::Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
+    json.as_object_mut().unwrap().remove("without").unwrap();
+    let is_violated = |json: &serde_json::Value, options: &str| {
+        folder.write("run.json", json.to_string());
+        let replay = folder.command(&format!("replay run.json {options}")).assert();
+        assert!(matches!(replay.get_output().status.code(), Some(0 | 1)), "{}", replay.errors());
+        replay.text().contains("VIOLATED")
+    };
+    assert!(!is_violated(&json, ""));
+    json["parameters"].as_object_mut().unwrap().remove("revision").unwrap();
+    assert!(is_violated(&json, ""));
+    assert!(
+        !is_violated(&json, "--with keep-busy-followers") && !is_violated(&json, "--regression")
+    );
+    json["parameters"] = serde_json::json!({"stress": "load"});
+    assert!(!is_violated(&json, ""), "a handwritten file gets the defaults");
 }

@@ -1,15 +1,20 @@
 //! What a model may claim beyond the usual recovery.
 
 use highwater::explore::{Bounds, Exploration, Explored};
-use highwater::model::Operation;
+use highwater::model::{Checked, Model, Operation};
 use highwater::run::Scenario;
+use highwater::search::SequenceOptions;
 use highwater::{nodes::*, prelude::*};
+use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 use serde_json::{Value as Json, json};
 
 model! {
     struct Pushing {
         /// The leader also sends its log when nobody writes.
         resends: bool,
+        /// With an earlier write uncommitted, the leader takes (0), refuses (1) or forgets (2) a write.
+        when_busy: u8 = 0..=2,
     }
 }
 
@@ -38,7 +43,11 @@ impl Node for Replica {
         let (Some(value), true) = (request.value(), self.leads) else {
             return io.answer(request, Answer::Refused);
         };
-        self.log.push(value);
+        match io.config().when_busy {
+            1 if self.committed < self.log.len() => return io.answer(request, Answer::Refused),
+            2 if self.committed < self.log.len() => return,
+            _ => self.log.push(value),
+        }
         io.save(self.log.clone());
         io.broadcast(self.log.clone());
     }
@@ -70,7 +79,7 @@ impl LogNode for Replica {
 }
 
 fn model(resends: bool) -> Nodes<Replica> {
-    Nodes::new(3, Pushing { resends }).with_log_invariants().without_reads()
+    Nodes::new(3, Pushing { resends, when_busy: 0 }).with_log_invariants().without_reads()
 }
 
 /// The kinds of a run's violations.
@@ -143,4 +152,69 @@ fn known_recoveries_change_no_verdict_and_no_count() {
     assert!(compare(&highwater::isr_fetch::model(), bounds));
     assert!(compare(&model(true), "deliver,write=2,timeout=1,drop=1"));
     assert!(!compare(&model(true), "deliver,write=2,power_loss=1,restart"));
+}
+
+/// After any run, the verdict follows from how the protocol is built: it has a fixed leader, and needs one follower.
+#[test]
+fn load_and_failover_fail_exactly_where_the_protocol_does() {
+    for seed in seeds(sized(300, 20_000)) {
+        let mut dice = Dice::new(seed, 0);
+        let (nodes, when_busy, may_crash) =
+            (dice.pick(&[2, 3]), dice.pick(&[0, 1, 2]), dice.chance(3, 4));
+        let stress = dice.pick(&["none", "load", "leader-dies", "follower-dies"]);
+        let mut model = Nodes::<Replica>::new(nodes, Pushing { resends: true, when_busy })
+            .without_reads()
+            .without_faults(
+                [Fault::PowerLoss].into_iter().chain((!may_crash).then_some(Fault::Crash)),
+            )
+            .serving_under_load()
+            .failing_over();
+        if dice.chance(1, 2) {
+            model = model.with_log_invariants().catching_up_without_writes();
+        }
+        let parameter = model.own_parameters().into_iter().find(|it| it.name() == "stress");
+        parameter.unwrap().set_text(&mut model, stress).unwrap();
+        let source = Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+        let failures = source.draw(seed, seed % 2, Vec::new()).verdict().failures;
+        let expected = match (stress, when_busy) {
+            ("load", 1) => Some("write-fails-under-load"),
+            ("load", 2) => Some("write-hangs-under-load"),
+            ("leader-dies", _) if nodes == 3 && may_crash => Some("not-served-after-leader-dies"),
+            _ => None,
+        };
+        let found = failures.first().map(|it| it.violation.evidence.kind());
+        assert_eq!(found, expected, "seed {seed}: {model:?} {stress}");
+    }
+}
+
+/// A naive count of the followers that have lost their disks, and have not had the leader's log since.
+#[test]
+fn only_a_repaired_node_makes_room_for_another_loss() {
+    let mut turns = 0;
+    for seed in seeds(sized(200, 20_000)) {
+        let (mut dice, in_turn) = (Dice::new(seed, 0), seed % 4 > 0);
+        let model = model(true)
+            .without_faults([Fault::PowerLoss, Fault::Cut, Fault::Pause, Fault::Duplicate])
+            .surviving(Fault::LoseDisk, Limit::AtMost(1))
+            .surviving(Fault::LossesInTurn, if in_turn { Limit::All } else { Limit::AtMost(0) });
+        let (mut cluster, mut lossy) = (model.start(0).unwrap(), None);
+        for _ in 0..150 {
+            let mut steps: Vec<_> = model.operations(&cluster).into_iter().collect();
+            for (node, _) in cluster.nodes() {
+                let is_offered = steps.contains(&Step::LoseDisk { node });
+                assert_eq!(is_offered, lossy.is_none_or(|it| it == node), "seed {seed}");
+            }
+            steps.retain(|it| *it != Step::LoseDisk { node: Id::new(0) });
+            let step = &steps[dice.below(steps.len() as u32) as usize];
+            model.apply(&mut cluster, step);
+            if let Step::LoseDisk { node } = *step {
+                lossy = Some(node);
+            }
+            let log = |id| cluster.nodes().find(|it| it.0 == id).map(|it| &it.1.log);
+            let is_repaired =
+                |id: &mut Id| in_turn && log(*id).is_some() && log(*id) == log(Id::new(0));
+            turns += u32::from(lossy.take_if(is_repaired).is_some());
+        }
+    }
+    assert!(turns > 20, "{turns}");
 }

@@ -92,7 +92,7 @@ final class BrokerChecks {
         // A leader asks for one change at a time, even if metadata has overtaken the response.
         boolean mayAsk =
                 !partition.partitionState().isInflight() && broker.link.pending().isEmpty();
-        if (step.name.equals(BrokerNode.LAG) && mayAsk) {
+        if (step.name.equals(BrokerNode.LAG) && !broker.settings.hasLoad() && mayAsk) {
             inputs.followers.forEach(
                     (id, offset) ->
                             step.check(

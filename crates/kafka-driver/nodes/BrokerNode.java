@@ -139,11 +139,12 @@ final class BrokerNode implements Host.Node {
         switch (step.name) {
             case "start" -> start();
             case TICK -> {
-                disk.mayHaveNewCheckpoints |= clock.pass(500);
+                // Under load, time passes evenly: one jump would expel any follower that is a record behind.
+                disk.mayHaveNewCheckpoints |= clock.pass(settings.hasLoad() ? lag() / 5 : 500);
                 link.tick();
                 fetchers.forEach(Fetcher::tick);
             }
-            case LAG -> disk.mayHaveNewCheckpoints |= clock.pass(directory.config.replicaLagTimeMaxMs() + 1);
+            case LAG -> disk.mayHaveNewCheckpoints |= clock.pass(settings.hasLoad() ? 0 : lag() + 1);
             case Reader.TOLD -> reader.receive(step);
             case "Metadata" -> receiveMetadata();
             case "BrokerRegistrationResponse", "BrokerHeartbeatResponse",
@@ -159,6 +160,8 @@ final class BrokerNode implements Host.Node {
             }
         }
     }
+
+    private long lag() { return directory.config.replicaLagTimeMaxMs(); }
 
     private void serve() throws IOException {
         switch (step.name) {

@@ -14,7 +14,7 @@ final class Hello {
              "untested_faults": ["io_error"],
              "rereads_config": true, "counts_from_zero": true,
              "claims": ["log", "electable", "assignment", "refusing-below-min-insync",
-                        "leader-writes", "local-reads", "committed-reads"],
+                        "leader-writes", "local-reads", "committed-reads", "serving-under-load", "failing-over"],
              "draws": [{}, {}, {}, {}, {"nodes": 4, "spares": 1}, {"nodes": 4, "spares": 1},
                        {"settings": "eligible.leader.replicas.version=0"},
                        {"settings": "min.insync.replicas=1 flush.messages=1", "operator": 1,

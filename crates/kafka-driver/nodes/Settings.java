@@ -11,7 +11,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /** The configuration of a run. Its seed varies what the user has not fixed; saved findings rely on its meaning. */
-record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Map<String, String> values) {
+record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Map<String, String> values,
+                boolean hasLoad) {
     static final String CLUSTER = "highwaterhighwaterhigA";
     static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(7, 7), 0, "t");
     static final String MIN_INSYNC = "min.insync.replicas", ELR = "eligible.leader.replicas.version";
@@ -34,10 +35,10 @@ record Settings(int brokers, int seed, JsonNode rules, boolean drawsUnsynced, Ma
         // Only eligible leader replicas promise to survive a power loss without syncs.
         drawsUnsynced &= values.get(ELR).equals("1");
         if (drawsUnsynced) values.put(FLUSH, "" + Long.MAX_VALUE);
-        return new Settings(brokers, seed, config, drawsUnsynced, values);
+        return new Settings(brokers, seed, config, drawsUnsynced, values, start.has("load"));
     }
 
-    boolean hasSmallFetches() { return seed % 2 == 1; }
+    boolean hasSmallFetches() { return seed % 2 == 1 && !hasLoad; }
 
     /** Whether the producer never retries, no client lists offsets, and a fetcher has no other partition. */
     boolean isPlain() { return seed < 2; }

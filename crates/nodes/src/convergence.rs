@@ -43,6 +43,11 @@ impl Replicas {
         self.0.iter().map(|(_, log)| log)
     }
 
+    /// What each knows of its role.
+    pub fn roles(&self) -> impl PartialEq + use<> {
+        self.0.iter().map(|(node, it)| (*node, it.epoch, it.leads, it.isr)).collect::<Vec<_>>()
+    }
+
     /// The node with the highest HW.
     fn best(&self) -> Option<&(Id, LogView)> {
         self.0.iter().max_by_key(|(_, log)| log.committed)

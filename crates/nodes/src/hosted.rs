@@ -114,6 +114,11 @@ impl Hosted {
         io.context.effects.is_restart.then(|| io.context.shared.wire.next_id().0 + 1)
     }
 
+    /// Whether steady writes follow the recovery of this run.
+    pub fn ends_under_load<N: Node>(io: &Io<'_, N>) -> bool {
+        io.context.setup.stress == crate::stress::Stress::Load
+    }
+
     /// The seed of the run.
     pub fn seed<N: Node>(io: &Io<'_, N>) -> u32 {
         io.context.setup.seed

@@ -55,6 +55,8 @@ struct Step {
     circumstances: (Option<u64>, u8, u8),
     /// An incarnation number for an instance that restarts with an empty disk.
     new_disk: Option<u64>,
+    /// Whether it is a start in a run that ends under load.
+    load: bool,
 }
 
 impl fmt::Display for Step {
@@ -98,6 +100,7 @@ impl fmt::Display for Step {
             ("choice", choice.into()),
             ("failing", failing.into()),
             ("new_disk", self.new_disk.unwrap_or(0)),
+            ("load", self.load.into()),
         ] {
             if number > 0 {
                 write!(f, r#","{name}":{number}"#)?;
@@ -166,6 +169,7 @@ impl Remote {
         let step = Step {
             new_disk: Hosted::restart(io)
                 .filter(|_| !hello.reports_state && Hosted::disk(io).is_none()),
+            load: is_start && Hosted::ends_under_load(io),
             input,
             cluster: is_new.then(|| (id, io.nodes().count(), Hosted::seed(io), config.clone())),
             state: self.state.clone().filter(|_| !has_instance),

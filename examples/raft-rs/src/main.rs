@@ -316,6 +316,8 @@ fn main() -> ExitCode {
         .with_sizes_from(3)
         .with_state_machine(<[Value]>::to_vec)
         .serving_while_down(Limit::Minority)
-        .catching_up_without_writes();
+        .catching_up_without_writes()
+        .serving_under_load()
+        .failing_over();
     Lab::new().model(nodes).main()
 }

@@ -144,6 +144,7 @@ fn main() -> ExitCode {
     let rules = TcpLog { await_backups: true };
     let nodes = Nodes::<Simulated<Turmoil<Replica>>>::simulated(3, rules)
         .with_log_invariants()
+        .serving_under_load()
         .except("stale-epoch-rejection", "there is only one epoch");
     Lab::new().model(nodes).main()
 }

@@ -33,6 +33,7 @@ pub fn model() -> Nodes<Broker> {
         .with_electable::<Controller>()
         .with_assignment::<Controller>()
         .refusing_below_min_insync()
+        .failing_over()
 }
 
 /// The model with its description and its fuzz target, for a `Lab`.

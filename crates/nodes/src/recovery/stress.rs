@@ -1,7 +1,7 @@
 //! Tests a cluster that has recovered: with steady writes, or with the death of one node.
 
 use super::{Halted, Recovery, Stall, Unjudged, Wait, bring_up, unfit};
-use crate::convergence::given_up;
+use crate::convergence::{Replicas, given_up};
 use crate::stress::Stress;
 use crate::world::Effects;
 use crate::{Answer, Fault, Id, Limit, Request, Step};
@@ -62,11 +62,7 @@ impl Recovery<'_> {
         let simulator = self.simulator;
         let roles = |it: &mut Self| {
             let world = it.stage.world();
-            let logs = Id::all(simulator.nodes).filter_map(|node| world.log(simulator, node));
-            (
-                logs.map(|it| (it.epoch, it.leads, it.isr)).collect::<Vec<_>>(),
-                world.assignment(simulator),
-            )
+            (Replicas::of(simulator, world).roles(), world.assignment(simulator))
         };
         if self.stage.world().shared.clocks.as_ref().is_some_and(|it| !it.slow.is_empty()) {
             self.take(Step::Drift { slow: Set::new() })?;

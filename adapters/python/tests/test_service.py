@@ -1,0 +1,67 @@
+"""The claims that a cluster serves, on variants of the example `isr.py`."""
+
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+Run = Callable[..., str]
+
+PROGRAM = """
+from isr import *
+class Busy(Broker):
+    def start(self, disk):
+        super().start(disk)
+        self.ends = dict.fromkeys(self.peers, 0)
+    def on_fetch(self, sender, epoch, end, round):
+        super().on_fetch(sender, epoch, end, round)
+        if self.lead and epoch == self.epoch:
+            if end[1] >= self.ends[sender]:
+                self.lead.caught_up.add(sender)
+            self.ends[sender] = len(self.log)
+    def local_read(self, read):
+        self.answer_log(read, [value for _, value in self.log[: self.hw]])
+class LagsOnce(Busy):
+    def lag(self):
+        super().lag()
+        if not self.lead.proposed:
+            self.cancel_timer("lag")
+class LearnsLate(Busy):
+    def on_records(self, sender, records, hw, **rest):
+        super().on_records(sender, records=records, hw=hw if records else 0, **rest)
+class Loyal(Controller):
+    def session(self):
+        self.begin_epoch()
+serve({}, "test", controller={}, rules=RULES, options={{"min_insync": Option("", 2)}}, claims={})
+"""
+SERVICE = ["serving-under-load", "failing-over"]
+READERS = ["catching-up-without-writes", "local-reads", "committed-reads"]
+
+
+@pytest.mark.parametrize(
+    ("broker", "controller", "claims", "code", "words"),
+    [
+        ("Busy", "Controller", SERVICE + READERS, 0, "load in 1 sequence, failover in 2"),
+        ("Broker", "Loyal", [], 0, 'failover (claim "serving-under-load", "failing-over")'),
+        ("Broker", "Controller", SERVICE, 1, "stops waiting for {node-"),
+        ("Busy", "Loyal", SERVICE, 1, "the controller, which still names node-"),
+        ("LagsOnce", "Controller", SERVICE, 1, "is down, but stays in the ISR"),
+        ("LearnsLate", "Controller", READERS, 1, "wait for the HW of node-"),
+        ("Busy", "Controller", ["losses-in-turn"], 0, ",losses_in_turn"),
+        ("Busy", "Controller", ["clock-resets"], 2, "needs `clock_drift`"),
+    ],
+)
+def test_each_claim_finds_its_bug(
+    highwater: Run,
+    examples: Path,
+    tmp_path: Path,
+    broker: str,
+    controller: str,
+    claims: list[str],
+    code: int,
+    words: str,
+) -> None:
+    shutil.copy(examples / "isr.py", tmp_path)
+    (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
+    assert words in highwater(code, "search --sequences 20 --shrink-for 1ms", "nodes.py")
