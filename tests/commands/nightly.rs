@@ -3,7 +3,7 @@
 
 #![cfg(unix)]
 
-use crate::support::command::{BUDGETS, Printed, command};
+use crate::support::command::{BUDGETS, Printed, SHRINK_ALL, command};
 use crate::support::files::project;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
@@ -65,7 +65,7 @@ impl Folder {
 
     fn nightly(&self, arguments: &[&str]) -> Command {
         let mut command = self.highwater(&["nightly", "--out", "out", "--for", sized("1ms", "2s")]);
-        command.args(["--seed", "1"]).args(arguments);
+        command.args(["--seed", "1", SHRINK_ALL]).args(arguments);
         command
     }
 
@@ -75,7 +75,7 @@ impl Folder {
         let earlier = std::fs::read(&totals).ok();
         for budget in BUDGETS {
             let mut nightly = self.highwater(&["nightly", "--out", out, "--for", budget]);
-            let run = nightly.args(["--seed", seed]).args(arguments).assert();
+            let run = nightly.args(["--seed", seed, SHRINK_ALL]).args(arguments).assert();
             let result = self.result_in(out);
             let searches = result.stages.iter().filter(|stage| stage.name == "search");
             let sequences = searches.map(|stage| stage.did.split(' ').next()?.parse::<u64>().ok());

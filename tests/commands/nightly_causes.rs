@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::programs::raw;
-use crate::support::command::{BUDGETS, Folder, Printed};
+use crate::support::command::{BUDGETS, Folder, Printed, SHRINK_ALL};
 use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
 use highwater_base::test_size::sized;
@@ -22,7 +22,10 @@ fn block<'t>(markdown: &'t str, language: &str) -> &'t str {
 fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
     let nights = BUDGETS.into_iter().map(|time| {
         let _ = std::fs::remove_dir_all(folder.path(out));
-        folder.command(&format!("nightly --out {out} --for {time} {options}")).assert().text()
+        folder
+            .command(&format!("nightly --out {out} --for {time} {SHRINK_ALL} {options}"))
+            .assert()
+            .text()
     });
     let printed = { nights }.find(|it| it.matches('✗').count() >= 2).unwrap();
     assert_eq!(printed.matches('✗').count(), 2, "{options}: {printed}");

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::programs::raw;
-use crate::support::command::{BUDGETS, Folder, Printed};
+use crate::support::command::{BUDGETS, Folder, Printed, SHRINK_ALL};
 use crate::support::files::{files, regression};
 use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
@@ -18,6 +18,10 @@ fn issues_after(folder: &Folder) -> Vec<String> {
 
 /// Runs a night with the first budget that is enough for a finding.
 fn night(folder: &Folder, options: &[&str]) -> NightlyResult {
+    hurried_night(folder, &[options, &[SHRINK_ALL]].concat())
+}
+
+fn hurried_night(folder: &Folder, options: &[&str]) -> NightlyResult {
     let run = |time| {
         folder.command(&format!("nightly --out out --for {time} --json")).args(options).assert()
     };
@@ -160,7 +164,7 @@ fn each_distinct_violation_is_saved_and_reported() {
 fn unshrunk_findings_share_an_issue_that_their_cause_takes_over() {
     let folder = Folder::new();
     let without = |rule, seed, time| {
-        night(&folder, &["--without", rule, "--seed", seed, "--shrink-for", time])
+        hurried_night(&folder, &["--without", rule, "--seed", seed, "--shrink-for", time])
     };
     for seed in ["1", "2"] {
         let result = without("elect-from-isr", seed, "1ns");

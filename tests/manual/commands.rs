@@ -2,7 +2,7 @@
 //!
 //! Each page has a table of all its commands, in order. A new command needs a new line here.
 
-use crate::support::command::{BUDGETS, command, executable, limited};
+use crate::support::command::{BUDGETS, SHRINK_ALL, command, executable, limited};
 use crate::support::files::project;
 use crate::support::page::Ends::{self, AsShown, Elsewhere, Excerpt, Slow, With};
 use crate::support::{example, page};
@@ -215,7 +215,7 @@ fn run(command: &str, folder: &Path) -> (String, i32) {
         return run_in_shell(&command.replace("--for 10m", "--sequences 20000"), folder);
     }
     let mut runs = BUDGETS.iter().map(|budget| {
-        let command = command.replace("--for 10m", &format!("--for {budget}"));
+        let command = command.replace("--for 10m", &format!("--for {budget} {SHRINK_ALL}"));
         run_in_shell(&command.replace("--for 40m", &format!("--for {budget} --no-fuzz")), folder)
     });
     runs.find(|&(_, code)| code != 3).unwrap_or_else(|| panic!("{command}: always incomplete"))

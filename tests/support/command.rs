@@ -16,6 +16,9 @@ pub const LIMIT: Duration = Duration::from_secs(600);
 /// Time budgets for `nightly`, which has no other limit. A test takes the next one if a run was too short.
 pub const BUDGETS: [&str; 6] = ["250ms", "1s", "4s", "16s", "64s", "256s"];
 
+/// The option of `nightly` for tests whose result needs shrunk findings. The default is too short on a busy machine.
+pub const SHRINK_ALL: &str = "--shrink-for=9h";
+
 /// The file of the program `highwater`.
 pub fn executable() -> PathBuf {
     static BUILT: LazyLock<PathBuf> = LazyLock::new(|| built("highwater"));
