@@ -122,7 +122,16 @@ fn folders_of_early_builds_open() {
             let copy = copy_of(&states);
             let go_on = format!("{name} --json --resume {}{workers}", copy.path().display());
             let resumed = run(&executable(), scratch.path(), &go_on).code(code);
-            assert_eq!(json(&resumed), json(&whole), "{command}{workers}");
+            let resumed = json(&resumed);
+            // The protocol of a model may have changed since. A later release may add fields to a result.
+            let Ok(released) = std::fs::read(exploration.join("result.json")) else {
+                assert_eq!(resumed, json(&whole), "{command}{workers}");
+                continue;
+            };
+            let released: serde_json::Map<_, _> = serde_json::from_slice(&released).unwrap();
+            for (field, value) in &released {
+                assert_eq!(&resumed[field], value, "{command}: {field}");
+            }
         }
         opened += 1;
     }
