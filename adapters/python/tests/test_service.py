@@ -65,3 +65,15 @@ def test_each_claim_finds_its_bug(
     shutil.copy(examples / "isr.py", tmp_path)
     (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
     assert words in highwater(code, "search --sequences 20 --shrink-for 1ms", "nodes.py")
+
+
+def test_a_claim_of_service_keeps_the_default_claim(highwater: Run, tmp_path: Path) -> None:
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Forgetful(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def write(self, value): self.acknowledge(value)\n"
+        "    def read(self, read): self.answer_value(read, None)\n"
+        f"serve(Forgetful, 'test', claims={SERVICE})\n"
+    )
+    assert "VIOLATED client-linearizability" in highwater(1, "search --sequences 20", "nodes.py")

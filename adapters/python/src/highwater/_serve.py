@@ -24,6 +24,9 @@ CALLS = {
     "corrupt": "serve(..., corrupt=function)",
 }
 
+ADDITIONS = frozenset({"serving-under-load", "failing-over", "clock-resets"})
+"""A clean report suggests these claims. Following its advice must not drop the default one."""
+
 
 def serve(
     replica: type[Node],
@@ -60,8 +63,9 @@ def serve(
         controller: The class of the node CONTROLLER.
         rules: Guards by name, each with its description. Nodes read them from `config`.
         options: Command-line options by name. Nodes read them from `config`.
-        claims: The properties to check; "linearizable" by default. A replica that defines `view`
-            always claims "log". For any other, `[]` asks for the program's own assertions alone.
+        claims: The properties to check; "linearizable" by default, also beside the claims of
+            load, failover and clock resets alone. A replica that defines `view` always claims
+            "log". For any other, `[]` asks for the program's own assertions alone.
         excepted: Invariants that do not apply, each with the reason.
         faults: The default of `--faults`.
         serving_while_down: Claims that clients are served while this many nodes are down.
@@ -82,7 +86,7 @@ def serve(
         sys.exit(f"Run these nodes with: highwater search --program 'python3 {sys.argv[0]}'")
     options = options or {}
     implied = {
-        "linearizable": claims is None,
+        "linearizable": claims is None or bool(claims) and ADDITIONS.issuperset(claims),
         "log": replica.view is not Node.view,
         "electable": controller and controller.electable is not Node.electable,
         "assignment": controller and issubclass(controller, Assigning),
