@@ -112,6 +112,14 @@ fn correct_protocols_answer_all_requests() {
     }
 }
 
+#[test]
+fn live_refuses_a_stress() {
+    for line in ["live --stress load", "live --stress load --sequences 1"] {
+        let live = limited(example::program("abd")).args(line.split(' ')).assert();
+        live.code(2).stderr(predicates::str::contains("--stress: it acts after recovery"));
+    }
+}
+
 /// Its followers fetch only by timers, so a write needs a timeout. `recovery` checks its progress with all timers.
 #[test]
 fn isr_answers_without_timers_only_if_it_has_no_followers() {

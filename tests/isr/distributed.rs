@@ -97,13 +97,48 @@ fn a_clean_search_says_what_service_it_has_tested() {
         "explore --model isr:distributed --operations write=1 --without keep-busy-followers --stress load",
         1,
     );
+}
+
+#[test]
+fn a_stress_or_a_fault_without_effect_is_refused() {
+    for (line, reason) in [
+        ("search --model isr:fetch --stress load", "serving_under_load"),
+        ("explore --model isr:distributed --faults clock_reset", "no clocks"),
+        ("search --model isr:distributed --faults crash,clock_reset --leases 0", "no clocks"),
+        ("explore --model isr:distributed --stress load --no-second-phase", "after recovery"),
+    ] {
+        assert!(run(line, 2).errors().contains(reason), "{line}");
+    }
+}
+
+#[test]
+fn a_clean_search_states_the_limits_of_losses() {
+    for (options, limits) in [
+        ("", Some("1 of 3 nodes may lose power or a disk at a time")),
+        ("--min-insync 1", Some("0 of 3 nodes may lose power or a disk at a time")),
+        ("--faults crash", None),
+        ("--faults power_loss", Some("1 of 3 nodes may lose power in a whole run")),
+        (
+            "--faults power_loss,lose_disk=1 --min-insync 3",
+            Some(
+                "1 of 3 nodes may lose a disk, and 2 of 3 nodes may lose power or a disk in a whole run",
+            ),
+        ),
+    ] {
+        let text =
+            run(&format!("search --model isr:distributed --sequences 200 {options}"), 0).text();
+        let said = text.lines().find_map(|it| it.strip_prefix("NOT CHECKED: further losses ("));
+        assert_eq!(said.map(|it| it.trim_end_matches(')')), limits, "{options}");
+    }
+}
+
+#[test]
+fn an_entry_in_a_snapshot_is_no_difference_between_logs() {
+    let file = regression("isr-distributed-without-keep-busy-followers.json");
+    let text = run(&format!("replay {}", file.display()), 0).text();
     assert!(
-        run("search --model isr:fetch --stress load", 2).errors().contains("serving_under_load")
-    );
-    assert!(
-        run("explore --model isr:distributed --faults clock_reset", 2)
-            .errors()
-            .contains("no clocks")
+        text.contains("snapshot 8") && text.contains("differ at offset 17: node-1 has v18@1"),
+        "{text}"
     );
 }
 

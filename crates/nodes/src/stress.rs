@@ -49,7 +49,7 @@ impl Stress {
                 it.setup.stress = named.unwrap_or_default();
             },
         );
-        parameter.of(Scope::Drawn).usually("none")
+        parameter.of(Scope::Drawn).usually("none").of_second_phase()
     }
 
     /// The recovery phase in pictures, if it is not the usual one.
@@ -87,23 +87,28 @@ impl<N: Node> Nodes<N> {
     }
 }
 
+/// The limits of losses that are below the size of the cluster, in words.
+fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
+    let (faults, nodes) = (simulator.faults, simulator.nodes);
+    let together = simulator.most_lossy(Fault::PowerLoss).unwrap_or(nodes);
+    let [power, disk] = [Fault::PowerLoss, Fault::LoseDisk].map(|it| faults.most(it, nodes));
+    let mut limits = vec![(power, "power"), (disk, "a disk")];
+    limits.retain(|&(most, _)| most > 0);
+    let is_shared = together < nodes.min(power + disk);
+    let shared: Vec<_> = limits.iter().map(|&(_, what)| what).collect();
+    let shared = shared.join(" or ");
+    limits.retain(|&(most, _)| most < if is_shared { together } else { nodes });
+    limits.extend(is_shared.then_some((together, &*shared)));
+    limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}")).collect()
+}
+
 /// What a clean result leaves open, each with the reason or the remedy.
 pub(crate) fn left_open(simulator: Simulator<'_>, is_search: bool) -> Vec<(String, String)> {
-    let (faults, nodes) = (simulator.faults, simulator.nodes);
-    let limits = [(Fault::PowerLoss, "power"), (Fault::LoseDisk, "a disk")]
-        .map(|(fault, what)| (faults.most(fault, nodes), what));
-    let together = simulator.most_lossy(Fault::PowerLoss).filter(|&most| most < nodes);
-    let limits = limits.into_iter().filter(|(most, _)| (1..nodes).contains(most));
-    let limits: Vec<_> = limits.chain(together.map(|most| (most, "power or a disk"))).collect();
+    let (faults, nodes, limits) = (simulator.faults, simulator.nodes, limits_of_losses(simulator));
     let mut open = Vec::new();
     if !limits.is_empty() {
         let when = if faults.has(Fault::LossesInTurn) { "at a time" } else { "in a whole run" };
-        let each =
-            limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}"));
-        open.push((
-            "further losses".into(),
-            format!("{} {when}", each.collect::<Vec<_>>().join(", and ")),
-        ));
+        open.push(("further losses".into(), format!("{} {when}", limits.join(", and "))));
     }
     if !is_search {
         let is_claimed = simulator.serves_under_load || simulator.fails_over;

@@ -138,7 +138,13 @@ impl Picture {
         });
         let logs: Vec<_> = logs.collect();
         let longest = logs.iter().map(|(_, log)| log.len()).max()?;
-        let differs = |&at: &usize| logs.iter().any(|(_, log)| log.get(at) != logs[0].1.get(at));
+        let differs = |&at: &usize| {
+            // An entry in a snapshot is unknown, and so differs from no other entry.
+            let mut entries = logs.iter().map(|(_, log)| log.get(at));
+            let mut known = entries.clone().flatten().filter(|it| !it.is_compacted());
+            let first = known.next().map(|it| (it.epoch, &it.text));
+            entries.any(|it| it.is_none()) || known.any(|it| Some((it.epoch, &it.text)) != first)
+        };
         let at = (0..longest).find(differs)?;
         let entries = logs.iter().map(|(name, log)| {
             format!("{name} has {}", log.get(at).map_or("none".into(), |entry| entry.in_words()))

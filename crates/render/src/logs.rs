@@ -39,9 +39,13 @@ impl LogEntry {
             .and_then(|(text, epoch)| Some((text, epoch.split_once(' ')?)))
         {
             Some((text, (_, epoch))) => format!("{text}@{epoch}"),
-            None if self.text == "░" => self.text.clone(),
+            None if self.is_compacted() => self.text.clone(),
             None => format!("{}@{}", self.text, self.epoch),
         }
+    }
+
+    pub(super) fn is_compacted(&self) -> bool {
+        self.text == "░"
     }
 }
 

@@ -7,7 +7,9 @@ pub(crate) mod resumed;
 
 use crate::lab::deadline::print_deadline;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
-use crate::lab::options::{InvariantOptions, ModelArguments, require_writable, thread_pool};
+use crate::lab::options::{
+    InvariantOptions, ModelArguments, require_no_second_phase, require_writable, thread_pool,
+};
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::workers::{TEAM, WorkerOptions};
@@ -226,6 +228,9 @@ impl Explore {
             },
             model: &model,
         };
+        if !exploration.second_phase {
+            require_no_second_phase(&model)?;
+        }
         if is(self.por, "reduced") {
             let Exploration { selection, second_phase, .. } = exploration;
             let reduction = Reduction::of(&model, selection, second_phase);

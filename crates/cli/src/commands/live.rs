@@ -3,7 +3,7 @@
 use crate::commands::explore::resumed::{configured, origin_of, with_model_of};
 use crate::commands::explore::{bounds_of, checkpoint_in, require_offered, unusable};
 use crate::lab::help::{BOUNDS, WHAT};
-use crate::lab::options::{ModelArguments, require_writable, thread_pool};
+use crate::lab::options::{ModelArguments, require_no_second_phase, require_writable, thread_pool};
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::report::{UNBOUNDED, fixed_in_words};
@@ -143,6 +143,7 @@ impl Live {
         if let Some(why) = obstacle(&model) {
             return Err(Failed::from(why));
         }
+        require_no_second_phase(&model)?;
         self.require_known(&(living.fairness)(&model))?;
         require_offered(&model, self.operations.as_deref())?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
@@ -206,6 +207,7 @@ impl Live {
         progress: &ProgressBar,
     ) -> Result<Verdicts, Failed> {
         let model = given.configure(registered.model.clone())?;
+        require_no_second_phase(&model)?;
         self.require_known(&(living.fairness)(&model))?;
         let search_lassos = Hunt { seed: self.seed, sequences: self.sequences.unwrap_or_default() };
         let end = self.end();

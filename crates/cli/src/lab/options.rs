@@ -335,14 +335,15 @@ impl ModelArguments {
                 "--{foreign}: the model {model} has no such option; see --model {model} --help"
             )));
         }
-        for parameter in &parameters {
-            if let Some(text) = self.text_of(parameter) {
-                let option = parameter.option();
-                let set = parameter.set_text(&mut model, text);
-                let set = set.and_then(|()| {
-                    model.ignores_option(parameter.name()).map_or(Ok(()), |why| Err(why.into()))
-                });
-                set.map_err(|reason| Failed::from(format!("--{option}: {reason}")))?;
+        let given = || parameters.iter().filter_map(|it| Some((it, self.text_of(it)?)));
+        let refusal = |it: &Parameter<M>, why: &str| format!("--{}: {why}", it.option());
+        for (parameter, text) in given() {
+            parameter.set_text(&mut model, text).map_err(|why| refusal(parameter, &why))?;
+        }
+        // A later option may take the effect of an earlier one away.
+        for (parameter, _) in given() {
+            if let Some(why) = model.ignores_option(parameter.name()) {
+                return Err(refusal(parameter, why).into());
             }
         }
         let of_program = self.parameters.iter().filter(|(name, _)| name == WITH);
@@ -408,6 +409,19 @@ impl InvariantOptions {
 pub fn thread_pool(threads: Option<u16>) -> Result<rayon::ThreadPool, Failed> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from)).build();
     pool.map_err(|error| Failed::from(format!("cannot start threads: {error}")))
+}
+
+/// Refuses an option that would act only in the second phase, for a command that has none.
+pub(crate) fn require_no_second_phase<M: Model>(model: &M) -> Result<(), Failed> {
+    let Some(parameter) =
+        model.own_parameters().into_iter().find(|it| it.needs_second_phase(model))
+    else {
+        return Ok(());
+    };
+    Err(Failed::from(format!(
+        "--{}: it acts after recovery, which `live` and --no-second-phase omit; leave it out",
+        parameter.option()
+    )))
 }
 
 /// Fails early, before any work is done, if nothing could be written into `folder`.

@@ -18,6 +18,7 @@ pub struct Parameter<M> {
     usual: Option<Value>,
     /// Whether `usual` is the value of earlier releases, and not the default.
     is_revised: bool,
+    needs_second_phase: bool,
     scope: Scope,
     /// The minimum and the maximum of a number.
     range: Option<(i128, i128)>,
@@ -61,6 +62,7 @@ impl<M> Parameter<M> {
             is_quiet: false,
             usual: None,
             is_revised: false,
+            needs_second_phase: false,
             scope: Scope::Model,
             range: None,
             choices: &[],
@@ -150,6 +152,7 @@ impl<M> Parameter<M> {
             is_quiet,
             usual,
             is_revised,
+            needs_second_phase,
             scope,
             range,
             choices,
@@ -164,6 +167,7 @@ impl<M> Parameter<M> {
             is_quiet,
             usual,
             is_revised,
+            needs_second_phase,
             scope,
             range,
             choices,
@@ -207,6 +211,19 @@ impl<M> Parameter<M> {
     #[doc(hidden)]
     pub fn former(&self) -> Option<Value> {
         self.usual.clone().filter(|_| self.is_revised)
+    }
+
+    /// Says that any value but the usual one acts only in the second phase of a run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_second_phase(self) -> Self {
+        Self { needs_second_phase: true, ..self }
+    }
+
+    /// Whether it has such a value in `model`.
+    #[doc(hidden)]
+    pub fn needs_second_phase(&self, model: &M) -> bool {
+        self.needs_second_phase && self.usual != Some(self.get(model))
     }
 
     /// Whether each saved scenario has it.
