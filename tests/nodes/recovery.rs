@@ -218,3 +218,47 @@ fn only_a_repaired_node_makes_room_for_another_loss() {
     }
     assert!(turns > 20, "{turns}");
 }
+
+/// Takes one write at a time, which needs two timers of 0 ticks. A third one never stops.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Syncing(Option<Request>);
+
+impl Node for Syncing {
+    type Config = Pushing;
+    type Message = ();
+    type Disk = ();
+
+    fn start(_: Option<()>, io: &mut Io<Self>) -> Self {
+        io.set_timer("poll", 0);
+        Self(None)
+    }
+
+    fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        if self.0.is_some() {
+            return io.answer(request, Answer::Refused);
+        }
+        self.0 = Some(request);
+        io.set_timer("flush", 0);
+    }
+
+    fn receive(&mut self, _: Id, (): (), _: &mut Io<Self>) {}
+
+    fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
+        match timer {
+            "poll" => io.set_timer("poll", 0),
+            "flush" => io.set_timer("sync", 0),
+            _ => io.answer(self.0.take().unwrap(), Answer::Done),
+        }
+    }
+}
+
+#[test]
+fn under_load_a_timer_of_no_ticks_is_not_late() {
+    let mut model = Nodes::<Syncing>::new(1, Pushing { resends: false, when_busy: 0 })
+        .without_reads()
+        .serving_under_load();
+    let parameter = model.own_parameters().into_iter().find(|it| it.name() == "stress");
+    parameter.unwrap().set_text(&mut model, "load").unwrap();
+    let verdict = Scenario::new(model, Vec::new()).verdict();
+    assert!(verdict.is_clean(), "{:?}", verdict.failures);
+}

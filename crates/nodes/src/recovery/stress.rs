@@ -13,6 +13,10 @@ const LOAD_TICKS_MAX: u64 = 1024;
 /// Number of times that a cluster may change by itself, as a late effect of its faults.
 const UNRESTS_MAX: u32 = 8;
 
+/// Number of times that a timer of 0 ticks fires in one tick. It may stand for a sync, which would otherwise limit a node
+/// to one sync in a tick. But it may also set itself again forever.
+const TIMER_ROUNDS_MAX: u32 = 8;
+
 impl Recovery<'_> {
     pub(super) fn stress(&mut self) -> Result<(), Halted> {
         if !self.is_over() || !given_up(self.stage.world()).is_empty() {
@@ -79,15 +83,26 @@ impl Recovery<'_> {
         if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick).map(drop);
         }
-        let (setup, shared) = (self.simulator.setup, &mut self.stage.world().shared);
+        let shared = &mut self.stage.world().shared;
         shared.now += 1;
         let in_flight = shared.wire.len();
         if shared.clocks.is_some() {
             self.take(Step::Wait { ticks: 1 })?;
         }
         self.deliver(in_flight)?;
-        // A timer of 0 ticks may set itself again, so only those fire that are due at first.
-        for (node, name) in self.stage.world().due_timers(setup) {
+        for _ in 0..TIMER_ROUNDS_MAX {
+            if !self.fire_due_timers()? {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether there were any.
+    fn fire_due_timers(&mut self) -> Result<bool, Halted> {
+        let setup = self.simulator.setup;
+        let due = self.stage.world().due_timers(setup);
+        for &(node, name) in &due {
             let world = &*self.stage.world();
             let mut timers = world.hosts[setup.place(node)].timers.set.iter();
             if let Some(index) = timers.position(|it| it.name == name && world.is_due(node, it)) {
@@ -95,7 +110,7 @@ impl Recovery<'_> {
                 self.take(step)?;
             }
         }
-        Ok(())
+        Ok(!due.is_empty())
     }
 
     /// Writes in every tick, and then waits for as long as answers come.
