@@ -22,7 +22,7 @@ pub(super) const LINEARIZABLE: PropertyId = stated(
 pub(super) const RECOVERY: PropertyId = stated(
     PropertyId::Recovery,
     "after faults have stopped, a read and a write succeed within a bounded time; all replicas of a log get the \
-     committed entries, and are in the ISR if there is one",
+     committed entries, and are in the ISR if there is one; if claimed, that holds under load and after a failover too",
 );
 
 /// Reuses the index of an invariant that only `isr` has. A new index would leave fewer for users' properties.

@@ -56,12 +56,24 @@ function endOf(picture, step) {
   const [leaders, down] = ['leads', 'down'].map((look) => thoseWho(step, look));
   // An actor without marks and entries, such as a controller, has no log.
   const logs = step.actors.filter(({ log, marks }) => log !== 0 || marks.length > 0).map(({ log }) => log);
-  const common = Math.min(...logs.map((log) => picture.logs.common(log, logs[0])));
+  const offset = firstDifference(picture, logs);
   return [
     leaders.length === 0 ? 'no leader' : `${inNames(picture, leaders)} ${leaders.length > 1 ? 'lead' : 'leads'}`,
     down.length > 0 && `${inNames(picture, down)} ${down.length > 1 ? 'are' : 'is'} down`,
-    logs.some((log) => picture.logs.end(log) > common) && `the logs differ from offset ${shownOffset(picture, common + 1)} on`,
+    offset > 0 && `the logs differ from offset ${shownOffset(picture, offset)} on`,
   ].filter(Boolean);
+}
+
+/** The first offset at which the logs differ, or 0. An entry in a snapshot differs from no other entry. */
+function firstDifference(picture, logs) {
+  const longest = Math.max(0, ...logs.map((log) => picture.logs.end(log)));
+  const all = logs.map((log) => picture.logs.between(log, 0, longest));
+  const differs = (_, index) => {
+    const entries = all.map((log) => log[index]);
+    const known = entries.find((entry) => entry && !isCompacted(entry)) ?? entries[0];
+    return entries.some((entry) => !sameEntry(known, entry));
+  };
+  return Array.from({ length: longest }).findIndex(differs) + 1;
 }
 
 /** The summary of a recovery that is too long to be drawn in full. */
