@@ -91,6 +91,7 @@ impl LogNode for Replica {
 fn model() -> Nodes<Replica> {
     Nodes::new(3, FixedLeader { sync_before_send: true })
         .with_log_invariants()
+        .serving_under_load()
         .except("stale-epoch-rejection", "there is only one epoch")
 }
 

@@ -212,5 +212,5 @@ if __name__ == "__main__":
         controller=Controller,
         rules=RULES,
         options={"min_insync": Option("The smallest ISR that commits writes.", 2, min=1, max=8)},
-        claims=["refusing-below-min-insync"],
+        claims=["refusing-below-min-insync", "failing-over"],
     )

@@ -148,6 +148,8 @@ fn main() -> ExitCode {
     let nodes = Nodes::<Replica>::replayed(3, Omni { snapshots: 1, batch: 1 })
         .with_log_invariants()
         .without_reads()
+        .serving_under_load()
+        .failing_over()
         .except("epoch-order", "entries of Paxos have no epoch");
     Lab::new().model(nodes).main()
 }

@@ -176,6 +176,8 @@ fn main() -> ExitCode {
     let nodes = Nodes::<Tokio<Replica>>::replayed(7, Openraft)
         .with_sizes_from(3)
         .with_state_machine(<[Value]>::to_vec)
-        .catching_up_without_writes();
+        .catching_up_without_writes()
+        .serving_under_load()
+        .failing_over();
     Lab::new().model(nodes).main()
 }
