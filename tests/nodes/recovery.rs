@@ -8,6 +8,7 @@ use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
 use serde_json::{Value as Json, json};
+use std::time::Duration;
 
 model! {
     struct Pushing {
@@ -254,11 +255,64 @@ impl Node for Syncing {
 
 #[test]
 fn under_load_a_timer_of_no_ticks_is_not_late() {
-    let mut model = Nodes::<Syncing>::new(1, Pushing { resends: false, when_busy: 0 })
+    require_clean_under_load::<Syncing>(1, &[]);
+}
+
+fn require_clean_under_load<N: Node<Config = Pushing> + Plain>(nodes: usize, steps: &[Json]) {
+    let mut model = Nodes::<N>::new(nodes, Pushing { resends: false, when_busy: 0 })
         .without_reads()
         .serving_under_load();
     let parameter = model.own_parameters().into_iter().find(|it| it.name() == "stress");
     parameter.unwrap().set_text(&mut model, "load").unwrap();
-    let verdict = Scenario::new(model, Vec::new()).verdict();
+    let steps = steps.iter().map(|step| Step::from_json(step).unwrap()).collect();
+    let verdict = Scenario::new(model, steps).verdict();
     assert!(verdict.is_clean(), "{:?}", verdict.failures);
+}
+
+/// Asserts that its clock keeps pace with the writes, whatever the phases of the timers are.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Pacing(Vec<Duration>);
+
+impl Node for Pacing {
+    type Config = Pushing;
+    type Message = ();
+    type Disk = ();
+
+    fn start(_: Option<()>, io: &mut Io<Self>) -> Self {
+        io.set_timer("short", 3);
+        io.set_timer("long", 20);
+        Self(Vec::new())
+    }
+
+    fn request(&mut self, request: Request, io: &mut Io<Self>) {
+        self.0.push(io.now());
+        // The first write belongs to recovery.
+        if let [_, first, .., last] = self.0[..] {
+            let (passed, ticks) = (last.abs_diff(first), self.0.len() as u128 - 2);
+            assert!(passed.as_millis().abs_diff(ticks) <= 1, "{ticks} ticks took {passed:?}");
+        }
+        io.answer(request, Answer::Done);
+    }
+
+    fn receive(&mut self, _: Id, (): (), _: &mut Io<Self>) {}
+
+    fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
+        io.set_timer(timer, if timer == "long" { 20 } else { 3 });
+    }
+
+    fn clock_drift(_: &Pushing) -> Option<u8> {
+        Some(25)
+    }
+}
+
+#[test]
+fn under_load_a_tick_takes_a_tick_on_the_clocks() {
+    // Each shifts the timers of a node by a part of a tick.
+    let timeout = |node| json!({"op": "timeout", "node": node, "timer": "short"});
+    let drift = |slow| json!({"op": "drift", "slow": [slow]});
+    let steps =
+        [drift("node-2"), timeout("node-1"), timeout("node-3"), drift("node-3"), timeout("node-2")];
+    for end in 0..=steps.len() {
+        require_clean_under_load::<Pacing>(3, &steps[..end]);
+    }
 }

@@ -147,6 +147,7 @@ pub(crate) fn recover(
         open: Vec::new(),
         failed: None,
         writer: Id::new(0),
+        owed: 0,
         unjudged: None,
         result,
     };
@@ -175,6 +176,8 @@ struct Recovery<'r> {
     open: Vec<(Value, Id)>,
     failed: Option<(Value, Id)>,
     writer: Id,
+    /// The time by which the clocks lag the punctual ticks. A timer moves them too, but a wait only by whole ticks.
+    owed: u64,
     unjudged: Option<Unjudged>,
     result: Recovered,
 }

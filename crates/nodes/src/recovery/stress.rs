@@ -3,7 +3,7 @@
 use super::{Halted, Recovery, Stall, Unjudged, Wait, bring_up, unfit};
 use crate::convergence::{Replicas, given_up};
 use crate::stress::Stress;
-use crate::world::Effects;
+use crate::world::{Effects, TICK};
 use crate::{Answer, Fault, Id, Limit, Request, Step};
 use highwater_engine::collections::Set;
 
@@ -85,15 +85,17 @@ impl Recovery<'_> {
         }
         let shared = &mut self.stage.world().shared;
         shared.now += 1;
-        let in_flight = shared.wire.len();
-        if shared.clocks.is_some() {
-            self.take(Step::Wait { ticks: 1 })?;
-        }
+        let (in_flight, has_clocks) = (shared.wire.len(), shared.clocks.is_some());
         self.deliver(in_flight)?;
+        self.owed += if has_clocks { TICK } else { 0 };
         for _ in 0..TIMER_ROUNDS_MAX {
             if !self.fire_due_timers()? {
                 break;
             }
+        }
+        if self.owed >= TICK {
+            self.owed -= TICK;
+            self.take(Step::Wait { ticks: 1 })?;
         }
         Ok(())
     }
@@ -101,11 +103,14 @@ impl Recovery<'_> {
     /// Returns whether there were any.
     fn fire_due_timers(&mut self) -> Result<bool, Halted> {
         let setup = self.simulator.setup;
-        let due = self.stage.world().due_timers(setup);
+        let due = self.stage.world().due_timers(setup, self.owed);
         for &(node, name) in &due {
             let world = &*self.stage.world();
-            let mut timers = world.hosts[setup.place(node)].timers.set.iter();
-            if let Some(index) = timers.position(|it| it.name == name && world.is_due(node, it)) {
+            let mut timers = world.hosts[setup.place(node)].timers.set.iter().enumerate();
+            if let Some((index, timer)) = timers.find(|(_, it)| it.name == name)
+                && let Some(time) = world.due_within(node, timer, self.owed)
+            {
+                self.owed -= time;
                 let step = world.timeout(setup, node, index);
                 self.take(step)?;
             }

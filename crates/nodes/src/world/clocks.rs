@@ -5,7 +5,7 @@ use highwater_engine::collections::Set;
 use highwater_invariants::MAX_NODES;
 
 /// Clocks count microseconds, so that short waits drift too.
-pub(super) const TICK: u64 = 1000;
+pub(crate) const TICK: u64 = 1000;
 
 #[derive(Clone, Hash, Debug)]
 pub(crate) struct Clocks {

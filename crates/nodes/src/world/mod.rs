@@ -20,7 +20,7 @@ mod time;
 mod timers;
 mod wire;
 
-pub(crate) use clocks::Clocks;
+pub(crate) use clocks::{Clocks, TICK};
 pub(crate) use context::{Context, Effects};
 pub(crate) use input::Input;
 pub(crate) use process::Process;

@@ -35,24 +35,23 @@ impl World {
         self.shared.clocks.is_none() || self.until(node, timer) <= self.slack(setup)
     }
 
-    /// Whether a punctual timer fires in this tick.
-    pub fn is_due(&self, node: Id, timer: &Timer) -> bool {
-        if self.shared.clocks.is_some() {
-            self.until(node, timer) < TICK
-        } else {
-            timer.due <= self.shared.now
-        }
+    /// The time until a punctual timer fires, if that is at most `time`. Without clocks: 0, if it fires in this tick.
+    pub fn due_within(&self, node: Id, timer: &Timer, time: u64) -> Option<u64> {
+        let until = self.until(node, timer);
+        let is_due =
+            if self.shared.clocks.is_some() { until <= time } else { timer.due <= self.shared.now };
+        is_due.then_some(until)
     }
 
     /// All such timers, in the order of their deadlines.
-    pub fn due_timers(&self, setup: &Setup) -> Vec<(Id, &'static str)> {
+    pub fn due_timers(&self, setup: &Setup, time: u64) -> Vec<(Id, &'static str)> {
         let mut due = Vec::new();
         for node in setup.ids() {
             let timers = self.hosts[setup.place(node)].timers.set.iter();
-            due.extend(timers.filter(|it| self.is_due(node, it)).map(|it| (node, it)));
+            due.extend(timers.filter_map(|it| Some((self.due_within(node, it, time)?, node, it))));
         }
-        highwater_base::sort::by_key(&mut due, |&(node, timer)| self.until(node, timer));
-        due.into_iter().map(|(node, timer)| (node, timer.name)).collect()
+        highwater_base::sort::by_key(&mut due, |&(until, ..)| until);
+        due.into_iter().map(|(_, node, timer)| (node, timer.name)).collect()
     }
 
     /// Lets time pass until a timer may fire.
