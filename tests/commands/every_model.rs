@@ -1,6 +1,6 @@
 //! Every command, with every kind of model, in an empty folder: each works, or refuses with the reason.
 
-use crate::support::command::{BUDGETS, SHRINK_ALL, executable, limited};
+use crate::support::command::{BUDGETS, executable, limited};
 use crate::support::example;
 use std::path::PathBuf;
 use tempfile::TempDir;
@@ -175,7 +175,7 @@ impl Session {
         }
         let nightly = |budget| {
             self.output(&format!(
-                "nightly --out out --regression findings --for {budget} {SHRINK_ALL} {model} {}",
+                "nightly --out out --regression findings --for {budget} {model} {}",
                 self.kind.broken
             ))
         };
