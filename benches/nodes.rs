@@ -2,7 +2,7 @@
 //!
 //! Run `cargo bench -p highwater-benches --bench nodes`. Both explore one write and one read at any nodes, in every order
 //! of messages, and check linearizability. The counts differ a little, because each stores the clients' history in its
-//! own way.
+//! own way. Then both prove the same on a network that duplicates and loses messages.
 
 #[expect(dead_code, reason = "its `main` is not called")]
 #[path = "../examples/abd.rs"]
@@ -14,8 +14,13 @@ use highwater::explore::{Bounds, Exploration};
 use highwater::model::Checked;
 use highwater::nodes::Nodes;
 use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater_engine::any_network::{End, Task};
+use stateright::actor::{LossyNetwork, Network};
 use stateright::{Checker, Model};
 use std::time::Instant;
+
+/// Stateright gives up after so many steps.
+const STEPS_MAX: usize = 50_000_000;
 
 /// The numbers of states and of steps.
 fn stateright(replicas: usize) -> (u64, u64) {
@@ -49,6 +54,32 @@ fn measure(engine: &str, runs: usize, explore: impl Fn() -> (u64, u64)) -> f64 {
     rate
 }
 
+/// Prints the times to a proof for any network. Losses add no behaviour to duplicates, so stateright is also timed
+/// without them.
+fn any_network(replicas: usize) {
+    let model = Nodes::<abd::Replica>::new(replicas, abd::model().config().clone()).linearizable();
+    let (mut task, started) = (Task::new(model.usual()), Instant::now());
+    task.operations = Some("write=1,read=1");
+    let rung = model.explore_any_network(&task).expect("the model fits").rungs.remove(0);
+    let own = started.elapsed();
+    assert_eq!(rung.end, End::Proved);
+    println!("{replicas} replicas, any network: highwater {} states in {own:.1?}", rung.states);
+    for (name, lossy) in [("duplicating", LossyNetwork::No), ("also lossy", LossyNetwork::Yes)] {
+        let mut model = actors::model(replicas, 2, true).lossy_network(lossy);
+        model.actors.iter_mut().for_each(|it| it.gets_copies = true);
+        let (model, started) =
+            (model.init_network(Network::new_unordered_duplicating([])), Instant::now());
+        let checker = model.checker().threads(1).target_state_count(STEPS_MAX).spawn_dfs().join();
+        let (time, states) = (started.elapsed(), checker.unique_state_count());
+        assert!(checker.discoveries().is_empty());
+        let end = if checker.state_count() < STEPS_MAX { "" } else { ", and NOT FINISHED" };
+        let ratio = time.div_duration_f64(own);
+        println!(
+            "  stateright, {name}: {states} states in {time:.1?}, {ratio:.1} times as long{end}"
+        );
+    }
+}
+
 fn main() {
     rayon::ThreadPoolBuilder::new().num_threads(1).build_global().expect("a thread starts");
     for (replicas, runs) in [(3, 5), (4, 1)] {
@@ -56,6 +87,8 @@ fn main() {
             / measure("stateright", runs, || stateright(replicas));
         println!("{replicas} replicas: highwater visits {ratio:.1} times as many states a second");
     }
+
+    (2..=3).for_each(any_network);
 
     let model = abd::model();
     let (source, _) =

@@ -36,12 +36,15 @@ struct Round {
 pub(crate) struct State {
     held: Tagged,
     rounds: BTreeMap<Request, Round>,
+    /// The requests that it has taken, a bit each, if the network repeats them.
+    taken: u64,
 }
 
 /// One of this number of replicas. The actors after them are clients.
 pub(crate) struct Peer {
     replicas: usize,
     write_back: bool,
+    pub gets_copies: bool,
 }
 
 impl Peer {
@@ -125,7 +128,9 @@ impl Actor for Peer {
         out: &mut Out<Self>,
     ) {
         match message {
+            Message::Ask(request) if state.taken >> request & 1 == 1 => {}
             Message::Ask(request) => {
+                state.to_mut().taken |= u64::from(self.gets_copies) << request;
                 state.to_mut().rounds.insert(request, Round::default());
                 self.begin(id, state.to_mut(), request, out);
             }
@@ -145,7 +150,8 @@ impl Actor for Peer {
     }
 }
 
-type History = LinearizabilityTester<Request, Register<u8>>;
+/// The tester, and a bit for each request that it has seen.
+type History = (LinearizabilityTester<Request, Register<u8>>, u64);
 
 /// Replicas, and clients that make one request each at any replica.
 pub(crate) fn model(
@@ -153,13 +159,15 @@ pub(crate) fn model(
     clients: usize,
     write_back: bool,
 ) -> ActorModel<Peer, (), History> {
-    ActorModel::new((), History::new(Register(0)))
-        .actors((0..replicas + clients).map(|_| Peer { replicas, write_back }))
+    ActorModel::new((), (LinearizabilityTester::new(Register(0)), 0))
+        .actors((0..replicas + clients).map(|_| Peer { replicas, write_back, gets_copies: false }))
         .init_network(Network::new_unordered_nonduplicating([]))
         .record_msg_in(|(), history, envelope| {
             let Message::Ask(request) = *envelope.msg else { return None };
-            let mut history = history.clone();
+            let mut history = (history.1 >> request & 1 == 0).then(|| history.clone())?;
+            history.1 |= 1 << request;
             history
+                .0
                 .on_invoke(
                     request,
                     if is_write(request) { RegisterOp::Write(request) } else { RegisterOp::Read },
@@ -171,6 +179,7 @@ pub(crate) fn model(
             let Message::Answer(request, value) = *envelope.msg else { return None };
             let mut history = history.clone();
             history
+                .0
                 .on_return(
                     request,
                     if is_write(request) {
@@ -182,5 +191,5 @@ pub(crate) fn model(
                 .ok()?;
             Some(history)
         })
-        .property(Expectation::Always, "linearizable", |_, state| state.history.is_consistent())
+        .property(Expectation::Always, "linearizable", |_, state| state.history.0.is_consistent())
 }

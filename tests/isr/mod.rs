@@ -3,6 +3,7 @@
 mod ablation;
 mod added_properties;
 mod allocation;
+mod any_network;
 mod arbitrary;
 mod authoritative_reads;
 mod distributed;

@@ -51,6 +51,14 @@ const PRODUCTION_LOGS: &[(Ends, &str)] = &[
     (Excerpt(1), "cargo run --release --example snapshots -- search --without allow-for-drift"),
 ];
 
+const ANY_NETWORK: &[(Ends, &str)] = &[
+    (
+        Excerpt(0),
+        "highwater explore --any-network --model isr:distributed --operations write=1,decision=1",
+    ),
+    (Excerpt(1), "highwater explore --any-network --model isr:distributed --without keep-proposal"),
+];
+
 const COMMANDS: &[(Ends, &str)] = &[
     (With(1), "highwater search"),
     (With(0), "highwater search --variant hardened --for 10m"),

@@ -98,6 +98,29 @@ fn changes_within(before: &str, after: &str, depth: usize) -> Option<Vec<String>
     Some(all)
 }
 
+/// The innermost named fields of a struct, each with its path, as in `saved.term`. A list is one value.
+pub fn leaves(text: &str) -> Vec<(String, String)> {
+    let mut all = Vec::new();
+    add_leaves("", text, 0, &mut all);
+    all
+}
+
+fn add_leaves(path: &str, text: &str, depth: usize, all: &mut Vec<(String, String)>) {
+    let group = Group::of(text).filter(|it| it.open != '[' && depth <= 2 * DEPTH_MAX);
+    let inner = group.as_ref().map_or(Vec::new(), |it| parts(it.inside));
+    match (inner.iter().map(|it| field(it)).collect::<Option<Vec<_>>>(), &inner[..]) {
+        (Some(fields), [_, ..]) => {
+            for (name, value) in fields {
+                add_leaves(format!("{path}.{name}").trim_start_matches('.'), value, depth + 1, all);
+            }
+        }
+        (_, [only]) if group.is_some_and(|it| it.open == '(') => {
+            add_leaves(path, only, depth + 1, all)
+        }
+        _ => all.push((path.to_owned(), text.to_owned())),
+    }
+}
+
 /// The first brackets of a text, and what surrounds them.
 struct Group<'t> {
     head: &'t str,

@@ -5,6 +5,7 @@ use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
 use crate::world::{Effects, World, tell};
 use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
+use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Outcome, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
@@ -18,18 +19,18 @@ use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 use highwater_sim::losses;
 
 /// The list [`Node::PROPERTIES`]. Its numbers follow those of the built-in invariants.
-struct Own;
+pub(crate) struct Own;
 
 impl<N: Node> Listed<Nodes<N>> for Own {
     const LIST: &'static [Property<Nodes<N>>] = N::PROPERTIES;
     const FIRST: usize = checks::FREE;
 }
 
-type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
+pub(crate) type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
 
 /// Ghost state of all checks.
 pub struct Ghost<N: Node> {
-    checks: Checks,
+    pub(crate) checks: Checks,
     own: OwnGhost<N>,
 }
 
@@ -240,6 +241,14 @@ impl<N: Node> Checked for Nodes<N> {
         }
         let mut refused = self.setup.declared.refused_faults.iter();
         refused.find(|(name, _)| faults.has_named(name)).map(|&(_, why)| why)
+    }
+
+    fn explore_any_network(&self, task: &Task<'_>) -> Result<Ladder<Self>, String> {
+        crate::any_network::explore(self, task)
+    }
+
+    fn is_proved_nightly(&self) -> bool {
+        self.setup.is_proved_nightly
     }
 
     fn switches_rules(&self) -> bool {

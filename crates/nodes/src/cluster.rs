@@ -5,7 +5,17 @@ use crate::{Id, Node, Nodes, Request, Step};
 use highwater_engine::model::{Identity, Outcome, Words};
 use highwater_engine::panel::Story;
 use highwater_engine::watch::{Trail, is_trailed};
+use std::cell::Cell;
 use std::fmt;
+
+thread_local! {
+    static IS_NETWORK_READ: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Whether this thread has called [`Cluster::messages`] since it last asked.
+pub(crate) fn take_network_read() -> bool {
+    IS_NETWORK_READ.take()
+}
 
 /// The state of [`Nodes`], for properties of your own.
 pub struct Cluster<N: Node> {
@@ -24,6 +34,11 @@ impl<N: Node> Cluster<N> {
             None => begin(),
         };
         Some(Self { world: world?, trail })
+    }
+
+    /// A cluster whose steps are no single run.
+    pub(crate) fn without_trail(self) -> Self {
+        Self { trail: None, ..self }
     }
 
     #[inline]
@@ -68,6 +83,7 @@ impl<N: Node> Cluster<N> {
 
     /// The messages in flight, as `(sender, receiver, message)`.
     pub fn messages(&self) -> impl Iterator<Item = (Id, Id, &N::Message)> {
+        IS_NETWORK_READ.set(true);
         let wire = &self.world.shared.wire;
         wire.messages().filter_map(|it| Some((it.from, it.to, wire.content(it).get()?)))
     }

@@ -169,6 +169,7 @@ impl<'s, N: Node> Io<'s, N> {
         self.context.use_disk("a write")?;
         if !self.disk.read().is_some_and(|old| (self.is_same)(old, &disk)) {
             self.disk.write(disk);
+            self.context.effects.has_saved = true;
         }
         if !self.context.setup.faults.lose_writes() {
             self.disk.sync();

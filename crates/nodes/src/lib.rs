@@ -40,11 +40,13 @@
 //! ```
 
 mod action;
+mod any_network;
 mod assignment;
 mod checked;
 mod checks;
 mod clients;
 mod cluster;
+mod configurations;
 mod convergence;
 mod disk;
 mod faults;

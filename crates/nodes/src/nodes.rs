@@ -1,5 +1,6 @@
 //! The model of a protocol's nodes, as a user sets it up.
 
+use crate::configurations::Configuration;
 use crate::faults::Faults;
 use crate::in_memory::{InMemory, Plain};
 use crate::replayed::Replayed;
@@ -30,11 +31,12 @@ pub struct Nodes<N: Node> {
     pub(crate) config: Arc<N::Config>,
     pub(crate) setup: Setup,
     pub(crate) factories: Factories,
+    pub(crate) configurations: &'static [Configuration<N>],
 }
 
 impl<N: Node> Clone for Nodes<N> {
     fn clone(&self) -> Self {
-        Self { config: self.config.clone(), setup: self.setup.clone(), factories: self.factories }
+        Self { config: self.config.clone(), setup: self.setup.clone(), ..*self }
     }
 }
 
@@ -117,6 +119,7 @@ impl<N: Node> Nodes<N> {
             catches_up_when_idle: false,
             serves_under_load: false,
             fails_over: false,
+            is_proved_nightly: false,
             stress: Stress::None,
             counts_situations: false,
             renames_nodes: false,
@@ -130,7 +133,7 @@ impl<N: Node> Nodes<N> {
             declared: &crate::hosted::NOT_HOSTED,
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
-        Self { config: Arc::new(config), setup, factories }
+        Self { config: Arc::new(config), setup, factories, configurations: &[] }
     }
 
     /// Sets the model's name on the command line and in files. The default is that of its configuration.
@@ -430,6 +433,13 @@ impl<N: Node> Nodes<N> {
     #[must_use]
     pub const fn symmetric_in_values(mut self, values: usize) -> Self {
         self.setup.renamed_values = values;
+        self
+    }
+
+    /// Lets `nightly` spend an eighth of its time on `explore --any-network`.
+    #[must_use]
+    pub const fn proved_nightly(mut self) -> Self {
+        self.setup.is_proved_nightly = true;
         self
     }
 

@@ -59,6 +59,7 @@ pub(crate) struct Setup {
     pub catches_up_when_idle: bool,
     pub serves_under_load: bool,
     pub fails_over: bool,
+    pub is_proved_nightly: bool,
     /// What follows the recovery of this run.
     pub stress: Stress,
     /// Whether the checks count situations and abstract states, which only a search reports.

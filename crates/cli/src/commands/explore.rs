@@ -1,5 +1,6 @@
 //! `explore`: checks every state that is reachable within bounds.
 
+mod any_network;
 #[cfg(feature = "cluster")]
 mod distributed;
 mod progress;
@@ -38,6 +39,10 @@ violates an invariant, unless two states had the same fingerprint; the probabili
 --operations write+submit=2,tick allows at most two writes or submits in total per path, any number of ticks, and
 nothing else. Refused operations do not count.
 
+With --any-network, deliveries, losses, copies and timeouts have no bound. It climbs a ladder of small bounds for the
+rest, for about a minute or as long as --for says. --operations write=1,crash=1,decision=2 gives your own; without a
+controller, bound epoch.
+
 Exit code 0 if all states are clean, 1 if an invariant is violated or a reachability property is never satisfied, 2 for
 bad input, 3 if a limit was reached, 4 if the audit finds the model faulty (a step that is not deterministic, a refusal
 that changes the state, an incomplete Hash, a false symmetry), 130 if interrupted before anything was found.
@@ -55,6 +60,11 @@ pub(crate) struct Explore {
 
     #[command(flatten)]
     invariants: InvariantOptions,
+
+    /// Prove the invariants of nodes, however messages are delayed, lost, duplicated or reordered
+    #[arg(long, conflicts_with_all = ["keep_going", "disk", "resume", "symmetry", "por", "max_depth",
+        "fingerprint_bits", "workers", "hosts", "process", "bind", "patience"])]
+    any_network: bool,
 
     /// Continue after the first violation, and report one per invariant
     #[arg(long)]
@@ -192,6 +202,9 @@ impl Explore {
         let origin = resumed::origin_of(self.resume.as_deref())?;
         let origin = origin.as_ref();
         let model = resumed::configured(registered.model.for_exploration(), origin, given)?;
+        if self.any_network {
+            return self.prove(&model);
+        }
         obstacle(&model).map_or(Ok(()), |why| Err(Failed::from(why)))?;
         require_offered(&model, self.operations.as_deref())?;
         let bounds = self.operations.as_deref().or_else(|| origin.map(Origin::bounds));
@@ -326,10 +339,9 @@ impl Explore {
         time: Duration,
     ) -> Result<(), Failed> {
         // Findings are shown even if they cannot be saved.
-        let (files, unsaved) = match self.save(report) {
-            Ok(files) => (files, None),
-            Err(failed) => (Vec::new(), Some(failed)),
-        };
+        let saved =
+            self.save(report.findings(), &|pages| survey::of_exploration(&report.json(), pages));
+        let files = saved.as_deref().unwrap_or_default();
         let seconds = time.as_secs_f64();
         let rate = explored.distinct() as f64 / seconds;
         if self.json {
@@ -338,21 +350,28 @@ impl Explore {
             json["timing"] = serde_json::json!({"seconds": seconds, "states_per_second": rate});
             print_json(&json)?;
         } else {
-            let mut text = report.text();
-            for file in &files {
-                text.push_str(&format!("  {} replay {}\n", typed(), shell_quoted(file)));
-            }
-            let next = report.findings().first().zip(files.first()).map(|(finding, file)| {
-                next_steps(&finding.file, &Picture::of(&finding.file), file.as_ref(), &self.out)
-            });
-            let next = next.unwrap_or_default();
-            print(&format!("{text}in {seconds:.1} s ({rate:.0} states/s)\n{next}"))?;
+            let time = format!("in {seconds:.1} s ({rate:.0} states/s)");
+            print(&format!("{}{}", report.text(), self.ending(report.findings(), files, &time)))?;
         }
-        unsaved.map_or(Ok(()), Err)
+        saved.map(drop)
     }
 
-    /// Writes findings, and returns their files.
-    fn save<M: Checked>(&self, report: &ExploreReport<'_, M>) -> Result<Vec<String>, Failed> {
+    /// The last lines: how to replay the findings, the time, and what to do next.
+    fn ending<M: Checked>(&self, findings: &[Finding<M>], files: &[String], time: &str) -> String {
+        let replays =
+            files.iter().map(|file| format!("  {} replay {}\n", typed(), shell_quoted(file)));
+        let next = findings.first().zip(files.first()).map(|(finding, file)| {
+            next_steps(&finding.file, &Picture::of(&finding.file), file.as_ref(), &self.out)
+        });
+        format!("{}{time}\n{}", replays.collect::<String>(), next.unwrap_or_default())
+    }
+
+    /// Writes findings and pages, and returns the files of the findings.
+    fn save<M: Checked>(
+        &self,
+        findings: &[Finding<M>],
+        survey: &dyn Fn(&[survey::FindingPage]) -> String,
+    ) -> Result<Vec<String>, Failed> {
         let (mut pages, mut found) = (Pages::default(), Vec::new());
         let save = |finding: &Finding<M>| {
             let file = finding.save(&self.out).map_err(|error| {
@@ -363,10 +382,9 @@ impl Explore {
             }
             Ok(file.display().to_string())
         };
-        let files = report.findings().iter().map(save).collect::<Result<Vec<_>, Failed>>()?;
+        let files = findings.iter().map(save).collect::<Result<Vec<_>, Failed>>()?;
         if let Some(folder) = &self.html {
-            let survey = survey::of_exploration(&report.json(), &found);
-            pages.add(folder.join("explore.html"), &survey)?;
+            pages.add(folder.join("explore.html"), &survey(&found))?;
         }
         pages.publish(!self.json)?;
         Ok(files)

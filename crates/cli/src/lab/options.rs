@@ -141,6 +141,10 @@ pub(crate) fn with_model_options(
         .display_order(0)
         .help(format!("Model to check; see `list models` [default: {first}]"));
     let mut command = command.arg(model);
+    // A model may have had a parameter of this name before `explore` had the option.
+    if command.get_name() == "explore" && options.iter().any(|it| it.name == "any-network") {
+        command = command.mut_arg("any_network", |it| it.long("on-any-network"));
+    }
     let taken: Vec<_> =
         command.get_arguments().filter_map(Arg::get_long).map(str::to_owned).collect();
     if lab.models.iter().any(AnyRegistration::has_rules) {
@@ -419,7 +423,7 @@ pub(crate) fn require_no_second_phase<M: Model>(model: &M) -> Result<(), Failed>
         return Ok(());
     };
     Err(Failed::from(format!(
-        "--{}: it acts after recovery, which `live` and --no-second-phase omit; leave it out",
+        "--{}: it acts after recovery, which `live`, --any-network and --no-second-phase omit; leave it out",
         parameter.option()
     )))
 }

@@ -10,6 +10,7 @@ mod corpora;
 mod github;
 mod issues;
 mod journal;
+mod proof;
 mod regression_tests;
 mod saved;
 mod searches;
@@ -160,7 +161,12 @@ impl<M: Checked> Journal<'_, M> {
             on_stage(regression_tests::STAGE);
             self.stage(regression_tests::STAGE, || regression_tests::run(self, files, test));
         }
-        searches::run(self, on_stage);
+        let for_proof = proof::share(self);
+        searches::run(self, for_proof.unwrap_or_default(), on_stage);
+        if let Some(time) = for_proof {
+            on_stage(proof::STAGE);
+            self.stage(proof::STAGE, || proof::run(self, time));
+        }
         on_stage("ablation");
         self.stage("ablation", || ablation::run(self));
         targets::run(self, on_stage);

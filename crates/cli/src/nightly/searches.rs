@@ -22,8 +22,13 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The profiles together get one in so many parts of the time. The usual mix gets the rest: it suits the model.
 const PARTS: u32 = 4;
 
-/// Searches with the usual mix, and then with every profile. If `search` has larger bounds, searches with both.
-pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut(&str)) {
+/// Searches with the usual mix, and then with every profile. If `search` has larger bounds, searches with both. The
+/// `reserved` part of their time is for another stage.
+pub(super) fn run<M: Checked>(
+    journal: &Journal<'_, M>,
+    reserved: Duration,
+    on_stage: &mut dyn FnMut(&str),
+) {
     let (plan, profiles) = (journal.plan, journal.plan.sequences.profiles);
     let models = match &journal.project.wider {
         None => vec![(&plan.model, String::new())],
@@ -32,7 +37,8 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
         }
     };
     let is_fuzzed = plan.fuzz.is_some() && !plan.targets.is_empty();
-    let time = if is_fuzzed { plan.duration / 2 } else { plan.duration } / models.len() as u32;
+    let time = if is_fuzzed { plan.duration / 2 } else { plan.duration };
+    let time = time.saturating_sub(reserved) / models.len() as u32;
     let of_profile = (time / PARTS).checked_div(profiles.len() as u32).unwrap_or_default();
     let of_mix = time.saturating_sub(of_profile * profiles.len() as u32);
     for (model, options) in models {

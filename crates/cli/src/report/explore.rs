@@ -165,13 +165,6 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         self.names(self.explored.counts.undecided, |_| true)
     }
 
-    fn configuration(&self) -> String {
-        let model = self.exploration.model;
-        let parameters = model.own_parameters().into_iter().filter(|one| one.is_told(model));
-        let told = |one: Parameter<M>| format!("{} {}", one.heading(), one.in_words(model));
-        parameters.map(told).collect::<Vec<_>>().join(", ")
-    }
-
     /// The whole result as text.
     pub fn text(&self) -> String {
         let explored = self.explored;
@@ -208,7 +201,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         }
         text.push_str(&format!("states per level: {}\n", levels.join(" ")));
         text.push_str(&format!("bounds: {}\n", self.exploration.bounds));
-        let configuration = self.configuration();
+        let configuration = configuration_of(self.exploration.model, &[]);
         if !configuration.is_empty() {
             text.push_str(&format!("configuration: {configuration}\n"));
         }
@@ -362,17 +355,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
     /// The whole result as JSON.
     pub fn json(&self) -> Value {
         let explored = self.explored;
-        let counterexample = self.findings.first().map(|finding| {
-            let scenario = &finding.file.scenario;
-            let words =
-                scenario.operations.iter().map(|one| scenario.model.operation_in_words(one));
-            json!({
-                "invariant": finding.property.name(),
-                "ops": scenario.operations.len(),
-                "operations": words.collect::<Vec<_>>(),
-                "scenario": finding.file.to_value(),
-            })
-        });
+        let counterexample = self.findings.first().map(counterexample_json);
         let tested = explored.checked.among(&self.properties).map(|property| {
             (property.name().to_owned(), json!(explored.counts.tested[property.index()]))
         });
@@ -381,7 +364,7 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "verdict": self.verdict(),
             "model": self.exploration.model.name(),
             "rules": self.exploration.model.title(),
-            "configuration": self.configuration(),
+            "configuration": configuration_of(self.exploration.model, &[]),
             "bounds": self.exploration.bounds.to_string(),
             "reduced": explored.is_reduced,
             "distinct": explored.distinct(),
@@ -414,4 +397,22 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         }
         json
     }
+}
+
+/// The parameters of a model in words, without the `omitted` ones.
+pub(super) fn configuration_of<M: Checked>(model: &M, omitted: &[&str]) -> String {
+    let is_told = |one: &Parameter<M>| one.is_told(model) && !omitted.contains(&one.name());
+    let told = |one: Parameter<M>| format!("{} {}", one.heading(), one.in_words(model));
+    model.own_parameters().into_iter().filter(is_told).map(told).collect::<Vec<_>>().join(", ")
+}
+
+pub(super) fn counterexample_json<M: Checked>(finding: &Finding<M>) -> Value {
+    let scenario = &finding.file.scenario;
+    let words = scenario.operations.iter().map(|one| scenario.model.operation_in_words(one));
+    json!({
+        "invariant": finding.property.name(),
+        "ops": scenario.operations.len(),
+        "operations": words.collect::<Vec<_>>(),
+        "scenario": finding.file.to_value(),
+    })
 }

@@ -1,5 +1,6 @@
 //! Models with the checks of their runs.
 
+use crate::any_network::{Ladder, Task};
 use crate::bytes::{Choices, Codec};
 use crate::explore::{Expand, Expander, Exploration};
 use crate::model::{Model, Outcome, Places, RunFacts, Words, continuation, nearby};
@@ -319,6 +320,22 @@ pub trait Checked: Model {
     #[doc(hidden)]
     fn ignores_option(&self, _parameter: &str) -> Option<&'static str> {
         None
+    }
+
+    /// Runs `explore --any-network` on the current rayon pool, or says why it cannot.
+    #[doc(hidden)]
+    fn explore_any_network(&self, _task: &Task<'_>) -> Result<Ladder<Self>, String> {
+        Err(format!(
+            "--any-network: {} is one state machine, not nodes that exchange messages; choose another --model, or \
+             leave the option out",
+            self.name()
+        ))
+    }
+
+    /// Whether `nightly` runs [`Checked::explore_any_network`].
+    #[doc(hidden)]
+    fn is_proved_nightly(&self) -> bool {
+        false
     }
 
     /// Creates the expander, the only part of an exploration that depends on the type of the model.

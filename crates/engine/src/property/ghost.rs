@@ -269,6 +269,13 @@ impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
         Self::select(Property::is_reachable)
     }
 
+    /// The properties that see steps, or depend on earlier states.
+    pub fn of_runs() -> Selection {
+        Self::select(|it| {
+            it.past.is_some() || matches!(it.check, Check::Transition(_) | Check::Monitor(_))
+        })
+    }
+
     pub fn watch(model: &M, state: &M::State, active: Selection, findings: &mut Findings) -> Self {
         let mut ghost =
             Self { list: PhantomData, active, due: Selection::NONE, monitors: Vec::new() };

@@ -17,4 +17,4 @@ pub use ending::{Unfinished, rescuing, save_unfinished_in};
 pub(crate) use progress::{Progress, note_violations, sequences};
 pub use sightings::{Sighting, Sightings, Symptom};
 pub use trail::{Trail, is_trailed, trail_all_runs};
-pub use watchdog::{abandon_step, step_limit};
+pub use watchdog::{abandon_step, step_limit, watched};

@@ -108,6 +108,20 @@ pub(super) fn begin(report: Box<dyn Report>, is_placeholder: bool) -> Watch {
     })
 }
 
+/// Runs a step that belongs to no single run under watch. `place` describes it.
+pub fn watched<T>(place: impl Fn() -> String + Send + 'static, step: impl FnOnce() -> T) -> T {
+    struct Place<F>(F);
+
+    impl<F: Fn() -> String + Send> Report for Place<F> {
+        fn place_and_run(&self) -> (String, Option<String>) {
+            (self.0(), None)
+        }
+    }
+
+    let _watch = begin(Box::new(Place(place)), false);
+    step()
+}
+
 /// Starts the time of this thread's step anew.
 pub(super) fn renew() {
     SLOT.with(|slot| lock(&slot.step).iter_mut().for_each(|step| step.seconds = 0));

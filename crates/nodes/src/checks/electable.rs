@@ -72,6 +72,18 @@ impl Electable {
         }
     }
 
+    /// Whether a node has lost entries, and the controller has had no newer message from it.
+    pub fn is_unheard(&self, node: Id) -> bool {
+        self.losers.iter().any(|it| it.node == node && it.earlier.is_some())
+    }
+
+    /// Replaces the messages that were in flight at the crashes, for a caller that keeps track of them itself.
+    pub fn set_earlier(&mut self, message: Option<&MessageName>) {
+        for earlier in self.losers.iter_mut().filter_map(|it| it.earlier.as_mut()) {
+            *earlier = message.into_iter().cloned().collect();
+        }
+    }
+
     /// Asks the controller whom it may elect. Returns whether that has changed.
     pub fn ask(&mut self, simulator: Simulator<'_>, world: &World) -> bool {
         let Some(ask) = simulator.electable else { return false };

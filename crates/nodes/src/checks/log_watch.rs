@@ -38,7 +38,7 @@ pub(super) struct LogWatch {
     /// The nodes whose applied state has changed in this step.
     applying: Set<Id>,
     /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
-    electable: Option<Electable>,
+    pub electable: Option<Electable>,
     weak: WeakRequests,
     /// Those of `leader-writes` and `weak-reads` that are checked and hold so far.
     of_weak: Selection,

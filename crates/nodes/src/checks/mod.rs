@@ -19,7 +19,7 @@ use crate::recovery::Recovered;
 use crate::setup::Part;
 use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
-use crate::{Answer, Request, Step};
+use crate::{Answer, Id, MessageName, Request, Step};
 use commits::Commits;
 use highwater_engine::model::Words;
 use highwater_invariants::{
@@ -78,6 +78,18 @@ impl Checks {
     #[inline]
     pub fn situations(&self) -> Option<&Situations> {
         self.situations.as_deref()
+    }
+
+    /// [`Electable::is_unheard`](electable::Electable::is_unheard).
+    pub fn is_unheard_since_loss(&self, node: Id) -> bool {
+        self.log.as_ref().and_then(|it| it.electable.as_ref()).is_some_and(|it| it.is_unheard(node))
+    }
+
+    /// [`Electable::set_earlier`](electable::Electable::set_earlier).
+    pub fn set_outdated(&mut self, message: Option<&MessageName>) {
+        if let Some(electable) = self.log.as_mut().and_then(|it| it.electable.as_mut()) {
+            electable.set_earlier(message);
+        }
     }
 
     /// Checks a step that has been applied.

@@ -26,16 +26,15 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
-use crate::hosted::Draw;
 use crate::stress::{STRESS, Stress};
 use crate::world::{Simulator, World};
-use crate::{Cluster, Hosted, Node, Nodes, Step, simplify};
+use crate::{Cluster, Node, Nodes, Step, simplify};
 use features::Hit;
 use generations::Generations;
 use guided::GuidedRun;
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
-use highwater_engine::model::{Fixed, Kind, Model, run_near, starts_of};
+use highwater_engine::model::{Kind, Model, run_near, starts_of};
 use highwater_engine::search::{Guide, Guided, Profile, SequenceOptions, Sequences};
 use highwater_invariants::{MAX_NODES, PropertyId, Selection};
 use highwater_sim::profiles;
@@ -115,7 +114,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
         let mut counting = model.clone();
         counting.setup.counts_situations = true;
         Box::new(Guided(Generator {
-            variants: variants(&counting, fixed),
+            variants: counting.drawn(fixed),
             model: counting,
             options: options.clone(),
             turns: Turn::all(model.simulator(), options),
@@ -126,13 +125,6 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             draws_seed: model.setup.seeds > 0 && !fixed.contains("system_seed"),
         }))
     })
-}
-
-/// The model with each of a program's [draws](crate::Hosted::draws) that changes no fixed parameter.
-fn variants<N: Node>(model: &Nodes<N>, fixed: &Fixed) -> Vec<Nodes<N>> {
-    let is_free = |draw: &&Draw| !draw.keys().any(|name| fixed.contains(name));
-    let free = model.setup.declared.draws.iter().filter(is_free);
-    free.filter_map(|draw| Hosted::drawn(model, draw).ok()).collect()
 }
 
 /// A run that resembles the given one.

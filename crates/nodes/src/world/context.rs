@@ -30,6 +30,8 @@ pub(crate) struct Effects {
     pub delivered: MessageId,
     /// The answers that have reached clients, each with the node that gave it.
     pub answers: SmallVec<[(Id, Request, Answer); 1]>,
+    /// All answers, also those that no client awaits; recorded only if this is `Some`.
+    pub given_answers: Option<Vec<(Request, Answer)>>,
     /// The messages that the step has sent; recorded only if this is `Some`.
     pub sent: Option<Vec<(Id, MessageName)>>,
     /// Number of outcomes of the step's choices.
@@ -40,6 +42,8 @@ pub(crate) struct Effects {
     /// Number of writes and syncs, and whether one has failed.
     pub disk_operations: usize,
     pub has_io_error: bool,
+    /// Whether a write has changed the content of the disk.
+    pub has_saved: bool,
     /// The invariants that a program has checked itself, each with its violation.
     pub checks: Vec<(highwater_invariants::PropertyId, Option<String>)>,
 }
@@ -52,11 +56,13 @@ impl Default for Effects {
             delivered: MessageId(0),
             answers: SmallVec::new(),
             sent: None,
+            given_answers: None,
             outcomes: 1,
             has_stopped: false,
             is_restart: false,
             disk_operations: 0,
             has_io_error: false,
+            has_saved: false,
             checks: Vec::new(),
         }
     }
@@ -146,6 +152,9 @@ impl Context<'_> {
             self.shared.clients.knows(request),
             "{id} answers {request:?}, which no client has requested"
         );
+        if let Some(given) = &mut self.effects.given_answers {
+            given.push((request, answer.clone()));
+        }
         if !self.effects.has_stopped && self.shared.clients.close(request) {
             if let Some(story) = &mut self.story {
                 tell::answer(self.setup.place(self.id), request, &answer, story);

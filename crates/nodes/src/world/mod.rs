@@ -81,12 +81,10 @@ impl World {
         let mut world = Self { hosts, replicas: simulator.nodes, shared, simulation };
         world.simulate(simulator, None, &mut Effects::default(), None);
         for id in simulator.ids() {
-            let mut outcomes = 1;
-            if simulator.role(id).chooses {
-                outcomes = world.outcomes(|world, choice, effects| {
-                    world.handle(simulator, id, Input::Start, choice, effects, None);
-                });
-            }
+            let try_start = |choice, effects: &mut Effects| {
+                world.clone().handle(simulator, id, Input::Start, choice, effects, None);
+            };
+            let outcomes = if simulator.role(id).chooses { outcomes(try_start) } else { 1 };
             let choice = (start % outcomes) as u8;
             world.handle(
                 simulator,
@@ -101,16 +99,22 @@ impl World {
         (start == 0).then_some(world)
     }
 
-    /// The number of choices that cover all outcomes of a step. A later choice may depend on an earlier one, so each is
-    /// tried. A panic is left to the real step.
-    fn outcomes(&self, step: impl Fn(&mut Self, u8, &mut Effects)) -> usize {
-        let (mut tried, mut outcomes) = (0, 1);
-        while tried < outcomes {
-            let mut effects = Effects::default();
-            let _ = caught(|| step(&mut self.clone(), tried as u8, &mut effects));
-            (tried, outcomes) = (tried + 1, outcomes.max(effects.outcomes).min(OUTCOMES_MAX));
-        }
-        outcomes
+    /// Runs the code of a copy of a node, and returns that copy. Its messages, timers and answers are discarded.
+    fn handle_aside(
+        &self,
+        Simulator { setup, config, .. }: Simulator<'_>,
+        (id, local): (Id, Local),
+        (input, choice): (Input<'_>, u8),
+        effects: &mut Effects,
+    ) -> Box<dyn Process> {
+        let mut process = self.hosts[setup.place(id)].process.clone();
+        let (timers, shared) = (&mut Timers::default(), &mut Shared::aside(id, local));
+        process.handle(
+            input,
+            config,
+            Context { id, choice, setup, timers, shared, effects, story: None },
+        );
+        process
     }
 
     /// Whether a node can take a step.
@@ -181,32 +185,31 @@ impl World {
 
     #[cold]
     fn log_at_restart(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
-        let (view, Host { process, down_log, .. }) =
-            (simulator.log?.view, &*self.hosts[id.index()]);
+        let view = simulator.log?.view;
         let start = |clock| {
-            let (mut process, mut effects) = (process.clone(), Effects::default());
-            let context = Context {
-                id,
-                choice: 0,
-                setup: simulator.setup,
-                timers: &mut Timers::default(),
-                shared: &mut Shared::aside(
-                    id,
-                    Local { clock, failing: 0, ..self.shared.local(id) },
-                ),
-                effects: &mut effects,
-                story: None,
-            };
+            let (local, mut effects) =
+                (Local { clock, failing: 0, ..self.shared.local(id) }, Effects::default());
             // A start that panics is reported when the node really starts.
             let started = caught(|| {
-                process.handle(Input::Start, simulator.config, context);
-                process.log(view)
+                self.handle_aside(simulator, (id, local), (Input::Start, 0), &mut effects).log(view)
             });
             started
                 .ok()
                 .filter(|_| !effects.has_stopped)
                 .unwrap_or_else(|| Some(LogView::default()))
         };
-        down_log.get(start)
+        self.hosts[id.index()].down_log.get(start)
     }
+}
+
+/// The number of choices that cover all outcomes of a step. A later choice may depend on an earlier one, so each is
+/// tried. A panic is left to the real step.
+fn outcomes(try_step: impl Fn(u8, &mut Effects)) -> usize {
+    let (mut tried, mut outcomes) = (0, 1);
+    while tried < outcomes {
+        let mut effects = Effects::default();
+        let _ = caught(|| try_step(tried as u8, &mut effects));
+        (tried, outcomes) = (tried + 1, outcomes.max(effects.outcomes).min(OUTCOMES_MAX));
+    }
+    outcomes
 }

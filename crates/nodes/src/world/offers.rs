@@ -3,7 +3,7 @@
 use crate::setup::Setup;
 use crate::step::{self, KINDS};
 use crate::world::wire::InFlight;
-use crate::world::{Simulator, World};
+use crate::world::{Input, Simulator, World, outcomes};
 use crate::{Action, Fault, Id, Step, TimerName};
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
@@ -37,8 +37,18 @@ impl World {
                 step.choice_mut().into_iter().for_each(|choice| *choice = chosen);
                 step
             };
-            let outcomes = self.outcomes(|world, choice, effects| {
-                _ = world.apply(simulator, &with(choice), effects, None);
+            let outcomes = outcomes(|choice, effects| match &step {
+                // Most steps are these, and need no copy of the other nodes and of the network.
+                Step::Deliver { from, to, message, .. } => {
+                    let input = Input::Message(*from, message);
+                    self.handle_aside(
+                        simulator,
+                        (*to, self.shared.local(*to)),
+                        (input, choice),
+                        effects,
+                    );
+                }
+                _ => _ = self.clone().apply(simulator, &with(choice), effects, None),
             });
             steps.extend((1..outcomes).map(|choice| with(choice as u8)));
         }

@@ -2,10 +2,11 @@
 
 use crate::any::AnyModel;
 use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, answered, typed, untyped};
+use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::explore::{Expand, Exploration};
 use highwater_engine::model::{Checked, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
-use highwater_engine::search::shrink::Target;
+use highwater_engine::search::shrink::{Case, Target};
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 use crate::any::forward::forward;
@@ -125,6 +126,21 @@ forward! {
 
         fn followed(&self, start: usize, operations: &[AnyOperation], index: u64) -> Option<(Vec<AnyOperation>, usize)> {
             Checked::followed(self, start, &typed::<M>(operations), index).map(|(all, missed)| (untyped::<M>(all), missed))
+        }
+
+        fn explore_any_network(&self, task: &Task<'_>) -> Result<Ladder<AnyModel>, String> {
+            let (own, mut any) = (Checked::explore_any_network(self, task)?, Ladder::default());
+            (any.rungs, any.terms, any.left_out) = (own.rungs, own.terms, own.left_out);
+            any.counterexample = own.counterexample.map(|Case { scenario, failure }| {
+                let mut scenario = AnyModel::scenario(scenario);
+                scenario.model.1 = task.fixed.clone();
+                Case { scenario, failure }
+            });
+            Ok(any)
+        }
+
+        fn is_proved_nightly(&self) -> bool {
+            Checked::is_proved_nightly(self)
         }
 
         fn switches_rules(&self) -> bool {

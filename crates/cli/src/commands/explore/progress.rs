@@ -24,15 +24,20 @@ pub(super) struct Bar {
     bits: Option<u32>,
 }
 
+/// A line with the time so far and a message.
+pub(super) fn spinner() -> ProgressBar {
+    let bar = ProgressBar::new_spinner();
+    let bar = match ProgressStyle::with_template("{spinner} {elapsed} {msg}") {
+        Ok(style) => bar.with_style(style),
+        Err(_) => bar,
+    };
+    bar.enable_steady_tick(Duration::from_millis(200));
+    bar
+}
+
 impl Bar {
     pub(super) fn new(started: Instant, bits: u32) -> Self {
-        let bar = ProgressBar::new_spinner();
-        let bar = match ProgressStyle::with_template("{spinner} {elapsed} {msg}") {
-            Ok(style) => bar.with_style(style),
-            Err(_) => bar,
-        };
-        bar.enable_steady_tick(Duration::from_millis(200));
-        Self { bar, started, level: (0, 1, 1), bits: Some(bits) }
+        Self { bar: spinner(), started, level: (0, 1, 1), bits: Some(bits) }
     }
 
     pub(super) fn show(&mut self, done: Progress) {

@@ -1,0 +1,53 @@
+//! The ladder of `explore --any-network`, for the models that ask for it.
+
+use super::Journal;
+use super::saved::Violating;
+use crate::lab::{Exit, memory};
+use crate::report::{Ending, NightlyFinding, ProofReport};
+use highwater_engine::any_network::Task;
+use highwater_engine::model::Checked;
+use std::time::{Duration, Instant};
+
+pub(super) const STAGE: &str = "any network";
+
+/// The time of this stage, if the night has it. All shards would prove the same, so only the first does.
+pub(super) fn share<M: Checked>(journal: &Journal<'_, M>) -> Option<Duration> {
+    let plan = journal.plan;
+    (plan.model.is_proved_nightly() && plan.shard.0 == 1).then(|| plan.duration / 8)
+}
+
+pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Ending, String) {
+    let (given, started) = (&journal.plan.model, Instant::now());
+    let (mut model, fixed) = (given.for_exploration(), given.fixed_parameters());
+    if !fixed.are_equal_in(given, &model) {
+        return (Ending::LeftOut, "the given options are not those of an exploration".into());
+    }
+    model.fix_parameters(fixed.clone());
+    let proceed = || (journal.go_on)() && started.elapsed() < time;
+    let mut task = Task::new(model.usual_of_states());
+    (task.fixed, task.climbs_on, task.proceed) = (fixed, true, &proceed);
+    task.memory_max = memory::budget(None).map_or(u64::MAX, |it| it as u64);
+    let ladder = match model.explore_any_network(&task) {
+        Ok(ladder) => ladder,
+        Err(why) => return (Ending::LeftOut, why),
+    };
+    if let Some(case) = &ladder.counterexample {
+        let run = (&case.scenario, std::slice::from_ref(&case.failure));
+        journal.save_new(Violating::all(run, None, STAGE));
+        journal.shrink_saved(&|_| None);
+    }
+    let report = ProofReport::of(&model, &task, &ladder, false);
+    match report.exit() {
+        Exit::Clean => {
+            let proved = report.sentence(report.largest()[0][0]);
+            return (journal.ending(), format!("{}. {proved}", report.effort()));
+        }
+        // A short night, or a large cluster, is no less complete than without this stage.
+        Exit::Undecided => return (Ending::LeftOut, report.conclusion()),
+        Exit::Nondeterministic => {
+            journal.note(NightlyFinding::other("unsound".into(), STAGE, report.conclusion()));
+        }
+        _ => {}
+    }
+    (Ending::Ran, report.conclusion())
+}

@@ -1,0 +1,283 @@
+//! The result of `explore --any-network`, as text, as JSON and as a page.
+
+use crate::lab::Exit;
+use crate::report::Finding;
+use crate::report::coverage::{NOT_APPLICABLE, not_applicable_json, not_applicable_text};
+use crate::report::explore::{configuration_of, counterexample_json};
+use crate::report::survey::FindingPage;
+use highwater_base::sort;
+use highwater_base::text::counted;
+use highwater_engine::any_network::{End, Ladder, Rung, Task};
+use highwater_engine::model::Checked;
+use highwater_engine::run::NO_PANIC;
+use highwater_render::{Cell, Survey};
+use highwater_types::{PropertyId, Selection};
+use serde_json::{Value, json};
+use std::cmp::Reverse;
+
+const NETWORK: &str = "however messages are delayed, lost, duplicated or reordered";
+
+const ENDLESS: &str = "If that has no end, cap it in the node, leave it out of the node's identity, or bound its \
+    cause, as in --operations write=1,timeout=2.";
+
+/// The most further bounds that the text lists for one cluster, and the most rungs that were cut short.
+const LISTED_MAX: usize = 4;
+
+pub(crate) struct ProofReport<'r, M: Checked> {
+    model: &'r M,
+    ladder: &'r Ladder<M>,
+    selection: Selection,
+    has_own_bounds: bool,
+    /// Whether the user has stopped it, and not a time limit.
+    was_stopped: bool,
+}
+
+impl<'r, M: Checked> ProofReport<'r, M> {
+    pub(crate) fn of(
+        model: &'r M,
+        task: &Task<'_>,
+        ladder: &'r Ladder<M>,
+        was_stopped: bool,
+    ) -> Self {
+        let has_own_bounds = task.operations.is_some();
+        Self { model, ladder, selection: task.selection, has_own_bounds, was_stopped }
+    }
+
+    fn ended(&self, end: End) -> impl Iterator<Item = &'r Rung> + use<'r, M> {
+        self.ladder.rungs.iter().filter(move |it| it.end == end)
+    }
+
+    /// The properties of a selection, without `recovery`, which is about progress.
+    fn names(&self, is_meant: impl Fn(PropertyId) -> bool) -> Vec<&'static str> {
+        let all = self.model.properties().into_iter().chain([NO_PANIC]);
+        let all = all.filter(|&it| it.index() != PropertyId::Recovery.index() && is_meant(it));
+        all.map(|it| PropertyId::name(&it)).collect()
+    }
+
+    fn checked(&self) -> Vec<&'static str> {
+        self.names(|it| self.selection.contains(it))
+    }
+
+    fn not_checked(&self) -> Vec<&'static str> {
+        self.names(|it| self.model.usual_of_states().contains(it) && !self.selection.contains(it))
+    }
+
+    /// The reachability properties, or the others, whose condition has held in no proved rung.
+    fn untested(&self, must_be_seen: bool) -> Vec<&'static str> {
+        self.names(|it| {
+            self.selection.without(NO_PANIC).contains(it)
+                && self.model.must_be_seen().contains(it) == must_be_seen
+                && self.ended(End::Proved).all(|rung| !rung.tested.contains(it))
+        })
+    }
+
+    pub(crate) fn exit(&self) -> Exit {
+        self.verdict().0
+    }
+
+    /// The exit code, the verdict in a word, and the rest of its line.
+    fn verdict(&self) -> (Exit, &'static str, String) {
+        let (title, rungs, unseen) = (self.model.title(), &self.ladder.rungs, self.untested(true));
+        let undecided = |why: &str| (Exit::Undecided, "undecided", format!("{why}, {title}"));
+        if let Some(rung) = self.ended(End::Flawed).next() {
+            (Exit::Nondeterministic, "nondeterministic", rung.reason.clone())
+        } else if let Some((case, rung)) = self.ladder.counterexample.as_ref().zip(rungs.last()) {
+            let (name, bounds) = (case.failure.property().name(), bounds_of(rung));
+            (Exit::Violated, "violated", format!("{name}, {title}, with {bounds}"))
+        } else if self.was_stopped {
+            (Exit::Interrupted, "interrupted", format!("nothing was found so far, {title}"))
+        } else if rungs[0].end != End::Proved {
+            undecided(&format!("nothing is proved for {}", rungs[0].cluster))
+        } else if self.checked().is_empty() {
+            undecided("no invariant was checked")
+        } else if unseen.is_empty() {
+            (Exit::Clean, "exhausted", format!("clean within these bounds, {title}"))
+        } else if self.has_own_bounds {
+            (
+                Exit::Violated,
+                "violated",
+                format!("no state satisfies {}, {title}", unseen.join(", ")),
+            )
+        } else {
+            undecided(&format!("no state within these bounds satisfies {}", unseen.join(", ")))
+        }
+    }
+
+    /// The verdict, in one line.
+    pub(crate) fn conclusion(&self) -> String {
+        let (_, word, rest) = self.verdict();
+        format!("{word}: {rest}")
+    }
+
+    /// The largest proved rungs of each cluster. Those with the most kinds of steps come first.
+    pub(crate) fn largest(&self) -> Vec<Vec<&'r Rung>> {
+        if self.checked().is_empty() || self.ended(End::Flawed).next().is_some() {
+            return Vec::new();
+        }
+        let rungs = &self.ladder.rungs;
+        let mut all: Vec<_> = rungs.iter().filter(|it| it.is_largest).collect();
+        sort::by_key(&mut all, |rung| {
+            let cluster = rungs.iter().position(|it| it.cluster == rung.cluster);
+            (cluster, Reverse((rung.bounds.len(), rung.states)))
+        });
+        all.chunk_by(|one, other| one.cluster == other.cluster).map(<[_]>::to_vec).collect()
+    }
+
+    /// What a rung proves.
+    pub(crate) fn sentence(&self, rung: &Rung) -> String {
+        let claim = match &self.checked()[..] {
+            all if self.not_checked().is_empty() && all != [NO_PANIC.name()] => {
+                "No invariant is violated".into()
+            }
+            [only] => format!("{only} holds"),
+            some => format!("{} hold", listed(some)),
+        };
+        format!("{claim} with {}, {NETWORK}.", bounds_of(rung))
+    }
+
+    pub(crate) fn effort(&self) -> String {
+        let states: u64 = self.ladder.rungs.iter().map(|it| it.states).sum();
+        let rungs = counted(self.ended(End::Proved).count() as u64, "rung");
+        format!("{rungs} exhausted, {} visited", counted(states, "state"))
+    }
+
+    fn left_out(&self) -> Vec<&str> {
+        let always = ["progress (recovery, load, failover)", "clocks"];
+        always.into_iter().chain(self.ladder.left_out.iter().map(String::as_str)).collect()
+    }
+
+    fn not_applicable(&self) -> Value {
+        let mut all = not_applicable_json(self.model, false).unwrap_or_else(|| json!({}));
+        // Its remedy is for a plain exploration.
+        all.as_object_mut().and_then(|it| it.shift_remove("load and failover"));
+        all
+    }
+
+    fn reason<'a>(&self, rung: &'a Rung) -> &'a str {
+        if self.was_stopped && rung.reason == "out of time" { "stopped" } else { &rung.reason }
+    }
+
+    pub(crate) fn text(&self) -> String {
+        let mut text = format!("{}\n", self.conclusion());
+        if matches!(self.exit(), Exit::Violated | Exit::Nondeterministic) {
+            return text;
+        }
+        for rungs in self.largest() {
+            text.push_str(&format!("\n{}\n", self.sentence(rungs[0])));
+            for rung in rungs.iter().skip(1).take(LISTED_MAX) {
+                text.push_str(&format!("  The same holds with {}.\n", listed(&rung.bounds)));
+            }
+            if let more @ 1.. = rungs.len().saturating_sub(1 + LISTED_MAX) {
+                text.push_str(&format!("  --html and --json list {more} more.\n"));
+            }
+        }
+        format!("{text}\n{}", self.caveats())
+    }
+
+    /// What the proofs do not say, a line each.
+    fn caveats(&self) -> String {
+        let mut text = String::new();
+        for rung in self.ended(End::CutShort).take(LISTED_MAX) {
+            let (bounds, reason) = (bounds_of(rung), self.reason(rung));
+            text.push_str(&format!("NOT PROVED: {bounds} (cut short: {reason})\n"));
+        }
+        if let more @ 1.. = self.ended(End::CutShort).count().saturating_sub(LISTED_MAX) {
+            text.push_str(&format!("NOT PROVED: {more} more, which --html and --json list\n"));
+        }
+        if let Some(growth) = self.ladder.rungs.iter().find_map(|it| it.growth.as_ref()) {
+            text.push_str(&format!("{growth}. {ENDLESS}\n"));
+        }
+        if self.largest().is_empty() {
+            return text;
+        }
+        text.push_str(&format!("LEFT OUT: {}; `search` tests these\n", self.left_out().join(", ")));
+        for (what, names) in
+            [("NOT TESTED", self.untested(false)), ("NOT CHECKED", self.not_checked())]
+        {
+            if !names.is_empty() {
+                text.push_str(&format!("{what}: {}\n", names.join(", ")));
+            }
+        }
+        text.push_str(&not_applicable_text(&self.not_applicable()));
+        text.extend(self.ladder.terms.iter().map(|it| format!("{it}\n")));
+        text.push_str(&format!("configuration: {}\n", self.configuration()));
+        if !self.has_own_bounds {
+            text.push_str(
+                "For larger bounds, give more time with --for, or your own with --operations.\n",
+            );
+        }
+        text
+    }
+
+    fn configuration(&self) -> String {
+        configuration_of(self.model, &["copies"])
+    }
+
+    pub(crate) fn json(&self, finding: Option<&Finding<M>>) -> Value {
+        let rungs = self.ladder.rungs.iter().map(|rung| {
+            json!({
+                "bounds": bounds_of(rung),
+                "options": rung.options,
+                "result": result_of(rung),
+                "reason": Some(self.reason(rung)).filter(|it| !it.is_empty()),
+                "growth": rung.growth,
+                "states": rung.states,
+            })
+        });
+        json!({
+            "format": "highwater-any-network/1",
+            "verdict": self.verdict().1,
+            "model": self.model.name(),
+            "rules": self.model.title(),
+            "configuration": self.configuration(),
+            "proved": self.largest().concat().iter().map(|it| self.sentence(it)).collect::<Vec<_>>(),
+            "rungs": rungs.collect::<Vec<_>>(),
+            "counterexample": finding.map(counterexample_json),
+            "left_out": self.left_out(),
+            "not_tested": self.untested(false),
+            "never_seen": self.untested(true),
+            "not_checked": self.not_checked(),
+            NOT_APPLICABLE: self.not_applicable(),
+        })
+    }
+
+    pub(crate) fn html(&self, pages: &[FindingPage]) -> String {
+        let mut survey = Survey::new("Any network", &self.conclusion());
+        survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
+        let proved = self.largest().concat().into_iter().map(|it| vec![self.sentence(it).into()]);
+        survey.table("Proved", "", &[], &proved.collect::<Vec<_>>());
+        let open: Vec<_> = self.caveats().lines().map(|it| vec![it.to_owned().into()]).collect();
+        survey.table("Left open", "", &[], &open);
+        let rows = self.ladder.rungs.iter().map(|rung| {
+            let (words, is_bad) = (result_of(rung).to_owned(), rung.end != End::Proved);
+            let [bounds, states, options] =
+                [bounds_of(rung), rung.states.to_string(), rung.options.clone()].map(Cell::from);
+            vec![bounds, Cell { words, is_bad, page: None }, states, options]
+        });
+        let head = ["bounds", "result", "states", "options for this rung alone"].map(String::from);
+        survey.table("Rungs", "The cheapest comes first.", &head, &rows.collect::<Vec<_>>());
+        survey.html()
+    }
+}
+
+fn result_of(rung: &Rung) -> &'static str {
+    match rung.end {
+        End::Proved => "exhausted",
+        End::Violated => "violated",
+        End::Flawed => "nondeterministic",
+        _ => "cut short",
+    }
+}
+
+fn bounds_of(rung: &Rung) -> String {
+    listed(&[std::slice::from_ref(&rung.cluster), &rung.bounds].concat())
+}
+
+fn listed<S: std::borrow::Borrow<str>>(parts: &[S]) -> String {
+    match parts {
+        [first @ .., last] if !first.is_empty() => {
+            format!("{} and {}", first.join(", "), last.borrow())
+        }
+        _ => parts.concat(),
+    }
+}

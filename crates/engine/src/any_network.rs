@@ -1,0 +1,111 @@
+//! The question and the answer of `explore --any-network`. The crate of nodes has the algorithm.
+
+use crate::model::{Checked, Fixed};
+use crate::search::shrink::Case;
+use highwater_types::Selection;
+
+/// What to prove, and within which limits.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Task<'t> {
+    /// The checked properties.
+    pub selection: Selection,
+    /// The bounds of the only rung; `None` for a ladder.
+    pub operations: Option<&'t str>,
+    /// The parameters that all rungs keep.
+    pub fixed: Fixed,
+    /// Whether the ladder goes on beyond its default rungs.
+    pub climbs_on: bool,
+    /// The most states of one rung.
+    pub states_max: u64,
+    /// The most bytes of the process.
+    pub memory_max: u64,
+    /// Returns false to end all rungs.
+    pub proceed: &'t (dyn Fn() -> bool + Sync),
+    /// Receives a line about the progress.
+    pub progress: &'t (dyn Fn(String) + Sync),
+}
+
+impl Task<'_> {
+    /// The default ladder, without limits.
+    pub fn new(selection: Selection) -> Self {
+        Self {
+            selection,
+            operations: None,
+            fixed: Fixed::NONE,
+            climbs_on: false,
+            states_max: u64::MAX,
+            memory_max: u64::MAX,
+            proceed: &|| true,
+            progress: &drop,
+        }
+    }
+}
+
+/// How a rung has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub enum End {
+    /// No state violates an invariant, and the audit has passed.
+    Proved,
+    /// The simulator has confirmed a violation.
+    Violated,
+    /// The audit has found the model faulty.
+    Flawed,
+    /// It proves nothing.
+    #[default]
+    CutShort,
+}
+
+/// The result for one configuration and its bounds.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Rung {
+    /// The configuration, as in `2 brokers, min-insync 1`.
+    pub cluster: String,
+    /// The bounds, as in `1 write`.
+    pub bounds: Vec<String>,
+    /// The further options that explore this rung alone.
+    pub options: String,
+    /// How it has ended.
+    pub end: End,
+    /// The limit or the flaw that has ended it.
+    pub reason: String,
+    /// What keeps changing, if its states seem to be endless.
+    pub growth: Option<String>,
+    /// Whether it is proved, and no other proved rung includes it.
+    pub is_largest: bool,
+    /// Number of states.
+    pub states: u64,
+    /// The properties whose premise has held.
+    pub tested: Selection,
+}
+
+impl Default for Rung {
+    fn default() -> Self {
+        let (cluster, bounds, options, end, reason, growth, is_largest, states) =
+            Default::default();
+        let tested = Selection::NONE;
+        Self { cluster, bounds, options, end, reason, growth, is_largest, states, tested }
+    }
+}
+
+/// All results.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Ladder<M: Checked> {
+    /// The rungs, cheapest first.
+    pub rungs: Vec<Rung>,
+    /// What the words in the bounds mean.
+    pub terms: Vec<String>,
+    /// What no rung covers.
+    pub left_out: Vec<String>,
+    /// The violation in the last rung, not shrunk.
+    pub counterexample: Option<Case<M>>,
+}
+
+impl<M: Checked> Default for Ladder<M> {
+    fn default() -> Self {
+        Self { rungs: Vec::new(), terms: Vec::new(), left_out: Vec::new(), counterexample: None }
+    }
+}

@@ -1,0 +1,180 @@
+//! The bounds of a rung: those of `explore`, with decisions and epochs, and none for the network.
+
+use crate::Fault;
+use crate::setup::Setup;
+use crate::step::{self, CLASSES};
+use highwater_engine::explore::{Bounds, Used};
+use highwater_engine::model::Class;
+
+pub(super) const DECISION: Class = Class(CLASSES.len());
+pub(super) const EPOCH: Class = Class(CLASSES.len() + 1);
+
+/// The steps that the growing set of messages stands for.
+const OF_NETWORK: [&str; 8] =
+    ["deliver", "drop", "duplicate", "cut", "partition", "heal", "pause", "resume"];
+
+const CRASHES: [&str; 5] = ["crash", "power_loss", "lose_disk", "torn_write", "corruption"];
+
+pub(super) struct Budget {
+    bounds: Bounds,
+    /// Each bound in words.
+    pub words: Vec<String>,
+}
+
+/// Why a model has no steps of a class, if so.
+pub(super) type Excludes<'e> = &'e dyn Fn(Class) -> Option<String>;
+
+/// The classes of a model that bounds can name.
+pub(super) struct Classes {
+    /// Each name, with the reason why the model lacks it.
+    all: Vec<(&'static str, Option<String>)>,
+    has_controller: bool,
+    epoch: &'static str,
+}
+
+impl Classes {
+    pub fn new(setup: &Setup, excludes: Excludes<'_>) -> Self {
+        let has_controller = setup.controller.is_some();
+        let mut all: Vec<_> =
+            (0..).zip(CLASSES).map(|(class, &name)| (name, excludes(Class(class)))).collect();
+        let lacks = |has: bool, why| (!has).then(|| format!("{} {why}", setup.name));
+        all.push(("decision", lacks(has_controller, "has no controller that makes a decision")));
+        all.push(("epoch", lacks(setup.log.is_some(), "has no log that shows an epoch")));
+        // The limits of these faults do not hold for the controller.
+        for (kind, fault) in [(step::CRASH, Fault::Crash), (step::POWER_LOSS, Fault::PowerLoss)] {
+            all[kind.0]
+                .1
+                .take_if(|_| setup.faults.has(fault) && setup.faults.has(Fault::Controller));
+        }
+        Self { all, has_controller, epoch: setup.log.map_or("epoch", |it| it.epoch) }
+    }
+
+    fn has(&self, name: &str) -> bool {
+        self.all.iter().any(|(known, why_not)| *known == name && why_not.is_none())
+    }
+
+    fn crashes(&self) -> Vec<&'static str> {
+        CRASHES.into_iter().filter(|it| self.has(it)).collect()
+    }
+
+    /// The bounds that a ladder raises, each with its number in the first rung.
+    pub fn dimensions(&self) -> Vec<(String, u8)> {
+        let (crashes, turn) =
+            (self.crashes().join("+"), if self.has_controller { "decision" } else { "epoch" });
+        let all =
+            [("write", 1), ("read", 0), ("act", 0), (&crashes, 0), ("io_error", 0), (turn, 1)];
+        let own = all.into_iter().filter(|it| it.0.split('+').all(|name| self.has(name)));
+        own.map(|(names, first)| (names.to_owned(), first)).collect()
+    }
+
+    /// Reads the bounds of `--operations`.
+    pub fn budget(&self, text: &str) -> Result<Budget, String> {
+        if text.trim_matches([',', ' ']).is_empty() {
+            return Err("nothing is offered; give bounds, as in write=1,crash=1".into());
+        }
+        let known: Vec<_> = self.all.iter().map(|it| it.0).collect();
+        let mut free = vec!["deliver", "drop", "duplicate", "timeout", "restart"];
+        free.extend(self.has_controller.then_some("epoch"));
+        let mut words = Vec::new();
+        for part in text.split(',').map(str::trim).filter(|it| !it.is_empty()) {
+            let (names, number) =
+                part.split_once('=').map_or((part, None), |it| (it.0, Some(it.1)));
+            let names: Vec<_> = names.split('+').map(str::trim).collect();
+            // `Bounds` reports a wrong number.
+            let number = number.map(|it| it.trim().parse().unwrap_or(1));
+            names.iter().try_for_each(|name| self.check(name, number))?;
+            let is_free = names.iter().all(|it| free.contains(it) || OF_NETWORK.contains(it));
+            let is_default = if number == Some(0) {
+                !names.iter().any(|it| free.contains(it))
+            } else {
+                number.is_none() && is_free
+            };
+            words.extend((!is_default).then(|| self.in_words(&names, number)));
+            free.retain(|it| !names.contains(it));
+        }
+        let bounds = Bounds::parse_of(&known, &format!("{text},{}", free.join(",")));
+        Ok(Budget { bounds: bounds.map_err(|why| why.to_string())?, words })
+    }
+
+    fn check(&self, name: &str, number: Option<u8>) -> Result<(), String> {
+        let why_not = self.all.iter().find(|it| it.0 == name).and_then(|it| it.1.clone());
+        match (number, why_not) {
+            (Some(_), _) if OF_NETWORK.contains(&name) => {
+                Err(format!("{name} has no bound under --any-network; leave it out"))
+            }
+            (None | Some(1..), Some(why)) => Err(why),
+            (None, _) if ["write", "read"].contains(&name) => {
+                Err(format!("each {name} is a new one, so give a number, as in {name}=1"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn in_words(&self, names: &[&str], number: Option<u8>) -> String {
+        let crashes = self.crashes();
+        let is_any_crash =
+            names.len() == crashes.len() && crashes.iter().all(|it| names.contains(it));
+        let nouns = if is_any_crash { vec!["crash".into()] } else { self.nouns(names) };
+        let inflected = nouns.iter().map(|noun| match number {
+            Some(1) => noun.clone(),
+            _ if noun.ends_with('s') || noun.ends_with("sh") => format!("{noun}es"),
+            _ => format!("{noun}s"),
+        });
+        let number = number.map_or("any number of".into(), |it| it.to_string());
+        format!("{number} {}", inflected.collect::<Vec<_>>().join(" or "))
+    }
+
+    fn nouns(&self, names: &[&str]) -> Vec<String> {
+        let noun = |&name: &&str| match name {
+            "crash" => "process crash".into(),
+            "lose_disk" => "lost disk".into(),
+            "io_error" => "I/O error".into(),
+            "act" => "operator's command".into(),
+            "epoch" => format!("new {}", self.epoch),
+            _ => name.replace('_', " "),
+        };
+        names.iter().map(noun).collect()
+    }
+
+    /// What the words of these budgets mean.
+    pub fn terms(&self, setup: &Setup, budgets: &[&Budget]) -> Vec<String> {
+        let mut terms = Vec::new();
+        let nouns = || budgets.iter().flat_map(|it| &it.words).filter_map(|it| it.split_once(' '));
+        if nouns().any(|it| it.1.starts_with("crash")) {
+            terms.push(format!("A crash is a {}.", self.nouns(&self.crashes()).join(" or a ")));
+        }
+        if budgets.iter().any(|it| it.offers(DECISION)) {
+            let what =
+                setup.assignment.map_or("state", |_| "disk, the epoch, the leader or the ISR");
+            terms.push(format!("A decision is a step in which the controller changes its {what}."));
+        }
+        terms
+    }
+
+    /// The steps of the model that none of these budgets allows, in words.
+    pub fn left_out(&self, budgets: &[&Budget]) -> Vec<String> {
+        let all = (0..).map(Class).zip(&self.all).filter(|&(class, (name, why_not))| {
+            why_not.is_none()
+                && !OF_NETWORK.contains(name)
+                && !budgets.iter().any(|it| it.offers(class))
+        });
+        self.nouns(&all.map(|(_, it)| it.0).collect::<Vec<_>>())
+    }
+}
+
+impl Budget {
+    pub fn offers(&self, class: Class) -> bool {
+        self.bounds.offers(class)
+    }
+
+    /// Whether steps of a class may happen any number of times.
+    pub fn is_free(&self, class: Class) -> bool {
+        self.bounds.allow(class, &Used::default().map(|_| u8::MAX))
+    }
+
+    /// Counts a step; false if it is beyond its bound.
+    #[inline]
+    pub fn spend(&self, class: Class, used: &mut Used) -> bool {
+        self.bounds.allow(class, used).then(|| self.bounds.count(class, used)).is_some()
+    }
+}

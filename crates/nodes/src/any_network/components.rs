@@ -1,0 +1,167 @@
+//! The states between which a node can go back and forth by quiet steps, with the messages that it has been sent. They
+//! count as one state, and all that those steps can send is sent at once.
+
+use super::sets::{Inbox, Interned, Mail};
+use super::stop::Stop;
+use super::table::{Origin, Table, Transition};
+use crate::{Step, step};
+use foldhash::{HashMap, HashSet};
+use highwater_base::graph::strong_components;
+use highwater_engine::model::Class;
+use std::ops::Range;
+
+/// A strongly connected component of quiet steps.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Component {
+    /// The least of its members.
+    pub first: u32,
+    /// Indices in [`Components::members`] and in [`Table::mails`].
+    members: u32,
+    pub sent: u32,
+}
+
+/// The class that stands for all deliveries and timeouts.
+pub(super) const NETWORK: Class = step::class_of(step::DELIVER);
+
+#[derive(Default)]
+pub(super) struct Components {
+    known: HashMap<(u32, Inbox), Component>,
+    members: Interned<Vec<u32>>,
+    /// The ranges of `exits`, by members, inbox, class and number of earlier requests.
+    ranges: HashMap<(u32, Inbox, u8, u16), Range<u32>>,
+    pub exits: Vec<u32>,
+}
+
+impl Components {
+    #[inline]
+    pub fn of(
+        &mut self,
+        table: &mut Table<'_>,
+        state: u32,
+        inbox: Inbox,
+    ) -> Result<Component, Stop> {
+        if let Some(&known) = self.known.get(&(state, inbox)) {
+            return Ok(known);
+        }
+        self.find(table, state, inbox)?;
+        Ok(self.known[&(state, inbox)])
+    }
+
+    pub fn members(&self, component: Component) -> &[u32] {
+        &self.members[component.members as usize]
+    }
+
+    /// Finds the components of all states that quiet steps lead to.
+    #[inline(never)]
+    fn find(&mut self, table: &mut Table<'_>, root: u32, inbox: Inbox) -> Result<(), Stop> {
+        let (messages, mut states) = (table.inboxes.inputs(inbox), Interned::from_iter([root]));
+        // The edges of each state end at its entry of `ends`. An edge has its target and what it sends.
+        let (mut edges, mut ends) = (Vec::new(), vec![0]);
+        while let Some(&state) = states.get_index(ends.len() - 1) {
+            each_network_step(table, state, &messages, |_, it| {
+                if it.is_quiet && it.to == state {
+                    edges.extend((it.sent > 0).then_some((ends.len() as u32 - 1, it.sent)));
+                } else if it.is_quiet && !self.known.contains_key(&(it.to, inbox)) {
+                    edges.push((states.insert_full(it.to).0 as u32, it.sent));
+                }
+            })?;
+            ends.push(edges.len());
+        }
+        let edges_of = |state: u32| edges[ends[state as usize]..ends[state as usize + 1]].iter();
+        let mut roots = vec![u32::MAX; states.len()];
+        let found = |all: &[u32]| {
+            for &member in all {
+                roots[member as usize] = all[0];
+            }
+            let inner = all.iter().flat_map(|&it| edges_of(it));
+            let inner = inner.filter(|edge| roots[edge.0 as usize] == all[0]);
+            let mut mail = Mail::default();
+            for sent in inner.map(|edge| edge.1).collect::<Interned<_>>() {
+                table.inboxes.merge(&mut mail, &table.mails[sent as usize]);
+            }
+            let mut members: Vec<_> = all.iter().map(|&it| states[it as usize]).collect();
+            members.sort_unstable();
+            let component = Component {
+                first: members[0],
+                members: self.members.insert_full(members).0 as u32,
+                sent: table.mails.insert_full(mail).0 as u32,
+            };
+            self.known.extend(all.iter().map(|&it| ((states[it as usize], inbox), component)));
+        };
+        strong_components(states.len(), [0], |it| edges_of(it).map(|edge| edge.0), &|| true, found);
+        Ok(())
+    }
+
+    /// The transitions of a class from all members, as a range of `exits`. Of those with the same effect, one is kept.
+    pub fn exits(
+        &mut self,
+        table: &mut Table<'_>,
+        (component, inbox): (Component, Inbox),
+        (class, requests): (Class, u16),
+    ) -> Result<Range<u32>, Stop> {
+        let key = (component.members, inbox, class.0 as u8, requests);
+        if let Some(known) = self.ranges.get(&key) {
+            return Ok(known.clone());
+        }
+        let (mut all, mut messages) = (Vec::new(), table.inboxes.inputs(inbox));
+        if table.is_transparent {
+            add_faults(table, table.state(component.first).place, &mut messages);
+        }
+        for &member in self.members(component) {
+            if class == NETWORK {
+                each_network_step(table, member, &messages, |number, _| all.push(number))?;
+            } else {
+                for input in table.offers(member, class, requests) {
+                    all.extend(table.step(member, input)?);
+                }
+            }
+        }
+        let (start, mut effects) = (self.exits.len() as u32, HashSet::default());
+        for number in all {
+            let it = table.transitions[number as usize];
+            // Such a target may be beyond the bounds, so its code must not run.
+            let is_far = it.is_decision || table.view(it.to).epoch() != table.view(it.from).epoch();
+            let to = match it.to {
+                to if to == it.from => component.first,
+                to if is_far => to,
+                to => self.of(table, to, inbox)?.first,
+            };
+            let sent = if it.is_quiet && to == component.first { 0 } else { it.sent };
+            if effects.insert((it.label, to, sent, it.class(), it.is_decision))
+                || table.is_transparent
+            {
+                self.exits.push(number);
+            }
+        }
+        self.ranges.insert(key, start..self.exits.len() as u32);
+        Ok(start..self.exits.len() as u32)
+    }
+}
+
+/// Visits the transitions in which a node gets one of these messages, or a timer fires.
+pub(super) fn each_network_step(
+    table: &mut Table<'_>,
+    state: u32,
+    messages: &[u32],
+    mut visit: impl FnMut(u32, Transition),
+) -> Result<(), Stop> {
+    let inputs = messages.len() + table.state(state).timeouts.len();
+    table.meter.spend(inputs as u64)?;
+    for index in 0..inputs {
+        let timeout = || &table.state(state).timeouts[index - messages.len()];
+        let input = *messages.get(index).unwrap_or_else(timeout);
+        table.step(state, input)?.for_each(|it| visit(it, table.transitions[it as usize]));
+    }
+    Ok(())
+}
+
+/// Adds the loss and the duplication of each message, for properties that watch such steps.
+fn add_faults(table: &mut Table<'_>, place: usize, messages: &mut Vec<u32>) {
+    for input in messages.clone() {
+        let delivery = table.inputs[place][input as usize].step.clone();
+        let Step::Deliver { from, to, message, .. } = delivery else { continue };
+        let drop = Step::Drop { from, to, message: message.clone() };
+        let faults = [drop, Step::Duplicate { from, to, message }];
+        messages.extend(faults.map(|step| table.input(&step, false, Origin::default())));
+    }
+}

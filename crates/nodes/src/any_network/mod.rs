@@ -1,0 +1,142 @@
+//! `explore --any-network`: the network is the set of all messages that were ever sent, so deliveries, losses, copies
+//! and timeouts need no bound. `docs/internals/algorithms.md` argues why each reduction keeps all violations.
+//!
+//! A [`table`] has the steps of single nodes, and [`components`] merges those of their states that nobody can tell
+//! apart. [`monitors`] has the states of the checks. [`space`] combines the three, and [`search`] visits the
+//! combinations within one [`budget`]. The [`ladder`] raises the budgets.
+
+mod audit;
+mod budget;
+mod components;
+mod growth;
+mod ladder;
+mod monitors;
+mod path;
+mod rungs;
+mod search;
+mod sets;
+mod space;
+mod stop;
+mod subject;
+mod table;
+#[cfg(test)]
+mod tests;
+mod view;
+mod visited;
+
+use crate::world::Simulator;
+use crate::{Fault, Node, Nodes};
+use budget::Classes;
+use highwater_engine::any_network::{End, Ladder, Task};
+use highwater_engine::explore::obstacle;
+use highwater_engine::model::{Model, Parameter};
+use highwater_engine::run::{Phase, Scenario, run};
+use highwater_engine::search::shrink::Case;
+use highwater_invariants::Selection;
+use rungs::{Code, Configuration, Explored};
+use stop::Stop;
+use subject::{Subject, Typed};
+
+const READS_NETWORK: &str = "--any-network: a property reads `Cluster::messages`, but here every message stays in \
+    flight; select the other properties with --invariant";
+
+const UNCONFIRMED: &str = "the simulator does not repeat a violation: a step is not deterministic, `Hash` leaves out \
+    a field that matters, or a property counts lost or duplicated messages";
+
+impl<N: Node> Code for Nodes<N> {
+    fn simulator(&self) -> Simulator<'_> {
+        self.simulator()
+    }
+
+    fn subject(&self, selection: Selection) -> Box<dyn Subject + '_> {
+        Box::new(Typed::new(self, selection))
+    }
+}
+
+/// Explores the rungs of a task, or says why it cannot.
+pub(crate) fn explore<N: Node>(
+    model: &Nodes<N>,
+    task: &Task<'_>,
+) -> Result<Ladder<Nodes<N>>, String> {
+    require_fit(model)?;
+    if task.fixed.contains("copies") {
+        return Err("--copies: --any-network allows any number of copies; leave it out".into());
+    }
+    let models = models(model, task);
+    let configurations: Vec<_> = models.iter().map(|it| configuration(it, model)).collect();
+    let classes = &configurations[0].classes;
+    if let Some(operations) = task.operations {
+        classes.budget(operations).map_err(|why| format!("--operations: {why}"))?;
+    }
+    let (mut all, mut ladder) = (rungs::explore_all(&configurations, task), Ladder::default());
+    let proved = all.iter().filter(|it| it.stop.is_none());
+    let budgets: Vec<_> = proved.map(|it| &it.budget).collect();
+    ladder.terms = classes.terms(&model.setup, &budgets);
+    ladder.left_out = classes.left_out(&budgets).iter().map(|it| format!("any {it}")).collect();
+    if model.subject(task.selection).is_transparent() {
+        ladder.left_out.push("cuts and pauses as steps that your properties see".into());
+    }
+    let Explored { rung, configuration, stop, .. } = all.last_mut().expect("a first rung begins");
+    match stop.take() {
+        Some(Stop::ReadsNetwork) => return Err(READS_NETWORK.into()),
+        Some(Stop::Violation(start, operations)) => {
+            let scenario = Scenario { model: models[*configuration].clone(), start, operations };
+            let mut failures = run(&scenario, task.selection).failures.into_iter();
+            let failure = failures.find(|it| it.phase == Phase::Operations);
+            ladder.counterexample = failure.map(|failure| Case { scenario, failure });
+            if ladder.counterexample.is_none() {
+                (rung.end, rung.reason) = (End::Flawed, UNCONFIRMED.into());
+            }
+        }
+        _ => {}
+    }
+    ladder.rungs = all.into_iter().map(|it| it.rung).collect();
+    Ok(ladder)
+}
+
+fn require_fit<N: Node>(model: &Nodes<N>) -> Result<(), String> {
+    obstacle(model).map_or(Ok(()), Err)?;
+    let needed = [Fault::Drop, Fault::Duplicate, Fault::Reorder].into_iter();
+    let missing: Vec<_> =
+        needed.filter(|&it| !model.setup.faults.has(it)).map(Fault::name).collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "--any-network: any message may be lost, duplicated or reordered, but {} does not claim to survive {}; add \
+         that to --faults, or leave --any-network out",
+        model.name(),
+        missing.join(",")
+    ))
+}
+
+/// The given model, and for a ladder the smaller clusters that it supports.
+fn models<N: Node>(given: &Nodes<N>, task: &Task<'_>) -> Vec<Nodes<N>> {
+    let mut all = vec![given.clone()];
+    if task.operations.is_some() || task.fixed.contains("nodes") {
+        return all;
+    }
+    let sizes =
+        (given.fewest_nodes().unwrap_or(usize::MAX)..given.setup.nodes).rev().map(|nodes| {
+            let mut smaller = given.clone();
+            smaller.setup.nodes = nodes;
+            smaller
+        });
+    for model in sizes.chain(given.configured(&task.fixed)).chain(given.drawn(&task.fixed)) {
+        let is_new = all.iter().all(|it| !configuration(&model, it).options.is_empty());
+        if is_new && model.setup.nodes < given.setup.nodes && require_fit(&model).is_ok() {
+            all.push(model);
+        }
+    }
+    all
+}
+
+fn configuration<'m, N: Node>(model: &'m Nodes<N>, given: &Nodes<N>) -> Configuration<'m> {
+    let differs = |it: &Parameter<_>| it.get(model) != it.get(given);
+    let options = Nodes::parameters().into_iter().filter(differs);
+    Configuration {
+        code: model,
+        classes: Classes::new(&model.setup, &|class| model.excludes(class)),
+        options: options.map(|it| (it.option(), it.as_typed(model))).collect(),
+    }
+}

@@ -1,0 +1,174 @@
+//! The part of a state that is neither a node nor a message: the checks, the clients and the faults so far. The real
+//! checks see each label once in each such monitor.
+
+use super::budget::EPOCH;
+use super::sets::PerHost;
+use super::stop::{Meter, Stop};
+use super::subject::Subject;
+use super::table::{Table, Transition, provide_message};
+use crate::cluster::take_network_read;
+use crate::world::{Shared, Wire};
+use crate::{Id, Step};
+use foldhash::HashMap;
+use highwater_base::panics::caught;
+use highwater_engine::model::{Outcome, Words};
+use highwater_invariants::Findings;
+use std::any::Any;
+use std::hash::Hash;
+
+pub(super) struct Monitor {
+    /// Nodes with the views that the checks have last seen.
+    nodes: PerHost<u32>,
+    pub shared: Shared,
+    ghost: Box<dyn Any>,
+    /// The epochs that nodes have had, in ascending order, if their number is bounded.
+    pub epochs: Vec<u32>,
+}
+
+/// What a step does to a monitor.
+#[derive(Clone, Copy)]
+pub(super) enum Verdict {
+    /// It is beyond the limit of a fault.
+    Refused,
+    Violated,
+    Passed {
+        monitor: u32,
+        /// Whether the node has lost entries, which outdates its messages to the controller.
+        has_lost: bool,
+    },
+}
+
+pub(super) struct Monitors<'m> {
+    pub subject: &'m mut dyn Subject,
+    pub findings: Findings,
+    pub all: Vec<Monitor>,
+    numbers: HashMap<u128, u32>,
+    verdicts: HashMap<(u32, u32), Verdict>,
+    words: Words,
+}
+
+impl<'m> Monitors<'m> {
+    pub fn new(subject: &'m mut dyn Subject) -> Self {
+        let (findings, all, numbers, verdicts, words) = Default::default();
+        Self { subject, findings, all, numbers, verdicts, words }
+    }
+
+    /// The number of the subject's monitor. `epochs` are those before its last step. This empties its network.
+    pub fn intern(&mut self, table: &Table<'_>, nodes: PerHost<u32>, mut epochs: Vec<u32>) -> u32 {
+        let (Self { subject, words, .. }, all) = (&mut *self, &nodes[..table.simulator.hosts()]);
+        if !table.budget.is_free(EPOCH) {
+            epochs.extend(all.iter().filter_map(|&it| table.view(it).epoch()));
+            epochs.sort_unstable();
+            epochs.dedup();
+        }
+        words.clear();
+        subject.checks().set_outdated(None);
+        subject.identify_ghost(words);
+        let shared = &mut subject.world().shared;
+        shared.wire = Wire::default();
+        shared.clients.identify(0, words);
+        (shared.without_power, shared.without_disk, &epochs).hash(words);
+        for (node, &state) in table.simulator.ids().zip(all) {
+            let seen = if table.is_transparent { state } else { table.state(state).view };
+            (seen, shared.disks.as_ref().map_or(0, |disks| disks.of(node))).hash(words);
+        }
+        *self.numbers.entry(self.words.wide_hash()).or_insert_with(|| {
+            let (shared, ghost) = (self.subject.world().shared.clone(), self.subject.ghost());
+            self.all.push(Monitor { nodes, shared, ghost, epochs });
+            self.all.len() as u32 - 1
+        })
+    }
+
+    /// Whether a node in this state has an epoch that counts against their bound.
+    #[inline]
+    pub fn is_new_epoch(&self, table: &Table<'_>, monitor: u32, state: u32) -> bool {
+        // A node that has forgotten its epoch begins none.
+        let is_new = |epoch| {
+            let known = &self.all[monitor as usize].epochs;
+            epoch > 0 && !known.contains(&epoch)
+        };
+        !table.budget.is_free(EPOCH) && table.view(state).epoch().is_some_and(is_new)
+    }
+
+    #[inline]
+    pub fn step(
+        &mut self,
+        table: &mut Table<'_>,
+        monitor: u32,
+        step: u32,
+    ) -> Result<Verdict, Stop> {
+        let label = table.transitions[step as usize].label;
+        let key = (monitor, if table.is_transparent { step } else { label });
+        if let Some(&known) = self.verdicts.get(&key) {
+            return Ok(known);
+        }
+        let verdict = self.run(table, monitor, step)?;
+        // All panics have one label, but a limit of faults may refuse only some of their steps.
+        if label != Transition::PANIC {
+            self.verdicts.insert(key, verdict);
+        }
+        Ok(verdict)
+    }
+
+    #[inline(never)]
+    fn run(&mut self, table: &mut Table<'_>, monitor: u32, step: u32) -> Result<Verdict, Stop> {
+        table.meter.spend(2 * Meter::REAL_STEP)?;
+        let (transition, before) = (table.transitions[step as usize], &self.all[monitor as usize]);
+        let (place, step) = (table.state(transition.from).place, table.step_of(transition));
+        let (node, mut nodes, epochs) =
+            (table.simulator.id(place), before.nodes, before.epochs.clone());
+        nodes[place] = transition.from;
+        self.subject.restore(&*before.ghost);
+        self.load(table, monitor, &nodes);
+        provide_message(self.subject.world(), &step);
+        if let Step::Deliver { to: Id::CONTROLLER, message, .. } = &step {
+            let is_outdated = table.input_of(transition).is_outdated;
+            self.subject.checks().set_outdated(is_outdated.then_some(message));
+        }
+        let had_lost = self.subject.checks().is_unheard_since_loss(node);
+        match self.checked(|subject, findings| subject.apply(&step, findings))? {
+            None => return Ok(Verdict::Violated),
+            Some(Outcome::Refused(_)) => return Ok(Verdict::Refused),
+            Some(Outcome::Halted(limit)) => return Err(Stop::Limit(limit)),
+            Some(Outcome::Applied(())) => nodes[place] = transition.to,
+        }
+        if transition.label == Transition::PANIC {
+            // No selected check needs the view that has panicked.
+            return Ok(Verdict::Violated);
+        }
+        let has_lost = self.subject.checks().is_unheard_since_loss(node)
+            && !(had_lost && table.view(transition.to).is_up);
+        Ok(Verdict::Passed { monitor: self.intern(table, nodes, epochs), has_lost })
+    }
+
+    /// Whether the user's properties of single states hold for these nodes.
+    pub fn hold(&mut self, table: &Table<'_>, monitor: u32, nodes: &[u32]) -> Result<bool, Stop> {
+        self.load(table, monitor, nodes);
+        Ok(self.checked(|subject, findings| subject.check_state(findings))?.is_some())
+    }
+
+    fn load(&mut self, table: &Table<'_>, monitor: u32, nodes: &[u32]) {
+        let world = self.subject.world();
+        world.shared.clone_from(&self.all[monitor as usize].shared);
+        for (host, &state) in world.hosts.iter_mut().zip(nodes) {
+            host.clone_from(&table.state(state).host);
+        }
+    }
+
+    /// The result of something that runs checks; `None` after a violation or a panic.
+    pub fn checked<T>(
+        &mut self,
+        work: impl FnOnce(&mut dyn Subject, &mut Findings) -> T,
+    ) -> Result<Option<T>, Stop> {
+        take_network_read();
+        let result = caught(|| work(self.subject, &mut self.findings));
+        if take_network_read() {
+            return Err(Stop::ReadsNetwork);
+        }
+        if !self.findings.undecided.is_empty() {
+            return Err(Stop::Limit("a checker has reached its limit"));
+        }
+        let violations = self.findings.violations.drain(..).count();
+        Ok(result.ok().filter(|_| violations == 0))
+    }
+}

@@ -1,0 +1,163 @@
+//! Turns the path to a violation into steps of the real simulator.
+
+use super::components::each_network_step;
+use super::monitors::Verdict;
+use super::sets::{Inbox, PerHost};
+use super::space::{Next, Space};
+use super::stop::Stop;
+use super::visited::{Arrival, State, Visited};
+use crate::world::{Effects, World};
+use crate::{Id, Step};
+use foldhash::HashMap;
+use highwater_base::graph::path_to;
+use highwater_base::panics::caught;
+use highwater_engine::model::Operation;
+use std::collections::VecDeque;
+
+/// What violates a property in the last state.
+#[derive(Clone, Copy)]
+pub(super) enum Finale {
+    Step(u32),
+    Nodes(PerHost<u32>),
+}
+
+struct Path<'s, 'm> {
+    space: &'s mut Space<'m>,
+    /// The member of its component at which each node is.
+    nodes: PerHost<u32>,
+    /// Each transition, and whether its node loses entries in it.
+    taken: Vec<(u32, bool)>,
+}
+
+/// The run through the state `last` to its violation.
+pub(super) fn violation(
+    space: &mut Space<'_>,
+    visited: &Visited,
+    last: u32,
+    finale: Finale,
+) -> Result<Stop, Stop> {
+    // No limit may lose a violation that is found.
+    space.table.meter.lift_limits();
+    let (mut number, mut edges) = (last, Vec::new());
+    let start = loop {
+        match visited.entries[number as usize].arrival {
+            Arrival::Start(start) => break start as usize,
+            Arrival::Step { parent, transition } => {
+                edges.push((parent, transition));
+                number = parent;
+            }
+        }
+    };
+    let differs = || Stop::Flaw("the initial states differ from one call to the next".into());
+    let Next::State(mut first) = space.start(start)? else { return Err(differs()) };
+    let world = World::start(space.table.simulator, start, None).ok_or_else(differs)?;
+    let mut path = Path { space, nodes: first.nodes, taken: Vec::new() };
+    path.saturating(|space| space.saturate(&mut first, u32::MAX))?;
+    for (parent, transition) in edges.into_iter().rev() {
+        let state = visited.get(parent);
+        path.take(&state, transition)?;
+        path.saturating(|space| space.next(&state, transition).map(drop))?;
+    }
+    let state = visited.get(last);
+    match finale {
+        Finale::Step(transition) => path.take(&state, transition)?,
+        Finale::Nodes(nodes) => {
+            (0..world.hosts.len()).try_for_each(|it| path.go_to(nodes[it], state.mail[it]))?;
+        }
+    }
+    Ok(Stop::Violation(start, path.steps(world)))
+}
+
+impl Path<'_, '_> {
+    fn take(&mut self, state: &State, step: u32) -> Result<(), Stop> {
+        let Space { table, monitors, .. } = &mut *self.space;
+        let (transition, verdict) =
+            (table.transitions[step as usize], monitors.step(table, state.monitor, step)?);
+        let place = table.state(transition.from).place;
+        self.go_to(transition.from, state.mail[place])?;
+        self.taken.push((step, matches!(verdict, Verdict::Passed { has_lost: true, .. })));
+        self.nodes[place] = transition.to;
+        Ok(())
+    }
+
+    /// Takes the fewest quiet steps to another member of a component.
+    fn go_to(&mut self, goal: u32, inbox: Inbox) -> Result<(), Stop> {
+        let table = &mut self.space.table;
+        let root = std::mem::replace(&mut self.nodes[table.state(goal).place], goal);
+        let (messages, mut queue) = (table.inboxes.inputs(inbox), VecDeque::from([root]));
+        let mut parents = HashMap::default();
+        while let Some(state) = queue.pop_front().filter(|&it| it != goal) {
+            each_network_step(table, state, &messages, |number, it| {
+                if it.is_quiet && it.to != root && !parents.contains_key(&it.to) {
+                    parents.insert(it.to, (state, (number, false)));
+                    queue.push_back(it.to);
+                }
+            })?;
+        }
+        self.taken.extend(path_to(goal, |it| parents.get(&it).copied()).1);
+        Ok(())
+    }
+
+    /// Takes the steps that send the messages of each saturation in `work`.
+    fn saturating(
+        &mut self,
+        work: impl FnOnce(&mut Space<'_>) -> Result<(), Stop>,
+    ) -> Result<(), Stop> {
+        self.space.saturations = Some(Vec::new());
+        work(self.space)?;
+        for (state, place) in self.space.saturations.take().unwrap_or_default() {
+            let Space { table, components, .. } = &mut *self.space;
+            let component = components.of(table, state.nodes[place], state.mail[place])?;
+            let (members, messages) =
+                (components.members(component), table.inboxes.inputs(state.mail[place]));
+            let (mut inner, mut sent) = (Vec::new(), state);
+            for &member in members {
+                each_network_step(table, member, &messages, |number, it| {
+                    let is_inner = it.is_quiet && members.binary_search(&it.to).is_ok();
+                    inner.extend(is_inner.then_some((number, it.sent)));
+                })?;
+            }
+            inner.retain(|&(_, mail)| self.space.send(&mut sent, mail) != 0);
+            inner.into_iter().try_for_each(|(number, _)| self.take(&state, number))?;
+        }
+        Ok(())
+    }
+
+    /// Adds the steps of the network: a message that is needed again is duplicated first.
+    fn steps(&self, mut world: World) -> Vec<Step> {
+        let table = &self.space.table;
+        let (transition, mut steps) = (|it: u32| table.transitions[it as usize], Vec::new());
+        for (index, &(number, has_lost)) in self.taken.iter().enumerate() {
+            let is_needed = |mut step: Step, must_be_outdated: bool| {
+                let mut later =
+                    self.taken[index + 1..].iter().map(|it| table.input_of(transition(it.0)));
+                later.any(|it| {
+                    it.step.clone().message_mut() == step.message_mut()
+                        && (it.is_outdated || !must_be_outdated)
+                })
+            };
+            let (step, first, wire) =
+                (table.step_of(transition(number)), steps.len(), &world.shared.wire);
+            if let Some((from, to, message)) = step.clone().message_mut()
+                && step.kind() != crate::step::DUPLICATE
+                && !wire.has_copies(from, to, message, 2)
+                && is_needed(step.clone(), false)
+            {
+                steps.push(Step::Duplicate { from, to, message: message.clone() });
+            }
+            // An equal message of the next process would pass for one of these.
+            if let Some(from) = step.node().filter(|_| has_lost) {
+                let all = wire.between(from, Id::CONTROLLER);
+                let drops = all.map(|it| Step::Drop { from, to: it.to, message: wire.name(it) });
+                steps.extend(drops.filter(|it| !is_needed(it.clone(), true)));
+            }
+            steps.push(step);
+            for step in &steps[first..] {
+                // The replay reports a panic.
+                let _ =
+                    caught(|| world.apply(table.simulator, step, &mut Effects::default(), None));
+            }
+        }
+        steps
+    }
+}

@@ -1,0 +1,196 @@
+//! The states of a rung, and the steps between them.
+
+use super::budget::{DECISION, EPOCH};
+use super::components::{Components, NETWORK};
+use super::monitors::{Monitors, Verdict};
+use super::sets::{Inbox, PerHost};
+use super::stop::{Meter, Stop};
+use super::table::{Origin, Table, Transition};
+use super::visited::State;
+use crate::{Id, Step, step};
+use highwater_engine::explore::Used;
+use highwater_engine::model::{Class, Kind};
+
+/// The classes of the steps that no message and no timer causes.
+const EVENTS: [Kind; 10] = [
+    step::WRITE,
+    step::READ,
+    step::ACT,
+    step::RESTART,
+    step::CRASH,
+    step::POWER_LOSS,
+    step::LOSE_DISK,
+    step::TORN_WRITE,
+    step::CORRUPTION,
+    step::IO_ERROR,
+];
+
+pub(super) struct Space<'m> {
+    pub table: Table<'m>,
+    pub components: Components,
+    pub monitors: Monitors<'m>,
+    /// If this is `Some`, it gets each state in which a component sends something new, with the place of its node.
+    pub saturations: Option<Vec<(State, usize)>>,
+}
+
+pub(super) enum Next {
+    /// There is no such step within the bounds, or it changes nothing.
+    Nothing,
+    Violation,
+    State(State),
+}
+
+impl Space<'_> {
+    /// An initial state, before its saturation.
+    pub fn start(&mut self, start: usize) -> Result<Next, Stop> {
+        Ok(match self.monitors.checked(|subject, findings| subject.start(start, findings))? {
+            None => Next::Violation,
+            Some(false) => Next::Nothing,
+            Some(true) => {
+                let (nodes, mail) = self.table.intern_world(self.monitors.subject.world());
+                let monitor = self.monitors.intern(&self.table, nodes, Vec::new());
+                Next::State(State { nodes, mail, monitor, used: Used::default() })
+            }
+        })
+    }
+
+    /// Adds the transitions that may lead out of a state.
+    pub fn exits(&mut self, state: &State, exits: &mut Vec<u32>) -> Result<(), Stop> {
+        let Self { table, components, monitors, .. } = self;
+        let (clients, budget) =
+            (&monitors.all[state.monitor as usize].shared.clients, table.budget);
+        for place in 0..table.simulator.hosts() {
+            let (node, inbox) = (state.nodes[place], state.mail[place]);
+            let (component, is_up) = (components.of(table, node, inbox)?, table.view(node).is_up);
+            let kinds = EVENTS.into_iter().filter(|&kind| (kind != step::RESTART) == is_up);
+            let events = kinds.map(|kind| match kind {
+                step::WRITE => (Class(kind.0), clients.writes),
+                step::READ => (Class(kind.0), clients.reads),
+                _ => (Class(kind.0), 0),
+            });
+            let allowed = events.filter(|it| budget.spend(it.0, &mut { state.used }));
+            for class in allowed.chain([(NETWORK, 0)]) {
+                let range = components.exits(table, (component, inbox), class)?;
+                exits.extend(&components.exits[range.start as usize..range.end as usize]);
+            }
+        }
+        table.meter.spend(exits.len() as u64)
+    }
+
+    /// How much of the bounds is used after a transition; `None` if it is beyond them.
+    #[inline]
+    pub fn used_after(&self, state: &State, transition: Transition) -> Option<Used> {
+        let (budget, mut used) = (self.table.budget, state.used);
+        let is_new_epoch = || self.monitors.is_new_epoch(&self.table, state.monitor, transition.to);
+        let is_allowed = transition.is_quiet
+            || budget.spend(transition.class(), &mut used)
+                && (!transition.is_decision || budget.spend(DECISION, &mut used))
+                && (!is_new_epoch() || budget.spend(EPOCH, &mut used));
+        is_allowed.then_some(used)
+    }
+
+    pub fn next(&mut self, state: &State, step: u32) -> Result<Next, Stop> {
+        let transition = self.table.transitions[step as usize];
+        let Some(used) = self.used_after(state, transition) else { return Ok(Next::Nothing) };
+        let (monitor, has_lost) = match self.monitors.step(&mut self.table, state.monitor, step)? {
+            Verdict::Refused => return Ok(Next::Nothing),
+            Verdict::Violated => return Ok(Next::Violation),
+            Verdict::Passed { monitor, has_lost } => (monitor, has_lost),
+        };
+        let (table, Transition { from, to, .. }) = (&mut self.table, transition);
+        let place = table.state(to).place;
+        if transition.is_quiet
+            && monitor == state.monitor
+            && (to == from
+                || self.components.of(table, to, state.mail[place])?.first == state.nodes[place])
+        {
+            return Ok(Next::Nothing);
+        }
+        table.meter.spend(Meter::SUCCESSOR)?;
+        let mut next = State { monitor, used, ..*state };
+        next.nodes[place] = transition.to;
+        let mut changed = self.send(&mut next, transition.sent) | 1 << place;
+        if has_lost {
+            let inbox = &mut next.mail[self.table.simulator.nodes];
+            *inbox = self.outdated(*inbox, Id::new(place));
+        }
+        // What the others repeat was lost while the node was down.
+        if has_lost || transition.class() == Class(step::RESTART.0) {
+            changed = u32::MAX;
+        }
+        self.saturate(&mut next, changed)?;
+        Ok(Next::State(next))
+    }
+
+    /// Lets components send all that they can. `changed` has a bit for each node with another state or inbox.
+    pub fn saturate(&mut self, state: &mut State, mut changed: u32) -> Result<(), Stop> {
+        changed &= (1 << self.table.simulator.hosts()) - 1;
+        while changed != 0 {
+            let (place, before) = (changed.trailing_zeros() as usize, *state);
+            let component =
+                self.components.of(&mut self.table, state.nodes[place], state.mail[place])?;
+            state.nodes[place] = component.first;
+            let receivers = self.send(state, component.sent);
+            changed = changed & (changed - 1) | receivers;
+            if let Some(all) = self.saturations.as_mut().filter(|_| receivers != 0) {
+                all.push((before, place));
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds messages, except those to nodes that are down. Returns a bit for each node that gets a new one.
+    #[inline]
+    pub fn send(&mut self, state: &mut State, mail: u32) -> u32 {
+        let (table, mut receivers) = (&mut self.table, 0);
+        for place in 0..table.simulator.hosts() {
+            let (inbox, more) = (&mut state.mail[place], table.mails[mail as usize][place]);
+            if !table.inboxes.includes(*inbox, more) && table.view(state.nodes[place]).is_up {
+                *inbox = table.inboxes.union(*inbox, more);
+                receivers |= 1 << place;
+            }
+        }
+        receivers
+    }
+
+    /// The controller's inbox after a node has lost entries.
+    fn outdated(&mut self, inbox: Inbox, node: Id) -> Inbox {
+        let (table, mut inputs) = (&mut self.table, Vec::new());
+        for input in table.inboxes.inputs(inbox) {
+            let step = table.inputs[table.simulator.nodes][input as usize].step.clone();
+            let is_own = matches!(step, Step::Deliver { from, .. } if from == node);
+            inputs.push(if is_own { table.input(&step, true, Origin::default()) } else { input });
+        }
+        table.inboxes.of(inputs)
+    }
+
+    /// Members of a state's components that together violate one of the user's properties of single states.
+    pub fn violating_nodes(&mut self, state: &State) -> Result<Option<PerHost<u32>>, Stop> {
+        let Self { table, components, monitors, .. } = self;
+        if !monitors.subject.has_state_properties() {
+            return Ok(None);
+        }
+        let mut all = Vec::new();
+        for place in 0..table.simulator.hosts() {
+            all.push(components.of(table, state.nodes[place], state.mail[place])?);
+        }
+        // A combination is a number with a digit for each node.
+        for mut combination in 0.. {
+            let mut nodes = state.nodes;
+            for (node, members) in
+                nodes.iter_mut().zip(all.iter().map(|&it| components.members(it)))
+            {
+                (*node, combination) =
+                    (members[combination % members.len()], combination / members.len());
+            }
+            if combination > 0 {
+                break;
+            }
+            table.meter.spend(Meter::SUCCESSOR)?;
+            if !monitors.hold(table, state.monitor, &nodes)? {
+                return Ok(Some(nodes));
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,53 @@
+//! Why a rung ends without a proof.
+
+use crate::Step;
+
+#[derive(Debug)]
+pub(super) enum Stop {
+    /// These steps from this initial state seem to violate a property.
+    Violation(usize, Vec<Step>),
+    /// A limit, as in `out of time`.
+    Limit(&'static str),
+    /// The model breaks a requirement of every exploration.
+    Flaw(String),
+    /// A property has looked at the messages in flight, which no state has.
+    ReadsNetwork,
+}
+
+/// Asks whether a rung may go on, after this much work and with this number of states.
+pub(super) type Proceed<'p> = &'p dyn Fn(u64, u64) -> Result<(), Stop>;
+
+/// Counts the work of a rung, and checks its limits. Unlike time, work is the same on every machine.
+pub(super) struct Meter<'p> {
+    /// A unit is about one lookup in a table.
+    pub work: u64,
+    pub states: u64,
+    proceed: Proceed<'p>,
+}
+
+impl<'p> Meter<'p> {
+    /// The work of running a node's code.
+    pub const REAL_STEP: u64 = 128;
+    /// The work of computing a successor, and looking for its cover.
+    pub const SUCCESSOR: u64 = 16;
+    const BETWEEN_CHECKS: u64 = 1 << 15;
+
+    pub const fn new(proceed: Proceed<'p>) -> Self {
+        Self { work: 0, states: 0, proceed }
+    }
+
+    #[inline]
+    pub fn spend(&mut self, work: u64) -> Result<(), Stop> {
+        let is_due = self.work % Self::BETWEEN_CHECKS + work >= Self::BETWEEN_CHECKS;
+        self.work += work;
+        if is_due { self.check() } else { Ok(()) }
+    }
+
+    pub fn lift_limits(&mut self) {
+        self.proceed = &|_, _| Ok(());
+    }
+
+    pub fn check(&self) -> Result<(), Stop> {
+        (self.proceed)(self.work, self.states)
+    }
+}

@@ -1,0 +1,107 @@
+//! A cluster with its checks, without the type of its nodes. So the rest is compiled once for all protocols.
+
+use crate::checked::{Ghost, OwnGhost};
+use crate::checks::Checks;
+use crate::world::World;
+use crate::{Cluster, Node, Nodes, Step};
+use highwater_engine::model::{Checked, Outcome, Words};
+use highwater_invariants::{Findings, Selection};
+use std::any::Any;
+
+pub(super) trait Subject {
+    /// Goes to an initial state; false if there is none with this number.
+    fn start(&mut self, start: usize, findings: &mut Findings) -> bool;
+
+    fn world(&mut self) -> &mut World;
+
+    fn checks(&mut self) -> &mut Checks;
+
+    /// Applies and checks a step.
+    fn apply(&mut self, step: &Step, findings: &mut Findings) -> Outcome;
+
+    /// Whether the user's properties see steps, or remember states. [`Subject::apply`] then checks them all.
+    fn is_transparent(&self) -> bool;
+
+    /// Whether some properties are left to [`Subject::check_state`].
+    fn has_state_properties(&self) -> bool;
+
+    fn check_state(&mut self, findings: &mut Findings);
+
+    /// A copy of the ghost state, for [`Subject::restore`].
+    fn ghost(&mut self) -> Box<dyn Any>;
+
+    fn restore(&mut self, ghost: &dyn Any);
+
+    fn identify_ghost(&mut self, words: &mut Words);
+}
+
+pub(super) struct Typed<'m, N: Node> {
+    model: &'m Nodes<N>,
+    of_steps: Selection,
+    of_states: Selection,
+    run: Option<(Cluster<N>, Ghost<N>)>,
+}
+
+impl<'m, N: Node> Typed<'m, N> {
+    pub fn new(model: &'m Nodes<N>, selection: Selection) -> Self {
+        let mut subject =
+            Self { model, of_steps: selection, of_states: Selection::NONE, run: None };
+        if !subject.is_transparent() {
+            let own = OwnGhost::<N>::properties();
+            subject.of_states = selection.and(Selection::of(&own));
+            subject.of_steps = own.into_iter().fold(selection, Selection::without);
+        }
+        subject
+    }
+
+    fn run(&mut self) -> &mut (Cluster<N>, Ghost<N>) {
+        self.run.as_mut().expect("it has started")
+    }
+}
+
+impl<N: Node> Subject for Typed<'_, N> {
+    fn start(&mut self, start: usize, findings: &mut Findings) -> bool {
+        let Some(cluster) = Cluster::start(self.model, start, None) else { return false };
+        let ghost = self.model.watch(&cluster, self.of_steps, findings);
+        self.run = Some((cluster.without_trail(), ghost));
+        true
+    }
+
+    fn world(&mut self) -> &mut World {
+        &mut self.run().0.world
+    }
+
+    fn checks(&mut self) -> &mut Checks {
+        &mut self.run().1.checks
+    }
+
+    fn apply(&mut self, step: &Step, findings: &mut Findings) -> Outcome {
+        let (model, (cluster, ghost)) = (self.model, self.run());
+        model.apply_watched(cluster, step, ghost, findings)
+    }
+
+    fn is_transparent(&self) -> bool {
+        !self.of_steps.and(OwnGhost::<N>::of_runs()).is_empty()
+    }
+
+    fn has_state_properties(&self) -> bool {
+        !self.of_states.is_empty()
+    }
+
+    fn check_state(&mut self, findings: &mut Findings) {
+        let (model, selection) = (self.model, self.of_states);
+        OwnGhost::<N>::watch(model, &self.run().0, selection, findings);
+    }
+
+    fn ghost(&mut self) -> Box<dyn Any> {
+        Box::new(self.run().1.clone())
+    }
+
+    fn restore(&mut self, ghost: &dyn Any) {
+        self.run().1.clone_from(ghost.downcast_ref().expect("it is a ghost of this model"));
+    }
+
+    fn identify_ghost(&mut self, words: &mut Words) {
+        self.model.identify_ghost(&self.run().1, words);
+    }
+}

@@ -1,0 +1,347 @@
+//! The states of single nodes, and their steps. Each step runs once, apart from all other nodes, and is then looked up.
+
+use super::budget::Budget;
+use super::sets::{Inboxes, Interned, Mail, PerHost};
+use super::stop::{Meter, Stop};
+use super::view::{Label, View};
+use crate::clients::Clients;
+use crate::setup::Setup;
+use crate::step::{self, OUTCOMES_MAX};
+use crate::world::{Effects, Host, Local, Shared, Simulator, World};
+use crate::{Fault, Id, Limit, Request, Step};
+use foldhash::HashMap;
+use highwater_base::panics::caught;
+use highwater_engine::model::{Class, Kind, Operation, Outcome};
+use highwater_engine::watch::watched;
+use highwater_invariants::Stamped;
+use std::ops::Range;
+
+/// After so many new states or messages in a row, each without a bounded step, they count as endless.
+const DEPTH_MAX: u32 = 1000;
+
+/// A state of one node, with its disk and its timers.
+pub(super) struct NodeState {
+    pub host: Stamped<Host>,
+    pub place: usize,
+    pub view: u32,
+    pub origin: Origin,
+    /// The inputs in which its timers fire.
+    pub timeouts: Vec<u32>,
+    /// The transitions of each input; `UNKNOWN` until it is tried.
+    pub row: Vec<Range<u32>>,
+}
+
+pub(super) const UNKNOWN: Range<u32> = u32::MAX..u32::MAX;
+
+/// The transition that has first led to a state or a message, and the number of unbounded ones in a row up to there.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Origin {
+    pub transition: u32,
+    pub depth: u32,
+}
+
+/// A step of a node, with its first choice.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Input {
+    pub step: Step,
+    /// Whether it delivers a message to the controller that its sender has sent before it lost entries.
+    pub is_outdated: bool,
+    /// The digest of its message, which `Step` does not hash.
+    digest: u128,
+}
+
+/// What an input does to a node, with one choice.
+#[derive(Clone, Copy)]
+pub(super) struct Transition {
+    pub from: u32,
+    pub input: u32,
+    pub to: u32,
+    /// Indices in [`Table::mails`] and in [`Table::labels`].
+    pub sent: u32,
+    pub label: u32,
+    pub choice: u8,
+    class: u8,
+    pub is_decision: bool,
+    /// Whether it is unbounded, changes no view and answers nobody.
+    pub is_quiet: bool,
+}
+
+impl Transition {
+    /// The label of a step that panics.
+    pub const PANIC: u32 = u32::MAX;
+
+    pub const fn class(self) -> Class {
+        Class(self.class as usize)
+    }
+}
+
+pub(super) struct Table<'m> {
+    pub simulator: Simulator<'m>,
+    pub budget: &'m Budget,
+    pub meter: Meter<'m>,
+    /// Whether a property sees every step and the whole of each node, so that no step is quiet.
+    pub is_transparent: bool,
+    pub states: Vec<NodeState>,
+    numbers: HashMap<(u128, u32), u32>,
+    pub views: Interned<View>,
+    pub inputs: PerHost<Interned<Input>>,
+    pub origins: PerHost<Vec<Origin>>,
+    pub inboxes: Inboxes,
+    pub mails: Interned<Mail>,
+    pub labels: Interned<Label>,
+    pub transitions: Vec<Transition>,
+    /// The most writes and syncs of one step.
+    pub disk_operations: usize,
+    /// The setup without limits of faults, which depend on other nodes.
+    unlimited: Setup,
+    /// Where steps run. It has the result of the last one.
+    pub world: World,
+}
+
+impl<'m> Table<'m> {
+    pub fn new(
+        simulator: Simulator<'m>,
+        budget: &'m Budget,
+        meter: Meter<'m>,
+        is_transparent: bool,
+        world: World,
+    ) -> Self {
+        let mut unlimited = Setup { most_lossy: |_| None, ..simulator.setup.clone() };
+        let faults = (0..step::KINDS).filter_map(|kind| step::fault_of(Kind(kind)));
+        let limits = faults.filter(|&it| simulator.faults.has(it)).map(|it| (it, Limit::All));
+        for (fault, limit) in limits.chain([(Fault::LossesInTurn, Limit::AtMost(0))]) {
+            unlimited.faults.set(fault, limit).expect("each fault can be on or off");
+        }
+        Self {
+            simulator,
+            budget,
+            meter,
+            is_transparent,
+            states: Vec::new(),
+            numbers: HashMap::default(),
+            views: Interned::default(),
+            inputs: PerHost::default(),
+            origins: PerHost::default(),
+            inboxes: Inboxes::new(),
+            mails: [Mail::default()].into_iter().collect(),
+            labels: Interned::default(),
+            transitions: Vec::new(),
+            disk_operations: 0,
+            unlimited,
+            world,
+        }
+    }
+
+    pub fn state(&self, state: u32) -> &NodeState {
+        &self.states[state as usize]
+    }
+
+    pub fn view(&self, state: u32) -> &View {
+        &self.views[self.state(state).view as usize]
+    }
+
+    pub fn input_of(&self, transition: Transition) -> &Input {
+        &self.inputs[self.state(transition.from).place][transition.input as usize]
+    }
+
+    pub fn step_of(&self, transition: Transition) -> Step {
+        with_choice(&self.input_of(transition).step, transition.choice)
+    }
+
+    /// The number of a step among the inputs of its node.
+    pub fn input(&mut self, step: &Step, is_outdated: bool, origin: Origin) -> u32 {
+        let mut step = with_choice(step, 0);
+        let place = self.simulator.place(step.node().expect("an input has a node"));
+        let digest = step.message_mut().map_or(0, |it| it.2.digest(false));
+        let (number, is_new) = self.inputs[place].insert_full(Input { step, is_outdated, digest });
+        self.origins[place].extend(is_new.then_some(origin));
+        number as u32
+    }
+
+    /// The states of all nodes in a world, and its messages.
+    pub fn intern_world(&mut self, world: &World) -> (PerHost<u32>, Mail) {
+        self.world.clone_from(world);
+        let mut states = PerHost::default();
+        for (node, state) in self.simulator.setup.ids().zip(&mut states) {
+            *state = self.intern(View::of(self.simulator, world, node), Origin::default());
+        }
+        (states, self.mail(Origin::default()))
+    }
+
+    /// The number of a node's state in [`Table::world`].
+    fn intern(&mut self, view: View, origin: Origin) -> u32 {
+        let (node, place) = (view.node, self.simulator.place(view.node));
+        let (host, view) = (&self.world.hosts[place], self.views.insert_full(view).0 as u32);
+        let new = self.states.len() as u32;
+        let number = *self.numbers.entry((host.process.digest(&host.timers), view)).or_insert(new);
+        if number == new {
+            let host = host.clone();
+            let timeouts = (0..host.timers.set.len()).map(|timer| {
+                self.input(
+                    &self.world.timeout(&self.simulator, node, timer),
+                    false,
+                    Origin::default(),
+                )
+            });
+            let timeouts = timeouts.collect();
+            self.states.push(NodeState { host, place, view, origin, timeouts, row: Vec::new() });
+        }
+        number
+    }
+
+    /// The messages in flight in [`Table::world`].
+    fn mail(&mut self, origin: Origin) -> Mail {
+        let mut mail = Mail::default();
+        for message in self.world.shared.wire.messages().collect::<Vec<_>>() {
+            let input = self.input(&self.world.delivery(message), false, origin);
+            let (inbox, one) =
+                (&mut mail[self.simulator.place(message.to)], self.inboxes.of([input]));
+            *inbox = self.inboxes.union(*inbox, one);
+        }
+        mail
+    }
+
+    /// Puts a node into [`Table::world`]. `twin` replaces its state by one with the same identity.
+    fn load(&mut self, state: u32, twin: Option<&Stamped<Host>>) {
+        let &View { node, is_up, counters: (failing, nonce), .. } = self.view(state);
+        let NodeState { host, place, .. } = &self.states[state as usize];
+        self.world.hosts[*place].clone_from(twin.unwrap_or(host));
+        self.world.shared.clone_from(&Shared::aside(node, Local { clock: None, failing, nonce }));
+        self.world.shared.down.extend((!is_up).then_some(node));
+    }
+
+    /// The inputs of a class that a node can get after this number of such requests.
+    pub fn offers(&mut self, state: u32, class: Class, requests: u16) -> Vec<u32> {
+        self.load(state, None);
+        let Clients { writes, reads, .. } = &mut self.world.shared.clients;
+        (*writes, *reads) = (requests, requests);
+        let (simulator, mut steps) =
+            (Simulator { setup: &self.unlimited, ..self.simulator }, Vec::new());
+        for kind in (0..step::KINDS).map(Kind).filter(|&it| step::class_of(it) == class) {
+            self.world.offer_kind(simulator, kind, &mut steps);
+        }
+        steps.retain(|step| step.node() == Some(self.view(state).node));
+        if let Some(&Step::IoError { node, .. }) = steps.first() {
+            // The error may come in the restart after a step that has stopped its node.
+            let most = u8::try_from(2 * self.disk_operations).unwrap_or(u8::MAX);
+            steps.extend((steps.len() as u8..most).map(|after| Step::IoError { node, after }));
+        }
+        steps.iter().map(|step| self.input(step, false, Origin::default())).collect()
+    }
+
+    /// The transitions of an input, one for each choice.
+    #[inline]
+    pub fn step(&mut self, state: u32, input: u32) -> Result<Range<u32>, Stop> {
+        match self.state(state).row.get(input as usize) {
+            Some(known) if *known != UNKNOWN => Ok(known.clone()),
+            _ => self.add_step(state, input),
+        }
+    }
+
+    #[inline(never)]
+    fn add_step(&mut self, state: u32, input: u32) -> Result<Range<u32>, Stop> {
+        let (first, mut tried, mut choices) = (self.transitions.len() as u32, 0, 1);
+        while tried < choices
+            && let Some((transition, outcomes)) = self.run((state, None), input, tried as u8)?
+        {
+            self.transitions.push(transition);
+            (tried, choices) = (tried + 1, choices.max(outcomes).min(OUTCOMES_MAX));
+            let NodeState { origin, place, .. } = *self.state(transition.to);
+            if origin.depth.max(self.origins[place][input as usize].depth) > DEPTH_MAX {
+                return Err(Stop::Limit("its states seem to be endless"));
+            }
+        }
+        let (row, all) = (&mut self.states[state as usize].row, first..first + tried as u32);
+        row.resize(row.len().max(input as usize + 1), UNKNOWN);
+        row[input as usize] = all.clone();
+        Ok(all)
+    }
+
+    /// Runs a node's code. Returns the transition and the number of its choices, unless the step is refused.
+    pub fn run(
+        &mut self,
+        (from, twin): (u32, Option<&Stamped<Host>>),
+        input: u32,
+        choice: u8,
+    ) -> Result<Option<(Transition, usize)>, Stop> {
+        self.meter.spend(Meter::REAL_STEP)?;
+        self.load(from, twin);
+        let NodeState { place, origin, view: view_before, .. } = *self.state(from);
+        let Input { ref step, is_outdated, .. } = self.inputs[place][input as usize];
+        let step = with_choice(step, choice);
+        let mut effects = Effects { given_answers: Some(Vec::new()), ..Effects::default() };
+        let applied = self.apply(&step, &mut effects);
+        let (class, outcomes) = (step::class_of(step.kind()), effects.outcomes);
+        let mut transition = Transition {
+            from,
+            input,
+            to: from,
+            sent: 0,
+            label: Transition::PANIC,
+            choice,
+            class: class.0 as u8,
+            is_decision: false,
+            is_quiet: false,
+        };
+        let view = match applied {
+            Ok((Outcome::Applied(()), view)) => view,
+            Ok((Outcome::Refused(_), _)) => return Ok(None),
+            Ok((Outcome::Halted(limit), _)) => return Err(Stop::Limit(limit)),
+            Err(_) => return Ok(Some((transition, outcomes))),
+        };
+        self.disk_operations = self.disk_operations.max(effects.disk_operations);
+        let may_decide = view.node == Id::CONTROLLER && view.is_up && self.view(from).is_up;
+        let has_decided = effects.has_saved || view.assignment != self.view(from).assignment;
+        let is_free = self.budget.is_free(class);
+        let (number, cause) = (self.transitions.len() as u32, self.origins[place][input as usize]);
+        let after = |it: Origin, counts| Origin {
+            transition: number,
+            depth: if counts { it.depth + 1 } else { 0 },
+        };
+        transition.to = self.intern(view, after(origin, is_free));
+        let is_changed = transition.to != from;
+        transition.is_decision =
+            may_decide && is_changed && (has_decided || self.simulator.assignment.is_none());
+        let sent = self.mail(after(cause, is_free && !is_changed));
+        transition.sent = self.mails.insert_full(sent).0 as u32;
+        let view = self.state(transition.to).view;
+        let label = Label::of(self.simulator, (&step, is_outdated), effects, view);
+        let is_seen = self.is_transparent || view != view_before || !label.is_plain();
+        transition.is_quiet = is_free && !is_seen && !transition.is_decision;
+        transition.label = self.labels.insert_full(label).0 as u32;
+        Ok(Some((transition, outcomes)))
+    }
+
+    /// Applies a step to the loaded node, and returns its view; or the words of a panic.
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Result<(Outcome, View), String> {
+        let (simulator, world) =
+            (Simulator { setup: &self.unlimited, ..self.simulator }, &mut self.world);
+        match step.request() {
+            Some((Request::Write(_), _)) => world.shared.clients.writes = 0,
+            Some((Request::Read(_), _)) => world.shared.clients.reads = 0,
+            None => provide_message(world, step),
+        }
+        let (node, shown) = (step.node().expect("an input has a node"), step.clone());
+        watched(
+            move || format!("the step `{}`", shown.in_words()),
+            || {
+                caught(|| {
+                    (world.apply(simulator, step, effects, None), View::of(simulator, world, node))
+                })
+            },
+        )
+    }
+}
+
+/// Puts the message of a step in flight, if it has one.
+pub(super) fn provide_message(world: &mut World, step: &Step) {
+    if let Some((from, to, message)) = step.clone().message_mut() {
+        world.shared.wire.send(from, to, message.clone());
+    }
+}
+
+fn with_choice(step: &Step, choice: u8) -> Step {
+    let mut step = step.clone();
+    step.choice_mut().into_iter().for_each(|it| *it = choice);
+    step
+}

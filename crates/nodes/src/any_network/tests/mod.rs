@@ -1,0 +1,136 @@
+//! Compares the reductions with a plain exploration and with random runs.
+
+mod cases;
+mod random;
+
+use super::rungs::Code;
+use super::search::Search;
+use super::stop::Stop;
+use super::{audit, configuration};
+use crate::{Node, Nodes};
+use highwater_base::dice::seeds;
+use highwater_base::parallel::{self, lock};
+use highwater_base::test_size::sized;
+use highwater_engine::any_network::{End, Rung, Task};
+use highwater_engine::explore::{Bounds, Exploration, Limits};
+use highwater_engine::model::{Checked, Model};
+use highwater_engine::scenario::property_named;
+use highwater_invariants::{PropertyId, Selection};
+use random::{Automaton, protocol};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// A protocol with more states is skipped.
+const STATES_MAX: u64 = 4000;
+
+fn rung<N: Node>(model: &Nodes<N>, operations: &str, selection: Selection) -> Rung {
+    let mut task = Task::new(selection);
+    (task.operations, task.states_max) = (Some(operations), STATES_MAX);
+    model.explore_any_network(&task).unwrap().rungs.remove(0)
+}
+
+/// A plain exploration has no bound on decisions and epochs.
+fn like(model: &Nodes<Automaton>, bounds: &str) -> String {
+    format!("{bounds},{}", model.setup.controller.map_or("epoch", |_| "decision"))
+}
+
+/// The properties that a plain exploration finds violated, with and without faults of the network.
+fn violated(model: &Nodes<Automaton>, bounds: &str, selection: Selection) -> Vec<PropertyId> {
+    let each = ["deliver,timeout", "deliver,timeout=2,drop+duplicate+cut+pause=1"].map(|network| {
+        let bounds =
+            Bounds::parse::<Nodes<Automaton>>(&format!("{bounds},restart,{network}")).unwrap();
+        let model = model.offering_classes(&|class| bounds.offers(class));
+        let limits = Limits { states_max: 1000, ..Limits::default() };
+        let all = Exploration { bounds, selection, limits, ..Exploration::of(&model) };
+        Exploration { second_phase: false, keep_going: true, ..all }
+            .run(|| true, |_| ())
+            .counterexamples
+    });
+    each.iter().flatten().map(|it| it.failure.property()).collect()
+}
+
+/// Tests random protocols. The test returns false if it must skip one, which most must not be.
+fn for_protocols(number: u64, test: impl Fn(u64, Nodes<Automaton>, &str) -> bool + Sync) {
+    let tested = seeds(number).filter(|&seed| {
+        let (model, bounds) = protocol(seed);
+        parallel::alone(&|| test(seed, model.clone(), &bounds)).unwrap()
+    });
+    let (tested, all) = (tested.count(), seeds(number).count());
+    println!("{tested} of {all} protocols are tested");
+    assert!(2 * tested > all);
+}
+
+/// All that a property sees in a plain exploration, it sees here; and all that it sees here, the simulator can do.
+fn compare_sight(property: &str, protocols: u64) {
+    for_protocols(protocols, |seed, mut model, bounds| {
+        let selection = Selection::only(property_named(&model, property).unwrap());
+        let Rung { end, reason, .. } = rung(&model, &like(&model, bounds), selection);
+        if end == End::CutShort {
+            return false;
+        }
+        assert_eq!(end, End::Proved, "seed {seed}: {reason}");
+        let reduced = std::mem::take(&mut *lock(&model.config.seen));
+        assert_eq!(violated(&model, bounds, selection), []);
+        let plain = std::mem::take(&mut *lock(&model.config.seen));
+        assert!(plain.is_subset(&reduced), "seed {seed}");
+        for &forbidden in reduced.difference(&plain).chain(&plain).take(4) {
+            Arc::make_mut(&mut model.config).forbidden = forbidden;
+            let Rung { end, reason, .. } = rung(&model, &like(&model, bounds), selection);
+            assert_eq!(end, End::Violated, "seed {seed}: {reason}");
+        }
+        true
+    });
+}
+
+#[test]
+fn properties_see_exactly_the_states_of_the_simulator() {
+    compare_sight("states", sized(12, 500));
+}
+
+#[test]
+fn properties_see_exactly_the_steps_of_the_simulator() {
+    compare_sight("steps", sized(4, 200));
+}
+
+fn built_in(model: &Nodes<Automaton>) -> Vec<PropertyId> {
+    crate::checks::properties(&model.setup).collect()
+}
+
+#[test]
+fn it_finds_each_violation_that_a_plain_exploration_finds() {
+    let found = std::sync::Mutex::new(BTreeSet::new());
+    for_protocols(sized(20, 500), |seed, model, bounds| {
+        violated(&model, bounds, Selection::of(&built_in(&model))).into_iter().all(|property| {
+            let Rung { end, reason, .. } =
+                rung(&model, &like(&model, bounds), Selection::only(property));
+            assert!(
+                matches!(end, End::Violated | End::CutShort),
+                "seed {seed}: {property:?} {reason}"
+            );
+            lock(&found).extend((end == End::Violated).then_some(property));
+            end == End::Violated
+        })
+    });
+    assert!(lock(&found).len() >= 5, "{found:?}");
+}
+
+#[test]
+fn every_state_of_a_random_run_is_covered() {
+    for_protocols(sized(20, 500), |seed, model, bounds| {
+        let turns = model.setup.controller.map_or("epoch", |_| "decision");
+        let bounds = format!("{bounds},{turns}={}", seed % 4);
+        let mut holding = built_in(&model);
+        holding.retain(|&it| {
+            let Rung { end, reason, .. } = rung(&model, &bounds, Selection::only(it));
+            assert_ne!(end, End::Flawed, "seed {seed}: {it:?} {reason}");
+            end == End::Proved
+        });
+        let budget = configuration(&model, &model).classes.budget(&bounds).unwrap();
+        let proceed = |_, states| if states > STATES_MAX { Err(Stop::Limit("")) } else { Ok(()) };
+        let mut subject = model.subject(Selection::of(&holding));
+        let mut search = Search::new(model.simulator(), &mut *subject, &budget, &proceed).unwrap();
+        let result = search.exhaust().and_then(|()| audit::cover_runs(&mut search, 100));
+        assert!(matches!(result, Ok(()) | Err(Stop::Limit(_))), "seed {seed}: {result:?}");
+        result.is_ok()
+    });
+}

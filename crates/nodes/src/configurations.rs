@@ -1,0 +1,52 @@
+//! The further configurations that a model supports.
+
+use crate::hosted::Draw;
+use crate::{Hosted, Node, Nodes};
+use highwater_engine::model::{Fixed, Model};
+use highwater_invariants::MAX_NODES;
+use std::sync::Arc;
+
+/// A number of nodes, and a change of the parameters.
+pub(crate) type Configuration<N> = (usize, fn(&mut <N as Node>::Config));
+
+impl<N: Node> Nodes<N> {
+    /// Names further configurations in which the protocol must work, each by its number of nodes and a change of its
+    /// parameters, as in `&[(2, |_| ()), (2, |it| it.min_insync = 1)]`. `explore --any-network` also proves the smaller
+    /// ones, in which it reaches further. A parameter that is given on the command line stays as it is.
+    ///
+    /// # Panics
+    /// Unless each has 1 to 8 nodes.
+    #[must_use]
+    #[track_caller]
+    pub fn with_configurations(mut self, all: &'static [Configuration<N>]) -> Self {
+        for (nodes, _) in all {
+            assert!(
+                (1..=MAX_NODES).contains(nodes),
+                "{nodes} nodes are out of range 1 to {MAX_NODES}"
+            );
+        }
+        self.configurations = all;
+        self
+    }
+
+    /// The model in each of [`Nodes::with_configurations`] that can keep the fixed parameters.
+    pub(crate) fn configured(&self, fixed: &Fixed) -> Vec<Self> {
+        let mut kept = Self::parameters();
+        kept.retain(|it| fixed.contains(it.name()));
+        let each = self.configurations.iter().filter_map(|&(nodes, change)| {
+            let mut model = self.clone();
+            model.setup.nodes = nodes;
+            change(Arc::make_mut(&mut model.config));
+            kept.iter().try_for_each(|it| it.set(&mut model, &it.get(self))).ok()?;
+            model.complete().ok().map(|()| model)
+        });
+        each.collect()
+    }
+
+    /// The model with each of a program's [draws](Hosted::draws) that changes no fixed parameter.
+    pub(crate) fn drawn(&self, fixed: &Fixed) -> Vec<Self> {
+        let is_free = |draw: &&Draw| !draw.keys().any(|name| fixed.contains(name));
+        let free = self.setup.declared.draws.iter().filter(is_free);
+        free.filter_map(|draw| Hosted::drawn(self, draw).ok()).collect()
+    }
+}

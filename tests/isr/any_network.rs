@@ -1,0 +1,98 @@
+//! `explore --any-network` on `isr:distributed`.
+
+use crate::support::command::{Folder, Printed, run};
+
+const EXPLORE: &str = "explore --any-network --model isr:distributed";
+const FIRST_RUNG: &str = "--operations write=1,decision=1";
+
+#[test]
+fn the_first_rung_is_proved() {
+    let text = run(&format!("{EXPLORE} {FIRST_RUNG}"), 0).text();
+    let lines = [
+        "No invariant is violated with 3 brokers, 1 write and 1 decision, however messages are delayed, lost, \
+         duplicated or reordered.\n",
+        "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
+        "NOT TESTED: linearizable-read-below-hw",
+    ];
+    assert!(
+        text.starts_with("exhausted: clean") && lines.iter().all(|it| text.contains(it)),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_first_rung_fails_without_a_rule() {
+    let folder = Folder::new();
+    let text = folder
+        .run(&format!("{EXPLORE} {FIRST_RUNG} --without match-answers --html pages"), 1)
+        .text();
+    assert!(text.contains("PREVENTED BY match-answers"), "{text}");
+    assert!(folder.read("pages/explore.html").contains("3 brokers, 1 write and 1 decision"));
+    assert!(folder.run("replay findings", 0).text().contains("VIOLATED"));
+    folder.run("replay --regression findings", 0);
+}
+
+#[test]
+fn a_ladder_is_the_same_on_any_number_of_threads() {
+    let [one, many] = [1, 5].map(|threads| {
+        let line = format!("{EXPLORE} --without keep-proposal --for 9h --json --threads {threads}");
+        let mut json = run(&line, 1).json();
+        json["timing"].take();
+        json
+    });
+    assert_eq!(one, many);
+    assert_eq!(one["rungs"][0]["options"], FIRST_RUNG);
+    assert_eq!(one["counterexample"]["scenario"]["parameters"]["nodes"], 2);
+}
+
+#[test]
+fn all_rungs_keep_the_given_parameters() {
+    for (options, expected) in
+        [("--nodes 3", 1), ("--min-insync 3", 1), ("--min-insync 2", 2), ("", 3)]
+    {
+        let json = run(&format!("{EXPLORE} {options} --max-states 10 --json"), 3).json();
+        assert_eq!(json["rungs"].as_array().unwrap().len(), expected, "{options}");
+    }
+}
+
+#[test]
+fn a_rung_that_is_cut_short_proves_nothing() {
+    for (limit, reason) in
+        [("--max-states 100", "too many states"), ("--memory 1KiB", "out of memory")]
+    {
+        let text = run(&format!("{EXPLORE} {FIRST_RUNG} {limit}"), 3).text();
+        let line = format!("NOT PROVED: 3 brokers, 1 write and 1 decision (cut short: {reason})");
+        assert!(text.contains(&line) && !text.contains("No invariant"), "{text}");
+    }
+}
+
+#[test]
+fn the_sentence_claims_only_the_checked_invariants() {
+    let line = |names| format!("{EXPLORE} {FIRST_RUNG} --nodes 2 --invariant {names}");
+    assert!(
+        run(&line("hw-monotonicity"), 0).text().contains("\nhw-monotonicity holds with 2 brokers")
+    );
+    assert!(run(&line("none"), 3).text().starts_with("undecided: no invariant was checked"));
+}
+
+#[test]
+fn what_cannot_apply_is_refused_with_its_reason() {
+    for (options, reason) in [
+        ("--faults drop,crash", "does not claim to survive duplicate,reorder"),
+        ("--leases 1", "nodes with clocks"),
+        ("--copies 3", "any number of copies"),
+        ("--stress load", "it acts after recovery"),
+        ("--invariant recovery", "does not check recovery"),
+        ("--symmetry", "cannot be used with"),
+        ("--operations deliver=8", "deliver has no bound"),
+        ("--operations write=1,drop=0", "drop has no bound"),
+        ("--operations write", "give a number"),
+        ("--operations corruption=1", "not among the faults"),
+        ("--operations decisions=1", "unknown operation"),
+        ("--operations=", "nothing is offered"),
+    ] {
+        let errors = run(&format!("{EXPLORE} {options}"), 2).errors();
+        assert!(errors.contains(reason), "{options}: {errors}");
+    }
+    assert!(run("explore --any-network", 2).errors().contains("isr is one state machine"));
+}
