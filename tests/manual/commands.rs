@@ -264,6 +264,11 @@ fn commands_about_production_logs_print_what_their_page_shows() {
 }
 
 #[test]
+fn commands_about_any_network_print_what_their_page_shows() {
+    check("docs/reference/any-network.md", ANY_NETWORK);
+}
+
+#[test]
 fn commands_of_the_reference_print_what_it_shows() {
     check("docs/reference/commands.md", COMMANDS);
 }

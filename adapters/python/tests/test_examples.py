@@ -28,6 +28,15 @@ def test_isr_has_the_states_and_verdicts_of_rust(highwater, examples, code, argu
     assert facts(highwater(code, f"explore --operations {arguments}", examples / "isr.py")) == rust
 
 
+@pytest.mark.parametrize(("code", "rule"), [(0, ""), (1, " --without fence-old-leaders")])
+def test_isr_is_proved_for_any_network_as_in_rust(highwater, examples, code, rule):
+    facts = re.compile(r"No invariant is violated.*|VIOLATED \S+").findall
+    explore = f"explore --any-network --operations write=1,decision=1{rule}"
+    rust = facts(highwater(code, f"{explore} --model isr:fetch"))
+    assert rust
+    assert facts(highwater(code, explore, examples / "isr.py")) == rust
+
+
 def test_a_controller_that_obeys_a_deposed_leader_is_found(highwater, examples, tmp_path):
     source = (examples / "isr.py").read_text()
     obedient = source.replace(

@@ -1,6 +1,6 @@
 //! Nodes with one peculiarity each, and what they must lead to.
 
-use super::rung;
+use super::{Code, Search, Stop, configuration, rung};
 use crate::{
     Cluster, Electing, Fault, Id, Io, Limit, LogNode, LogView, Node, Nodes, Request, Value,
 };
@@ -35,6 +35,8 @@ declare_model! {
         greets_again: bool,
         /// Each timeout begins an epoch, and the third panics.
         campaigns: bool,
+        /// It begins in epoch 1, and a message of any epoch leads it to epoch 2.
+        obeys_anyone: bool,
     }
 }
 
@@ -66,12 +68,17 @@ impl Node for Quirky {
         if io.nonce() == 0 || io.config().greets_again {
             io.send(Id::CONTROLLER, 0);
         }
+        let epoch = io.config().obeys_anyone.into();
+        io.send(io.id(), epoch);
         io.send(io.id(), 0);
         io.set_timer("retry", 1);
-        Self { log, ..Self::default() }
+        Self { epoch, log, ..Self::default() }
     }
 
     fn receive(&mut self, from: Id, number: u32, io: &mut Io<Self>) {
+        if io.config().obeys_anyone {
+            self.epoch = 2;
+        }
         if io.config().echoes {
             io.send(from, number + 1);
         }
@@ -105,6 +112,10 @@ impl Node for Quirky {
 impl LogNode for Quirky {
     fn log(&self) -> LogView {
         LogView::new(self.epoch, self.log.map(|it| (0, it)), self.log.iter().len())
+    }
+
+    fn epoch_of(number: &u32) -> Option<u64> {
+        Some((*number).into())
     }
 }
 
@@ -205,4 +216,16 @@ fn a_property_of_the_messages_in_flight_is_refused() {
     let model = model(&[]);
     let why = model.explore_any_network(&Task::new(model.usual())).unwrap_err();
     assert!(why.contains("`Cluster::messages`"), "{why}");
+}
+
+#[test]
+fn a_stale_message_differs_from_a_current_one_with_its_effect() {
+    let model = model(&["obeys-anyone"]);
+    let selection = Selection::only(property_named(&model, "stale-epoch-rejection").unwrap());
+    let budget = configuration(&model, &model).classes.budget("deliver").unwrap();
+    // Without the audit, whose random runs would find it too.
+    let mut subject = model.subject(selection);
+    let mut search =
+        Search::new(model.simulator(), &mut *subject, &budget, &|_, _| Ok(())).unwrap();
+    assert!(matches!(search.exhaust(), Err(Stop::Violation(..))));
 }

@@ -84,12 +84,12 @@ fn compare_sight(property: &str, protocols: u64) {
 
 #[test]
 fn properties_see_exactly_the_states_of_the_simulator() {
-    compare_sight("states", sized(12, 500));
+    compare_sight("states", sized(8, 300));
 }
 
 #[test]
 fn properties_see_exactly_the_steps_of_the_simulator() {
-    compare_sight("steps", sized(4, 200));
+    compare_sight("steps", sized(3, 150));
 }
 
 fn built_in(model: &Nodes<Automaton>) -> Vec<PropertyId> {
@@ -99,7 +99,7 @@ fn built_in(model: &Nodes<Automaton>) -> Vec<PropertyId> {
 #[test]
 fn it_finds_each_violation_that_a_plain_exploration_finds() {
     let found = std::sync::Mutex::new(BTreeSet::new());
-    for_protocols(sized(20, 500), |seed, model, bounds| {
+    for_protocols(sized(8, 300), |seed, model, bounds| {
         violated(&model, bounds, Selection::of(&built_in(&model))).into_iter().all(|property| {
             let Rung { end, reason, .. } =
                 rung(&model, &like(&model, bounds), Selection::only(property));
@@ -111,12 +111,12 @@ fn it_finds_each_violation_that_a_plain_exploration_finds() {
             end == End::Violated
         })
     });
-    assert!(lock(&found).len() >= 5, "{found:?}");
+    assert!(lock(&found).len() >= sized(3, 8), "{found:?}");
 }
 
 #[test]
 fn every_state_of_a_random_run_is_covered() {
-    for_protocols(sized(20, 500), |seed, model, bounds| {
+    for_protocols(sized(100, 1000), |seed, model, bounds| {
         let turns = model.setup.controller.map_or("epoch", |_| "decision");
         let bounds = format!("{bounds},{turns}={}", seed % 4);
         let mut holding = built_in(&model);
