@@ -38,7 +38,7 @@ struct Options {
     /// Pass these options to `search`, as in '--profile calm'
     #[arg(long, value_name = "OPTIONS", allow_hyphen_values = true)]
     search: Option<String>,
-    /// Limit runs instead of time, and exit with 1 if a median exceeds 3 times the recorded one, plus 100
+    /// Limit runs instead of time, and exit with 1 if a median exceeds the recorded one by more than a quarter
     #[arg(long, conflicts_with = "limit")]
     check: bool,
     /// Measure this instead of `search`, on the bugs that it can express
@@ -79,8 +79,8 @@ impl Options {
         }
         let limit = match (self.check, bug.runs) {
             (false, _) => format!("--for={}", humantime::format_duration(self.limit)),
-            // The slack is for small counts, whose ratios vary most.
-            (true, Some(recorded)) => format!("--sequences={}", 3 * recorded + 100),
+            // Counts are deterministic, so only a change of the search or of a model can exceed this.
+            (true, Some(recorded)) => format!("--sequences={}", recorded + recorded.div_ceil(4)),
             (true, None) => return Ok(None),
         };
         let further = self.search.iter().flat_map(|it| it.split_whitespace()).map(String::from);
@@ -169,7 +169,7 @@ fn run(options: &Options) -> Result<ExitCode> {
         }
     };
     if options.check {
-        list("WORSE than 3 times the recorded runs, plus 100", &missed);
+        list("WORSE than the recorded runs by more than a quarter", &missed);
         list("Not checked, since no runs are recorded", &omitted);
     } else if !times.is_empty() {
         let mean = (times.iter().map(|it| it.ln()).sum::<f64>() / times.len() as f64).exp();

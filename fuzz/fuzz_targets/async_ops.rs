@@ -5,8 +5,9 @@
 
 use highwater_async_primary::{AsyncPrimaryModel, registration};
 use highwater_fuzz::{protocol_target, run_model};
+use highwater_fuzzing::variant;
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<AsyncPrimaryModel> = LazyLock::new(|| *registration().strict());
+static MODEL: LazyLock<AsyncPrimaryModel> = LazyLock::new(|| *variant(registration().strict()));
 
 protocol_target!(|bytes| run_model(&*MODEL, bytes));

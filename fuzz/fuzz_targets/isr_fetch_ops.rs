@@ -4,7 +4,7 @@
 
 use highwater_fuzz::from_environment;
 use highwater_isr_fetch::{Broker, model};
-use highwater_nodes::{Nodes, mutate};
+use highwater_nodes::Nodes;
 use libfuzzer_sys::fuzz_mutator;
 use std::sync::LazyLock;
 
@@ -19,5 +19,5 @@ highwater_fuzz::protocol_target!(
 );
 
 fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
-    mutate(data, size, max_size, seed)
+    MODEL.mutate(data, size, max_size, seed)
 });

@@ -3,9 +3,10 @@
 #![no_main]
 
 use highwater_fuzz::{protocol_target, run_model};
+use highwater_fuzzing::variant;
 use highwater_raft::{RaftModel, registration};
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<RaftModel> = LazyLock::new(|| *registration().strict());
+static MODEL: LazyLock<RaftModel> = LazyLock::new(|| *variant(registration().strict()));
 
 protocol_target!(|bytes| run_model(&*MODEL, bytes));

@@ -3,9 +3,10 @@
 #![no_main]
 
 use highwater_fuzz::{protocol_target, run_model};
+use highwater_fuzzing::variant;
 use highwater_wal::{WalModel, registration};
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<WalModel> = LazyLock::new(|| *registration().strict());
+static MODEL: LazyLock<WalModel> = LazyLock::new(|| *variant(registration().strict()));
 
 protocol_target!(|bytes| run_model(&*MODEL, bytes));

@@ -1,7 +1,7 @@
 //! The fuzz target of a protocol.
 
-use highwater_engine::model::{Checked, without};
-use highwater_fuzzing::{Bug, Fuzzed, MODEL_VARIABLE, fuzz};
+use highwater_engine::model::Checked;
+use highwater_fuzzing::{Bug, Fuzzed, MODEL_VARIABLE, fuzz, variant};
 
 /// Declares a target whose function takes bytes, and returns a `Result<Fuzzed, Bug>`.
 ///
@@ -48,18 +48,13 @@ pub fn run_model<M: Checked>(model: &M, bytes: &[u8]) -> Result<Fuzzed, Bug> {
     M::usual_codec().decode(model, bytes).map_or(Ok(Fuzzed::NotAnInput), fuzz)
 }
 
-/// The model with the title that `nightly` passes, as in `isr:fetch without keep-hw`. Ends the process if that is none
-/// of `model`.
+/// The model without the rules that the environment names. Ends the process if it names another model.
 pub fn from_environment<M: Checked>(model: M) -> M {
-    let Ok(title) = std::env::var(MODEL_VARIABLE) else { return model };
-    let (name, mut parts) = (model.name(), title.split(" without "));
-    let chosen = if parts.next() == Some(name) {
-        parts.try_fold(model, |model, rule| without(&model, rule)).map_err(|why| why.to_string())
-    } else {
-        Err(format!("{title:?} is unknown; expected \"{name} without RULE\""))
-    };
-    chosen.unwrap_or_else(|why| {
-        eprintln!("{MODEL_VARIABLE}: {why}");
+    let (text, chosen) = (std::env::var(MODEL_VARIABLE).unwrap_or_default(), variant(&model));
+    let title = text.split("without ").next().unwrap_or_default().trim();
+    if !["", model.name(), &model.title()].contains(&title) {
+        eprintln!("{MODEL_VARIABLE}: {text:?} is unknown; expected \"without RULE\"");
         std::process::exit(2);
-    })
+    }
+    chosen.into_owned()
 }

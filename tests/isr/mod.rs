@@ -7,6 +7,8 @@ mod any_network;
 mod arbitrary;
 mod authoritative_reads;
 mod distributed;
+mod distributed_reports;
+mod distributed_search;
 mod equal_values;
 mod fetch;
 mod fuzz_corpus;

@@ -98,27 +98,39 @@ fn changes_within(before: &str, after: &str, depth: usize) -> Option<Vec<String>
     Some(all)
 }
 
-/// The innermost named fields of a struct, each with its path, as in `saved.term`. A list is one value.
-pub fn leaves(text: &str) -> Vec<(String, String)> {
+/// The innermost fields in which two texts of a struct differ: the path, as in `saved.term`, and both values in short.
+pub fn differences(one: &str, other: &str) -> Vec<[String; 3]> {
     let mut all = Vec::new();
-    add_leaves("", text, 0, &mut all);
+    add_differences("", [one, other], 0, &mut all);
     all
 }
 
-fn add_leaves(path: &str, text: &str, depth: usize, all: &mut Vec<(String, String)>) {
-    let group = Group::of(text).filter(|it| it.open != '[' && depth <= 2 * DEPTH_MAX);
-    let inner = group.as_ref().map_or(Vec::new(), |it| parts(it.inside));
-    match (inner.iter().map(|it| field(it)).collect::<Option<Vec<_>>>(), &inner[..]) {
-        (Some(fields), [_, ..]) => {
-            for (name, value) in fields {
-                add_leaves(format!("{path}.{name}").trim_start_matches('.'), value, depth + 1, all);
-            }
-        }
-        (_, [only]) if group.is_some_and(|it| it.open == '(') => {
-            add_leaves(path, only, depth + 1, all)
-        }
-        _ => all.push((path.to_owned(), text.to_owned())),
+fn add_differences(path: &str, texts: [&str; 2], depth: usize, all: &mut Vec<[String; 3]>) {
+    if texts[0] == texts[1] {
+        return;
     }
+    if let [Some(one), Some(other)] = texts.map(Group::of)
+        && (one.head, one.open, one.tail) == (other.head, other.open, other.tail)
+        && let [Some(ones), Some(others)] = [one, other].map(Group::members)
+        && ones.iter().map(|it| it.0).eq(others.iter().map(|it| it.0))
+        && depth <= 2 * DEPTH_MAX
+    {
+        for ((name, one), (_, other)) in ones.into_iter().zip(others) {
+            add_differences(
+                format!("{path}.{name}").trim_matches('.'),
+                [one, other],
+                depth + 1,
+                all,
+            );
+        }
+        return;
+    }
+    let mut values = texts.map(|it| cut(&shortened(it, false, 0), TWO_LINES));
+    if values[0] == values[1] {
+        values = texts.map(|it| cut(it, TWO_LINES));
+    }
+    let [one, other] = values;
+    all.push([path.to_owned(), one, other]);
 }
 
 /// The first brackets of a text, and what surrounds them.
@@ -130,6 +142,19 @@ struct Group<'t> {
 }
 
 impl<'t> Group<'t> {
+    /// The fields of a struct or the entries of a map, each after its name; or the only field of a wrapper.
+    fn members(self) -> Option<Vec<(&'t str, &'t str)>> {
+        let entry = |part: &&'t str| {
+            let (colon, _) = outermost(part).find(|&(_, letter)| letter == ':')?;
+            Some((&part[..colon], part[colon + 1..].trim()))
+        };
+        match (self.open, &parts(self.inside)[..]) {
+            ('(', [only]) => Some(vec![("", only)]),
+            ('{', all) => all.iter().map(entry).collect(),
+            _ => None,
+        }
+    }
+
     fn of(text: &'t str) -> Option<Self> {
         let mut outside = outermost(text);
         let (start, open) = outside.find(|(_, letter)| "({[".contains(*letter))?;
@@ -358,6 +383,17 @@ mod tests {
     }
 
     #[test]
+    fn differences_name_the_innermost_fields() {
+        let node = |end, vote| {
+            format!(
+                "N {{ role: Leader(L {{ peers: {{node-2: P {{ end: {end} }}}} }}), vote: {vote} }}"
+            )
+        };
+        let all = differences(&node(1, "Some(V { to: {1, 2} })"), &node(2, "None"));
+        assert_eq!(all, [["role.peers.node-2.end", "1", "2"], ["vote", "{to: {1, 2}}", "None"]]);
+    }
+
+    #[test]
     fn any_text_is_accepted_and_gets_short() {
         let pieces =
             ["(", ")", "{", "}", "[", "]", "\"", "\\", ", ", " ", "msg: ", "Msg", "é", "a {"];
@@ -367,7 +403,7 @@ mod tests {
             let (one, other) = (text(), text());
             assert!(brief(&one).chars().count() <= TWO_LINES, "{one}");
             assert!(changes(&one, &one).is_none_or(|all| all.is_empty()), "{one}");
-            let _ = changes(&one, &other);
+            let _ = (changes(&one, &other), differences(&one, &other));
         }
         assert_eq!(beginning_of(&[1; 1000], 5), "[1, 1, …");
     }

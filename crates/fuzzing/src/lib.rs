@@ -20,6 +20,7 @@ mod records;
 mod report;
 mod target;
 mod target_list;
+mod variant;
 
 pub use coverage::{Coverage, Feature, features_of};
 pub use differential::differential;
@@ -30,10 +31,10 @@ pub use minimize::minimize;
 pub use records::Records;
 #[doc(hidden)]
 pub use report::OUT_VARIABLE;
-#[doc(hidden)]
-pub use target::MODEL_VARIABLE;
 pub use target::{check, fuzz, fuzz_within};
 pub use target_list::FuzzTarget;
+#[doc(hidden)]
+pub use variant::{MODEL_VARIABLE, variant};
 
 /// The result of a fuzz target.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

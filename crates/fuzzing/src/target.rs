@@ -1,15 +1,13 @@
 //! The fuzz target of a model.
 
 use crate::report::report;
-use crate::{Bug, Fuzzed};
+use crate::{Bug, Fuzzed, variant};
 use highwater_base::text::call_program;
 use highwater_engine::model::Checked;
 use highwater_engine::run::{RunBuffers, Scenario, run_within};
 
-/// The environment variable that tells fuzz targets which variant of the model to use, by its title. `nightly` sets it.
-pub const MODEL_VARIABLE: &str = "HIGHWATER_FUZZ_VARIANT";
-
 /// Runs bytes as a scenario. By default, each byte selects one of the operations that the model offers next.
+/// `HIGHWATER_FUZZ_VARIANT='without RULE'` disables a rule.
 ///
 /// # Panics
 /// On a violation, as libFuzzer expects. The message has the shrunk run. Under `cargo fuzz`, its scenario is saved
@@ -17,7 +15,7 @@ pub const MODEL_VARIABLE: &str = "HIGHWATER_FUZZ_VARIANT";
 pub fn check<M: Checked>(model: &M, bytes: &[u8]) {
     // The fuzz target is a separate program. Suggested commands must name the model's program.
     call_program(model.name(), "cargo run --release --");
-    if let Ok(scenario) = M::usual_codec().decode(model, bytes)
+    if let Ok(scenario) = M::usual_codec().decode(&variant(model), bytes)
         && let Err(bug) = fuzz(scenario)
     {
         panic!("{bug}");

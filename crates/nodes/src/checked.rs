@@ -3,11 +3,12 @@
 use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
 use crate::recovery::Stage;
+use crate::setup::Setup;
 use crate::world::{Effects, World, tell};
 use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
-use highwater_engine::model::{Checked, Outcome, RunFacts, Words};
+use highwater_engine::model::{Checked, Fixed, Model, Outcome, Parameter, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::property::{Listed, Property, PropertyGhost};
 use highwater_engine::recoveries::Recoveries;
@@ -245,6 +246,34 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn explore_any_network(&self, task: &Task<'_>) -> Result<Ladder<Self>, String> {
         crate::any_network::explore(self, task)
+    }
+
+    fn varied(&self, fixed: &Fixed) -> Vec<&'static str> {
+        let (others, mut all) = (self.configured(fixed), Self::parameters());
+        all.retain(|it| others.iter().any(|other| it.get(other) != it.get(self)));
+        all.iter().map(Parameter::name).collect()
+    }
+
+    fn has_nodes(&self) -> bool {
+        true
+    }
+
+    fn actor_states(&self, cluster: &Cluster<N>) -> Vec<String> {
+        cluster.world.hosts.iter().map(|host| host.fields()).collect()
+    }
+
+    fn with_wrong_clocks(&self, steps: &[Step]) -> Vec<Self> {
+        // Real code and programs get their time in other ways too.
+        let is_plain = self.setup.hosted.is_none() && !self.setup.replica.is_replayed;
+        let is_timed = steps.iter().any(|it| matches!(it, Step::Wait { .. } | Step::Drift { .. }));
+        if !is_plain || is_timed || self.simulator().drift().is_none() {
+            return Vec::new();
+        }
+        let with = |clock_factor| Self {
+            setup: Setup { clock_factor, ..self.setup.clone() },
+            ..self.clone()
+        };
+        vec![with(0), with(1000)]
     }
 
     fn is_proved_nightly(&self) -> bool {

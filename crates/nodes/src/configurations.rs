@@ -2,7 +2,7 @@
 
 use crate::hosted::Draw;
 use crate::{Hosted, Node, Nodes};
-use highwater_engine::model::{Fixed, Model};
+use highwater_engine::model::{Checked, Fixed, Model};
 use highwater_invariants::MAX_NODES;
 use std::sync::Arc;
 
@@ -11,8 +11,9 @@ pub(crate) type Configuration<N> = (usize, fn(&mut <N as Node>::Config));
 
 impl<N: Node> Nodes<N> {
     /// Names further configurations in which the protocol must work, each by its number of nodes and a change of its
-    /// parameters, as in `&[(2, |_| ()), (2, |it| it.min_insync = 1)]`. `explore --any-network` also proves the smaller
-    /// ones, in which it reaches further. A parameter that is given on the command line stays as it is.
+    /// parameters, as in `&[(2, |_| ()), (2, |it| it.min_insync = 1)]`. Half of the runs of a search have one
+    /// of them, and `explore --any-network` proves the smaller ones. A parameter that is given on the command line
+    /// stays as it is.
     ///
     /// # Panics
     /// Unless each has 1 to 8 nodes.
@@ -38,7 +39,8 @@ impl<N: Node> Nodes<N> {
             model.setup.nodes = nodes;
             change(Arc::make_mut(&mut model.config));
             kept.iter().try_for_each(|it| it.set(&mut model, &it.get(self))).ok()?;
-            model.complete().ok().map(|()| model)
+            let obeys = kept.iter().all(|it| model.ignores_option(it.name()).is_none());
+            (obeys && model.complete().is_ok()).then_some(model)
         });
         each.collect()
     }

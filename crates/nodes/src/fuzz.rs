@@ -5,15 +5,19 @@
 
 use crate::step::{self, OPTIONAL};
 use crate::world::{Effects, Simulator, World};
-use crate::{Node, Nodes, Step};
+use crate::{Node, Nodes, Step, generate};
 use highwater_base::dice::Dice;
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Kind, Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
-use highwater_fuzzing::Records;
+use highwater_engine::search::SequenceOptions;
+use highwater_fuzzing::{Records, variant};
 
 /// Maximum number of steps in an input; the rest is ignored.
 const STEPS_MAX: usize = 1024;
+
+/// One in so many mutations changes single steps. Only those cut links, pause nodes and lose messages.
+const BLIND_ONE_IN: u32 = 5;
 
 /// A step's first byte is taken modulo this. The low values name a kind each; the rest mean deliveries and timeouts.
 const CODES: usize = 3 * OPTIONAL.start;
@@ -34,9 +38,61 @@ fn split(bytes: &[u8]) -> Records<1> {
     Records { settings: [*start], records, kinds: CODES as u32 }
 }
 
-/// Mutates whole steps of a fuzz input, for `libfuzzer_sys::fuzz_mutator!`. Returns the new size.
+/// Mutates whole steps of a fuzz input, for `libfuzzer_sys::fuzz_mutator!`. Returns the new size. It knows no model, so
+/// [`Nodes::mutate`] finds far more.
 pub fn mutate(data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
-    let input = split(&data[..size]).mutated(&mut Dice::new(seed.into(), 0));
+    store(&split(&data[..size]).mutated(&mut Dice::new(seed.into(), 0)), data, max_size)
+}
+
+impl<N: Node> Nodes<N> {
+    /// Mutates a fuzz input of this model, for `libfuzzer_sys::fuzz_mutator!`. Usually it cuts the run, and continues
+    /// as a search would. Returns the new size.
+    pub fn mutate(&self, data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
+        let (mut input, mut dice) = (split(&data[..size]), Dice::new(seed.into(), 1));
+        if dice.chance(1, BLIND_ONE_IN) {
+            return mutate(data, size, max_size, seed);
+        }
+        let longest = (*self.setup.lengths.end()).min(STEPS_MAX as u32);
+        // Half of the longest run of a search is kept at most, and half is new.
+        let kept = dice.below((input.records.len() as u32).min(longest / 2) + 1);
+        input.records.truncate(kept as usize);
+        // The target reports a panic, with the steps up to there.
+        let _ = caught(|| continue_run(&variant(self), &mut input, dice));
+        store(&input, data, max_size)
+    }
+}
+
+/// Appends scenes to an input.
+fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dice) -> Option<()> {
+    let (scenario, mut world) = played(model, input)?;
+    let length = dice.within(&model.setup.lengths).div_ceil(2);
+    let options = SequenceOptions { operations: length..=length, ..SequenceOptions::default() };
+    let last = scenario.operations.last().and_then(Step::node);
+    let (mut next, mut steps) =
+        (generate::continuation(model.simulator(), &options, last, dice), Vec::new());
+    while input.records.len() < STEPS_MAX {
+        let mut step = next(&world)?;
+        let (kind, place) = (step.kind(), step.node().map_or(0, |node| model.setup.place(node)));
+        candidates(model, &world, kind, place, &mut steps);
+        // A search draws any byte as a choice, and longer waits than an input has.
+        let choice = step.choice_mut().map_or(0, std::mem::take);
+        let is_alike = |&index: &usize| {
+            let mut other = steps[index].clone();
+            other.choice_mut().map(std::mem::take);
+            other == step
+        };
+        let alike: Vec<_> = (0..steps.len()).filter(is_alike).collect();
+        let index = alike.get(usize::from(choice) % alike.len().max(1)).copied();
+        let Some(index) = index.or(steps.len().checked_sub(1)) else { continue };
+        let [low, high] = u16::try_from(index).ok()?.to_le_bytes();
+        input.records.push([kind.0 as u8, place as u8, low, high]);
+        world.apply(model.simulator(), &steps[index], &mut Effects::default(), None);
+    }
+    Some(())
+}
+
+/// Copies the bytes that fit, and returns their number.
+fn store(input: &Records<1>, data: &mut [u8], max_size: usize) -> usize {
     let bytes = [&input.settings[..], input.records.as_flattened()].concat();
     let size = bytes.len().min(max_size).min(data.len());
     data[..size].copy_from_slice(&bytes[..size]);
@@ -63,34 +119,37 @@ fn candidates<N: Node>(
     world.add_choices(model.simulator(), steps, 0);
 }
 
+/// The run of an input, and its last state.
+fn played<N: Node>(model: &Nodes<N>, input: &Records<1>) -> Option<(Scenario<Nodes<N>>, World)> {
+    let started = [input.settings[0].into(), 0]
+        .into_iter()
+        .find_map(|start| Some((start, model.start(start)?.world)));
+    let (start, mut world) = started?;
+    let (mut operations, mut steps) = (Vec::new(), Vec::new());
+    for &[code, node, low, high] in &input.records {
+        let kind = match kind_of(model.simulator(), code) {
+            step::DELIVER if world.simulation.is_some() => step::TICK,
+            kind => kind,
+        };
+        candidates(model, &world, kind, node.into(), &mut steps);
+        if steps.is_empty() {
+            continue;
+        }
+        let step = steps.swap_remove(usize::from(u16::from_le_bytes([low, high])) % steps.len());
+        let outcome =
+            caught(|| world.apply(model.simulator(), &step, &mut Effects::default(), None));
+        operations.push(step);
+        // Running the scenario reports a panic or a limit.
+        if outcome != Ok(Outcome::Applied(())) {
+            break;
+        }
+    }
+    Some((Scenario { model: model.clone(), start, operations }, world))
+}
+
 impl<N: Node> Codec<Nodes<N>> for StepBytes {
     fn decode(&self, model: &Nodes<N>, bytes: &[u8]) -> Result<Scenario<Nodes<N>>, String> {
-        let Records { settings: [start], records, .. } = split(bytes);
-        let started = [start.into(), 0]
-            .into_iter()
-            .find_map(|start| Some((start, model.start(start)?.world)));
-        let (start, mut world) = started.ok_or("the model has no initial state")?;
-        let (mut operations, mut steps) = (Vec::new(), Vec::new());
-        for [code, node, low, high] in records {
-            let kind = match kind_of(model.simulator(), code) {
-                step::DELIVER if world.simulation.is_some() => step::TICK,
-                kind => kind,
-            };
-            candidates(model, &world, kind, node.into(), &mut steps);
-            if steps.is_empty() {
-                continue;
-            }
-            let step =
-                steps.swap_remove(usize::from(u16::from_le_bytes([low, high])) % steps.len());
-            let outcome =
-                caught(|| world.apply(model.simulator(), &step, &mut Effects::default(), None));
-            operations.push(step);
-            // Running the scenario reports a panic or a limit.
-            if outcome != Ok(Outcome::Applied(())) {
-                break;
-            }
-        }
-        Ok(Scenario { model: model.clone(), start, operations })
+        Ok(played(model, &split(bytes)).ok_or("the model has no initial state")?.0)
     }
 
     fn encode(&self, scenario: &Scenario<Nodes<N>>) -> Result<Vec<u8>, String> {

@@ -101,6 +101,11 @@ impl<N: Plain> Process for InMemory<N> {
         self.node.as_ref().map_or_else(|| format!("disk: {}", self.disk.in_words()), of_node)
     }
 
+    fn fields(&self) -> String {
+        let Self { node, disk } = self;
+        format!("node: {node:?}, disk: {:?}, unsynced_writes: {}", disk.read(), disk.unsynced())
+    }
+
     fn digest(&self, beside: &Timers) -> u128 {
         highwater_engine::symmetry::digest(&(&self.node, &self.disk, beside))
     }

@@ -2,7 +2,7 @@
 
 use crate::disk::{Disk, Loss};
 use crate::step::OUTCOMES_MAX;
-use crate::world::{Context, Input};
+use crate::world::{Context, Input, tell};
 use crate::{Answer, Id, MessageName, Node, Request};
 use std::time::Duration;
 use std::{fmt, io};
@@ -134,6 +134,15 @@ impl<'s, N: Node> Io<'s, N> {
     pub fn now(&self) -> Duration {
         let clock = self.context.shared.clock(self.id());
         Duration::from_micros(clock.expect("`now` needs `fn clock_drift` in the `impl Node`"))
+            * self.context.setup.clock_factor
+    }
+
+    /// Adds a remark to this step in reports and pictures, such as the reason for a refusal. It is formatted only
+    /// there, so `io.note(format_args!("{joiner} is fenced"))` does not slow a search down.
+    pub fn note(&mut self, words: impl fmt::Display) {
+        if let Some(story) = &mut self.context.story {
+            tell::note(self.context.setup.place(self.context.id), words.to_string(), story);
+        }
     }
 
     /// Cancels a timer, if it is set.

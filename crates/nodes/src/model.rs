@@ -59,7 +59,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn usual_length(&self) -> Option<RangeInclusive<u32>> {
-        Some(self.setup.lengths.clone())
+        Some(generate::lengths(&self.setup))
     }
 
     fn parameters() -> Vec<Parameter<Self>> {

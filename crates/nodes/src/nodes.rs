@@ -108,6 +108,7 @@ impl<N: Node> Nodes<N> {
             state_machine: None,
             storage: Storage::default(),
             clock_drift: |config| N::clock_drift(config.downcast_ref::<Arc<_>>()?),
+            clock_factor: 1,
             most_lossy: |config| N::most_lossy(config.downcast_ref::<Arc<_>>()?),
             message_summary: |message| N::message_summary(message.get()?),
             excepted: Vec::new(),

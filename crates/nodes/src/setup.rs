@@ -39,6 +39,8 @@ pub(crate) struct Setup {
     pub storage: Storage,
     /// [`Node::clock_drift`](crate::Node::clock_drift).
     pub clock_drift: fn(&dyn Any) -> Option<u8>,
+    /// Multiplies each reading of a clock. It is 1, except to find out whether a run depends on the time.
+    pub clock_factor: u32,
     /// [`Node::most_lossy`](crate::Node::most_lossy).
     pub most_lossy: fn(&dyn Any) -> Option<usize>,
     /// [`Node::message_summary`](crate::Node::message_summary).

@@ -12,6 +12,7 @@ mod mermaid;
 mod moments;
 mod parts;
 mod record;
+mod remarks;
 mod remedies;
 mod rust_test;
 mod state;

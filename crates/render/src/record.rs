@@ -42,7 +42,7 @@ impl Picture {
         let shown = Extent { has_ended, switch: None };
         let (picture, verdict) =
             careful_if_it_panics(|is_careful| record(file, selection, &shown, is_careful));
-        picture.with_remedies(file, &verdict)
+        picture.explained(file, &verdict)
     }
 
     /// The picture of an unfinished run that follows the rules of another `model` from operation number `from` on.

@@ -1,6 +1,6 @@
 //! Finds rules that would have prevented a violation, the step where they matter, and their effect there.
 
-use crate::{Picture, RemedyPicture, State};
+use crate::{Picture, RemedyPicture, State, remarks};
 use highwater_base::sort;
 use highwater_engine::model::{Checked, notable_answer};
 use highwater_engine::panel::{Difference, EventKind};
@@ -34,18 +34,23 @@ fn listed(changes: &[String]) -> String {
 }
 
 impl Picture {
-    /// Adds the rules that would have prevented the first violation.
-    pub(super) fn with_remedies<M: Checked>(
+    /// Adds the rules that would have prevented the first violation, and for nodes the [`remarks`].
+    pub(super) fn explained<M: Checked>(
         mut self,
         file: &ScenarioFile<M>,
         verdict: &Verdict,
     ) -> Self {
-        let Some(first) = self.violations.first() else { return self };
-        let failure = verdict.failures.iter().find(|one| one.property().name() == first.invariant);
-        let found = failure.map_or(Vec::new(), |failure| remedies(&file.scenario, failure));
-        let mut remedies: Vec<_> = found.iter().map(|one| self.remedy(file, one)).collect();
-        sort::by_key(&mut remedies, |remedy| remedy.step.unwrap_or(usize::MAX));
-        self.remedies = remedies;
+        let (first, scenario) = (self.violations.first().map(|it| &*it.invariant), &file.scenario);
+        let failure = verdict.failures.iter().find(|one| Some(one.property().name()) == first);
+        let mut found = failure.map_or(Vec::new(), |failure| remedies(scenario, failure));
+        sort::by_key(&mut found, |remedy| remedy.harm.unwrap_or(usize::MAX));
+        self.remedies = found.iter().map(|one| self.remedy(file, one)).collect();
+        if scenario.model.has_nodes() {
+            let mut all = self.late_messages();
+            let harm = caught(|| remarks::harm(scenario, found.first()?));
+            all.extend(harm.ok().flatten().unwrap_or_default());
+            self.add_remarks(all, failure.is_some_and(|it| remarks::is_timeless(scenario, it)));
+        }
         self
     }
 

@@ -24,13 +24,19 @@ impl Codec<IsrModel> for IsrBytes {
     }
 }
 
-/// The rules to fuzz: those that [`MODEL_VARIABLE`] names, such as `published` or `hardened-without-GUARD`; by default
+/// The rules to fuzz: those that [`MODEL_VARIABLE`] names, such as `published` or `without RULE`; by default
 /// `hardened`.
 ///
 /// # Errors
 /// If the variable names unknown rules.
 pub fn rules_from_environment() -> Result<Rules, String> {
     let rules = match std::env::var(MODEL_VARIABLE) {
+        Ok(text) if text.starts_with("without ") => {
+            let rules = text.split([' ', ',']).filter(|it| !["", "without"].contains(it));
+            Rules::from_name(
+                &rules.fold("hardened".into(), |all: String, it| all + "-without-" + it),
+            )
+        }
         Ok(name) => Rules::from_name(&name),
         Err(std::env::VarError::NotPresent) => Ok(Rules::of(Variant::Hardened)),
         Err(error) => Err(error.to_string()),

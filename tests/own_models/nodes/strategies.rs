@@ -87,7 +87,7 @@ fn scenes_obey_lengths_weights_and_faults() {
     let all = raft::model().surviving(Fault::LoseDisk, Limit::Minority);
     let few = raft::model().without_faults([Fault::Duplicate, Fault::Reorder, Fault::PowerLoss]);
     let kind = |name| Kind(Step::NAMES.iter().position(|it| *it == name).unwrap());
-    for profile in ["scenes", "guided"] {
+    for profile in ["scenes", "guided", "stragglers"] {
         let kinds = |model: &Nodes<Replica>, weights: &[(&'static str, u32)]| {
             let weights = weights.iter().map(|&(name, weight)| (kind(name), weight)).collect();
             let options = SequenceOptions { operations: 30..=35, profile: None, weights };
@@ -118,7 +118,7 @@ fn bounds_count_only_independent_runs() {
     let model = raft::model();
     let seen = |profile| search(&model, &usual(&model, profile), 0..100, Stop::AtEnd).tally.seen;
     let mixed = seen("");
-    assert_eq!([&seen("scenes"), &mixed].map(|it| it.independent(100)), [100, 30]);
+    assert_eq!([&seen("scenes"), &mixed].map(|it| it.independent(100)), [100, 40]);
     assert_eq!(seen("guided").unseen(100), None);
     assert_eq!(Seen::try_from(String::from(mixed.clone())), Ok(mixed));
 }

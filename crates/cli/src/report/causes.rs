@@ -2,13 +2,17 @@
 
 use crate::report::{Finding, Symptoms};
 use highwater_engine::model::{Checked, with_rule};
-use highwater_engine::run::{NO_PANIC, Scenario, run};
+use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, run};
 use highwater_engine::search::Groups;
-use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::shrink::{Judge, Shrinker, Target};
 use highwater_render::Picture;
+use highwater_types::Selection;
 
 /// Number of sequences in a quick search for hidden causes.
 pub(crate) const HIDDEN_SEQUENCES: u64 = 16_384;
+
+/// The most operations of a run that is easy to read.
+const EASY_MAX: usize = 16;
 
 /// A shrunk run, and what it says about its bug.
 pub(crate) struct Example<M: Checked> {
@@ -46,6 +50,28 @@ impl<M: Checked> Example<M> {
         rules.find_map(|(rule, _)| known.iter().position(|it| it.rules().eq([rule.as_str()])))
     }
 
+    /// A much shorter run that a long one leads to if any violation will do, and that the same rules prevent.
+    pub(crate) fn shorter(&self, selection: Selection, proceed: &dyn Fn() -> bool) -> Option<Self> {
+        let scenario = Some(&self.finding.file.scenario).filter(|_| self.length() > EASY_MAX)?;
+        let own =
+            run(scenario, self.finding.file.usual()).failure_of(self.finding.property)?.clone();
+        let judge = AnyViolation(selection, Failure { phase: Phase::Operations, ..own });
+        let any = Shrinker::judged_by(&judge, Target::of(&judge.1), proceed).shrink(scenario)?;
+        let target = Target::of(run(&any.scenario, selection).failures.first()?);
+        let case = Shrinker::new(target, proceed).shrink(&any.scenario)?;
+        let shorter = Self::of(Finding::new(&case, None));
+        (shorter.is_easier_than(self) && shorter.rules().eq(self.rules())).then_some(shorter)
+    }
+
+    /// Whether a reader is better off with this run, even if the other shows a graver violation.
+    pub(crate) fn is_easier_than(&self, other: &Self) -> bool {
+        other.length() > EASY_MAX && 3 * self.length() <= 2 * other.length()
+    }
+
+    pub(crate) fn length(&self) -> usize {
+        self.finding.file.scenario.operations.len()
+    }
+
     /// If only several rules together prevent it, a run for each that is not `known`: this one, with the others enabled.
     pub(crate) fn parts(&self, known: &[&Self], proceed: &dyn Fn() -> bool) -> Vec<Self> {
         let part = |rule| {
@@ -60,6 +86,20 @@ impl<M: Checked> Example<M> {
         };
         let is_new = |rule: &&str| !known.iter().any(|it| it.rules().eq([*rule]));
         self.rules().filter(|_| self.rules().count() > 1).filter(is_new).filter_map(part).collect()
+    }
+}
+
+/// Takes a violation of any selected invariant for the given failure. One in recovery would hide most of its steps.
+struct AnyViolation(Selection, Failure);
+
+impl<M: Checked> Judge<M> for &AnyViolation {
+    fn failure(&self, scenario: &Scenario<M>, _target: &Target) -> Option<Failure> {
+        let (mut run, mut operations) = (Run::of(scenario, self.0), scenario.operations.iter());
+        while run.failures().is_empty() && !run.is_halted() {
+            run.apply(operations.next()?);
+        }
+        let first = run.failures().first()?;
+        Some(Failure { operation: first.operation, ..self.1.clone() })
     }
 }
 

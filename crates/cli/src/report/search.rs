@@ -177,7 +177,11 @@ impl SearchResult {
             let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             format!("{} {value}", name.replace('_', " "))
         });
-        format!("configuration: {}\n", constants.collect::<Vec<_>>().join(", "))
+        let varied = self.options["varied"].as_array().map_or(String::new(), |all| {
+            let names: Vec<_> = all.iter().filter_map(|it| it.as_str()).collect();
+            format!("; some runs vary {}", names.join(", ").replace('_', " "))
+        });
+        format!("configuration: {}{varied}\n", constants.collect::<Vec<_>>().join(", "))
     }
 
     /// Whether the user deselected all invariants, or the model has none.

@@ -3,7 +3,7 @@
 use crate::any_network::{Ladder, Task};
 use crate::bytes::{Choices, Codec};
 use crate::explore::{Expand, Expander, Exploration};
-use crate::model::{Model, Outcome, Places, RunFacts, Words, continuation, nearby};
+use crate::model::{Fixed, Model, Outcome, Places, RunFacts, Words, continuation, nearby};
 use crate::panel::{Notices, Story};
 use crate::recoveries::Recoveries;
 use crate::search::Sequences;
@@ -320,6 +320,31 @@ pub trait Checked: Model {
     #[doc(hidden)]
     fn ignores_option(&self, _parameter: &str) -> Option<&'static str> {
         None
+    }
+
+    /// The parameters that some sequences change, although they are not [drawn](crate::model::Scope::Drawn) in all.
+    #[doc(hidden)]
+    fn varied(&self, _fixed: &Fixed) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// Whether its actors are nodes, each of whose steps takes at most one message.
+    #[doc(hidden)]
+    fn has_nodes(&self) -> bool {
+        false
+    }
+
+    /// The `Debug` text of each node, with the fields `node`, `disk` and `timers`.
+    #[doc(hidden)]
+    fn actor_states(&self, _state: &Self::State) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The model with clocks that stand still, and with clocks that race. Empty if that cannot show whether time matters
+    /// for these operations.
+    #[doc(hidden)]
+    fn with_wrong_clocks(&self, _operations: &[Self::Operation]) -> Vec<Self> {
+        Vec::new()
     }
 
     /// Runs `explore --any-network` on the current rayon pool, or says why it cannot.

@@ -141,7 +141,10 @@ impl Classes {
         let mut terms = Vec::new();
         let nouns = || budgets.iter().flat_map(|it| &it.words).filter_map(|it| it.split_once(' '));
         if nouns().any(|it| it.1.starts_with("crash")) {
-            terms.push(format!("A crash is a {}.", self.nouns(&self.crashes()).join(" or a ")));
+            terms.push(format!(
+                "A crash is a {}, within the limits of each cluster.",
+                self.nouns(&self.crashes()).join(" or a ")
+            ));
         }
         if budgets.iter().any(|it| it.offers(DECISION)) {
             let what =

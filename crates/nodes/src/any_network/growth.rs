@@ -34,8 +34,9 @@ fn of_node(table: &Table<'_>) -> Option<String> {
     chain.retain(|it| !it.is_decision || table.budget.is_free(super::budget::DECISION));
     let (mut names, mut values) = (Interned::default(), Vec::<Interned<String>>::new());
     for transition in &chain {
-        let text = format!("{:?}", table.state(transition.to).host.process);
-        for (name, value) in highwater_base::debug_text::leaves(&text) {
+        let [before, after] =
+            [transition.from, transition.to].map(|it| table.state(it).host.fields());
+        for [name, _, value] in highwater_base::debug_text::differences(&before, &after) {
             let index = names.insert_full(name).0;
             values.resize_with(names.len(), Interned::default);
             values[index].insert(value);

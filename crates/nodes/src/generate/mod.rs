@@ -3,7 +3,8 @@
 //! * [`steps`] draws each step alone, with weights and slow links of the run's own.
 //! * [`scenes`] lets one thing happen, and then lets some nodes talk while other messages wait. In a slow program with
 //!   a controller, most scenes are *races*, which hold a message while the ISR changes, or *incidents*, in which an
-//!   operator acts while nodes are away.
+//!   operator acts while nodes are away. In scenes with *stragglers*, the cluster works, and a few messages arrive at
+//!   the worst moment.
 //! * [`guided`] is a coverage-guided fuzzer, in the manner of Go-Explore (Ecoffet and others, Nature 2021).
 //!
 //! The fuzzer computes coverage [`features`] from each step, such as "this kind of message made the node truncate its
@@ -26,9 +27,10 @@ mod steps;
 #[cfg(test)]
 mod tests;
 
+use crate::setup::Setup;
 use crate::stress::{STRESS, Stress};
 use crate::world::{Simulator, World};
-use crate::{Cluster, Node, Nodes, Step, simplify};
+use crate::{Cluster, Id, Node, Nodes, Step, simplify};
 use features::Hit;
 use generations::Generations;
 use guided::GuidedRun;
@@ -41,6 +43,7 @@ use highwater_sim::profiles;
 use scenes::Scenes;
 use script::Script;
 use std::borrow::Cow;
+use std::ops::RangeInclusive;
 use steps::Steps;
 
 /// Draws the steps of one run.
@@ -62,6 +65,7 @@ const PROFILES: &[Profile] = profiles! {
     "chaos", "everything at once";
     "scenes", "one thing happens, then some nodes talk until they are quiet; other messages come late";
     "guided", "scenes that continue a run which has reached a rare state";
+    "stragglers", "the cluster works, but a few messages arrive just after a restart or a change of roles";
 };
 
 /// Number of profiles that draw single steps. They come first in the list.
@@ -73,6 +77,7 @@ enum Turn {
     Steps,
     Scenes,
     Guided,
+    Stragglers,
 }
 
 impl Turn {
@@ -81,17 +86,30 @@ impl Turn {
         match options.profile.map(|profile| profile.name) {
             Some("scenes") => &[Self::Scenes],
             Some("guided") => &[Self::Guided],
+            Some("stragglers") => &[Self::Stragglers],
             // Weights describe single steps, and a simulation does not let scenes choose its messages.
             None if options.weights.is_empty() && simulator.factories.simulation.is_none() => {
-                use Turn::{Guided, Scenes, Steps};
-                // A slow search has few runs, and scenes find bugs that guided runs miss, such as etcd's stale read.
-                if simulator.is_slow() {
-                    return &[
+                use Turn::{Guided, Scenes, Steps, Stragglers};
+                match (simulator.is_slow(), simulator.controller.is_some()) {
+                    // A slow search has few runs, and scenes find bugs that guided runs miss, such as etcd's stale read.
+                    (true, _) if has_long_runs(&simulator) => &[
+                        Steps, Scenes, Guided, Stragglers, Scenes, Guided, Guided, Scenes, Guided,
+                        Guided,
+                    ],
+                    (true, _) => &[
                         Steps, Scenes, Guided, Guided, Scenes, Guided, Guided, Scenes, Guided,
                         Guided,
-                    ];
+                    ],
+                    // Most races are between a node and a controller.
+                    (false, true) => &[
+                        Steps, Scenes, Guided, Stragglers, Guided, Stragglers, Guided, Stragglers,
+                        Guided, Stragglers,
+                    ],
+                    (false, false) => &[
+                        Steps, Scenes, Guided, Steps, Guided, Guided, Stragglers, Guided, Guided,
+                        Guided,
+                    ],
                 }
-                &[Steps, Scenes, Guided, Steps, Guided, Guided, Guided, Guided, Guided, Guided]
             }
             _ => &[Self::Steps],
         }
@@ -100,6 +118,17 @@ impl Turn {
 
 pub(crate) const fn weight(kind: Kind) -> u32 {
     steps::WEIGHTS[kind.0]
+}
+
+/// Each decision of a controller takes a dozen steps, and a program has too few runs to chain several by luck. So its
+/// runs with stragglers are longer, unless it has stated their length. Short ones would find less than races do.
+fn has_long_runs(setup: &Setup) -> bool {
+    setup.hosted.is_some() && setup.controller.is_some() && setup.declared.lengths.is_none()
+}
+
+/// The default lengths of all runs.
+pub(crate) fn lengths(setup: &Setup) -> RangeInclusive<u32> {
+    *setup.lengths.start()..=setup.lengths.end() * if has_long_runs(setup) { 3 } else { 1 }
 }
 
 pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
@@ -111,12 +140,16 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             smaller.setup.nodes = nodes;
             starts[smaller.setup.nodes] = starts_of(&smaller);
         }
+        let is_usual = options.operations == lengths(&model.setup);
+        let ordinary = if is_usual { &model.setup.lengths } else { &options.operations };
         let mut counting = model.clone();
         counting.setup.counts_situations = true;
         Box::new(Guided(Generator {
             variants: counting.drawn(fixed),
+            configured: counting.configured(fixed),
             model: counting,
-            options: options.clone(),
+            options: SequenceOptions { operations: ordinary.clone(), ..options.clone() },
+            of_long_runs: options.clone(),
             turns: Turn::all(model.simulator(), options),
             generations: Generations::default(),
             starts,
@@ -136,11 +169,25 @@ pub(crate) fn near<N: Node>(model: &Nodes<N>, given: (usize, &[Step]), index: u6
     simplify::with_new_numbers(run_near(model, given, &mut Dice::new(0, index), next))
 }
 
+/// Draws scenes that continue a run, whose last step was at the node `last`.
+pub(crate) fn continuation<'m>(
+    simulator: Simulator<'m>,
+    options: &'m SequenceOptions,
+    last: Option<Id>,
+    rng: Dice,
+) -> impl FnMut(&World) -> Option<Step> {
+    let mut scenes = Scenes::continuing(simulator, options, last, rng);
+    move |world| scenes.next(world)
+}
+
 struct Generator<N: Node> {
     model: Nodes<N>,
     /// If there are any, each run has one of these in place of `model`.
     variants: Vec<Nodes<N>>,
+    /// The model's further configurations, which some runs have.
+    configured: Vec<Nodes<N>>,
     options: SequenceOptions,
+    of_long_runs: SequenceOptions,
     turns: &'static [Turn],
     generations: Generations,
     /// Number of initial states, for each number of nodes.
@@ -166,7 +213,9 @@ impl<N: Node> Generator<N> {
     }
 
     fn start(&self, model: &Nodes<N>, rng: &mut Dice) -> usize {
-        let starts = if self.variants.is_empty() {
+        let starts = if self.variants.is_empty()
+            && (self.configured.is_empty() || std::ptr::eq(model, &raw const self.model))
+        {
             self.starts[model.setup.nodes]
         } else {
             starts_of(model)
@@ -206,6 +255,9 @@ impl<N: Node> Generator<N> {
 
 impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     fn model(&self, rng: &mut Dice) -> Cow<'_, Nodes<N>> {
+        if !self.configured.is_empty() && rng.chance(1, 2) {
+            return Cow::Borrowed(rng::pick(rng, &self.configured).unwrap_or(&self.model));
+        }
         let drawn = if self.variants.is_empty() { None } else { rng::pick(rng, &self.variants) };
         let model = drawn.unwrap_or(&self.model);
         let (mut model, setup) = (Cow::Borrowed(model), &model.setup);
@@ -264,6 +316,7 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
         let mut strategy: Box<dyn Strategy> = match self.turn(index) {
             Turn::Steps => Box::new(Steps::new(simulator, options, rng)),
             Turn::Scenes => Box::new(Scenes::new(simulator, options, rng)),
+            Turn::Stragglers => Box::new(Scenes::straggling(simulator, &self.of_long_runs, rng)),
             Turn::Guided => {
                 let script = self.script(seed, index);
                 let run = GuidedRun::new(simulator, options, script);

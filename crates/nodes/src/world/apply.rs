@@ -153,9 +153,16 @@ impl World {
                 return self.damage(simulator, (Fault::Corruption, node), (0, way), story);
             }
             _ => {
+                let may_lose = step.is_crash() && !matches!(step, Step::Crash { .. });
+                let is_told = may_lose && story.is_some() && self.simulation.is_none();
+                let spared = step.node().filter(|_| is_told).map(|node| (node, self.clone()));
                 let message = self.inject(simulator, step, effects)?;
                 if let Some(story) = story {
                     tell::fault(setup, step, message.zip(effects.message.as_ref()), story);
+                    if let Some((node, mut spared)) = spared {
+                        spared.take_down(setup, node, Loss::Nothing);
+                        tell::lost_data(simulator, node, [&spared, self], story);
+                    }
                 }
                 return Ok(());
             }

@@ -62,6 +62,15 @@ pub(crate) struct Host {
 
 clone_in_place!(Host: copied {} cloned { process, timers, down_log });
 
+impl Host {
+    /// The node, its disk and its timers, as the `Debug` text of a struct.
+    pub fn fields(&self) -> String {
+        let mut timers: Vec<_> = self.timers.set.iter().map(|it| (it.name, it.ticks)).collect();
+        timers.sort_unstable();
+        format!("{{ {}, timers: {timers:?} }}", self.process.fields())
+    }
+}
+
 impl World {
     /// Initial state number `start`. The number encodes each node's `Io::choose` at its start, in mixed radix.
     pub fn start(

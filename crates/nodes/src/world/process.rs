@@ -48,6 +48,11 @@ pub(crate) trait Process: Any + Debug + Send + Sync {
     /// The node as text; for one that is down, its disk.
     fn in_words(&self) -> String;
 
+    /// All that is known of the node and its disk, as the fields of a `Debug` text.
+    fn fields(&self) -> String {
+        format!("node: {:?}, unsynced_writes: {}", self.summary(), self.unsynced())
+    }
+
     fn digest(&self, beside: &Timers) -> u128;
 
     fn boxed(&self) -> Box<dyn Process>;

@@ -1,15 +1,20 @@
 //! Reports the events of each step, for pictures.
 
+use crate::log_view::value_in;
 use crate::setup::Setup;
 use crate::world::clocks::Clocks;
 use crate::world::input::Input;
 use crate::world::wire::InFlight;
+use crate::world::{Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};
 use highwater_base::debug_text;
 use highwater_engine::panel::{EventKind, Look, Story, Tone, event_kinds};
 use highwater_engine::sim::MessageId;
 use highwater_sim::{CRASHES, RESTARTS};
 use std::time::Duration;
+
+/// Number of fields that the report of a loss names.
+const LOST_MAX: usize = 3;
 
 static CRASHED: EventKind = EventKind { name: "node_crashed", words: "crashes", ..CRASHES };
 static LOST_POWER: EventKind = EventKind {
@@ -39,6 +44,8 @@ event_kinds! {
     RESUMED = "node_resumed", "continues" { labels: &["▶ resume"], tone: Tone::Good, turns: &[(Look::Slow, false)] };
     IO_ERROR = "io_error", "{} fails" { labels: &["✖ {0} fails"], tone: Tone::Notable };
     TIME = "time", "{}" { labels: &["{0}"] };
+    NOTED = "node_noted", "{}" { labels: &["{0}"], tone: Tone::Notable };
+    LOST = "data_lost", "loses {}" { labels: &["loses {0}", "loses data"], tone: Tone::Bad };
     CAUSE = "step_of_recovery", "{}" { labels: &["{0}"] };
     ANSWERED = "request_answered", "{}" { labels: &["✓ {0}"], tone: Tone::Good };
     REFUSED = "request_refused", "{}" { labels: &["{0}"], tone: Tone::Notable };
@@ -103,6 +110,43 @@ pub(crate) fn time(actor: Option<usize>, clocks: &Clocks, time: u64, story: &mut
         words.push_str(&format!(", but only {measured:?} at {:?}", clocks.slow));
     }
     story.happen(&TIME, actor, [words.into()]);
+}
+
+pub(crate) fn note(actor: usize, words: String, story: &mut Story) {
+    story.happen(&NOTED, Some(actor), [words.into()]);
+}
+
+/// Reports what a fault has taken from a disk: entries of the log, or else fields. `spared` has had a mere crash.
+pub(crate) fn lost_data(
+    simulator: Simulator<'_>,
+    node: Id,
+    worlds @ [spared, hit]: [&World; 2],
+    story: &mut Story,
+) {
+    let place = simulator.place(node);
+    let [had, has] =
+        worlds.map(|it| (node != Id::CONTROLLER).then(|| it.log(simulator, node)).flatten());
+    let entries = had.zip(has).map_or(Vec::new(), |(had, has)| {
+        let lost = had.entries.iter().skip(has.compacted()).filter(|it| !has.entries.contains(it));
+        lost.filter_map(|&it| value_in(it)).collect()
+    });
+    let [before, after] = [spared, hit].map(|it| it.hosts[place].fields());
+    let mut fields = debug_text::differences(&before, &after);
+    fields.retain(|[name, ..]| name.starts_with("disk"));
+    let words = match (&entries[..], &fields[..]) {
+        ([_, ..], _) => format!("{} from its log", debug_text::brief(&format!("{entries:?}"))),
+        (_, []) => return,
+        (_, [[name, ..]]) if name == "disk" && after.contains("disk: None,") => {
+            "all that it has saved".into()
+        }
+        _ => {
+            let each = fields.iter().take(LOST_MAX).map(|[name, old, new]| {
+                format!("{}: {old} → {new}", name.strip_prefix("disk.").unwrap_or(name))
+            });
+            format!("writes: {}", each.collect::<Vec<_>>().join(", "))
+        }
+    };
+    story.happen(&LOST, Some(place), [words.into()]);
 }
 
 pub(crate) fn io_error(actor: usize, operation: &'static str, story: &mut Story) {

@@ -4,7 +4,7 @@ use crate::any::AnyModel;
 use crate::any::values::{AnyAnswer, AnyGhost, AnyOperation, AnyState, answered, typed, untyped};
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::explore::{Expand, Exploration};
-use highwater_engine::model::{Checked, Outcome, Places, RunFacts, Words};
+use highwater_engine::model::{Checked, Fixed, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::search::shrink::{Case, Target};
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
@@ -137,6 +137,22 @@ forward! {
                 Case { scenario, failure }
             });
             Ok(any)
+        }
+
+        fn varied(&self, fixed: &Fixed) -> Vec<&'static str> {
+            Checked::varied(self, fixed)
+        }
+
+        fn has_nodes(&self) -> bool {
+            Checked::has_nodes(self)
+        }
+
+        fn actor_states(&self, state: &AnyState) -> Vec<String> {
+            Checked::actor_states(self, state.of::<M>())
+        }
+
+        fn with_wrong_clocks(&self, operations: &[AnyOperation]) -> Vec<AnyModel> {
+            Checked::with_wrong_clocks(self, &typed::<M>(operations)).into_iter().map(AnyModel::new).collect()
         }
 
         fn is_proved_nightly(&self) -> bool {

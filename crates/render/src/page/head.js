@@ -166,7 +166,8 @@ function drawStory(picture, go) {
     'story',
     lines.map(({ index, step, effects, left, isLast }) => {
       const news = ['', 'done'].includes(step.answer) ? [] : [step.answer];
-      const all = [...news, ...effects].map((effect) => clipped(effect, LONGEST_EFFECT)).join('; ');
+      const longest = isHarm(picture, index) ? 3 * LONGEST_EFFECT : LONGEST_EFFECT;
+      const all = [...news, ...effects].map((effect) => clipped(effect, longest)).join('; ');
       return html(
         'li',
         { class: isLast ? 'last' : null },

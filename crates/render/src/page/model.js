@@ -308,12 +308,14 @@ const CLOSING = { '(': ')', '[': ']', '{': ' }' };
 /** A text without its brackets and what follows them: `Vote` for `Vote { term: 2 }`. */
 const withoutFields = (words) => words.replace(/\s*[([{].*$/s, '') || words;
 
+const NEWS_WEIGHTS = { harm: 20, data_lost: 6, node_noted: 5, message_late: 4 };
+
 /** The events of an atomic step that are neither messages nor faults, such as answers to clients, as changes. */
 const newsIn = (picture, step) =>
   (isAtomic(step) ? step.events : [])
     .filter(({ kind, message }) => kind.tone && kind.turns.length === 0 && message === null)
     .map((event) => {
-      const weight = event.kind.tone === 'good' ? 5 : 1;
+      const weight = NEWS_WEIGHTS[event.kind.name] ?? (event.kind.tone === 'good' ? 5 : 1);
       return { weight, who: [], text: wordsOf(picture, event), actors: [event.actor], from: 0, to: 0 };
     });
 
@@ -370,10 +372,34 @@ function storyOf(picture, violation, limit) {
       score: isLast || isHarm(picture, index) ? Infinity : bonus + Math.max(0, ...all.map(relevance)),
     });
   }
+  creditSenders(picture, lines);
   const best = [...lines].sort((one, other) => other.score - one.score || other.index - one.index);
   const kept = new Set(best.slice(0, limit));
   return { lines: lines.filter((line) => kept.has(line)), isWhole: lines.length <= limit };
 }
+
+/**
+ * A message explains little without the step that has sent it. So that step names it, and counts nearly as much as the
+ * one in which it arrives.
+ */
+function creditSenders(picture, lines) {
+  const senders = new Map();
+  const messagesOf = ({ step }, name) =>
+    isAtomic(step) ? step.events.filter(({ kind }) => kind.name === name).map(({ message }) => message) : [];
+  for (const line of lines) for (const message of messagesOf(line, SENT)) senders.set(message, line);
+  for (const line of [...lines].reverse()) {
+    for (const message of messagesOf(line, DELIVERED)) {
+      const sender = senders.get(message);
+      if (!sender || sender === line) continue;
+      sender.score = Math.max(sender.score, Math.min(line.score, SENDER_SCORE) - 1);
+      const words = `sends ${picture.messages[message].words}`;
+      const isTold = sender.effects.some((effect) => words.includes(effect.replace(/^[^:]*: /, '')));
+      if (!isTold) sender.effects.push(words);
+    }
+  }
+}
+
+const SENDER_SCORE = 9;
 
 /** The position of a step, as shown everywhere on the page. */
 function stepName(picture, index) {

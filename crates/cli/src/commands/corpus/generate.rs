@@ -5,24 +5,29 @@ use crate::lab::options::{ModelArguments, require_writable, thread_pool};
 use crate::lab::output::print;
 use crate::lab::{Exit, Failed, parse};
 use clap::Args;
-use highwater_base::parallel;
 use highwater_base::text::{printable, typed};
+use highwater_base::{parallel, sort};
 use highwater_engine::model::Checked;
 use highwater_engine::run::Scenario;
 use highwater_engine::search::{SequenceOptions, Source};
 use highwater_fuzzing::{Codec, Coverage, Feature, as_input, features_of, minimize};
 use highwater_registry::Registration;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 /// Number of sequences that run in parallel before their coverage is merged in order.
 const BATCH: u64 = 4096;
 
+/// Number of runs of nodes that are also kept whole.
+const LONG_RUNS: usize = 48;
+
 /// Generate random inputs, and keep a small set with the same coverage
 #[derive(Args, Debug)]
 #[command(after_help = "\
 The result depends only on the model with its options, the seed and the number of sequences. Only clean runs are kept.
-Most models store no configuration in an input: give the same options to the other subcommands.
+Nodes also get some long runs. Most models store no configuration in an input: give the same options to the other
+subcommands.
 
 Exit code 0, or 2 for bad input or if no run is clean.
 
@@ -52,8 +57,14 @@ impl Generate {
         require_writable(&self.folder)?;
         let source = registered.sequences.source(&model, &SequenceOptions::default());
         let (codec, pool) = (&*registered.codec, thread_pool(None)?);
-        let interesting = pool.install(|| self.interesting(&source, &model, codec))?;
-        let minimized = pool.install(|| minimize(&interesting, codec));
+        let mut interesting = pool.install(|| self.interesting(&source, &model, codec))?;
+        let mut minimized = pool.install(|| minimize(&interesting, codec));
+        if model.has_nodes() {
+            // Minimized runs have a few steps, so the mutator could continue from no deep state.
+            interesting.retain(|it| minimized.iter().all(|kept| kept.operations != it.operations));
+            sort::by_key(&mut interesting, |it| Reverse(it.operations.len()));
+            minimized.extend(interesting.into_iter().take(LONG_RUNS));
+        }
         inputs::save_all(registered, &minimized, &self.folder)?;
         let operations: usize = minimized.iter().map(|input| input.operations.len()).sum();
         print(&format!(

@@ -52,6 +52,8 @@ impl<M: Checked> Configuration<M> {
         let (name, title) = (model.name(), model.title());
         let mut did = if title.contains(name) { title } else { format!("{name} {title}") };
         did.extend(told);
+        let varied = model.varied(&model.fixed_parameters()).join(", ").replace('_', " ");
+        did.extend((!varied.is_empty()).then(|| format!("; some runs vary {varied}")));
         let (usual, strict) = (&registered.model, &registered.strict);
         let mut others = differing(model, usual);
         others.retain(|one| one.get(model) == one.get(strict) && one.get(usual) != "");

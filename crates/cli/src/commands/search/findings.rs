@@ -117,6 +117,10 @@ impl<'r, M: Checked> Findings<'r, M> {
             let mut new =
                 parallel::map(findings.len(), |number| Example::of(findings[number].clone()));
             sort::by_key(&mut new, Example::is_mixed);
+            // Only the first finding is printed with its run.
+            if self.examples.is_empty() {
+                self.put_easiest_first(&mut new, &is_in_time);
+            }
             for example in new {
                 let parts = keeps_going.then(|| example.parts(&self.known(), &is_in_time));
                 let origin = example.finding.signature.clone();
@@ -124,6 +128,20 @@ impl<'r, M: Checked> Findings<'r, M> {
                 self.examples.extend(all.map(|it| (origin.clone(), it)));
             }
         });
+    }
+
+    /// Lets a much shorter run of the same bug go before the gravest one.
+    fn put_easiest_first(&mut self, new: &mut [Example<M>], proceed: &dyn Fn() -> bool) {
+        let Some(first) = new.first() else { return };
+        let is_easier =
+            |it: &usize| new[*it].signature == first.signature && new[*it].is_easier_than(first);
+        if let Some(easiest) = (1..new.len()).filter(is_easier).min_by_key(|&it| new[it].length()) {
+            new[..=easiest].rotate_right(1);
+        }
+        if !self.run.source.is_slow() && !self.run.search.certify.is_asked_for() {
+            let shorter = new[0].shorter(self.run.selection, proceed);
+            self.examples.extend(shorter.map(|it| (new[0].finding.signature.clone(), it)));
+        }
     }
 
     fn known(&self) -> Vec<&Example<M>> {
@@ -206,7 +224,7 @@ impl<'r, M: Checked> Findings<'r, M> {
 
     /// Prints the result of the search, whose `findings` these are. Returns what to do next.
     pub(super) fn report(
-        mut self,
+        &mut self,
         result: &SearchResult,
         findings: &[(&Path, &Finding<M>)],
     ) -> Result<String, Failed> {
@@ -223,7 +241,13 @@ impl<'r, M: Checked> Findings<'r, M> {
             self.print_new_causes()?;
         }
         print(&(self.summary(result) + &result.appendix(search.show_coverage) + cut_short))?;
-        Ok(self.next)
+        Ok(std::mem::take(&mut self.next))
+    }
+
+    /// The printed runs, each with its file.
+    pub(super) fn printed(&self) -> impl Iterator<Item = (&Path, &Finding<M>)> {
+        let all = self.examples.iter().map(|(_, example)| &example.finding);
+        all.filter_map(|it| Some((self.printed.get(&it.file_name())?.as_path(), it)))
     }
 
     /// The result, with the printed example of each cause.

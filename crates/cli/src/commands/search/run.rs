@@ -123,9 +123,14 @@ impl<M: Checked> SearchRun<'_, M> {
         let certificates = self.certify_all(&mut shrunk)?;
         let (groups, saved, unsaved) = self.save(&groups, &shrunk);
         let result = self.result(results, groups, searched);
-        let findings = shown(&result, &saved);
+        let mut findings = shown(&result, &saved);
         let next = found.report(&result, &findings)?;
         let exit = self.exit(&result, results)?;
+        for printed in found.printed() {
+            if findings.iter().all(|it| it.0 != printed.0) {
+                findings.push(printed);
+            }
+        }
         self.write_pages(&result, &findings)?;
         if search.json {
             eprint!("{certificates}");
@@ -334,6 +339,10 @@ impl<M: Checked> SearchRun<'_, M> {
         let configuration = self.configuration();
         if !configuration.is_empty() {
             options["configuration"] = configuration.into();
+        }
+        let varied = self.model.varied(&self.model.fixed_parameters());
+        if !varied.is_empty() {
+            options["varied"] = varied.into();
         }
         options
     }

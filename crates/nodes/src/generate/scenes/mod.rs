@@ -4,7 +4,7 @@
 //!
 //! So one part of the cluster makes progress, while the rest becomes stale.
 //!
-//! A run's [`style`] has a plot: [`splits`], [`races`] or [`incidents`]. That draws each scene as a list of moves, and
+//! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`] or [`incidents`]. That draws each scene as a list of moves, and
 //! [`play`] turns those into steps.
 
 mod holds;
@@ -12,6 +12,7 @@ mod incidents;
 mod play;
 mod races;
 mod splits;
+mod stragglers;
 mod style;
 
 pub(super) use style::{Plot, has_races};
@@ -19,7 +20,7 @@ pub(super) use style::{Plot, has_races};
 use super::Strategy;
 use crate::standing::Standings;
 use crate::world::{Simulator, World};
-use crate::{Action, Id, Request, Step};
+use crate::{Action, Id, Request, Step, step};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
@@ -30,6 +31,7 @@ use holds::Holds;
 use races::Race;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
+use stragglers::Stragglers;
 use style::Style;
 
 /// Number of steps after which a side stops trying to get a write answered.
@@ -49,6 +51,8 @@ enum Move {
     Command(Id),
     /// The side exchanges messages for at most this many steps.
     Talk(u32),
+    /// The same, with the messages in their order, except for stragglers.
+    Flow(u32),
     /// The side exchanges messages and fires timers until a write is answered. `write` is the pending one, with its
     /// node.
     Progress { steps: u32, write: Option<(Request, Id)> },
@@ -88,6 +92,7 @@ pub(super) struct Scenes<'m> {
     late: Vec<MessageId>,
     holds: Holds,
     race: Race,
+    stragglers: Stragglers,
     last_action: Option<Action>,
     /// The node that has taken the last step.
     active: Id,
@@ -110,6 +115,34 @@ impl<'m> Scenes<'m> {
         scenes
     }
 
+    /// A run in which all scenes have stragglers.
+    pub fn straggling(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+        let mut scenes = Self::new(simulator, options, rng);
+        // Its faults are far apart, so a longer run finds more than several short ones.
+        (scenes.style.plot, scenes.length) = (Plot::Stragglers, *options.operations.end());
+        scenes.moves.clear();
+        scenes
+    }
+
+    /// The rest of a run whose last step was at the node `last`. It usually ends the faults that scenes never end.
+    pub fn continuing(
+        simulator: Simulator<'m>,
+        options: &'m SequenceOptions,
+        last: Option<Id>,
+        mut rng: Dice,
+    ) -> Self {
+        let begin = if rng.chance(1, 2) { Self::straggling } else { Self::new };
+        let mut scenes = begin(simulator, options, rng);
+        if let Some(node) = last {
+            (scenes.active, scenes.is_interrupted) = (node, true);
+            let ends = simulator.setup.ids().flat_map(|id| {
+                [step::HEAL, step::RESUME, step::RESTART].map(|it| Move::At(it, id))
+            });
+            scenes.moves = ends.filter(|_| scenes.rng.chance(3, 4)).collect();
+        }
+        scenes
+    }
+
     /// A run of maximum length. Call `interrupt` before planning a scene.
     pub fn idle(simulator: Simulator<'m>, options: &'m SequenceOptions) -> Self {
         let zero = options.weights.iter().filter(|(_, weight)| *weight == 0);
@@ -127,6 +160,7 @@ impl<'m> Scenes<'m> {
             late: Vec::new(),
             holds: Holds::default(),
             race: Race::default(),
+            stragglers: Stragglers::default(),
             last_action: None,
             active: Id::new(0),
             empty: 0,
@@ -160,6 +194,7 @@ impl<'m> Scenes<'m> {
         }
         match self.plot() {
             Plot::Splits => self.plan_split(world, standings),
+            Plot::Stragglers => self.plan_straggling(world, standings),
             Plot::Races => self.plan_race(world, standings),
             Plot::Incidents => self.plan_incident(world, standings),
         }

@@ -11,6 +11,7 @@ use smallvec::SmallVec;
 impl Scenes<'_> {
     /// The next step of this scene; `None` at its end.
     pub fn play(&mut self, world: &World) -> Option<Step> {
+        self.watch_stragglers(world);
         while self.steps < self.length {
             let planned = self.moves.pop_front()?;
             let is_copied = matches!(planned, Move::Copied(_));
@@ -18,7 +19,9 @@ impl Scenes<'_> {
             if !self.allows(step.kind()) {
                 continue;
             }
-            if !is_copied && let Some(copy) = self.copy(world, &step) {
+            if self.plot() == Plot::Stragglers {
+                self.stragglers.note(&step, &world.shared.wire);
+            } else if !is_copied && let Some(copy) = self.copy(world, &step) {
                 self.moves.push_front(Move::Copied(std::mem::replace(&mut step, copy)));
             }
             (self.steps, self.active) = (self.steps + 1, step.node().unwrap_or(self.active));
@@ -28,7 +31,7 @@ impl Scenes<'_> {
         None
     }
 
-    const fn allows(&self, kind: Kind) -> bool {
+    pub(super) const fn allows(&self, kind: Kind) -> bool {
         self.forbidden >> kind.0 & 1 == 0
     }
 
@@ -87,6 +90,11 @@ impl Scenes<'_> {
             Move::Talk(steps) => {
                 let rest = Move::Talk(steps.checked_sub(1)?);
                 self.talk(world).inspect(|_| self.moves.push_front(rest))
+            }
+            Move::Flow(steps) => {
+                let (rest, planned) = (Move::Flow(steps.checked_sub(1)?), self.moves.len());
+                let step = self.pending_work(world).or_else(|| self.flow(world));
+                step.inspect(|_| self.moves.insert(self.moves.len() - planned, rest))
             }
             Move::Progress { steps, mut write } => {
                 let steps = steps.checked_sub(1)?;
@@ -168,18 +176,23 @@ impl Scenes<'_> {
         Some(Step::Act { node, action: action.name().into(), peer, choice: 0 })
     }
 
-    /// A timer of 0 ticks, or a fresh message, within the side.
-    fn talk(&mut self, world: &World) -> Option<Step> {
-        let Self { simulator, side, first_fresh, late, holds, rng, .. } = self;
+    /// A timer of 0 ticks within the side; in a simulation, usually a tick.
+    fn pending_work(&mut self, world: &World) -> Option<Step> {
         if world.simulation.is_some() {
-            return rng.chance(7, 8).then_some(Step::Tick);
+            return self.rng.chance(7, 8).then_some(Step::Tick);
         }
-        for node in side.iter().filter(|&node| world.runs(node)) {
-            let timers = &world.hosts[simulator.place(node)].timers.set;
-            if let Some(timer) = timers.iter().position(|timer| timer.ticks == 0) {
-                return Some(world.timeout(simulator, node, timer));
-            }
+        self.side.iter().filter(|&node| world.runs(node)).find_map(|node| {
+            let timers = &world.hosts[self.simulator.place(node)].timers.set;
+            Some(world.timeout(&self.simulator, node, timers.iter().position(|it| it.ticks == 0)?))
+        })
+    }
+
+    /// Pending work, or a fresh message, within the side.
+    fn talk(&mut self, world: &World) -> Option<Step> {
+        if let Some(step) = self.pending_work(world) {
+            return Some(step);
         }
+        let Self { simulator, side, first_fresh, late, holds, rng, .. } = self;
         let wire = &world.shared.wire;
         let is_late = |it: &InFlight| it.id < *first_fresh || late.contains(&it.id);
         let mut ready = SmallVec::<[_; 16]>::new();

@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 const ELECTION_MAX: u32 = 60;
 
 /// The faults that stop a node. A scene restarts it at once.
-const STOPS: [Kind; 6] = [
+pub(super) const STOPS: [Kind; 6] = [
     step::CRASH,
     step::POWER_LOSS,
     step::UNEVEN_POWER_LOSS,

@@ -14,6 +14,8 @@ pub(in crate::generate) enum Plot {
     /// See [`super::splits`].
     #[default]
     Splits,
+    /// See [`super::stragglers`].
+    Stragglers,
     /// See [`super::races`].
     Races,
     /// See [`super::incidents`].
@@ -37,6 +39,8 @@ pub(super) struct Style {
     pub holds_one_in: u32,
     /// A scene draws a new side with probability 1 / `splits_one_in`.
     pub splits_one_in: u32,
+    /// Selects the kinds of messages that straggle most.
+    pub salt: u32,
 }
 
 impl Style {
@@ -53,7 +57,14 @@ impl Style {
             false => Plot::Splits,
         };
         let keeps_copies = keeps_copies && !is_race;
-        Self { plot, weights, keeps_copies, holds_one_in, splits_one_in }
+        Self {
+            plot,
+            weights,
+            keeps_copies,
+            holds_one_in,
+            splits_one_in,
+            salt: rng.clone().below(u32::MAX),
+        }
     }
 }
 

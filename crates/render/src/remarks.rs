@@ -1,0 +1,166 @@
+//! What the events of nodes do not say by themselves: which messages are late, and which field a missing rule affects.
+//! Times are omitted from a counterexample that does not depend on them.
+
+use crate::{Event, Picture};
+use highwater_base::debug_text::differences;
+use highwater_engine::model::Checked;
+use highwater_engine::panel::{EventKind, Look, Tone, event_kinds};
+use highwater_engine::run::{Failure, Phase, Remedy, Run, Scenario, caught};
+use highwater_types::Selection;
+use std::collections::{BTreeMap, HashMap};
+
+/// Number of fields that a remark names.
+const FIELDS_MAX: usize = 3;
+
+event_kinds! {
+    LATE = "message_late", "{}" { labels: &["{0}", "late"], tone: Tone::Notable };
+    HARM = "harm", "{}" { labels: &["{0}", "harm"], tone: Tone::Bad };
+}
+
+/// An event to add to a step.
+pub(super) struct Remark {
+    step: usize,
+    kind: &'static EventKind,
+    actor: usize,
+    words: String,
+}
+
+/// A remark for each field that the harmful step leaves otherwise than it would under a remedy.
+pub(super) fn harm<M: Checked>(scenario: &Scenario<M>, remedy: &Remedy<M>) -> Option<Vec<Remark>> {
+    let (model, step) = (&scenario.model, remedy.harm?);
+    let (operation, earlier) = scenario.operations[..step].split_last()?;
+    let mut state = model.start(scenario.start)?;
+    for operation in earlier {
+        model.apply(&mut state, operation);
+    }
+    let after = |model: &M| {
+        let mut state = state.clone();
+        model.take_over(&mut state);
+        model.apply(&mut state, operation);
+        model.actor_states(&state)
+    };
+    let (before, wrong, right) = (model.actor_states(&state), after(model), after(&remedy.model));
+    let actor = (0..before.len()).find(|&it| wrong[it] != right[it])?;
+    let changes = differences(&before[actor], &wrong[actor]);
+    let mut fields = differences(&wrong[actor], &right[actor]);
+    // A disk usually repeats a part of the memory.
+    if fields.iter().any(|[name, ..]| name.starts_with("node")) {
+        fields.retain(|[name, ..]| name.starts_with("node") || name == "timers");
+    }
+    let remarks = fields.into_iter().take(FIELDS_MAX).map(|[path, wrong, right]| {
+        let name = path.strip_prefix("node.").unwrap_or(&path);
+        let words = match changes.iter().find(|it| it[0] == path) {
+            Some([_, old, _]) if *old == right => {
+                format!("{name}: {old} → {wrong}, but should not change")
+            }
+            Some([_, old, _]) => format!("{name}: {old} → {wrong}, but should be {right}"),
+            None => format!("{name}: {wrong}, but should be {right}"),
+        };
+        Remark { step, kind: &HARM, actor, words }
+    });
+    Some(remarks.collect())
+}
+
+/// Whether the same operation fails in the same way, however wrong the clocks are.
+pub(super) fn is_timeless<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> bool {
+    let fails_alike = |model: &M| {
+        let mut run = Run::new(model, scenario.start, Selection::only(failure.property()));
+        for operation in &scenario.operations[..failure.operation] {
+            run.apply(operation);
+        }
+        run.failures().first() == Some(failure)
+    };
+    let models = scenario.model.with_wrong_clocks(&scenario.operations);
+    failure.phase == Phase::Operations
+        && !models.is_empty()
+        && caught(|| models.iter().all(fails_alike)) == Ok(true)
+}
+
+impl Picture {
+    /// A remark for each message that arrives again, after a newer one of its link, or after one of its ends has
+    /// crashed or ceased to lead.
+    pub(super) fn late_messages(&self) -> Vec<Remark> {
+        let (mut remarks, mut moments) = (Vec::new(), self.moments());
+        // For each message, the step that has sent it, and whether it has arrived. For each link, the latest such step.
+        let (mut sent, mut newest) = (vec![(0, false); self.messages.len()], HashMap::new());
+        // For each actor, the last step in which it has crashed, and in which it has ceased to lead.
+        let [mut crashed, mut deposed] = [(); 2].map(|()| vec![0; self.actors.len()]);
+        while let Some((index, step, before, after)) =
+            moments.step().filter(|it| it.1.number.is_some())
+        {
+            for (event, number) in step.events.iter().filter_map(|it| Some((it, it.message?))) {
+                if *self.kind_of(event) == EventKind::SENT {
+                    sent[number].0 = index;
+                }
+                if *self.kind_of(event) != EventKind::DELIVERED {
+                    continue;
+                }
+                let (message, (at, is_copy)) = (&self.messages[number], sent[number]);
+                let (from, to) = (message.from, message.to);
+                let newest = newest.entry((from, to)).or_insert(0);
+                (*newest, sent[number].1) = (at.max(*newest), true);
+                let why = if crashed[from] > at {
+                    format!(" by an earlier process of {}", self.actors[from])
+                } else if crashed[to] > at {
+                    format!(", before {} restarted", self.actors[to])
+                } else if *newest > at {
+                    ", and overtaken".to_owned()
+                } else if is_copy || deposed[from].max(deposed[to]) > at {
+                    String::new()
+                } else {
+                    continue;
+                };
+                let when =
+                    if at == 0 { "at the start".to_owned() } else { format!("in step {at}") };
+                let words =
+                    format!("{}: sent {when}{why}", if is_copy { "a copy" } else { "late" });
+                remarks.push(Remark { step: index, kind: &LATE, actor: to, words });
+            }
+            for (actor, (old, new)) in before.actors.iter().zip(&after.actors).enumerate() {
+                if new.looks.has(Look::Down) && !old.looks.has(Look::Down) {
+                    crashed[actor] = index;
+                } else if old.looks.has(Look::Leads) && !new.looks.has(Look::Leads) {
+                    deposed[actor] = index;
+                }
+            }
+        }
+        remarks
+    }
+
+    /// Adds remarks, and numbers the events anew.
+    pub(super) fn add_remarks(&mut self, remarks: Vec<Remark>, omits_times: bool) {
+        let mut added = BTreeMap::<_, Vec<_>>::new();
+        for Remark { step, kind, actor, words } in remarks {
+            if !self.kinds.contains(kind) {
+                self.kinds.push(*kind);
+            }
+            let kind = self.kinds.iter().take_while(|&it| it != kind).count();
+            let event = Event {
+                tick: None,
+                kind,
+                actor: Some(actor),
+                values: vec![words.into()],
+                message: None,
+            };
+            added.entry(step).or_default().push(event);
+        }
+        let (mut numbers, mut next) = (Vec::new(), 0);
+        for (index, step) in self.steps.iter_mut().enumerate() {
+            let (all, mut added) =
+                (std::mem::take(&mut step.events), added.remove(&index).unwrap_or_default());
+            for event in all {
+                numbers.push(next + step.events.len());
+                let kind = self.kinds[event.kind];
+                step.events.extend((!omits_times || kind.name != "time").then_some(event));
+                if kind == EventKind::DELIVERED {
+                    step.events.extend(added.extract_if(.., |it| self.kinds[it.kind] == LATE));
+                }
+            }
+            step.events.append(&mut added);
+            next += step.events.len();
+        }
+        for arrival in self.messages.iter_mut().flat_map(|it| &mut it.arrivals) {
+            arrival.event = numbers[arrival.event];
+        }
+    }
+}
