@@ -14,7 +14,10 @@ fn lanes(rule: &str) -> String {
 #[test]
 fn the_lanes_show_the_harm_and_its_circumstances() {
     let cases: [(_, &[_]); 6] = [
-        ("keep-proposal", &["role.proposal: {", "→ None, but should not change"]),
+        (
+            "keep-proposal",
+            &["role.proposal: {", "→ None, but should not change", "should: what the same"],
+        ),
         ("allow-for-drift", &["has a lease until clock", "role.lease_end: 0ns →", "but should be"]),
         ("sync-decisions", &["unsynced_writes: 0 → 1", "loses all that it has saved"]),
         ("fence-old-processes", &["late: sent in step", "by an earlier process of node-"]),

@@ -1,6 +1,7 @@
 //! The search and the mutator reach the other clusters and the late messages of `isr:distributed`.
 
-use crate::support::command::{Printed, run};
+use crate::support::command::{Folder, Printed, run};
+use crate::support::files::project;
 use highwater::isr_distributed::{Broker, model};
 use highwater::model::{Checked, without};
 use highwater::nodes::Nodes;
@@ -14,11 +15,17 @@ fn only_parameters_that_are_not_given_vary() {
     let text =
         run(&format!("{search} --min-insync 1 --nodes 1 --leases 0 --retention 5"), 0).text();
     assert!(!text.contains("vary"), "{text}");
-    // Within two steps, only a retention of 0 can compact a record.
-    let search =
-        "search --model isr:distributed --without compact-committed --ops 2..2 --sequences 2000";
-    assert!(run(search, 1).text().contains("retention 0"));
-    run(&format!("{search} --retention 2"), 0);
+}
+
+#[test]
+fn the_runs_have_other_clusters_but_keep_what_is_given() {
+    let counted = |given: &str| {
+        let search = format!("search --model isr:distributed --sequences 400 {given}");
+        run(&search, 0).text().contains("too few nodes would be left")
+    };
+    // Only two brokers with a minimum of 2 cannot do without their leader.
+    assert!(counted("--min-insync 2"));
+    assert!(!counted("--min-insync 2 --nodes 3"));
 }
 
 #[test]
@@ -39,4 +46,20 @@ fn the_mutator_finds_a_race_without_any_feedback() {
         assert!(size <= 1001);
         !codec.decode(&model, &data[..size]).unwrap().verdict().is_clean()
     }));
+}
+
+#[test]
+fn recovery_waits_for_followers_whose_other_entries_a_snapshot_hides() {
+    let file = project("tests/isr/snapshot-hides-divergence.json");
+    Folder::new().command("replay").arg(file).assert().code(0);
+}
+
+#[test]
+fn a_generated_corpus_has_runs_as_long_as_those_of_a_search() {
+    let folder = Folder::new();
+    folder.command("corpus generate seeds --model isr:distributed --sequences 40").assert().code(0);
+    let seeds = std::fs::read_dir(folder.path("seeds")).unwrap();
+    let longest = seeds.map(|it| it.unwrap().metadata().unwrap().len()).max().unwrap();
+    // A step has four bytes.
+    assert!(longest / 4 > 200, "{longest} bytes");
 }

@@ -96,6 +96,12 @@ impl Replicas {
             && self.lagging(target).is_none()
             && !self.logs().any(|log| log.has_unapplied(target))
     }
+
+    /// Whether a node has uncommitted entries where the best one has a snapshot, so that they cannot be compared.
+    pub fn may_diverge(&self, target: usize) -> bool {
+        let hidden = self.best().map_or(0, |(_, log)| log.compacted().min(target));
+        self.logs().any(|log| log.committed.entries().max(log.compacted()) < hidden)
+    }
 }
 
 /// The number of entries up to the last value of a client.

@@ -122,7 +122,7 @@ impl<N: Node> Nodes<N> {
             fails_over: false,
             is_proved_nightly: false,
             stress: Stress::None,
-            counts_situations: false,
+            counted_situations: 0,
             renames_nodes: false,
             renamed_values: 0,
             offered: u32::MAX,

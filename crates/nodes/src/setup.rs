@@ -64,8 +64,8 @@ pub(crate) struct Setup {
     pub is_proved_nightly: bool,
     /// What follows the recovery of this run.
     pub stress: Stress,
-    /// Whether the checks count situations and abstract states, which only a search reports.
-    pub counts_situations: bool,
+    /// A bit for each situation that the checks count. Only a search counts, and in all its configurations the same.
+    pub counted_situations: u32,
     pub renames_nodes: bool,
     pub renamed_values: usize,
     /// The offered kinds of steps, a bit each.

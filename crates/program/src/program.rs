@@ -164,12 +164,15 @@ impl Program {
         let is_new = !self.cache.has(question.key);
         // Comparing is slow, so the sample thins out as the exploration grows.
         let one_in = (self.compared.load(Relaxed) / 2048 + 1).pow(2) << if is_new { 0 } else { 4 };
+        // Without this, the time for a node that never ends would be quadratic in its steps.
+        let earlier = std::iter::successors(question.before, |link| link.before.as_deref());
+        let is_sampled = (path as u64).is_multiple_of(one_in)
+            && (path >> 64).is_multiple_of(earlier.clone().count() as u128 / 64 + 1);
         let has_failed = || self.answer(question).failed.is_some();
-        if !(path as u64).is_multiple_of(one_in) && !has_failed() || self.cache.has(!path) {
+        if !is_sampled && !has_failed() || self.cache.has(!path) {
             return;
         }
         self.compared.fetch_add(1, Relaxed);
-        let earlier = std::iter::successors(question.before, |link| link.before.as_deref());
         let steps =
             [question.step].into_iter().chain(earlier.map(|link| &*link.step as &dyn Display));
         let mut steps: Vec<_> = steps.map(|step| format!("{{{step}}}")).collect();

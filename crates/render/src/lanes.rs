@@ -305,6 +305,13 @@ impl<'p> Lanes<'p> {
         if !legend.is_empty() {
             self.across("", DIM, &legend.join(" · "));
         }
+        if picture.shows_harm() {
+            self.across(
+                "",
+                DIM,
+                "should: what the same step leaves if the disabled rule is enabled",
+            );
+        }
     }
 
     /// Adds a row: the label at the left, and a cell for each lane.

@@ -43,6 +43,11 @@ pub(super) fn harm<M: Checked>(scenario: &Scenario<M>, remedy: &Remedy<M>) -> Op
     let actor = (0..before.len()).find(|&it| wrong[it] != right[it])?;
     let changes = differences(&before[actor], &wrong[actor]);
     let mut fields = differences(&wrong[actor], &right[actor]);
+    let stopped = fields.iter().find(|it| it[0] == "node" && it.iter().any(|it| it == "None"));
+    if let Some([_, wrong, _]) = stopped {
+        let words = if wrong == "None" { "stops, but should run" } else { "runs, but should stop" };
+        return Some(vec![Remark { step, kind: &HARM, actor, words: words.into() }]);
+    }
     // A disk usually repeats a part of the memory.
     if fields.iter().any(|[name, ..]| name.starts_with("node")) {
         fields.retain(|[name, ..]| name.starts_with("node") || name == "timers");
@@ -77,6 +82,10 @@ pub(super) fn is_timeless<M: Checked>(scenario: &Scenario<M>, failure: &Failure)
 }
 
 impl Picture {
+    pub(super) fn shows_harm(&self) -> bool {
+        self.kinds.contains(&HARM)
+    }
+
     /// A remark for each message that arrives again, after a newer one of its link, or after one of its ends has
     /// crashed or ceased to lead.
     pub(super) fn late_messages(&self) -> Vec<Remark> {

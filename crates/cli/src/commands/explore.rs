@@ -37,11 +37,8 @@ Searches breadth-first, so it finds a shortest counterexample. `exhausted: clean
 violates an invariant, unless two states had the same fingerprint; the probability of that is printed.
 
 --operations write+submit=2,tick allows at most two writes or submits in total per path, any number of ticks, and
-nothing else. Refused operations do not count.
-
-With --any-network, deliveries, losses, copies and timeouts have no bound. It climbs a ladder of small bounds for the
-rest, for about a minute or as long as --for says. --operations write=1,crash=1,decision=2 gives your own; without a
-controller, bound epoch.
+nothing else. Refused operations do not count. --any-network needs no bound on deliveries and timeouts, and without
+--operations it tries ever larger bounds for about a minute, or as long as --for says.
 
 Exit code 0 if all states are clean, 1 if an invariant is violated or a reachability property is never satisfied, 2 for
 bad input, 3 if a limit was reached, 4 if the audit finds the model faulty (a step that is not deterministic, a refusal
@@ -61,8 +58,8 @@ pub(crate) struct Explore {
     #[command(flatten)]
     invariants: InvariantOptions,
 
-    /// Prove the invariants of nodes, however messages are delayed, lost, duplicated or reordered
-    #[arg(long, conflicts_with_all = ["keep_going", "disk", "resume", "symmetry", "por", "max_depth",
+    /// Prove the invariants of nodes for any delay, loss or copy of messages
+    #[arg(long, help_heading = WHAT, conflicts_with_all = ["keep_going", "disk", "resume", "symmetry", "por", "max_depth",
         "fingerprint_bits", "workers", "hosts", "process", "bind", "patience"])]
     any_network: bool,
 
@@ -82,7 +79,7 @@ pub(crate) struct Explore {
     #[arg(long, visible_alias = "checkpoint", value_name = "DIR", conflicts_with = "resume")]
     disk: Option<PathBuf>,
 
-    /// Continue the exploration in this folder, with the model and options stored there
+    /// Continue the exploration in this folder, with its model and options
     #[arg(long, value_name = "DIR")]
     resume: Option<PathBuf>,
 

@@ -7,12 +7,16 @@ use highwater_engine::search::Groups;
 use highwater_engine::search::shrink::{Judge, Shrinker, Target};
 use highwater_render::Picture;
 use highwater_types::Selection;
+use std::collections::BTreeMap;
 
 /// Number of sequences in a quick search for hidden causes.
 pub(crate) const HIDDEN_SEQUENCES: u64 = 16_384;
 
 /// The most operations of a run that is easy to read.
 const EASY_MAX: usize = 16;
+
+/// Number of runs near a long one that are tried for an earlier violation.
+const NEAR_RUNS: u64 = 512;
 
 /// A shrunk run, and what it says about its bug.
 pub(crate) struct Example<M: Checked> {
@@ -56,11 +60,17 @@ impl<M: Checked> Example<M> {
         let own =
             run(scenario, self.finding.file.usual()).failure_of(self.finding.property)?.clone();
         let judge = AnyViolation(selection, Failure { phase: Phase::Operations, ..own });
-        let any = Shrinker::judged_by(&judge, Target::of(&judge.1), proceed).shrink(scenario)?;
-        let target = Target::of(run(&any.scenario, selection).failures.first()?);
-        let case = Shrinker::new(target, proceed).shrink(&any.scenario)?;
-        let shorter = Self::of(Finding::new(&case, None));
-        (shorter.is_easier_than(self) && shorter.rules().eq(self.rules())).then_some(shorter)
+        let mut shrinker = Shrinker::judged_by(&judge, Target::of(&judge.1), proceed);
+        let near = near_violations(scenario, selection, proceed);
+        let shrunk = near.iter().chain([scenario]).filter_map(|it| shrinker.shrink(it));
+        let examples = shrunk.filter_map(|any| {
+            let target = Target::of(&first_failure(&any.scenario, selection)?);
+            let case = Shrinker::new(target, proceed).shrink(&any.scenario)?;
+            Some(Self::of(Finding::new(&case, None)))
+        });
+        examples
+            .filter(|it| it.is_easier_than(self) && it.rules().eq(self.rules()))
+            .min_by_key(Self::length)
     }
 
     /// Whether a reader is better off with this run, even if the other shows a graver violation.
@@ -89,16 +99,40 @@ impl<M: Checked> Example<M> {
     }
 }
 
+/// For each invariant that is the first to be violated in a run near this one, the shortest such run.
+fn near_violations<M: Checked>(
+    scenario: &Scenario<M>,
+    selection: Selection,
+    proceed: &dyn Fn() -> bool,
+) -> Vec<Scenario<M>> {
+    let Scenario { model, start, operations } = scenario;
+    let mut shortest = BTreeMap::<_, Scenario<M>>::new();
+    // A program in another language needs too long for so many.
+    for index in (0..NEAR_RUNS).take_while(|_| model.searches_continuations() && proceed()) {
+        let mut near = scenario.with(model.near(*start, operations, index));
+        let Some(first) = first_failure(&near, selection) else { continue };
+        near.operations.truncate(first.operation);
+        if shortest.get(&first.property()).is_none_or(|it| first.operation < it.operations.len()) {
+            shortest.insert(first.property(), near);
+        }
+    }
+    shortest.into_values().collect()
+}
+
+fn first_failure<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Option<Failure> {
+    let (mut run, mut operations) = (Run::of(scenario, selection), scenario.operations.iter());
+    while run.failures().is_empty() && !run.is_halted() {
+        run.apply(operations.next()?);
+    }
+    run.failures().first().cloned()
+}
+
 /// Takes a violation of any selected invariant for the given failure. One in recovery would hide most of its steps.
 struct AnyViolation(Selection, Failure);
 
 impl<M: Checked> Judge<M> for &AnyViolation {
     fn failure(&self, scenario: &Scenario<M>, _target: &Target) -> Option<Failure> {
-        let (mut run, mut operations) = (Run::of(scenario, self.0), scenario.operations.iter());
-        while run.failures().is_empty() && !run.is_halted() {
-            run.apply(operations.next()?);
-        }
-        let first = run.failures().first()?;
+        let first = first_failure(scenario, self.0)?;
         Some(Failure { operation: first.operation, ..self.1.clone() })
     }
 }

@@ -12,7 +12,7 @@ mod stated;
 mod weak;
 
 pub(crate) use hints::hint;
-pub(crate) use situations::{SITUATIONS, situations};
+pub(crate) use situations::{SITUATIONS, situation_bits, situations};
 pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
 use crate::recovery::Recovered;
@@ -65,7 +65,7 @@ impl Checks {
         let clients = selection.contains(LINEARIZABLE).then(Stamped::default);
         let commits = selection.contains(COMMITTED_VALUES).then(Commits::default);
         let checks_recovery = selection.contains(RECOVERY);
-        let situations = simulator.counts_situations.then(Box::default);
+        let situations = (simulator.counted_situations != 0).then(Box::default);
         let mut checks = Self { log, clients, commits, checks_recovery, selection, situations };
         checks.check_commits(simulator, findings);
         checks

@@ -120,12 +120,17 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         .chain(optional.into_iter().filter(|it| it.1).map(|it| it.0 as usize))
 }
 
+/// A bit for each of [`numbers`].
+pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u32 {
+    numbers(simulator).map(|number| 1 << number).sum()
+}
+
 /// The counters of a model.
 pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
     // The engines need static lists. A process has only a few different ones.
     static LISTS: Mutex<BTreeMap<(u32, usize), &[&str]>> = Mutex::new(BTreeMap::new());
     let own = simulator.declared.situations.iter();
-    let key = (numbers(simulator).map(|number| 1 << number).sum(), own.len());
+    let key = (situation_bits(simulator), own.len());
     let own = own.map(|(_, name)| lasting(format!("situations.{name}")));
     let list = || {
         &*numbers(simulator).map(|number| SITUATIONS[number]).chain(own).collect::<Vec<_>>().leak()
@@ -166,7 +171,8 @@ impl Situations {
             let is_it = |it: &&str| it.strip_prefix("claimed_faults.") == Some(name);
             SITUATIONS.iter().position(is_it).map_or(all, |bit| all & !(1 << bit))
         });
-        for (bits, count) in numbers(simulator).map(|bit| reached >> bit).chain(own).zip(counts) {
+        let counted = (0..u32::BITS).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
+        for (bits, count) in counted.map(|bit| reached >> bit).chain(own).zip(counts) {
             *count += u64::from(bits & 1);
         }
     }
@@ -275,7 +281,7 @@ impl Situations {
                 );
             }
             Step::Restart { node, .. } => {
-                self.reach(Situation::ClockReset, true);
+                self.reach(Situation::ClockReset, world.shared.clocks.is_some());
                 self.restarted[setup.place(node)] = self.sent;
                 self.reach(Situation::RestartFromSnapshot, before.compacted > 0);
             }

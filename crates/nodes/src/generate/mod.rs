@@ -30,7 +30,7 @@ mod tests;
 use crate::setup::Setup;
 use crate::stress::{STRESS, Stress};
 use crate::world::{Simulator, World};
-use crate::{Cluster, Id, Node, Nodes, Step, simplify};
+use crate::{Cluster, Id, Node, Nodes, Step, checks, simplify};
 use features::Hit;
 use generations::Generations;
 use guided::GuidedRun;
@@ -143,7 +143,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
         let is_usual = options.operations == lengths(&model.setup);
         let ordinary = if is_usual { &model.setup.lengths } else { &options.operations };
         let mut counting = model.clone();
-        counting.setup.counts_situations = true;
+        counting.setup.counted_situations = checks::situation_bits(model.simulator());
         Box::new(Guided(Generator {
             variants: counting.drawn(fixed),
             configured: counting.configured(fixed),

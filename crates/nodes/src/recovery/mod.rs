@@ -273,7 +273,7 @@ impl Recovery<'_> {
     fn serve(&mut self) -> Result<(), Halted> {
         let rounds = self.begin();
         let (mut round, mut attempt, mut next_attempt, mut asked_for) = (0, 0, 0, None);
-        while round <= rounds && !self.is_over() {
+        while round <= rounds && !self.is_over_unless(Replicas::may_diverge) {
             let now = self.stage.world().shared.now;
             // The read comes first, because a write would hide a lost one. Some protocols serve reads only after a write.
             let is_read = !self.result.is_read && (self.result.is_written || attempt < rounds / 8);
@@ -331,6 +331,11 @@ impl Recovery<'_> {
     }
 
     fn is_over(&mut self) -> bool {
+        self.is_over_unless(|_, _| false)
+    }
+
+    /// `doubt` is a reason to wait longer, although the replicas seem to have reached the target.
+    fn is_over_unless(&mut self, doubt: fn(&Replicas, usize) -> bool) -> bool {
         if !self.is_served() {
             return false;
         }
@@ -340,7 +345,8 @@ impl Recovery<'_> {
         }
         let has_converged = !simulator.checks(Part::CatchUp) || {
             let replicas = Replicas::of(simulator, world);
-            replicas.have_converged(replicas.raise(&mut self.result.target))
+            let target = replicas.raise(&mut self.result.target);
+            replicas.have_converged(target) && !doubt(&replicas, target)
         };
         has_converged && stuck(simulator, world).is_empty()
     }

@@ -57,13 +57,20 @@ impl Generate {
         require_writable(&self.folder)?;
         let source = registered.sequences.source(&model, &SequenceOptions::default());
         let (codec, pool) = (&*registered.codec, thread_pool(None)?);
-        let mut interesting = pool.install(|| self.interesting(&source, &model, codec))?;
+        let interesting =
+            pool.install(|| self.interesting(&source, self.sequences, &model, codec))?;
         let mut minimized = pool.install(|| minimize(&interesting, codec));
         if model.has_nodes() {
             // Minimized runs have a few steps, so the mutator could continue from no deep state.
-            interesting.retain(|it| minimized.iter().all(|kept| kept.operations != it.operations));
-            sort::by_key(&mut interesting, |it| Reverse(it.operations.len()));
-            minimized.extend(interesting.into_iter().take(LONG_RUNS));
+            let (source, _) =
+                registered.sequences.source_of_usual_length(&model, &SequenceOptions::default());
+            let long = pool
+                .install(|| self.interesting(&source, self.sequences.min(BATCH), &model, codec));
+            // With a bug, it may be that only short runs are clean.
+            let mut long = long.unwrap_or_default();
+            long.retain(|it| minimized.iter().all(|kept| kept.operations != it.operations));
+            sort::by_key(&mut long, |it| Reverse(it.operations.len()));
+            minimized.extend(long.into_iter().take(LONG_RUNS));
         }
         inputs::save_all(registered, &minimized, &self.folder)?;
         let operations: usize = minimized.iter().map(|input| input.operations.len()).sum();
@@ -82,13 +89,14 @@ impl Generate {
     fn interesting<M: Checked>(
         &self,
         source: &impl Source<M>,
+        sequences: u64,
         model: &M,
         codec: &dyn Codec<M>,
     ) -> Result<Vec<Scenario<M>>, Failed> {
         let mut covered: BTreeSet<Feature> = BTreeSet::new();
         let (mut interesting, mut first_reason) = (Vec::new(), None);
-        for start in (0..self.sequences).step_by(BATCH as usize) {
-            let end = self.sequences.min(start + BATCH);
+        for start in (0..sequences).step_by(BATCH as usize) {
+            let end = sequences.min(start + BATCH);
             let batch = parallel::map((end - start) as usize, |number| {
                 let drawn = source.draw_carefully(self.seed, start + number as u64);
                 let (_, input) = as_input(&drawn, model, codec)?;
