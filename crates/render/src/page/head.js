@@ -175,7 +175,7 @@ function drawStory(picture, go) {
           { 'data-step': index, onclick: () => go(index) },
           span('number', isLast ? `✗ ${index}` : String(index)),
           span(
-            'told',
+            isHarm(picture, index) ? 'told harmful' : 'told',
             html('b', { title: step.words }, clipped(step.words, LONGEST_WORDS)),
             isLast && html('strong', {}, ' — here it breaks'),
             !isLast && isHarm(picture, index) && html('strong', {}, ` — ${harmInWords(picture, index)}`),
