@@ -84,13 +84,12 @@ impl Options {
             (true, None) => return Ok(None),
         };
         let further = self.search.iter().flat_map(|it| it.split_whitespace()).map(String::from);
-        let arguments: Vec<_> =
-            bug.arguments.iter().cloned().chain(further).chain([limit]).collect();
+        let arguments: Vec<_> = bug.arguments.iter().cloned().chain(further).collect();
         let program = match &self.programs {
             Some(folder) => folder.join(&bug.program),
             None => program::build(&bug.program)?,
         };
-        Ok(Some(Box::new(move |seed| program::search(&program, &arguments, seed))))
+        Ok(Some(Box::new(move |seed| program::search(&program, &arguments, &limit, seed))))
     }
 
     fn measure(&self, bug: &Bug) -> Result<Option<Medians>> {

@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
+/// The runs in the first round of a search.
+const FIRST_ROUND: u64 = 512;
+
 /// Builds `highwater`, or a file or a folder of `examples`, and returns the executable.
 pub(crate) fn build(name: &str) -> Result<PathBuf> {
     let mut cargo = Command::new(env!("CARGO"));
@@ -44,7 +47,25 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
         .ok_or(format!("cargo cannot build {name}"))?)
 }
 
-pub(crate) fn search(program: &Path, arguments: &[String], seed: u64) -> Result<Option<Finding>> {
+/// A search reports only one kind of violation of its last round, which may not be the first. That can multiply a small
+/// count, so the runs before it are searched again.
+pub(crate) fn search(
+    program: &Path,
+    arguments: &[String],
+    limit: &str,
+    seed: u64,
+) -> Result<Option<Finding>> {
+    let within = |limit: &str| search_once(program, &[arguments, &[limit.into()]].concat(), seed);
+    let Some(mut first) = within(limit)? else { return Ok(None) };
+    while (2..=FIRST_ROUND).contains(&first.runs)
+        && let Some(earlier) = within(&format!("--sequences={}", first.runs - 1))?
+    {
+        first = Finding { steps: first.steps, ..earlier };
+    }
+    Ok(Some(first))
+}
+
+fn search_once(program: &Path, arguments: &[String], seed: u64) -> Result<Option<Finding>> {
     let out = tempfile::tempdir()?;
     let mut command = Command::new(program);
     // With a shell in between, the processor time of the nodes would not count.
@@ -57,7 +78,8 @@ pub(crate) fn search(program: &Path, arguments: &[String], seed: u64) -> Result<
     let share =
         (processor_seconds(UsageWho::RUSAGE_CHILDREN) - before) / started.elapsed().as_secs_f64();
     match output.status.code() {
-        Some(0) => Ok(None),
+        // A search of a few runs may be undecided.
+        Some(0 | 3) => Ok(None),
         Some(1) => {
             let finding = finding_in(&serde_json::from_slice(&output.stdout)?, share);
             Ok(Some(finding.ok_or("the JSON of the search has no finding")?))
