@@ -50,7 +50,10 @@ impl Voters {
     /// A set of voters in which `nodes` are no quorum.
     pub(crate) fn set_without_quorum(self, nodes: NodeSet) -> Option<NodeSet> {
         let mut sets = self.sets.into_iter().filter(|set| !set.is_empty());
-        sets.find(|set| set.and(nodes).len() < self.quorum.unwrap_or(set.len() / 2 + 1))
+        sets.find(|set| {
+            let minimum = self.quorum.unwrap_or(set.len() / 2 + 1);
+            !Demand { isr: NodeSet::EMPTY, minimum }.is_met_by(set.and(nodes))
+        })
     }
 }
 

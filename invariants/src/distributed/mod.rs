@@ -6,9 +6,10 @@
 mod commits;
 pub mod files;
 
-pub use crate::properties::committed_prefix_agreement::{Snapshot, lacking};
-pub use crate::properties::hw_monotonicity::Excuses;
-pub use crate::properties::stale_epoch_rejection::{MAY_NOT_HAVE_HEARD, Receiver};
+pub use crate::properties::committed_prefix_agreement::distributed::{Snapshot, lacking};
+pub use crate::properties::hw_monotonicity::excuses::Excuses;
+pub use crate::properties::stale_epoch_rejection::arrivals::Receiver;
+pub use crate::properties::stale_epoch_rejection::files::MAY_NOT_HAVE_HEARD;
 pub use commits::{Commits, Tracking, Voters};
 
 use crate::properties::{
@@ -71,11 +72,12 @@ impl Seen {
     /// Passes this to the invariants. `view` shows the partition.
     #[inline]
     pub fn check<V: View>(self, checker: &mut Checker, view: &V, findings: &mut Findings) {
-        if let Some(evidence) = committed_prefix_agreement::check_seen(self, checker.ledger(), view)
+        if let Some(evidence) =
+            committed_prefix_agreement::distributed::check_seen(self, checker.ledger(), view)
         {
             checker.report(CommittedPrefixAgreement::ID, evidence, findings);
         }
-        if let Some(evidence) = min_insync_admission::check_seen(self, view) {
+        if let Some(evidence) = min_insync_admission::distributed::check_seen(self, view) {
             checker.report(MinInsyncAdmission::ID, evidence, findings);
         }
     }

@@ -2,6 +2,7 @@
 //!
 //! An answer can be late, and come from any node. So an acknowledgement is judged by the commit of its entry.
 
+use crate::properties::min_insync_admission::{admits, shortfall};
 use crate::vocabulary::{Entry, NodeId, NodeSet, Offset, View};
 use std::collections::BTreeMap;
 use std::ops::RangeBounds;
@@ -18,14 +19,13 @@ pub struct Demand {
 impl Demand {
     #[inline]
     pub(crate) fn is_met_by(self, copies: NodeSet) -> bool {
-        let counted = if self.isr.is_empty() { copies } else { self.isr };
-        counted.len() >= self.minimum && self.isr.without(copies).is_empty()
+        shortfall(self.isr, self.minimum, copies).is_none()
     }
 
     /// Whether it has an ISR, with fewer members than the minimum.
     #[inline]
     pub(crate) fn has_small_isr(self) -> bool {
-        (1..self.minimum).contains(&self.isr.len())
+        !self.isr.is_empty() && !admits(self.isr, self.minimum)
     }
 }
 

@@ -112,9 +112,9 @@ pub(crate) const IF_LEADING: &str = "That is a violation unless the node had hea
 /// Checks the files of a cluster. Each line has its number.
 pub fn check(cluster: Cluster, files: &[Vec<(usize, Told)>]) -> Verdicts {
     let (files, mut verdicts) = reading::read(Overview::of(cluster, files), files);
-    committed_prefix_agreement::check_files(&files, &mut verdicts);
-    min_insync_admission::check_files(&files, &mut verdicts);
-    linearizable_read_below_hw::check_files(&files, &mut verdicts);
+    committed_prefix_agreement::files::check(&files, &mut verdicts);
+    min_insync_admission::files::check(&files, &mut verdicts);
+    linearizable_read_below_hw::files::check(&files, &mut verdicts);
     acked_durability::check_files(&files, &mut verdicts);
     epoch_order::check_files(&files, &mut verdicts);
     verdicts.remarks.sort_by_key(|it| it.places[0]);
@@ -146,7 +146,7 @@ pub(crate) struct Files {
     pub answers: Vec<Answer>,
     /// For each write, its requests less its refusals, and its last refusal.
     pub attempts: BTreeMap<WriteId, (i64, Option<Place>)>,
-    pub reads: Vec<Read>,
+    pub reads: Vec<ReadLine>,
     /// Whether a file has an ISR that no leader has logged. Then a leader's own file may lack changes.
     pub has_foreign_isr: bool,
 }
@@ -197,11 +197,8 @@ pub(crate) struct Answer {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Read {
-    pub node: NodeId,
-    pub key: KeyId,
-    pub value: Option<ValueId>,
-    pub end: Offset,
+pub(crate) struct ReadLine {
+    pub read: linearizable_read_below_hw::Read,
     pub place: Place,
     /// If the line is in the node's file, which has its HW: the greatest one so far.
     pub own_hw: Option<Offset>,

@@ -1,11 +1,12 @@
 //! Reads each file in its order, and follows what its nodes know.
 
 use crate::distributed::files::{
-    Act, Answer, Claim, Files, IF_COMPLETE, Overview, Place, Read, Record, Told, Verdicts,
+    Act, Answer, Claim, Files, IF_COMPLETE, Overview, Place, ReadLine, Record, Told, Verdicts,
 };
 use crate::distributed::{Excuses, Receiver};
 use crate::properties::hw_monotonicity;
-use crate::properties::stale_epoch_rejection::ReceiverBefore;
+use crate::properties::linearizable_read_below_hw::Read;
+use crate::properties::stale_epoch_rejection::arrivals::ReceiverBefore;
 use crate::vocabulary::{Entry, LeaderEpoch, NodeId, NodeSet, Offset, Packet};
 use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
@@ -133,7 +134,8 @@ impl Reading {
                 let has_hw = self.owners.and(self.files.overview.with_hw).contains(node);
                 let own_hw = has_hw.then(|| self.replicas[node.index()].greatest_hw);
                 let leads_in = self.act_of(node).map(|it| it.epoch);
-                self.files.reads.push(Read { node, key, value, end, place, own_hw, leads_in });
+                let read = Read { node, key, value, end };
+                self.files.reads.push(ReadLine { read, place, own_hw, leads_in });
             }
             Told::Accept(_) | Told::Step => self.previous_isr = previous_isr,
         }
@@ -223,7 +225,13 @@ impl Reading {
     fn check_high_watermarks(&mut self, doubt: Option<&'static str>) {
         while let Some((node, (floor, place))) = self.floors.pop_first() {
             let now = self.replicas[node.index()].high_watermark;
-            hw_monotonicity::check_step(node, [floor, now], place, doubt, &mut self.verdicts);
+            hw_monotonicity::files::check_step(
+                node,
+                [floor, now],
+                place,
+                doubt,
+                &mut self.verdicts,
+            );
         }
     }
 

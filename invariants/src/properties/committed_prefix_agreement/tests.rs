@@ -176,3 +176,18 @@ fn a_replaced_last_entry_is_not_reported_as_missing() {
         "k0=v1 of epoch 1 was committed at offset 2, but the live leader node-2 has k0=v7 of epoch 2 there",
     );
 }
+
+#[test]
+fn a_log_lacks_entries_that_are_missing_or_replaced() {
+    let logs = [&LOG[..], &LOG[..2], &LOG[..1], &[LOG[0], OTHER], &[OTHER], &[]];
+    let lacking = logs.map(|log| first_lacking(log, &LOG[..2]).map(|it| it.0));
+    assert_eq!(lacking, [None, None, Some(2), Some(2), Some(1), Some(1)]);
+}
+
+#[test]
+fn logs_agree_if_each_is_a_prefix_of_the_longest() {
+    let agree = |logs: [&[Entry]; 3]| agree(NodeSet::first(3), |node| logs[node.index()], &mut 0);
+    assert!(agree([&LOG[..1], &LOG, &[]]));
+    assert!(!agree([&LOG, &LOG[..1], &[LOG[0], OTHER]]));
+    assert!(!agree([&LOG[..1], &LOG, &[LOG[0], OTHER]]));
+}

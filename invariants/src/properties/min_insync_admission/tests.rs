@@ -1,6 +1,6 @@
 use super::*;
 use crate::testing::{Partition, Run, entry, nodes, value};
-use crate::vocabulary::KeyId;
+use crate::{Entry, KeyId, WriteId};
 
 const LOG: [Entry; 2] = [entry(1, 0, 0), entry(1, 1, 1)];
 const ACCEPTED: Event = answered(true, AckLevel::AllIsr, 2);
@@ -167,4 +167,28 @@ fn an_appended_write_must_not_be_refused() {
         "a write was refused at admission, yet the log of node-1, of 2 entries, did not stay as it was, and has 3 now",
     );
     refused_after_append_of(WriteId(2)).assert_untested();
+}
+
+#[test]
+fn an_isr_of_the_minimum_admits_a_write() {
+    assert_eq!([0, 1, 2, 3].map(|it| admits(NodeSet::first(it), 2)), [false, false, true, true]);
+}
+
+#[test]
+fn an_answer_needs_the_whole_isr_or_a_quorum() {
+    for (isr, copies, expected) in [
+        (nodes([0, 1]), nodes([0, 1]), None),
+        (nodes([0, 1]), nodes([0, 2]), Some(Shortfall::MissingAt(NodeId::new(1)))),
+        (nodes([0, 1, 2]), nodes([0, 1]), Some(Shortfall::MissingAt(NodeId::new(2)))),
+        (nodes([0]), nodes([0, 1, 2]), Some(Shortfall::SmallIsr)),
+        (NodeSet::EMPTY, nodes([0, 2]), None),
+        (NodeSet::EMPTY, nodes([0]), Some(Shortfall::NoQuorum)),
+    ] {
+        assert_eq!(shortfall(isr, 2, copies), expected, "{isr:?}, {copies:?}");
+    }
+}
+
+#[test]
+fn an_entry_at_the_hw_is_committed() {
+    assert_eq!([1, 2, 3].map(|hw| is_committed(Offset(2), Offset(hw))), [false, true, true]);
 }

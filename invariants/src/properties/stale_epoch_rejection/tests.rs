@@ -1,5 +1,6 @@
 use super::*;
 use crate::testing::{Partition, Run, entry, node};
+use crate::{NodeSet, Offset};
 
 const PACKET: Packet = packet(0, 0, 1);
 
@@ -99,4 +100,34 @@ fn without_a_leader_every_packet_is_foreign() {
         "foreign-leader-obeyed",
         "node-3 let a packet from node-2 in the name of node-2 change it, though both had to be the leader of epoch 2",
     );
+}
+
+#[test]
+fn only_an_earlier_epoch_is_stale() {
+    assert_eq!(
+        [1, 2, 3].map(|it| is_stale(packet(0, 0, it), LeaderEpoch(2))),
+        [true, false, false]
+    );
+}
+
+#[test]
+fn sender_and_named_leader_must_both_be_the_leader() {
+    let packets = [PACKET, packet(1, 0, 1), packet(0, 1, 1), packet(1, 1, 1)];
+    assert_eq!(packets.map(|it| is_from(it, Some(node(0)))), [true, false, false, false]);
+    assert!(!is_from(PACKET, None));
+}
+
+#[test]
+fn each_change_of_a_receiver_is_an_effect() {
+    let before = Receiver::default();
+    assert!(!has_effect(before, before));
+    for after in [
+        Receiver { epoch: LeaderEpoch(1), ..before },
+        Receiver { leader: Some(node(0)), ..before },
+        Receiver { isr: NodeSet::first(1), ..before },
+        Receiver { high_watermark: Offset(1), ..before },
+        Receiver { log: 1, ..before },
+    ] {
+        assert!(has_effect(before, after), "{after:?}");
+    }
 }

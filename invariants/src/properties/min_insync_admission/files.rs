@@ -1,0 +1,123 @@
+//! The check of a trace with a file for each node.
+
+use super::words::{ABOVE_HW, appended_below_minimum, refused_but_committed, weakly_committed};
+use super::{MinInsyncAdmission, is_committed, shortfall};
+use crate::distributed::files::{Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, Verdicts};
+use crate::vocabulary::commit::Commit;
+use crate::{Evidence, Fact, NodeSet};
+
+const IF_ISR_IS_LOGGED: &str = "That is a violation if the leader logs each change of its ISR";
+
+/// The ISR is the one in the file of the leader.
+pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
+    let if_logged = files.has_foreign_isr.then_some(IF_ISR_IS_LOGGED);
+    for &(record, act) in &files.admissions {
+        let Record { offset, entry, .. } = files.records[record];
+        let Some(demand) = files.overview.small_isr(act) else { continue };
+        let evidence = appended_below_minimum(act.node, offset, entry, demand);
+        verdicts.fail(MinInsyncAdmission::ID, [act.place; 2], evidence, if_logged);
+    }
+    for answer in &files.answers {
+        check_own_hw(files, answer, verdicts);
+        check_commit(files, answer, if_logged, verdicts);
+        check_copies(files, answer, verdicts);
+    }
+    for (&write, &(open, refusal)) in &files.attempts {
+        let mut records = files.records_of(write);
+        if let Some(place) = refusal.filter(|_| open <= 0)
+            && let Some((record, other)) = records.find_map(|it| Some((it, files.commit_of(it)?)))
+        {
+            let evidence = refused_but_committed(record.offset, record.entry);
+            verdicts.fail(MinInsyncAdmission::ID, [place, other], evidence, None);
+        }
+    }
+}
+
+/// A leader acknowledges a record that it has written only after its own commit, unless it passes on the answer of
+/// another leader.
+fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let (overview, records) = (&files.overview, files.records_of(answer.write));
+    let Some((act, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
+    let Some(own) =
+        records.clone().find(|it| it.epoch == act.epoch && !is_committed(it.offset, hw))
+    else {
+        return;
+    };
+    let is_committed_by_others = records.clone().any(|it| {
+        it.commits.iter().any(|commit| commit.epoch != act.epoch)
+            || files.commit_of(it).is_some()
+                && (it.epoch != act.epoch || !overview.with_hw.contains(act.node))
+    });
+    if !is_committed_by_others {
+        // A successor that has learned of the commit as a follower was elected after the answer.
+        let successor = overview.leaders.iter().find(|(epoch, _)| **epoch > act.epoch);
+        let mut claims = files.claims.get(&own.offset).into_iter().flatten();
+        let is_sure = act.epoch == overview.last_epoch
+            || successor
+                .is_some_and(|(_, &it)| claims.any(|claim| claim.by == Some((it, act.epoch))));
+        let evidence = Evidence::new("accepted-above-hw", ABOVE_HW)
+            .with("entry", Fact::Entry(Some(own.entry)))
+            .with("offset", Fact::Offset(own.offset))
+            .with("hw", Fact::Offset(hw));
+        let doubt = (!is_sure).then_some(IF_LEADING);
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, doubt);
+    }
+}
+
+/// An acknowledged record was committed with a large enough ISR, or the ISR has grown before the answer.
+fn check_commit(
+    files: &Files,
+    answer: &Answer,
+    if_logged: Option<&'static str>,
+    verdicts: &mut Verdicts,
+) {
+    let overview = &files.overview;
+    let Some(record) = files.records_of(answer.write).find(|it| !it.commits.is_empty()) else {
+        return;
+    };
+    let is_sound = |act: Act| overview.small_isr(act).is_none() || act.mended.is_some();
+    let mut commits = record.commits.iter().copied();
+    let own = answer.leader.and_then(|(leader, _)| {
+        commits.clone().find(|it| it.epoch == leader.epoch && it.place < answer.place)
+    });
+    let (weak, is_sure) = if let Some(own) = own {
+        // In the leader's file, the order is known.
+        let is_excused = own.mended.is_some_and(|it| it < answer.place)
+            || commits.any(|it| it.epoch < own.epoch && is_sound(it));
+        ((!is_excused).then_some(own), overview.is_sure(own))
+    } else {
+        let last = commits.clone().max_by_key(|it| it.epoch).filter(|_| !commits.any(is_sound));
+        (last, last.is_some_and(|it| it.epoch == overview.last_epoch))
+    };
+    if let Some((act, demand)) = weak.and_then(|it| Some((it, overview.small_isr(it)?))) {
+        let commit = Commit { node: act.node, entry: record.entry, demand, copies: record.copies };
+        let may_be_inherited = record.epoch < act.epoch && !overview.is_complete();
+        let doubt = if_logged
+            .or((!is_sure).then_some(IF_LEADING))
+            .or(may_be_inherited.then_some(IF_COMPLETE));
+        let evidence = weakly_committed(record.offset, commit);
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place, act.place], evidence, doubt);
+    } else if if_logged.is_none()
+        && record.commits.iter().any(|&it| it.isr.is_some() && overview.small_isr(it).is_none())
+    {
+        verdicts.pass(MinInsyncAdmission::ID);
+    }
+}
+
+/// Enough logs have had an acknowledged record. The files cannot show when.
+fn check_copies(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let cluster = files.overview.cluster;
+    let minimum = if cluster.minimum == 0 { cluster.nodes / 2 + 1 } else { cluster.minimum };
+    let most = files.records_of(answer.write).max_by_key(|it| it.copies.len());
+    if let Some(record) = most.filter(|it| shortfall(NodeSet::EMPTY, minimum, it.copies).is_some())
+        && files.overview.is_complete()
+    {
+        let sentence =
+            "{entry} was acknowledged, but only {copies} of the {min} needed logs had it";
+        let evidence = Evidence::new("accepted-without-quorum", sentence)
+            .with("entry", Fact::Entry(Some(record.entry)))
+            .with("copies", Fact::Count(record.copies.len() as u64))
+            .with("min", Fact::Count(minimum as u64));
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
+    }
+}

@@ -1,0 +1,38 @@
+//! The check of a trace with a file for each node.
+
+use super::arrivals::{Flaw, Receiver, ReceiverBefore};
+use super::{StaleEpochRejection, has_effect, is_stale, words};
+use crate::distributed::files::{Place, Verdicts};
+use crate::{LeaderEpoch, Packet};
+
+/// The doubt about a node that obeys a deposed leader.
+pub const MAY_NOT_HAVE_HEARD: &str = "No line shows whether it knew of the new leader. Log a `fetch` of the new epoch \
+    when it learns of it; if it could not know, omit this one";
+
+impl ReceiverBefore {
+    /// Notes an arrival. `latest` is the latest epoch in its file so far.
+    pub(crate) fn note_line(&mut self, packet: Packet, before: Receiver, latest: LeaderEpoch) {
+        let flaw = if is_stale(packet, before.epoch) {
+            Some(Flaw::EarlierThanKnown)
+        } else {
+            is_stale(packet, latest).then_some(Flaw::PerhapsEarlierThanKnown)
+        };
+        self.note(packet, flaw, before);
+    }
+
+    /// Checks the line that ends the handling of a packet.
+    pub(crate) fn check_line(
+        &mut self,
+        packet: Packet,
+        after: Receiver,
+        place: Place,
+        verdicts: &mut Verdicts,
+    ) {
+        let Some(arrival) = self.take(packet) else { return };
+        if !has_effect(arrival.before, after) {
+            return verdicts.pass(StaleEpochRejection::ID);
+        }
+        let doubt = (arrival.flaw == Flaw::PerhapsEarlierThanKnown).then_some(MAY_NOT_HAVE_HEARD);
+        verdicts.fail(StaleEpochRejection::ID, [place; 2], words::obeyed(arrival, after), doubt);
+    }
+}
