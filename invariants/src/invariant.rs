@@ -90,7 +90,12 @@ impl Finding {
     ) {
         *active = active.without(property);
         match self {
-            Self::Violated(evidence) => findings.violations.push(Violation { property, evidence }),
+            Self::Violated(evidence) => {
+                // A violation is a test, even where the invariant counts only its usual premise.
+                let tested = &mut findings.tested[property.index()];
+                *tested = (*tested).max(1);
+                findings.violations.push(Violation { property, evidence });
+            }
             Self::Undecided => findings.undecided = findings.undecided.with(property),
         }
     }

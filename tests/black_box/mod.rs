@@ -7,6 +7,7 @@ mod play_scenarios;
 mod trace_excuses;
 mod trace_files;
 mod trace_format;
+mod trace_gaps;
 mod trace_recording;
 mod trace_refinement;
 mod trace_verdicts;

@@ -26,7 +26,7 @@ fn a_leaders_file_shows_its_admissions() {
         ("append 1 1 1 v2; isr 1; hw 1 2; isr 1 2; ack v2", 0, "clean"),
         ("append 1 1 1 v2; isr 1; hw 1 2; ack v2; isr 1 2", 1, "committed it with the ISR {1}"),
         ("isr 1; append 1 1 1 v2", 1, "appended 2 of epoch 1 at offset 1 with the ISR {1}"),
-        ("append 1 1 1 v2; ack v2; hw 1 2", 1, "was accepted, but HW is 1"),
+        ("append 1 1 1 v2; ack v2; write v3; hw 1 2", 1, "was accepted, but HW is 1"),
     ] {
         require("", &[leader], code, words);
     }
@@ -43,7 +43,7 @@ fn a_later_leader_does_not_hide_a_weak_commit() {
 
 #[test]
 fn a_node_may_relay_what_the_files_do_not_show() {
-    let early = "append 1 1 1 v2; ack v2; hw 1 2";
+    let early = "append 1 1 1 v2; ack v2; write v3; hw 1 2";
     require("", &[early, "elect 2 2"], 3, "UNDECIDED min-insync-admission");
     require("", &[early, "hw 2 2; elect 2 2"], 1, "was accepted, but HW is 1");
     // A retry may follow where the file of the second leader ends.
@@ -68,7 +68,7 @@ fn a_nodes_file_shows_its_reads() {
         (["append 1 1 1 v2; read 1 2 v2; hw 1 2", ""], 1, "above HW 1"),
         (["append 1 1 1 v2; read 1 1 v2; hw 1 2", ""], 1, "above HW 1"),
         (["append 1 1 1 v2; hw 1 2; read 1 2 v1", ""], 1, "as the last value up to 2"),
-        (["append 1 1 1 v2", "read 2 2 v2"], 1, "no file shows to be committed"),
+        (["append 1 1 1 v2", "read 2 2 v2"], 1, "above HW 1"),
         (["append 1 1 1 v2; hw 1 2", "read 2 2 v2"], 3, "unless another node had committed it"),
     ] {
         require("", &files, code, words);
@@ -185,7 +185,7 @@ fn an_acknowledged_write_needs_an_append() {
         }
         trace(json!({}), &all)
     });
-    require_with("", &unnamed, 0, "clean");
+    require_with("", &unnamed, 3, "write 3 was acknowledged");
 }
 
 #[test]

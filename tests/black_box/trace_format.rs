@@ -41,7 +41,8 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
             "`isr`: there is no node \"c\"",
         ),
         (&format!("{header}{{\"node\": \"a\", \"end\": 1}}"), 2, "missing field `event`"),
-        (&format!("{header}\n\n{{\"event\": \"hw\", \"no"), 4, "the line is truncated"),
+        (&header[..20], 1, "the first line is truncated"),
+        (&format!("{header}{}", header.replace('b', "c")), 2, "differs from the one before"),
     ] {
         let place = format!("trace.jsonl:{line}: ");
         validate(text, "", 2).stderr(contains(place).and(contains(reason)));

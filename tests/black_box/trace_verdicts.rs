@@ -25,6 +25,7 @@ fn write(offset: u32, copies: u32) -> Vec<Value> {
 }
 
 /// Lines in short, each with its event and its fields, as in `append 1 0 1 v7; hw 1 1`. The value `v7` is of write 7.
+/// `unnamed` is an `append` without its `write`.
 pub(super) fn lines(text: &str) -> Vec<Value> {
     let line = |line: &str| {
         let (event, fields) = line.trim().split_once(' ').unwrap();
@@ -34,6 +35,14 @@ pub(super) fn lines(text: &str) -> Vec<Value> {
             ("append", &[node, offset, epoch, value]) => {
                 json!({"node": node, "offset": offset, "epoch": epoch, "value": value, "write": value})
             }
+            ("unnamed", &[node, offset, epoch, value]) => {
+                return json!({"event": "append", "node": node, "offset": offset, "epoch": epoch, "value": value});
+            }
+            ("local_read" | "leader_read", &[node, end, value]) => {
+                let level = event.trim_end_matches("_read").to_uppercase();
+                return json!({"event": "read", "level": level, "node": node, "end": end, "value": value});
+            }
+            ("refuse", &[value]) => json!({"write": value}),
             ("hw" | "truncate", &[node, end]) => json!({"node": node, "end": end}),
             ("down" | "crash" | "restart", &[node]) => json!({"node": node}),
             ("commit", &[end]) => json!({"end": end}),
@@ -67,6 +76,9 @@ pub(super) fn require_with(options: &str, files: &[String], code: i32, words: &s
     let mut command = folder.command(&format!("validate trace {options}"));
     let printed = command.args(files).assert().code(code).text();
     assert!(printed.contains(words) && printed.contains("VIOLATED") == (code == 1), "{printed}");
+    let untested = printed.lines().filter_map(|it| it.strip_prefix("NOT TESTED: "));
+    let mut untested = untested.flat_map(|it| it.split(", "));
+    assert!(!untested.any(|it| printed.contains(&format!("VIOLATED {it}"))), "{printed}");
 }
 
 #[test]

@@ -130,10 +130,12 @@ const OWN_TESTS: &[(Ends, &str)] = &[
 ];
 
 const TRACES: &[(Ends, &str)] = &[
+    (
+        Excerpt(0),
+        "highwater validate trace examples/trace/a.jsonl examples/trace/b.jsonl examples/trace/client.jsonl --html page.html",
+    ),
     (With(0), "highwater replay corpus/regressions/kip-279-strong-isr.json --trace-out run.jsonl"),
     (Excerpt(1), "highwater validate trace run.jsonl --against kip:320"),
-    // `tests/black_box/trace_recording.rs` tests files of several nodes.
-    (Elsewhere, "highwater validate trace node-1.jsonl node-2.jsonl node-3.jsonl --html page.html"),
 ];
 
 const HISTORIES: &[(Ends, &str)] = &[
@@ -187,6 +189,7 @@ fn check(name: &str, table: &[(Ends, &str)]) {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     link_corpus(folder, table);
+    symlink(project("examples"), folder.join("examples")).unwrap();
     fs::write(folder.join("long.json"), long_scenario()).unwrap();
     for (place, content) in [("artifacts/isr_ops/crash-1", crash()), ("corpus/isr_ops/1", seed())] {
         let file = folder.join("fuzz").join(place);

@@ -69,10 +69,18 @@ fn naive(
     let now = poses[poses.len() - 1][node];
     let Request::Write(value) = request else {
         let committed = poses.iter().flatten().map(|it| it.committed).max().unwrap();
-        let is_right = length <= now.entries
+        let is_own = length <= now.entries
             && (now.leads || level == Level::Local)
-            && (node != taker || length >= poses[since - 1][node].committed.min(now.entries))
-            && (length <= committed || !claims_committed);
+            && (node != taker || length >= poses[since - 1][node].committed.min(now.entries));
+        // The other node may have led, taken the read, and answered then or later.
+        let other: Vec<_> =
+            poses[since - 1..].iter().map(|it| it[1 - node]).filter(|it| it.leads).collect();
+        let is_relayed = level == Level::Leader
+            && (0..other.len()).any(|took| {
+                other[took].committed <= length
+                    && other[took..].iter().any(|it| length <= it.entries)
+            });
+        let is_right = (is_own || is_relayed) && (length <= committed || !claims_committed);
         return (!is_right).then_some("weak-reads");
     };
     let has_had = |node: usize| {

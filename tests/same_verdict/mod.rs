@@ -2,22 +2,25 @@
 //!
 //! A correct run is never violated, even if its trace lacks lines. A broken one is violated in each form.
 
+mod laws;
+mod logs;
 mod protocol;
 mod puppet;
+mod untidy;
 
 use crate::support::command::{Folder, Printed};
 use crate::support::files::project;
 use highwater::scenario::ScenarioFile;
-use highwater::trace::Trace;
 use highwater::validate::trace::TraceReport;
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
 use highwater_base::text::shell_quoted;
+use logs::Logs;
 use protocol::{Bug, Changes, NODES, Run, Step};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 
-const BUGS: [(Bug, &str); 7] = [
+const BUGS: [(Bug, &str); 8] = [
     (Bug::HwFalls, "hw-monotonicity"),
     (Bug::UncleanElection, "committed-prefix-agreement"),
     (Bug::ObeysOldLeader, "stale-epoch-rejection"),
@@ -25,23 +28,28 @@ const BUGS: [(Bug, &str); 7] = [
     (Bug::IgnoresMinimum, "min-insync-admission"),
     (Bug::AnswersAtAppend, "min-insync-admission"),
     (Bug::ReadsToEnd, "linearizable-read-below-hw"),
+    (Bug::ReadsUnwritten, "weak-reads"),
 ];
+
+fn plain_and_changed(seed: u64) -> [Changes; 2] {
+    let mut dice = Dice::new(seed, 1);
+    let changes = Changes {
+        relay: dice.pick(&[0, 1, 2]),
+        delay: dice.pick(&[0, 3, 30]),
+        retries: dice.chance(1, 2),
+        first_epoch: dice.pick(&[0, 7]),
+        followers_show_isr: dice.chance(1, 2),
+        rotation: dice.pick(&[0, 1, 2]),
+        has_weak_requests: dice.chance(1, 2),
+    };
+    [Changes { first_epoch: 1, ..Changes::default() }, changes]
+}
 
 /// Calls `check` for each seed's runs: with each bug and with none, plain and changed.
 fn for_each_seed(number: u64, check: impl Fn(u64, &[Run])) {
     let mut seen = BTreeSet::new();
     for seed in seeds(number) {
-        let mut dice = Dice::new(seed, 1);
-        let changes = Changes {
-            relay: dice.pick(&[0, 1, 2]),
-            delay: dice.pick(&[0, 3, 30]),
-            retries: dice.chance(1, 2),
-            first_epoch: dice.pick(&[0, 7]),
-            followers_show_isr: dice.chance(1, 2),
-            rotation: dice.pick(&[0, 1, 2]),
-            has_weak_requests: dice.chance(1, 2),
-        };
-        let both = [Changes { first_epoch: 1, ..Changes::default() }, changes];
+        let both = plain_and_changed(seed);
         let bugs = BUGS.map(|(bug, _)| Some(bug)).into_iter().chain([None]);
         let runs = bugs.flat_map(|bug| {
             both.map(|it| Some(Run::new(seed, bug, it)).filter(|it| it.bug == bug))
@@ -69,25 +77,6 @@ fn script(run: &Run) -> Vec<Step> {
 fn scenario(run: &Run, parameters: &Json) -> String {
     let operations: Vec<_> = run.steps[NODES..].iter().map(|it| &it.operation).collect();
     json!({"format": "highwater-scenario/2", "model": "script", "parameters": parameters, "operations": operations}).to_string()
-}
-
-/// The trace of one node, or of all.
-fn trace(run: &Run, node: Option<usize>, tells_steps: bool) -> Trace {
-    let header = json!({
-        "format": "highwater-trace/1", "nodes": [1, 2, 3], "min_insync_replicas": run.minimum,
-        "leader": run.name(0), "epoch": run.changes.first_epoch, "tells_steps": tells_steps,
-    });
-    let end = tells_steps.then(|| json!({"event": "step"}));
-    let steps = run.steps.iter().filter(|it| node.is_none_or(|node| it.node == node));
-    let lines = [&header].into_iter().chain(steps.flat_map(|it| it.lines.iter().chain(&end)));
-    Trace::read(
-        &Folder::new().write("trace", lines.map(|it| format!("{it}\n")).collect::<String>()),
-    )
-    .unwrap()
-}
-
-fn trace_of_each_node(run: &Run, tells_steps: bool) -> Vec<Trace> {
-    (1..=NODES).map(|node| trace(run, Some(node), tells_steps)).collect()
 }
 
 fn violated(report: &TraceReport) -> Vec<&str> {
@@ -140,7 +129,7 @@ fn through_the_node_protocol() {
 fn as_one_trace() {
     for_each_seed(sized(200, 1000), |seed, runs| {
         for run in runs {
-            let report = TraceReport::new(vec![trace(run, None, seed % 2 == 0)]).unwrap();
+            let report = Logs::in_one_file(run, seed % 2 == 0).report();
             assert_eq!(report.misfits, [], "seed {seed}");
             require_verdict(seed, run, &violated(&report), &report.to_text());
         }
@@ -151,7 +140,7 @@ fn as_one_trace() {
 fn as_a_trace_for_each_node() {
     for_each_seed(sized(200, 1000), |seed, runs| {
         for run in runs {
-            let report = TraceReport::new(trace_of_each_node(run, seed % 2 == 0)).unwrap();
+            let report = Logs::by_node(run, seed % 2 == 0).report();
             require_verdict(seed, run, &violated(&report), &report.to_text());
             assert!(run.bug.is_some() || !report.to_text().contains("UNDECIDED"), "seed {seed}");
         }
@@ -166,23 +155,10 @@ fn a_correct_run_is_not_violated_for_missing_lines() {
         let mut dice = Dice::new(seed, 2);
         for run in runs.iter().filter(|run| run.bug.is_none()) {
             let (omitted, tells_steps) = (dice.pick(&OMITTED), dice.chance(1, 2));
-            let (mut one, mut each) =
-                (trace(run, None, tells_steps), trace_of_each_node(run, tells_steps));
-            // Files end when they are collected, and that is not at one moment.
-            let mut cut = each.clone();
-            for file in &mut cut {
-                // If no file shows its successor, a leader that relays an answer looks like one that answers too soon.
-                let elected = file.lines.iter().rposition(|(_, line)| line.kind() == "elect");
-                let least = elected.filter(|_| run.changes.relay > 0).map_or(0, |it| it + 1);
-                file.lines
-                    .truncate(least.max(dice.below(2 * file.lines.len() as u32 + 1) as usize));
-            }
-            for file in each.iter_mut().chain([&mut one]) {
-                file.lines.retain(|(_, line)| !omitted.contains(&line.kind()));
-            }
-            for (form, traces) in [("one", vec![one]), ("each", each), ("cut", cut)] {
-                let report = TraceReport::new(traces).unwrap();
-                let details = format!("{form}, without {omitted:?}: {}", report.to_text());
+            for mut logs in [Logs::in_one_file(run, tells_steps), Logs::by_node(run, tells_steps)] {
+                logs.omit(omitted);
+                let report = logs.report();
+                let details = format!("without {omitted:?}: {}", report.to_text());
                 require_verdict(seed, run, &violated(&report), &details);
             }
         }

@@ -17,6 +17,7 @@ pub enum Bug {
     IgnoresMinimum,
     AnswersAtAppend,
     ReadsToEnd,
+    ReadsUnwritten,
 }
 
 /// Changes that must not alter a verdict.
@@ -109,7 +110,7 @@ impl Run {
             answers,
             requests: 0,
         };
-        (0..NODES).for_each(|node| run.record(node, Json::Null, vec![], vec![]));
+        (0..NODES).for_each(|node| run.record(node, Json::Null, vec![], vec![run.hw_line(node)]));
         let sound_turns = dice.below(200);
         for turn in 0..600 {
             if run.bug.is_none() {
@@ -133,6 +134,10 @@ impl Run {
         self.replicas[node].isr.iter().map(|&it| self.name(it)).collect()
     }
 
+    fn hw_line(&self, node: usize) -> Json {
+        json!({"event": "hw", "node": self.name(node), "end": self.replicas[node].hw})
+    }
+
     fn turn(&mut self, dice: &mut Dice, bug: Option<Bug>) {
         let [node, peer] = [(); 2].map(|()| dice.below(NODES as u32) as usize);
         let (choice, pick) = (dice.below(40), dice.below(1000) as usize);
@@ -145,7 +150,7 @@ impl Run {
             22..28 if leads => self.commit(node, bug),
             28 if leads && is_weak => self.leader_write(node),
             28..31 if leads => self.write(node, bug),
-            31 if is_weak => self.local_read(node),
+            31 if is_weak => self.local_read(node, bug),
             31 if node == self.leader => self.read(node, bug),
             32..37 if node != self.leader => self.change_isr(node, choice == 32),
             37 if node != self.leader => self.elect(node, bug),
@@ -179,9 +184,7 @@ impl Run {
         lines.extend(log.iter().enumerate().skip(kept).map(|(offset, (epoch, value))| {
             json!({"event": "append", "node": name, "offset": offset, "epoch": epoch, "value": value, "write": value})
         }));
-        lines.extend(
-            (hw != before.committed).then(|| json!({"event": "hw", "node": name, "end": hw})),
-        );
+        lines.extend((hw != before.committed).then(|| self.hw_line(node)));
         let (isr, min_insync) = (leads || self.changes.followers_show_isr)
             .then(|| (self.isr_of(node), self.minimum))
             .unzip();
@@ -287,10 +290,11 @@ impl Run {
         self.acknowledge(node, value);
     }
 
-    fn local_read(&mut self, node: usize) {
+    fn local_read(&mut self, node: usize, bug: Option<Bug>) {
         let log = &self.replicas[node].log;
         let (Some(&(_, value)), end) = (log.last(), log.len()) else { return };
         self.requests += 1;
+        let value = if self.breaks(bug, Bug::ReadsUnwritten) { self.requests } else { value };
         let operation = json!({"op": "local_read", "node": self.id(node), "read": self.requests});
         let effect = json!({"answer_value": {"read": self.requests, "value": value}});
         let line = json!({"event": "read", "level": "LOCAL", "node": self.name(node), "end": end, "value": value});
@@ -319,11 +323,11 @@ impl Run {
             effects,
             lines,
         );
-        // Without a HW so far, a trace could be of a protocol that has none.
-        let can_break =
-            node == self.leader && self.replicas[node].hw > 0 && self.waiting.contains(&value);
+        let can_break = node == self.leader && self.waiting.contains(&value);
         if can_break && self.breaks(bug, Bug::AnswersAtAppend) {
             self.acknowledge(node, value);
+            // A file that ends with the answer may only lack the line of its commit.
+            self.act(node, vec![], vec![self.hw_line(node)]);
         }
     }
 
@@ -340,9 +344,7 @@ impl Run {
     fn read(&mut self, node: usize, bug: Option<Bug>) {
         let Replica { log, hw, .. } = self.replicas[node].clone();
         let Some(&(_, value)) = log.last() else { return };
-        // With answers but no HW so far, a trace could be of a protocol that has none.
-        let can_break =
-            self.waiting.contains(&value) && (hw > 0 || !self.changes.has_weak_requests);
+        let can_break = self.waiting.contains(&value);
         if hw == log.len() || can_break && self.breaks(bug, Bug::ReadsToEnd) {
             self.requests += 1;
             let effect = json!({"answer_value": {"read": self.requests, "value": value}});

@@ -1,21 +1,18 @@
 //! Checks several trace files without assuming an order between them: translates their lines for the invariants.
 
-use crate::file::{Trace, TraceError};
-use crate::line::Line;
-use crate::mirror::{Mirror, ack_level, packet_in};
+use crate::file::{FileLine, Trace, TraceError};
+use crate::gaps::Gaps;
+use crate::line::{Line, ack_level};
+use crate::mirror::{Mirror, packet_in};
 use crate::model::TraceModel;
 use crate::names::TraceNames;
 use crate::terms::FOLLOWER_HW;
 use highwater_engine::model::Checked;
+use highwater_invariants::distributed::Read;
 use highwater_invariants::distributed::files::{self, Cluster, Told};
-use highwater_invariants::{
-    AckLevel, INVARIANTS, LeaderEpoch, Offset, PropertyId, ReadLevel, View, WriteId,
-};
+use highwater_invariants::{AckLevel, LeaderEpoch, Offset, PropertyId, View, WriteId};
 use highwater_sim::read_level_named;
 use std::collections::BTreeMap;
-
-/// A line: the index of its file, and its line number, from 1.
-pub type FileLine = (usize, usize);
 
 /// Two lines that contradict each other.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,7 +52,10 @@ pub fn across_with_doubt(
     if traces.is_empty() {
         return Ok(Default::default());
     }
-    let (found, doubts) = TraceModel::of(traces)?.across(traces)?;
+    let (traces, gaps) = Gaps::fill(traces.iter().cloned().map(Into::into).collect());
+    let mut model = TraceModel::of(&traces)?;
+    model.set_gaps(gaps);
+    let (found, doubts) = model.across(&traces)?;
     Ok((found, doubts.into_iter().next().map(|it| (it.place, it.words))))
 }
 
@@ -76,7 +76,8 @@ impl TraceModel {
         })?;
         // Beside `commit` lines, a node's own HW may lag behind its answers.
         let mut all = traces.iter().flat_map(|trace| &trace.lines);
-        let has_commits = all.any(|(_, line)| matches!(line, Line::Commit { .. }));
+        let has_commits =
+            self.header.tells_commits && all.any(|(_, line)| matches!(line, Line::Commit { .. }));
         let cluster = Cluster {
             nodes: called.nodes(),
             leader: start.leader(),
@@ -87,18 +88,26 @@ impl TraceModel {
             lacks_hw: called.terms.lacks_hw || has_commits,
             waives_follower_hw: called.terms.waives(FOLLOWER_HW),
         };
-        let translated = |trace: &Trace| {
-            let lines = trace.lines.iter();
-            lines.filter_map(|((_, number), line)| Some((*number, told(line, called)?))).collect()
-        };
-        let verdicts = files::check(cluster, &traces.iter().map(translated).collect::<Vec<_>>());
+        let gaps = &called.terms.gaps;
+        let translated = traces.iter().enumerate().map(|(file, trace)| {
+            let told = trace.lines.iter().enumerate().map(|(index, (_, line))| {
+                told(line, !gaps.without_value.contains(&(file, index)), called)
+                    .unwrap_or(Told::Other)
+            });
+            told.collect()
+        });
+        let verdicts = files::check(cluster, &translated.collect::<Vec<_>>(), gaps.unsure.clone());
 
+        let properties = self.properties();
         let tested =
-            selection.among(&INVARIANTS).map(|it| (it.name(), verdicts.tested[it.index()]));
+            selection.among(&properties).map(|it| (it.name(), verdicts.tested[it.index()]));
         let tested = tested.filter(|&(_, times)| times > 0).collect();
         let (mut contradictions, mut doubts) = (Vec::new(), Vec::new());
         for remark in verdicts.remarks.into_iter().filter(|it| selection.contains(it.property)) {
-            let (property, [place, other]) = (remark.property, remark.places);
+            let (property, [place, other]) = (
+                remark.property,
+                remark.places.map(|(file, index)| (file, traces[file].place(index).1)),
+            );
             let words = self.explain(&remark.evidence);
             if let Some(doubt) = remark.doubt {
                 let words = format!("{}: {words}. {doubt}", property.name());
@@ -119,8 +128,9 @@ fn require_one_file_a_log(traces: &[Trace]) -> Result<(), TraceError> {
                 && *files.entry(node).or_insert(file) != file
             {
                 let other = traces[files[node]].files[0].display();
-                let reason =
-                    format!("{other} also has log events of {node}: expected one file per node");
+                let reason = format!(
+                    "{other} also has log events of {node}: expected one file per node; join rotated files in their order, as with `cat`"
+                );
                 return Err(TraceError { file: trace.files[0].clone(), line: *number, reason });
             }
         }
@@ -128,8 +138,8 @@ fn require_one_file_a_log(traces: &[Trace]) -> Result<(), TraceError> {
     Ok(())
 }
 
-/// A line for the invariants; `None` if it tells them nothing.
-fn told(line: &Line, called: &TraceNames) -> Option<Told> {
+/// A line for the invariants; `None` if it tells them nothing. `has_value` is false for a read that omits it.
+fn told(line: &Line, has_value: bool, called: &TraceNames) -> Option<Told> {
     let node = line.node().and_then(|name| called.node_of(name).ok());
     Some(match line {
         Line::Append { offset, epoch, key, value, write, .. } => {
@@ -140,6 +150,7 @@ fn told(line: &Line, called: &TraceNames) -> Option<Told> {
         }
         Line::Truncate { end, .. } => Told::Truncate { node: node?, end: Offset(*end) },
         Line::Hw { end, .. } => Told::Hw { node: node?, end: Offset(*end) },
+        Line::Commit { end } => Told::Commit(Offset(*end)),
         Line::Down { .. } | Line::Crash { .. } => Told::Crash(node?),
         Line::Restart { .. } => Told::Restart(node?),
         Line::Elect { epoch, .. } => Told::Elect { node: node?, epoch: LeaderEpoch(*epoch) },
@@ -153,16 +164,10 @@ fn told(line: &Line, called: &TraceNames) -> Option<Told> {
         }
         Line::Refuse { write } => Told::Refuse(WriteId(*write)),
         Line::Ack { write, accepted: true } => Told::Accept(WriteId(*write)),
-        Line::Read { level, key, value, end, .. }
-            if read_level_named(level) == Some(ReadLevel::Linearizable) =>
-        {
+        Line::Read { level, key, value, end, .. } => {
             let value = value.as_ref().and_then(|value| called.value_of(value));
-            Told::LinearizableRead {
-                node: node?,
-                key: called.key_of(key)?,
-                value,
-                end: Offset(*end),
-            }
+            let read = Read { node: node?, key: called.key_of(key)?, value, end: Offset(*end) };
+            Told::Read { read, level: read_level_named(level)?, has_value }
         }
         Line::Step { .. } | Line::Tick {} => Told::Step,
         _ => return None,

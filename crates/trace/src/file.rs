@@ -5,9 +5,15 @@ use crate::mirror::Mirror;
 use crate::model::TraceModel;
 use crate::names::TraceNames;
 use crate::text::{self, Objects};
+use highwater_base::input;
 use highwater_engine::run::Scenario;
+use serde_json::Value;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+
+/// A line: the index of its file, and its line number, from 1.
+pub type FileLine = (usize, usize);
 
 /// An error in a file.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -32,28 +38,76 @@ pub struct Trace {
     pub files: Vec<PathBuf>,
 }
 
+/// A file as a process has left it: its trace, and what a [`Trace`] cannot express.
+#[derive(Clone, Debug)]
+pub struct TraceFile {
+    /// The whole lines.
+    pub trace: Trace,
+    /// The numbers of the lines that are cut off.
+    pub(super) torn: Vec<usize>,
+    /// The numbers of the lines with `"value": null`, if the text is known.
+    pub(super) nulls: Option<BTreeSet<usize>>,
+}
+
+impl TraceFile {
+    /// Like [`Trace::read`], but drops a line that is cut off at the end of the file, or before a restart.
+    ///
+    /// # Errors
+    /// If the file is not a trace. The error has the line and the reason.
+    pub fn read(file: &Path) -> Result<Self, TraceError> {
+        let name = input::name(file);
+        let error = |(line, reason)| TraceError { file: name.to_owned(), line, reason };
+        let text = input::bytes(file).map(text::whole_letters).and_then(input::text);
+        let text = text.map_err(|why| error((1, why.to_string())))?;
+        let mut objects = Objects::of(&text);
+        let first = objects.next().ok_or_else(|| {
+            error((
+                1,
+                if objects.torn.is_empty() { "it is empty" } else { "the first line is truncated" }
+                    .into(),
+            ))
+        })?;
+        let (number, first) = first.map_err(error)?;
+        let header = text::header(first.clone()).map_err(|reason| error((number, reason)))?;
+        let called = TraceNames::new(&header).map_err(|reason| error((number, reason)))?;
+        let (mut lines, mut nulls) = (Vec::new(), BTreeSet::new());
+        for object in &mut objects {
+            let (number, fields) = object.map_err(error)?;
+            // A new process, or a new part of a rotated file, repeats the first line.
+            if fields == first {
+                continue;
+            }
+            nulls.extend(fields.get("value").is_some_and(Value::is_null).then_some(number));
+            let line = text::line(fields).and_then(|line| called.check(&line).map(|()| line));
+            lines.push(((0, number), line.map_err(|reason| error((number, reason)))?));
+        }
+        let trace = Trace { header, lines, files: vec![name.to_owned()] };
+        Ok(Self { trace, torn: objects.torn, nulls: Some(nulls) })
+    }
+}
+
+impl From<Trace> for TraceFile {
+    fn from(trace: Trace) -> Self {
+        Self { trace, torn: Vec::new(), nulls: None }
+    }
+}
+
+pub(super) fn lines_of(files: &[TraceFile]) -> impl Iterator<Item = &Line> {
+    files.iter().flat_map(|it| &it.trace.lines).map(|(_, line)| line)
+}
+
 impl Trace {
     /// Reads a file, or standard input if `file` is `-`: one object a line, or an array of them, plain or gzip.
     ///
     /// # Errors
     /// If the file is not a trace. The error has the line and the reason.
     pub fn read(file: &Path) -> Result<Self, TraceError> {
-        let name = highwater_base::input::name(file);
-        let error = |(line, reason)| TraceError { file: name.to_owned(), line, reason };
-        let text = highwater_base::input::read(file).map_err(|why| error((1, why.to_string())))?;
-        let mut objects = Objects::of(&text);
-        let first = objects.next().ok_or_else(|| error((1, "it is empty".into())))?;
-        let (number, fields) = first.map_err(error)?;
-        let header = text::header(fields).map_err(|reason| error((number, reason)))?;
-        let called = TraceNames::new(&header).map_err(|reason| error((number, reason)))?;
-        let read = objects.map(|object| {
-            let (number, fields) = object?;
-            let line = text::line(fields).map_err(|reason| (number, reason))?;
-            called.check(&line).map_err(|reason| (number, reason))?;
-            Ok(((0, number), line))
-        });
-        let lines = read.collect::<Result<Vec<_>, _>>().map_err(error)?;
-        Ok(Self { header, lines, files: vec![name.to_owned()] })
+        let TraceFile { trace, torn, .. } = TraceFile::read(file)?;
+        let Some(&line) = torn.first() else { return Ok(trace) };
+        let reason =
+            "the line is truncated: use `TraceFile::read` if its writer was stopped mid-line"
+                .into();
+        Err(TraceError { file: input::name(file).to_owned(), line, reason })
     }
 
     /// The origin of the line at index `place`: the file, and the line number in it.

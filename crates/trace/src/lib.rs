@@ -11,6 +11,7 @@ mod concurrent;
 mod ending;
 mod file;
 mod furthest;
+mod gaps;
 mod line;
 mod merge;
 mod mirror;
@@ -27,12 +28,14 @@ mod terms;
 mod text;
 mod traced;
 
-#[doc(hidden)]
-pub use across::FileLine as Place;
-pub use across::{Across, Contradiction, FileLine, across, across_with_doubt};
+pub use across::{Across, Contradiction, across, across_with_doubt};
 pub use by_pictures::ByPictures;
 pub use ending::{Ending, Fit, FitLimits, Found};
-pub use file::{Trace, TraceError, written};
+#[doc(hidden)]
+pub use file::FileLine as Place;
+pub use file::{FileLine, Trace, TraceError, TraceFile, written};
+#[doc(hidden)]
+pub use gaps::Gaps;
 pub use line::{FORMAT, Header, Line};
 pub use mirror::{Events, Mirror, Misfit};
 pub use model::TraceModel;

@@ -1,5 +1,6 @@
 //! The lines of a trace file.
 
+use highwater_invariants::AckLevel;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -64,6 +65,11 @@ impl Header {
             without: Vec::new(),
             parameters: Value::Null,
         }
+    }
+
+    /// Whether a model has recorded the trace, which then lacks nothing.
+    pub(crate) const fn is_simulated(&self) -> bool {
+        self.tells_commits && self.tells_steps && self.model.is_some()
     }
 }
 
@@ -304,6 +310,15 @@ impl Line {
             Self::Leader { node, .. } => node.as_deref(),
             _ => None,
         }
+    }
+}
+
+/// The ack level with this name. The values of Kafka's `acks` are names too.
+pub(crate) fn ack_level(name: &str) -> Option<AckLevel> {
+    match name {
+        "LEADER" | "1" => Some(AckLevel::Leader),
+        "ALL_ISR" | "all" | "-1" => Some(AckLevel::AllIsr),
+        _ => None,
     }
 }
 

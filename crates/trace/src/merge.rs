@@ -152,6 +152,7 @@ impl<'t> Merge<'t> {
                 }
                 _ => mirror.high_watermark() >= Offset(*end),
             },
+            Line::Fetch { epoch, .. } => LeaderEpoch(*epoch) <= mirror.leader_epoch(),
             // A node that joins the ISR has all committed records.
             Line::Isr { isr } => {
                 let isr = self.called.nodes_of(isr).unwrap_or_default();

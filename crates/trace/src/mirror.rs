@@ -9,8 +9,7 @@ use crate::names::TraceNames;
 use crate::terms::CATCH_UP;
 use arrayvec::ArrayVec;
 use clients::Write;
-pub(super) use clients::ack_level;
-use highwater_invariants::distributed::{Commits, MAY_NOT_HAVE_HEARD, Receiver};
+use highwater_invariants::distributed::{Commits, MAY_NOT_HAVE_HEARD, Receiver, Values};
 use highwater_invariants::{
     Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View, WriteId,
 };
@@ -56,7 +55,14 @@ pub(super) struct Replica {
     epoch_of_hw: LeaderEpoch,
     /// Whether it has cut its log below its HW since that last changed.
     has_cut_committed: bool,
-    has_fetched: bool,
+    /// Whether it has crashed, and has not appended, fetched or led since. So it may yet say what it has lost.
+    is_recovering: bool,
+    /// The last epoch in which it was the leader.
+    term: Option<LeaderEpoch>,
+    /// The log by keys and values, if reads need that.
+    values: Option<Values>,
+    /// The latest epoch of its `fetch` lines.
+    followed_in: Option<LeaderEpoch>,
     /// Its state when the last packet arrived.
     at_packet: Option<Receiver>,
     /// The last ISR that it has believed in, or had as the leader.
@@ -100,10 +106,13 @@ impl Mirror {
         let isr = header.isr.as_deref().map_or(Ok(all), |isr| called.nodes_of(isr))?;
         let durable = header.tells_syncs.then(Vec::new);
         let epoch = LeaderEpoch(header.epoch);
-        let replica = Replica { durable, epoch, epoch_of_hw: epoch, isr, ..Replica::default() };
+        let values = called.terms.has_reads_of_logs.then(Values::default);
+        let replica =
+            Replica { durable, values, epoch, epoch_of_hw: epoch, isr, ..Replica::default() };
         let mut replicas = vec![replica; called.nodes()];
         if let Some(leader) = leader {
             replicas[leader.index()].led_with = Some(isr);
+            replicas[leader.index()].term = Some(epoch);
         }
         Ok(Self {
             alive: all,
@@ -117,7 +126,7 @@ impl Mirror {
             tells_commits: header.tells_commits,
             tells_steps: header.tells_steps,
             waives_catch_up: called.terms.waives(CATCH_UP),
-            is_simulated: header.tells_commits && header.tells_steps && header.model.is_some(),
+            is_simulated: header.is_simulated(),
             commits: Commits::default(),
             doubt: None,
             writes: BTreeMap::new(),
@@ -154,6 +163,7 @@ impl Mirror {
             Line::Elect { node, epoch } => {
                 let node = node_of(node)?;
                 self.learn(node, LeaderEpoch(*epoch));
+                self.replicas[node.index()].term = Some(LeaderEpoch(*epoch));
                 // If nodes vote, a node may learn of its election only after a later election.
                 if LeaderEpoch(*epoch) >= self.epoch {
                     (self.leader, self.epoch) = (Some(node), LeaderEpoch(*epoch));
@@ -163,11 +173,15 @@ impl Mirror {
             Line::Leader { node, epoch } => {
                 let leader = node.as_ref().map(node_of).transpose()?;
                 (self.leader, self.epoch) = (leader, LeaderEpoch(*epoch));
+                if let Some(leader) = leader {
+                    self.replicas[leader.index()].term = Some(self.epoch);
+                }
             }
             Line::Crash { node, lost_unsynced } => {
                 let node = node_of(node)?;
                 self.alive.remove(node);
                 self.commits.excuses.crash(node);
+                self.replicas[node.index()].is_recovering = true;
                 events.push(Event::Crashed { node, lost_unfsynced: *lost_unsynced });
             }
             Line::Down { node } => {
@@ -216,7 +230,12 @@ impl Mirror {
                 // Only the leader reports the number of the write; followers copy the same record.
                 let entry =
                     write.map_or_else(|| self.copied(offset, entry), |write| entry.of_write(write));
-                self.change(node, |replica| replica.log.push(entry));
+                self.change(node, |replica| {
+                    replica.log.push(entry);
+                    if let Some(values) = &mut replica.values {
+                        values.insert(offset, entry);
+                    }
+                });
                 self.commits.regain(node, offset, entry);
                 self.learn(node, LeaderEpoch(*epoch));
                 self.review(offset..=offset);
@@ -229,11 +248,16 @@ impl Mirror {
                 if *end > before {
                     return Err("the log does not go that far");
                 }
-                if !self.alive.contains(node) {
+                if !self.alive.contains(node) || self.replicas[node.index()].is_recovering {
                     self.commits.lose(node, &self.replicas[node.index()].log, *end as usize);
                 }
                 // Implementations also report truncations that remove nothing.
                 self.change(node, |replica| {
+                    if let Some(values) = &mut replica.values {
+                        for index in *end..before {
+                            values.remove(Offset(index + 1), replica.log[index as usize]);
+                        }
+                    }
                     replica.log.truncate(*end as usize);
                     replica.rewrites += u64::from(*end < before);
                     replica.has_cut_committed |= *end < before.min(replica.high_watermark.0);
@@ -259,6 +283,7 @@ impl Mirror {
 
     fn learn(&mut self, node: NodeId, epoch: LeaderEpoch) {
         let replica = &mut self.replicas[node.index()];
+        replica.is_recovering = false;
         if epoch > replica.epoch {
             (replica.epoch, replica.led_with) = (epoch, None);
         }
@@ -274,7 +299,7 @@ impl Mirror {
         let is_in_doubt = packet.leader_epoch < self.epoch && packet.has_authority(self);
         let now = is_in_doubt.then(|| self.receiver(packet.receiver));
         let replica = &mut self.replicas[packet.receiver.index()];
-        replica.has_fetched = true;
+        replica.followed_in = replica.followed_in.max(Some(packet.leader_epoch));
         if matches!(event, Event::PacketArrived(_)) {
             replica.at_packet = now;
         } else if replica.at_packet.take().zip(now).is_some_and(|(before, now)| before != now) {

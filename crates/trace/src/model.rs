@@ -1,5 +1,6 @@
 //! A trace as a model: each line is an operation, so the usual checks apply.
 
+use crate::gaps::Gaps;
 use crate::line::{Header, Line};
 use crate::mirror::{Mirror, Misfit};
 use crate::misfit;
@@ -8,7 +9,7 @@ use crate::terms::PARTS;
 use highwater_base::text::expected;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
-use highwater_invariants::distributed::Seen;
+use highwater_invariants::distributed::{Seen, weak_reads};
 use highwater_invariants::{
     Canonical, Checker, Entry, Event, Evidence, Fact, Findings, GENERAL, INVARIANTS, InvariantId,
     Names, NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
@@ -40,6 +41,12 @@ impl TraceModel {
         let waivers = &mut Arc::make_mut(&mut self.called).terms.waivers;
         waivers.extend((!waivers.contains(&known)).then_some(known));
         Ok(())
+    }
+
+    /// Tells the checks what the files of this trace leave open.
+    #[doc(hidden)]
+    pub fn set_gaps(&mut self, gaps: Gaps) {
+        Arc::make_mut(&mut self.called).set_gaps(gaps);
     }
 
     /// Whether the trace logs no HW, so that a record counts as committed once it is acknowledged.
@@ -199,7 +206,7 @@ impl Checked for TraceModel {
     fn properties(&self) -> Vec<PropertyId> {
         let all = GENERAL.or(SPECIFIED).with(InvariantId::AckedByLeader);
         let all = all.without(InvariantId::CommittedDataReplay);
-        all.among(&INVARIANTS).collect()
+        all.among(&INVARIANTS).chain([weak_reads::OF_TRACES]).collect()
     }
 
     fn usual(&self) -> Selection {
@@ -235,6 +242,13 @@ impl Checked for TraceModel {
         let mut watch = Watch { checker, findings };
         for event in events {
             watch.observe(event, mirror);
+            match mirror.check_weak_read(event) {
+                Some(Ok(())) => watch.findings.tested[weak_reads::OF_TRACES.index()] += 1,
+                Some(Err(evidence)) => {
+                    watch.checker.report(weak_reads::OF_TRACES, *evidence, watch.findings)
+                }
+                None => {}
+            }
         }
         if !self.header.tells_steps {
             watch.observe(Event::OperationEnded, mirror);

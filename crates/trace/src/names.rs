@@ -1,5 +1,6 @@
 //! Maps the names in a trace to ids.
 
+use crate::gaps::Gaps;
 use crate::line::{Header, Line};
 use crate::terms::Terms;
 use highwater_invariants::{
@@ -13,6 +14,8 @@ use std::collections::HashMap;
 pub struct TraceNames {
     nodes: Vec<String>,
     written: Written,
+    /// The key of blank records, which no read has.
+    blank: Option<KeyId>,
     /// They are here because [`Header`] and `TraceModel` can gain no field, and the names reach every check.
     pub(super) terms: Terms,
 }
@@ -92,7 +95,7 @@ impl TraceNames {
         {
             return Err(format!("`nodes`: two are called {}", nodes[twice]));
         }
-        Ok(Self { nodes, written: Written::default(), terms: Terms::default() })
+        Ok(Self { nodes, ..Self::default() })
     }
 
     /// The names of a trace's nodes, keys and values.
@@ -117,6 +120,16 @@ impl TraceNames {
         called.written = Written::Together(Pairs::default());
         learn(&mut called)?;
         Ok(called)
+    }
+
+    pub(super) fn set_gaps(&mut self, gaps: Gaps) {
+        if let Written::Apart(interner) = &mut self.written
+            && !gaps.blanks.is_empty()
+        {
+            // No text has this byte.
+            self.blank = interner.key(&[0xff]).ok();
+        }
+        self.terms.gaps = gaps;
     }
 
     /// Learns the names in a line.
@@ -212,7 +225,11 @@ impl TraceNames {
     /// The ids of a known key and value.
     pub fn record_of(&self, key: &str, value: &str) -> Option<(KeyId, ValueId)> {
         match &self.written {
-            Written::Apart(_) => self.key_of(key).zip(self.value_of(value)),
+            Written::Apart(_) => {
+                let blank =
+                    self.blank.filter(|_| key.is_empty() && self.terms.gaps.blanks.contains(value));
+                blank.or_else(|| self.key_of(key)).zip(self.value_of(value))
+            }
             Written::Together(pairs) => pairs.ids(key, value),
         }
     }
@@ -221,7 +238,10 @@ impl TraceNames {
     pub(super) fn record(&self, entry: Entry) -> String {
         let (key, value) = (entry.key(), entry.value());
         match &self.written {
-            Written::Apart(interner) if interner.key_bytes(key).is_none_or(<[u8]>::is_empty) => {
+            Written::Apart(interner)
+                if self.blank == Some(key)
+                    || interner.key_bytes(key).is_none_or(<[u8]>::is_empty) =>
+            {
                 self.value(value)
             }
             Written::Apart(_) => format!("{}={}", self.key(key), self.value(value)),

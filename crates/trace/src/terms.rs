@@ -1,9 +1,12 @@
 //! The terms on which a trace is judged: what it does not log, and what its protocol does not promise.
 
+use crate::gaps::Gaps;
 use crate::line::{Header, Line};
 use highwater_invariants::{
-    Entry, Evidence, Fact, InvariantId, KeyId, LeaderEpoch, PropertyId, Selection, ValueId,
+    Entry, Evidence, Fact, InvariantId, KeyId, LeaderEpoch, PropertyId, ReadLevel, Selection,
+    ValueId,
 };
+use highwater_sim::read_level_named;
 
 /// The waivers that give up only a part of an invariant, with the names that they have for nodes.
 pub(super) const PARTS: [&str; 3] = [CATCH_UP, FOLLOWER_HW, FRESH_READS];
@@ -17,6 +20,9 @@ pub(super) struct Terms {
     pub lacks_hw: bool,
     /// Whether no client's write is logged, so that nothing could explain a read.
     lacks_writes: bool,
+    /// Whether a read is weak or has no value, so that its check needs the log of its node.
+    pub has_reads_of_logs: bool,
+    pub gaps: Gaps,
     /// The names of invariants, and of [`PARTS`].
     pub waivers: Vec<&'static str>,
 }
@@ -31,7 +37,13 @@ impl Terms {
             && !has(|line| matches!(line, Line::Hw { .. } | Line::Commit { .. }))
             && (lacks_writes && header.model.is_none()
                 || has(|line| matches!(line, Line::Ack { accepted: true, .. })));
-        Self { lacks_hw, lacks_writes, waivers: Vec::new() }
+        let has_reads_of_logs = has(|line| match line {
+            Line::Read { level, value, .. } => {
+                value.is_none() || read_level_named(level) != Some(ReadLevel::Linearizable)
+            }
+            _ => false,
+        });
+        Self { lacks_hw, lacks_writes, has_reads_of_logs, ..Self::default() }
     }
 
     pub fn waives(&self, name: &str) -> bool {

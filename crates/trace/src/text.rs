@@ -11,11 +11,31 @@ pub(super) struct Objects<'t> {
     rest: &'t str,
     /// The line number at which `rest` starts, from 1.
     line: usize,
+    /// The numbers of the lines that were skipped because they are cut off.
+    pub torn: Vec<usize>,
 }
 
 impl<'t> Objects<'t> {
-    pub const fn of(text: &'t str) -> Self {
-        Self { rest: text, line: 1 }
+    pub fn of(text: &'t str) -> Self {
+        // A power loss can leave zeros at the end of a file.
+        Self { rest: text.trim_end_matches('\0'), line: 1, torn: Vec::new() }
+    }
+
+    /// The length of the next object, if its writer was stopped within it: only the end of the file follows, or the
+    /// first line of a new process.
+    fn torn_length(&self) -> Option<usize> {
+        /// A value may have braces too.
+        const BRACES_MAX: usize = 64;
+        let first = |text| serde_json::Deserializer::from_str(text).into_iter::<Fields>().next();
+        let begins_process = |&start: &usize| {
+            let fields = first(&self.rest[start..]).and_then(Result::ok).unwrap_or_default();
+            fields.contains_key("format")
+                || fields.get("event").is_some_and(|it| it == "restart" || it == "crash")
+        };
+        let mut starts = self.rest.match_indices('{').map(|it| it.0).skip(1).take(BRACES_MAX);
+        let length = starts.find(begins_process).unwrap_or(self.rest.len());
+        let is_torn = first(self.rest[..length].trim_end())?.is_err_and(|why| why.is_eof());
+        (is_torn && self.rest.starts_with('{')).then_some(length)
     }
 
     fn skip(&mut self, bytes: usize) {
@@ -42,13 +62,16 @@ impl Iterator for Objects<'_> {
                 Some(Ok((line, fields)))
             }
             Err(why) => {
+                if let Some(length) = self.torn_length() {
+                    self.torn.push(line);
+                    self.skip(length);
+                    return self.next();
+                }
                 let is_object = self.rest.starts_with('{');
                 self.rest = "";
                 let words = why.to_string();
                 let words = words.split(" at line ").next().unwrap_or_default();
-                let reason = if why.is_eof() && is_object {
-                    "the line is truncated: remove it if its writer was stopped mid-line".into()
-                } else if is_object {
+                let reason = if is_object {
                     format!("not a JSON object: {words}")
                 } else {
                     "a JSON object is expected, as in {\"event\": \"hw\", \"node\": \"a\", \"end\": 1}".into()
@@ -57,6 +80,21 @@ impl Iterator for Objects<'_> {
             }
         }
     }
+}
+
+/// Blanks each letter of several bytes that is cut off with its line.
+pub(super) fn whole_letters(mut bytes: Vec<u8>) -> Vec<u8> {
+    let mut from = 0;
+    while let Err(why) = str::from_utf8(&bytes[from..]) {
+        let start = from + why.valid_up_to();
+        from = why.error_len().map_or(bytes.len(), |it| start + it);
+        // Before any other byte, it is rather a letter of another encoding.
+        if !matches!(bytes[from..], [] | [0 | b'\r' | b'\n', ..] | [b'{', b'"', ..]) {
+            break;
+        }
+        bytes[start..from].fill(b' ');
+    }
+    bytes
 }
 
 /// The first line.
@@ -85,6 +123,11 @@ pub(super) fn line(mut fields: Fields) -> Result<Line, String> {
         Some(Value::String(_)) => {}
         Some(other) => {
             return Err(format!("`event`: {other} is not an event name such as \"append\""));
+        }
+        None if fields.contains_key("format") => {
+            return Err(
+                "this first line differs from the one before; a file may only repeat it".into()
+            );
         }
         None => {
             return Err(

@@ -5,12 +5,18 @@
 
 mod commits;
 pub mod files;
+mod unsure;
+mod values;
+pub mod weak_reads;
 
 pub use crate::properties::committed_prefix_agreement::distributed::{Snapshot, lacking};
 pub use crate::properties::hw_monotonicity::excuses::Excuses;
+pub use crate::properties::linearizable_read_below_hw::Read;
 pub use crate::properties::stale_epoch_rejection::arrivals::Receiver;
 pub use crate::properties::stale_epoch_rejection::files::MAY_NOT_HAVE_HEARD;
 pub use commits::{Commits, Tracking, Voters};
+pub use unsure::{Place, Unsure};
+pub use values::Values;
 
 use crate::properties::{
     CommittedPrefixAgreement, MinInsyncAdmission, committed_prefix_agreement, min_insync_admission,

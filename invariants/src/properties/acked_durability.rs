@@ -1,7 +1,7 @@
 //! `acked-durability`: acknowledged writes are kept.
 
 use crate::InvariantId;
-use crate::distributed::files::{Answer, Files, IF_COMPLETE, Overview, Record, Verdicts};
+use crate::distributed::files::{Answer, Files, IF_COMPLETE, Record, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
@@ -121,7 +121,7 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
                 lost("acked-not-in-history", sentence, acknowledged, Some(committed.entry));
             let doubt = may_mean_a_retry(files, answer).then_some(IF_COMPLETE);
             verdicts.fail(AckedDurability::ID, [place, other], evidence, doubt);
-        } else if files.overview.is_complete() && !records.any(is_kept) {
+        } else if files.overview.likely_hiding(first.offset).is_empty() && !records.any(is_kept) {
             let sentence = "{entry} was acknowledged, but is in no log at the end";
             let evidence = lost("acked-on-no-node", sentence, acknowledged, None);
             verdicts.fail(AckedDurability::ID, [place; 2], evidence, Some(IF_COMPLETE));
@@ -135,7 +135,7 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
 /// missing file, or before the beginning of one.
 fn check_unwritten(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
     let names_writes = files.records.is_empty() || !files.of_write.is_empty();
-    if names_writes && files.overview.is_complete() && files.overview.has_beginnings {
+    if names_writes && files.overview.likely_hiding(Offset(1)).is_empty() {
         let sentence = "write {write} was acknowledged, but no `append` names it";
         let evidence = Evidence::new("acked-on-no-node", sentence)
             .with("write", Fact::Count(u64::from(answer.write.0)));
@@ -145,8 +145,12 @@ fn check_unwritten(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
 
 /// Whether a node may only pass on the answer for another copy of the write, in files that end before that copy.
 fn may_mean_a_retry(files: &Files, answer: &Answer) -> bool {
-    let Overview { owners, cluster, .. } = &files.overview;
-    let is_of_client = owners[answer.place.0].is_empty() && owners.len() > cluster.nodes;
+    let overview = &files.overview;
+    let attempts = files.attempts[&answer.write];
+    // A client knows of its retries.
+    let is_of_client = overview.owners[answer.place.0].is_empty()
+        && !attempts.is_retried
+        && overview.is_complete();
     let is_meant = |record: &Record| {
         !record.commits.is_empty() || answer.leader.is_some_and(|(it, _)| it.epoch == record.epoch)
     };

@@ -2,7 +2,7 @@
 
 use crate::InvariantId;
 use crate::distributed::Sight;
-use crate::distributed::files::{Files, Record, Verdicts};
+use crate::distributed::files::{Files, Record, UNLESS_CRASHED, Verdicts};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Log, NodeId, Offset, View};
@@ -162,7 +162,13 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
             .with("offset", Fact::Offset(first.offset))
             .with("entry", Fact::Entry(Some(other.entry)))
             .with("other", Fact::Entry(Some(first.entry)));
-        verdicts.fail(EpochOrder::ID, [other.place, first.place], evidence, None);
+        let may_be_lost = |it: &Record| {
+            it.copies.len() == 1
+                && it.keepers.is_empty()
+                && it.copies.iter().all(|node| files.overview.unseen_crashes(it.place.0, node) > 0)
+        };
+        let doubt = (may_be_lost(first) || may_be_lost(other)).then_some(UNLESS_CRASHED);
+        verdicts.fail(EpochOrder::ID, [other.place, first.place], evidence, doubt);
     }
 }
 

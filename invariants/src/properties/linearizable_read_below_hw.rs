@@ -52,12 +52,16 @@ impl Invariant for LinearizableReadBelowHw {
     }
 }
 
-/// The answer of a node, from its log up to `end`.
+/// The answer to a read.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Read {
+pub struct Read {
+    /// The node whose log was read.
     pub node: NodeId,
+    /// The key.
     pub key: KeyId,
+    /// `None` if the key had no value.
     pub value: Option<ValueId>,
+    /// The log was read up to here.
     pub end: Offset,
 }
 

@@ -328,6 +328,9 @@ impl LogWatch {
             }
         }
         self.logs.serving = None;
+        if self.of_weak.contains(WEAK_READS) {
+            self.weak.note_sources(&self.logs);
+        }
         self.end_step(simulator, findings);
         self.check_replicas(findings);
         if self.awaits_commit && self.logs.high_watermark() > Offset::ZERO {

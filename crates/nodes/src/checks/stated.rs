@@ -4,6 +4,7 @@ use crate::log_view::value_in;
 use crate::picture::with_own_epochs;
 use crate::setup::{Part, Setup};
 use crate::{Id, Value, step};
+use highwater_invariants::distributed::weak_reads;
 use highwater_invariants::{Entry, KeyId, Names, NodeId, Offset, PropertyId, Selection, ValueId};
 
 const fn stated(invariant: PropertyId, statement: &'static str) -> PropertyId {
@@ -59,12 +60,7 @@ pub(super) const LEADER_WRITES: PropertyId = PropertyId::new(
     "a LEADER write is in a leader's log when it is answered",
 );
 
-pub(super) const WEAK_READS: PropertyId = PropertyId::new(
-    PropertyId::LeaderInIsr.index(),
-    "weak-reads",
-    "a LOCAL or LEADER read returns a prefix of its node's log, with all that the node has applied; only a leader \
-     answers a LEADER read",
-);
+pub(super) const WEAK_READS: PropertyId = weak_reads::in_place_of(PropertyId::LeaderInIsr);
 
 /// The first index of users' properties. It must not grow, or released models could run out of indices.
 pub(crate) const FREE: usize = 23;

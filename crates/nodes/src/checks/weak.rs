@@ -5,15 +5,27 @@ use crate::log_view::value_in;
 use crate::{Answer, Id, Level, LogView, Request, Value};
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
-use highwater_invariants::{Entry, Evidence, clone_in_place};
+use highwater_invariants::distributed::weak_reads::{self, Flaw};
+use highwater_invariants::{Entry, Evidence, ReadLevel, View, clone_in_place};
 
 /// The weak requests of a run: all writes, and the open reads.
 #[derive(Debug, Default)]
 pub(super) struct WeakRequests {
     all: Vec<Weak>,
+    sources: Vec<Source>,
 }
 
-clone_in_place!(WeakRequests: copied { all } cloned {});
+clone_in_place!(WeakRequests: copied { all } cloned { sources });
+
+/// A log that a leader has had while a `LEADER` read was open. Another node may pass on an answer from it.
+#[derive(Clone, Hash, Debug)]
+struct Source {
+    request: Request,
+    node: Id,
+    values: Vec<Value>,
+    /// The number of values that it had applied.
+    applied: usize,
+}
 
 #[derive(Clone, Copy, Hash, Debug)]
 struct Weak {
@@ -29,8 +41,7 @@ struct Weak {
 impl WeakRequests {
     /// Notes a request. `log` is that of its node before the step.
     pub fn ask(&mut self, (request, level): (Request, Level), node: Id, log: &LogView) {
-        let applied = log.applied().map_or(log.committed.entries(), |it| it.entries);
-        let applied = request.value().is_none().then_some((node, applied));
+        let applied = request.value().is_none().then_some((node, applied_entries(log)));
         self.all.push(Weak { request, level, is_open: true, leaders: Set::new(), applied });
     }
 
@@ -44,6 +55,26 @@ impl WeakRequests {
         for weak in self.all.iter_mut().filter(|it| it.is_open && (log.leads || has_led)) {
             if weak.request.value().is_some_and(|value| position(&log.entries, value).is_some()) {
                 weak.leaders.insert(node);
+            }
+        }
+    }
+
+    /// Notes the logs of the leaders after a step, for the `LEADER` reads that are still open.
+    pub fn note_sources(&mut self, logs: &Logs) {
+        for weak in self.all.iter().filter(|it| it.level == Level::Leader && it.applied.is_some()) {
+            for leader in logs.alive().iter().filter(|&it| logs.of(it).leads) {
+                let (request, node, log) = (weak.request, Id::new(leader.index()), logs.of(leader));
+                let values: Vec<_> = values_of(&log.entries).collect();
+                let applied = values_among(log, applied_entries(log));
+                let mut known =
+                    self.sources.iter_mut().filter(|it| (it.request, it.node) == (request, node));
+                // A log that has only grown needs no second entry.
+                match known.rfind(|it| values.starts_with(&it.values)) {
+                    Some(source) => {
+                        (source.values, source.applied) = (values, applied.min(source.applied))
+                    }
+                    None => self.sources.push(Source { request, node, values, applied }),
+                }
             }
         }
     }
@@ -63,7 +94,16 @@ impl WeakRequests {
                 answer.serves().then(|| weak.wrong_write(value, node, logs))??
             }
             Request::Read(_) => {
-                answer.serves().then(|| weak.wrong_read(answer, node, logs, history))??
+                let is_relayed = self.sources.iter().any(|it| {
+                    let prefix = || prefix_of(answer, it.values.iter().copied());
+                    it.request == request
+                        && it.node != node
+                        && weak_reads::flaw(ReadLevel::Leader, true, prefix(), it.applied).is_none()
+                });
+                self.sources.retain(|it| it.request != request);
+                // A node without a log passes on the answer of another, whose log may have changed since.
+                let own = log_of(logs, node).filter(|_| !is_relayed);
+                answer.serves().then(|| weak.wrong_read(answer, node, own, history))??
             }
         };
         let level = format!("{:?}", weak.level).to_uppercase();
@@ -73,7 +113,11 @@ impl WeakRequests {
 
     /// A digest for the fingerprint, under the current symmetry renaming.
     pub fn digest(&self) -> Option<u128> {
-        self.all.iter().map(digest).reduce(u128::wrapping_add)
+        self.all
+            .iter()
+            .map(digest)
+            .chain(self.sources.iter().map(digest))
+            .reduce(u128::wrapping_add)
     }
 }
 
@@ -91,30 +135,37 @@ impl Weak {
             .then(|| ("answered-after-loss", "its log has lost that value".into()))
     }
 
+    /// `own` is the log of the node, if the answer must come from it.
     fn wrong_read(
         self,
         answer: &Answer,
         node: Id,
-        logs: &Logs,
+        own: Option<&LogView>,
         history: Option<&[Entry]>,
     ) -> Option<Wrong> {
-        // A node without a log passes on the answer of another, whose log may have changed since.
-        if let Some(own) = log_of(logs, node) {
-            if self.level == Level::Leader && !own.leads {
-                return Some(("read-at-follower", "that node does not lead".into()));
-            }
-            let values = || own.entries.iter().copied().filter_map(value_in);
-            let Some(length) = prefix_of(answer, &own.entries) else {
-                let all: Vec<_> = values().collect();
-                return Some(("read-not-in-log", format!("its log has {all:?}")));
-            };
+        if let Some(own) = own {
+            let level =
+                if self.level == Level::Leader { ReadLevel::Leader } else { ReadLevel::Local };
             let applied = self.applied.filter(|&(taker, _)| taker == node).map_or(0, |it| it.1);
-            let mut applied = own.entries.iter().take(applied).copied().filter_map(value_in);
-            if let Some(missing) = applied.nth(length) {
-                return Some(("read-behind-own-hw", format!("it had applied {missing} before")));
+            let prefix = prefix_of(answer, values_of(&own.entries));
+            if let Some(flaw) =
+                weak_reads::flaw(level, own.leads, prefix, values_among(own, applied))
+            {
+                let values: Vec<_> = values_of(&own.entries).collect();
+                let why = match flaw {
+                    Flaw::AtFollower => {
+                        "that node does not lead, and no leader can have given it that answer"
+                            .into()
+                    }
+                    Flaw::NotInLog => format!("its log has {values:?}"),
+                    Flaw::Behind => {
+                        format!("it had applied {} before", values[prefix.unwrap_or_default()])
+                    }
+                };
+                return Some((flaw.kind(), why));
             }
         }
-        let is_uncommitted = history.is_some_and(|it| prefix_of(answer, it).is_none());
+        let is_uncommitted = history.is_some_and(|it| prefix_of(answer, values_of(it)).is_none());
         is_uncommitted.then(|| ("weak-read-not-committed", "that is not committed".into()))
     }
 }
@@ -123,13 +174,25 @@ fn log_of(logs: &Logs, node: Id) -> Option<&LogView> {
     (node != Id::CONTROLLER).then(|| logs.of(node.into())).filter(|log| !log.is_absent)
 }
 
+fn applied_entries(log: &LogView) -> usize {
+    log.applied().map_or(log.committed.entries(), |it| it.entries)
+}
+
+fn values_of(log: &[Entry]) -> impl Iterator<Item = Value> {
+    log.iter().copied().filter_map(value_in)
+}
+
+/// The number of values among the first entries of a log.
+fn values_among(log: &LogView, entries: usize) -> usize {
+    values_of(&log.entries[..entries.min(log.entries.len())]).count()
+}
+
 fn position(log: &[Entry], value: Value) -> Option<usize> {
     log.iter().rposition(|&entry| value_in(entry) == Some(value))
 }
 
 /// The number of values at the beginning of a log that a read stands for; `None` if it is no such prefix.
-fn prefix_of(answer: &Answer, log: &[Entry]) -> Option<usize> {
-    let mut values = log.iter().copied().filter_map(value_in);
+fn prefix_of(answer: &Answer, mut values: impl Iterator<Item = Value>) -> Option<usize> {
     match answer {
         Answer::Value(Some(last)) => values.position(|it| it == *last).map(|index| index + 1),
         Answer::Log(all) => values.take(all.len()).eq(all.iter().copied()).then_some(all.len()),

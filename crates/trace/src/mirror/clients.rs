@@ -1,10 +1,11 @@
 //! The requests and answers of clients.
 
 use super::{Mirror, Misfit, UNKNOWN};
-use crate::line::Line;
+use crate::line::{Line, ack_level};
 use crate::names::TraceNames;
+use highwater_invariants::distributed::{Read, weak_reads};
 use highwater_invariants::{
-    AckLevel, Entry, Event, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId,
+    AckLevel, Entry, Event, Evidence, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId,
 };
 use highwater_sim::read_level_named;
 
@@ -72,6 +73,8 @@ impl Mirror {
                 let node = called.node_of(node).map_err(|_| "there is no such node")?;
                 let key = called.key_of(key).ok_or(UNKNOWN)?;
                 let (value, offset) = (value.as_ref().map(value_of).transpose()?, Offset(*end));
+                let is_unlogged = !called.terms.gaps.without_value.is_empty();
+                let value = if is_unlogged { self.value_at(node, key, offset) } else { value };
                 if level == ReadLevel::Linearizable && called.terms.lacks_hw {
                     self.commit_read(node, offset);
                 }
@@ -79,6 +82,37 @@ impl Mirror {
             }
             _ => return Ok(None),
         }))
+    }
+
+    /// The last value of a key up to `end`, in the log of `node`, or else in one that reaches the HW.
+    fn value_at(&self, node: NodeId, key: KeyId, end: Offset) -> Option<ValueId> {
+        let node = self.witness().filter(|_| self.log_end_offset(node) < end).unwrap_or(node);
+        Some(self.replicas[node.index()].values.as_ref()?.last(key, end)?.1)
+    }
+
+    /// If the event is a `LOCAL` or `LEADER` read: its verdict.
+    pub(crate) fn check_weak_read(&self, event: Event) -> Option<Result<(), Box<Evidence>>> {
+        let Event::ReadServed {
+            level: level @ (ReadLevel::Local | ReadLevel::Leader),
+            node,
+            key,
+            value,
+            offset,
+        } = event
+        else {
+            return None;
+        };
+        let replica = &self.replicas[node.index()];
+        let lacks_election = replica.followed_in < Some(replica.epoch)
+            && self.replicas.iter().all(|it| it.term < Some(replica.epoch));
+        let leads = replica.term >= Some(replica.epoch)
+            || replica.belief.is_some_and(|it| it.leads)
+            || lacks_election;
+        let read = Read { node, key, value, end: offset };
+        Some(
+            weak_reads::check_line(read, level, leads, replica.values.as_ref()?)
+                .map_or(Ok(()), |it| Err(it.into())),
+        )
     }
 
     /// The entry of a write above the HW in the leader's log.
@@ -116,15 +150,10 @@ impl Mirror {
             self.writes.get_mut(&write).filter(|it| (leads || has_led) && it.appended.is_none())?;
         asked.appended = Some((offset, entry));
         // A deposed leader admits writes by an ISR that the trace does not show.
-        self.report_or_defer(leads.then_some(Event::WriteAppended { write, offset, entry })?)
-    }
-}
-
-/// The ack level with this name. The values of Kafka's `acks` are names too.
-pub(crate) fn ack_level(name: &str) -> Option<AckLevel> {
-    match name {
-        "LEADER" | "1" => Some(AckLevel::Leader),
-        "ALL_ISR" | "all" | "-1" => Some(AckLevel::AllIsr),
-        _ => None,
+        self.report_or_defer((leads && self.has_isr()).then_some(Event::WriteAppended {
+            write,
+            offset,
+            entry,
+        })?)
     }
 }

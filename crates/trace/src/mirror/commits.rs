@@ -26,7 +26,7 @@ impl Mirror {
         let (is_up, leads) = (self.alive.contains(node), self.leader == Some(node));
         let (replica, excuses) = (&mut self.replicas[node.index()], &mut self.commits.excuses);
         // Without `fetch` lines, a trace does not show when a follower meets its new leader.
-        let may_be_behind = replica.epoch < self.epoch && !replica.has_fetched;
+        let may_be_behind = replica.epoch < self.epoch && replica.followed_in.is_none();
         if (replica.epoch > replica.epoch_of_hw || may_be_behind)
             && called.terms.waives(FOLLOWER_HW)
         {
@@ -44,14 +44,14 @@ impl Mirror {
         }
         self.judge();
         let is_deposed = !leads && self.replicas[node.index()].led_with.is_some();
-        (!is_deposed).then_some(Event::HighWatermarkAdvanced { from })
+        (!is_deposed && self.has_isr()).then_some(Event::HighWatermarkAdvanced { from })
     }
 
     pub(super) fn take_commit(&mut self, end: Offset) -> Option<Event> {
         let from = self.high_watermark();
         self.commits.declare(end);
         self.judge();
-        (end > from).then_some(Event::HighWatermarkAdvanced { from })
+        (end > from && self.has_isr()).then_some(Event::HighWatermarkAdvanced { from })
     }
 
     /// In a trace without a HW: takes an entry for committed, since it is acknowledged.
@@ -99,6 +99,14 @@ impl Mirror {
         {
             self.replicas[leader.index()].led_with = Some(self.isr);
         }
+    }
+
+    /// Whether `min.insync.replicas` limits an ISR. In a protocol that has never had one, it is the size of a quorum.
+    pub(super) fn has_isr(&self) -> bool {
+        self.is_simulated
+            || self.min_insync_replicas == 0
+            || !self.isr.is_empty()
+            || !self.large_isr.is_empty()
     }
 
     fn demand(&self, isr: NodeSet) -> Demand {

@@ -5,22 +5,23 @@
 
 mod overview;
 mod reading;
+mod reads;
+mod replica;
+mod writers;
 
+pub(crate) use crate::distributed::Place;
+use crate::distributed::{Read, Unsure};
 use crate::properties::{
     acked_durability, committed_prefix_agreement, epoch_order, linearizable_read_below_hw,
     min_insync_admission,
 };
 use crate::vocabulary::{
-    AckLevel, Entry, Evidence, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, Packet, ValueId,
-    WriteId,
+    AckLevel, Entry, Evidence, LeaderEpoch, NodeId, NodeSet, Offset, Packet, ReadLevel, WriteId,
 };
 use crate::{INVARIANT_COUNT, InvariantId};
 pub(crate) use overview::Overview;
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
-
-/// A line: the index of its file, and its number.
-pub type Place = (usize, usize);
 
 /// What all files say of their cluster.
 #[derive(Clone, Copy, Debug, Default)]
@@ -50,6 +51,7 @@ pub enum Told {
     Append { node: NodeId, offset: Offset, entry: Entry, epoch: LeaderEpoch },
     Truncate { node: NodeId, end: Offset },
     Hw { node: NodeId, end: Offset },
+    Commit(Offset),
     Crash(NodeId),
     Restart(NodeId),
     Elect { node: NodeId, epoch: LeaderEpoch },
@@ -59,8 +61,9 @@ pub enum Told {
     Write(WriteId, AckLevel),
     Refuse(WriteId),
     Accept(WriteId),
-    LinearizableRead { node: NodeId, key: KeyId, value: Option<ValueId>, end: Offset },
+    Read { read: Read, level: ReadLevel, has_value: bool },
     Step,
+    Other,
 }
 
 /// The results of the invariants.
@@ -70,6 +73,7 @@ pub struct Verdicts {
     pub tested: [u64; INVARIANT_COUNT],
     /// For each invariant, its first violation, or else its first doubt; in the order of the lines.
     pub remarks: Vec<Remark>,
+    unsure: Unsure,
 }
 
 /// A line that violates an invariant, or may do so.
@@ -97,6 +101,8 @@ impl Verdicts {
         evidence: Evidence,
         doubt: Option<&'static str>,
     ) {
+        let doubt =
+            doubt.or_else(|| places.iter().find_map(|&it| self.unsure.doubt(it, &evidence)));
         self.tested[property.index()] += u64::from(doubt.is_none());
         self.remarks.retain(|it| it.property != property || it.doubt.is_none() || doubt.is_some());
         if self.remarks.iter().all(|it| it.property != property) {
@@ -108,10 +114,16 @@ impl Verdicts {
 pub(crate) const IF_COMPLETE: &str = "That is a violation if the files are complete";
 pub(crate) const IF_LEADING: &str = "That is a violation unless the node had heard of a later leader; log a `fetch` \
     line when it does";
+pub(crate) const UNLESS_CRASHED: &str = "That is a violation unless the node had just crashed, as another file may \
+    show; let each node log its own `restart`";
+pub(crate) const UNLESS_OTHERS_KNEW: &str = "That is a violation unless another node had committed it by then; let the \
+    node log `hw` before it answers";
 
-/// Checks the files of a cluster. Each line has its number.
-pub fn check(cluster: Cluster, files: &[Vec<(usize, Told)>]) -> Verdicts {
-    let (files, mut verdicts) = reading::read(Overview::of(cluster, files), files);
+/// Checks the files of a cluster.
+pub fn check(cluster: Cluster, files: &[Vec<Told>], unsure: Unsure) -> Verdicts {
+    let mut verdicts = Verdicts { unsure, ..Verdicts::default() };
+    let files = reading::read(Overview::of(cluster, files), files, &mut verdicts);
+    reads::check_foreign(&files, &mut verdicts);
     committed_prefix_agreement::files::check(&files, &mut verdicts);
     min_insync_admission::files::check(&files, &mut verdicts);
     linearizable_read_below_hw::files::check(&files, &mut verdicts);
@@ -134,21 +146,51 @@ pub(crate) struct Files {
     pub appends: Vec<(usize, Option<usize>)>,
     /// Each time that a node took a record for committed, by offset.
     pub claims: BTreeMap<Offset, SmallVec<[Claim; 1]>>,
-    /// The greatest HW of any node.
+    /// The greatest HW of any node, and the first line with it.
     pub high_watermark: Offset,
-    /// The elections that winners have logged: the epoch, the index of the last append in their log, and the line.
-    pub elections: Vec<(LeaderEpoch, Option<usize>, Place)>,
+    pub highest: Option<(NodeId, Place)>,
+    pub elections: Vec<Election>,
+    /// The last offset that the appends of a node have skipped, as after a snapshot.
+    pub skipped: BTreeMap<NodeId, Offset>,
+    /// The elections that others than their winners have logged.
+    pub foreign_elections: Vec<(NodeId, LeaderEpoch, Place)>,
     /// The records that a leader has cut from its log, and not got again, by offset, content and node.
     pub cuts: BTreeMap<(Offset, u64, NodeId), (usize, Act)>,
     /// The appends by which leaders have admitted `ALL_ISR` writes with a small ISR.
     pub admissions: Vec<(usize, Act)>,
     /// The acknowledgements of `ALL_ISR` writes.
     pub answers: Vec<Answer>,
-    /// For each write, its requests less its refusals, and its last refusal.
-    pub attempts: BTreeMap<WriteId, (i64, Option<Place>)>,
+    pub attempts: BTreeMap<WriteId, Attempts>,
+    /// All reads, except weak ones in the file of their node.
     pub reads: Vec<ReadLine>,
     /// Whether a file has an ISR that no leader has logged. Then a leader's own file may lack changes.
     pub has_foreign_isr: bool,
+    /// The nodes that such an ISR lacks.
+    pub removed_by_others: NodeSet,
+}
+
+/// An election that its winner has logged.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Election {
+    pub epoch: LeaderEpoch,
+    pub place: Place,
+    /// The index of the last append in the winner's log, and the greatest end that this log can have.
+    pub last: Option<usize>,
+    pub end: Offset,
+    /// Whether the file only suggests that the log is empty.
+    pub is_guess: bool,
+}
+
+/// The requests and refusals of a write.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Attempts {
+    /// Its requests less its refusals.
+    pub open: i64,
+    /// The file of its last request, and whether any file has two.
+    pub file: Option<usize>,
+    pub is_retried: bool,
+    pub is_accepted: bool,
+    pub refusal: Option<Place>,
 }
 
 /// An entry at an offset.
@@ -176,6 +218,8 @@ pub(crate) struct Act {
     pub place: Place,
     /// Its ISR, if its file tells. Of the ISRs before and after the step, this is the larger.
     pub isr: Option<NodeSet>,
+    /// The nodes that are in that ISR during the whole step.
+    pub members: NodeSet,
     /// For a commit with a small ISR: the line at which the ISR became large enough.
     pub mended: Option<Place>,
 }
@@ -198,7 +242,9 @@ pub(crate) struct Answer {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ReadLine {
-    pub read: linearizable_read_below_hw::Read,
+    pub read: Read,
+    pub level: ReadLevel,
+    pub has_value: bool,
     pub place: Place,
     /// If the line is in the node's file, which has its HW: the greatest one so far.
     pub own_hw: Option<Offset>,
@@ -230,6 +276,11 @@ impl Files {
     pub fn commit_of(&self, record: &Record) -> Option<Place> {
         let (committed, place) = self.committed(record.offset)?;
         committed.is(record.entry).then_some(place)
+    }
+
+    /// The nodes that have had a record, or whose files cannot show that they have not.
+    pub fn possible_copies(&self, record: &Record) -> NodeSet {
+        record.copies.iter().chain(self.overview.likely_hiding(record.offset).iter()).collect()
     }
 
     pub fn records_of(&self, write: WriteId) -> impl Iterator<Item = &Record> + Clone {

@@ -1,8 +1,9 @@
 //! The facts about all files that must be known before any of them is read in order.
 
-use crate::distributed::files::{Act, Cluster, Told};
+use crate::distributed::files::writers::{self, UNKNOWN_END};
+use crate::distributed::files::{Act, Cluster, Place, Told};
 use crate::vocabulary::commit::Demand;
-use crate::vocabulary::{AckLevel, LeaderEpoch, NodeId, NodeSet, Offset, Packet, WriteId};
+use crate::{AckLevel, LeaderEpoch, NodeId, NodeSet, Offset, Packet, ReadLevel, WriteId};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug, Default)]
@@ -10,50 +11,90 @@ pub(crate) struct Overview {
     pub cluster: Cluster,
     /// For each file, the nodes whose logs it has.
     pub owners: Vec<NodeSet>,
+    /// For each node with a file, the end of its log before that file.
+    first_ends: BTreeMap<NodeId, Offset>,
+    /// The nodes whose logs seem to be shown from the start. That is enough for a doubt, but not for a violation.
+    pub seem_whole: NodeSet,
+    /// The number of files without events. Each may be that of an idle node.
+    empty_files: usize,
     pub leaders: BTreeMap<LeaderEpoch, NodeId>,
+    /// The epochs in which each node leads, each with its first such line in the node's own file.
+    terms: BTreeMap<(NodeId, LeaderEpoch), Option<Place>>,
+    /// Whether nodes log their own elections.
+    has_own_elections: bool,
+    /// The latest epoch in any file, and in a node's file.
     pub last_epoch: LeaderEpoch,
+    pub last_epoch_of_nodes: LeaderEpoch,
     /// The nodes whose own files have `hw` lines, and `fetch` lines.
     pub with_hw: NodeSet,
     pub with_fetches: NodeSet,
-    /// Whether any file has an `isr` line.
+    /// The nodes that answer `LOCAL` or `LEADER` reads.
+    pub with_weak_reads: NodeSet,
+    /// The number of each node's crashes in all files, and the files with its restarts.
+    crashes: BTreeMap<NodeId, usize>,
+    restarts: BTreeSet<(usize, NodeId)>,
+    /// Whether any file has an `isr` line, and a `commit` line.
     pub tells_isr: bool,
+    pub tells_commits: bool,
     pub waits_for_all: BTreeSet<WriteId>,
-    /// Whether no log begins in its middle.
-    pub has_beginnings: bool,
-    /// Whether each file belongs to one node, and no log begins in its middle.
-    pub is_whole: bool,
 }
 
 impl Overview {
-    pub fn of(cluster: Cluster, files: &[Vec<(usize, Told)>]) -> Self {
-        let has_beginnings = files.iter().all(|it| begins_at_start(it));
+    pub fn of(cluster: Cluster, files: &[Vec<Told>]) -> Self {
         let mut overview = Self {
             cluster,
-            owners: owners(files),
-            leaders: cluster.leader.map(|leader| (cluster.epoch, leader)).into_iter().collect(),
+            owners: writers::owners(files),
+            terms: cluster.leader.map(|it| ((it, cluster.epoch), None)).into_iter().collect(),
             last_epoch: cluster.epoch,
-            has_beginnings,
-            is_whole: files.len() == cluster.nodes && has_beginnings,
+            last_epoch_of_nodes: cluster.epoch,
             ..Self::default()
         };
         for (file, lines) in files.iter().enumerate() {
-            for &(_, told) in lines {
-                overview.note(overview.owners[file], told);
+            overview.empty_files += usize::from(lines.iter().all(|it| matches!(it, Told::Step)));
+            for node in overview.owners[file].iter() {
+                let end = overview.first_ends.entry(node).or_default();
+                *end = writers::first_end(lines, node).max(*end);
             }
+            for (index, &told) in lines.iter().enumerate() {
+                overview.note((file, index), told);
+            }
+        }
+        overview.seem_whole = writers::seemingly_whole(files, &overview.owners);
+        if let Some(leader) = cluster.leader {
+            overview.leaders.entry(cluster.epoch).or_insert(leader);
         }
         overview
     }
 
-    fn note(&mut self, owners: NodeSet, told: Told) {
+    fn note(&mut self, place @ (file, _): Place, told: Told) {
+        let owners = self.owners[file];
         match told {
-            Told::Elect { node, epoch } => _ = self.leaders.insert(epoch, node),
+            // Of two leaders of one epoch, the same one counts in any order of the files.
+            Told::Elect { node, epoch } => {
+                self.leaders.entry(epoch).and_modify(|it| *it = node.min(*it)).or_insert(node);
+            }
             Told::Fetch { packet, .. } if owners.contains(packet.receiver) => {
                 self.with_fetches.insert(packet.receiver);
             }
             Told::Hw { node, .. } if owners.contains(node) => _ = self.with_hw.insert(node),
+            Told::Read { read, level: ReadLevel::Local | ReadLevel::Leader, .. } => {
+                self.with_weak_reads.insert(read.node);
+            }
+            Told::Crash(node) => *self.crashes.entry(node).or_default() += 1,
+            Told::Restart(node) => _ = self.restarts.insert((file, node)),
             Told::Isr(_) => self.tells_isr = true,
+            // Beside its `commit` lines, a node's HW may lag behind its answers.
+            Told::Commit(_) => {
+                self.tells_commits = true;
+                self.cluster.lacks_hw |= !owners.is_empty();
+            }
             Told::Write(write, AckLevel::AllIsr) => _ = self.waits_for_all.insert(write),
             _ => {}
+        }
+        if let Told::Elect { node, epoch } | Told::Leader { node: Some(node), epoch } = told {
+            let own = self.terms.entry((node, epoch)).or_default();
+            *own = own.or((owners.contains(node) && epoch > self.cluster.epoch).then_some(place));
+            self.has_own_elections |= own.is_some();
         }
         if let Told::Append { epoch, .. }
         | Told::Elect { epoch, .. }
@@ -61,17 +102,78 @@ impl Overview {
         | Told::Fetch { packet: Packet { leader_epoch: epoch, .. }, .. } = told
         {
             self.last_epoch = self.last_epoch.max(epoch);
+            if !owners.is_empty() {
+                self.last_epoch_of_nodes = self.last_epoch_of_nodes.max(epoch);
+            }
         }
     }
 
-    /// Whether there may be a file for each node.
-    pub fn is_complete(&self) -> bool {
-        self.owners.len() >= self.cluster.nodes
+    pub fn has_file(&self, node: NodeId) -> bool {
+        self.first_ends.contains_key(&node)
     }
 
-    /// Whether a node has surely acted as the leader: it has no successor, or its file would have shown one.
+    /// Whether there is a file for each node.
+    pub fn is_complete(&self) -> bool {
+        self.first_ends.len() + self.empty_files >= self.cluster.nodes
+    }
+
+    /// Up to this offset, a node may have had records that no file shows.
+    pub fn first_end(&self, node: NodeId) -> Offset {
+        let without_file = if self.is_complete() { Offset::ZERO } else { UNKNOWN_END };
+        self.first_ends.get(&node).copied().unwrap_or(without_file)
+    }
+
+    /// The nodes that may have had a record at this offset without a line that shows it.
+    pub fn hiding(&self, offset: Offset) -> NodeSet {
+        NodeSet::first(self.cluster.nodes)
+            .iter()
+            .filter(|&it| self.first_end(it) >= offset)
+            .collect()
+    }
+
+    /// Those of them whose files are missing, or look rotated.
+    pub fn likely_hiding(&self, offset: Offset) -> NodeSet {
+        self.hiding(offset).without(self.seem_whole)
+    }
+
+    /// The number of crashes of a node that may lie between any two lines of a file, which does not show its restarts.
+    pub fn unseen_crashes(&self, file: usize, node: NodeId) -> usize {
+        let crashes = self.crashes.get(&node).filter(|_| !self.restarts.contains(&(file, node)));
+        crashes.copied().unwrap_or_default()
+    }
+
+    /// Whether a leader has no successor. One would come from its ISR, and log its election.
+    pub fn is_last(&self, act: Act) -> bool {
+        let has_files = |isr: NodeSet| !isr.is_empty() && isr.iter().all(|it| self.has_file(it));
+        act.epoch == self.last_epoch && (self.is_complete() || act.isr.is_some_and(has_files))
+    }
+
+    /// Whether a node has surely acted as the leader: it has no successor, or its file would have shown one. No
+    /// `fetch` shows that it succeeds itself.
     pub fn is_sure(&self, act: Act) -> bool {
-        act.epoch == self.last_epoch || self.with_fetches.contains(act.node)
+        self.is_last(act)
+            || self.with_fetches.contains(act.node)
+                && (self.has_own_elections || self.last_term(act.node) <= Some(act.epoch))
+    }
+
+    /// The last epoch in which a node leads.
+    pub fn last_term(&self, node: NodeId) -> Option<LeaderEpoch> {
+        let mut terms = self.terms.range((node, LeaderEpoch(0))..=(node, LeaderEpoch(u32::MAX)));
+        terms.next_back().map(|(&(_, epoch), _)| epoch)
+    }
+
+    /// Whether a node that knows of `epoch` may believe that it leads at a line.
+    pub fn may_lead(&self, node: NodeId, epoch: LeaderEpoch, place: Place) -> bool {
+        let next = self.terms.range((node, epoch)..=(node, LeaderEpoch(u32::MAX))).next();
+        let has_begun = |own: Place| own.0 != place.0 || own < place;
+        let is_unknown = !self.leaders.contains_key(&epoch)
+            && (epoch > self.cluster.epoch || self.leaders.is_empty());
+        is_unknown || next.is_some_and(|(_, own)| own.is_none_or(has_begun))
+    }
+
+    /// Whether nothing suggests that an election of this node is missing.
+    pub fn shows_elections_of(&self, node: NodeId) -> bool {
+        self.first_end(node) == Offset::ZERO && self.leaders.contains_key(&self.last_epoch)
     }
 
     /// What a leader has demanded, if its file shows that the ISR was too small.
@@ -79,33 +181,4 @@ impl Overview {
         Some(Demand { isr: act.isr?, minimum: self.cluster.minimum })
             .filter(|it| it.has_small_isr())
     }
-}
-
-/// A node's file is the one with its appends. If it has none, it is one without appends that tells of the node.
-fn owners(files: &[Vec<(usize, Told)>]) -> Vec<NodeSet> {
-    let nodes_in = |lines: &[(usize, Told)], node_of: fn(Told) -> Option<NodeId>| -> NodeSet {
-        lines.iter().filter_map(|&(_, told)| node_of(told)).collect()
-    };
-    let appending = |told| if let Told::Append { node, .. } = told { Some(node) } else { None };
-    let acting = |told| match told {
-        Told::Hw { node, .. } | Told::LinearizableRead { node, .. } => Some(node),
-        Told::Fetch { packet, .. } => Some(packet.receiver),
-        _ => None,
-    };
-    let mut owners: Vec<_> = files.iter().map(|lines| nodes_in(lines, appending)).collect();
-    for (file, lines) in files.iter().enumerate() {
-        if owners[file].is_empty() {
-            let free = owners.iter().fold(nodes_in(lines, acting), |free, &it| free.without(it));
-            owners[file] = free;
-        }
-    }
-    owners
-}
-
-fn begins_at_start(lines: &[(usize, Told)]) -> bool {
-    let mut offsets = lines.iter().filter_map(|(_, told)| match told {
-        Told::Append { offset, .. } => Some(*offset),
-        _ => None,
-    });
-    offsets.next().is_none_or(|first| first == Offset(1))
 }

@@ -1,11 +1,24 @@
 //! The check of a trace with a file for each node.
 
 use super::CommittedPrefixAgreement;
-use crate::distributed::files::{Files, IF_LEADING, Place, Record, Verdicts};
-use crate::{Evidence, Fact, LeaderEpoch, Offset};
+use crate::distributed::files::{
+    Claim, Election, Files, IF_COMPLETE, IF_LEADING, Place, Record, UNLESS_CRASHED, Verdicts,
+};
+use crate::{Evidence, Fact, LeaderEpoch, NodeId, Offset};
+use std::collections::BTreeMap;
+use std::ops::Bound::{Excluded, Unbounded};
+
+const IF_EMPTY: &str = "That is a violation if this is the whole file of that node; to show it, let each node log its \
+    `hw` when it starts";
 
 /// All nodes commit the same record at an offset, and later leaders have it and keep it.
 pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
+    if let Some(claim) =
+        files.highest.filter(|_| files.overview.likely_hiding(files.high_watermark).is_empty())
+    {
+        let end = files.records.iter().map(|it| it.offset).max().unwrap_or_default();
+        check_claim(claim, [files.high_watermark, end], false, verdicts);
+    }
     let mut fail = |places, evidence: Evidence, committed: &Record, doubt| {
         let evidence = evidence
             .with("offset", Fact::Offset(committed.offset))
@@ -28,25 +41,23 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
         }
     }
     for record in &files.records {
-        if let Some((committed, other)) = committed_before(files, record.offset, record.epoch)
+        if let Some((committed, other, doubt)) =
+            committed_before(files, record.offset, record.epoch)
             && !committed.is(record.entry)
         {
             let sentence = "{found} is written at offset {@offset}, where {committed} is committed";
             let evidence = Evidence::new("leader-replaced-committed-entry", sentence);
-            fail([record.place, other], evidence.with("found", found(record)), committed, None);
+            fail([record.place, other], evidence.with("found", found(record)), committed, doubt);
         }
     }
-    let divergences = divergences(files);
-    for &(epoch, last, place) in &files.elections {
-        let lacking = last.map_or([Some(Offset(1)), None], |last| {
-            [lack_shown_by(files, &files.records[files.appends[last].0]), divergences[last]]
-        });
-        let mut lacking = lacking.into_iter().flatten();
-        if let Some((committed, other)) = lacking.find_map(|it| committed_before(files, it, epoch))
-        {
+    for Suspect { epoch, place, offsets, doubt } in suspects(files) {
+        let lacking =
+            offsets.into_iter().flatten().find_map(|it| committed_before(files, it, epoch));
+        if let Some((committed, other, of_commit)) = lacking {
             let sentence = "the leader of epoch {epoch} lacks {committed}, which is committed at offset {@offset}";
-            let evidence = Evidence::new("leader-lacks-committed-entry", sentence);
-            fail([place, other], evidence.with("epoch", Fact::LeaderEpoch(epoch)), committed, None);
+            let evidence = Evidence::new("leader-lacks-committed-entry", sentence)
+                .with("epoch", Fact::LeaderEpoch(epoch));
+            fail([place, other], evidence, committed, doubt.or(of_commit));
         }
     }
     for &(record, act) in files.cuts.values() {
@@ -56,28 +67,102 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
             let evidence = Evidence::new("leader-lacks-committed-entry", sentence)
                 .with("node", Fact::Node(act.node))
                 .with("epoch", Fact::LeaderEpoch(act.epoch));
-            let doubt = (act.epoch < files.overview.last_epoch).then_some(IF_LEADING);
+            let may_have_crashed = files.overview.unseen_crashes(act.place.0, act.node) > 0;
+            let doubt = (!files.overview.is_last(act))
+                .then_some(IF_LEADING)
+                .or(may_have_crashed.then_some(UNLESS_CRASHED));
             fail([act.place, other], evidence, record, doubt);
         }
     }
     verdicts.tested[CommittedPrefixAgreement::ID.index()] += agreeing;
 }
 
-/// The record at `offset`, and the line of its commit, if the leader of `epoch` must have it. A later leader may commit
-/// the record of an early epoch, so the epoch of the record alone proves nothing.
-fn committed_before(files: &Files, offset: Offset, epoch: LeaderEpoch) -> Option<(&Record, Place)> {
+/// An election, and offsets at which its winner lacks a record that is committed, before the election or after it.
+struct Suspect {
+    epoch: LeaderEpoch,
+    place: Place,
+    offsets: [Option<Offset>; 3],
+    doubt: Option<&'static str>,
+}
+
+fn suspects(files: &Files) -> impl Iterator<Item = Suspect> {
+    let divergences = divergences(files);
+    let own = files.elections.iter().map(move |&Election { epoch, place, last, end, is_guess }| {
+        let after_end = files.claims.range((Excluded(end), Unbounded)).next().map(|it| *it.0);
+        let offsets = [
+            last.and_then(|it| lack_shown_by(files, &files.records[files.appends[it].0])),
+            last.and_then(|it| divergences[it]),
+            // The guess of an empty log makes sense only beside files that begin with the first record.
+            after_end.filter(|&it| !is_guess || it == Offset(1)),
+        ];
+        Suspect { epoch, place, offsets, doubt: is_guess.then_some(IF_EMPTY) }
+    });
+    // If another writer logs the election, its moment is unknown. But the winner must have had each record at some time.
+    let mut never_had = BTreeMap::new();
+    own.chain(files.foreign_elections.iter().map(move |&(node, epoch, place)| {
+        let offset = *never_had.entry(node).or_insert_with(|| {
+            let has =
+                |claim: &Claim| files.possible_copies(&files.records[claim.record]).contains(node);
+            let skipped = files.skipped.get(&node).map_or(Unbounded, Excluded);
+            files
+                .claims
+                .range((skipped, Unbounded))
+                .find(|(_, claims)| !claims.iter().any(has))
+                .map(|it| *it.0)
+        });
+        Suspect { epoch, place, offsets: [offset, None, None], doubt: Some(IF_COMPLETE) }
+    }))
+}
+
+/// Checks the HW of a node against the end of a log that must reach it.
+pub(crate) fn check_claim(
+    (node, place): (NodeId, Place),
+    [claimed, end]: [Offset; 2],
+    is_sure: bool,
+    verdicts: &mut Verdicts,
+) {
+    if claimed > end {
+        let evidence = Evidence::new(
+            "committed-beyond-log",
+            "the HW of {node} is {claimed}, but the log ends at {end}",
+        )
+        .with("node", Fact::Node(node))
+        .with("claimed", Fact::Offset(claimed))
+        .with("end", Fact::Offset(end));
+        verdicts.fail(
+            CommittedPrefixAgreement::ID,
+            [place; 2],
+            evidence,
+            (!is_sure).then_some(IF_COMPLETE),
+        );
+    }
+}
+
+/// The record at `offset`, the line of its commit, and any doubt, if the leader of `epoch` must have it. A later leader
+/// may commit the record of an early epoch, so the epoch of the record alone proves nothing.
+fn committed_before(
+    files: &Files,
+    offset: Offset,
+    epoch: LeaderEpoch,
+) -> Option<(&Record, Place, Option<&'static str>)> {
     let overview = &files.overview;
-    let commit @ (record, _) = files.committed(offset).filter(|(it, _)| it.epoch < epoch)?;
+    let (record, place) = files.committed(offset).filter(|(it, _)| it.epoch < epoch)?;
     let mut claims = files.claims[&offset].iter().filter_map(|it| it.by);
     // A deposed leader may have the HW from that later one.
     let is_by_earlier_leader = claims.clone().all(|(_, known)| known <= epoch)
         && claims.any(|(node, known)| {
-            let was_reelected = overview.leaders.range(epoch..).any(|(_, it)| *it == node);
+            let was_reelected = overview.last_term(node) >= Some(epoch);
             known < epoch && overview.leaders.get(&known) == Some(&node) && !was_reelected
         });
     let is_by_sure_leader =
         record.commits.iter().any(|&act| act.epoch < epoch && overview.is_sure(act));
-    (epoch == overview.last_epoch || is_by_earlier_leader || is_by_sure_leader).then_some(commit)
+    let is_last = epoch == overview.last_epoch && overview.is_complete();
+    if is_last || is_by_earlier_leader || is_by_sure_leader {
+        return Some((record, place, None));
+    }
+    let doubt =
+        "That is a violation unless a later leader has committed it, whose lines are missing";
+    (epoch >= overview.last_epoch_of_nodes).then_some((record, place, Some(doubt)))
 }
 
 /// An offset at which a log with this last record lacks the commit, if there is one. It needs no earlier record, so it
@@ -85,11 +170,8 @@ fn committed_before(files: &Files, offset: Offset, epoch: LeaderEpoch) -> Option
 fn lack_shown_by(files: &Files, last: &Record) -> Option<Offset> {
     let (&offset, _) = files.claims.range(..=last.offset).next_back()?;
     let (committed, _) = files.committed(offset)?;
-    if offset == last.offset && committed.is(last.entry) {
-        return offset.0.checked_add(1).map(Offset);
-    }
     let is_later = committed.entry.leader_epoch() > last.entry.leader_epoch();
-    (offset == last.offset || is_later).then_some(offset)
+    (offset == last.offset && !committed.is(last.entry) || is_later).then_some(offset)
 }
 
 /// For the log after each append, the first offset at which another record is committed.

@@ -19,3 +19,31 @@ pub(crate) fn check_step(
         verdicts.pass(HwMonotonicity::ID);
     }
 }
+
+/// Checks a `commit` line against the one before it in its file.
+pub(crate) fn check_commit([before, after]: [Offset; 2], place: Place, verdicts: &mut Verdicts) {
+    if goes_back(before, after) {
+        verdicts.fail(
+            HwMonotonicity::ID,
+            [place; 2],
+            words::partition_went_back(before, after),
+            None,
+        );
+    } else {
+        verdicts.pass(HwMonotonicity::ID);
+    }
+}
+
+/// Checks the log end after a cut. `committed` is the part of the log that was below the node's HW.
+pub(crate) fn check_cut(
+    node: NodeId,
+    [committed, end]: [Offset; 2],
+    place: Place,
+    verdicts: &mut Verdicts,
+) {
+    if goes_back(committed, end) {
+        let evidence = words::cut_below_hw(node, committed, end);
+        let doubt = "That is a violation unless it had left the ISR or crashed, which its file does not show";
+        verdicts.fail(HwMonotonicity::ID, [place; 2], evidence, Some(doubt));
+    }
+}

@@ -25,3 +25,11 @@ pub(super) fn partition_went_back(before: Offset, now: Offset) -> Evidence {
         .with("before", Fact::Offset(before))
         .with("after", Fact::Offset(now))
 }
+
+#[cold]
+pub(super) fn cut_below_hw(node: NodeId, committed: Offset, end: Offset) -> Evidence {
+    Evidence::new("cut-below-own-hw", "{node} cut its log back to {end}, below its HW {hw}")
+        .with("node", Fact::Node(node))
+        .with("end", Fact::Offset(end))
+        .with("hw", Fact::Offset(committed))
+}

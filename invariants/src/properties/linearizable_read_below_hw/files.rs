@@ -1,51 +1,58 @@
 //! The check of a trace with a file for each node.
 
 use super::{LinearizableReadBelowHw, Read};
-use crate::distributed::files::{Files, IF_COMPLETE, ReadLine, Verdicts};
-use crate::{Evidence, Fact, Offset};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::distributed::Values;
+use crate::distributed::files::{Files, IF_COMPLETE, ReadLine, UNLESS_OTHERS_KNEW, Verdicts};
+use crate::{Evidence, Fact, Offset, ReadLevel};
+use std::collections::BTreeMap;
 
-const UNLESS_OTHERS_KNEW: &str = "That is a violation unless another node had committed it by then; let the node log \
-    `hw` before it answers";
+const UNLESS_BLANK: &str = "That is a violation if a client wrote the last record; log `write` lines, or give other \
+    records a `key` of their own";
 
-/// Checks the reads in several files, each against the HW in the file of its node.
+/// Checks each read against the HW in the file of its node.
 pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
-    if files.reads.is_empty() || files.overview.cluster.lacks_hw {
+    let overview = &files.overview;
+    if files.reads.is_empty() || overview.cluster.lacks_hw {
         return;
     }
-    let (mut values, mut offsets) = (BTreeMap::new(), BTreeSet::new());
-    for (record, _) in files.claims.keys().filter_map(|&offset| files.committed(offset)) {
-        let (key, value) = (record.entry.key(), record.entry.value());
-        values.insert((key, record.offset), value);
-        offsets.insert((key, value, record.offset));
-    }
-    // Where nodes have committed different records, a reader may have either.
-    let is_agreed = |offset: Offset| {
-        let claims = files.claims.get(&offset);
-        claims.is_some_and(|all| {
-            all.iter().all(|it| files.commit_of(&files.records[it.record]).is_some())
-        })
-    };
-    let shown = (1..=u32::MAX).map(Offset).take_while(|&it| is_agreed(it)).count();
-    for line @ &ReadLine { read, place, own_hw, leads_in } in &files.reads {
+    let (values, shown_after) = committed_values(files);
+    for line in files.reads.iter().filter(|it| it.level == ReadLevel::Linearizable) {
+        let &ReadLine { read, place, own_hw, leads_in, .. } = line;
         let Read { node, key, value, end } = read;
-        let at_end = values.range((key, Offset::ZERO)..=(key, end)).next_back().map(|it| *it.1);
-        let later =
-            |value| offsets.range((key, value, end)..=(key, value, Offset(u32::MAX))).next();
-        // Unless the files have all records up to `end`, the value may be that of a missing one.
-        let has_all = files.overview.is_whole || (1..=shown).contains(&end.entries());
-        let is_as_told = read.returns(at_end) || !has_all;
-        let needed = if is_as_told { Some(end) } else { value.and_then(later).map(|it| it.2) };
-        let may_know_more = own_hw.is_none() || !files.overview.is_complete();
-        let doubt = match needed.filter(|&end| !Read { end, ..read }.is_above(files.high_watermark))
+        let (last, at_end) = values.last(key, end).unzip();
+        // Unless the files have all records from there to `end`, the value may be that of a missing one.
+        let has_all =
+            shown_after.get(&end).is_some_and(|&it| it == Offset::ZERO || Some(it) < last);
+        let is_as_told = read.returns(at_end) || !has_all || !line.has_value;
+        let offset_from = |from| values.offsets(key, value?, from).next();
+        let needed = if is_as_told { Some(end) } else { offset_from(end) };
+        let is_below = |hw| needed.is_some_and(|end| !Read { end, ..read }.is_above(hw));
+        let is_unwritten =
+            |offset| files.committed(offset).is_some_and(|it| it.0.entry.write().is_none());
+        let doubt = if own_hw.is_some_and(is_below) {
+            verdicts.pass(LinearizableReadBelowHw::ID);
+            continue;
+        } else if own_hw.is_none()
+            && (is_below(files.high_watermark) || is_below(overview.first_end(node)))
         {
-            None => (may_know_more && leads_in.is_none()).then_some(IF_COMPLETE),
-            Some(needed) if own_hw.is_some_and(|hw| !Read { end: needed, ..read }.is_above(hw)) => {
-                verdicts.pass(LinearizableReadBelowHw::ID);
-                continue;
-            }
-            Some(_) if own_hw.is_none() => continue,
-            Some(needed) => (!is_first_to_know(files, line, needed)).then_some(UNLESS_OTHERS_KNEW),
+            continue;
+        } else if needed.is_some() && overview.tells_commits {
+            Some(UNLESS_OTHERS_KNEW)
+        } else if let Some(needed) = needed.filter(|_| is_below(files.high_watermark)) {
+            (!is_first_to_know(files, line, needed)).then_some(UNLESS_OTHERS_KNEW)
+        } else if needed.is_none()
+            && files.attempts.is_empty()
+            && last.is_some_and(is_unwritten)
+            && offset_from(Offset::ZERO).is_some()
+        {
+            Some(UNLESS_BLANK)
+        } else {
+            let is_sure = if leads_in.is_some() {
+                !overview.with_hw.is_empty()
+            } else {
+                own_hw.is_some() && overview.hiding(Offset(1)).is_empty()
+            };
+            (!is_sure).then_some(IF_COMPLETE)
         };
         let evidence = match needed {
             None => Evidence::new(
@@ -54,7 +61,11 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
             ),
             Some(_) => Evidence::new(
                 "read-above-hw",
-                "a read at {node} returned {value} from its log up to {offset}, above HW {hw}",
+                if line.has_value {
+                    "a read at {node} returned {value} from its log up to {offset}, above HW {hw}"
+                } else {
+                    "a read at {node} is of its log up to {offset}, above HW {hw}"
+                },
             ),
         };
         let evidence = evidence
@@ -64,6 +75,22 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
             .with("hw", Fact::Offset(own_hw.unwrap_or(files.high_watermark)));
         verdicts.fail(LinearizableReadBelowHw::ID, [place; 2], evidence, doubt);
     }
+}
+
+/// The committed values. Also, for each offset, the one after which the files show all commits up to it.
+fn committed_values(files: &Files) -> (Values, BTreeMap<Offset, Offset>) {
+    let (mut values, mut shown_after) =
+        (Values::default(), BTreeMap::from([(Offset::ZERO, Offset::ZERO)]));
+    for (&offset, claims) in &files.claims {
+        let first = &files.records[claims[0].record];
+        values.insert(offset, first.entry);
+        // Where nodes have committed different records, a reader may have either.
+        if claims.iter().all(|it| first.is(files.records[it.record].entry)) {
+            let previous = Offset(offset.0 - 1);
+            shown_after.insert(offset, shown_after.get(&previous).copied().unwrap_or(previous));
+        }
+    }
+    (values, shown_after)
 }
 
 /// Whether no node can have known of the commit at `offset` before the reader: it has written that record as the

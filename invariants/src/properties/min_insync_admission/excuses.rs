@@ -11,7 +11,7 @@ pub(super) fn is_change_of_others<V: View>(log: LogBefore, view: &V) -> bool {
     view.sight() == Sight::Trace && {
         let [before, _] = log.lengths(view);
         let mut new = view.log(log.leader).iter().skip(before);
-        new.all(|it| it.write().is_some_and(|it| it != log.write))
+        new.all(|it| it.write() != Some(log.write))
     }
 }
 

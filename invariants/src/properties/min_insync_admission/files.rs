@@ -1,8 +1,10 @@
 //! The check of a trace with a file for each node.
 
 use super::words::{ABOVE_HW, appended_below_minimum, refused_but_committed, weakly_committed};
-use super::{MinInsyncAdmission, is_committed, shortfall};
-use crate::distributed::files::{Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, Verdicts};
+use super::{MinInsyncAdmission, Shortfall, is_committed, shortfall};
+use crate::distributed::files::{
+    Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, UNLESS_OTHERS_KNEW, Verdicts,
+};
 use crate::vocabulary::commit::Commit;
 use crate::{Evidence, Fact, NodeSet};
 
@@ -21,14 +23,19 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
         check_own_hw(files, answer, verdicts);
         check_commit(files, answer, if_logged, verdicts);
         check_copies(files, answer, verdicts);
+        check_members(files, answer, verdicts);
     }
-    for (&write, &(open, refusal)) in &files.attempts {
+    for (&write, attempts) in &files.attempts {
+        // A client and a node may both log one request.
+        let may_be_final = attempts.open <= 0 || !attempts.is_retried && !attempts.is_accepted;
         let mut records = files.records_of(write);
-        if let Some(place) = refusal.filter(|_| open <= 0)
+        if let Some(place) = attempts.refusal.filter(|_| may_be_final)
             && let Some((record, other)) = records.find_map(|it| Some((it, files.commit_of(it)?)))
         {
             let evidence = refused_but_committed(record.offset, record.entry);
-            verdicts.fail(MinInsyncAdmission::ID, [place, other], evidence, None);
+            let is_sure = attempts.open <= 0 && files.overview.is_complete();
+            let doubt = (!is_sure).then_some("That is a violation unless the write was sent again");
+            verdicts.fail(MinInsyncAdmission::ID, [place, other], evidence, doubt);
         }
     }
 }
@@ -38,9 +45,11 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
 fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
     let (overview, records) = (&files.overview, files.records_of(answer.write));
     let Some((act, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
-    let Some(own) =
-        records.clone().find(|it| it.epoch == act.epoch && !is_committed(it.offset, hw))
-    else {
+    // The commit of a record may lie before a rotation, if its append does.
+    let mut shown = records
+        .clone()
+        .filter(|it| it.copies.contains(act.node) || it.offset > overview.first_end(act.node));
+    let Some(own) = shown.find(|it| it.epoch == act.epoch && !is_committed(it.offset, hw)) else {
         return;
     };
     let is_committed_by_others = records.clone().any(|it| {
@@ -52,14 +61,16 @@ fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
         // A successor that has learned of the commit as a follower was elected after the answer.
         let successor = overview.leaders.iter().find(|(epoch, _)| **epoch > act.epoch);
         let mut claims = files.claims.get(&own.offset).into_iter().flatten();
-        let is_sure = act.epoch == overview.last_epoch
+        let is_sure = overview.is_last(act)
             || successor
                 .is_some_and(|(_, &it)| claims.any(|claim| claim.by == Some((it, act.epoch))));
         let evidence = Evidence::new("accepted-above-hw", ABOVE_HW)
             .with("entry", Fact::Entry(Some(own.entry)))
             .with("offset", Fact::Offset(own.offset))
             .with("hw", Fact::Offset(hw));
-        let doubt = (!is_sure).then_some(IF_LEADING);
+        let doubt = (!is_sure)
+            .then_some(IF_LEADING)
+            .or(overview.tells_commits.then_some(UNLESS_OTHERS_KNEW));
         verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, doubt);
     }
 }
@@ -87,11 +98,12 @@ fn check_commit(
         ((!is_excused).then_some(own), overview.is_sure(own))
     } else {
         let last = commits.clone().max_by_key(|it| it.epoch).filter(|_| !commits.any(is_sound));
-        (last, last.is_some_and(|it| it.epoch == overview.last_epoch))
+        (last, last.is_some_and(|it| overview.is_last(it)))
     };
     if let Some((act, demand)) = weak.and_then(|it| Some((it, overview.small_isr(it)?))) {
         let commit = Commit { node: act.node, entry: record.entry, demand, copies: record.copies };
-        let may_be_inherited = record.epoch < act.epoch && !overview.is_complete();
+        let may_be_inherited =
+            record.epoch < act.epoch && !overview.hiding(record.offset).is_empty();
         let doubt = if_logged
             .or((!is_sure).then_some(IF_LEADING))
             .or(may_be_inherited.then_some(IF_COMPLETE));
@@ -108,9 +120,9 @@ fn check_commit(
 fn check_copies(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
     let cluster = files.overview.cluster;
     let minimum = if cluster.minimum == 0 { cluster.nodes / 2 + 1 } else { cluster.minimum };
-    let most = files.records_of(answer.write).max_by_key(|it| it.copies.len());
-    if let Some(record) = most.filter(|it| shortfall(NodeSet::EMPTY, minimum, it.copies).is_some())
-        && files.overview.is_complete()
+    let most = files.records_of(answer.write).max_by_key(|it| files.possible_copies(it).len());
+    if let Some(record) =
+        most.filter(|it| shortfall(NodeSet::EMPTY, minimum, files.possible_copies(it)).is_some())
     {
         let sentence =
             "{entry} was acknowledged, but only {copies} of the {min} needed logs had it";
@@ -119,5 +131,38 @@ fn check_copies(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
             .with("copies", Fact::Count(record.copies.len() as u64))
             .with("min", Fact::Count(minimum as u64));
         verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
+    }
+}
+
+/// Each member of the ISR at the commit has had an acknowledged record, unless it has left before the answer.
+fn check_members(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let mut lacking = None;
+    for record in files.records_of(answer.write) {
+        // A sure leader has not waited for the commit of a later one.
+        let sure = record
+            .commits
+            .iter()
+            .filter(|&&it| files.overview.is_sure(it))
+            .map(|it| it.epoch)
+            .min();
+        for act in record.commits.iter().filter(|it| sure.is_none_or(|epoch| it.epoch <= epoch)) {
+            let own = answer.leader.filter(|(it, _)| it.epoch == act.epoch);
+            let members = own.map_or(act.members, |(it, _)| it.members.and(act.members));
+            let Some(Shortfall::MissingAt(member)) =
+                shortfall(members, 0, files.possible_copies(record))
+            else {
+                return;
+            };
+            lacking = Some((record, member, members, act.place));
+        }
+    }
+    let Some((record, member, members, commit)) = lacking else { return };
+    let sentence = "{entry} was acknowledged, but the file of {member}, a member of the ISR {isr}, never has it";
+    let evidence = Evidence::new("accepted-without-isr-member", sentence)
+        .with("entry", Fact::Entry(Some(record.entry)))
+        .with("member", Fact::Node(member))
+        .with("isr", Fact::Nodes(members));
+    if !files.removed_by_others.contains(member) {
+        verdicts.fail(MinInsyncAdmission::ID, [answer.place, commit], evidence, Some(IF_COMPLETE));
     }
 }

@@ -7,7 +7,7 @@ use bytesize::ByteSize;
 use clap::Args;
 use highwater_base::files::replace;
 use highwater_engine::model::Checked;
-use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError, TraceModel};
+use highwater_trace::{Ending, Fit, Found, Line, Trace, TraceError, TraceFile, TraceModel};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -60,18 +60,18 @@ pub(in crate::commands::validate) struct TraceCommand {
 impl TraceCommand {
     pub(in crate::commands::validate) fn run(&self, lab: &Lab) -> Result<Exit, Failed> {
         let traces =
-            self.files.iter().map(|file| Trace::read(file)).collect::<Result<Vec<_>, _>>()?;
+            self.files.iter().map(|file| TraceFile::read(file)).collect::<Result<Vec<_>, _>>()?;
         let fit = self.fit(lab, &traces)?;
-        let place = |line| traces[0].place(line).1;
+        let place = |line| traces[0].trace.place(line).1;
         let compared = match &self.against {
-            Some(model) if traces[0].is_in_order(model) => IN_ORDER,
+            Some(model) if traces[0].trace.is_in_order(model) => IN_ORDER,
             _ => SIDE_BY_SIDE,
         };
         let fit = fit.map(|fit| {
             let why = self.limit_of(&fit);
             (to_text(&fit, place, compared, why), to_json(&fit, place, compared, why), fit.ending)
         });
-        let report = TraceReport::with(traces, |model| self.select(model))?;
+        let report = TraceReport::of_files(traces, |model| self.select(model))?;
         if let Some(out) = &self.html {
             Pages::write_one(out, &report.picture().html())?;
         }
@@ -119,9 +119,9 @@ impl TraceCommand {
         }
     }
 
-    fn fit(&self, lab: &Lab, traces: &[Trace]) -> Result<Option<Fit>, Failed> {
+    fn fit(&self, lab: &Lab, traces: &[TraceFile]) -> Result<Option<Fit>, Failed> {
         let Some(model) = &self.against else { return Ok(None) };
-        let [trace] = traces else {
+        let [TraceFile { trace, .. }] = traces else {
             let why = "--against takes one FILE: it needs the order of all events";
             return Err(Failed::from(why));
         };

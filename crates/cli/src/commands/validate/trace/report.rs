@@ -1,13 +1,15 @@
 //! The result of checking a trace.
 
+mod picture;
+
 use highwater_base::account::Evidence;
 use highwater_base::text::counted;
 use highwater_engine::model::{Checked, Outcome};
 use highwater_engine::run::{Run, Scenario};
-use highwater_engine::scenario::ScenarioFile;
-use highwater_render::Picture;
-use highwater_trace::{Across, Contradiction, Line, Trace, TraceError, TraceModel};
-use highwater_types::{PropertyId, Selection};
+use highwater_trace::{
+    Across, Contradiction, FileLine, Gaps, Line, Trace, TraceError, TraceFile, TraceModel,
+};
+use highwater_types::PropertyId;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -45,10 +47,14 @@ pub struct TraceReport {
     pub tested: Vec<(&'static str, u64)>,
     /// Lines that may or may not be violations.
     doubts: Vec<Remark>,
+    /// What was assumed or dropped.
+    notes: Vec<Remark>,
     /// Whether the trace has several files, between which there is no certain order.
     is_of_several: bool,
     scenario: Scenario<TraceModel>,
-    selection: Selection,
+    files: Vec<PathBuf>,
+    /// The file and the number of each line of the scenario.
+    places: Vec<FileLine>,
 }
 
 impl TraceReport {
@@ -74,6 +80,22 @@ impl TraceReport {
         traces: Vec<Trace>,
         adjust: impl FnOnce(&mut TraceModel) -> Result<(), E>,
     ) -> Result<Self, E> {
+        Self::of_files(traces.into_iter().map(Into::into).collect(), adjust)
+    }
+
+    /// Like [`TraceReport::with`], for files that may be cut off. The command `validate trace` calls this.
+    ///
+    /// # Errors
+    /// As for [`TraceReport::with`].
+    ///
+    /// # Panics
+    /// If there is no file.
+    pub fn of_files<E: From<TraceError>>(
+        files: Vec<TraceFile>,
+        adjust: impl FnOnce(&mut TraceModel) -> Result<(), E>,
+    ) -> Result<Self, E> {
+        let lines = files.iter().map(|it| it.trace.lines.len()).sum();
+        let (traces, gaps) = Gaps::fill(files);
         let (trace, several) = match <[Trace; 1]>::try_from(traces) {
             Ok([trace]) => (trace, None),
             Err(several) => (Trace::merged(several.clone())?, Some(several)),
@@ -81,23 +103,45 @@ impl TraceReport {
         let places: Vec<_> = trace.lines.iter().map(|(place, _)| *place).collect();
         let files = trace.files.clone();
         let mut scenario = trace.into_scenario()?;
+        scenario.model.set_gaps(gaps.clone());
         adjust(&mut scenario.model)?;
-        Ok(match several {
-            None => Self::of_one(scenario, &files, &places),
-            Some(traces) => Self::of_several(scenario, &files, &traces)?,
-        })
+        let notes = gaps.notes().iter().map(|&((file, line), words)| Remark {
+            file: files[file].clone(),
+            line,
+            property: None,
+            words: words.into(),
+        });
+        let (notes, is_of_several) = (notes.collect(), several.is_some());
+        let (violations, misfits, doubts, tested) = Default::default();
+        let mut report = Self {
+            lines,
+            violations,
+            misfits,
+            tested,
+            doubts,
+            notes,
+            is_of_several,
+            scenario,
+            files,
+            places,
+        };
+        match several {
+            None => report.check_one(&gaps),
+            Some(traces) => report.check_several(&traces)?,
+        }
+        Ok(report)
     }
 
-    fn of_several(
-        scenario: Scenario<TraceModel>,
-        files: &[PathBuf],
-        traces: &[Trace],
-    ) -> Result<Self, TraceError> {
-        let model = &scenario.model;
+    fn check_several(&mut self, traces: &[Trace]) -> Result<(), TraceError> {
+        let (scenario, files, model) = (&self.scenario, &self.files, &self.scenario.model);
         let (Across { contradictions, mut tested }, doubts) = model.across(traces)?;
         // The others need an order, and are worth a mention only if they were asked for.
-        let is_expected =
-            |it: &PropertyId| is_main(it.name()) || !model.header.invariants.is_empty();
+        let is_weak = |it: &Line| matches!(it, Line::Read { level, .. } if level != "LINEARIZABLE");
+        let is_expected = |it: &PropertyId| {
+            is_main(it.name())
+                || !model.header.invariants.is_empty()
+                || it.name() == "weak-reads" && scenario.operations.iter().any(is_weak)
+        };
         for expected in model.usual().among(&model.properties()).filter(is_expected) {
             tested.entry(expected.name()).or_default();
         }
@@ -107,28 +151,18 @@ impl TraceReport {
             let (file, words) = (files[place.0].clone(), words + &other.unwrap_or_default());
             Remark { file, line: place.1, property: is_violation.then(|| property.name()), words }
         };
-        Ok(Self {
-            lines: scenario.operations.len(),
-            violations: contradictions.into_iter().map(|it| remark(it, true)).collect(),
-            misfits: Vec::new(),
-            doubts: doubts.into_iter().map(|it| remark(it, false)).collect(),
-            tested: tested.into_iter().collect(),
-            is_of_several: true,
-            scenario,
-            selection: Selection::NONE,
-        })
+        self.violations = contradictions.into_iter().map(|it| remark(it, true)).collect();
+        self.doubts = doubts.into_iter().map(|it| remark(it, false)).collect();
+        self.tested = tested.into_iter().collect();
+        Ok(())
     }
 
-    /// `places` has the file and the number of each line.
-    fn of_one(
-        scenario: Scenario<TraceModel>,
-        files: &[PathBuf],
-        places: &[(usize, usize)],
-    ) -> Self {
+    fn check_one(&mut self, gaps: &Gaps) {
+        let Self { violations, misfits, doubts, tested, .. } = self;
+        let (scenario, files, places) = (&self.scenario, &self.files, &self.places);
         let model = &scenario.model;
         let selection = model.usual();
-        let mut run = Run::of(&scenario, selection);
-        let [mut violations, mut misfits, mut doubts] = [const { Vec::new() }; 3];
+        let mut run = Run::of(scenario, selection);
         let is_end = |line: &Line| matches!(line, Line::Step { .. } | Line::Tick {});
         let end = Line::Step { operation: None };
         let is_open = model.header.tells_steps && !scenario.operations.last().is_none_or(is_end);
@@ -143,14 +177,11 @@ impl TraceReport {
                 Remark { file, line: number, property, words }
             };
             let known = run.failures().len();
-            if index == places.len() {
-                caveat.get_or_insert("the trace ends within this step");
-            }
             if let Outcome::Refused(why) = run.apply(line) {
                 misfits.push(remark(None, model.misfit_in_words(run.state(), line, why)));
                 if matches!(line, Line::Append { .. } | Line::Truncate { .. } | Line::Write { .. })
                 {
-                    caveat.get_or_insert("lines that do not fit were skipped");
+                    caveat.get_or_insert("But lines that do not fit were skipped");
                 }
             }
             let is_wanted =
@@ -164,31 +195,17 @@ impl TraceReport {
             for failure in &run.failures()[known..] {
                 let (name, words) =
                     (failure.property().name(), model.explain(&failure.violation.evidence));
-                match caveat {
+                match caveat.or(gaps.doubt(index.min(places.len() - 1), &failure.violation)) {
                     None => violations.push(remark(Some(name), words)),
                     Some(caveat) => {
-                        doubts.push(remark(None, format!("{name}: {words}; but {caveat}")));
+                        doubts.push(remark(None, format!("{name}: {words}. {caveat}")));
                     }
                 }
             }
         }
         let verdict = run.verdict();
         let checked = model.properties().into_iter().filter(|&one| selection.contains(one));
-        let tested = checked.map(|one| (one.name(), verdict.tested[one.index()])).collect();
-        let lines = scenario.operations.len();
-        // A picture must not show a violation that proves nothing.
-        let selection =
-            if violations.is_empty() && !doubts.is_empty() { Selection::NONE } else { selection };
-        Self {
-            lines,
-            violations,
-            misfits,
-            doubts,
-            tested,
-            is_of_several: false,
-            scenario,
-            selection,
-        }
+        *tested = checked.map(|one| (one.name(), verdict.tested[one.index()])).collect();
     }
 
     /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit or cannot be judged.
@@ -215,11 +232,6 @@ impl TraceReport {
         self.scenario.model.not_applicable().into_iter().map(|(name, _)| name).collect()
     }
 
-    /// The run as lanes.
-    pub fn picture(&self) -> Picture {
-        Picture::checking(&ScenarioFile::new(self.scenario.clone()), self.selection)
-    }
-
     /// As text.
     pub fn to_text(&self) -> String {
         let mut text = String::new();
@@ -230,6 +242,9 @@ impl TraceReport {
         }
         for Remark { file, line, words, .. } in &self.doubts {
             text.push_str(&format!("{}:{line}: UNDECIDED {words}\n", file.display()));
+        }
+        for Remark { file, line, words, .. } in &self.notes {
+            text.push_str(&format!("{}:{line}: NOTE: {words}\n", file.display()));
         }
         let untested = self.tested.iter().filter(|(_, times)| *times == 0).map(|(name, _)| *name);
         let untested: Vec<_> = untested.collect();
@@ -278,6 +293,7 @@ impl TraceReport {
             "violations": remarks(&self.violations),
             "misfits": remarks(&self.misfits),
             "undecided": remarks(&self.doubts),
+            "notes": remarks(&self.notes),
             "tested": tested.collect::<serde_json::Map<_, _>>(),
             "excepted": self.waivers(),
         })

@@ -1,0 +1,148 @@
+//! Makes tidy logs as untidy as real ones: omissions, and noise.
+
+use super::logs::{File, Logs, is};
+use highwater_base::dice::Dice;
+use serde_json::{Value as Json, json};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Omission {
+    File,
+    WriteOfAppend,
+    ValueOfRead,
+    Crashes,
+    End,
+    Beginning,
+}
+
+impl Omission {
+    pub const ALL: [Self; 6] = [
+        Self::File,
+        Self::WriteOfAppend,
+        Self::ValueOfRead,
+        Self::Crashes,
+        Self::End,
+        Self::Beginning,
+    ];
+
+    /// Applies this to one file, or to all; there to each line, or to some.
+    pub fn apply(self, logs: &mut Logs, dice: &mut Dice) {
+        let chosen = dice.below(logs.files.len() as u32) as usize;
+        if self == Self::File && logs.files.len() > 2 {
+            logs.files.remove(chosen);
+        }
+        let (is_for_all, one_in) = (dice.chance(1, 2), dice.pick(&[1, 2]));
+        for (_, file) in logs.files.iter_mut().enumerate().filter(|it| is_for_all || it.0 == chosen)
+        {
+            let place = dice.below(file.lines.len() as u32 + 1) as usize;
+            let mut remove = |event, field| {
+                for line in
+                    file.lines.iter_mut().filter(|it| is(it, &[event]) && dice.chance(1, one_in))
+                {
+                    line.as_object_mut().unwrap().shift_remove(field);
+                }
+            };
+            match self {
+                Self::File => {}
+                Self::WriteOfAppend => remove("append", "write"),
+                Self::ValueOfRead => remove("read", "value"),
+                Self::Crashes => kill(file),
+                Self::End => {
+                    file.torn = file
+                        .lines
+                        .drain(place..)
+                        .next()
+                        .map(|it| it.to_string())
+                        .unwrap_or_default();
+                    file.torn.truncate(dice.below(file.torn.len().max(1) as u32) as usize);
+                }
+                Self::Beginning => drop(file.lines.drain(..place)),
+            }
+        }
+    }
+}
+
+/// Removes the `crash` lines. What a node has lost is then logged only if it starts again.
+fn kill(file: &mut File) {
+    while let Some(index) = file.lines.iter().rposition(|it| is(it, &["crash"])) {
+        let mut later = file.lines.split_off(index);
+        let node = later.remove(0)["node"].clone();
+        if !later.iter().any(|it| is(it, &["restart"]) && it["node"] == node) {
+            later.retain(|it| it["node"] != node);
+        }
+        file.lines.extend(later);
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub enum Noise {
+    Blanks,
+    OtherKeys,
+    RepeatedState,
+}
+
+impl Noise {
+    pub const ALL: [Self; 3] = [Self::Blanks, Self::OtherKeys, Self::RepeatedState];
+
+    pub fn apply(self, logs: &mut Logs, dice: &mut Dice) {
+        for file in &mut logs.files {
+            let lines = std::mem::take(&mut file.lines);
+            file.lines = match self {
+                Self::Blanks => padded(lines, |_| json!({"value": "noop"})),
+                Self::OtherKeys => {
+                    padded(lines, |it| json!({"key": "other", "value": it["offset"]}))
+                }
+                Self::RepeatedState => repeated(lines, dice),
+            };
+        }
+    }
+}
+
+/// Puts another record after each one.
+fn padded(lines: Vec<Json>, record: fn(&Json) -> Json) -> Vec<Json> {
+    let mut all = Vec::new();
+    for mut line in lines {
+        for field in ["offset", "end"] {
+            if let Some(number) = line[field].as_u64() {
+                line[field] = (2 * number).into();
+            }
+        }
+        let added = line["offset"].as_u64().map(|offset| {
+            let mut added = record(&line);
+            added["offset"] = (offset + 1).into();
+            for field in ["event", "node", "epoch"] {
+                added[field] = line[field].clone();
+            }
+            added
+        });
+        all.extend([line].into_iter().chain(added));
+    }
+    all
+}
+
+/// Logs the last HW and the last ISR again at random moments, and some other lines twice.
+fn repeated(lines: Vec<Json>, dice: &mut Dice) -> Vec<Json> {
+    let (mut all, mut state) = (Vec::new(), Vec::<Json>::new());
+    for line in lines {
+        all.extend(state.iter().filter(|_| dice.chance(1, 8)).cloned());
+        if is(&line, &["elect", "crash", "truncate"]) {
+            all.extend(dice.chance(1, 2).then(|| line.clone()));
+            state.clear();
+        } else if is(&line, &["hw", "isr"]) {
+            state.retain(|it| it["event"] != line["event"]);
+            state.push(line.clone());
+        }
+        all.push(line);
+    }
+    all
+}
+
+/// Logs the answers that directly follow a commit before its `hw` line.
+pub fn answer_first(logs: &mut Logs) {
+    for File { lines, .. } in &mut logs.files {
+        for index in 1..lines.len() {
+            if is(&lines[index - 1], &["hw"]) && is(&lines[index], &["ack"]) {
+                lines.swap(index - 1, index);
+            }
+        }
+    }
+}
