@@ -83,6 +83,7 @@ class Tracer:
             "leader": cluster.leader,
             "epoch": cluster.epoch,
             "tells_steps": True,
+            "tells_commits": True,
         }
         print(json.dumps(first_line))
 
@@ -120,7 +121,8 @@ class Tracer:
                 emit("append", node=name, offset=offset, epoch=epoch, value=value, write=value)
             self.replicas[name] = Replica(list(new.log), new.is_up)
         if cluster.hw != self.hw:
-            emit("hw", node=cluster.leader, end=cluster.hw)
+            # Not `hw`, which is a node's own, and so may be lower at a new leader.
+            emit("commit", end=cluster.hw)
         self.epoch, self.hw, self.isr = cluster.epoch, cluster.hw, set(cluster.isr)
 
 

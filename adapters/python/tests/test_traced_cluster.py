@@ -47,3 +47,11 @@ def test_an_unclean_election_loses_an_acknowledged_write(shell, blocks, tmp_path
     assert shell(1, blocks["bug"]).startswith(blocks["bug output"].removesuffix("...\n"))
     assert (tmp_path / "page.html").exists()
     assert "VIOLATED" in shell(1, blocks["seeds"].replace("--seed", "--bug --seed"))
+
+
+def test_a_hw_that_falls_at_an_election_is_found(shell, blocks, tmp_path):
+    file = tmp_path / "traced_cluster.py"
+    elected = "self.leader, self.epoch = name, self.epoch + 1"
+    falls = "self.hw -= self.hw > 0 and name != self.leader"
+    file.write_text(file.read_text().replace(elected, f"{falls}; {elected}"))
+    assert "the partition's HW went back" in shell(1, blocks["clean"])
