@@ -52,6 +52,7 @@ fn a_file_belongs_to_the_node_whose_state_it_shows() {
     let (leader, client) = ("isr 1 2; append 1 0 1 v1; hw 1 1", "write v1; ack v1");
     require(&[leader, FIRST[1], "hw 3 0; elect 3 2", client], 1, "epoch 2 lacks");
     require(&[leader, "elect 3 2; hw 3 0"], 1, "epoch 2 lacks");
+    require(&[leader, FIRST[1], "elect 2 2; elect 3 3"], 0, "clean");
     // These may be the files of a controller and of a harness, and a rotated one.
     for other in [
         "elect 3 2",
@@ -118,7 +119,7 @@ fn a_line_may_be_cut_at_any_byte() {
         }
     }
     // Without a restart, no crash explains the damage.
-    folder.write("trace", format!("{whole}{{\"event\": \"hw\"\n{}\n", lines("hw 2 0")[0]));
+    folder.write("trace", format!("{whole}{{\"event\":\n{}\n", lines("hw 2 0")[0]));
     folder.run("validate trace trace", 2).stderr(contains("not a JSON object"));
     require_with("", &[file(&format!("{IN_ONE} hw 2 0")) + "{\"eve"], 1, "hw-monotonicity");
 }
@@ -232,6 +233,11 @@ fn files_that_lack_committed_records_are_not_clean() {
     }
     require(&[&format!("isr 1 2; {}", FIRST[0]), FIRST[1], "hw 3 0"], 0, "clean");
     require(&[FIRST[0], FIRST[1], "hw 3 0", "isr 1 2"], 0, "clean");
+    by_node(
+        &["append 1 1 1 v2", "append 2 1 1 v2", "append 3 1 1 v2", "write v2; ack v2"],
+        3,
+        "but HW is 1",
+    );
     by_node(&["", "truncate 2 0"], 3, "2 cut its log back to 0, below its HW 1");
     by_node(&["", "hw 2 4"], 3, "the HW of 2 is 4, but the log ends at 1");
     by_node(&["hw 1 2; write v2; append 1 1 1 v2"], 1, "the HW of 1 is 2");

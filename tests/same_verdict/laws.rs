@@ -10,7 +10,7 @@ use highwater::search::{SequenceOptions, Sequences, Source};
 use highwater::trace::{ByPictures, record};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 /// A file for each node, and for some other writers. Their events may be in the files of the nodes too.
 fn scattered(run: &Run, dice: &mut Dice) -> Logs {
@@ -83,9 +83,19 @@ fn is_exception(
         first.is_some_and(|it| it["end"] == 0)
             && changes.next().is_none_or(|it| is(it, &["truncate"]))
     };
+    let appends = || whole.lines().filter(|it| is(it, &["append"]) && it["write"].is_number());
+    let is_lost_retry = |retry: &Json| {
+        let has_value = |it: &&Json| it["value"] == retry["value"];
+        appends().filter(has_value).any(|it| it["epoch"].as_u64() < retry["epoch"].as_u64())
+            && rest.lines().filter(has_value).all(|it| it["epoch"] != retry["epoch"])
+            && rest.files.iter().all(|file| {
+                file.lines.iter().filter(has_value).filter(|it| is(it, &["write"])).count() < 2
+            })
+    };
     match invariant {
         "min-insync-admission" => has_relays && lacks_election,
         "committed-prefix-agreement" => is_rotated && rest.files.iter().any(looks_empty),
+        "acked-durability" => appends().any(is_lost_retry),
         _ => false,
     }
 }

@@ -245,7 +245,7 @@ impl Checked for TraceModel {
             match mirror.check_weak_read(event) {
                 Some(Ok(())) => watch.findings.tested[weak_reads::OF_TRACES.index()] += 1,
                 Some(Err(evidence)) => {
-                    watch.checker.report(weak_reads::OF_TRACES, *evidence, watch.findings)
+                    watch.checker.report(weak_reads::OF_TRACES, *evidence, watch.findings);
                 }
                 None => {}
             }

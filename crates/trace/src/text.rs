@@ -35,7 +35,10 @@ impl<'t> Objects<'t> {
         let mut starts = self.rest.match_indices('{').map(|it| it.0).skip(1).take(BRACES_MAX);
         let length = starts.find(begins_process).unwrap_or(self.rest.len());
         let is_torn = first(self.rest[..length].trim_end())?.is_err_and(|why| why.is_eof());
-        (is_torn && self.rest.starts_with('{')).then_some(length)
+        // Further lines can look like a value within it, and must not be lost.
+        let is_alone =
+            !self.rest[..length].lines().skip(1).any(|it| it.trim_start().starts_with('{'));
+        (is_torn && is_alone && self.rest.starts_with('{')).then_some(length)
     }
 
     fn skip(&mut self, bytes: usize) {

@@ -71,7 +71,7 @@ impl WeakRequests {
                 // A log that has only grown needs no second entry.
                 match known.rfind(|it| values.starts_with(&it.values)) {
                     Some(source) => {
-                        (source.values, source.applied) = (values, applied.min(source.applied))
+                        (source.values, source.applied) = (values, applied.min(source.applied));
                     }
                     None => self.sources.push(Source { request, node, values, applied }),
                 }

@@ -22,7 +22,9 @@ function drawHead(picture, go) {
     ? sentence(isPrinted(main) ? `“${main.invariant}” no longer holds` : main.evidence.replace(/ The state was .*$/s, ''))
     : picture.cycle
       ? `${picture.name && `${picture.name}: `}${cycleInWords(picture.cycle)}.`
-      : 'No invariant is violated in this run.';
+      : picture.verdict === 'undecided'
+        ? 'No violation is proved, and checking was incomplete.'
+        : 'No invariant is violated in this run.';
   fill('evidence', withNames(picture, headline));
   byId('evidence').classList.toggle('long', headline.length > LONGEST_HEADLINE);
   fill('statement', main?.statement && [html('b', {}, 'What must hold: '), sentence(main.statement)]);

@@ -20,6 +20,8 @@ pub(crate) struct Overview {
     pub leaders: BTreeMap<LeaderEpoch, NodeId>,
     /// The epochs in which each node leads, each with its first such line in the node's own file.
     terms: BTreeMap<(NodeId, LeaderEpoch), Option<Place>>,
+    /// The files with the election of a node that has another file.
+    announcers: BTreeSet<usize>,
     /// Whether nodes log their own elections.
     has_own_elections: bool,
     /// The latest epoch in any file, and in a node's file.
@@ -55,6 +57,8 @@ impl Overview {
                 let end = overview.first_ends.entry(node).or_default();
                 *end = writers::first_end(lines, node).max(*end);
             }
+        }
+        for (file, lines) in files.iter().enumerate() {
             for (index, &told) in lines.iter().enumerate() {
                 overview.note((file, index), told);
             }
@@ -72,6 +76,9 @@ impl Overview {
             // Of two leaders of one epoch, the same one counts in any order of the files.
             Told::Elect { node, epoch } => {
                 self.leaders.entry(epoch).and_modify(|it| *it = node.min(*it)).or_insert(node);
+                if self.has_file(node) && !owners.contains(node) {
+                    self.announcers.insert(file);
+                }
             }
             Told::Fetch { packet, .. } if owners.contains(packet.receiver) => {
                 self.with_fetches.insert(packet.receiver);
@@ -110,6 +117,12 @@ impl Overview {
 
     pub fn has_file(&self, node: NodeId) -> bool {
         self.first_ends.contains_key(&node)
+    }
+
+    /// Whether a file has the elections of others, as that of no known node has.
+    pub fn is_of_controller(&self, file: usize) -> bool {
+        self.announcers.contains(&file)
+            && self.announcers.iter().all(|&it| self.owners[it].is_empty())
     }
 
     /// Whether there is a file for each node.

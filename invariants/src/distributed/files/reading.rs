@@ -226,7 +226,9 @@ impl<'r> Reading<'r> {
             && (replica.greatest_hw <= Some(Offset::ZERO)
                 || self.files.overview.seem_whole.contains(node));
         let end = if is_guess { Offset::ZERO } else { replica.end() };
-        if is_guess || !self.owners.is_empty() {
+        if !self.owners.is_empty()
+            || is_guess && !self.files.overview.is_of_controller(self.place.0)
+        {
             self.files.elections.push(Election { epoch, place: self.place, last, end, is_guess });
         }
         self.learn(node, epoch);

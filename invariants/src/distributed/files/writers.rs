@@ -55,7 +55,7 @@ pub(super) fn first_end(lines: &[Told], owner: NodeId) -> Offset {
             }
             Told::Crash(node) if node == owner => _ = starts_at_zero.get_or_insert(false),
             Told::Hw { node, end } if node == owner => {
-                _ = starts_at_zero.get_or_insert(end == Offset::ZERO)
+                _ = starts_at_zero.get_or_insert(end == Offset::ZERO);
             }
             Told::Read { read, .. } if read.node == owner => has_records |= read.end > Offset::ZERO,
             _ => {}

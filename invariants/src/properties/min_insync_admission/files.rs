@@ -6,7 +6,7 @@ use crate::distributed::files::{
     Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, UNLESS_OTHERS_KNEW, Verdicts,
 };
 use crate::vocabulary::commit::Commit;
-use crate::{Evidence, Fact, NodeSet};
+use crate::{Evidence, Fact, NodeSet, Offset};
 
 const IF_ISR_IS_LOGGED: &str = "That is a violation if the leader logs each change of its ISR";
 
@@ -24,6 +24,7 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
         check_commit(files, answer, if_logged, verdicts);
         check_copies(files, answer, verdicts);
         check_members(files, answer, verdicts);
+        check_any_hw(files, answer, verdicts);
     }
     for (&write, attempts) in &files.attempts {
         // A client and a node may both log one request.
@@ -64,15 +65,37 @@ fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
         let is_sure = overview.is_last(act)
             || successor
                 .is_some_and(|(_, &it)| claims.any(|claim| claim.by == Some((it, act.epoch))));
-        let evidence = Evidence::new("accepted-above-hw", ABOVE_HW)
-            .with("entry", Fact::Entry(Some(own.entry)))
-            .with("offset", Fact::Offset(own.offset))
-            .with("hw", Fact::Offset(hw));
+        let evidence = above_hw(own, hw);
         let doubt = (!is_sure)
             .then_some(IF_LEADING)
             .or(overview.tells_commits.then_some(UNLESS_OTHERS_KNEW));
         verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, doubt);
     }
+}
+
+/// Whoever has logged an answer, some HW reaches its record.
+fn check_any_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+    let (overview, hw) = (&files.overview, files.high_watermark);
+    if let Some(record) = files.records_of(answer.write).min_by_key(|it| it.offset)
+        && !is_committed(record.offset, hw)
+        && !record.copies.and(overview.with_hw).is_empty()
+        && overview.is_complete()
+        && !overview.tells_commits
+    {
+        verdicts.fail(
+            MinInsyncAdmission::ID,
+            [answer.place; 2],
+            above_hw(record, hw),
+            Some(IF_COMPLETE),
+        );
+    }
+}
+
+fn above_hw(record: &Record, hw: Offset) -> Evidence {
+    Evidence::new("accepted-above-hw", ABOVE_HW)
+        .with("entry", Fact::Entry(Some(record.entry)))
+        .with("offset", Fact::Offset(record.offset))
+        .with("hw", Fact::Offset(hw))
 }
 
 /// An acknowledged record was committed with a large enough ISR, or the ISR has grown before the answer.
