@@ -81,6 +81,13 @@ fn a_controller_alone_may_log_the_elections() {
 }
 
 #[test]
+fn a_missing_file_may_have_a_successor() {
+    let early = "write v1; append 1 0 1 v1; ack v1; write v2; hw 1 1";
+    require(&[early, &format!("{} elect 2 2", FIRST[1])], 1, "but HW is 0");
+    require(&[early, &format!("{} elect 2 3", FIRST[1])], 3, "heard of a later leader");
+}
+
+#[test]
 fn a_restart_implies_a_crash() {
     for lost in
         ["restart 2; hw 2 0", "truncate 2 0; hw 2 0; restart 2", "restart 2; truncate 2 0; hw 2 0"]
@@ -132,6 +139,8 @@ fn rotated_files_are_checked_from_their_first_lines() {
         ("local_read 1 5 v5; append 1 5 1 v6", 0, "NOT TESTED"),
         ("append 1 5 1 v6; read 1 6 v6; hw 1 6", 1, "above HW 5"),
         ("append 1 5 1 v6; hw 1 6; read 1 6 v5", 1, "as the last value up to 6"),
+        ("fetch 1 2 2; fetch 1 3 1; hw 1 5; handled 1 3 1", 3, "had that state before"),
+        ("hw 1 4; fetch 1 2 2; fetch 1 3 1; hw 1 5; handled 1 3 1", 1, "change its HW"),
         ("append 1 5 1 v6; local_read 1 6 v5", 1, "weak-reads"),
     ] {
         require(&[leader, &second, &third], code, words);
@@ -156,6 +165,13 @@ fn an_answer_may_directly_precede_its_commit() {
         &[&format!("truncate 1 0; {} {appended} ack v2", FIRST[0]), FIRST[1], FIRST[2]],
         1,
         "but HW is 1",
+    );
+    require(
+        &[&format!(
+            "{IN_ONE} {appended} {second} {third} ack v2; hw 1 2; write v3; append 1 2 1 v3; ack v3"
+        )],
+        3,
+        "ends within this step",
     );
     // The first answer shows whether this leader logs its commits first.
     by_node(&[&format!("{appended} ack v2"), second, third], 1, "but HW is 1");

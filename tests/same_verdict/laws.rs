@@ -72,7 +72,8 @@ fn is_exception(
     let is_rotated = omissions.contains(&Omission::Beginning);
     if let [one] = &rest.files[..] {
         let first = one.lines.iter().find(|it| is(it, &["append"]));
-        return is_rotated && first.is_some_and(|it| it["offset"] == 0);
+        return is_rotated
+            && first.map_or(invariant == "stale-epoch-rejection", |it| it["offset"] == 0);
     }
     let mut elections = whole.lines().filter(|it| is(it, &["elect"]));
     let lacks_election = (is_rotated || omissions.contains(&Omission::End))
@@ -92,10 +93,20 @@ fn is_exception(
                 file.lines.iter().filter(has_value).filter(|it| is(it, &["write"])).count() < 2
             })
     };
+    let hides_rotation = |file: &File| {
+        let first = file.lines.iter().find(|it| is(it, &["append"]));
+        is_rotated
+            && (looks_empty(file) || first.is_some_and(|it| it["offset"] == 0))
+            && whole
+                .files
+                .iter()
+                .any(|it| it.name == file.name && !it.lines.starts_with(&file.lines))
+    };
     match invariant {
         "min-insync-admission" => has_relays && lacks_election,
         "committed-prefix-agreement" => is_rotated && rest.files.iter().any(looks_empty),
         "acked-durability" => appends().any(is_lost_retry),
+        "stale-epoch-rejection" => rest.files.iter().any(hides_rotation),
         _ => false,
     }
 }

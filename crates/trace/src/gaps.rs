@@ -40,7 +40,7 @@ impl Gaps {
         if !files.iter().all(|it| it.trace.header.is_simulated()) {
             records::name_writes(&mut files);
             gaps.blanks = records::blanks(&files);
-            gaps.unsure.answers = answers::put_after_commits(&mut files, &mut gaps.notes);
+            answers::put_after_commits(&mut files, &mut gaps.notes, &mut gaps.unsure);
             gaps.note_reads(&files);
             gaps.begins_late = matches!(&files[..], [one] if records::begins_late(&one.trace));
         }
@@ -55,8 +55,7 @@ impl Gaps {
 
     /// Why a violation at the line with this index, in a single file, proves nothing.
     pub fn doubt(&self, index: usize, violation: &Violation) -> Option<&'static str> {
-        let needs_logs = ![PropertyId::HwMonotonicity, PropertyId::StaleEpochRejection]
-            .contains(&violation.property);
+        let needs_logs = violation.property != PropertyId::HwMonotonicity;
         let late =
             "But the file lacks the first records; check rotated files with one for each node";
         self.unsure

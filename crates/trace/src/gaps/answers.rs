@@ -3,17 +3,18 @@
 use crate::file::{FileLine, TraceFile, lines_of};
 use crate::line::{Line, ack_level};
 use highwater_invariants::AckLevel;
-use highwater_invariants::distributed::Place;
+use highwater_invariants::distributed::Unsure;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 const ONE_STEP: &str = "an `ack` directly before its `hw` is taken for one step with it, so an early answer can hide \
     there. To check that, log `hw` first, or mark the steps";
 
-/// Moves each such `hw` line before its answers. Returns the answers whose `hw` line may be cut off.
+/// Moves each such `hw` line before its answers. Notes the answers whose `hw` line may be cut off.
 pub(super) fn put_after_commits(
     files: &mut [TraceFile],
     notes: &mut Vec<(FileLine, &'static str)>,
-) -> BTreeSet<Place> {
+    unsure: &mut Unsure,
+) {
     let (mut waiting, mut leaders) = (HashSet::new(), BTreeSet::new());
     leaders.extend(
         files
@@ -68,5 +69,9 @@ pub(super) fn put_after_commits(
     if files.len() > 1 && !files[0].trace.header.tells_steps {
         notes.extend(first_moved.map(|it| (it, ONE_STEP)));
     }
-    if has_hw_first && first_moved.is_none() { BTreeSet::new() } else { last_answers }
+    if first_moved.is_some() {
+        unsure.steps.extend(last_answers);
+    } else if !has_hw_first {
+        unsure.answers = last_answers;
+    }
 }

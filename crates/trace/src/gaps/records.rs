@@ -80,7 +80,7 @@ pub(super) fn blanks(files: &[TraceFile]) -> HashSet<String> {
     values.into_iter().cloned().collect()
 }
 
-/// Whether the first append of a node lies beyond all earlier ones, or there is none: the file may be rotated.
+/// Whether the first append of a node lies beyond all earlier ones, or records have no appends at all.
 pub(super) fn begins_late(trace: &Trace) -> bool {
     let (mut nodes, mut end) = (Vec::new(), 0);
     for (_, line) in &trace.lines {
@@ -93,5 +93,11 @@ pub(super) fn begins_late(trace: &Trace) -> bool {
         }
         end = end.max(offset.saturating_add(1));
     }
-    nodes.is_empty()
+    let shows_records = |(_, line): &(_, Line)| {
+        matches!(
+            line,
+            Line::Hw { end: 1.., .. } | Line::Commit { end: 1.. } | Line::Read { end: 1.., .. }
+        )
+    };
+    nodes.is_empty() && trace.lines.iter().any(shows_records)
 }

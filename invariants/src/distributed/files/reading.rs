@@ -33,7 +33,7 @@ struct Reading<'r> {
     /// An ISR that may be meant for the next election: no replication has followed it.
     previous_isr: Option<NodeSet>,
     /// The ISR and the committed end that the file has last told.
-    isr: NodeSet,
+    isr: Option<NodeSet>,
     commit: Offset,
     isrs: &'r mut Isrs,
 }
@@ -100,7 +100,7 @@ impl<'r> Reading<'r> {
             admitted: files.admissions.len(),
             floors: BTreeMap::new(),
             previous_isr: None,
-            isr: cluster.isr,
+            isr: None,
             commit: Offset::ZERO,
             isrs,
             files,
@@ -242,7 +242,7 @@ impl<'r> Reading<'r> {
 
     fn take_isr(&mut self, isr: NodeSet) {
         self.previous_isr = Some(isr);
-        if std::mem::replace(&mut self.isr, isr) != isr {
+        if self.isr.replace(isr).unwrap_or(self.files.overview.cluster.isr) != isr {
             self.isrs.all.insert(isr.bits());
         }
         if self.files.overview.leaders.get(&self.epoch).is_some_and(|&it| self.may_be_file_of(it)) {
@@ -293,17 +293,25 @@ impl<'r> Reading<'r> {
             return;
         }
         self.learn(node, packet.leader_epoch);
-        let replica = &self.replicas[node.index()];
+        let (replica, overview) = (&mut self.replicas[node.index()], &self.files.overview);
+        let shown = [replica.greatest_hw.is_some(), self.isr.is_some()];
         let receiver = Receiver {
             epoch: replica.epoch,
             leader: None,
-            isr: if self.owners.len() == 1 { self.isr } else { NodeSet::EMPTY },
+            isr: if self.owners.len() == 1 {
+                self.isr.unwrap_or(overview.cluster.isr)
+            } else {
+                NodeSet::EMPTY
+            },
             high_watermark: replica.high_watermark,
             log: replica.changes,
         };
         if is_handled {
-            self.receivers.check_line(packet, receiver, self.place, self.verdicts);
+            let is_first_state =
+                shown != replica.shown_at_packet && overview.first_end(node) > Offset::ZERO;
+            self.receivers.check_line(packet, receiver, is_first_state, self.place, self.verdicts);
         } else {
+            replica.shown_at_packet = shown;
             self.receivers.note_line(packet, receiver, self.epoch);
         }
     }

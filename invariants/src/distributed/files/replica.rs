@@ -26,6 +26,8 @@ pub(super) struct Replica {
     pub cut: Option<(Place, Offset)>,
     /// The line at which it has advanced its HW in this step, as the leader of an ISR.
     pub advance: Option<Place>,
+    /// Whether its file had shown a HW, and an ISR, when its last packet arrived.
+    pub shown_at_packet: [bool; 2],
     pub life: Life,
     /// The number of its crashes that only other files show, less the falls of its HW that they may explain.
     pub unseen_crashes: usize,

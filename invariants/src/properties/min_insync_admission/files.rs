@@ -61,6 +61,9 @@ fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
     if !is_committed_by_others {
         // A successor that has learned of the commit as a follower was elected after the answer.
         let successor = overview.leaders.iter().find(|(epoch, _)| **epoch > act.epoch);
+        // A missing file may have an election in between.
+        let successor =
+            successor.filter(|(epoch, _)| epoch.0 - 1 == act.epoch.0 || overview.is_complete());
         let mut claims = files.claims.get(&own.offset).into_iter().flatten();
         let is_sure = overview.is_last(act)
             || successor

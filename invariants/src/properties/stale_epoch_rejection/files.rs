@@ -20,11 +20,13 @@ impl ReceiverBefore {
         self.note(packet, flaw, before);
     }
 
-    /// Checks the line that ends the handling of a packet.
+    /// Checks the line that ends the handling of a packet. `is_first_state` tells whether a rotated file has shown its
+    /// first HW or ISR meanwhile, which need not be a change.
     pub(crate) fn check_line(
         &mut self,
         packet: Packet,
         after: Receiver,
+        is_first_state: bool,
         place: Place,
         verdicts: &mut Verdicts,
     ) {
@@ -33,6 +35,9 @@ impl ReceiverBefore {
             return verdicts.pass(StaleEpochRejection::ID);
         }
         let doubt = (arrival.flaw == Flaw::PerhapsEarlierThanKnown).then_some(MAY_NOT_HAVE_HEARD);
+        let may_repeat = is_first_state && after.log == arrival.before.log;
+        let doubt = doubt.or(may_repeat
+            .then_some("That is a violation unless it had that state before its file begins"));
         verdicts.fail(StaleEpochRejection::ID, [place; 2], words::obeyed(arrival, after), doubt);
     }
 }
