@@ -71,6 +71,12 @@ fn is_exception(
 ) -> bool {
     let is_rotated = omissions.contains(&Omission::Beginning);
     if let [one] = &rest.files[..] {
+        let is_commit = |it: &Json| is(it, &["hw"]) && it["end"] != 0;
+        let next = whole.lines().skip(one.lines.len()).find(|it| !is(it, &["ack"]));
+        let ends_with_answer = one.lines.last().is_some_and(|it| is(it, &["ack"]));
+        if ends_with_answer && next.is_some_and(is_commit) && !one.lines.iter().any(is_commit) {
+            return invariant == "min-insync-admission";
+        }
         let first = one.lines.iter().find(|it| is(it, &["append"]));
         return is_rotated
             && first.map_or(invariant == "stale-epoch-rejection", |it| it["offset"] == 0);
