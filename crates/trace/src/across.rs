@@ -9,7 +9,7 @@ use crate::names::TraceNames;
 use crate::terms::FOLLOWER_HW;
 use highwater_engine::model::Checked;
 use highwater_invariants::distributed::Read;
-use highwater_invariants::distributed::files::{self, Cluster, Told};
+use highwater_invariants::distributed::files::{self, Cluster, Logged};
 use highwater_invariants::{AckLevel, LeaderEpoch, Offset, PropertyId, View, WriteId};
 use highwater_sim::read_level_named;
 use std::collections::BTreeMap;
@@ -92,11 +92,12 @@ impl TraceModel {
         let translated = traces.iter().enumerate().map(|(file, trace)| {
             let told = trace.lines.iter().enumerate().map(|(index, (_, line))| {
                 told(line, !gaps.without_value.contains(&(file, index)), called)
-                    .unwrap_or(Told::Other)
+                    .unwrap_or(Logged::Other)
             });
             told.collect()
         });
-        let verdicts = files::check(cluster, &translated.collect::<Vec<_>>(), gaps.unsure.clone());
+        let verdicts =
+            files::check_logs(cluster, &translated.collect::<Vec<_>>(), gaps.unsure.clone());
 
         let properties = self.properties();
         let tested =
@@ -139,37 +140,37 @@ fn require_one_file_a_log(traces: &[Trace]) -> Result<(), TraceError> {
 }
 
 /// A line for the invariants; `None` if it tells them nothing. `has_value` is false for a read that omits it.
-fn told(line: &Line, has_value: bool, called: &TraceNames) -> Option<Told> {
+fn told(line: &Line, has_value: bool, called: &TraceNames) -> Option<Logged> {
     let node = line.node().and_then(|name| called.node_of(name).ok());
     Some(match line {
         Line::Append { offset, epoch, key, value, write, .. } => {
             let entry = called.terms.entry(*epoch, called.record_of(key, value)?);
             let entry = write.map_or(entry, |write| entry.of_write(WriteId(write)));
             let (offset, epoch) = (Offset(offset.saturating_add(1)), LeaderEpoch(*epoch));
-            Told::Append { node: node?, offset, entry, epoch }
+            Logged::Append { node: node?, offset, entry, epoch }
         }
-        Line::Truncate { end, .. } => Told::Truncate { node: node?, end: Offset(*end) },
-        Line::Hw { end, .. } => Told::Hw { node: node?, end: Offset(*end) },
-        Line::Commit { end } => Told::Commit(Offset(*end)),
-        Line::Down { .. } | Line::Crash { .. } => Told::Crash(node?),
-        Line::Restart { .. } => Told::Restart(node?),
-        Line::Elect { epoch, .. } => Told::Elect { node: node?, epoch: LeaderEpoch(*epoch) },
-        Line::Leader { epoch, .. } => Told::Leader { node, epoch: LeaderEpoch(*epoch) },
-        Line::Isr { isr } => Told::Isr(called.nodes_of(isr).ok()?),
+        Line::Truncate { end, .. } => Logged::Truncate { node: node?, end: Offset(*end) },
+        Line::Hw { end, .. } => Logged::Hw { node: node?, end: Offset(*end) },
+        Line::Commit { end } => Logged::Commit(Offset(*end)),
+        Line::Down { .. } | Line::Crash { .. } => Logged::Crash(node?),
+        Line::Restart { .. } => Logged::Restart(node?),
+        Line::Elect { epoch, .. } => Logged::Elect { node: node?, epoch: LeaderEpoch(*epoch) },
+        Line::Leader { epoch, .. } => Logged::Leader { node, epoch: LeaderEpoch(*epoch) },
+        Line::Isr { isr } => Logged::Isr(called.nodes_of(isr).ok()?),
         Line::Fetch { handled, .. } => {
-            Told::Fetch { packet: packet_in(line, called)?, is_handled: *handled }
+            Logged::Fetch { packet: packet_in(line, called)?, is_handled: *handled }
         }
         Line::Write { write, ack, .. } => {
-            Told::Write(WriteId(*write), ack_level(ack).unwrap_or(AckLevel::AllIsr))
+            Logged::Write(WriteId(*write), ack_level(ack).unwrap_or(AckLevel::AllIsr))
         }
-        Line::Refuse { write } => Told::Refuse(WriteId(*write)),
-        Line::Ack { write, accepted: true } => Told::Accept(WriteId(*write)),
+        Line::Refuse { write } => Logged::Refuse(WriteId(*write)),
+        Line::Ack { write, accepted: true } => Logged::Accept(WriteId(*write)),
         Line::Read { level, key, value, end, .. } => {
             let value = value.as_ref().and_then(|value| called.value_of(value));
             let read = Read { node: node?, key: called.key_of(key)?, value, end: Offset(*end) };
-            Told::Read { read, level: read_level_named(level)?, has_value }
+            Logged::Read { read, level: read_level_named(level)?, has_value }
         }
-        Line::Step { .. } | Line::Tick {} => Told::Step,
+        Line::Step { .. } | Line::Tick {} => Logged::Step,
         _ => return None,
     })
 }

@@ -1,7 +1,7 @@
 //! `acked-durability`: acknowledged writes are kept.
 
 use crate::InvariantId;
-use crate::distributed::files::{Answer, Files, IF_COMPLETE, Record, Verdicts};
+use crate::distributed::files::{Answer, Files, IF_COMPLETE, Record, Tally};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, NodeId, Offset, View, entry_at};
@@ -95,7 +95,7 @@ impl Invariant for AckedDurability {
 }
 
 /// Checks several files. After a retry, a write has several records, and one is enough.
-pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+pub(crate) fn check_files(files: &Files, tally: &mut Tally) {
     // Without `epoch-order`, a log may keep an entry as the record of a later epoch.
     let kept = files.records.iter().enumerate().filter(|(_, it)| !it.keepers.is_empty());
     let kept: BTreeSet<_> = kept.map(|(index, it)| (it.offset, index)).collect();
@@ -106,7 +106,7 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
     for answer @ &Answer { write, place, .. } in &files.answers {
         let mut records = files.records_of(write);
         let Some(first) = records.clone().next() else {
-            check_unwritten(files, answer, verdicts);
+            check_unwritten(files, answer, tally);
             continue;
         };
         let rival =
@@ -120,26 +120,26 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
             let evidence =
                 lost("acked-not-in-history", sentence, acknowledged, Some(committed.entry));
             let doubt = may_mean_a_retry(files, answer).then_some(IF_COMPLETE);
-            verdicts.fail(AckedDurability::ID, [place, other], evidence, doubt);
+            tally.fail(AckedDurability::ID, [place, other], evidence, doubt);
         } else if files.overview.likely_hiding(first.offset).is_empty() && !records.any(is_kept) {
             let sentence = "{entry} was acknowledged, but is in no log at the end";
             let evidence = lost("acked-on-no-node", sentence, acknowledged, None);
-            verdicts.fail(AckedDurability::ID, [place; 2], evidence, Some(IF_COMPLETE));
+            tally.fail(AckedDurability::ID, [place; 2], evidence, Some(IF_COMPLETE));
         } else {
-            verdicts.pass(AckedDurability::ID);
+            tally.pass(AckedDurability::ID);
         }
     }
 }
 
 /// No append names this acknowledged write. That means nothing if appends name no writes, or if its own may be in a
 /// missing file, or before the beginning of one.
-fn check_unwritten(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+fn check_unwritten(files: &Files, answer: &Answer, tally: &mut Tally) {
     let names_writes = files.records.is_empty() || !files.of_write.is_empty();
     if names_writes && files.overview.likely_hiding(Offset(1)).is_empty() {
         let sentence = "write {write} was acknowledged, but no `append` names it";
         let evidence = Evidence::new("acked-on-no-node", sentence)
             .with("write", Fact::Count(u64::from(answer.write.0)));
-        verdicts.fail(AckedDurability::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
+        tally.fail(AckedDurability::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
     }
 }
 

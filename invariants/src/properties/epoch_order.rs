@@ -2,7 +2,7 @@
 
 use crate::InvariantId;
 use crate::distributed::Sight;
-use crate::distributed::files::{Files, Record, UNLESS_CRASHED, Verdicts};
+use crate::distributed::files::{Files, Record, Tally, UNLESS_CRASHED};
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::{Ledger, LogChange};
 use crate::vocabulary::{Entry, Event, Evidence, Fact, Log, NodeId, Offset, View};
@@ -142,7 +142,7 @@ impl Invariant for EpochOrder {
 }
 
 /// Checks several files. A record gives up its name if the only node that has had it has lost it in a crash.
-pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
+pub(crate) fn check_files(files: &Files, tally: &mut Tally) {
     let is_forgotten = |it: &Record| {
         it.copies.len() == 1
             && it.losers == it.copies
@@ -154,7 +154,7 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
             records.iter().map(|&it| &files.records[it]).filter(|it| !is_forgotten(it));
         let Some(first) = records.next() else { continue };
         let Some(other) = records.next() else {
-            verdicts.tested[EpochOrder::ID.index()] += first.copies.len() as u64;
+            tally.tested[EpochOrder::ID.index()] += first.copies.len() as u64;
             continue;
         };
         let sentence = "offset {@offset} is {entry}, and {other}";
@@ -168,7 +168,7 @@ pub(crate) fn check_files(files: &Files, verdicts: &mut Verdicts) {
                 && it.copies.iter().all(|node| files.overview.unseen_crashes(it.place.0, node) > 0)
         };
         let doubt = (may_be_lost(first) || may_be_lost(other)).then_some(UNLESS_CRASHED);
-        verdicts.fail(EpochOrder::ID, [other.place, first.place], evidence, doubt);
+        tally.fail(EpochOrder::ID, [other.place, first.place], evidence, doubt);
     }
 }
 

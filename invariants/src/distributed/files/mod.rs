@@ -6,10 +6,11 @@
 mod overview;
 mod reading;
 mod reads;
+mod released;
 mod replica;
 mod writers;
 
-pub(crate) use crate::distributed::Place;
+pub use crate::distributed::Place;
 use crate::distributed::{Read, Unsure};
 use crate::properties::{
     acked_durability, committed_prefix_agreement, epoch_order, linearizable_read_below_hw,
@@ -20,6 +21,7 @@ use crate::vocabulary::{
 };
 use crate::{INVARIANT_COUNT, InvariantId};
 pub(crate) use overview::Overview;
+pub use released::{Told, check};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
@@ -36,7 +38,7 @@ pub struct Cluster {
     pub isr: NodeSet,
     /// The smallest ISR, or else the size of a quorum.
     pub minimum: usize,
-    /// Whether [`Told::Step`] ends each step. Otherwise each line is one.
+    /// Whether [`Logged::Step`] ends each step. Otherwise each line is one.
     pub tells_steps: bool,
     /// Whether nodes need not log their HW before they answer, so that the answers show what is committed.
     pub lacks_hw: bool,
@@ -47,7 +49,8 @@ pub struct Cluster {
 /// A line of a file. An offset names an entry, from 1.
 #[derive(Clone, Copy, Debug)]
 #[allow(missing_docs, reason = "these are the events of a trace")]
-pub enum Told {
+#[non_exhaustive]
+pub enum Logged {
     Append { node: NodeId, offset: Offset, entry: Entry, epoch: LeaderEpoch },
     Truncate { node: NodeId, end: Offset },
     Hw { node: NodeId, end: Offset },
@@ -73,6 +76,13 @@ pub struct Verdicts {
     pub tested: [u64; INVARIANT_COUNT],
     /// For each invariant, its first violation, or else its first doubt; in the order of the lines.
     pub remarks: Vec<Remark>,
+}
+
+/// Collects the [`Verdicts`].
+#[derive(Default)]
+pub(crate) struct Tally {
+    pub tested: [u64; INVARIANT_COUNT],
+    remarks: Vec<Remark>,
     unsure: Unsure,
 }
 
@@ -89,7 +99,7 @@ pub struct Remark {
     pub doubt: Option<&'static str>,
 }
 
-impl Verdicts {
+impl Tally {
     pub(crate) const fn pass(&mut self, property: InvariantId) {
         self.tested[property.index()] += 1;
     }
@@ -120,17 +130,17 @@ pub(crate) const UNLESS_OTHERS_KNEW: &str = "That is a violation unless another 
     node log `hw` before it answers";
 
 /// Checks the files of a cluster.
-pub fn check(cluster: Cluster, files: &[Vec<Told>], unsure: Unsure) -> Verdicts {
-    let mut verdicts = Verdicts { unsure, ..Verdicts::default() };
-    let files = reading::read(Overview::of(cluster, files), files, &mut verdicts);
-    reads::check_foreign(&files, &mut verdicts);
-    committed_prefix_agreement::files::check(&files, &mut verdicts);
-    min_insync_admission::files::check(&files, &mut verdicts);
-    linearizable_read_below_hw::files::check(&files, &mut verdicts);
-    acked_durability::check_files(&files, &mut verdicts);
-    epoch_order::check_files(&files, &mut verdicts);
-    verdicts.remarks.sort_by_key(|it| it.places[0]);
-    verdicts
+pub fn check_logs(cluster: Cluster, files: &[Vec<Logged>], unsure: Unsure) -> Verdicts {
+    let mut tally = Tally { unsure, ..Tally::default() };
+    let files = reading::read(Overview::of(cluster, files), files, &mut tally);
+    reads::check_foreign(&files, &mut tally);
+    committed_prefix_agreement::files::check(&files, &mut tally);
+    min_insync_admission::files::check(&files, &mut tally);
+    linearizable_read_below_hw::files::check(&files, &mut tally);
+    acked_durability::check_files(&files, &mut tally);
+    epoch_order::check_files(&files, &mut tally);
+    tally.remarks.sort_by_key(|it| it.places[0]);
+    Verdicts { tested: tally.tested, remarks: tally.remarks }
 }
 
 /// What the files have shown. A `usize` is the index of a record, unless it is said otherwise.

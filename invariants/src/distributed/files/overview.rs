@@ -1,7 +1,7 @@
 //! The facts about all files that must be known before any of them is read in order.
 
 use crate::distributed::files::writers::{self, UNKNOWN_END};
-use crate::distributed::files::{Act, Cluster, Place, Told};
+use crate::distributed::files::{Act, Cluster, Logged, Place};
 use crate::vocabulary::commit::Demand;
 use crate::{AckLevel, LeaderEpoch, NodeId, NodeSet, Offset, Packet, ReadLevel, WriteId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,7 +42,7 @@ pub(crate) struct Overview {
 }
 
 impl Overview {
-    pub fn of(cluster: Cluster, files: &[Vec<Told>]) -> Self {
+    pub fn of(cluster: Cluster, files: &[Vec<Logged>]) -> Self {
         let mut overview = Self {
             cluster,
             owners: writers::owners(files),
@@ -52,7 +52,7 @@ impl Overview {
             ..Self::default()
         };
         for (file, lines) in files.iter().enumerate() {
-            overview.empty_files += usize::from(lines.iter().all(|it| matches!(it, Told::Step)));
+            overview.empty_files += usize::from(lines.iter().all(|it| matches!(it, Logged::Step)));
             for node in overview.owners[file].iter() {
                 let end = overview.first_ends.entry(node).or_default();
                 *end = writers::first_end(lines, node).max(*end);
@@ -70,43 +70,43 @@ impl Overview {
         overview
     }
 
-    fn note(&mut self, place @ (file, _): Place, told: Told) {
+    fn note(&mut self, place @ (file, _): Place, told: Logged) {
         let owners = self.owners[file];
         match told {
             // Of two leaders of one epoch, the same one counts in any order of the files.
-            Told::Elect { node, epoch } => {
+            Logged::Elect { node, epoch } => {
                 self.leaders.entry(epoch).and_modify(|it| *it = node.min(*it)).or_insert(node);
                 if self.has_file(node) && !owners.contains(node) {
                     self.announcers.insert(file);
                 }
             }
-            Told::Fetch { packet, .. } if owners.contains(packet.receiver) => {
+            Logged::Fetch { packet, .. } if owners.contains(packet.receiver) => {
                 self.with_fetches.insert(packet.receiver);
             }
-            Told::Hw { node, .. } if owners.contains(node) => _ = self.with_hw.insert(node),
-            Told::Read { read, level: ReadLevel::Local | ReadLevel::Leader, .. } => {
+            Logged::Hw { node, .. } if owners.contains(node) => _ = self.with_hw.insert(node),
+            Logged::Read { read, level: ReadLevel::Local | ReadLevel::Leader, .. } => {
                 self.with_weak_reads.insert(read.node);
             }
-            Told::Crash(node) => *self.crashes.entry(node).or_default() += 1,
-            Told::Restart(node) => _ = self.restarts.insert((file, node)),
-            Told::Isr(_) => self.tells_isr = true,
+            Logged::Crash(node) => *self.crashes.entry(node).or_default() += 1,
+            Logged::Restart(node) => _ = self.restarts.insert((file, node)),
+            Logged::Isr(_) => self.tells_isr = true,
             // Beside its `commit` lines, a node's HW may lag behind its answers.
-            Told::Commit(_) => {
+            Logged::Commit(_) => {
                 self.tells_commits = true;
                 self.cluster.lacks_hw |= !owners.is_empty();
             }
-            Told::Write(write, AckLevel::AllIsr) => _ = self.waits_for_all.insert(write),
+            Logged::Write(write, AckLevel::AllIsr) => _ = self.waits_for_all.insert(write),
             _ => {}
         }
-        if let Told::Elect { node, epoch } | Told::Leader { node: Some(node), epoch } = told {
+        if let Logged::Elect { node, epoch } | Logged::Leader { node: Some(node), epoch } = told {
             let own = self.terms.entry((node, epoch)).or_default();
             *own = own.or((owners.contains(node) && epoch > self.cluster.epoch).then_some(place));
             self.has_own_elections |= own.is_some();
         }
-        if let Told::Append { epoch, .. }
-        | Told::Elect { epoch, .. }
-        | Told::Leader { node: Some(_), epoch }
-        | Told::Fetch { packet: Packet { leader_epoch: epoch, .. }, .. } = told
+        if let Logged::Append { epoch, .. }
+        | Logged::Elect { epoch, .. }
+        | Logged::Leader { node: Some(_), epoch }
+        | Logged::Fetch { packet: Packet { leader_epoch: epoch, .. }, .. } = told
         {
             self.last_epoch = self.last_epoch.max(epoch);
             if !owners.is_empty() {

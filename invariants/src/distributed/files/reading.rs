@@ -6,7 +6,7 @@ mod logs;
 use crate::distributed::files::replica::{Life, Replica};
 use crate::distributed::files::writers::UNKNOWN_END;
 use crate::distributed::files::{
-    Act, Election, Files, Overview, Place, Told, UNLESS_CRASHED, Verdicts,
+    Act, Election, Files, Logged, Overview, Place, Tally, UNLESS_CRASHED,
 };
 use crate::distributed::{Excuses, Receiver, Values};
 use crate::properties::hw_monotonicity;
@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The state of reading one file.
 struct Reading<'r> {
     files: &'r mut Files,
-    verdicts: &'r mut Verdicts,
+    tally: &'r mut Tally,
     replicas: Vec<Replica>,
     excuses: Excuses,
     receivers: ReceiverBefore,
@@ -46,13 +46,13 @@ struct Isrs {
 }
 
 /// Returns what the files show. Adds the verdicts that need only one line and those before it.
-pub(super) fn read(overview: Overview, lines: &[Vec<Told>], verdicts: &mut Verdicts) -> Files {
+pub(super) fn read(overview: Overview, lines: &[Vec<Logged>], tally: &mut Tally) -> Files {
     // Of two records that contradict each other, the first one counts. That must not depend on the arguments.
     let mut order: Vec<_> = (0..lines.len()).collect();
     order.sort_by_key(|&it| (overview.owners[it].is_empty(), overview.owners[it].bits()));
     let (mut files, mut isrs) = (Files { overview, ..Files::default() }, Isrs::default());
     for file in order {
-        Reading::new(file, &mut files, &mut isrs, verdicts).read(&lines[file]);
+        Reading::new(file, &mut files, &mut isrs, tally).read(&lines[file]);
     }
     files.has_foreign_isr = !isrs.all.is_subset(&isrs.of_leaders);
     let is_removed =
@@ -66,12 +66,7 @@ pub(super) fn read(overview: Overview, lines: &[Vec<Told>], verdicts: &mut Verdi
 }
 
 impl<'r> Reading<'r> {
-    fn new(
-        file: usize,
-        files: &'r mut Files,
-        isrs: &'r mut Isrs,
-        verdicts: &'r mut Verdicts,
-    ) -> Self {
+    fn new(file: usize, files: &'r mut Files, isrs: &'r mut Isrs, tally: &'r mut Tally) -> Self {
         let (overview, cluster) = (&files.overview, files.overview.cluster);
         let replicas = NodeSet::first(cluster.nodes).iter().map(|node| {
             let hidden = overview.first_end(node);
@@ -104,43 +99,45 @@ impl<'r> Reading<'r> {
             commit: Offset::ZERO,
             isrs,
             files,
-            verdicts,
+            tally,
         }
     }
 
-    fn read(mut self, lines: &[Told]) {
+    fn read(mut self, lines: &[Logged]) {
         let tells_steps = self.files.overview.cluster.tells_steps;
         for (index, &told) in lines.iter().enumerate() {
             self.place.1 = index;
             self.take(told);
             let next = lines.get(index + 1);
-            if !tells_steps || matches!(told, Told::Step) || next.is_none() {
+            if !tells_steps || matches!(told, Logged::Step) || next.is_none() {
                 self.end_step();
                 // Without marks, the appends that follow may belong to the same step.
-                if tells_steps || !matches!(next, Some(Told::Append { .. })) {
+                if tells_steps || !matches!(next, Some(Logged::Append { .. })) {
                     self.check_log_ends(next.is_none() && !tells_steps);
                 }
             }
         }
     }
 
-    fn take(&mut self, told: Told) {
+    fn take(&mut self, told: Logged) {
         let (place, previous_isr) = (self.place, self.previous_isr);
         if matches!(
             told,
-            Told::Append { .. } | Told::Fetch { .. } | Told::Elect { .. } | Told::Crash(_)
+            Logged::Append { .. } | Logged::Fetch { .. } | Logged::Elect { .. } | Logged::Crash(_)
         ) {
             self.previous_isr = None;
         }
         match told {
-            Told::Append { node, offset, entry, epoch } => self.append(node, offset, entry, epoch),
-            Told::Truncate { node, end } => self.take_cut(node, end),
-            Told::Commit(end) => {
-                let before = std::mem::replace(&mut self.commit, end);
-                hw_monotonicity::files::check_commit([before, end], place, self.verdicts);
+            Logged::Append { node, offset, entry, epoch } => {
+                self.append(node, offset, entry, epoch);
             }
-            Told::Hw { node, end } => self.take_high_watermark(node, end),
-            Told::Crash(node) => {
+            Logged::Truncate { node, end } => self.take_cut(node, end),
+            Logged::Commit(end) => {
+                let before = std::mem::replace(&mut self.commit, end);
+                hw_monotonicity::files::check_commit([before, end], place, self.tally);
+            }
+            Logged::Hw { node, end } => self.take_high_watermark(node, end),
+            Logged::Crash(node) => {
                 let replica = &mut self.replicas[node.index()];
                 (replica.life, replica.has_resigned) = (Life::Down, true);
                 (replica.cut, replica.advance) = (None, None);
@@ -149,27 +146,27 @@ impl<'r> Reading<'r> {
                 }
                 self.excuses.crash(node);
             }
-            Told::Restart(node) => self.replicas[node.index()].life = Life::Recovering,
-            Told::Elect { node, epoch } => {
+            Logged::Restart(node) => self.replicas[node.index()].life = Life::Recovering,
+            Logged::Elect { node, epoch } => {
                 self.announce(Some(node), epoch);
                 self.elect(node, epoch, previous_isr);
             }
-            Told::Leader { node, epoch } => self.announce(node, epoch),
-            Told::Isr(isr) => self.take_isr(isr),
-            Told::Fetch { packet, is_handled } => self.take_packet(packet, is_handled),
-            Told::Write(write, _) => {
+            Logged::Leader { node, epoch } => self.announce(node, epoch),
+            Logged::Isr(isr) => self.take_isr(isr),
+            Logged::Fetch { packet, is_handled } => self.take_packet(packet, is_handled),
+            Logged::Write(write, _) => {
                 let attempts = self.files.attempts.entry(write).or_default();
                 attempts.open += 1;
                 attempts.is_retried |= attempts.file.replace(place.0) == Some(place.0);
             }
-            Told::Refuse(write) => {
+            Logged::Refuse(write) => {
                 let attempts = self.files.attempts.entry(write).or_default();
                 attempts.open -= 1;
                 attempts.refusal.get_or_insert(place);
             }
-            Told::Accept(write) => self.accept(write),
-            Told::Read { read, level, has_value } => self.take_read(read, level, has_value),
-            Told::Step | Told::Other => {}
+            Logged::Accept(write) => self.accept(write),
+            Logged::Read { read, level, has_value } => self.take_read(read, level, has_value),
+            Logged::Step | Logged::Other => {}
         }
     }
 
@@ -277,7 +274,7 @@ impl<'r> Reading<'r> {
             let (now, crashes) = (replica.high_watermark, &mut replica.unseen_crashes);
             let doubt = (*crashes > 0).then_some(UNLESS_CRASHED);
             *crashes = crashes.saturating_sub((now < floor).into());
-            hw_monotonicity::files::check_step(node, [floor, now], place, doubt, self.verdicts);
+            hw_monotonicity::files::check_step(node, [floor, now], place, doubt, self.tally);
         }
         self.admitted = self.files.admissions.len();
         for node in self.owners.iter() {
@@ -309,7 +306,7 @@ impl<'r> Reading<'r> {
         if is_handled {
             let is_first_state =
                 shown != replica.shown_at_packet && overview.first_end(node) > Offset::ZERO;
-            self.receivers.check_line(packet, receiver, is_first_state, self.place, self.verdicts);
+            self.receivers.check_line(packet, receiver, is_first_state, self.place, self.tally);
         } else {
             replica.shown_at_packet = shown;
             self.receivers.note_line(packet, receiver, self.epoch);

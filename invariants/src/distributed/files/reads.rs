@@ -1,7 +1,7 @@
 //! Gathers what the files show of a `LOCAL` or `LEADER` read, for `weak-reads`.
 
 use crate::distributed::files::replica::Replica;
-use crate::distributed::files::{Files, IF_COMPLETE, Overview, ReadLine, Verdicts};
+use crate::distributed::files::{Files, IF_COMPLETE, Overview, ReadLine, Tally};
 use crate::distributed::weak_reads::{Flaw, OF_TRACES, check_line};
 use crate::distributed::{Read, Values};
 use crate::{Offset, ReadLevel};
@@ -10,12 +10,7 @@ use std::collections::BTreeMap;
 const IF_ELECTIONS: &str = "That is a violation if the files show each election";
 
 /// Checks a read in the file of its node, against the log at that line.
-pub(super) fn check_own(
-    line: ReadLine,
-    replica: &Replica,
-    overview: &Overview,
-    verdicts: &mut Verdicts,
-) {
+pub(super) fn check_own(line: ReadLine, replica: &Replica, overview: &Overview, tally: &mut Tally) {
     let (ReadLine { read, level, place, .. }, Some(log)) = (line, &replica.values) else { return };
     let last = log.last(read.key, read.end);
     let is_shown = line.has_value && last.map_or(Offset::ZERO, |it| it.0) >= replica.hidden;
@@ -24,15 +19,15 @@ pub(super) fn check_own(
         Some(evidence) => {
             let is_unsure = evidence.kind() == Flaw::AtFollower.kind()
                 && !overview.shows_elections_of(read.node);
-            verdicts.fail(OF_TRACES, [place; 2], evidence, is_unsure.then_some(IF_ELECTIONS));
+            tally.fail(OF_TRACES, [place; 2], evidence, is_unsure.then_some(IF_ELECTIONS));
         }
-        None if is_shown => verdicts.pass(OF_TRACES),
+        None if is_shown => tally.pass(OF_TRACES),
         None => {}
     }
 }
 
 /// Checks the reads that others have logged. Their moment is unknown, so any record that the node has had will do.
-pub(super) fn check_foreign(files: &Files, verdicts: &mut Verdicts) {
+pub(super) fn check_foreign(files: &Files, tally: &mut Tally) {
     let (overview, mut logs) = (&files.overview, BTreeMap::new());
     for &ReadLine { read, level, place, has_value, .. } in &files.reads {
         if level == ReadLevel::Linearizable
@@ -49,8 +44,8 @@ pub(super) fn check_foreign(files: &Files, verdicts: &mut Verdicts) {
         });
         let leads = overview.may_lead(read.node, overview.cluster.epoch, place);
         match check_line(Read { end: Offset::ZERO, ..read }, level, leads, log) {
-            Some(evidence) => verdicts.fail(OF_TRACES, [place; 2], evidence, Some(IF_COMPLETE)),
-            None if has_value => verdicts.pass(OF_TRACES),
+            Some(evidence) => tally.fail(OF_TRACES, [place; 2], evidence, Some(IF_COMPLETE)),
+            None if has_value => tally.pass(OF_TRACES),
             None => {}
         }
     }

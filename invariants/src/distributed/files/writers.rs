@@ -2,14 +2,14 @@
 //! the arguments is evidence.
 
 use crate::distributed::Read;
-use crate::distributed::files::Told;
+use crate::distributed::files::Logged;
 use crate::{NodeId, NodeSet, Offset};
 
 /// For each file, the nodes whose logs it has. A node's file is the one with its appends. If it has none, it is a file
 /// with what only that node can know. The files of clients, controllers and harnesses have no node.
-pub(super) fn owners(files: &[Vec<Told>]) -> Vec<NodeSet> {
+pub(super) fn owners(files: &[Vec<Logged>]) -> Vec<NodeSet> {
     let appending =
-        |told: &Told| if let Told::Append { node, .. } = *told { Some(node) } else { None };
+        |told: &Logged| if let Logged::Append { node, .. } = *told { Some(node) } else { None };
     let mut owners: Vec<NodeSet> =
         files.iter().map(|it| it.iter().filter_map(appending).collect()).collect();
     let taken = owners.iter().flat_map(|it| it.iter()).collect();
@@ -23,16 +23,16 @@ pub(super) fn owners(files: &[Vec<Told>]) -> Vec<NodeSet> {
 }
 
 /// The nodes whose state a file shows while they run. What a node has lost in a crash, a harness can know too.
-fn running_nodes(lines: &[Told]) -> NodeSet {
+fn running_nodes(lines: &[Logged]) -> NodeSet {
     let [mut nodes, mut down] = [NodeSet::EMPTY; 2];
     for &told in lines {
         match told {
-            Told::Crash(node) => down.insert(node),
-            Told::Restart(node) => down.remove(node),
-            Told::Hw { node, .. } | Told::Truncate { node, .. } if !down.contains(node) => {
+            Logged::Crash(node) => down.insert(node),
+            Logged::Restart(node) => down.remove(node),
+            Logged::Hw { node, .. } | Logged::Truncate { node, .. } if !down.contains(node) => {
                 nodes.insert(node)
             }
-            Told::Fetch { packet, .. } => nodes.insert(packet.receiver),
+            Logged::Fetch { packet, .. } => nodes.insert(packet.receiver),
             _ => continue,
         };
     }
@@ -43,21 +43,23 @@ fn running_nodes(lines: &[Told]) -> NodeSet {
 pub(crate) const UNKNOWN_END: Offset = Offset(u32::MAX);
 
 /// The end of a node's log before the first line of its file. After a rotation it is not 0.
-pub(super) fn first_end(lines: &[Told], owner: NodeId) -> Offset {
+pub(super) fn first_end(lines: &[Logged], owner: NodeId) -> Offset {
     // Without an append, only a HW that is 0 from the start shows an empty log. After a crash, any node may have that.
     let (mut starts_at_zero, mut has_records) = (None, false);
     for &told in lines {
         match told {
-            Told::Append { node, offset, .. } if node == owner => return Offset(offset.0 - 1),
-            Told::Truncate { node, end } if node == owner => {
+            Logged::Append { node, offset, .. } if node == owner => return Offset(offset.0 - 1),
+            Logged::Truncate { node, end } if node == owner => {
                 has_records |= end > Offset::ZERO;
                 break;
             }
-            Told::Crash(node) if node == owner => _ = starts_at_zero.get_or_insert(false),
-            Told::Hw { node, end } if node == owner => {
+            Logged::Crash(node) if node == owner => _ = starts_at_zero.get_or_insert(false),
+            Logged::Hw { node, end } if node == owner => {
                 _ = starts_at_zero.get_or_insert(end == Offset::ZERO);
             }
-            Told::Read { read, .. } if read.node == owner => has_records |= read.end > Offset::ZERO,
+            Logged::Read { read, .. } if read.node == owner => {
+                has_records |= read.end > Offset::ZERO;
+            }
             _ => {}
         }
     }
@@ -65,17 +67,16 @@ pub(super) fn first_end(lines: &[Told], owner: NodeId) -> Offset {
 }
 
 /// The nodes with a file in which nothing shows a rotation. A file with only the crashes of one node may be its own.
-pub(super) fn seemingly_whole(files: &[Vec<Told>], owners: &[NodeSet]) -> NodeSet {
+pub(super) fn seemingly_whole(files: &[Vec<Logged>], owners: &[NodeSet]) -> NodeSet {
     let [mut shown, mut begun, mut rotated] = [NodeSet::EMPTY; 3];
     for (lines, owners) in files.iter().zip(owners) {
         let mut crashed = NodeSet::EMPTY;
         for &told in lines {
             let (node, end) = match told {
-                Told::Append { node, offset, .. } => (node, Offset(offset.0 - 1)),
-                Told::Truncate { node, end } | Told::Read { read: Read { node, end, .. }, .. } => {
-                    (node, end)
-                }
-                Told::Crash(node) => {
+                Logged::Append { node, offset, .. } => (node, Offset(offset.0 - 1)),
+                Logged::Truncate { node, end }
+                | Logged::Read { read: Read { node, end, .. }, .. } => (node, end),
+                Logged::Crash(node) => {
                     crashed.insert(node);
                     continue;
                 }
@@ -84,7 +85,7 @@ pub(super) fn seemingly_whole(files: &[Vec<Told>], owners: &[NodeSet]) -> NodeSe
             if end > Offset::ZERO && owners.without(begun).contains(node) {
                 rotated.insert(node);
             }
-            if matches!(told, Told::Append { .. }) {
+            if matches!(told, Logged::Append { .. }) {
                 begun.insert(node);
             }
         }

@@ -2,7 +2,7 @@
 
 use super::CommittedPrefixAgreement;
 use crate::distributed::files::{
-    Claim, Election, Files, IF_COMPLETE, IF_LEADING, Place, Record, UNLESS_CRASHED, Verdicts,
+    Claim, Election, Files, IF_COMPLETE, IF_LEADING, Place, Record, Tally, UNLESS_CRASHED,
 };
 use crate::{Evidence, Fact, LeaderEpoch, NodeId, Offset};
 use std::collections::BTreeMap;
@@ -12,18 +12,18 @@ const IF_EMPTY: &str = "That is a violation if this is the whole file of that no
     `hw` when it starts";
 
 /// All nodes commit the same record at an offset, and later leaders have it and keep it.
-pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
+pub(crate) fn check(files: &Files, tally: &mut Tally) {
     if let Some(claim) =
         files.highest.filter(|_| files.overview.likely_hiding(files.high_watermark).is_empty())
     {
         let end = files.records.iter().map(|it| it.offset).max().unwrap_or_default();
-        check_claim(claim, [files.high_watermark, end], false, verdicts);
+        check_claim(claim, [files.high_watermark, end], false, tally);
     }
     let mut fail = |places, evidence: Evidence, committed: &Record, doubt| {
         let evidence = evidence
             .with("offset", Fact::Offset(committed.offset))
             .with("committed", Fact::Entry(Some(committed.entry)));
-        verdicts.fail(CommittedPrefixAgreement::ID, places, evidence, doubt);
+        tally.fail(CommittedPrefixAgreement::ID, places, evidence, doubt);
     };
     let found = |record: &Record| Fact::Entry(Some(record.entry));
     let mut agreeing = 0;
@@ -74,7 +74,7 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
             fail([act.place, other], evidence, record, doubt);
         }
     }
-    verdicts.tested[CommittedPrefixAgreement::ID.index()] += agreeing;
+    tally.tested[CommittedPrefixAgreement::ID.index()] += agreeing;
 }
 
 /// An election, and offsets at which its winner lacks a record that is committed, before the election or after it.
@@ -119,7 +119,7 @@ pub(crate) fn check_claim(
     (node, place): (NodeId, Place),
     [claimed, end]: [Offset; 2],
     is_sure: bool,
-    verdicts: &mut Verdicts,
+    tally: &mut Tally,
 ) {
     if claimed > end {
         let evidence = Evidence::new(
@@ -129,7 +129,7 @@ pub(crate) fn check_claim(
         .with("node", Fact::Node(node))
         .with("claimed", Fact::Offset(claimed))
         .with("end", Fact::Offset(end));
-        verdicts.fail(
+        tally.fail(
             CommittedPrefixAgreement::ID,
             [place; 2],
             evidence,

@@ -1,7 +1,7 @@
 //! The check of a trace with a file for each node.
 
 use super::{HwMonotonicity, goes_back, words};
-use crate::distributed::files::{Place, Verdicts};
+use crate::distributed::files::{Place, Tally};
 use crate::{NodeId, Offset};
 
 /// Checks a step. `before` is the HW at its beginning, or after an excused fall.
@@ -10,27 +10,22 @@ pub(crate) fn check_step(
     [before, after]: [Offset; 2],
     place: Place,
     doubt: Option<&'static str>,
-    verdicts: &mut Verdicts,
+    tally: &mut Tally,
 ) {
     if goes_back(before, after) {
         let evidence = words::replica_went_back(node, [before, after], after);
-        verdicts.fail(HwMonotonicity::ID, [place; 2], evidence, doubt);
+        tally.fail(HwMonotonicity::ID, [place; 2], evidence, doubt);
     } else {
-        verdicts.pass(HwMonotonicity::ID);
+        tally.pass(HwMonotonicity::ID);
     }
 }
 
 /// Checks a `commit` line against the one before it in its file.
-pub(crate) fn check_commit([before, after]: [Offset; 2], place: Place, verdicts: &mut Verdicts) {
+pub(crate) fn check_commit([before, after]: [Offset; 2], place: Place, tally: &mut Tally) {
     if goes_back(before, after) {
-        verdicts.fail(
-            HwMonotonicity::ID,
-            [place; 2],
-            words::partition_went_back(before, after),
-            None,
-        );
+        tally.fail(HwMonotonicity::ID, [place; 2], words::partition_went_back(before, after), None);
     } else {
-        verdicts.pass(HwMonotonicity::ID);
+        tally.pass(HwMonotonicity::ID);
     }
 }
 
@@ -39,11 +34,11 @@ pub(crate) fn check_cut(
     node: NodeId,
     [committed, end]: [Offset; 2],
     place: Place,
-    verdicts: &mut Verdicts,
+    tally: &mut Tally,
 ) {
     if goes_back(committed, end) {
         let evidence = words::cut_below_hw(node, committed, end);
         let doubt = "That is a violation unless it had left the ISR or crashed, which its file does not show";
-        verdicts.fail(HwMonotonicity::ID, [place; 2], evidence, Some(doubt));
+        tally.fail(HwMonotonicity::ID, [place; 2], evidence, Some(doubt));
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{LinearizableReadBelowHw, Read};
 use crate::distributed::Values;
-use crate::distributed::files::{Files, IF_COMPLETE, ReadLine, UNLESS_OTHERS_KNEW, Verdicts};
+use crate::distributed::files::{Files, IF_COMPLETE, ReadLine, Tally, UNLESS_OTHERS_KNEW};
 use crate::{Evidence, Fact, Offset, ReadLevel};
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ const UNLESS_BLANK: &str = "That is a violation if a client wrote the last recor
     records a `key` of their own";
 
 /// Checks each read against the HW in the file of its node.
-pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
+pub(crate) fn check(files: &Files, tally: &mut Tally) {
     let overview = &files.overview;
     if files.reads.is_empty() || overview.cluster.lacks_hw {
         return;
@@ -30,7 +30,7 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
         let is_unwritten =
             |offset| files.committed(offset).is_some_and(|it| it.0.entry.write().is_none());
         let doubt = if own_hw.is_some_and(is_below) {
-            verdicts.pass(LinearizableReadBelowHw::ID);
+            tally.pass(LinearizableReadBelowHw::ID);
             continue;
         } else if own_hw.is_none()
             && (is_below(files.high_watermark) || is_below(overview.first_end(node)))
@@ -73,7 +73,7 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
             .with("value", Fact::Value(value))
             .with("offset", Fact::Offset(needed.unwrap_or(end)))
             .with("hw", Fact::Offset(own_hw.unwrap_or(files.high_watermark)));
-        verdicts.fail(LinearizableReadBelowHw::ID, [place; 2], evidence, doubt);
+        tally.fail(LinearizableReadBelowHw::ID, [place; 2], evidence, doubt);
     }
 }
 

@@ -3,7 +3,7 @@
 use super::words::{ABOVE_HW, appended_below_minimum, refused_but_committed, weakly_committed};
 use super::{MinInsyncAdmission, Shortfall, is_committed, shortfall};
 use crate::distributed::files::{
-    Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, UNLESS_OTHERS_KNEW, Verdicts,
+    Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, Tally, UNLESS_OTHERS_KNEW,
 };
 use crate::vocabulary::commit::Commit;
 use crate::{Evidence, Fact, NodeSet, Offset};
@@ -11,20 +11,20 @@ use crate::{Evidence, Fact, NodeSet, Offset};
 const IF_ISR_IS_LOGGED: &str = "That is a violation if the leader logs each change of its ISR";
 
 /// The ISR is the one in the file of the leader.
-pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
+pub(crate) fn check(files: &Files, tally: &mut Tally) {
     let if_logged = files.has_foreign_isr.then_some(IF_ISR_IS_LOGGED);
     for &(record, act) in &files.admissions {
         let Record { offset, entry, .. } = files.records[record];
         let Some(demand) = files.overview.small_isr(act) else { continue };
         let evidence = appended_below_minimum(act.node, offset, entry, demand);
-        verdicts.fail(MinInsyncAdmission::ID, [act.place; 2], evidence, if_logged);
+        tally.fail(MinInsyncAdmission::ID, [act.place; 2], evidence, if_logged);
     }
     for answer in &files.answers {
-        check_own_hw(files, answer, verdicts);
-        check_commit(files, answer, if_logged, verdicts);
-        check_copies(files, answer, verdicts);
-        check_members(files, answer, verdicts);
-        check_any_hw(files, answer, verdicts);
+        check_own_hw(files, answer, tally);
+        check_commit(files, answer, if_logged, tally);
+        check_copies(files, answer, tally);
+        check_members(files, answer, tally);
+        check_any_hw(files, answer, tally);
     }
     for (&write, attempts) in &files.attempts {
         // A client and a node may both log one request.
@@ -36,14 +36,14 @@ pub(crate) fn check(files: &Files, verdicts: &mut Verdicts) {
             let evidence = refused_but_committed(record.offset, record.entry);
             let is_sure = attempts.open <= 0 && files.overview.is_complete();
             let doubt = (!is_sure).then_some("That is a violation unless the write was sent again");
-            verdicts.fail(MinInsyncAdmission::ID, [place, other], evidence, doubt);
+            tally.fail(MinInsyncAdmission::ID, [place, other], evidence, doubt);
         }
     }
 }
 
 /// A leader acknowledges a record that it has written only after its own commit, unless it passes on the answer of
 /// another leader.
-fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+fn check_own_hw(files: &Files, answer: &Answer, tally: &mut Tally) {
     let (overview, records) = (&files.overview, files.records_of(answer.write));
     let Some((act, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
     // The commit of a record may lie before a rotation, if its append does.
@@ -72,12 +72,12 @@ fn check_own_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
         let doubt = (!is_sure)
             .then_some(IF_LEADING)
             .or(overview.tells_commits.then_some(UNLESS_OTHERS_KNEW));
-        verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, doubt);
+        tally.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, doubt);
     }
 }
 
 /// Whoever has logged an answer, some HW reaches its record.
-fn check_any_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+fn check_any_hw(files: &Files, answer: &Answer, tally: &mut Tally) {
     let (overview, hw) = (&files.overview, files.high_watermark);
     if let Some(record) = files.records_of(answer.write).min_by_key(|it| it.offset)
         && !is_committed(record.offset, hw)
@@ -85,7 +85,7 @@ fn check_any_hw(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
         && overview.is_complete()
         && !overview.tells_commits
     {
-        verdicts.fail(
+        tally.fail(
             MinInsyncAdmission::ID,
             [answer.place; 2],
             above_hw(record, hw),
@@ -106,7 +106,7 @@ fn check_commit(
     files: &Files,
     answer: &Answer,
     if_logged: Option<&'static str>,
-    verdicts: &mut Verdicts,
+    tally: &mut Tally,
 ) {
     let overview = &files.overview;
     let Some(record) = files.records_of(answer.write).find(|it| !it.commits.is_empty()) else {
@@ -134,16 +134,16 @@ fn check_commit(
             .or((!is_sure).then_some(IF_LEADING))
             .or(may_be_inherited.then_some(IF_COMPLETE));
         let evidence = weakly_committed(record.offset, commit);
-        verdicts.fail(MinInsyncAdmission::ID, [answer.place, act.place], evidence, doubt);
+        tally.fail(MinInsyncAdmission::ID, [answer.place, act.place], evidence, doubt);
     } else if if_logged.is_none()
         && record.commits.iter().any(|&it| it.isr.is_some() && overview.small_isr(it).is_none())
     {
-        verdicts.pass(MinInsyncAdmission::ID);
+        tally.pass(MinInsyncAdmission::ID);
     }
 }
 
 /// Enough logs have had an acknowledged record. The files cannot show when.
-fn check_copies(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+fn check_copies(files: &Files, answer: &Answer, tally: &mut Tally) {
     let cluster = files.overview.cluster;
     let minimum = if cluster.minimum == 0 { cluster.nodes / 2 + 1 } else { cluster.minimum };
     let most = files.records_of(answer.write).max_by_key(|it| files.possible_copies(it).len());
@@ -156,12 +156,12 @@ fn check_copies(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
             .with("entry", Fact::Entry(Some(record.entry)))
             .with("copies", Fact::Count(record.copies.len() as u64))
             .with("min", Fact::Count(minimum as u64));
-        verdicts.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
+        tally.fail(MinInsyncAdmission::ID, [answer.place; 2], evidence, Some(IF_COMPLETE));
     }
 }
 
 /// Each member of the ISR at the commit has had an acknowledged record, unless it has left before the answer.
-fn check_members(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
+fn check_members(files: &Files, answer: &Answer, tally: &mut Tally) {
     let mut lacking = None;
     for record in files.records_of(answer.write) {
         // A sure leader has not waited for the commit of a later one.
@@ -189,6 +189,6 @@ fn check_members(files: &Files, answer: &Answer, verdicts: &mut Verdicts) {
         .with("member", Fact::Node(member))
         .with("isr", Fact::Nodes(members));
     if !files.removed_by_others.contains(member) {
-        verdicts.fail(MinInsyncAdmission::ID, [answer.place, commit], evidence, Some(IF_COMPLETE));
+        tally.fail(MinInsyncAdmission::ID, [answer.place, commit], evidence, Some(IF_COMPLETE));
     }
 }

@@ -2,7 +2,7 @@
 
 use super::arrivals::{Flaw, Receiver, ReceiverBefore};
 use super::{StaleEpochRejection, has_effect, is_stale, words};
-use crate::distributed::files::{Place, Verdicts};
+use crate::distributed::files::{Place, Tally};
 use crate::{LeaderEpoch, Packet};
 
 /// The doubt about a node that obeys a deposed leader.
@@ -28,16 +28,16 @@ impl ReceiverBefore {
         after: Receiver,
         is_first_state: bool,
         place: Place,
-        verdicts: &mut Verdicts,
+        tally: &mut Tally,
     ) {
         let Some(arrival) = self.take(packet) else { return };
         if !has_effect(arrival.before, after) {
-            return verdicts.pass(StaleEpochRejection::ID);
+            return tally.pass(StaleEpochRejection::ID);
         }
         let doubt = (arrival.flaw == Flaw::PerhapsEarlierThanKnown).then_some(MAY_NOT_HAVE_HEARD);
         let may_repeat = is_first_state && after.log == arrival.before.log;
         let doubt = doubt.or(may_repeat
             .then_some("That is a violation unless it had that state before its file begins"));
-        verdicts.fail(StaleEpochRejection::ID, [place; 2], words::obeyed(arrival, after), doubt);
+        tally.fail(StaleEpochRejection::ID, [place; 2], words::obeyed(arrival, after), doubt);
     }
 }

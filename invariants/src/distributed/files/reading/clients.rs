@@ -29,7 +29,7 @@ impl Reading<'_> {
         let leads_in = self.act_of(read.node).map(|it| it.epoch);
         let line = ReadLine { read, level, has_value, place: self.place, own_hw, leads_in };
         if is_own && level != ReadLevel::Linearizable {
-            reads::check_own(line, replica, overview, self.verdicts);
+            reads::check_own(line, replica, overview, self.tally);
         } else {
             self.files.reads.push(line);
         }

@@ -15,14 +15,14 @@ impl Reading<'_> {
             let replica = &mut self.replicas[node.index()];
             let (hw, end) = (replica.high_watermark, replica.end());
             if let Some((place, had)) = replica.cut.take() {
-                hw_monotonicity::files::check_cut(node, [had.min(hw), end], place, self.verdicts);
+                hw_monotonicity::files::check_cut(node, [had.min(hw), end], place, self.tally);
             }
             if let Some(place) = replica.advance.take() {
                 committed_prefix_agreement::files::check_claim(
                     (node, place),
                     [hw, end],
                     !is_cut_off,
-                    self.verdicts,
+                    self.tally,
                 );
             }
         }
