@@ -1,6 +1,8 @@
 //! The command `search`: runs many generated sequences in parallel, and shrinks violations.
 
 mod calibrate;
+mod campaign;
+mod conclusion;
 #[cfg(feature = "cluster")]
 mod distributed;
 mod findings;

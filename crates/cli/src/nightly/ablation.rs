@@ -1,6 +1,6 @@
 //! Checks that disabling any safeguard leads to a violation: in a stored scenario, or else in a search.
 
-use super::Journal;
+use super::journal::Journal;
 use crate::report::{Ending, NightlyFinding};
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Rule, ablated, rules_off, rules_on};

@@ -1,7 +1,8 @@
 //! Replays known results: counterexamples must still fail, and fuzz inputs must still be clean.
 
+use super::journal::Journal;
+use super::plan::NightlyError;
 use super::saved::Violating;
-use super::{Journal, NightlyError};
 use crate::regression::scenarios_below;
 use crate::report::{Ending, NightlyFinding, Symptoms};
 use highwater_base::files::{files_in, name_of};

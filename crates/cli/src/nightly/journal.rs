@@ -1,9 +1,9 @@
 //! The results of a night so far. Any thread may add to them, and each change is published at once.
 
+use super::backlog::Backlog;
+use super::plan::{Plan, Project};
 use super::saved::Saved;
-use super::searches::Search;
-use super::shrinking::Backlog;
-use super::{Plan, Project};
+use super::sighted::Search;
 use crate::report::{
     Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
     Stage, Symptoms, coverage_json,

@@ -1,6 +1,6 @@
 //! The ladder of `explore --any-network`, for the models that ask for it.
 
-use super::Journal;
+use super::journal::Journal;
 use super::saved::Violating;
 use crate::lab::{Exit, memory};
 use crate::report::{Ending, NightlyFinding, ProofReport};

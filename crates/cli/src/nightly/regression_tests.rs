@@ -1,6 +1,7 @@
 //! Runs findings as regression tests.
 
-use super::{Journal, Test};
+use super::journal::Journal;
+use super::plan::Test;
 use crate::lab::{Exit, Failed};
 use crate::regression::Regression;
 use crate::report::{Ending, NightlyFinding, Symptoms};

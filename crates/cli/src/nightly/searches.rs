@@ -1,18 +1,12 @@
 //! Random searches: the usual mix, each profile, and those for bugs that others hide.
 
-use super::Journal;
 use super::budget::{Share, quarter_of};
-use super::saved::Violating;
+use super::journal::Journal;
+use super::sighted::Search;
 use crate::report::{Ending, HIDDEN_SEQUENCES, NightlyFinding, worth_shrinking};
-use highwater_base::parallel;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
-use highwater_engine::run::{Scenario, caught};
-use highwater_engine::scenario::Found;
-use highwater_engine::search::{
-    Campaign, Ended, Groups, Profile, Results, SequenceOptions, Source, Stop, Tally, lineage_of,
-};
-use highwater_engine::watch::{Sighting, Sightings, Symptom};
+use highwater_engine::search::{Campaign, Ended, Results, Stop, Tally, lineage_of};
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -48,7 +42,7 @@ pub(super) fn run<M: Checked>(
             on_stage(&name);
             let share = if profile.is_some() { of_profile } else { of_mix };
             journal.stage(&name, || {
-                stage(journal, Search::new(journal, model, profile, &name), share)
+                stage(journal, Search::new(journal.plan, model, profile, &name), share)
             });
         }
     }
@@ -70,7 +64,7 @@ fn stage<M: Checked>(
     share: Duration,
 ) -> (Ending, String) {
     let (seed, name) = (search.seed, search.stage.clone());
-    let results = search.run(journal, (range(journal.plan.shard), Stop::AtEnd), share);
+    let results = search_for(journal, search, (range(journal.plan.shard), Stop::AtEnd), share);
     // All stages use the same sequence numbers, so this digest tells their sequences apart.
     let search = xxh3_64(format!("{} {name}", journal.plan.seed).as_bytes());
     let tally = Tally { seen: results.tally.seen.of_search(search), ..results.tally.clone() };
@@ -110,11 +104,11 @@ pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Endi
         && (journal.go_on)()
     {
         searched = corrected.title();
-        let search = Search::new(journal, &corrected, None, stage);
-        sequences += search
-            .run(journal, (start..start + number, Stop::AtFirstViolation), left)
-            .tally
-            .sequences;
+        let search = Search::new(journal.plan, &corrected, None, stage);
+        sequences +=
+            search_for(journal, search, (start..start + number, Stop::AtFirstViolation), left)
+                .tally
+                .sequences;
     }
     if searched == model.title() {
         return (Ending::LeftOut, "no rule prevents a finding, so none can be set aside".into());
@@ -123,128 +117,41 @@ pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Endi
     (journal.ending(), format!("{sequences} with the rules of the findings looked for more"))
 }
 
-/// A search of one model.
-pub(super) struct Search<M: Checked> {
-    pub(super) model: M,
-    source: Box<dyn Source<M> + Send>,
-    pub(super) seed: u64,
-    pub(super) stage: String,
-    sightings: Sightings,
-}
-
-impl<M: Checked> Search<M> {
-    fn new(journal: &Journal<'_, M>, model: &M, profile: Option<Profile>, stage: &str) -> Self {
-        let (plan, options) =
-            (journal.plan, SequenceOptions { profile, ..SequenceOptions::default() });
-        let (source, _) = plan.sequences.source_of_usual_length(model, &options);
-        Self {
-            model: model.clone(),
-            source,
-            // With the seed of the mix, a profile would repeat some of its sequences.
-            seed: profile.map_or(plan.seed, |_| xxh3_64(&plan.seed.to_le_bytes()) >> 16),
-            stage: stage.into(),
-            sightings: Sightings::default(),
-        }
+/// Searches for this time, without that of saving and shrinking.
+fn search_for<M: Checked>(
+    journal: &Journal<'_, M>,
+    search: Search<M>,
+    (range, stop): (Range<u64>, Stop),
+    time: Duration,
+) -> Results {
+    let search = Arc::new(search);
+    journal.state().search = Some(Arc::clone(&search));
+    let (source, seed, selection) = (&search.source, search.seed, search.model.usual());
+    let campaign = Campaign { source, seed, range, selection, stop, check_determinism: false };
+    let (started, paused_micros) = (Instant::now(), AtomicU64::new(0));
+    let pause = |work: &dyn Fn()| {
+        let paused = Instant::now();
+        work();
+        paused_micros.fetch_add(paused.elapsed().as_micros() as u64, Relaxed);
+    };
+    let proceed = || {
+        pause(&|| journal.save_sighted(&search));
+        let paused = Duration::from_micros(paused_micros.load(Relaxed));
+        (journal.go_on)() && started.elapsed().saturating_sub(paused) < time
+    };
+    let results = search.sightings.run::<M, _>(&campaign, proceed, |_| {
+        pause(&|| journal.save_sighted(&search));
+        pause(&|| journal.shrink_saved(&|it| search.soonest(it)));
+    });
+    if stop == Stop::AtFirstViolation {
+        // The known causes are ruled out, so a known kind has a new one.
+        journal.shrink_further(&search.candidates(&worth_shrinking(&results.groups, true)));
+    } else if !source.is_slow() {
+        let runs = search.candidates(&results.groups);
+        journal.state().backlog.further.extend(runs);
     }
-
-    /// Searches for this time, without that of saving and shrinking.
-    fn run(
-        self,
-        journal: &Journal<'_, M>,
-        (range, stop): (Range<u64>, Stop),
-        time: Duration,
-    ) -> Results {
-        let search = Arc::new(self);
-        journal.state().search = Some(Arc::clone(&search));
-        let (source, seed, selection) = (&search.source, search.seed, search.model.usual());
-        let campaign = Campaign { source, seed, range, selection, stop, check_determinism: false };
-        let (started, paused_micros) = (Instant::now(), AtomicU64::new(0));
-        let pause = |work: &dyn Fn()| {
-            let paused = Instant::now();
-            work();
-            paused_micros.fetch_add(paused.elapsed().as_micros() as u64, Relaxed);
-        };
-        let proceed = || {
-            pause(&|| search.save_sighted(journal));
-            let paused = Duration::from_micros(paused_micros.load(Relaxed));
-            (journal.go_on)() && started.elapsed().saturating_sub(paused) < time
-        };
-        let results = search.sightings.run::<M, _>(&campaign, proceed, |_| {
-            pause(&|| search.save_sighted(journal));
-            pause(&|| search.shrink_saved(journal));
-        });
-        if stop == Stop::AtFirstViolation {
-            // The known causes are ruled out, so a known kind has a new one.
-            journal.shrink_further(&search.candidates(&worth_shrinking(&results.groups, true)));
-        } else if !source.is_slow() {
-            let runs = search.candidates(&results.groups);
-            journal.state().backlog.further.extend(runs);
-        }
-        let mut state = journal.state();
-        results.groups.iter().for_each(|(target, group)| state.saved.count(target, group.count));
-        state.search = None;
-        results
-    }
-
-    /// Saves the runs that show something new.
-    pub(super) fn save_sighted(&self, journal: &Journal<'_, M>) {
-        let mut runs = Vec::new();
-        for (symptom, sighting) in self.sightings.filtered(&|it| journal.state().saved.lacks(it)) {
-            let run = self.violating(&symptom, &sighting);
-            if run.is_none() && journal.state().saved.claim(&symptom) {
-                let found = Some(self.found(sighting.sequence));
-                journal.note(NightlyFinding::nondeterminism(symptom.property, found, &self.stage));
-            }
-            runs.extend(run);
-        }
-        journal.save_new(runs);
-    }
-
-    /// Shrinks the soonest run of each new symptom. Unlike the one that was seen first, it does not depend on threads.
-    pub(super) fn shrink_saved(&self, journal: &Journal<'_, M>) {
-        let soonest = |symptom: &Symptom| {
-            let (_, sighting) = self.sightings.filtered(&|it| it == symptom).pop()?;
-            self.violating(symptom, &sighting)
-        };
-        journal.shrink_saved(&soonest);
-    }
-
-    /// The candidates of `groups`. Shrinking may change what else they violate.
-    fn candidates(&self, groups: &Groups) -> Vec<Violating<M>> {
-        let all = groups.iter().flat_map(|(target, group)| {
-            group.candidates.iter().map(move |it| (target, it.sequence))
-        });
-        let all: Vec<_> = all.collect();
-        let runs = parallel::map(all.len(), |number| {
-            let (target, sequence) = all[number];
-            let scenario = self.draw(sequence)?;
-            let verdict = scenario.verdict();
-            let failure = verdict.failure_of(target.property)?;
-            let symptom = Symptom { is_later: true, ..Symptom::of(failure, failure) };
-            Some(Violating::new(
-                symptom,
-                (&scenario, failure),
-                Some(self.found(sequence)),
-                &self.stage,
-            ))
-        });
-        runs.into_iter().flatten().collect()
-    }
-
-    fn violating(
-        &self,
-        symptom: &Symptom,
-        Sighting { sequence, failure }: &Sighting,
-    ) -> Option<Violating<M>> {
-        let (scenario, found) = (self.draw(*sequence)?, Some(self.found(*sequence)));
-        Some(Violating::new(symptom.clone(), (&scenario, failure), found, &self.stage))
-    }
-
-    fn draw(&self, sequence: u64) -> Option<Scenario<M>> {
-        caught(|| self.source.draw_carefully(self.seed, sequence)).ok()
-    }
-
-    pub(super) const fn found(&self, sequence: u64) -> Found {
-        Found { seed: self.seed, sequence }
-    }
+    let mut state = journal.state();
+    results.groups.iter().for_each(|(target, group)| state.saved.count(target, group.count));
+    state.search = None;
+    results
 }

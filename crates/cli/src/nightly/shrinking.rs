@@ -1,7 +1,8 @@
 //! Shrinks the runs of a night within one budget: first those that show something new, then others of known kinds.
 
-use super::Journal;
-use super::budget::{Budget, Share};
+use super::backlog::Backlog;
+use super::budget::Share;
+use super::journal::Journal;
 use super::saved::{Violating, Way, length, way_of};
 use crate::report::{Ending, Example, Finding, NightlyFinding};
 use highwater_base::text::counted;
@@ -9,38 +10,10 @@ use highwater_base::{parallel, sort, stop};
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::watch::Symptom;
-use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::time::{Duration, Instant};
-
-/// The runs that wait to be shrunk.
-pub(super) struct Backlog<M: Checked> {
-    pub(super) budget: Budget,
-    /// The only runs of their symptoms, each with its index among the saved ones.
-    new: Vec<(usize, Violating<M>)>,
-    /// Other runs of known kinds. They may be of another bug, or shrink further.
-    pub(super) further: Vec<Violating<M>>,
-    /// The length of the shortest explained run, by its rules and its way of failing.
-    shortest: BTreeMap<(String, Way), usize>,
-    /// Number of new runs whose time was too short.
-    cut_short: u64,
-}
-
-impl<M: Checked> Backlog<M> {
-    pub(super) fn new(limit: Duration) -> Self {
-        let (new, further, shortest, cut_short) = Default::default();
-        Self { budget: Budget::new(limit), new, further, shortest, cut_short }
-    }
-
-    /// Takes the shortest further run of each kind.
-    fn next_round(&mut self) -> Vec<Violating<M>> {
-        sort::by_key(&mut self.further, |run| run.case.scenario.operations.len());
-        let mut kinds = BTreeSet::new();
-        self.further.extract_if(.., |run| kinds.insert(Target::of(&run.case.failure))).collect()
-    }
-}
+use std::time::Instant;
 
 impl<M: Checked> Journal<'_, M> {
     /// Shrinks the runs that were saved as they were, while the budget lasts. `sooner` may have a shorter one.

@@ -1,7 +1,9 @@
 //! Runs the fuzz targets with `cargo fuzz`, each for its share of the time.
 
 use super::cargo_fuzz::{self, CargoFuzz};
-use super::{FuzzPlan, Journal, NightlyError, corpora};
+use super::corpora;
+use super::journal::Journal;
+use super::plan::{FuzzPlan, NightlyError};
 use crate::report::{Ending, NightlyFinding, Stage, Symptoms};
 use highwater_base::files::{files_in, name_of, replace};
 use highwater_base::parallel;

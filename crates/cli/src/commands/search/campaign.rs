@@ -1,0 +1,74 @@
+//! Runs the sequences of a search, here or on several workers, and then concludes.
+
+use super::findings::Findings;
+use super::progress;
+use super::rescue::SoFar;
+use super::run::SearchRun;
+use crate::lab::deadline::print_deadline;
+use crate::lab::options::{require_writable, thread_pool};
+use crate::lab::{Exit, Failed, interrupt};
+use highwater_engine::model::Checked;
+use highwater_engine::search::{Campaign, Results, Source};
+use highwater_engine::watch;
+use std::sync::OnceLock;
+use std::time::Instant;
+
+impl<M: Checked> SearchRun<'_, M> {
+    pub(super) fn run(&self) -> Result<Exit, Failed> {
+        let Self { search, source, selection, .. } = self;
+        let range = search.range()?;
+        require_writable(&search.out)?;
+        search.html.as_deref().map(require_writable).transpose()?;
+        interrupt::listen()?;
+        let pool = thread_pool(search.threads)?;
+        let workers = search.team.workers(None)?;
+        let campaign = Campaign {
+            source: &**source,
+            seed: search.seed,
+            range,
+            selection: *selection,
+            stop: search.stop(),
+            check_determinism: search.check_determinism,
+        };
+        let started = Instant::now();
+        print_deadline(search.duration);
+        watch::trail_all_runs(true);
+        let so_far = SoFar::new::<M>(started, campaign.range.start);
+        let whole = || {
+            let mut found = Findings::new(self);
+            let results = match workers {
+                None => pool.install(|| self.search(&campaign, &so_far, &mut found))?,
+                #[cfg(feature = "cluster")]
+                Some(workers) => self.search_distributed(&campaign, workers, started)?,
+            };
+            let searched = started.elapsed();
+            pool.install(|| self.conclude(&results, searched, found))
+        };
+        watch::rescuing(whole, &|step, may_run| Exit::code_of(self.rescue(&so_far, step, may_run)))
+    }
+
+    fn search<S: Source<M>>(
+        &self,
+        campaign: &Campaign<'_, S>,
+        so_far: &SoFar,
+        found: &mut Findings<'_, M>,
+    ) -> Result<Results, Failed> {
+        let (number, started) = (campaign.range.end - campaign.range.start, so_far.started);
+        let progress = progress::of_search(number, self.search.duration);
+        let is_in_time = || self.search.duration.is_none_or(|limit| started.elapsed() < limit);
+        let failed = OnceLock::new();
+        let results = so_far.sightings.run::<M, _>(
+            campaign,
+            || !interrupt::is_requested() && is_in_time() && failed.get().is_none(),
+            |results| {
+                so_far.set(results);
+                progress::show(&progress, results, started);
+                if let Err(why) = found.print_new(results, &progress) {
+                    let _ = failed.set(why);
+                }
+            },
+        );
+        progress.finish_and_clear();
+        failed.into_inner().map_or(Ok(results), Err)
+    }
+}

@@ -1,0 +1,220 @@
+//! Ends a search: saves its findings, prints its result, and chooses the exit code.
+
+use super::findings::Findings;
+use super::run::SearchRun;
+use crate::lab::output::{error, print, warn_of_overflow};
+use crate::lab::pages::Pages;
+use crate::lab::{Exit, Failed, interrupt};
+use crate::report::{
+    CandidateResult, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
+    coverage_json, not_covered, survey, unmet_claims, worth_shrinking,
+};
+use highwater_engine::model::Checked;
+use highwater_engine::search::shrink::Target;
+use highwater_engine::search::{Ended, Group, Groups, Results, Shrunk};
+use highwater_engine::system::nondeterminism;
+use highwater_render::Picture;
+use serde_json::json;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// Findings with their files.
+type Saved<M> = Vec<(PathBuf, Finding<M>)>;
+
+impl<M: Checked> SearchRun<'_, M> {
+    /// Shrinks, saves and prints the results.
+    pub(super) fn conclude(
+        &self,
+        results: &Results,
+        searched: Duration,
+        mut found: Findings<'_, M>,
+    ) -> Result<Exit, Failed> {
+        let Self { search, source, .. } = self;
+        let is_told = !results.groups.is_empty() || matches!(results.ended, Ended::Unsound(_));
+        if results.tally.operations == 0 && !is_told && !interrupt::is_requested() {
+            let seed = search.seed;
+            return Err(Failed::from(format!(
+                "seed {seed}: no operation was run: --for is too short, or no operation with a weight can be applied"
+            )));
+        }
+        if !search.team.is_first() {
+            eprintln!("done: process 0 prints the result");
+            let verdict = self.result(results, Vec::new(), searched).verdict;
+            return Ok(if results.groups.is_empty() { verdict.into() } else { Exit::Violated });
+        }
+        let groups = if search.keeps_going() {
+            results.groups.clone()
+        } else {
+            results.groups.gravest(&GRAVE)
+        };
+        let groups = worth_shrinking(&groups, source.is_slow());
+        let mut shrunk = found.shrunk(&groups)?;
+        let certificates = self.certify_all(&mut shrunk)?;
+        let (groups, saved, unsaved) = self.save(&groups, &shrunk);
+        let result = self.result(results, groups, searched);
+        let mut findings = shown(&result, &saved);
+        let next = found.report(&result, &findings)?;
+        let exit = self.exit(&result, results)?;
+        for printed in found.printed() {
+            if findings.iter().all(|it| it.0 != printed.0) {
+                findings.push(printed);
+            }
+        }
+        self.write_pages(&result, &findings)?;
+        if search.json {
+            eprint!("{certificates}");
+        } else {
+            print(&(certificates + &next))?;
+        }
+        // Findings are shown even if they cannot be saved.
+        unsaved.map_or(Ok(exit), Err)
+    }
+
+    /// Writes a page for each finding and one for the coverage, if requested.
+    fn write_pages(
+        &self,
+        result: &SearchResult,
+        findings: &[(&Path, &Finding<M>)],
+    ) -> Result<(), Failed> {
+        let Some(folder) = &self.search.html else { return Ok(()) };
+        let mut pages = Pages::default();
+        let add = |(file, finding): &(&Path, &Finding<M>)| {
+            pages.add_of(folder, file, Picture::of(&finding.file))
+        };
+        let found = findings.iter().map(add).collect::<Result<Vec<_>, _>>()?;
+        pages.add(folder.join("search.html"), &survey::of_search(&json!(result), &found))?;
+        pages.publish(!self.search.json)
+    }
+
+    /// Replaces scenarios by shorter ones, if exploration finds them. Returns a line about each.
+    fn certify_all(&self, shrunk: &mut [Shrunk<M>]) -> Result<String, Failed> {
+        let mut text = String::new();
+        for one in shrunk {
+            let certified = self.search.certify.certify(&mut one.case)?;
+            text.extend(certified.map(|certified| format!("{}\n", certified.statement)));
+        }
+        Ok(text)
+    }
+
+    /// Writes every shrunk scenario, and puts it into its group.
+    fn save(
+        &self,
+        groups: &Groups,
+        shrunk: &[Shrunk<M>],
+    ) -> (Vec<GroupResult>, Saved<M>, Option<Failed>) {
+        let (mut results, mut saved, mut unsaved) = (Vec::new(), Vec::new(), None);
+        for (target, group) in groups.iter() {
+            let mut result = group_result(target, group);
+            for one in shrunk.iter().filter(|one| one.target == target) {
+                let finding = self.finding(one);
+                let file = finding.save(&self.search.out).unwrap_or_else(|error| {
+                    let file = self.search.out.join(finding.file_name());
+                    let failed = format!("{}: cannot be written: {error}", file.display());
+                    unsaved.get_or_insert(Failed::from(failed));
+                    file
+                });
+                result.candidates.push(CandidateResult {
+                    operation: one.candidate.operation,
+                    sequence: one.candidate.sequence,
+                    scenario: finding.file.to_value(),
+                    signature: finding.signature.clone(),
+                    file: file.display().to_string(),
+                });
+                saved.push((file, finding));
+            }
+            results.push(result);
+        }
+        (results, saved, unsaved)
+    }
+
+    fn result(
+        &self,
+        results: &Results,
+        groups: Vec<GroupResult>,
+        searched: Duration,
+    ) -> SearchResult {
+        let seconds = searched.as_secs_f64();
+        let operations = results.tally.operations;
+        let mut result = SearchResult {
+            format: SEARCH_FORMAT.into(),
+            verdict: match results.ended {
+                Ended::Unsound(_) => SearchVerdict::Nondeterministic,
+                _ if nondeterminism().is_some() => SearchVerdict::Nondeterministic,
+                Ended::Interrupted if interrupt::is_requested() => SearchVerdict::Interrupted,
+                // Provisional: `conclude` also considers findings, and whether anything was checked.
+                Ended::Interrupted | Ended::Complete | Ended::Stopped => SearchVerdict::Clean,
+            },
+            model: self.model.name().into(),
+            variant: self.model.title(),
+            seed: self.search.seed,
+            options: self.options(),
+            ranges: vec![[results.range.start, results.range.end]],
+            stopped: results.ended == Ended::Stopped,
+            sequences: results.tally.sequences,
+            operations,
+            findings: Vec::new(),
+            groups,
+            coverage: coverage_json(&self.model, &results.tally, self.selection),
+            confidence: None,
+            seen: Some(results.tally.seen.clone()),
+            timing: json!({"seconds": seconds, "operations_per_second": operations as f64 / seconds}),
+        };
+        result.conclude();
+        result
+    }
+
+    /// The exit code. Prints the reasons that the result does not show.
+    fn exit(&self, result: &SearchResult, results: &Results) -> Result<Exit, Failed> {
+        let checked: Vec<_> = self.selection.among(&self.model.properties()).collect();
+        let mut open = not_covered(&result.coverage);
+        open.retain(|name| checked.iter().any(|property| property.name() == name));
+        open.extend(unmet_claims(&result.coverage));
+        if result.verdict == SearchVerdict::Clean {
+            warn_of_overflow(&self.model, self.search.json)?;
+        }
+        if let Ended::Unsound(unsound) = &results.ended {
+            let (sequence, seed) = (unsound.sequence, self.search.seed);
+            error(&format!("sequence {sequence} of seed {seed}: {}", unsound.flaw));
+            self.difference_in(sequence).inspect(|difference| error(difference));
+        }
+        let exit = Exit::from(result.verdict);
+        let is_missed = self.search.require_coverage && !open.is_empty();
+        if exit == Exit::Clean && is_missed {
+            error(&format!("not tested: {}", open.join(", ")));
+            return Ok(Exit::Undecided);
+        }
+        if let Some(covered) = &self.search.until_covered
+            && exit == Exit::Clean
+            && results.ended != Ended::Stopped
+        {
+            error(&format!(
+                "--until-covered {}: the search ended before it reached this share",
+                covered.typed
+            ));
+            return Ok(Exit::Undecided);
+        }
+        Ok(exit)
+    }
+}
+
+/// The findings that a result shows: the shortest of each signature.
+fn shown<'f, M: Checked>(
+    result: &SearchResult,
+    saved: &'f Saved<M>,
+) -> Vec<(&'f Path, &'f Finding<M>)> {
+    let saved_as =
+        |file: &String| saved.iter().find(|(saved, _)| saved.display().to_string() == *file);
+    let shown = result.findings.iter().filter_map(|finding| saved_as(&finding.file));
+    shown.map(|(file, finding)| (file.as_path(), finding)).collect()
+}
+
+fn group_result(target: Target, group: &Group) -> GroupResult {
+    GroupResult {
+        invariant: target.property.name().into(),
+        kind: target.kind.into(),
+        phase: target.phase.name().into(),
+        count: group.count,
+        first_sequence: group.first_sequence,
+        candidates: Vec::new(),
+    }
+}
