@@ -55,3 +55,9 @@ def test_a_hw_that_falls_at_an_election_is_found(shell, blocks, tmp_path):
     falls = "self.hw -= self.hw > 0 and name != self.leader"
     file.write_text(file.read_text().replace(elected, f"{falls}; {elected}"))
     assert "the partition's HW went back" in shell(1, blocks["clean"])
+
+
+def test_the_released_example_stays_clean(shell, blocks, examples, tmp_path):
+    released = examples.parents[1] / "tests/released/libraries/ef290e4c/examples/python"
+    shutil.copy(released / "traced_cluster.py", tmp_path)
+    assert shell(0, blocks["seeds"]).count("\nclean: ") == 20
