@@ -30,12 +30,14 @@ fn the_first_rung_fails_without_a_rule() {
     assert!(folder.read("pages/explore.html").contains("3 brokers, 1 write and 1 decision"));
     assert!(folder.run("replay findings", 0).text().contains("VIOLATED"));
     folder.run("replay --regression findings", 0);
+    let json = run(&format!("{EXPLORE} {FIRST_RUNG} --without match-answers --json"), 1).json();
+    assert_eq!([&json["left_out"], &json["not_tested"]], [&serde_json::json!([]); 2]);
 }
 
 #[test]
 fn a_ladder_is_the_same_on_any_number_of_threads() {
     let [one, many] = [1, 5].map(|threads| {
-        let line = format!("{EXPLORE} --without keep-proposal --for 9h --json --threads {threads}");
+        let line = format!("{EXPLORE} --without keep-proposal --for 9h --max-states 50000 --json --threads {threads}");
         let mut json = run(&line, 1).json();
         json["timing"].take();
         json
@@ -88,6 +90,7 @@ fn what_cannot_apply_is_refused_with_its_reason() {
         ("--operations write=1,drop=0", "drop has no bound"),
         ("--operations write", "give a number"),
         ("--operations corruption=1", "not among the faults"),
+        ("--min-insync 1 --operations lose_disk=1", "no node of this cluster may lose data"),
         ("--operations decisions=1", "unknown operation"),
         ("--operations=", "nothing is offered"),
     ] {

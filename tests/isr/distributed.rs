@@ -100,9 +100,30 @@ fn a_clean_search_says_what_service_it_has_tested() {
 }
 
 #[test]
+fn an_exploration_names_the_service_that_it_leaves_open() {
+    for (options, expected) in [
+        ("isr:distributed", [true, true]),
+        ("isr:distributed --stress load", [false, true]),
+        ("isr:distributed --stress leader-dies --nodes 2", [true, true]),
+        ("isr:fetch", [false, true]),
+    ] {
+        let text = run(&format!("explore --model {options} --operations deliver=2"), 0).text();
+        assert_eq!([" load (", " failover ("].map(|it| text.contains(it)), expected, "{text}");
+    }
+}
+
+#[test]
+fn coverage_is_required_only_of_the_given_stress() {
+    let search = "search --model isr:fetch --invariant recovery --require-coverage --sequences 2";
+    assert!(run(search, 3).errors().contains("failover"));
+    run("search --model isr:fetch --require-coverage --sequences 100 --stress none", 0);
+}
+
+#[test]
 fn a_stress_or_a_fault_without_effect_is_refused() {
     for (line, reason) in [
         ("search --model isr:fetch --stress load", "serving_under_load"),
+        ("explore --model isr:fetch --stress leader-dies --faults drop", "add crash"),
         ("explore --model isr:distributed --faults clock_reset", "no clocks"),
         ("search --model isr:distributed --faults crash,clock_reset --leases 0", "no clocks"),
         ("explore --model isr:distributed --stress load --no-second-phase", "after recovery"),

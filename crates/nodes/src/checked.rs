@@ -2,15 +2,16 @@
 
 use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
+use crate::ghost::{Ghost, OwnGhost};
 use crate::recovery::Stage;
 use crate::setup::Setup;
+use crate::stress::{STRESS, Stress};
 use crate::world::{Effects, World, tell};
 use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Fixed, Model, Outcome, Parameter, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
-use highwater_engine::property::{Listed, Property, PropertyGhost};
 use highwater_engine::recoveries::Recoveries;
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::Sequences;
@@ -18,30 +19,6 @@ use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 use highwater_sim::losses;
-
-/// The list [`Node::PROPERTIES`]. Its numbers follow those of the built-in invariants.
-pub(crate) struct Own;
-
-impl<N: Node> Listed<Nodes<N>> for Own {
-    const LIST: &'static [Property<Nodes<N>>] = N::PROPERTIES;
-    const FIRST: usize = checks::FREE;
-}
-
-pub(crate) type OwnGhost<N> = PropertyGhost<Nodes<N>, Own>;
-
-/// Ghost state of all checks.
-pub struct Ghost<N: Node> {
-    pub(crate) checks: Checks,
-    own: OwnGhost<N>,
-}
-
-impl<N: Node> std::fmt::Debug for Ghost<N> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        (&self.checks, &self.own).fmt(f)
-    }
-}
-
-highwater_invariants::clone_in_place!(Ghost<N: Node>: copied {} cloned { checks, own });
 
 impl<N: Node> Nodes<N> {
     #[inline]
@@ -147,7 +124,7 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
     ) -> Ghost<N> {
         let checks = Checks::new(self.simulator(), &cluster.world, selection, findings);
-        Ghost { checks, own: PropertyGhost::watch(self, cluster, selection, findings) }
+        Ghost { checks, own: OwnGhost::watch(self, cluster, selection, findings) }
     }
 
     fn apply_watched(
@@ -233,6 +210,10 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
+        let needs_crash = matches!(self.setup.stress, Stress::LeaderDies | Stress::FollowerDies);
+        if parameter == STRESS && needs_crash && !self.setup.faults.has(Fault::Crash) {
+            return Some("no node may die; add crash to --faults");
+        }
         let faults = (parameter == "faults").then_some(self.setup.faults)?;
         if faults.has(Fault::Controller) && self.setup.controller.is_none() {
             return Some("the model has no controller; leave that fault out");

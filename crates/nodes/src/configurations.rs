@@ -2,7 +2,7 @@
 
 use crate::hosted::Draw;
 use crate::{Hosted, Node, Nodes};
-use highwater_engine::model::{Checked, Fixed, Model};
+use highwater_engine::model::{Checked, Fixed, Model, rules_off};
 use highwater_invariants::MAX_NODES;
 use std::sync::Arc;
 
@@ -16,11 +16,17 @@ impl<N: Node> Nodes<N> {
     /// stays as it is.
     ///
     /// # Panics
-    /// Unless each has 1 to 8 nodes.
+    /// Unless each has 1 to 8 nodes, and leaves the rules alone.
     #[must_use]
     #[track_caller]
     pub fn with_configurations(mut self, all: &'static [Configuration<N>]) -> Self {
-        for (nodes, _) in all {
+        for (nodes, change) in all {
+            let mut changed = self.clone();
+            change(Arc::make_mut(&mut changed.config));
+            assert!(
+                rules_off(&changed) == rules_off(&self),
+                "a configuration cannot change a rule; make that field a number"
+            );
             assert!(
                 (1..=MAX_NODES).contains(nodes),
                 "{nodes} nodes are out of range 1 to {MAX_NODES}"
@@ -38,6 +44,7 @@ impl<N: Node> Nodes<N> {
             let mut model = self.clone();
             model.setup.nodes = nodes;
             change(Arc::make_mut(&mut model.config));
+            model = model.under_rules_of(self);
             kept.iter().try_for_each(|it| it.set(&mut model, &it.get(self))).ok()?;
             let obeys = kept.iter().all(|it| model.ignores_option(it.name()).is_none());
             (obeys && model.complete().is_ok()).then_some(model)

@@ -53,6 +53,7 @@ mod faults;
 mod follow;
 mod fuzz;
 mod generate;
+mod ghost;
 mod hosted;
 mod in_memory;
 mod io;

@@ -111,10 +111,16 @@ pub(crate) fn left_open(simulator: Simulator<'_>, is_search: bool) -> Vec<(Strin
         open.push(("further losses".into(), format!("{} {when}", limits.join(", and "))));
     }
     if !is_search {
-        let is_claimed = simulator.serves_under_load || simulator.fails_over;
-        let remedy = "`search` tests them; here, give --stress";
-        let is_open = is_claimed && simulator.stress == Stress::None;
-        open.extend(is_open.then(|| ("load and failover".into(), remedy.into())));
+        let remedy = "`search` tests it; here, give --stress";
+        if simulator.serves_under_load && simulator.stress != Stress::Load {
+            open.push(("load".into(), remedy.into()));
+        }
+        let of_failover = match simulator.stress {
+            Stress::None | Stress::Load => remedy,
+            Stress::LeaderDies => "of a follower, and wherever too few nodes would be left",
+            Stress::FollowerDies => "of the leader, and wherever too few nodes would be left",
+        };
+        open.extend(simulator.fails_over.then(|| ("failover".into(), of_failover.into())));
         return open;
     }
     let claims = [

@@ -149,7 +149,9 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     fn not_applicable(&self) -> Value {
         let mut all = not_applicable_json(self.model, false).unwrap_or_else(|| json!({}));
         // Its remedy is for a plain exploration.
-        all.as_object_mut().and_then(|it| it.shift_remove("load and failover"));
+        for claim in ["load", "failover"] {
+            all.as_object_mut().and_then(|it| it.shift_remove(claim));
+        }
         all
     }
 
@@ -224,7 +226,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
                 "states": rung.states,
             })
         });
-        json!({
+        let mut json = json!({
             "format": "highwater-any-network/1",
             "verdict": self.verdict().1,
             "model": self.model.name(),
@@ -238,7 +240,14 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             "never_seen": self.untested(true),
             "not_checked": self.not_checked(),
             NOT_APPLICABLE: self.not_applicable(),
-        })
+        });
+        if self.largest().is_empty() {
+            // These qualify a proof.
+            for field in ["left_out", "not_tested", "never_seen"] {
+                json[field] = json!([]);
+            }
+        }
+        json
     }
 
     pub(crate) fn html(&self, pages: &[FindingPage]) -> String {

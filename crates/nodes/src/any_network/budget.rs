@@ -180,4 +180,11 @@ impl Budget {
     pub fn spend(&self, class: Class, used: &mut Used) -> bool {
         self.bounds.allow(class, used).then(|| self.bounds.count(class, used)).is_some()
     }
+
+    /// Counts the same step in a further class. In a bound that both share, as in `timeout+epoch=1`, it counts once.
+    pub fn spend_also(&self, class: Class, mut before: Used, used: &mut Used) -> bool {
+        let is_allowed = self.spend(class, &mut before);
+        used.iter_mut().zip(before).for_each(|(it, alone)| *it = alone.max(*it));
+        is_allowed
+    }
 }

@@ -66,6 +66,7 @@ impl Components {
                 }
             })?;
             ends.push(edges.len());
+            table.meter.node_states = states.len() as u64;
         }
         let edges_of = |state: u32| edges[ends[state as usize]..ends[state as usize + 1]].iter();
         let mut roots = vec![u32::MAX; states.len()];
@@ -120,7 +121,9 @@ impl Components {
         for number in all {
             let it = table.transitions[number as usize];
             // Such a target may be beyond the bounds, so its code must not run.
-            let is_far = it.is_decision || table.view(it.to).epoch() != table.view(it.from).epoch();
+            let is_far = it.is_decision
+                || table.view(it.to).epoch() != table.view(it.from).epoch()
+                || class == NETWORK && !table.budget.is_free(it.class());
             let to = match it.to {
                 to if to == it.from => component.first,
                 to if is_far => to,

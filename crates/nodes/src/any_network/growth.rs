@@ -32,18 +32,22 @@ fn of_node(table: &Table<'_>) -> Option<String> {
     let all = table.states.iter().map(|it| it.origin);
     let mut chain = deepest(table, all, |it| table.state(it.from).origin);
     chain.retain(|it| !it.is_decision || table.budget.is_free(super::budget::DECISION));
-    let (mut names, mut values) = (Interned::default(), Vec::<Interned<String>>::new());
-    for transition in &chain {
+    // For each field, its values and the last transition that has changed it.
+    let (mut names, mut values) =
+        (Interned::default(), Vec::<(Interned<String>, Transition)>::new());
+    for &transition in &chain {
         let [before, after] =
             [transition.from, transition.to].map(|it| table.state(it).host.fields());
         for [name, _, value] in highwater_base::debug_text::differences(&before, &after) {
             let index = names.insert_full(name).0;
-            values.resize_with(names.len(), Interned::default);
-            values[index].insert(value);
+            values.resize_with(names.len(), || (Interned::default(), transition));
+            values[index].0.insert(value);
+            values[index].1 = transition;
         }
     }
-    let (name, values) = names.iter().zip(&values).rev().max_by_key(|it| it.1.len())?;
-    let (last, name) = (*chain.last()?, name.strip_prefix("node.").unwrap_or(name));
+    let (name, &(ref values, last)) =
+        names.iter().zip(&values).rev().max_by_key(|it| it.1.0.len())?;
+    let name = name.strip_prefix("node.").unwrap_or(name);
     let (node, step) = (table.view(last.to).node, cut(&table.step_of(last).in_words(), 80));
     match series(values.iter().cloned().collect()) {
         Some(series) => Some(format!("{node} keeps changing `{name}`: {series}, as in `{step}`")),

@@ -25,11 +25,11 @@ mod view;
 mod visited;
 
 use crate::world::Simulator;
-use crate::{Fault, Node, Nodes};
+use crate::{Fault, Node, Nodes, step};
 use budget::Classes;
 use highwater_engine::any_network::{End, Ladder, Task};
 use highwater_engine::explore::obstacle;
-use highwater_engine::model::{Model, Parameter};
+use highwater_engine::model::{Class, Kind, Model, Parameter};
 use highwater_engine::run::{Phase, Scenario, run};
 use highwater_engine::search::shrink::Case;
 use highwater_invariants::Selection;
@@ -41,7 +41,7 @@ const READS_NETWORK: &str = "--any-network: a property reads `Cluster::messages`
     flight; select the other properties with --invariant";
 
 const UNCONFIRMED: &str = "the simulator does not repeat a violation: a step is not deterministic, `Hash` leaves out \
-    a field that matters, or a property counts lost or duplicated messages";
+    a field that matters, a view such as `log` panics, or a property counts lost or duplicated messages";
 
 impl<N: Node> Code for Nodes<N> {
     fn simulator(&self) -> Simulator<'_> {
@@ -134,9 +134,17 @@ fn models<N: Node>(given: &Nodes<N>, task: &Task<'_>) -> Vec<Nodes<N>> {
 fn configuration<'m, N: Node>(model: &'m Nodes<N>, given: &Nodes<N>) -> Configuration<'m> {
     let differs = |it: &Parameter<_>| it.get(model) != it.get(given);
     let options = Nodes::parameters().into_iter().filter(differs);
+    // A proof must not name a fault that the limits rule out.
+    let beyond_limits = |class: Class| {
+        let fault = step::fault_of(Kind(class.0))?;
+        (model.simulator().most_lossy(fault) == Some(0))
+            .then(|| format!("no node of this cluster may lose data; leave {} out", fault.name()))
+    };
     Configuration {
         code: model,
-        classes: Classes::new(&model.setup, &|class| model.excludes(class)),
+        classes: Classes::new(&model.setup, &|class| {
+            model.excludes(class).or_else(|| beyond_limits(class))
+        }),
         options: options.map(|it| (it.option(), it.as_typed(model))).collect(),
     }
 }

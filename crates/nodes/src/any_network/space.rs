@@ -84,8 +84,8 @@ impl Space<'_> {
         let is_new_epoch = || self.monitors.is_new_epoch(&self.table, state.monitor, transition.to);
         let is_allowed = transition.is_quiet
             || budget.spend(transition.class(), &mut used)
-                && (!transition.is_decision || budget.spend(DECISION, &mut used))
-                && (!is_new_epoch() || budget.spend(EPOCH, &mut used));
+                && (!transition.is_decision || budget.spend_also(DECISION, state.used, &mut used))
+                && (!is_new_epoch() || budget.spend_also(EPOCH, state.used, &mut used));
         is_allowed.then_some(used)
     }
 

@@ -22,6 +22,8 @@ pub(super) struct Meter<'p> {
     /// A unit is about one lookup in a table.
     pub work: u64,
     pub states: u64,
+    /// The states of one node in the latest search for components. They may be endless before the rung has a state.
+    pub node_states: u64,
     proceed: Proceed<'p>,
 }
 
@@ -33,7 +35,7 @@ impl<'p> Meter<'p> {
     const BETWEEN_CHECKS: u64 = 1 << 15;
 
     pub const fn new(proceed: Proceed<'p>) -> Self {
-        Self { work: 0, states: 0, proceed }
+        Self { work: 0, states: 0, node_states: 0, proceed }
     }
 
     #[inline]
@@ -48,6 +50,6 @@ impl<'p> Meter<'p> {
     }
 
     pub fn check(&self) -> Result<(), Stop> {
-        (self.proceed)(self.work, self.states)
+        (self.proceed)(self.work, self.states.max(self.node_states))
     }
 }

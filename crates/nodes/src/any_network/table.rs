@@ -265,6 +265,9 @@ impl<'m> Table<'m> {
         choice: u8,
     ) -> Result<Option<(Transition, usize)>, Stop> {
         self.meter.spend(Meter::REAL_STEP)?;
+        if self.simulator.is_slow() {
+            self.meter.check()?;
+        }
         self.load(from, twin);
         let NodeState { place, origin, view: view_before, .. } = *self.state(from);
         let Input { ref step, is_outdated, .. } = self.inputs[place][input as usize];

@@ -168,7 +168,14 @@ impl<M: Checked> SearchRun<'_, M> {
         let checked: Vec<_> = self.selection.among(&self.model.properties()).collect();
         let mut open = not_covered(&result.coverage);
         open.retain(|name| checked.iter().any(|property| property.name() == name));
-        open.extend(unmet_claims(&result.coverage));
+        // Like `--invariant`, `--stress` selects what must be tested.
+        let deselected: &[&str] = match result.options["fixed"]["stress"].as_str() {
+            None => &[],
+            Some("none") => &["load", "failover"],
+            Some("load") => &["failover"],
+            Some(_) => &["load"],
+        };
+        open.extend(unmet_claims(&result.coverage).filter(|it| !deselected.contains(&&**it)));
         if result.verdict == SearchVerdict::Clean {
             warn_of_overflow(&self.model, self.search.json)?;
         }

@@ -1,15 +1,16 @@
 //! Nodes with one peculiarity each, and what they must lead to.
 
-use super::{Code, Search, Stop, configuration, rung};
+use super::{Stop, audit, rung, searched};
 use crate::{
     Cluster, Electing, Fault, Id, Io, Limit, LogNode, LogView, Node, Nodes, Request, Value,
 };
 use highwater_engine::any_network::{End, Rung, Task};
 use highwater_engine::collections::Set;
 use highwater_engine::declare_model;
-use highwater_engine::model::{Checked, with_rule};
+use highwater_engine::model::{Checked, Fixed, with_rule};
 use highwater_engine::property::{Property, always};
 use highwater_engine::scenario::property_named;
+use highwater_engine::search::SequenceOptions;
 use highwater_invariants::Selection;
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
@@ -37,6 +38,8 @@ declare_model! {
         campaigns: bool,
         /// It begins in epoch 1, and a message of any epoch leads it to epoch 2.
         obeys_anyone: bool,
+/// After its first timeout, it counts its messages.
+wakes: bool,
     }
 }
 
@@ -79,6 +82,7 @@ impl Node for Quirky {
         if io.config().obeys_anyone {
             self.epoch = 2;
         }
+        self.retries += u32::from(io.config().wakes && self.retries > 0);
         if io.config().echoes {
             io.send(from, number + 1);
         }
@@ -91,7 +95,7 @@ impl Node for Quirky {
     fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
         let quirks = io.config();
         io.set_timer(timer, 1);
-        self.retries += u32::from(quirks.counts);
+        self.retries += u32::from(quirks.counts || quirks.wakes);
         self.hidden += u32::from(quirks.hides);
         self.epoch += u32::from(quirks.campaigns);
         assert!(self.epoch < 3 && !(quirks.gives_up && self.hidden == 500));
@@ -222,10 +226,59 @@ fn a_property_of_the_messages_in_flight_is_refused() {
 fn a_stale_message_differs_from_a_current_one_with_its_effect() {
     let model = model(&["obeys-anyone"]);
     let selection = Selection::only(property_named(&model, "stale-epoch-rejection").unwrap());
-    let budget = configuration(&model, &model).classes.budget("deliver").unwrap();
-    // Without the audit, whose random runs would find it too.
-    let mut subject = model.subject(selection);
-    let mut search =
-        Search::new(model.simulator(), &mut *subject, &budget, &|_, _| Ok(())).unwrap();
-    assert!(matches!(search.exhaust(), Err(Stop::Violation(..))));
+    assert!(matches!(searched(&model, "deliver", selection, |_| Ok(())), Err(Stop::Violation(..))));
+}
+
+#[test]
+fn the_audit_notices_missing_states() {
+    let result = searched(&model(&["counts"]), "timeout=2", Selection::NONE, |search| {
+        search.visited.entries[1..].iter_mut().for_each(|it| it.is_covered = true);
+        audit::cover_runs(search, 10)
+    });
+    assert!(
+        matches!(result, Err(Stop::Flaw(why)) if why.contains("leaves the explored states at `timeout"))
+    );
+}
+
+#[test]
+fn a_step_counts_once_in_a_shared_bound() {
+    assert_eq!(explored(&["campaigns"], "timeout+epoch=2").end, End::Proved);
+    assert_eq!(explored(&["campaigns"], "timeout+epoch=3").end, End::Violated);
+}
+
+#[test]
+fn endless_states_beyond_the_bounds_do_not_matter() {
+    assert_eq!(explored(&["wakes"], "timeout=0").end, End::Proved);
+    assert_eq!(explored(&["wakes"], "timeout=1").end, End::CutShort);
+}
+
+#[test]
+fn the_limit_of_states_also_holds_for_one_node() {
+    let mut task = Task::new(Selection::NONE);
+    (task.operations, task.states_max) = (Some("deliver"), 10);
+    assert_eq!(
+        model(&["counts"]).explore_any_network(&task).unwrap().rungs[0].reason,
+        "too many states"
+    );
+}
+
+#[test]
+fn a_configuration_keeps_the_given_rules() {
+    let model = model(&[]).with_configurations(&[(2, |it| it.counts = false)]);
+    assert!(with_rule(&model, "counts").unwrap().configured(&Fixed::NONE)[0].config.counts);
+}
+
+#[test]
+#[should_panic(expected = "cannot change a rule")]
+fn a_configuration_that_changes_a_rule_is_refused() {
+    drop(model(&[]).with_configurations(&[(2, |it| it.counts = true)]));
+}
+
+#[test]
+fn runs_of_each_configuration_draw_their_seeds() {
+    let mut model = model(&[]).with_configurations(&[(2, |_| ())]);
+    model.setup.seeds = 1000;
+    let source = crate::generate::sequences().source(&model, &SequenceOptions::default());
+    let mut setups = (0..20).map(|it| source.draw(0, it, Vec::new()).model.setup);
+    assert!(setups.any(|it| it.nodes == 2 && it.seed != model.setup.seed));
 }

@@ -29,6 +29,21 @@ fn rung<N: Node>(model: &Nodes<N>, operations: &str, selection: Selection) -> Ru
     model.explore_any_network(&task).unwrap().rungs.remove(0)
 }
 
+/// Explores a rung without its audit, whose random runs could make up for a wrong reduction.
+fn searched<N: Node>(
+    model: &Nodes<N>,
+    bounds: &str,
+    selection: Selection,
+    then: fn(&mut Search<'_>) -> Result<(), Stop>,
+) -> Result<(), Stop> {
+    let budget = configuration(model, model).classes.budget(bounds).unwrap();
+    let proceed = |_, states| if states > STATES_MAX { Err(Stop::Limit("")) } else { Ok(()) };
+    let mut subject = model.subject(selection);
+    let mut search = Search::new(model.simulator(), &mut *subject, &budget, &proceed)?;
+    search.exhaust()?;
+    then(&mut search)
+}
+
 /// A plain exploration has no bound on decisions and epochs.
 fn like(model: &Nodes<Automaton>, bounds: &str) -> String {
     format!("{bounds},{}", model.setup.controller.map_or("epoch", |_| "decision"))
@@ -101,14 +116,20 @@ fn it_finds_each_violation_that_a_plain_exploration_finds() {
     let found = std::sync::Mutex::new(BTreeSet::new());
     for_protocols(sized(8, 300), |seed, model, bounds| {
         violated(&model, bounds, Selection::of(&built_in(&model))).into_iter().all(|property| {
-            let Rung { end, reason, .. } =
-                rung(&model, &like(&model, bounds), Selection::only(property));
+            let result =
+                searched(&model, &like(&model, bounds), Selection::only(property), |_| Ok(()));
+            let is_found = matches!(result, Err(Stop::Violation(..)));
             assert!(
-                matches!(end, End::Violated | End::CutShort),
-                "seed {seed}: {property:?} {reason}"
+                is_found || matches!(result, Err(Stop::Limit(_))),
+                "seed {seed}: {property:?} {result:?}"
             );
-            lock(&found).extend((end == End::Violated).then_some(property));
-            end == End::Violated
+            if is_found {
+                let Rung { end, reason, .. } =
+                    rung(&model, &like(&model, bounds), Selection::only(property));
+                assert_eq!(end, End::Violated, "seed {seed}: {property:?} {reason}");
+                lock(&found).insert(property);
+            }
+            is_found
         })
     });
     assert!(lock(&found).len() >= sized(3, 8), "{found:?}");
@@ -125,11 +146,8 @@ fn every_state_of_a_random_run_is_covered() {
             assert_ne!(end, End::Flawed, "seed {seed}: {it:?} {reason}");
             end == End::Proved
         });
-        let budget = configuration(&model, &model).classes.budget(&bounds).unwrap();
-        let proceed = |_, states| if states > STATES_MAX { Err(Stop::Limit("")) } else { Ok(()) };
-        let mut subject = model.subject(Selection::of(&holding));
-        let mut search = Search::new(model.simulator(), &mut *subject, &budget, &proceed).unwrap();
-        let result = search.exhaust().and_then(|()| audit::cover_runs(&mut search, 100));
+        let result =
+            searched(&model, &bounds, Selection::of(&holding), |it| audit::cover_runs(it, 100));
         assert!(matches!(result, Ok(()) | Err(Stop::Limit(_))), "seed {seed}: {result:?}");
         result.is_ok()
     });
