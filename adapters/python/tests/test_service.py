@@ -1,5 +1,6 @@
 """The claims that a cluster serves, on variants of the example `isr.py`."""
 
+import json
 import shutil
 from collections.abc import Callable
 from pathlib import Path
@@ -34,6 +35,22 @@ class Loyal(Controller):
     def session(self):
         self.begin_epoch()
 serve({}, "test", controller={}, rules=RULES, options={{"min_insync": Option("", 2)}}, claims={})
+"""
+# The library hides `load`, so a filter turns it into an option.
+KNOWS_OF_LOAD = """
+import os, sys
+if len(sys.argv) == 1:
+    script = '''sed -u '/"load":1/s/"busy":0/"busy":1/' | "$0" "$1" filtered'''
+    os.execvp("sh", ["sh", "-c", script, sys.executable, __file__])
+from highwater import Option
+from fixed_leader import *
+class Eager(Replica):
+    def start(self, disk):
+        super().start(disk)
+        if self.config.busy and self.id == 1:
+            self.broadcast("append", log=self.log)
+serve(Eager, "test", rules={"sync_before_send": ""}, options={"busy": Option("", 0)},
+      claims=["serving-under-load"], excepted={"stale-epoch-rejection": "one leader"})
 """
 SERVICE = ["serving-under-load", "failing-over"]
 READERS = ["catching-up-without-writes", "local-reads", "committed-reads"]
@@ -77,3 +94,26 @@ def test_a_claim_of_service_keeps_the_default_claim(highwater: Run, tmp_path: Pa
         f"serve(Forgetful, 'test', claims={SERVICE})\n"
     )
     assert "VIOLATED client-linearizability" in highwater(1, "search --sequences 20", "nodes.py")
+
+
+def operations(highwater: Run, options: str, program: Path) -> int:
+    return int(json.loads(highwater(0, f"search --json {options}", program))["operations"])
+
+
+def test_shards_agree_if_a_node_knows_of_load(
+    highwater: Run, examples: Path, tmp_path: Path
+) -> None:
+    shutil.copy(examples / "fixed_leader.py", tmp_path)
+    program = tmp_path / "nodes.py"
+    program.write_text(KNOWS_OF_LOAD)
+    search = "--profile guided --ops 10..30 --sequences 128 --invariant hw-monotonicity"
+    whole, *parts = (
+        operations(highwater, f"{search} --keep-going --shard {it}", program)
+        for it in ("1/1", "1/2", "2/2")
+    )
+    assert whole == sum(parts)
+
+
+def test_given_lengths_hold_even_if_they_are_the_default(highwater: Run, examples: Path) -> None:
+    search = "--ops 20..600 --sequences 6 --profile calm --invariant no-panic"
+    assert operations(highwater, search, examples / "isr.py") > 6 * 200

@@ -13,6 +13,9 @@ impl Fixed {
     /// No parameter is fixed.
     pub const NONE: Self = Self(None);
 
+    /// No parameter can have this name.
+    const LENGTHS: &str = "--ops";
+
     /// These parameters: each name as in files, with its value as the user typed it.
     pub fn new(parameters: impl IntoIterator<Item = (&'static str, String)>) -> Self {
         Self(Some(parameters.into_iter().collect::<Arc<[_]>>()).filter(|all| !all.is_empty()))
@@ -21,6 +24,19 @@ impl Fixed {
     /// Whether the parameter of this name, as in files, is fixed.
     pub fn contains(&self, name: &str) -> bool {
         self.iter().any(|(fixed, _)| *fixed == name)
+    }
+
+    /// Notes that the lengths of sequences are given too.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_lengths(&self) -> Self {
+        Self::new(self.iter().cloned().chain([(Self::LENGTHS, String::new())]))
+    }
+
+    /// Whether they are.
+    #[doc(hidden)]
+    pub fn has_lengths(&self) -> bool {
+        self.contains(Self::LENGTHS)
     }
 
     /// Whether each fixed parameter has the same value in both models.
@@ -36,7 +52,7 @@ impl Fixed {
     #[doc(hidden)]
     pub fn to_json(&self) -> Map<String, Value> {
         let value = |text: &str| text.parse().map_or_else(|_| text.into(), Value::Number);
-        let reported = self.iter().filter(|(name, _)| *name != "variant");
+        let reported = self.iter().filter(|(name, _)| !["variant", Self::LENGTHS].contains(name));
         reported.map(|(name, text)| ((*name).to_owned(), value(text))).collect()
     }
 

@@ -16,7 +16,7 @@ pub trait Guide<M: Model>: Sync {
     /// The model of a sequence; it may have drawn parameters.
     fn model(&self, dice: &mut Dice) -> Cow<'_, M>;
 
-    /// [`Guide::model`] for sequence `index`. It may differ from that only in the phases after the operations.
+    /// [`Guide::model`] for sequence `index`. It may add what depends on that number, such as a load.
     #[doc(hidden)]
     fn model_of_sequence(&self, dice: &mut Dice, _index: u64) -> Cow<'_, M> {
         self.model(dice)

@@ -64,16 +64,23 @@ impl WeakRequests {
         for weak in self.all.iter().filter(|it| it.level == Level::Leader && it.applied.is_some()) {
             for leader in logs.alive().iter().filter(|&it| logs.of(it).leads) {
                 let (request, node, log) = (weak.request, Id::new(leader.index()), logs.of(leader));
-                let values: Vec<_> = values_of(&log.entries).collect();
                 let applied = values_among(log, applied_entries(log));
                 let mut known =
                     self.sources.iter_mut().filter(|it| (it.request, it.node) == (request, node));
                 // A log that has only grown needs no second entry.
-                match known.rfind(|it| values.starts_with(&it.values)) {
+                let values = || values_of(&log.entries);
+                match known.rfind(|it| values().take(it.values.len()).eq(it.values.iter().copied()))
+                {
                     Some(source) => {
-                        (source.values, source.applied) = (values, applied.min(source.applied));
+                        source.values.extend(values().skip(source.values.len()));
+                        source.applied = applied.min(source.applied);
                     }
-                    None => self.sources.push(Source { request, node, values, applied }),
+                    None => self.sources.push(Source {
+                        request,
+                        node,
+                        values: values().collect(),
+                        applied,
+                    }),
                 }
             }
         }

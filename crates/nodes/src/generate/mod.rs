@@ -140,7 +140,7 @@ pub(crate) fn sequences<N: Node>() -> Sequences<Nodes<N>> {
             smaller.setup.nodes = nodes;
             starts[smaller.setup.nodes] = starts_of(&smaller);
         }
-        let is_usual = options.operations == lengths(&model.setup);
+        let is_usual = options.operations == lengths(&model.setup) && !fixed.has_lengths();
         let ordinary = if is_usual { &model.setup.lengths } else { &options.operations };
         let mut counting = model.clone();
         counting.setup.counted_situations = checks::situation_bits(model.simulator());
@@ -236,7 +236,7 @@ impl<N: Node> Generator<N> {
     /// Repeats a guided run for its features, without the engine's checks.
     fn hits_of(&self, script: Script) -> Vec<Hit> {
         let mut rng = Dice::new(script.seed, script.ancestor());
-        let model = &*self.model(&mut rng);
+        let model = &*self.model_of_sequence(&mut rng, script.sequence);
         let start = self.start(model, &mut rng);
         let mut run = GuidedRun::new(model.simulator(), &self.options, script);
         // The search itself reports a panic.
@@ -255,13 +255,12 @@ impl<N: Node> Generator<N> {
 
 impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     fn model(&self, rng: &mut Dice) -> Cow<'_, Nodes<N>> {
-        if !self.configured.is_empty() && rng.chance(1, 2) {
-            return Cow::Borrowed(rng::pick(rng, &self.configured).unwrap_or(&self.model));
-        }
-        let drawn = if self.variants.is_empty() { None } else { rng::pick(rng, &self.variants) };
+        let is_configured = !self.configured.is_empty() && rng.chance(1, 2);
+        let all = if is_configured { &self.configured } else { &self.variants };
+        let drawn = if all.is_empty() { None } else { rng::pick(rng, all) };
         let model = drawn.unwrap_or(&self.model);
         let (mut model, setup) = (Cow::Borrowed(model), &model.setup);
-        if let Some(fewest) = self.fewest.filter(|&fewest| fewest < setup.nodes) {
+        if let Some(fewest) = self.fewest.filter(|&fewest| fewest < setup.nodes && !is_configured) {
             model.to_mut().setup.nodes = rng.within(&(fewest as u32..=setup.nodes as u32)) as usize;
         }
         if self.draws_seed {

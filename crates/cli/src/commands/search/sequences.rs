@@ -31,7 +31,9 @@ impl LengthOption {
             return registered.sequences.source_of_usual_length(model, &options);
         };
         let options = SequenceOptions { operations, ..options };
-        (registered.sequences.source(model, &options), options.operations)
+        let mut model = model.clone();
+        model.fix_parameters(model.fixed_parameters().with_lengths());
+        (registered.sequences.source(&model, &options), options.operations)
     }
 }
 
