@@ -55,7 +55,7 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
     Ok(exit)
 }
 
-/// A night replaces the summaries in its folder only once its program has started. That may fail, or take long, and an
+/// A nightly run replaces the summaries in its folder only once its program has started. That may fail, or take long, and an
 /// earlier verdict `clean` must not then be taken for its own.
 fn forget_clean_night(arguments: &[OsString]) {
     let Some(out) = arguments::out_of_night(arguments) else { return };

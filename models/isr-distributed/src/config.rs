@@ -1,4 +1,4 @@
-//! The parameters, the timeouts, and a rule for each safeguard.
+//! The parameters, the timeouts, and the rules.
 
 use highwater_engine::declare_model;
 use std::time::Duration;

@@ -29,7 +29,7 @@ use text::Text;
 /// Run all checks within a time budget, and summarize them
 #[derive(Args, Debug)]
 #[command(after_help = "\
-Replays stored scenarios, searches as `search` does and with every profile, disables each safeguard in turn, and runs the
+Replays stored scenarios, searches as `search` does and with every profile, disables each rule in turn, and runs the
 fuzz targets. Searches get half of --for, or all if nothing is fuzzed. Rules without a stored counterexample take at most
 --for again (at least 10s). After a finding, the search for hidden causes takes at most a quarter of --for instead (at least
 5s), and shrinking --shrink-for. Building fuzz targets takes extra time. A stage that has nothing to check is left out.
@@ -130,7 +130,7 @@ impl Nightly {
                 )
             },
             picture: &|file| lab.read(file).ok().as_ref().map(Picture::of),
-            // The end of the night reports a file that cannot be written.
+            // The end of the nightly run reports a file that cannot be written.
             publish: Some(&|result| drop(summary::write(result, &self.out))),
             on_saved: &|invariant, file| {
                 progress.suspend(|| {
@@ -211,7 +211,7 @@ impl Nightly {
         Ok(())
     }
 
-    /// Ends the night: writes the pages and the summaries, and prints the result.
+    /// Ends the nightly run: writes the pages and the summaries, and prints the result.
     fn report(&self, journal: &Journal<'_, AnyModel>) -> Result<Exit, Failed> {
         let mut result = journal.end();
         let mut errors = summary::write_pages(&mut result, journal, &self.out);

@@ -206,7 +206,7 @@ pub(crate) fn run(lab: &Lab, arguments: Vec<OsString>) -> Result<Exit, Failed> {
     {
         highwater_engine::system::save_unfinished_in(out);
     }
-    // A night always begins with its seed.
+    // A nightly run always begins with its seed.
     if name != "nightly" {
         print_random_seed(its_matches);
     }

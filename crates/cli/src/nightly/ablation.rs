@@ -1,4 +1,4 @@
-//! Checks that disabling any safeguard leads to a violation: in a stored scenario, or else in a search.
+//! Checks that disabling any rule leads to a violation: in a stored scenario, or else in a search.
 
 use super::journal::Journal;
 use crate::report::{Ending, NightlyFinding};
@@ -13,10 +13,10 @@ use std::time::{Duration, Instant};
 /// A rule is reported if this many sequences do not need it.
 const SEQUENCES_MIN: u64 = 1_000_000;
 
-/// While time is left, the search goes on to this number: a rare bug would be missed in some nights.
+/// While time is left, the search goes on to this number: a rare bug would be missed in some nightly runs.
 const SEQUENCES_MAX: u64 = 5 * SEQUENCES_MIN;
 
-/// The stage takes at most the night's duration again, or this time.
+/// The stage takes at most the nightly run's duration again, or this time.
 const TIME_MIN: Duration = Duration::from_secs(10);
 
 /// Disables each rule in turn.

@@ -1,8 +1,8 @@
-//! The time that a night takes beyond its searches.
+//! The time that a nightly run takes beyond its searches.
 
 use std::time::{Duration, Instant};
 
-/// The default for shrinking, and the time of the search for hidden causes, in a night of this duration.
+/// The default for shrinking, and the time of the search for hidden causes, in a nightly run of this duration.
 pub(crate) fn quarter_of(night: Duration) -> Duration {
     (night / 4).max(Duration::from_secs(5))
 }

@@ -1,4 +1,4 @@
-//! Runs `cargo fuzz`, and ends it when the night is stopped.
+//! Runs `cargo fuzz`, and ends it when the nightly run is stopped.
 
 use highwater_base::process_group::Group;
 use highwater_fuzzing::FuzzTarget;

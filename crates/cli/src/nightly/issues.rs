@@ -122,7 +122,7 @@ pub(crate) fn tell(result: &NightlyResult) -> Told {
         }
     };
     let mut known: Vec<_> = issues.iter().map(Record::of_issue).collect();
-    // The first issue of a shrunk violation of this night.
+    // The first issue of a shrunk violation of this nightly run.
     let mut tonight = None;
     for cause in result.causes() {
         let mut records: Vec<_> = cause.iter().map(|it| Record::of(result, it)).collect();
@@ -176,7 +176,7 @@ fn home_of(
         }
         return Some(home);
     }
-    // A later night shows what an earlier one could not shrink. Only one cause takes that issue over.
+    // A later nightly run shows what an earlier one could not shrink. Only one cause takes that issue over.
     let home = home_by(&|issue, finding| {
         let mut kinds = finding.symptoms.kinds.iter().chain(&finding.signatures);
         issue.awaits_cause(finding) && kinds.any(|it| issue.unshrunk.contains(it))

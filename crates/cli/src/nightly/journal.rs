@@ -1,4 +1,4 @@
-//! The results of a night so far. Any thread may add to them, and each change is published at once.
+//! The results of a nightly run so far. Any thread may add to them, and each change is published at once.
 
 use super::backlog::Backlog;
 use super::plan::{Plan, Project};
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
-/// A night in progress.
+/// A nightly run in progress.
 pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
     pub(super) project: &'p Project<'p, M>,
@@ -43,7 +43,7 @@ pub(super) struct State<M: Checked> {
 }
 
 impl<'p, M: Checked> Journal<'p, M> {
-    /// Begins a night, and publishes that it is incomplete.
+    /// Begins a nightly run, and publishes that it is incomplete.
     pub(crate) fn new(
         plan: &'p Plan<'p, M>,
         project: &'p Project<'p, M>,
@@ -88,7 +88,7 @@ impl<'p, M: Checked> Journal<'p, M> {
         self.change(|state| state.others.push((finding, symptoms)));
     }
 
-    /// Notes a file that cannot be written. The night goes on, but cannot be clean.
+    /// Notes a file that cannot be written. The nightly run goes on, but cannot be clean.
     pub(crate) fn cannot_write(&self, file: &Path, error: &dyn Display) {
         self.state().unwritten.insert(format!("{}: cannot be written: {error}", file.display()));
     }
@@ -126,7 +126,7 @@ impl<'p, M: Checked> Journal<'p, M> {
         state.saved.examples().find(|(it, _)| **it == file).map(|(_, it)| Arc::clone(it))
     }
 
-    /// Ends the night. Nothing is published after this.
+    /// Ends the nightly run. Nothing is published after this.
     pub(crate) fn end(&self) -> NightlyResult {
         let mut state = self.state();
         state.has_ended = true;
@@ -137,7 +137,8 @@ impl<'p, M: Checked> Journal<'p, M> {
         let (plan, model, mut stages) = (self.plan, self.widest(), state.stages.clone());
         stages.extend(state.unwritten.iter().map(|why| Stage::not_run("files", why)));
         if !state.has_ended {
-            let why = "this stage has not ended: the night is running, was killed, or has failed";
+            let why =
+                "this stage has not ended: the nightly run is running, was killed, or has failed";
             stages.push(Stage::not_run(&state.running.0, why));
         }
         let mut result = NightlyResult {

@@ -91,11 +91,12 @@ impl<M: Checked> Journal<'_, M> {
         Ok(())
     }
 
-    /// Notes a step that has not ended, and so ends the night.
+    /// Notes a step that has not ended, and so ends the nightly run.
     pub(crate) fn abandon(&self, step: &Unfinished) {
         let (name, started) = self.state().running.clone();
         let (did, seconds) = (
-            "a step has not ended, so the night ends here, without the counts of this stage".into(),
+            "a step has not ended, so the nightly run ends here, without the counts of this stage"
+                .into(),
             started.elapsed().as_secs_f64(),
         );
         self.state().stages.push(Stage {

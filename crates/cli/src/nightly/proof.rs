@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 pub(super) const STAGE: &str = "any network";
 
-/// The time of this stage, if the night has it. All shards would prove the same, so only the first does.
+/// The time of this stage, if the nightly run has it. All shards would prove the same, so only the first does.
 pub(super) fn share<M: Checked>(journal: &Journal<'_, M>) -> Option<Duration> {
     let plan = journal.plan;
     (plan.model.is_proved_nightly() && plan.shard.0 == 1).then(|| plan.duration / 8)
@@ -42,7 +42,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
             let proved = report.sentence(report.largest()[0][0]);
             return (journal.ending(), format!("{}. {proved}", report.effort()));
         }
-        // A short night, or a large cluster, is no less complete than without this stage.
+        // A short nightly run, or a large cluster, is no less complete than without this stage.
         Exit::Undecided => return (Ending::LeftOut, report.conclusion()),
         Exit::Nondeterministic => {
             journal.note(NightlyFinding::other("unsound".into(), STAGE, report.conclusion()));

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-/// The saved scenarios of a night.
+/// The saved scenarios of a nightly run.
 pub(super) struct Saved<M: Checked> {
     pub(super) all: Vec<One<M>>,
     /// The symptoms whose scenario is saved, or being saved.

@@ -1,4 +1,4 @@
-//! Shrinks the runs of a night within one budget: first those that show something new, then others of known kinds.
+//! Shrinks the runs of a nightly run within one budget: first those that show something new, then others of known kinds.
 
 use super::backlog::Backlog;
 use super::budget::Share;

@@ -26,7 +26,7 @@ const QUOTED_BYTES_MAX: usize = 8192;
 /// The texts before and after the path prefix in libFuzzer's line about a saved file.
 const ARTIFACT_WRITTEN: [&str; 2] = ["artifact_prefix='", "'; Test unit written to "];
 
-/// The fuzz stage of a night.
+/// The fuzz stage of a nightly run.
 struct Fuzzing<'j, M: Checked> {
     journal: &'j Journal<'j, M>,
     plan: &'j FuzzPlan,
@@ -128,7 +128,7 @@ impl<M: Checked> Fuzzing<'_, M> {
                 .unwrap_or_else(|error| journal.cannot_write(&log_file, &error));
             stats.add(&log);
             let mut new = artifacts_in(&artifacts)?;
-            // The artifact of an earlier night counts only if its input has failed again.
+            // The artifact of an earlier nightly run counts only if its input has failed again.
             new.retain(|file| !earlier.contains(file) || names_artifact(&log, file));
             new.retain(|file| !known.contains(file));
             new.iter().try_for_each(|artifact| self.note(target, artifact, &log))?;
@@ -150,7 +150,7 @@ impl<M: Checked> Fuzzing<'_, M> {
         Ok((ending, stats.in_words(started.elapsed(), found)))
     }
 
-    /// Runs libFuzzer once, with the corpus of earlier nights and the seeds.
+    /// Runs libFuzzer once, with the corpus of earlier nightly runs and the seeds.
     fn start(
         &self,
         target: FuzzTarget,
@@ -167,10 +167,10 @@ impl<M: Checked> Fuzzing<'_, M> {
         cargo.arg(format!("-max_total_time={}", time.as_secs().max(1)));
         cargo.arg(format!("-artifact_prefix={}/", artifacts.display()));
         cargo.arg(format!("-timeout={INPUT_SECONDS_MAX}"));
-        // Each shard of a night has its own seed.
+        // Each shard of a nightly run has its own seed.
         cargo.arg(format!("-seed={}", seed_of(night.seed, night.shard.0)));
         cargo.arg("-print_final_stats=1");
-        // The night shrinks the artifacts itself.
+        // The nightly run shrinks the artifacts itself.
         cargo.env(OUT_VARIABLE, "");
         cargo.env(MODEL_VARIABLE, night.model.title());
         cargo_fuzz::run(&mut cargo, self.journal.go_on)

@@ -40,7 +40,7 @@ pub struct NightlyResult {
     /// The statistical confidence from the searches; `null` if there is a finding, or if not everything was checked.
     #[serde(default)]
     pub confidence: Option<Confidence>,
-    /// The searched sequences, including earlier nights of the same program.
+    /// The searched sequences, including earlier nightly runs of the same program.
     #[serde(default)]
     pub searched: Option<Searched>,
 }

@@ -16,7 +16,7 @@ use std::path::Path;
 const UNFINISHED: &str = "unfinished-step";
 
 /// The end of the explanation of a run that is not shrunk. Stored summaries have no other mark for that.
-const NOT_SHRUNK: &str = "The night ended before this run was shrunk; `shrink` does that.";
+const NOT_SHRUNK: &str = "ended before this run was shrunk; `shrink` does that.";
 
 /// A problem that a nightly run has found.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -81,7 +81,7 @@ impl NightlyFinding {
             Symptoms::kind(invariant, &panic.map_or(finding.kind.into(), PanicWords::site));
         let symptoms = panic.map_or_else(|| Symptoms::named(&signature), Symptoms::of_panic);
         let explanation = format!(
-            "VIOLATED {invariant} {}\n  {}\n\n{NOT_SHRUNK}",
+            "VIOLATED {invariant} {}\n  {}\n\nThe nightly run {NOT_SHRUNK}",
             failure.phase.place_in_words(failure.operation),
             harmless(&evidence.replace('\n', " ")),
         );

@@ -43,7 +43,7 @@ impl NightlyResult {
                 "\nSearched without a violation: {} in {} of this program.\n\n```text\n{}```\n\n\
                  Fuzz inputs build on earlier ones, so no such bound holds for them.\n",
                 counted(searched.sequences, "sequence"),
-                counted(searched.nights, "night"),
+                counted(searched.nights, "nightly run"),
                 self.in_words(confidence)
             ));
         }

@@ -1,4 +1,4 @@
-//! Totals of clean nights, which can be added up over shards and nights.
+//! Totals of clean nightly runs, which can be added up over shards and nightly runs.
 
 use crate::report::Confidence;
 use highwater_engine::search::{Seen, Tally};
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Searched {
-    /// Number of nights; each shard counts separately.
+    /// Number of nightly runs; each shard counts separately.
     pub nights: u64,
     /// Number of sequences.
     pub sequences: u64,
@@ -19,7 +19,7 @@ pub struct Searched {
 }
 
 impl Searched {
-    /// The totals of one night.
+    /// The totals of one nightly run.
     pub fn in_a_night(tally: &Tally) -> Self {
         let Tally { sequences, halted, seen, .. } = tally;
         Self { nights: 1, sequences: *sequences, halted: *halted, seen: seen.clone() }

@@ -113,7 +113,7 @@ impl<M> Rule<M> {
         Self { note, ..self }
     }
 
-    /// Marks a workaround: a rule that only hides a known bug, or states an assumption. Unlike for a safeguard,
+    /// Marks a workaround: a rule that only hides a known bug, or states an assumption. Unlike for other rules,
     /// `nightly` does not expect a violation without it.
     #[must_use]
     pub fn workaround(self, is_workaround: bool) -> Self {

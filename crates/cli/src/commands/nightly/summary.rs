@@ -1,4 +1,4 @@
-//! The files that describe a night: its summaries, and a page for each finding.
+//! The files that describe a nightly run: its summaries, and a page for each finding.
 
 use crate::lab::Failed;
 use crate::lab::pages::Pages;

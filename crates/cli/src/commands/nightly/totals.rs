@@ -1,4 +1,4 @@
-//! Results of earlier nights, stored beside the corpora of the fuzz targets.
+//! Results of earlier nightly runs, stored beside the corpora of the fuzz targets.
 
 use crate::lab::Failed;
 use crate::lab::output::error;
@@ -26,7 +26,7 @@ struct Totals {
     searched: Searched,
 }
 
-/// Adds the totals of earlier nights to `result`, and saves the sum in `folder`.
+/// Adds the totals of earlier nightly runs to `result`, and saves the sum in `folder`.
 pub(super) fn add_earlier_nights<M: Checked>(
     result: &mut NightlyResult,
     model: &M,
@@ -38,7 +38,7 @@ pub(super) fn add_earlier_nights<M: Checked>(
         Failed::from(format!("{}: cannot be {what}: {why}", file.display()))
     };
     let Some(tonight) = &result.searched else {
-        // Tonight's searches were not clean, so the totals of earlier nights are void.
+        // Tonight's searches were not clean, so the totals of earlier nightly runs are void.
         return match std::fs::remove_file(&file) {
             Err(why) if why.kind() != ErrorKind::NotFound => Err(cannot("removed", why)),
             _ => Ok(()),
@@ -75,7 +75,7 @@ impl Totals {
     }
 }
 
-/// Reads the totals of earlier nights. A damaged file is replaced, since it must not stop a nightly run.
+/// Reads the totals of earlier nightly runs. A damaged file is replaced, since it must not stop a nightly run.
 fn read(file: &PathBuf) -> Option<Totals> {
     let bytes = match std::fs::read(file) {
         Ok(bytes) => bytes,
