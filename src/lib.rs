@@ -115,7 +115,7 @@ pub mod kafka {
 
 /// The examples of the manual, as tests.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/reference/testing.md")]
+#[doc = include_str!("../docs/reference/regression-tests.md")]
 pub struct Testing;
 
 /// The harness of the guide must compile.

@@ -86,6 +86,7 @@ fn the_picture_of_the_crates_is_true() {
             .extend(named.iter().filter(|to| !by_another(to)).map(|to| format!("{from} --> {to}")));
     }
     let page = fs::read_to_string(project("docs/internals/architecture.md")).unwrap();
-    let drawn = page.lines().map(str::trim).filter(|line| line.contains(" --> "));
+    let (_, section) = page.split_once("## Dependencies").unwrap();
+    let drawn = section.lines().map(str::trim).filter(|line| line.contains(" --> "));
     assert_eq!(arrows, drawn.map(str::to_owned).collect());
 }

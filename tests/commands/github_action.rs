@@ -186,7 +186,7 @@ fn a_killed_night_still_names_its_artifact() {
 
 #[test]
 fn the_workflow_of_the_guide_runs_a_users_program() {
-    let guide = include_str!("../../docs/reference/testing.md");
+    let guide = include_str!("../../docs/reference/nightly.md");
     let input = |name| guide.lines().find_map(|line| line.trim().strip_prefix(name)).unwrap();
     let job = tempfile::tempdir().unwrap();
     let mut install = step(&job, "action-install");

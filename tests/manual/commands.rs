@@ -23,6 +23,7 @@ const README: &[(Ends, &str)] = &[
     (Elsewhere, "cargo fuzz run isr_ops"),
     (Elsewhere, "cargo install --path . --locked"),
     (Slow(&With(0)), "highwater nightly --out out --for 40m"),
+    (Slow(&With(0)), "highwater explore --any-network --model isr:distributed"),
     (Excerpt(1), "highwater search --html pages"),
 ];
 
@@ -32,9 +33,16 @@ const TUTORIAL: &[(Ends, &str)] = &[
     (Excerpt(1), "highwater replay findings --with match-before-join"),
     (Excerpt(1), "highwater replay --regression findings"),
     (Excerpt(0), "highwater replay --regression findings --variant hardened"),
-    (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
-    (Elsewhere, "cargo install cargo-fuzz --locked"),
-    (Elsewhere, "cargo fuzz run isr_ops"),
+    (Excerpt(1), "highwater search --model isr:distributed --without keep-proposal --out late"),
+    (
+        Excerpt(1),
+        "highwater explore --any-network --model isr:distributed --nodes 2 --min-insync 1 --operations write=1,decision=2 --without keep-proposal --out late",
+    ),
+    (
+        Excerpt(0),
+        "highwater explore --any-network --model isr:distributed --nodes 2 --min-insync 1 --operations write=1,decision=2",
+    ),
+    (With(0), "highwater search --model isr:distributed --sequences 2000"),
     (With(0), "highwater nightly --out out --for 10m --no-fuzz --regression findings"),
 ];
 
@@ -98,7 +106,7 @@ const COMMANDS: &[(Ends, &str)] = &[
     (With(0), "highwater list rules --model isr"),
 ];
 
-const TESTING: &[(Ends, &str)] = &[
+const REGRESSION_TESTS: &[(Ends, &str)] = &[
     (With(1), "highwater search"),
     (Excerpt(1), "highwater replay --regression findings"),
     (Excerpt(0), "highwater replay --regression findings --variant hardened"),
@@ -107,6 +115,9 @@ const TESTING: &[(Ends, &str)] = &[
         With(0),
         "highwater replay corpus/regressions/published-acked-durability-acked-not-in-history.json --rust-test",
     ),
+];
+
+const FUZZING: &[(Ends, &str)] = &[
     // Fuzz targets take minutes to build, so `.ci/run fuzz` tests them.
     (Elsewhere, "cargo fuzz run isr_ops -- -runs=200000"),
     (Elsewhere, "HIGHWATER_FUZZ_VARIANT=published cargo fuzz run isr_ops"),
@@ -115,13 +126,15 @@ const TESTING: &[(Ends, &str)] = &[
         "highwater corpus to-scenario fuzz/artifacts/isr_ops/crash-* --variant published --shrink",
     ),
     (With(0), "highwater corpus minimize fuzz/corpus/isr_ops"),
+];
+
+const NIGHTLY: &[(Ends, &str)] = &[
     (With(0), "highwater nightly --out out --for 40m"),
     (Slow(&With(1)), "highwater nightly --out out --for 10m --no-fuzz --variant published"),
-    (With(0), "highwater search --variant hardened --for 10m --require-coverage"),
-    (Excerpt(0), "highwater search --variant hardened --sequences 20000"),
-    // It runs for minutes, so `tests/engines/confidence.rs` tests a shorter one.
-    (Elsewhere, "highwater search --calibrate 1000"),
 ];
+
+const VERDICTS: &[(Ends, &str)] =
+    &[(Excerpt(0), "highwater search --variant hardened --sequences 20000 --require-coverage")];
 
 const OWN_TESTS: &[(Ends, &str)] = &[
     (Elsewhere, ".ci/mutants invariants"),
@@ -277,8 +290,11 @@ fn commands_of_the_reference_print_what_it_shows() {
 }
 
 #[test]
-fn commands_of_the_page_on_testing_print_what_it_shows() {
-    check("docs/reference/testing.md", TESTING);
+fn commands_about_testing_print_what_their_pages_show() {
+    check("docs/reference/regression-tests.md", REGRESSION_TESTS);
+    check("docs/reference/fuzzing.md", FUZZING);
+    check("docs/reference/nightly.md", NIGHTLY);
+    check("docs/concepts/verdicts.md", VERDICTS);
     check("docs/internals/tests.md", OWN_TESTS);
 }
 
