@@ -116,6 +116,16 @@ fn an_overflow_and_a_full_list_name_the_users_line() {
     expect("explore --mistake full-list", 1, &["a List of 1 has no room", line]);
 }
 
+/// A search looks for a shorter run near a long one.
+#[test]
+fn a_panic_after_many_steps_is_a_finding() {
+    expect(
+        "search --mistake full-list --at 30 --ops 60..60",
+        1,
+        &["VIOLATED no-panic at operation 31"],
+    );
+}
+
 #[test]
 fn an_unbounded_model_gets_a_hint() {
     expect(

@@ -2,7 +2,7 @@
 
 use crate::report::{Finding, Symptoms};
 use highwater_engine::model::{Checked, with_rule};
-use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, run};
+use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics, run};
 use highwater_engine::search::Groups;
 use highwater_engine::search::shrink::{Judge, Shrinker, Target};
 use highwater_render::Picture;
@@ -120,11 +120,14 @@ fn near_violations<M: Checked>(
 }
 
 fn first_failure<M: Checked>(scenario: &Scenario<M>, selection: Selection) -> Option<Failure> {
-    let (mut run, mut operations) = (Run::of(scenario, selection), scenario.operations.iter());
-    while run.failures().is_empty() && !run.is_halted() {
-        run.apply(operations.next()?);
-    }
-    run.failures().first().cloned()
+    careful_if_it_panics(|is_careful| {
+        let (mut run, mut operations) = (Run::of(scenario, selection), scenario.operations.iter());
+        run.watch_for_panics(is_careful);
+        while run.failures().is_empty() && !run.is_halted() {
+            run.apply(operations.next()?);
+        }
+        run.failures().first().cloned()
+    })
 }
 
 /// Takes a violation of any selected invariant for the given failure. One in recovery would hide most of its steps.
