@@ -1,6 +1,7 @@
 //! Explains findings by the rules that prevent them. A bug violates several invariants, each in several ways.
 
 use crate::report::{Finding, Symptoms};
+use highwater_base::sort;
 use highwater_engine::model::{Checked, with_rule};
 use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics, run};
 use highwater_engine::search::Groups;
@@ -63,19 +64,21 @@ impl<M: Checked> Example<M> {
         let mut shrinker = Shrinker::judged_by(&judge, Target::of(&judge.1), proceed);
         let near = near_violations(scenario, selection, proceed);
         let shrunk = near.iter().chain([scenario]).filter_map(|it| shrinker.shrink(it));
-        let examples = shrunk.filter_map(|any| {
+        let cases = shrunk.filter_map(|any| {
             let target = Target::of(&first_failure(&any.scenario, selection)?);
-            let case = Shrinker::new(target, proceed).shrink(&any.scenario)?;
-            Some(Self::of(Finding::new(&case, None)))
+            Shrinker::new(target, proceed).shrink(&any.scenario)
         });
-        examples
-            .filter(|it| it.is_easier_than(self) && it.rules().eq(self.rules()))
-            .min_by_key(Self::length)
+        let mut easier: Vec<_> =
+            cases.filter(|it| is_easier(it.scenario.operations.len(), self.length())).collect();
+        // Naming the rules takes several searches, so as few runs as possible are explained.
+        sort::by_key(&mut easier, |it| it.scenario.operations.len());
+        let mut examples = easier.iter().map(|case| Self::of(Finding::new(case, None)));
+        examples.find(|it| it.rules().eq(self.rules()))
     }
 
     /// Whether a reader is better off with this run, even if the other shows a graver violation.
     pub(crate) fn is_easier_than(&self, other: &Self) -> bool {
-        other.length() > EASY_MAX && 3 * self.length() <= 2 * other.length()
+        is_easier(self.length(), other.length())
     }
 
     pub(crate) fn length(&self) -> usize {
@@ -97,6 +100,10 @@ impl<M: Checked> Example<M> {
         let is_new = |rule: &&str| !known.iter().any(|it| it.rules().eq([*rule]));
         self.rules().filter(|_| self.rules().count() > 1).filter(is_new).filter_map(part).collect()
     }
+}
+
+const fn is_easier(length: usize, other_length: usize) -> bool {
+    other_length > EASY_MAX && 3 * length <= 2 * other_length
 }
 
 /// For each invariant that is the first to be violated in a run near this one, the shortest such run.
