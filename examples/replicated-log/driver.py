@@ -73,12 +73,13 @@ class Driver:
             self.answers.append({'read': step['read'], 'records': list(enumerate(answer['log']))})
 
     def observe(self):
+        # Answers first: the state must include every write that counts as done.
+        answers = [self.answers.pop(0) for _ in range(len(self.answers))]
+        self.asked -= len(answers)
         now = self.ask({})
         nodes = {name: {'up': name in now['up']} for name in self.names}
         for name, node in now['up'].items():
             nodes[name]['end'] = node['end']
-        answers = [self.answers.pop(0) for _ in range(len(self.answers))]
-        self.asked -= len(answers)
         seen = {name: now[name] for name in ('leader', 'epoch', 'isr')}
         return {**seen, 'nodes': nodes, 'answers': answers, 'at_rest': self.is_at_rest(now)}
 

@@ -65,7 +65,7 @@ class Controller:
                 if name == self.leader:
                     self.isr |= {it for it, node in self.up.items() if node['port'] in question['caught_up']}
                 self.elect()
-            return {'leader': self.leader, 'epoch': self.epoch, 'isr': sorted(self.isr), 'up': self.up}
+            return {'leader': self.leader, 'epoch': self.epoch, 'isr': sorted(self.isr), 'up': dict(self.up)}
 
     def gone(self, name):
         with self.lock:

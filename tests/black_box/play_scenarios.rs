@@ -68,6 +68,31 @@ fn electing_the_longest_log_protects() {
     expect(&output, 0, &format!("protected: nothing is lost; {differs}"));
 }
 
+/// Passes requests to another driver. After the first step it reports rest once, with the state from before that step.
+const STALE: &str = r"
+import json, subprocess, sys
+driver = subprocess.Popen(sys.argv[1:], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+seen, has_stepped, was_stale = {}, False, False
+for line in sys.stdin:
+    do = json.loads(line)['do']
+    has_stepped |= do == 'step'
+    if do == 'observe' and has_stepped and not was_stale:
+        answer, was_stale = {**seen, 'answers': [], 'at_rest': True}, True
+    else:
+        print(line, end='', file=driver.stdin, flush=True)
+        answer = json.loads(driver.stdout.readline())
+        seen = answer if do == 'observe' else seen
+    print(json.dumps(answer), flush=True)
+driver.communicate()
+";
+
+#[test]
+fn a_state_from_just_before_the_rest_hides_no_loss() {
+    let (out, driver) = (TempDir::new().unwrap(), root("examples/replicated-log/driver.py"));
+    let driver = ["python3", "-c", STALE, "python3", driver.to_str().unwrap()];
+    expect(&play(&out, LAST_LEADER, &[], &driver), 1, "VIOLATED: the record v1");
+}
+
 #[test]
 fn an_unforced_scenario_has_no_verdict() {
     let out = TempDir::new().unwrap();

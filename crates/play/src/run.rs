@@ -248,10 +248,15 @@ impl<'r> Run<'r> {
             Action::Read { read, .. } => system.logs.first().is_answered(*read),
             _ => true,
         };
-        self.system.until(|system| {
+        let is_reached = |system: &System<'_>| {
             expected.compare(&system.seen).differences.is_empty()
                 && stage.actions.iter().all(|action| has_read(system, action))
-        })?;
+        };
+        self.system.until(is_reached)?;
+        // A driver cannot read everything at once, so its state may be from just before the rest.
+        if self.system.is_at_rest && !is_reached(&self.system) {
+            self.system.until(is_reached)?;
+        }
         let differences = expected.compare(&self.system.seen).differences;
         if differences.is_empty() {
             // An election is a separate step in the model, so a system that elects by itself needs time for it.
