@@ -12,7 +12,8 @@ use std::path::Path;
 use tempfile::TempDir;
 
 /// A system without processes. Once in a run, at the fault `at`, it does `harm` to its last log, and from then on refuses the
-/// requests `refuses`. If a record that it promised to keep is harmed, it creates the file `harmed`.
+/// requests `refuses`. If a record that it promised to keep is harmed, it creates the file `harmed`. From the step
+/// `leaderless` on, it shows no leader.
 const MOCK: &str = r"
 import json, sys
 mock = {'harm': 'none', 'at': 'kill', 'refuses': [], 'logs': 0, 'leader': '1', 'cannot': None,
@@ -53,6 +54,8 @@ for line in sys.stdin:
         before, logs[-1] = logs[-1], harm(logs[-1], kept[-1], promised)
         is_whole = logs[-1] == before
         refuses = refuses if is_whole and mock['harm'] != 'none' else mock['refuses']
+    if op and op == mock.get('leaderless'):
+        mock['leader'] = None
     if op and op == mock['cannot']:
         answer = {'cannot': 'it is a mock'}
     if request['do'] == 'observe':
@@ -180,6 +183,29 @@ fn a_step_is_done_or_there_is_no_verdict() {
         play_after_write(&[crash(1, false), crash(3, true)], &["--all-steps"], &mock);
     let why = "nothing is lost, but step 3 could not be done: it is a mock";
     assert_eq!((exit, &played["reason"]), (3, &json!(why)), "{played:#}");
+}
+
+#[test]
+fn a_difference_before_the_first_fault_is_no_protection() {
+    let mock = json!({"harm": "everything", "leaderless": "write"});
+    let (played, exit, _) = play_after_write(&[crash(3, false)], &[], &mock);
+    assert_eq!(exit, 3, "{played:#}");
+    assert!(played["reason"].as_str().unwrap().contains("before the first fault"), "{played:#}");
+    let (played, exit, _) = play_after_write(&[crash(3, false)], &["--all-steps"], &mock);
+    assert_eq!(exit, 1, "{played:#}");
+}
+
+#[test]
+fn a_clean_verdict_counts_the_steps_that_were_not_played() {
+    let (crashes, mock) = ([crash(3, false), crash(2, false)], json!({"leaderless": "kill"}));
+    let notes = |operations: &[Value], options: &[&str]| {
+        let (played, exit, _) = play_after_write(operations, options, &mock);
+        assert_eq!(exit, 0, "{played:#}");
+        played["notes"].to_string()
+    };
+    assert!(notes(&crashes, &[]).contains("not played: 1 later step;"));
+    assert!(!notes(&crashes, &["--all-steps"]).contains("not played"));
+    assert!(!notes(&crashes[..1], &[]).contains("not played"));
 }
 
 #[test]

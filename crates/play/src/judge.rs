@@ -1,4 +1,4 @@
-//! Judges a system by the answers to clients and the data on disk, never by the plan.
+//! Judges a system by the answers to clients and the data on disk. The plan only says what was not tested.
 
 use crate::logs::Logs;
 use crate::report::{Course, Played, Verdict};
@@ -6,7 +6,7 @@ use highwater_base::account::Evidence;
 use highwater_base::text::counted;
 use highwater_brokers::{Filter, Folder, Kind, validate};
 use highwater_history::{Account, ask_logs};
-use highwater_registry::plan::Action;
+use highwater_registry::plan::{Action, Plan};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -80,6 +80,25 @@ pub(super) fn judge(played: &mut Played, logs: &Logs, history: &Path, violated: 
             played.verdict = Verdict::Protected;
         }
     }
+}
+
+/// Limits a clean verdict to the steps that were played. A run that stopped before its first fault has none.
+pub(super) fn limit_to_played(played: &mut Played, plan: &Plan) {
+    let (done, left) = plan.stages.split_at(played.stages.len());
+    let Some(why) = played.way.why() else { return };
+    if played.verdict != Verdict::Protected || left.is_empty() {
+        return;
+    }
+    let is_harmless = |action: &Action| {
+        matches!(action, Action::Write { .. } | Action::Read { .. } | Action::WriteOut { .. })
+    };
+    let first_fault = plan.stages.iter().position(|stage| !stage.actions.iter().all(is_harmless));
+    if first_fault.is_some_and(|first| first >= done.len()) {
+        let why = format!("the system differs from the model before the first fault: {why}");
+        undecided(played, why);
+    }
+    let left = counted(left.len() as u64, "later step");
+    played.notes.push(format!("not played: {left}; --all-steps continues after a difference"));
 }
 
 fn undecided(played: &mut Played, why: String) {

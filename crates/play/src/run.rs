@@ -2,7 +2,7 @@
 //! and a last read, which show the remaining data.
 
 use crate::driver::{Driver, DriverError, unwritable};
-use crate::judge::judge;
+use crate::judge::{judge, limit_to_played};
 use crate::logs::Logs;
 use crate::options::{PlayOptions, StepAnswers, is_answer};
 use crate::report::{Course, Played, Stage, Verdict};
@@ -81,6 +81,7 @@ pub(super) fn play_to_end(
     (run.tell)("checking the client history and the disks");
     played.folders = folders;
     options.judge(played, run.told, |played| judge(played, &logs, &history, violated));
+    limit_to_played(played, plan);
     Ok(logs.account())
 }
 

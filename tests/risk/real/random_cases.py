@@ -130,7 +130,9 @@ def play(highwater: Path, jars: Path, out: Path, seed: int) -> str:
         options = [f"--kafka={jars}", "--limit=120s", f"--out={folder}", "--json"]
         done = run(highwater, "play", file, *options)
         (folder / f"played-{attempt}.json").write_text(done.stdout)
-        if done.returncode != EXIT_UNDECIDED:
+        # An early difference leaves `play` undecided, but it refutes the model.
+        is_forced = done.returncode != EXIT_UNDECIDED or "before the first fault" in done.stdout
+        if is_forced:
             break
     played = json.loads(done.stdout)
     # `play` also reports violations that lose no record.
@@ -138,7 +140,7 @@ def play(highwater: Path, jars: Path, out: Path, seed: int) -> str:
     is_lost = any(re.search(r"seen again, [1-9]\d* lost", note) for note in played["notes"])
 
     reason = played["reason"]
-    if done.returncode == EXIT_UNDECIDED:
+    if not is_forced:
         outcome = "not forced"
     elif is_lost and not risk_warns(highwater, case, folder / "risk"):
         outcome, reason = "DISAGREES", f"risk does not warn, but {reason}"
