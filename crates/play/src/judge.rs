@@ -89,16 +89,19 @@ pub(super) fn limit_to_played(played: &mut Played, plan: &Plan) {
     if played.verdict != Verdict::Protected || left.is_empty() {
         return;
     }
-    let is_harmless = |action: &Action| {
-        matches!(action, Action::Write { .. } | Action::Read { .. } | Action::WriteOut { .. })
-    };
-    let first_fault = plan.stages.iter().position(|stage| !stage.actions.iter().all(is_harmless));
+    let is_fault = |action: &Action| !is_harmless(&action.name());
+    let first_fault = plan.stages.iter().position(|stage| stage.actions.iter().any(is_fault));
     if first_fault.is_some_and(|first| first >= done.len()) {
         let why = format!("the system differs from the model before the first fault: {why}");
         undecided(played, why);
     }
     let left = counted(left.len() as u64, "later step");
     played.notes.push(format!("not played: {left}; --all-steps continues after a difference"));
+}
+
+/// Whether a step is not a fault.
+pub(super) fn is_harmless(step: &str) -> bool {
+    ["write", "read", "start", "heal", "release", "resume", "write-out"].contains(&step)
 }
 
 fn undecided(played: &mut Played, why: String) {

@@ -1,6 +1,7 @@
 //! Statistics of generated runs, and situations that never occurred.
 
 use crate::generated::player::RunResult;
+use crate::judge::is_harmless;
 use crate::report::{Course, Played, Verdict};
 use highwater_base::account::Account;
 use highwater_base::text::{counted, printable};
@@ -167,9 +168,4 @@ impl Tally {
 
 fn as_json<S: Serializer>(account: &Account, serializer: S) -> Result<S::Ok, S::Error> {
     account.to_json().serialize(serializer)
-}
-
-/// Whether a step is not a fault.
-fn is_harmless(step: &str) -> bool {
-    ["write", "read", "start", "heal", "release", "resume", "write-out"].contains(&step)
 }
