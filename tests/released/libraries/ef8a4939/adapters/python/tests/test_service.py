@@ -1,0 +1,119 @@
+"""The claims that a cluster serves, on variants of the example `isr.py`."""
+
+import json
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+Run = Callable[..., str]
+
+PROGRAM = """
+from isr import *
+class Busy(Broker):
+    def start(self, disk):
+        super().start(disk)
+        self.ends = dict.fromkeys(self.peers, 0)
+    def on_fetch(self, sender, epoch, end, round):
+        super().on_fetch(sender, epoch, end, round)
+        if self.lead and epoch == self.epoch:
+            if end[1] >= self.ends[sender]:
+                self.lead.caught_up.add(sender)
+            self.ends[sender] = len(self.log)
+    def local_read(self, read):
+        self.answer_log(read, [value for _, value in self.log[: self.hw]])
+class LagsOnce(Busy):
+    def lag(self):
+        super().lag()
+        if not self.lead.proposed:
+            self.cancel_timer("lag")
+class LearnsLate(Busy):
+    def on_records(self, sender, records, hw, **rest):
+        super().on_records(sender, records=records, hw=hw if records else 0, **rest)
+class Loyal(Controller):
+    def session(self):
+        self.begin_epoch()
+serve({}, "test", controller={}, rules=RULES, options={{"min_insync": Option("", 2)}}, claims={})
+"""
+# The library hides `load`, so a filter turns it into an option.
+KNOWS_OF_LOAD = """
+import os, sys
+if len(sys.argv) == 1:
+    script = '''sed -u '/"load":1/s/"busy":0/"busy":1/' | "$0" "$1" filtered'''
+    os.execvp("sh", ["sh", "-c", script, sys.executable, __file__])
+from highwater import Option
+from fixed_leader import *
+class Eager(Replica):
+    def start(self, disk):
+        super().start(disk)
+        if self.config.busy and self.id == 1:
+            self.broadcast("append", log=self.log)
+serve(Eager, "test", rules={"sync_before_send": ""}, options={"busy": Option("", 0)},
+      claims=["serving-under-load"], excepted={"stale-epoch-rejection": "one leader"})
+"""
+SERVICE = ["serving-under-load", "failing-over"]
+READERS = ["catching-up-without-writes", "local-reads", "committed-reads"]
+
+
+@pytest.mark.parametrize(
+    ("broker", "controller", "claims", "code", "words"),
+    [
+        ("Busy", "Controller", SERVICE + READERS, 0, "load in 1 sequence, failover in 2"),
+        ("Broker", "Loyal", [], 0, 'failover (claim "serving-under-load", "failing-over")'),
+        ("Broker", "Controller", SERVICE, 1, "stops waiting for {node-"),
+        ("Busy", "Loyal", SERVICE, 1, "the controller, which still names node-"),
+        ("LagsOnce", "Controller", SERVICE, 1, "is down, but stays in the ISR"),
+        ("LearnsLate", "Controller", READERS, 1, "wait for the HW of node-"),
+        ("Busy", "Controller", ["losses-in-turn"], 0, ",losses_in_turn"),
+        ("Busy", "Controller", ["clock-resets"], 2, "needs `clock_drift`"),
+    ],
+)
+def test_each_claim_finds_its_bug(
+    highwater: Run,
+    examples: Path,
+    tmp_path: Path,
+    broker: str,
+    controller: str,
+    claims: list[str],
+    code: int,
+    words: str,
+) -> None:
+    shutil.copy(examples / "isr.py", tmp_path)
+    (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
+    assert words in highwater(code, "search --sequences 20 --shrink-for 1ms", "nodes.py")
+
+
+def test_a_claim_of_service_keeps_the_default_claim(highwater: Run, tmp_path: Path) -> None:
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Forgetful(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def write(self, value): self.acknowledge(value)\n"
+        "    def read(self, read): self.answer_value(read, None)\n"
+        f"serve(Forgetful, 'test', claims={SERVICE})\n"
+    )
+    assert "VIOLATED client-linearizability" in highwater(1, "search --sequences 20", "nodes.py")
+
+
+def operations(highwater: Run, options: str, program: Path) -> int:
+    return int(json.loads(highwater(0, f"search --json {options}", program))["operations"])
+
+
+def test_shards_agree_if_a_node_knows_of_load(
+    highwater: Run, examples: Path, tmp_path: Path
+) -> None:
+    shutil.copy(examples / "fixed_leader.py", tmp_path)
+    program = tmp_path / "nodes.py"
+    program.write_text(KNOWS_OF_LOAD)
+    search = "--profile guided --ops 10..30 --sequences 128 --invariant hw-monotonicity"
+    whole, *parts = (
+        operations(highwater, f"{search} --keep-going --shard {it}", program)
+        for it in ("1/1", "1/2", "2/2")
+    )
+    assert whole == sum(parts)
+
+
+def test_given_lengths_hold_even_if_they_are_the_default(highwater: Run, examples: Path) -> None:
+    search = "--ops 20..600 --sequences 6 --profile calm --invariant no-panic"
+    assert operations(highwater, search, examples / "isr.py") > 6 * 200
