@@ -294,6 +294,30 @@ fn fuzz_targets_use_all_threads() {
 }
 
 #[test]
+fn the_wrapper_for_nodes_replaces_none_of_the_user() {
+    let place = Folder::new();
+    std::fs::create_dir(place.path("corpus/isr_fetch_ops")).unwrap();
+    place.script("cargo", r#"echo "wrapper=${RUSTC_WRAPPER##*/} $*" > called; exit 1"#);
+    let wrapper = |model: &str, own: Option<&str>| {
+        let mut nightly = place.nightly(&["--shard", "2/2", "--model", model]);
+        nightly.env("CARGO_HOME", place.path("home"));
+        nightly.env_remove("RUSTC_WRAPPER").env_remove("CARGO_BUILD_RUSTC_WRAPPER");
+        nightly.envs(own.map(|it| ("RUSTC_WRAPPER", it))).assert().code(3);
+        let called = std::fs::read_to_string(place.path("called")).unwrap();
+        assert_eq!(called.contains("--target-dir"), called.contains("=cover-nodes"), "{called}");
+        called.split(['=', ' ']).nth(1).unwrap().to_owned()
+    };
+    assert_eq!(wrapper("isr:fetch", None), "");
+    std::fs::copy(project("fuzz/cover-nodes"), place.path("fuzz/cover-nodes")).unwrap();
+    assert_eq!(wrapper("isr:fetch", None), "cover-nodes");
+    assert_eq!(wrapper("isr", None), "");
+    assert_eq!(wrapper("isr:fetch", Some("sccache")), "sccache");
+    std::fs::create_dir(place.path(".cargo")).unwrap();
+    std::fs::write(place.path(".cargo/config.toml"), "build.rustc-wrapper = 'sccache'").unwrap();
+    assert_eq!(wrapper("isr:fetch", None), "");
+}
+
+#[test]
 fn forced_colours_do_not_hide_a_build_error() {
     let place = Folder::new();
     let cargo = r#"exec >&2; echo Compiling

@@ -7,7 +7,7 @@ use highwater::fuzz::{Coverage, Feature, Fuzzed, features_of, minimize, scenario
 use highwater::invariants::{GENERAL, InvariantId};
 use highwater::isr::fuzz::{IsrBytes, differential, fuzz};
 use highwater::isr::fuzz_input::{FUZZ_INPUT_VERSION, decode, encode, mutate};
-use highwater::isr::{Branch, Hw, IsrModel, Operation, Rules, Settings, Variant};
+use highwater::isr::{Branch, Guard, Hw, IsrModel, Operation, Rules, Settings, Variant};
 use highwater::model::{Kind, Operation as _};
 use highwater::run::{Scenario, run};
 use highwater::scenario::{Expectation, ScenarioFile};
@@ -71,6 +71,19 @@ fn every_target_takes_every_seed_and_finds_nothing() {
         let as_file = scenario_file::fuzz(&IsrModel::default(), &bytes);
         assert_eq!(as_file, Ok(Fuzzed::Ran), "{}", file.display());
     }
+}
+
+#[test]
+fn the_seeds_show_the_need_for_all_rules_but_one() {
+    let seeds: Vec<_> = seeds().into_iter().map(|(_, bytes)| decode(&bytes).unwrap()).collect();
+    let is_shown = |guard| {
+        seeds.iter().cloned().any(|mut input| {
+            input.model.settings.rules = HARDENED.without(guard);
+            !input.verdict().failures.is_empty()
+        })
+    };
+    let missed = Guard::ALL.iter().filter(|&&it| !is_shown(it)).map(|it| it.name());
+    assert_eq!(missed.collect::<Vec<_>>(), ["wait-above-min-insync"]);
 }
 
 #[test]

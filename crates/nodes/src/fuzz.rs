@@ -73,7 +73,7 @@ fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dic
     while input.records.len() < STEPS_MAX {
         let mut step = next(&world)?;
         let (kind, place) = (step.kind(), step.node().map_or(0, |node| model.setup.place(node)));
-        candidates(model, &world, kind, place, &mut steps);
+        candidates(model.simulator(), &world, kind, place, &mut steps);
         // A search draws any byte as a choice, and longer waits than an input has.
         let choice = step.choice_mut().map_or(0, std::mem::take);
         let is_alike = |&index: &usize| {
@@ -102,21 +102,21 @@ fn store(input: &Records<1>, data: &mut [u8], max_size: usize) -> usize {
 pub(crate) struct StepBytes;
 
 /// The possible steps of a kind at the node with index `place` or, if it has none, at the next node that has some.
-fn candidates<N: Node>(
-    model: &Nodes<N>,
+fn candidates(
+    simulator: Simulator<'_>,
     world: &World,
     kind: Kind,
     place: usize,
     steps: &mut Vec<Step>,
 ) {
-    let (setup, hosts) = (&model.setup, model.setup.hosts());
+    let (setup, hosts) = (simulator.setup, simulator.hosts());
     steps.clear();
-    world.offer_kind(model.simulator(), kind, steps);
+    world.offer_kind(simulator, kind, steps);
     let distance =
         |step: &Step| step.node().map(|node| (setup.place(node) + hosts - place % hosts) % hosts);
     let nearest = steps.iter().map(distance).min();
     steps.retain(|step| Some(distance(step)) == nearest);
-    world.add_choices(model.simulator(), steps, 0);
+    world.add_choices(simulator, steps, 0);
 }
 
 /// The run of an input, and its last state.
@@ -131,7 +131,7 @@ fn played<N: Node>(model: &Nodes<N>, input: &Records<1>) -> Option<(Scenario<Nod
             step::DELIVER if world.simulation.is_some() => step::TICK,
             kind => kind,
         };
-        candidates(model, &world, kind, node.into(), &mut steps);
+        candidates(model.simulator(), &world, kind, node.into(), &mut steps);
         if steps.is_empty() {
             continue;
         }
@@ -163,7 +163,7 @@ impl<N: Node> Codec<Nodes<N>> for StepBytes {
         let mut steps = Vec::new();
         for (step, number) in operations.iter().zip(1..) {
             let place = step.node().map_or(0, |node| model.setup.place(node));
-            candidates(model, &world, step.kind(), place, &mut steps);
+            candidates(model.simulator(), &world, step.kind(), place, &mut steps);
             let mut effects = Effects::default();
             let outcome = caught(|| world.apply(model.simulator(), step, &mut effects, None));
             if outcome.as_ref().is_ok_and(Outcome::is_refused) {

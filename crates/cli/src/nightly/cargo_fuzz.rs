@@ -3,9 +3,12 @@
 use highwater_base::process_group::Group;
 use highwater_fuzzing::FuzzTarget;
 use std::io::{Read, Seek};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
+
+/// The wrapper of rustc in Highwater's own fuzz crate, which leaves the simulator of nodes without coverage counters.
+const WRAPPER: &str = "cover-nodes";
 
 /// A fuzz crate that is built.
 #[derive(Clone, Copy)]
@@ -13,6 +16,7 @@ pub(super) struct CargoFuzz<'p> {
     project: &'p Path,
     /// The argument that selects another Rust than the user's.
     toolchain: Option<&'static str>,
+    has_nodes: bool,
 }
 
 /// How a command has ended, and its standard error. It has no status if it was stopped.
@@ -23,6 +27,7 @@ impl<'p> CargoFuzz<'p> {
     pub(super) fn build(
         project: &'p Path,
         targets: &[FuzzTarget],
+        has_nodes: bool,
         go_on: &dyn Fn() -> bool,
     ) -> Result<Self, String> {
         if !project.join("Cargo.toml").is_file() {
@@ -39,7 +44,8 @@ impl<'p> CargoFuzz<'p> {
             let failed = || format!("cargo fuzz build fails: {why}; {hint}");
             status.filter(ExitStatus::success).map(|_| fuzz).ok_or_else(failed)
         };
-        let build = |toolchain| targets.iter().try_fold(Self { project, toolchain }, build_one);
+        let build =
+            |toolchain| targets.iter().try_fold(Self { project, toolchain, has_nodes }, build_one);
         build(None).or_else(|why| build(Some("+nightly")).map_err(|_| why))
     }
 
@@ -52,7 +58,18 @@ impl<'p> CargoFuzz<'p> {
         cargo.env_remove("CARGO").env_remove("RUSTC");
         // Workflows often force colours, which would hide the line that begins with `error`.
         cargo.env("CARGO_TERM_COLOR", "never");
+        if let Some(wrapper) = self.wrapper() {
+            let target = std::env::var_os("CARGO_TARGET_DIR").map(PathBuf::from);
+            let target = target.unwrap_or_else(|| self.project.join("target"));
+            cargo.arg("--target-dir").arg(target.join(WRAPPER)).env("RUSTC_WRAPPER", wrapper);
+        }
         cargo
+    }
+
+    /// The fuzz crate's [`WRAPPER`], unless it would replace the user's.
+    fn wrapper(self) -> Option<PathBuf> {
+        let script = self.project.join(WRAPPER).canonicalize().ok();
+        script.filter(|_| cfg!(unix) && self.has_nodes && !has_own_wrapper())
     }
 
     /// The beginning of the command with which a user runs a target.
@@ -60,6 +77,18 @@ impl<'p> CargoFuzz<'p> {
         let toolchain = self.toolchain.map_or(String::new(), |it| format!(" {it}"));
         format!("cargo{toolchain} fuzz run --sanitizer none")
     }
+}
+
+/// Whether the environment or a configuration file of Cargo mentions a wrapper of rustc.
+fn has_own_wrapper() -> bool {
+    let variables = ["RUSTC_WRAPPER", "CARGO_BUILD_RUSTC_WRAPPER"].map(std::env::var_os);
+    let here = std::env::current_dir().unwrap_or_default();
+    let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
+    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")));
+    let folders = here.ancestors().map(|it| it.join(".cargo")).chain(home);
+    let mut files = folders.flat_map(|it| [it.join("config.toml"), it.join("config")]);
+    variables.iter().any(Option::is_some)
+        || files.any(|it| std::fs::read_to_string(it).is_ok_and(|it| it.contains("rustc-wrapper")))
 }
 
 /// Runs a command for as long as `go_on` returns true. None of its processes outlives this one.

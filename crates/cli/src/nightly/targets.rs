@@ -45,7 +45,9 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
     };
     on_stage("building the fuzz targets");
     let mut cargo = None;
-    journal.stage("fuzz build", || match CargoFuzz::build(&plan.project, targets, journal.go_on) {
+    let has_nodes = journal.plan.model.has_nodes();
+    let build = || CargoFuzz::build(&plan.project, targets, has_nodes, journal.go_on);
+    journal.stage("fuzz build", || match build() {
         Ok(built) => {
             cargo = Some(built);
             (Ending::Ran, "built the fuzz targets".into())
