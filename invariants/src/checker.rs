@@ -226,6 +226,7 @@ impl Checker {
 
 impl Canonical for Checker {
     /// Encodes the ledger and the memory of each invariant. Counts and violations are not part of the state.
+    #[inline]
     fn encode(&self, sink: &mut impl Sink) {
         if self.keeps_ledger {
             self.ledger.encode(sink);

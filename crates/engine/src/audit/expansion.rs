@@ -114,7 +114,17 @@ pub(super) trait Space {
     ) -> Result<(), String>;
 
     /// Takes all steps from a state. Fails if a refusal has changed the state, or `Eq` misses a change.
-    fn expand(&self, from: &Visited, words: &mut Words) -> Result<Expansion, String>;
+    fn expand(&self, from: &Visited, words: &mut Words) -> Result<Expansion, String> {
+        self.take_steps(from, None, words)
+    }
+
+    /// As [`Space::expand`]. With `scratch`, it keeps no successors, and computes each in that node's memory.
+    fn take_steps(
+        &self,
+        from: &Visited,
+        scratch: Option<&mut Option<Rc<dyn Any>>>,
+        words: &mut Words,
+    ) -> Result<Expansion, String>;
 
     fn offer_the_same(&self, one: &Expansion, other: &Expansion) -> bool;
 
@@ -180,7 +190,12 @@ impl<A: Audited> Space for A {
         Ok(())
     }
 
-    fn expand(&self, from: &Visited, words: &mut Words) -> Result<Expansion, String> {
+    fn take_steps(
+        &self,
+        from: &Visited,
+        scratch: Option<&mut Option<Rc<dyn Any>>>,
+        words: &mut Words,
+    ) -> Result<Expansion, String> {
         let parent = typed(&*from.node);
         let (model, before) = (self.model(), A::state(parent));
         let (mut offered, mut steps, mut successors) =
@@ -189,39 +204,47 @@ impl<A: Audited> Space for A {
             offered.clear();
             steps.push((0, None));
         }
-        let (mut copy, mut is_limited) = (None, false);
+        let (keeps, mut own, mut is_copied, mut is_limited) =
+            (scratch.is_none(), None, false, false);
+        let copy = scratch.unwrap_or(&mut own);
         for (choice, operation) in offered.iter().enumerate() {
             if !self.allows(parent, operation) {
                 continue;
             }
-            let mut node = copy.take().unwrap_or_else(|| parent.clone());
-            match caught(|| self.apply(parent, &mut node, operation)) {
+            let is_stale = !std::mem::take(&mut is_copied) && copy.is_some();
+            let mut shared = copy.take().unwrap_or_else(|| Rc::new(parent.clone()));
+            let node = Rc::get_mut(&mut shared).and_then(<dyn Any>::downcast_mut::<A::Node>);
+            let node = node.expect("a copy has one owner");
+            if is_stale {
+                node.clone_from(parent);
+            }
+            match caught(|| self.apply(parent, node, operation)) {
                 Err(_) => steps.push((choice, None)),
                 Ok(Effect::Limited) => is_limited = true,
                 Ok(Effect::Refused) => {
-                    let after = A::state(&node);
+                    let after = A::state(node);
                     if !after
                         .equals(before)
                         .unwrap_or_else(|| same_identity(model, before, after, words))
                     {
                         return Err(changed_by_refusal(model, before, operation));
                     }
-                    copy = Some(node);
+                    (*copy, is_copied) = (Some(shared), true);
                 }
                 Ok(Effect::Arrived(arrival)) => {
-                    let next = visited(self, node, arrival, words);
-                    let after = state_of::<A>(&next);
+                    let (identity, after) = (self.identity(node, words), A::state(node));
                     // An exploration drops a successor that is equal to its parent.
-                    if next.identity != from.identity
+                    if identity != from.identity
                         && after.equals(before) == Some(true)
                         && !same_identity(model, before, after, words)
                     {
                         return Err(missed_by_eq(model, before, operation));
                     }
-                    let identity = arrival.continues.then_some(next.identity);
-                    steps.push((choice, Some((arrival, identity))));
-                    if arrival.continues {
-                        successors.push(next);
+                    steps.push((choice, Some((arrival, arrival.continues.then_some(identity)))));
+                    if !keeps {
+                        *copy = Some(shared);
+                    } else if arrival.continues {
+                        successors.push(Visited { node: shared, arrival, identity });
                     }
                 }
             }

@@ -37,7 +37,7 @@ fn first_flaw(space: &dyn Space, batch: &Batch) -> Option<String> {
 type Level = Vec<Option<Visited>>;
 
 fn run(space: &dyn Space, batch: &Batch) -> Result<(), String> {
-    let mut words = Words::default();
+    let (mut words, mut scratch) = (Words::default(), None);
     let mut merges = Merges::new(space, batch.budget);
     // Each copy has initial states of its own: clones of a `HashMap` would all have the same order.
     let mut copies: Vec<Level> = Vec::new();
@@ -64,7 +64,11 @@ fn run(space: &dyn Space, batch: &Batch) -> Result<(), String> {
             let Some(state) = states.next().flatten() else { continue };
             let first = space.expand(state, &mut words)?;
             for copy in states {
-                let again = space.expand(copy.ok_or(NOT_REPEATABLE)?, &mut words)?;
+                let again = space.take_steps(
+                    copy.ok_or(NOT_REPEATABLE)?,
+                    Some(&mut scratch),
+                    &mut words,
+                )?;
                 compare(space, state, &first, &again)?;
             }
             merges.add(state, first)?;

@@ -108,7 +108,9 @@ impl Tree {
                 members.clear();
                 let step = |edge: &TreeEdge| {
                     let is_first = members.last() != Some(&edge.parent);
-                    members.extend(is_first.then_some(edge.parent));
+                    if is_first {
+                        members.push(edge.parent);
+                    }
                     (edge.choice, is_first)
                 };
                 edges.iter().map(step).collect()
