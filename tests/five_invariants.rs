@@ -12,7 +12,7 @@ use highwater::strategy::persist;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
 use std::cell::Cell;
-use std::path::{Path, absolute};
+use std::path::Path;
 
 const HARDENED: Rules = Rules::of(Variant::Hardened);
 
@@ -69,7 +69,7 @@ fn reading_the_whole_log_would_expose_uncommitted_data() {
 /// A failure prints the shrunk run, and saves it in `findings/`.
 fn holds(invariant: InvariantId) {
     if let Some(case) = counterexample(HARDENED, invariant, 20_000) {
-        panic!("{}", report(&case, invariant, &absolute("findings").unwrap()));
+        panic!("{}", report(&case, invariant, &crate::findings()));
     }
 }
 

@@ -15,7 +15,7 @@ use highwater::strategy::persist;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
 use std::cell::Cell;
-use std::path::{Path, absolute};
+use std::path::Path;
 
 type Cluster = Nodes<Broker>;
 
@@ -72,7 +72,7 @@ fn reading_the_whole_log_would_expose_uncommitted_data() {
 /// A failure prints the shrunk run, and saves it in `findings/`.
 fn holds(invariant: InvariantId) {
     if let Some(case) = counterexample(&model(), invariant, 1000) {
-        panic!("{}", report(&case, invariant, &absolute("findings").unwrap()));
+        panic!("{}", report(&case, invariant, &crate::findings()));
     }
 }
 

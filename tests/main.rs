@@ -10,3 +10,8 @@ mod search;
 mod smoke;
 
 use highwater_tests as support;
+
+/// The folder for failing runs.
+fn findings() -> std::path::PathBuf {
+    support::files::project("findings")
+}

@@ -1,6 +1,7 @@
 //! `explore --any-network` on `isr:distributed`.
 
 use crate::support::command::{Folder, Printed, run};
+use highwater_base::test_size::sized;
 
 const EXPLORE: &str = "explore --any-network --model isr:distributed";
 const FIRST_RUNG: &str = "--operations write=1,decision=1";
@@ -30,7 +31,11 @@ fn the_first_rung_fails_without_a_rule() {
     assert!(folder.read("pages/explore.html").contains("3 brokers, 1 write and 1 decision"));
     assert!(folder.run("replay findings", 0).text().contains("VIOLATED"));
     folder.run("replay --regression findings", 0);
-    let json = run(&format!("{EXPLORE} {FIRST_RUNG} --without match-answers --json"), 1).json();
+    let rung = sized(
+        "--operations write=1,read=1 --without read-below-hw".into(),
+        format!("{FIRST_RUNG} --without match-answers"),
+    );
+    let json = run(&format!("{EXPLORE} {rung} --json"), 1).json();
     assert_eq!([&json["left_out"], &json["not_tested"]], [&serde_json::json!([]); 2]);
 }
 

@@ -2,6 +2,7 @@
 
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::regression;
+use highwater_base::test_size::sized;
 
 /// The lanes of a stored counterexample, on lines that are wide enough for each event.
 fn lanes(rule: &str) -> String {
@@ -44,7 +45,7 @@ fn times_are_shown_only_where_they_matter() {
 #[test]
 fn a_long_finding_gives_way_to_a_short_one() {
     let search = "search --model isr:distributed --without sync-decisions --nodes 3 --min-insync 2";
-    let lengths = (0..4).map(|seed| {
+    let lengths = (0..sized(1, 4)).map(|seed| {
         let text = run(&format!("{search} --seed {seed}"), 1).text();
         text.lines().next().unwrap().rsplit(' ').next().unwrap().parse().unwrap()
     });

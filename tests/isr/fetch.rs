@@ -62,7 +62,7 @@ fn the_default_exploration_needs_the_rules() {
         "sync-log",
         "keep-hw",
     ];
-    for rule in &rules[..sized(3, rules.len())] {
+    for rule in &rules[..sized(1, rules.len())] {
         run(&format!("explore --model isr:fetch --without {rule}"), 1);
     }
 }

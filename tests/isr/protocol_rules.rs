@@ -11,6 +11,7 @@ use highwater::isr::{
 };
 use highwater::search::Source;
 use highwater::sim::{KernelEvent, KernelTrace, Tick, Untraced};
+use highwater_base::test_size::sized;
 
 const HARDENED: Rules = Rules::of(Variant::Hardened);
 
@@ -20,7 +21,7 @@ fn a_rule_that_is_disabled_on_purpose_is_not_demanded() {
         for &guard in Guard::ALL {
             let generator =
                 Generator { rules: Rules::of(variant).without(guard), ..Generator::default() };
-            let results = search(&generator, 1, 0..3000, ISR_PROTOCOL);
+            let results = search(&generator, 1, 0..sized(300, 3000), ISR_PROTOCOL);
             assert!(results.groups.is_empty(), "{variant} without {guard}: {:?}", results.groups);
         }
     }

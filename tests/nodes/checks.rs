@@ -138,7 +138,7 @@ fn plain() -> Nodes<Server> {
 
 fn runs(model: &Nodes<Server>) -> impl Iterator<Item = Scenario<Nodes<Server>>> + use<> {
     let source = Nodes::<Server>::usual_sequences().source(model, &SequenceOptions::default());
-    (0..500).map(move |index| source.draw(0, index, Vec::new()))
+    (0..sized(100, 500)).map(move |index| source.draw(0, index, Vec::new()))
 }
 
 /// The kinds of violations in random runs.

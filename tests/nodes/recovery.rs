@@ -149,10 +149,11 @@ fn known_recoveries_change_no_verdict_and_no_count() {
         assert!(!whole.is_clean() || short.counts == whole.counts, "{bounds}");
         whole.is_clean()
     }
-    let bounds = "deliver=4,write=1,timeout=1,read+crash+drop=1,restart";
-    assert!(compare(&highwater::isr_fetch::model(), bounds));
-    assert!(compare(&model(true), "deliver,write=2,timeout=1,drop=1"));
-    assert!(!compare(&model(true), "deliver,write=2,power_loss=1,restart"));
+    let bounds = format!("deliver={},write=1,timeout=1,read+crash+drop=1,restart", sized(2, 4));
+    assert!(compare(&highwater::isr_fetch::model(), &bounds));
+    let writes = sized("deliver,write=1", "deliver,write=2");
+    assert!(compare(&model(true), &format!("{writes},timeout=1,drop=1")));
+    assert!(!compare(&model(true), &format!("{writes},power_loss=1,restart")));
 }
 
 /// After any run, the verdict follows from how the protocol is built: it has a fixed leader, and needs one follower.

@@ -24,7 +24,7 @@ pub(crate) fn expect_with(
     texts: &[&str],
 ) -> String {
     let folder = tempfile::tempdir().unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_user-program"));
+    let mut command = Command::new(highwater_tests::example::program("user-program"));
     command.timeout(Duration::from_secs(600)).current_dir(&folder).args(arguments.split(' '));
     let output = command.envs(variables.iter().copied()).output().unwrap();
     let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();

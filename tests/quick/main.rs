@@ -7,3 +7,8 @@ use highwater_light::{invariants, picture, run, scenario, strategy};
 
 #[path = "../five_invariants.rs"]
 mod five_invariants;
+
+/// The folder for failing runs.
+fn findings() -> std::path::PathBuf {
+    std::path::absolute("findings").unwrap()
+}

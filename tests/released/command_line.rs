@@ -1,11 +1,11 @@
-//! The released command line works: options, names, exit codes and JSON fields.
+//! The released command line works: options, names, exit codes and JSON fields. `.ci/run` runs these tests at full size.
 
 mod nightly_summary;
 mod recorded;
 
 use assert_cmd::Command;
 use assert_cmd::cargo::cargo_bin;
-use highwater_base::test_size::is_full;
+use highwater_base::test_size::{is_full, sized};
 use highwater_tests::command::{Folder, Printed};
 use highwater_tests::files::{files, project};
 use rayon::prelude::*;
@@ -28,7 +28,8 @@ fn is_accepted(words: &str) -> bool {
 fn released_options_are_accepted() {
     // With a final --help, arguments are parsed and nothing runs.
     let is_known = |words: &str| is_accepted(&format!("{words} --help"));
-    let unknown: Vec<_> = OPTIONS.par_lines().filter(|words| !is_known(words)).collect();
+    let options: Vec<_> = OPTIONS.lines().step_by(sized(8, 1)).collect();
+    let unknown: Vec<_> = options.into_par_iter().filter(|words| !is_known(words)).collect();
     assert_eq!(unknown, [""; 0]);
     assert!(!is_known("search --never-released"));
     assert!(!is_known("search --variant never-released"));
@@ -36,7 +37,8 @@ fn released_options_are_accepted() {
 
 #[test]
 fn released_names_of_each_model_are_accepted() {
-    let unknown: Vec<_> = MODELS.lines().filter(|words| !is_accepted(words)).collect();
+    let lines = MODELS.lines().step_by(sized(8, 1));
+    let unknown: Vec<_> = lines.filter(|words| !is_accepted(words)).collect();
     assert_eq!(unknown, [""; 0]);
     assert!(!is_accepted("search --sequences 1 --invariant never-released"));
 }
@@ -54,7 +56,7 @@ fn highwater(words: &[&str]) -> Command {
 
 #[test]
 fn released_commands_keep_exit_codes_and_json_fields() {
-    // `ladder` takes longer than all others together. `.ci/run` runs this test at full size.
+    // `ladder` takes longer than all others together.
     let records =
         JSON_FIELDS.split("$ ").filter(|it| is_full() || !it.starts_with("highwater ladder"));
     recorded::check(&records.collect::<Vec<_>>().join("$ "), highwater);

@@ -14,6 +14,7 @@ use highwater::run::{Failure, Phase, Run, Scenario, remedies, run};
 use highwater::scenario::{Expectation, Heading, ScenarioFile};
 use highwater::search::shrink::{Shrinker, Target};
 use highwater::wal::WalModel;
+use highwater_base::test_size::sized;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -25,10 +26,10 @@ fn scenarios<M: Checked>(model: &M) -> Vec<(PathBuf, ScenarioFile<M>)> {
     files.map(|file| (file.clone(), ScenarioFile::read(model, &file).unwrap())).collect()
 }
 
-/// Checks each scenario of a model, and returns their number.
-fn each<M: Checked>(model: &M, check: fn(&Path, &ScenarioFile<M>)) -> usize {
+/// Checks the first scenario of a model and then one in `step`. Returns the number of all.
+fn each<M: Checked>(model: &M, step: usize, check: fn(&Path, &ScenarioFile<M>)) -> usize {
     let scenarios = scenarios(model);
-    for (file, scenario) in &scenarios {
+    for (file, scenario) in scenarios.iter().step_by(step) {
         check(file, scenario);
     }
     scenarios.len()
@@ -37,15 +38,18 @@ fn each<M: Checked>(model: &M, check: fn(&Path, &ScenarioFile<M>)) -> usize {
 /// Processes the scenarios of each model with its concrete type, and checks that none is omitted.
 macro_rules! with_all_scenarios {
     ($check:ident) => {
-        let mut models = vec![each(&IsrModel::default(), $check)];
-        models.extend(Preset::ALL.map(|preset| each(&KipModel::of(preset), $check)));
-        models.push(each(&AsyncIsrModel::default(), $check));
-        models.push(each(&AsyncPrimaryModel::default(), $check));
-        models.push(each(&RaftModel::default(), $check));
-        models.extend(kraft::Preset::ALL.map(|preset| each(&KraftModel::of(preset), $check)));
-        models.push(each(&WalModel::default(), $check));
-        models.push(each(&highwater::isr_distributed::model(), $check));
-        models.push(each(&highwater::isr_fetch::model(), $check));
+        with_all_scenarios!($check; 1)
+    };
+    ($check:ident; $step:expr) => {
+        let mut models = vec![each(&IsrModel::default(), $step, $check)];
+        models.extend(Preset::ALL.map(|preset| each(&KipModel::of(preset), $step, $check)));
+        models.push(each(&AsyncIsrModel::default(), $step, $check));
+        models.push(each(&AsyncPrimaryModel::default(), $step, $check));
+        models.push(each(&RaftModel::default(), $step, $check));
+        models.extend(kraft::Preset::ALL.map(|preset| each(&KraftModel::of(preset), $step, $check)));
+        models.push(each(&WalModel::default(), $step, $check));
+        models.push(each(&highwater::isr_distributed::model(), $step, $check));
+        models.push(each(&highwater::isr_fetch::model(), $step, $check));
         assert_eq!(models.iter().sum::<usize>(), regressions().len());
     };
 }
@@ -172,5 +176,5 @@ fn each_missing_rule_is_named_as_the_remedy() {
             assert!(!at(harm - 1) && (at(harm) || !shows), "{}", file.display());
         }
     }
-    with_all_scenarios!(check);
+    with_all_scenarios!(check; sized(16, 1));
 }

@@ -24,7 +24,7 @@ fn copy_into(folder: &Path, copy: &Path) {
 
 /// A path in the repository.
 pub fn project(path: impl AsRef<Path>) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join(path)
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap().join(path)
 }
 
 /// The entries of a folder, sorted.

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 /// Runs the program in a folder, and returns its output with the colours that a terminal would get.
 fn run(folder: &TempDir, line: &str, code: i32) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_user-program"));
+    let mut command = Command::new(highwater_tests::example::program("user-program"));
     command.args(line.split(' ')).current_dir(folder).timeout(Duration::from_secs(600));
     let ended = command.env("CLICOLOR_FORCE", "1").env_remove("NO_COLOR").assert().code(code);
     let output = ended.get_output();

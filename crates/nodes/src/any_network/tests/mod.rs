@@ -99,7 +99,7 @@ fn compare_sight(property: &str, protocols: u64) {
 
 #[test]
 fn properties_see_exactly_the_states_of_the_simulator() {
-    compare_sight("states", sized(8, 300));
+    compare_sight("states", sized(4, 300));
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn built_in(model: &Nodes<Automaton>) -> Vec<PropertyId> {
 #[test]
 fn it_finds_each_violation_that_a_plain_exploration_finds() {
     let found = std::sync::Mutex::new(BTreeSet::new());
-    for_protocols(sized(8, 300), |seed, model, bounds| {
+    for_protocols(sized(4, 300), |seed, model, bounds| {
         violated(&model, bounds, Selection::of(&built_in(&model))).into_iter().all(|property| {
             let result =
                 searched(&model, &like(&model, bounds), Selection::only(property), |_| Ok(()));
@@ -137,7 +137,7 @@ fn it_finds_each_violation_that_a_plain_exploration_finds() {
 
 #[test]
 fn every_state_of_a_random_run_is_covered() {
-    for_protocols(sized(100, 1000), |seed, model, bounds| {
+    for_protocols(sized(25, 1000), |seed, model, bounds| {
         let turns = model.setup.controller.map_or("epoch", |_| "decision");
         let bounds = format!("{bounds},{turns}={}", seed % 4);
         let mut holding = built_in(&model);

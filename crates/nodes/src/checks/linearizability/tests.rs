@@ -2,6 +2,7 @@
 
 use super::*;
 use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
 
 struct Call {
     request: Request,
@@ -110,8 +111,8 @@ fn compare(logs_in_two: u32, commits: bool, dice: &mut Dice) -> Option<&'static 
 fn verdicts_are_those_of_a_search_through_all_orders() {
     for (logs_in_two, commits, kinds) in [(0, false, 3), (1, false, 6), (2, false, 6), (1, true, 7)]
     {
-        let results =
-            seeds(20_000).map(|seed| compare(logs_in_two, commits, &mut Dice::new(seed, 0)));
+        let results = seeds(sized(5000, 20_000))
+            .map(|seed| compare(logs_in_two, commits, &mut Dice::new(seed, 0)));
         let results: std::collections::BTreeSet<_> = results.collect();
         // Clean histories occur, and every kind of violation.
         assert_eq!(results.len(), 1 + kinds, "{results:?}");

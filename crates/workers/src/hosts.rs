@@ -83,7 +83,7 @@ pub(super) mod tests {
     use std::sync::atomic::{AtomicU8, Ordering};
 
     /// Returns a configuration with free ports of this machine.
-    pub(in crate::workers) fn hosts(processes: usize) -> Vec<Hosts> {
+    pub(crate) fn hosts(processes: usize) -> Vec<Hosts> {
         let binds: Vec<SocketAddr> = if cfg!(target_os = "linux") {
             // All of 127.0.0.0/8 is this machine.
             static NEXT: AtomicU8 = AtomicU8::new(128);
