@@ -49,4 +49,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 
+      - uses: actions/setup-python@v6
+        if: matrix.job == 'older-python'
+        with:
+          python-version: "3.11"
+
       - run: bash .ci/run ${{ matrix.job }}

@@ -50,6 +50,8 @@ jobs:
           - run fuzz
           - run kafka
           - run msrv
+          - run older-kafka
+          - run older-python
           - run package
           - run real-code
           - run workflows
@@ -82,6 +84,11 @@ jobs:
           key: fuzz-corpus-parsers-${{ github.run_id }}
           restore-keys: fuzz-corpus-parsers-
 
+      - uses: actions/setup-python@v6
+        if: matrix.job == 'run older-python'
+        with:
+          python-version: "3.11"
+
       - run: bash .ci/${{ matrix.job }}
         env:
           BASE: ${{ needs.last.outputs.commit }}
@@ -103,7 +110,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
 
       - run: bash .ci/night newest
 

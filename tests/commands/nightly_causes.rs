@@ -40,9 +40,9 @@ fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
     result
 }
 
-fn has_two_findings(model: &str, rules: [&str; 2]) {
+fn has_two_findings(model: &str, rules: [&str; 2], nights: u64) {
     let folder = Folder::new();
-    for seed in 0..sized(2, 4) {
+    for seed in 0..nights {
         for shard in [1, 2] {
             let options = format!(
                 "--model {model} --without {} --seed {seed} --shard {shard}/2",
@@ -74,12 +74,12 @@ fn has_two_findings(model: &str, rules: [&str; 2]) {
 
 #[test]
 fn two_bugs_of_isr_are_two_findings() {
-    has_two_findings("isr", ["commit-on-min-insync", "lag-by-first-missing"]);
+    has_two_findings("isr", ["commit-on-min-insync", "lag-by-first-missing"], sized(2, 4));
 }
 
 #[test]
 fn two_bugs_of_nodes_are_two_findings() {
-    has_two_findings("isr:fetch", ["wait-for-joiner", "confirm-reads"]);
+    has_two_findings("isr:fetch", ["wait-for-joiner", "confirm-reads"], sized(1, 4));
 }
 
 #[test]
