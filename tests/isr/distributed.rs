@@ -2,6 +2,8 @@
 
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::{project, regression};
+use highwater::picture::Picture;
+use highwater::scenario::ScenarioFile;
 use highwater_base::test_size::sized;
 
 /// The picture of a scenario in the model's folder, on lines that are wide enough for each event.
@@ -169,6 +171,37 @@ fn the_lease_of_an_earlier_process_needs_a_reset_clock() {
         (Folder::new(), regression("isr-distributed-without-fence-old-heartbeats.json"));
     folder.write("run.json", std::fs::read_to_string(file).unwrap().replace(",clock_reset", ""));
     assert!(!folder.run("replay run.json", 1).text().contains("VIOLATED"));
+}
+
+#[test]
+fn only_the_keys_of_an_earlier_release_select_its_revision() {
+    let old = r#""nodes":3,"faults":"crash","copies":2,"min_insync":2,"retention":2,"leases":1,"drift":25,"excess_losses":0"#;
+    for (parameters, revision) in [
+        (old.to_owned(), 0),
+        (old.replace(r#""drift":25,"#, ""), 1),
+        (format!(r#"{old},"stress":"load""#), 1),
+        (format!(r#"{old},"stress":"none""#), 1),
+        (format!(r#"{old},"stress":"leader-dies","revision":0"#), 0),
+    ] {
+        let json = format!(
+            r#"{{"format":"highwater-scenario/2","model":"isr:distributed","parameters":{{{parameters}}},"operations":[]}}"#
+        );
+        let parse = |json: &str| {
+            ScenarioFile::parse(
+                &highwater::isr_distributed::model(),
+                "it".as_ref(),
+                json.as_bytes(),
+            )
+            .unwrap()
+        };
+        let file = parse(&parse(&json).to_json());
+        let text = Picture::of(&file).text(400);
+        assert_eq!(
+            text.contains("without keep-busy-followers, fence-old-heartbeats"),
+            revision == 0,
+            "{text}"
+        );
+    }
 }
 
 #[test]

@@ -7,17 +7,29 @@ use std::ops::{Deref, DerefMut};
 
 type Field = fn(&mut Settings) -> &mut bool;
 
-/// The rules that revision 0 lacks.
-const ADDED: [(&str, Field); 2] = [
-    ("keep-busy-followers", |it| &mut it.keep_busy_followers),
-    ("fence-old-heartbeats", |it| &mut it.fence_old_heartbeats),
+/// The rules that came later, each after the first revision that has it. A new rule gets a new last row and revision.
+const ADDED: &[(u8, &str, Field)] = &[
+    (1, "keep-busy-followers", |it| &mut it.keep_busy_followers),
+    (1, "fence-old-heartbeats", |it| &mut it.fence_old_heartbeats),
 ];
 
+const LATEST: u8 = ADDED[ADDED.len() - 1].0;
+
+/// The parameters in the files of release ef290e4c, which have revision 0 without saying so.
+const FIRST_KEYS: &[&str] =
+    &["nodes", "faults", "copies", "min_insync", "retention", "leases", "drift", "excess_losses"];
+
 /// The settings of one revision of the protocol.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct Config {
     settings: Settings,
-    is_first: bool,
+    revision: u8,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Self { settings: Settings::default(), revision: LATEST }
+    }
 }
 
 impl Declared for Config {
@@ -29,32 +41,35 @@ impl Declared for Config {
         let revision = Parameter::new(
             "revision",
             "Revision of the protocol",
-            |it: &Self| u8::from(!it.is_first).into(),
+            |it: &Self| it.revision.into(),
             |it, value| {
-                let known = value.as_u64().filter(|&it| it <= 1);
-                let is_first = known.ok_or("this release has only the revisions 0 and 1")? == 0;
-                if std::mem::replace(&mut it.is_first, is_first) != is_first {
-                    for (_, field) in ADDED {
-                        *field(it) = !is_first;
+                let known = (0..=LATEST).find(|known| value == known);
+                let revision = known
+                    .ok_or_else(|| format!("this release has only the revisions 0 to {LATEST}"))?;
+                for &(since, _, field) in ADDED {
+                    if (it.revision >= since) != (revision >= since) {
+                        *field(it) = revision >= since;
                     }
                 }
+                it.revision = revision;
                 Ok(())
             },
         );
         let all = Settings::declared_parameters().into_iter();
         let all = all.map(|it| it.seen_through(Self::deref, Self::deref_mut));
-        all.chain([revision.of(Scope::Files).formerly(0).quiet()]).collect()
+        all.chain([revision.of(Scope::Files).formerly(0).in_files_with(FIRST_KEYS).quiet()])
+            .collect()
     }
 
     fn declared_rules() -> Vec<Rule<Self>> {
         let revised = |rule: Rule<Settings>| {
-            let Some(&(name, field)) = ADDED.iter().find(|it| it.0 == rule.name()) else {
+            let Some(&(since, name, field)) = ADDED.iter().find(|it| it.1 == rule.name()) else {
                 return rule.seen_through(Self::deref, Self::deref_mut);
             };
             let statement = rule.statement();
-            let is_on = move |it: &Self| rule.is_on(it).filter(|_| !it.is_first);
+            let is_on = move |it: &Self| rule.is_on(it).filter(|_| it.revision >= since);
             Rule::of(name, statement, is_on, move |it| *field(it) = false)
-                .enabled_by(move |it| (*field(it), it.is_first) = (true, false))
+                .enabled_by(move |it| (*field(it), it.revision) = (true, it.revision.max(since)))
         };
         Settings::declared_rules().into_iter().map(revised).collect()
     }

@@ -218,15 +218,30 @@ fn reason_of<M: Checked>(model: &M, operation: &Value, bad: &BadOperation) -> St
     operation.get(&bad.field).and_then(|value| wrong_type(value, &accepted)).unwrap_or_else(reason)
 }
 
+/// Completes the parameters of a file that has exactly those which an earlier release wrote.
+fn add_former_values<M>(all: &[Parameter<M>], given: &mut Map<String, Value>, is_finding: bool) {
+    // Release ef8a4939 also omitted a former value when it shrank such a run with a stress.
+    let is_key = |it: &&Parameter<M>| {
+        given.contains_key(it.name()) && !(is_finding && it.needs_second_phase)
+    };
+    let keys: Vec<_> = all.iter().filter(is_key).map(Parameter::name).collect();
+    let is_complete = all.iter().all(|it| !it.is_always_saved() || given.contains_key(it.name()));
+    for parameter in all {
+        let is_old = parameter.are_former_keys(&keys).unwrap_or(is_complete);
+        if let Some(value) = parameter.former().filter(|_| is_old) {
+            given.entry(parameter.name()).or_insert(value);
+        }
+    }
+}
+
 /// Sets the parameters in the file, in the model's order, and disables the rules in `without`.
 fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Problem> {
     let mut given = fields.object("parameters")?.unwrap_or_default();
     let inside = fields.path("parameters");
     let mut known = Vec::new();
     let parameters = model.own_parameters();
-    // A handwritten file leaves parameters out to get their defaults.
-    let is_saved =
-        parameters.iter().all(|it| !it.is_always_saved() || given.contains_key(it.name()));
+    let is_finding = fields.fields.get("expect").is_some_and(|it| it["verdict"] == "violated");
+    add_former_values(&parameters, &mut given, is_finding);
     for parameter in parameters.iter().filter(|one| one.scope() != Scope::Offers) {
         known.push(parameter.name());
         // In older formats, some parameters are top-level fields.
@@ -236,7 +251,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
             Some(value) => (Some(value), Path::field(parameter.name())),
             None => (given.remove(parameter.name()), inside.clone().then(parameter.name())),
         };
-        if let Some(value) = value.or_else(|| parameter.former().filter(|_| is_saved)) {
+        if let Some(value) = value {
             parameter.set(model, &value).map_err(|reason| {
                 let accepted = |value: Value| {
                     let mut model = model.clone();
