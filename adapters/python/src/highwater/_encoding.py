@@ -21,6 +21,8 @@ from ._declarations import UsageError
 SCALARS = frozenset({int, str, bool, type(None)})
 MAPPINGS = {f"${it.__name__}": it for it in (dict, defaultdict, OrderedDict, Counter)}
 TIMES = frozenset({datetime, date, time, timedelta, timezone, ZoneInfo})
+RESOLVED: list[Any] = []
+"""The classes and functions that messages and disks have named."""
 
 
 class EncodingError(UsageError):
@@ -38,7 +40,8 @@ class EncodingError(UsageError):
 
 @cache
 def resolve(name: str) -> Any:
-    return resolve_name(name if ":" in name else f"__main__:{name}")
+    RESOLVED.append(resolve_name(name if ":" in name else f"__main__:{name}"))
+    return RESOLVED[-1]
 
 
 @cache

@@ -62,7 +62,7 @@ class Guard:
             return step()
         finally:
             self.process = None
-            process.changes = changes = self.shared.take_out()
+            process.changes = changes = self.shared.take_out(bool(self.background.begun))
             if changes:
                 known = len(self.changed)
                 for cell, change in changes.items():
@@ -90,7 +90,7 @@ class Guard:
         def exec_module(loader: SourceFileLoader, module: ModuleType) -> None:
             process = self.process if self.is_in_step() else None
             if process:
-                changes, self.process = self.shared.take_out(), None
+                changes, self.process = self.shared.take_out(bool(self.background.begun)), None
                 threads = threading.enumerate()
             try:
                 real(loader, module)
@@ -121,6 +121,7 @@ class Guard:
 
     def notes(self) -> dict[str, Any]:
         """What the result should say about the code, by heading."""
+        self.shared.check_unreached()
 
         def named(variables: Iterable[tuple[str, str]]) -> list[str]:
             return [f"`{name}` ({definition(file, name)})" for file, name in variables]

@@ -8,7 +8,7 @@ import gc
 import math
 import sys
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from enum import Enum, EnumType
 from functools import partial
@@ -25,8 +25,10 @@ from types import (
 from typing import Any
 
 from ._cells import CONTAINERS, Cell, Count, Namespace, Slots, is_count, is_special
-from ._code import Code, nested
+from ._code import Code, definition, nested
+from ._declarations import UsageError
 from ._encoding import SCALARS, slots_of
+from ._reach import Reach
 from ._replace import replace_everywhere
 
 Changes = dict[Cell, Any]
@@ -36,6 +38,8 @@ PLAIN = {"collections", "argparse"}
 """The standard modules whose objects only hold data."""
 CONCURRENT = {"threading", "queue", "logging"}
 """The standard modules whose objects other threads use, so that their content must stay."""
+SMALL = 2000
+"""Up to this number of values and entries, comparing all is quicker than following the calls."""
 
 
 class Shared:
@@ -51,11 +55,13 @@ class Shared:
         """The constants in the code."""
         self.words = words
         """The attributes and global names that the code uses."""
+        self.reach: Reach | None = None
+        self.steps = 0
         self.scan()
 
     def scan(self) -> None:
         """Finds the values, and takes their present content for the original."""
-        modules = self.code.modules
+        modules, earlier = self.code.modules, list(self.cells.values())
         todo: deque[tuple[str, str, Any]] = deque()
         todo.extend((file, "", sys.modules.get(name)) for name, file in modules.items())
         roots = {id(it) for _, _, it in todo}
@@ -80,6 +86,12 @@ class Shared:
         for cell in self.cells.values():
             cell.rebase()
         self.limits = sorted({10**6} | {it - by for it in self.numbers if it > 7 for by in (0, 1)})
+        self.size = sum(1 + len(it.original) for it in self.cells.values())
+        if self.reach:
+            self.reach.begin(self.cells.values())
+        elif self.size > SMALL:
+            # Nodes may hold what earlier steps have reached.
+            self.reach = Reach(self.code, self.cells.values(), earlier)
         self.rebase()
 
     def parts(self, file: str, name: str, value: Any) -> Iterator[Part]:
@@ -161,9 +173,27 @@ class Shared:
             cell = self.cells[id(value)] = Cell("", "", value)
             self.changing[cell] = None
 
+    def reached(self) -> Collection[Cell]:
+        """The values that a step may have changed."""
+        reach = self.reach
+        return reach.cells if reach and not reach.is_everything else self.cells.values()
+
+    def check_unreached(self) -> None:
+        """Refuses the program if it has changed a value in a way that `Reach` does not know."""
+        known = set(self.suspects())
+        for cell in self.cells.values():
+            if cell not in known and (change := cell.change()) is not None:
+                name = next(iter(cell.names(change)), "")
+                raise UsageError(
+                    f"{definition(cell.file, name)}: `{name}` has changed, although no code that "
+                    "has run names it, so all nodes have shared it. Name it in the node's `start`, "
+                    f'or pass harmless=["{name}"] to serve'
+                )
+
     def rebase(self) -> None:
         """Prepares the quick test of the values that no step has changed yet."""
-        steady = [it for it in self.cells.values() if it not in self.changing]
+        self.compared = len(self.reached())
+        steady = [it for it in self.reached() if it not in self.changing]
         self.lives, self.originals = [it.live for it in steady], [it.original for it in steady]
         # `log = []` replaces a value by an equal one, which only its identity shows.
         self.holders = [
@@ -184,11 +214,17 @@ class Shared:
         for cell, change in changes.items():
             cell.apply(change)
 
-    def take_out(self) -> Changes:
+    def take_out(self, has_threads: bool) -> Changes:
         """Restores the original content of all values, and returns their changes."""
-        is_steady = self.is_steady()
+        if self.reach:
+            self.reach.end_step(has_threads)
+            self.steps += 1
+            # So rarely that a step's share is constant.
+            if self.steps % self.size == 0:
+                self.check_unreached()
+        is_steady = self.compared == len(self.reached()) and self.is_steady()
         changes = {}
-        for cell in self.changing if is_steady else self.cells.values():
+        for cell in self.changing if is_steady else self.suspects():
             if (change := cell.change()) is not None:
                 changes[cell] = change
                 cell.undo(change)
@@ -198,6 +234,11 @@ class Shared:
             self.changing.update((it, None) for it in self.cells.values() if it.has_common_change)
             self.rebase()
         return changes
+
+    def suspects(self) -> list[Cell]:
+        """The values to compare, in an order that does not depend on earlier runs."""
+        known = {*self.reached(), *self.changing}
+        return [it for it in self.cells.values() if it in known]
 
     def used_caches(self) -> list[tuple[str, str]]:
         """The file and name of each cache that a step has used."""

@@ -1,0 +1,208 @@
+"""Finds the values that a step may have changed: those that the code which has run can reach.
+
+A function reaches its arguments, its closure and the globals that it names, with all that these
+hold. Of a module, it reaches only the attributes that it names, unless it passes the module on.
+"""
+
+import dis
+import gc
+import sys
+import weakref
+from collections import defaultdict
+from collections.abc import Iterable
+from itertools import pairwise
+from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, ModuleType
+from typing import Any
+
+from ._cells import Cell, is_special
+from ._code import Code
+from ._encoding import RESOLVED, SCALARS
+
+ANYWHERE = frozenset(
+    {"eval", "exec", "import_module", "__import__", "resolve_name", "getmodule", "mock"}
+    | {"pickle", "patch"}
+    | {"__globals__", "f_globals", "f_locals", "get_objects", "get_referrers", "__subclasses__"}
+)
+"""Code with these names can reach a value without naming it."""
+ATTRIBUTES = frozenset({"LOAD_ATTR", "LOAD_METHOD", "STORE_ATTR", "DELETE_ATTR"})
+TOOL = 4
+"""A number of `sys.monitoring` that Python has assigned to no kind of tool."""
+monitoring: Any = getattr(sys, "monitoring", None)
+
+
+class Reach:
+    """It follows the first call of each function, so a program has only one."""
+
+    def __init__(self, code: Code, cells: Iterable[Cell], reached: Iterable[Cell]) -> None:
+        self.code = code
+        self.calls: dict[int, CodeType] = {}
+        """The code that has run since the last import."""
+        self.own_calls: dict[int, tuple[CodeType, dict[str, Any]]] = {}
+        """All of the user's code that has run, with its globals."""
+        self.cells = dict.fromkeys(reached)
+        """The cells that are reached."""
+        self.is_everything = False
+        self.tracer: Any = None
+        self.begin(cells)
+        self.listen()
+
+    def begin(self, cells: Iterable[Cell]) -> None:
+        """Looks at all values anew, since an import may have linked them."""
+        self.cells_of = defaultdict[int, list[Cell]](list)
+        self.functions = defaultdict[int, list[FunctionType]](list)
+        for cell in cells:
+            owner = getattr(cell, "owner", cell.live)
+            self.cells_of[id(cell.live)].append(cell)
+            self.cells_of[id(owner)].append(cell)
+            if type(owner) is FunctionType:
+                self.functions[id(owner.__code__)].append(owner)
+        # A later value may get a seen `id`, but it holds only what some code has reached.
+        self.seen: set[int] = set()
+        self.modules: dict[int, dict[str, Any]] = {}
+        self.attributes: dict[str, bool] = {}
+        """The names that code looks up in a value, each with whether it passes the result on."""
+        self.resolved = 0
+        known = [getattr(it, "owner", it.live) for it in self.cells]
+        self.add([*self.code.roles, *(it for it in known if type(it) is not ModuleType)])
+        for code, namespace in list(self.own_calls.values()):
+            self.add_code(code, namespace)
+        # What ran during an import was not known to be the user's.
+        self.calls.clear()
+        if monitoring:
+            monitoring.restart_events()
+
+    def add_registered(self) -> None:
+        """Adds the values that libraries hold, such as handlers of logging."""
+        todo: list[Any] = [it for it in sys.modules.values() if id(it) not in self.cells_of]
+        seen = {id(it) for it in (sys.modules, *sys.modules.values())}
+        while found := {id(it): it for it in gc.get_referents(*todo) if id(it) not in seen}:
+            todo = list(found.values())
+            seen.update(found)
+            code = FunctionType, type
+            self.add(
+                it for it in todo if id(it) in self.cells_of and not issubclass(type(it), code)
+            )
+            todo = [it for it in todo if id(it) not in self.cells_of and not is_ours(it)]
+
+    def listen(self) -> None:
+        self.add_registered()
+        calls, called = self.calls, self.called
+
+        def trace(frame: FrameType, event: str, argument: object) -> None:
+            if id(frame.f_code) not in calls:
+                called(frame)
+
+        def monitor(code: CodeType, offset: int) -> object:
+            called(sys._getframe(1))
+            return monitoring.DISABLE
+
+        if monitoring and monitoring.get_tool(TOOL) is None:
+            monitoring.use_tool_id(TOOL, "highwater")
+            events = monitoring.events
+            for event in events.PY_START, events.PY_RESUME:
+                monitoring.register_callback(TOOL, event, monitor)
+            monitoring.set_events(TOOL, events.PY_START | events.PY_RESUME)
+        elif sys.gettrace() is None:
+            self.tracer = trace
+            sys.settrace(trace)
+        else:
+            self.is_everything = True
+
+    def end_step(self, has_threads: bool) -> None:
+        # A tracer sees one thread, and a debugger replaces it.
+        if self.tracer and (has_threads or sys.gettrace() is not self.tracer):
+            self.is_everything = True
+        if self.is_everything and self.tracer and sys.gettrace() is self.tracer:
+            sys.settrace(None)
+        if len(RESOLVED) > self.resolved:
+            self.add(RESOLVED[self.resolved :])
+            self.resolved = len(RESOLVED)
+
+    def called(self, frame: FrameType) -> None:
+        code, namespace = frame.f_code, frame.f_globals
+        if self.is_everything:
+            return
+        self.calls[id(code)] = code
+        if id(namespace) in self.cells_of:
+            self.own_calls[id(code)] = code, namespace
+            self.add_code(code, namespace)
+            self.add(frame.f_locals.values())
+
+    def add_code(self, code: CodeType, namespace: dict[str, Any]) -> None:
+        """Adds what code names."""
+        self.watch(namespace)
+        self.add(self.functions.get(id(code), ()))
+        self.is_everything |= not ANYWHERE.isdisjoint(code.co_names)
+        if "globals" in code.co_names:
+            self.add([namespace])
+        steps = (it for it in dis.get_instructions(code) if it.opname != "EXTENDED_ARG")
+        for step, after in pairwise(steps):
+            name, is_passed = step.argval, after.opname not in ATTRIBUTES
+            is_passed = is_passed or is_special(after.argval)
+            if step.opname == "IMPORT_NAME":
+                self.add_import(name, namespace, after.opname == "IMPORT_FROM")
+            elif step.opname in ATTRIBUTES or step.opname == "IMPORT_FROM":
+                self.add_attribute(name, is_passed)
+            elif step.opcode in dis.hasname:
+                self.add_named(namespace.get(name), is_passed)
+
+    def add_import(self, name: str, namespace: dict[str, Any], takes_parts: bool) -> None:
+        # The name may be relative to any package above.
+        parts = (namespace.get("__package__") or "").split(".")
+        names = [".".join([*parts[:it], name]).strip(".") for it in range(len(parts) + 1)]
+        for it in [*names, name.partition(".")[0]]:
+            self.add_named(sys.modules.get(it), not takes_parts)
+
+    def add_attribute(self, name: str, is_passed: bool) -> None:
+        if name not in self.attributes or is_passed > self.attributes[name]:
+            self.attributes[name] = is_passed
+            for namespace in list(self.modules.values()):
+                self.add_named(namespace.get(name), is_passed)
+
+    def add_named(self, value: Any, is_passed: bool) -> None:
+        if is_passed or not issubclass(type(value), ModuleType):
+            self.add([value])
+        elif id(value) not in self.modules:
+            namespace = self.modules[id(value)] = vars(value)
+            self.watch(namespace)
+            for name in self.attributes.keys() & namespace.keys():
+                self.add_named(namespace[name], self.attributes[name])
+
+    def add(self, values: Iterable[Any]) -> None:
+        """Adds values, and all that they hold."""
+        todo = list(values)
+        while todo:
+            value = todo.pop()
+            kind = type(value)
+            if kind in SCALARS or id(value) in self.seen:
+                continue
+            self.seen.add(id(value))
+            self.watch(value)
+            is_users = id(value) in self.cells_of
+            if kind is FunctionType:
+                todo += value.__closure__, value.__defaults__, value.__kwdefaults__, vars(value)
+            elif issubclass(kind, ModuleType) and not is_users:
+                self.add_named(value, False)
+            elif issubclass(kind, weakref.ref):
+                todo.append(weakref.ref.__call__(value))
+            elif not self.is_opaque(value):
+                # A step may have taken a value out of its container.
+                todo += (it.original for it in self.cells_of.get(id(value), ()))
+                todo += gc.get_referents(value)
+
+    def is_opaque(self, value: Any) -> bool:
+        """Whether a value belongs to Python or to a library, and leads only to more of that."""
+        kind = type(value)
+        if issubclass(kind, type):
+            return value.__module__ not in self.code.modules
+        if kind is BuiltinFunctionType:
+            return type(value.__self__) is ModuleType
+        return is_ours(value)
+
+    def watch(self, value: Any) -> None:
+        self.cells.update(dict.fromkeys(self.cells_of.get(id(value), ())))
+
+
+def is_ours(value: Any) -> bool:
+    """Whether a value leads into this library, which holds every cell."""
+    return type(value) is FrameType or type(value).__module__ == "highwater._guard"
