@@ -38,6 +38,8 @@ type Model struct {
 	Steps [2]uint32 `json:"steps,omitzero"`
 	// RecoveryTicks limits the recovery phase.
 	RecoveryTicks uint32 `json:"recovery_ticks,omitempty"`
+	// RecoveryBudget is the most steps of a recovery, and the messages in flight that can be a storm.
+	RecoveryBudget [2]uint32 `json:"recovery_budget,omitzero"`
 	// Epoch is the protocol's word for an epoch, such as "term".
 	Epoch string `json:"epoch,omitempty"`
 	// Tear returns the disks that a torn write from before to after can leave.

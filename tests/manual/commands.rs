@@ -253,12 +253,14 @@ fn run_in_shell(command: &str, folder: &Path) -> (String, i32) {
     shell.env("PATH", format!("{programs}:{path}")).current_dir(folder);
     let output = shell.args(["-c", &format!("exec {command}")]).output().unwrap();
     // With `--for`, a command prints when it will end. A night prints its seed, and each violated invariant.
+    // A search announces its first finding.
     let said = String::from_utf8_lossy(&output.stderr);
     let is_expected = |line: &str| {
         let is_of_night =
             line.starts_with("highwater: seed ") || line.contains(" is violated; saved as ");
         line.starts_with("ends by ") && command.contains("--for ")
             || is_of_night && command.contains(" nightly ")
+            || line.ends_with(".json until it is shrunk") && command.contains(" search")
     };
     assert!(said.lines().all(is_expected), "{command}: {said}");
     (String::from_utf8(output.stdout).unwrap(), output.status.code().unwrap())

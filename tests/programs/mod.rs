@@ -3,6 +3,7 @@
 mod declared;
 mod misbehaviour;
 mod replayed_controller;
+mod unruly;
 mod verdicts;
 
 use crate::support::command::{Folder, Printed, limited};

@@ -31,6 +31,19 @@ class LagsOnce(Busy):
 class LearnsLate(Busy):
     def on_records(self, sender, records, hw, **rest):
         super().on_records(sender, records=records, hw=hw if records else 0, **rest)
+class Tidy(Busy):
+    def start(self, disk):
+        super().start(disk)
+        self.tidy()
+    def tidy(self):
+        self.set_timer("tidy", 70)
+class TidyAndFull(Tidy):
+    def write(self, value):
+        assert len(self.log) < 150, "the log is full"
+        super().write(value)
+class Patient(Broker):
+    def set_timer(self, name, ticks):
+        super().set_timer(name, 70 if name == "lag" else ticks)
 class Loyal(Controller):
     def session(self):
         self.begin_epoch()
@@ -62,6 +75,7 @@ READERS = ["catching-up-without-writes", "local-reads", "committed-reads"]
         ("Busy", "Controller", SERVICE + READERS, 0, "load in 1 sequence, failover in 2"),
         ("Broker", "Loyal", [], 0, 'failover (claim "serving-under-load", "failing-over")'),
         ("Broker", "Controller", SERVICE, 1, "stops waiting for {node-"),
+        ("Patient", "Controller", SERVICE, 1, "stops waiting for {node-"),
         ("Busy", "Loyal", SERVICE, 1, "the controller, which still names node-"),
         ("LagsOnce", "Controller", SERVICE, 1, "is down, but stays in the ISR"),
         ("LearnsLate", "Controller", READERS, 1, "wait for the HW of node-"),
@@ -82,6 +96,16 @@ def test_each_claim_finds_its_bug(
     shutil.copy(examples / "isr.py", tmp_path)
     (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
     assert words in highwater(code, "search --sequences 20 --shrink-for 1ms", "nodes.py")
+
+
+def test_only_a_given_load_outlasts_an_idle_timer(
+    highwater: Run, examples: Path, tmp_path: Path
+) -> None:
+    shutil.copy(examples / "isr.py", tmp_path)
+    (tmp_path / "nodes.py").write_text(PROGRAM.format("TidyAndFull", "Controller", SERVICE))
+    assert "idle timer (give --stress load)" in highwater(0, "search --sequences 3", "nodes.py")
+    search = "search --sequences 1 --stress load --shrink-for 1ms"
+    assert "the log is full" in highwater(1, search, "nodes.py")
 
 
 def test_a_claim_of_service_keeps_the_default_claim(highwater: Run, tmp_path: Path) -> None:

@@ -1,5 +1,6 @@
 //! Parallel work on the current rayon pool.
 
+use crate::stop::Limits;
 use rayon::prelude::*;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -24,7 +25,8 @@ pub fn alone<T: Send>(work: &(dyn Fn() -> T + Sync)) -> Option<T> {
 /// Calls `work` with each number below `count`, in parallel. It is not generic, so rayon's code is compiled only once.
 #[inline(never)]
 fn for_each(count: usize, work: &(dyn Fn(usize) + Sync)) {
-    (0..count).into_par_iter().with_max_len(1).for_each(work);
+    let limits = Limits::present();
+    (0..count).into_par_iter().with_max_len(1).for_each(|number| limits.during(|| work(number)));
 }
 
 /// Applies `work` to each number below `count` in parallel, and returns the results in order.

@@ -54,3 +54,6 @@ impl Recoveries {
         }
     }
 }
+
+/// The kind of a violation by messages that multiply in a recovery.
+pub const STORM: &str = "message-storm";

@@ -66,6 +66,10 @@ impl<N: Node> Stage for Checking<'_, N> {
         self.model.apply_checked(None, self.cluster, (step, effects), self.ghost, self.findings)
     }
 
+    fn storm(&mut self, evidence: String) {
+        self.ghost.checks.report_storm(evidence, self.findings);
+    }
+
     fn knows_rest(&mut self, position: &dyn Fn(&mut Words)) -> bool {
         let is_clean = self.findings.violations.is_empty();
         let Some(known) = self.known.as_mut().filter(|_| is_clean) else { return false };
@@ -81,6 +85,9 @@ impl<N: Node> Checking<'_, N> {
     fn recover(mut self) -> Option<&'static str> {
         let recovered = recovery::recover(self.model.simulator(), &mut self);
         let ended = recovered.map(|it| self.ghost.checks.end_recovery(it, self.findings));
+        if ended == Err(recovery::NO_STEPS) {
+            self.ghost.checks.give_up_recovery(self.findings);
+        }
         ended.err().filter(|&limit| limit != recovery::KNOWN)
     }
 }

@@ -104,6 +104,9 @@ impl<N: Node> Nodes<N> {
             is_linearizable: false,
             weak: Weak::default(),
             recovery_ticks: 1024,
+            recovery_steps: 4_000_000,
+            recovery_messages: 512,
+            skips_idle_timers: false,
             log: None,
             state_machine: None,
             storage: Storage::default(),
@@ -281,6 +284,14 @@ impl<N: Node> Nodes<N> {
     #[must_use]
     pub const fn with_recovery_ticks(mut self, ticks: u32) -> Self {
         self.setup.recovery_ticks = ticks;
+        self
+    }
+
+    /// Sets the budget of a recovery with its stress, instead of 4,000,000 steps and 512 messages in flight. More steps
+    /// leave the run undecided. More messages violate `recovery`, if they keep causing each other.
+    #[must_use]
+    pub const fn with_recovery_budget(mut self, steps: u32, messages: u32) -> Self {
+        (self.setup.recovery_steps, self.setup.recovery_messages) = (steps, messages);
         self
     }
 

@@ -34,6 +34,11 @@ pub(crate) struct Setup {
     pub weak: Weak,
     /// The minimum number of ticks before recovery fails.
     pub recovery_ticks: u32,
+    /// The budget of a recovery with its stress: steps, and messages in flight.
+    pub recovery_steps: u32,
+    pub recovery_messages: u32,
+    /// Whether a load need not outlast idle timers. Only a search sets this, and no file has it.
+    pub skips_idle_timers: bool,
     pub log: Option<LogAccess>,
     pub state_machine: Option<Arc<dyn StateMachine>>,
     pub storage: Storage,

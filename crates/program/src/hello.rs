@@ -45,6 +45,7 @@ pub(crate) struct Hello {
     pub files: Option<[Name; 2]>,
     pub steps: Option<[u32; 2]>,
     pub recovery_ticks: Option<u32>,
+    pub recovery_budget: Option<[u32; 2]>,
     pub epoch: Option<Text>,
     #[serde(default)]
     pub calls: Calls,

@@ -29,6 +29,9 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     }
     model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
     model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
+    if let Some([steps, messages]) = hello.recovery_budget {
+        model = model.with_recovery_budget(steps, messages);
+    }
     if let Some(files) = hello.files {
         model = model.with_files(files.map(|it| it.0), |disk| &mut disk.0[1]);
     }

@@ -24,6 +24,9 @@ const INSTANCES_MAX: usize = 48;
 /// Maximum number of bytes sent before the answers are read. They fit into a pipe's buffer, which prevents a deadlock.
 const UNREAD_MAX: usize = 4096;
 
+/// To ask for a step again, an instance repeats all earlier ones. After this many, that is done only once.
+const LONG_HISTORY: usize = 256;
+
 /// A global, because `Declared` lists rules and options in functions without `self`.
 static PROGRAM: OnceLock<Program> = OnceLock::new();
 
@@ -124,6 +127,10 @@ impl Program {
         for (_, host) in lock(&self.idle).iter_mut().filter(|_| self.hello.notes) {
             host.child.send("{\"op\":\"notes\"}\n");
             if host.child.receive().is_ok() {
+                if let Some(why) = host.child.parse::<serde_json::Value>("notes")?["error"].as_str()
+                {
+                    return Err(why.into());
+                }
                 for (heading, items) in host.child.parse::<Notes>("notes")? {
                     all.entry(heading).or_default().extend(items);
                 }
@@ -195,7 +202,12 @@ impl Program {
                     reply.failed.clone().is_some_and(|it| lock(&self.failures).insert(it));
                 (reply, has_failed)
             },
-            |(reply, is_sampled)| (reply, is_sampled || self.repeats_all),
+            |(reply, is_sampled)| {
+                let mut history = std::iter::successors(question.before, |it| it.before.as_deref());
+                let is_doubted = is_sampled
+                    && !(reply.is_confirmed.load(Relaxed) && history.nth(LONG_HISTORY).is_some());
+                (reply, is_doubted || self.repeats_all)
+            },
         );
         if is_doubted && reply.limit.is_none() {
             let again = self.ask(question);
@@ -203,6 +215,7 @@ impl Program {
                 return Arc::new(again);
             }
             require_same(&question.step.to_string(), &reply.line, &again.line);
+            reply.is_confirmed.store(true, Relaxed);
         }
         reply
     }
@@ -294,6 +307,7 @@ impl Host {
             for (link, line) in sent.into_iter().zip(lines.lines()) {
                 self.child.receive()?;
                 require_same(line, &link.reply.line, &self.child.line);
+                link.reply.is_confirmed.store(true, Relaxed);
             }
         }
         Ok(instance)

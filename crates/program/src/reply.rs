@@ -7,6 +7,7 @@ use serde::{Deserialize, Deserializer};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use xxhash_rust::xxh3::xxh3_64;
 
 #[derive(Default, Deserialize)]
@@ -33,6 +34,9 @@ pub(crate) struct Reply {
     /// The answer as it came, to compare it with a later one.
     #[serde(skip)]
     pub line: Box<str>,
+    /// Whether the program has given it a second time.
+    #[serde(skip)]
+    pub is_confirmed: AtomicBool,
 }
 
 pub(crate) fn feature(name: &str) -> u64 {

@@ -2,6 +2,7 @@
 
 use crate::{Picture, RemedyPicture, State, remarks};
 use highwater_base::sort;
+use highwater_base::stop;
 use highwater_engine::model::{Checked, notable_answer};
 use highwater_engine::panel::{Difference, EventKind};
 use highwater_engine::run::{Remedy, Verdict, caught, remedies};
@@ -40,6 +41,14 @@ impl Picture {
         file: &ScenarioFile<M>,
         verdict: &Verdict,
     ) -> Self {
+        if stop::attempt_with_overtime(|| self.explain(file, verdict)).is_none() {
+            self.not_checked
+                .push("whether a rule prevents it (time ran out; `replay` finds out)".into());
+        }
+        self
+    }
+
+    fn explain<M: Checked>(&mut self, file: &ScenarioFile<M>, verdict: &Verdict) {
         let (first, scenario) = (self.violations.first().map(|it| &*it.invariant), &file.scenario);
         let failure = verdict.failures.iter().find(|one| Some(one.property().name()) == first);
         let mut found = failure.map_or(Vec::new(), |failure| remedies(scenario, failure));
@@ -51,7 +60,6 @@ impl Picture {
             all.extend(harm.ok().flatten().unwrap_or_default());
             self.add_remarks(all, failure.is_some_and(|it| remarks::is_timeless(scenario, it)));
         }
-        self
     }
 
     fn remedy<M: Checked>(&self, file: &ScenarioFile<M>, remedy: &Remedy<M>) -> RemedyPicture {

@@ -49,6 +49,7 @@ def serve(
     seeds: int = 0,
     steps: tuple[int, int] | None = None,
     recovery_ticks: int | None = None,
+    recovery_budget: tuple[int, int] | None = None,
     epoch: str | None = None,
     version: str | None = None,
     harmless: Sequence[str] = (),
@@ -77,6 +78,8 @@ def serve(
         seeds: The number of seeds for `Node.seed`. It needs `reports_state=False`.
         steps: The minimum and maximum length of a run of `search`.
         recovery_ticks: The minimum time that recovery gets after faults have stopped.
+        recovery_budget: The most steps of a recovery, and the number of messages in flight beyond
+            which they can be a storm; by default (4_000_000, 512).
         epoch: The protocol's word for an epoch, such as "term".
         version: The version of the code, which findings record.
         harmless: Names that cannot affect a node, and are not checked: variables, which all nodes
@@ -123,6 +126,8 @@ def serve(
         "epoch": epoch,
         "calls": CALLS,
     }
+    if recovery_budget:
+        hello["recovery_budget"] = recovery_budget
     if os.environ.get("HIGHWATER_NOTES"):
         hello["notes"] = True
     guard = Guard(filter(None, (replica, controller)), harmless)

@@ -18,6 +18,7 @@ use crate::lab::{Exit, Failed, Lab, interrupt, memory};
 use crate::report::{ExploreReport, Finding, next_steps, survey};
 use bytesize::ByteSize;
 use clap::Args;
+use highwater_base::stop;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::explore::{
     Bounds, Checkpoint, CheckpointError, Exploration, Explored, Extent, Limits, Origin, Reduction,
@@ -300,7 +301,9 @@ impl Explore {
         let checkpoint = checkpoint_in(self.disk.as_ref(), self.resume.as_ref());
         let explored = pool.install(|| {
             let go_on = || !interrupt::is_requested() && is_in_time();
-            exploration.run_with(checkpoint.as_ref(), go_on, |done| progress.show(done))
+            stop::within(self.duration, || {
+                exploration.run_with(checkpoint.as_ref(), go_on, |done| progress.show(done))
+            })
         });
         progress.finish();
         explored.map_err(|trouble| self.failed(&trouble))

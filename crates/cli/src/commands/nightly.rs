@@ -11,6 +11,7 @@ use crate::lab::output::{error, print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, Lab, interrupt, parse};
 use crate::nightly::{FuzzPlan, Journal, Plan, Project, quarter_of};
 use crate::regression::scenarios_below;
+use crate::report::unshrunk;
 use crate::report::{NightlyResult, NightlyVerdict, Stage};
 use clap::Args;
 use configuration::Configuration;
@@ -134,7 +135,7 @@ impl Nightly {
             publish: Some(&|result| drop(summary::write(result, &self.out))),
             on_saved: &|invariant, file| {
                 progress.suspend(|| {
-                    error(&format!("{invariant} is violated; saved as {}", file.display()));
+                    error(&unshrunk::announcement(invariant, file));
                 });
             },
         };

@@ -10,6 +10,7 @@ mod progress;
 mod rescue;
 mod run;
 mod sequences;
+mod sighted;
 
 use crate::lab::certify::CertifyOptions;
 use crate::lab::help::{BOUNDS, OUTPUT, WHAT};
@@ -164,6 +165,7 @@ impl Search {
             search: self,
             source: Arc::new(source),
             lengths,
+            sighted: sighted::Sighted::default(),
             selection: self.invariants.selection(&model, model.usual())?,
             model,
         }

@@ -1,12 +1,14 @@
 //! `shrink`: shortens a failing scenario.
 
 use crate::lab::certify::CertifyOptions;
+use crate::lab::deadline::in_time;
 use crate::lab::options::{InvariantOptions, require_writable};
 use crate::lab::output::{error, print, print_json, width};
 use crate::lab::{Exit, Failed, Lab, interrupt};
-use crate::report::{Finding, next_steps};
+use crate::report::{Finding, next_steps, unshrunk};
 use clap::Args;
 use highwater_base::input;
+use highwater_base::stop;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
 use highwater_engine::run::{NO_PANIC, run};
@@ -16,9 +18,8 @@ use highwater_registry::Registration;
 use highwater_render::Picture;
 use indicatif::ProgressBar;
 use serde_json::json;
-use std::cell::Cell;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The note for a scenario that shrinking has not finished.
 pub(crate) const CUT_SHORT: &str =
@@ -108,16 +109,17 @@ impl Shrink {
         };
         interrupt::listen()?;
         let progress = ProgressBar::new_spinner().with_message("scenarios tried");
-        let started = Instant::now();
-        let is_in_time = || self.shrink_for.is_none_or(|limit| started.elapsed() < limit);
-        let is_cut_short = Cell::new(false);
         let go_on = || {
             progress.inc(1);
-            is_cut_short.set(interrupt::is_requested() || !is_in_time());
-            !is_cut_short.get()
+            !interrupt::is_requested()
         };
         let mut shrinker = Shrinker::new(Target::of(failure), go_on).keep_names();
-        let mut case = shrinker.shrink(&scenario.scenario).ok_or_else(|| {
+        let (case, is_cut_short) = stop::within(self.shrink_for, || {
+            let case = stop::attempt_with_overtime(|| shrinker.shrink(&scenario.scenario));
+            (case, interrupt::is_requested() || stop::is_over())
+        });
+        let case = case.unwrap_or_else(|| Some(unshrunk::up_to(&scenario.scenario, failure)));
+        let mut case = case.ok_or_else(|| {
             let why = "the violation did not occur again: the model is not deterministic; `search --check-determinism` \
                        shows where";
             Failed(format!("{}: {why}", input::name(&self.file).display()), Exit::Nondeterministic)
@@ -131,8 +133,7 @@ impl Shrink {
             ScenarioFile { scenario: case.scenario, cycle_from: None, ..scenario },
             &case.failure,
         );
-        let file = finding
-            .save(&self.out)
+        let file = stop::within(self.shrink_for, || finding.save(&self.out))
             .map_err(|error| Failed::from(format!("{}: {error}", self.out.display())))?;
         if self.json {
             print_json(&json!({
@@ -140,20 +141,26 @@ impl Shrink {
                 "operations_before": before,
                 "operations": after,
                 "runs": runs,
-                "cut_short": is_cut_short.get(),
+                "cut_short": is_cut_short,
                 "certificate": certified.as_ref().map(|one| one.word),
                 "file": file.display().to_string(),
             }))?;
         } else {
-            let picture = Picture::of(&finding.file);
-            let next = next_steps(&finding.file, &picture, &file, &self.out);
-            let (file, cut_short) =
-                (file.display(), if is_cut_short.get() { CUT_SHORT } else { "" });
+            let (run, next) = match in_time(self.shrink_for, || Picture::of(&finding.file)) {
+                Some(it) => (
+                    it.coloured_text_of_a_finding(width()),
+                    next_steps(&finding.file, &it, &file, &self.out),
+                ),
+                None => (
+                    unshrunk::not_drawn(&finding.file.scenario.model, &case.failure, &file),
+                    String::new(),
+                ),
+            };
+            let (file, cut_short) = (file.display(), if is_cut_short { CUT_SHORT } else { "" });
             let certified = certified.map(|one| format!("{}\n", one.statement));
             let certified = certified.unwrap_or_default();
             print(&format!(
-                "{}\n{} shrunk to {after} in {}: {file}\n{cut_short}{certified}{next}",
-                picture.coloured_text_of_a_finding(width()),
+                "{run}\n{} shrunk to {after} in {}: {file}\n{cut_short}{certified}{next}",
                 counted(before as u64, "operation"),
                 counted(runs, "run")
             ))?;

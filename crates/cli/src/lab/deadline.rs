@@ -1,10 +1,16 @@
 //! The end of a run with a time limit.
 
+use highwater_base::stop;
 use std::time::{Duration, SystemTime};
 
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 /// The last second of the year 9999, in seconds from 1970: the latest deadline.
 const LAST: Duration = Duration::from_secs(253_402_300_799);
+
+/// Returns a part of a report, unless it takes much longer than `limit`, or the process is asked to stop.
+pub(crate) fn in_time<T>(limit: Option<Duration>, work: impl FnOnce() -> T) -> Option<T> {
+    stop::within(limit, || stop::attempt_with_overtime(work))
+}
 
 /// Prints the latest end of a run to stderr, if it has a time limit.
 pub(crate) fn print_deadline(limit: Option<Duration>) {

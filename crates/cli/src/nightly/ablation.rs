@@ -2,6 +2,7 @@
 
 use super::journal::Journal;
 use crate::report::{Ending, NightlyFinding};
+use highwater_base::stop;
 use highwater_base::text::typed;
 use highwater_engine::model::{Checked, Rule, ablated, rules_off, rules_on};
 use highwater_engine::run::Scenario;
@@ -103,7 +104,10 @@ fn take_turns<M: Checked>(journal: &Journal<'_, M>, hunts: &mut Vec<Hunt<'_, M>>
     let mut caught = 0;
     while go_on() && hunts.iter().any(|it| it.sequences < SEQUENCES_MAX) {
         hunts.retain_mut(|hunt| {
-            let Some(repeats) = hunt.turn(journal, &go_on) else { return true };
+            let Some(repeats) = hunt.turn(journal, &go_on, limit.saturating_sub(started.elapsed()))
+            else {
+                return true;
+            };
             caught += usize::from(repeats);
             false
         });
@@ -125,6 +129,7 @@ impl<M: Checked> Hunt<'_, M> {
         &mut self,
         journal: &Journal<'_, M>,
         go_on: &(dyn Fn() -> bool + Sync),
+        left: Duration,
     ) -> Option<bool> {
         let (plan, start) = (journal.plan, self.sequences);
         let campaign = |range: Range<u64>| Campaign {
@@ -136,7 +141,7 @@ impl<M: Checked> Hunt<'_, M> {
             check_determinism: false,
         };
         let end = (2 * start).max(16).min(next_stop(start + 1)).min(SEQUENCES_MAX);
-        let results = campaign(start..end).run::<M>(go_on, |_| ());
+        let results = stop::within(Some(left), || campaign(start..end).run::<M>(go_on, |_| ()));
         self.sequences = results.range.end;
         self.has_given_up |= results.tally.undecided.iter().any(|&count| count > 0);
         if let Ended::Unsound(unsound) = &results.ended {
@@ -147,7 +152,8 @@ impl<M: Checked> Hunt<'_, M> {
         let (target, group) = results.groups.iter().next()?;
         let sequence = group.candidates[0].sequence;
         let again = campaign(sequence..sequence + 1).run::<M>(|| true, |_| ());
-        let repeats = again.groups.iter().any(|(it, _)| it == target);
+        let repeats =
+            again.ended == Ended::Interrupted || again.groups.iter().any(|(it, _)| it == target);
         if !repeats {
             let found = Some(Found { seed: plan.seed, sequence });
             journal.note(NightlyFinding::nondeterminism(target.property, found, "ablation"));

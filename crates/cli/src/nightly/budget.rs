@@ -45,9 +45,13 @@ impl Budget {
         self.spent() < self.limit / 4 * self.share as u32
     }
 
+    pub(super) fn left(&self) -> Duration {
+        self.limit.saturating_sub(self.spent())
+    }
+
     /// The time for one run, which must not starve all others.
     pub(super) fn for_one(&self) -> Duration {
-        self.limit.saturating_sub(self.spent()) / 2
+        self.left() / 2
     }
 
     pub(super) fn begin(&mut self) {

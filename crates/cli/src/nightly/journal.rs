@@ -9,6 +9,7 @@ use crate::report::{
     Stage, Symptoms, coverage_json,
 };
 use highwater_base::parallel::lock;
+use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::Tally;
 use std::collections::BTreeSet;
@@ -102,7 +103,8 @@ impl<'p, M: Checked> Journal<'p, M> {
         self.begin(name);
         let started = Instant::now();
         let (ending, did) = if (self.go_on)() {
-            run()
+            let cut_off = || (Ending::Interrupted, "stopped in the middle of a run".into());
+            stop::attempt_with_overtime(run).unwrap_or_else(cut_off)
         } else {
             (Ending::Interrupted, "stopped before it began".into())
         };

@@ -4,6 +4,7 @@ use super::journal::Journal;
 use super::saved::Violating;
 use crate::lab::{Exit, memory};
 use crate::report::{Ending, NightlyFinding, ProofReport};
+use highwater_base::stop;
 use highwater_engine::any_network::Task;
 use highwater_engine::model::Checked;
 use std::time::{Duration, Instant};
@@ -27,7 +28,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
     let mut task = Task::new(model.usual_of_states());
     (task.fixed, task.climbs_on, task.proceed) = (fixed, true, &proceed);
     task.memory_max = memory::budget(None).map_or(u64::MAX, |it| it as u64);
-    let ladder = match model.explore_any_network(&task) {
+    let ladder = match stop::within(Some(time), || model.explore_any_network(&task)) {
         Ok(ladder) => ladder,
         Err(why) => return (Ending::LeftOut, why),
     };

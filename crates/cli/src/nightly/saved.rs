@@ -2,7 +2,7 @@
 //!
 //! A scenario is saved for each distinct first violation, and for each other kind of violation. None is ever removed.
 
-use crate::report::{Example, Finding, NightlyFinding, Symptoms, representatives};
+use crate::report::{Example, Finding, NightlyFinding, Symptoms, representatives, unshrunk};
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, Scenario};
 use highwater_engine::scenario::Found;
@@ -61,8 +61,7 @@ impl<M: Checked> Violating<M> {
         found: Option<Found>,
         stage: &str,
     ) -> Self {
-        let operations = scenario.operations.iter().take(failure.operation).cloned().collect();
-        let case = Case { scenario: scenario.with(operations), failure: failure.clone() };
+        let case = unshrunk::up_to(scenario, failure);
         Self { symptom, case, found, stage: stage.into() }
     }
 }

@@ -52,6 +52,23 @@ impl<M: Checked> Journal<'_, M> {
         Some((finding, file?))
     }
 
+    /// Saves a shorter run in place of the one with this index, if no time is left to explain it.
+    pub(super) fn put_unexplained(&self, index: usize, run: &Violating<M>) {
+        let (finding, earlier) =
+            (Finding::new(&run.case, run.found), self.state().saved.all[index].file.clone());
+        let Some(file) =
+            earlier.filter(|it| replace(it, finding.file.to_json().as_bytes()).is_ok())
+        else {
+            return;
+        };
+        let (listed, _) =
+            NightlyFinding::unshrunk(&finding, &run.case.failure, Some(&file), &run.stage);
+        self.change(|State { saved, .. }| {
+            saved.all[index].listed =
+                NightlyFinding { count: saved.all[index].listed.count, ..listed };
+        });
+    }
+
     /// The model with the rules that prevent the saved runs.
     pub(super) fn corrected(&self, model: &M) -> Option<M> {
         self.with_examples(|known| corrected(model, known))

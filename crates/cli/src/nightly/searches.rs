@@ -4,9 +4,10 @@ use super::budget::{Share, quarter_of};
 use super::journal::Journal;
 use super::sighted::Search;
 use crate::report::{Ending, HIDDEN_SEQUENCES, NightlyFinding, worth_shrinking};
+use highwater_base::stop;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
-use highwater_engine::search::{Campaign, Ended, Results, Stop, Tally, lineage_of};
+use highwater_engine::search::{Campaign, Ended, Groups, Results, Stop, Tally, lineage_of};
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -35,6 +36,8 @@ pub(super) fn run<M: Checked>(
     let time = time.saturating_sub(reserved) / models.len() as u32;
     let of_profile = (time / PARTS).checked_div(profiles.len() as u32).unwrap_or_default();
     let of_mix = time.saturating_sub(of_profile * profiles.len() as u32);
+    // The time of the runs that were cut off. Otherwise each stage would wait for one.
+    let mut overrun = Duration::ZERO;
     for (model, options) in models {
         for profile in [None].into_iter().chain(profiles.iter().copied().map(Some)) {
             let name = profile.map_or(String::new(), |profile| format!(" {}", profile.name));
@@ -42,7 +45,22 @@ pub(super) fn run<M: Checked>(
             on_stage(&name);
             let share = if profile.is_some() { of_profile } else { of_mix };
             journal.stage(&name, || {
-                stage(journal, Search::new(journal.plan, model, profile, &name), share)
+                if overrun > plan.duration {
+                    return (Ending::NotRun, "a run that was cut off has taken its time".into());
+                }
+                let search = Search::new(journal.plan, model, profile, &name);
+                let sightings = search.sightings.clone();
+                let (ending, did) = stage(journal, search, share);
+                let Some((time, sequence)) = sightings.cut_off().filter(|_| (journal.go_on)())
+                else {
+                    return (ending, did);
+                };
+                overrun += time;
+                let did = format!(
+                    "{did}; sequence {sequence} was cut off after {} s, without a verdict",
+                    time.as_secs()
+                );
+                (if 2 * time > of_mix { Ending::NotRun } else { ending }, did)
             });
         }
     }
@@ -139,15 +157,22 @@ fn search_for<M: Checked>(
         let paused = Duration::from_micros(paused_micros.load(Relaxed));
         (journal.go_on)() && started.elapsed().saturating_sub(paused) < time
     };
-    let results = search.sightings.run::<M, _>(&campaign, proceed, |_| {
+    let mut postponed_micros = 0;
+    let on_round = |_: &Results| {
         pause(&|| journal.save_sighted(&search));
         pause(&|| journal.shrink_saved(&|it| search.soonest(it)));
-    });
+        let earlier = std::mem::replace(&mut postponed_micros, paused_micros.load(Relaxed));
+        stop::postpone(Duration::from_micros(postponed_micros - earlier));
+    };
+    let results =
+        stop::within(Some(time), || search.sightings.run::<M, _>(&campaign, proceed, on_round));
+    let candidates =
+        |groups: &Groups| journal.within_budget(|| search.candidates(groups)).unwrap_or_default();
     if stop == Stop::AtFirstViolation {
         // The known causes are ruled out, so a known kind has a new one.
-        journal.shrink_further(&search.candidates(&worth_shrinking(&results.groups, true)));
+        journal.shrink_further(&candidates(&worth_shrinking(&results.groups, true)));
     } else if !source.is_slow() {
-        let runs = search.candidates(&results.groups);
+        let runs = candidates(&results.groups);
         journal.state().backlog.further.extend(runs);
     }
     let mut state = journal.state();

@@ -8,7 +8,7 @@ use crate::report::{Ending, Example, Finding, NightlyFinding};
 use highwater_base::text::counted;
 use highwater_base::{parallel, sort, stop};
 use highwater_engine::model::Checked;
-use highwater_engine::search::shrink::{Shrinker, Target};
+use highwater_engine::search::shrink::{Case, Shrinker, Target};
 use highwater_engine::watch::Symptom;
 use std::mem::take;
 use std::sync::Arc;
@@ -48,13 +48,18 @@ impl<M: Checked> Journal<'_, M> {
             self.state().backlog.new.push((*index, run.clone()));
             return None;
         }
-        let proceed = self.time_for_one();
-        let Some(finding) = shrunk(run, &proceed) else {
+        let Some((case, is_cut_short)) = self.shrunk(run) else {
             self.note(NightlyFinding::nondeterminism(run.symptom.property, run.found, &run.stage));
             return None;
         };
-        self.state().backlog.cut_short += u64::from(!proceed());
-        let (way, example) = (way_of(&finding)?, Arc::new(Example::of(finding)));
+        let finding = Finding::new(&case, run.found);
+        let explained =
+            self.within_budget(|| Some((way_of(&finding)?, Arc::new(Example::of(finding)))));
+        self.state().backlog.cut_short += u64::from(is_cut_short || explained.is_none());
+        if explained.is_none() {
+            self.put_unexplained(*index, &Violating { case, ..run.clone() });
+        }
+        let (way, example) = explained??;
         self.is_shortest(&example.finding, &way);
         self.put(Some(*index), way, &example, &run.stage);
         Some(example)
@@ -87,9 +92,9 @@ impl<M: Checked> Journal<'_, M> {
     pub(super) fn shrink_further(&self, runs: &[Violating<M>]) {
         self.state().backlog.budget.begin();
         let shrunk = parallel::map(runs.len(), |number| {
-            let finding =
-                self.may_shrink().then(|| shrunk(&runs[number], &self.time_for_one()))??;
-            Some((way_of(&finding)?, finding, &runs[number].stage))
+            let (case, _) = self.may_shrink().then(|| self.shrunk(&runs[number]))??;
+            let finding = Finding::new(&case, runs[number].found);
+            Some((self.within_budget(|| way_of(&finding))??, finding, &runs[number].stage))
         });
         let mut shrunk: Vec<_> = shrunk.into_iter().flatten().collect();
         sort::by_key(&mut shrunk, |(_, finding, _)| length(finding));
@@ -97,7 +102,8 @@ impl<M: Checked> Journal<'_, M> {
         shrunk.retain(|(way, finding, _)| self.is_shortest(finding, way));
         let examples = parallel::map(shrunk.len(), |number| {
             let (way, finding, stage) = &shrunk[number];
-            self.may_shrink().then(|| (way.clone(), Arc::new(Example::of(finding.clone())), *stage))
+            let explain = || (way.clone(), Arc::new(Example::of(finding.clone())), *stage);
+            self.may_shrink().then(|| self.within_budget(explain))?
         });
         let mut examples: Vec<_> = examples.into_iter().flatten().collect();
         sort::by_key(&mut examples, |(_, example, _)| example.is_mixed());
@@ -112,10 +118,25 @@ impl<M: Checked> Journal<'_, M> {
         !stop::is_overdue() && self.state().backlog.budget.is_open()
     }
 
-    /// Whether a run that begins to shrink here has time left.
-    fn time_for_one(&self) -> impl Fn() -> bool {
-        let (started, limit) = (Instant::now(), self.state().backlog.budget.for_one());
-        move || started.elapsed() < limit
+    /// Returns the result of `work`, if it has ended within the budget. Half of an explanation would name no cause.
+    pub(super) fn within_budget<T>(&self, work: impl FnOnce() -> T) -> Option<T> {
+        let left = self.state().backlog.budget.left();
+        self.state().backlog.budget.begin();
+        let result = stop::within(Some(left), || stop::attempt(work).filter(|_| !stop::is_over()));
+        self.state().backlog.budget.end();
+        result
+    }
+
+    /// The shrunk run, and whether time ran out. `None` if the violation does not recur.
+    fn shrunk(&self, run: &Violating<M>) -> Option<(Case<M>, bool)> {
+        let mut shrinker =
+            Shrinker::judged_by(&run.symptom, Target::of(&run.case.failure), || true);
+        let mut result = Some((run.case.clone(), true));
+        let shrink =
+            || result = shrinker.shrink(&run.case.scenario).map(|it| (it, stop::is_over()));
+        let time = self.state().backlog.budget.for_one();
+        self.within_budget(|| stop::within(Some(time), shrink));
+        result
     }
 
     /// Whether no run that fails in this way was as short. Notes its length.
@@ -129,16 +150,13 @@ impl<M: Checked> Journal<'_, M> {
         if !self.may_shrink() {
             return;
         }
-        for part in self.with_examples(|known| example.parts(known, &self.time_for_one())) {
+        let (started, time) = (Instant::now(), self.state().backlog.budget.for_one());
+        let parts =
+            || self.with_examples(|known| example.parts(known, &|| started.elapsed() < time));
+        for part in self.within_budget(parts).unwrap_or_default() {
             if let Some(way) = way_of(&part.finding) {
                 self.keep(way, &Arc::new(part), stage);
             }
         }
     }
-}
-
-/// The shrunk run, unless the violation does not recur.
-fn shrunk<M: Checked>(run: &Violating<M>, proceed: &dyn Fn() -> bool) -> Option<Finding<M>> {
-    let mut shrinker = Shrinker::judged_by(&run.symptom, Target::of(&run.case.failure), proceed);
-    Some(Finding::new(&shrinker.shrink(&run.case.scenario)?, run.found))
 }

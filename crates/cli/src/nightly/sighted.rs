@@ -2,6 +2,7 @@
 
 use super::plan::Plan;
 use super::saved::Violating;
+use crate::report::unshrunk;
 use highwater_base::parallel;
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Scenario, caught};
@@ -66,13 +67,10 @@ impl<M: Checked> Search<M> {
         runs.into_iter().flatten().collect()
     }
 
-    pub(super) fn violating(
-        &self,
-        symptom: &Symptom,
-        Sighting { sequence, failure }: &Sighting,
-    ) -> Option<Violating<M>> {
-        let (scenario, found) = (self.draw(*sequence)?, Some(self.found(*sequence)));
-        Some(Violating::new(symptom.clone(), (&scenario, failure), found, &self.stage))
+    pub(super) fn violating(&self, symptom: &Symptom, sighting: &Sighting) -> Option<Violating<M>> {
+        let case = unshrunk::drawn(&*self.source, self.seed, sighting)?;
+        let (found, stage) = (Some(self.found(sighting.sequence)), self.stage.clone());
+        Some(Violating { symptom: symptom.clone(), case, found, stage })
     }
 
     fn draw(&self, sequence: u64) -> Option<Scenario<M>> {

@@ -18,6 +18,7 @@ mod searched;
 mod summary;
 pub mod survey;
 mod symptoms;
+pub(crate) mod unshrunk;
 mod verdict;
 
 pub(crate) use causes::{Example, HIDDEN_SEQUENCES, corrected, representatives, worth_shrinking};

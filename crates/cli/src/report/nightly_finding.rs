@@ -1,7 +1,8 @@
 //! A finding of a nightly run.
 
+use crate::report::unshrunk;
 use crate::report::{Example, Finding, Symptoms, rank};
-use highwater_base::text::{harmless, shell_quoted, typed};
+use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::model::Checked;
 use highwater_engine::run::{Failure, NO_PANIC, Scenario};
 use highwater_engine::scenario::Found;
@@ -81,9 +82,8 @@ impl NightlyFinding {
             Symptoms::kind(invariant, &panic.map_or(finding.kind.into(), PanicWords::site));
         let symptoms = panic.map_or_else(|| Symptoms::named(&signature), Symptoms::of_panic);
         let explanation = format!(
-            "VIOLATED {invariant} {}\n  {}\n\nThe nightly run {NOT_SHRUNK}",
-            failure.phase.place_in_words(failure.operation),
-            harmless(&evidence.replace('\n', " ")),
+            "{}\n\nThe nightly run {NOT_SHRUNK}",
+            unshrunk::in_words(&finding.file.scenario.model, failure)
         );
         (Self::other(signature, stage, explanation).showing(finding, file), symptoms)
     }

@@ -4,6 +4,7 @@ use crate::audit::sample::Member;
 use crate::model::{Identity, Model, Words};
 use crate::run::state_in_short;
 use highwater_base::panics::caught;
+use highwater_base::stop;
 use std::any::Any;
 use std::fmt;
 use std::rc::Rc;
@@ -211,6 +212,7 @@ impl<A: Audited> Space for A {
             if !self.allows(parent, operation) {
                 continue;
             }
+            stop::check();
             let is_stale = !std::mem::take(&mut is_copied) && copy.is_some();
             let mut shared = copy.take().unwrap_or_else(|| Rc::new(parent.clone()));
             let node = Rc::get_mut(&mut shared).and_then(<dyn Any>::downcast_mut::<A::Node>);

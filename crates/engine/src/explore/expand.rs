@@ -167,6 +167,7 @@ impl<M: Checked> LevelExpander<'_, '_, M> {
         // Findings on the path were counted when its states were first reached.
         let (mut known, mut findings) = (Findings::default(), Findings::default());
         for (index, parent) in piece.states.clone().zip(0..) {
+            stop::check();
             if self.may_stop && stop::is_requested() {
                 expanded.is_complete = false;
                 break;

@@ -33,6 +33,7 @@ use crate::explore::visited::Visited;
 use crate::explore::worker_group::WorkerGroup;
 use crate::run::NO_PANIC;
 use grow::Successors;
+use highwater_base::stop;
 use local_paths::LocalPaths;
 use rebuild::Anchor;
 use round::Outcome;
@@ -160,7 +161,8 @@ impl Frontier<'_> {
             let pieces_ahead = ahead.insert(Vec::new());
             let outcome = rayon::in_place_scope(|scope| {
                 if !next.is_empty() {
-                    scope.spawn(move |_| *pieces_ahead = next.run(true));
+                    let expand = stop::for_another_thread(move || next.run(true));
+                    scope.spawn(move |_| *pieces_ahead = expand());
                 }
                 self.finish_round(pieces, round.len(), least, proceed)
             });

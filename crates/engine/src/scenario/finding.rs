@@ -5,6 +5,7 @@ use crate::run::Failure;
 use crate::scenario::{Found, ScenarioFile};
 use crate::search::shrink::Case;
 use highwater_base::files::save_beside;
+use highwater_base::stop;
 use highwater_types::PropertyId;
 use std::io::Error;
 use std::path::{Path, PathBuf};
@@ -77,7 +78,11 @@ impl<M: Checked> Finding<M> {
         let json = self.file.to_json();
         match ScenarioFile::parse(&self.file.scenario.model, Path::new("it"), json.as_bytes()) {
             Err(error) => Err(Error::other(format!("{LOST}: {error}"))),
-            Ok(read) if read.judge() != Some(true) => Err(Error::other(LOST)),
+            Ok(read)
+                if stop::attempt_with_overtime(|| read.judge() == Some(true)) == Some(false) =>
+            {
+                Err(Error::other(LOST))
+            }
             Ok(_) => Ok(json),
         }
     }

@@ -1,6 +1,7 @@
 //! Sources of sequences, and a batch of sequences on one thread.
 
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
+use crate::recoveries::STORM;
 use crate::run::{Breach, Run, RunBuffers, Scenario, careful_if_it_panics, caught, first_breach};
 use crate::search::groups::Groups;
 use crate::search::unseen::Recorder;
@@ -127,6 +128,11 @@ pub(super) struct Round {
 impl Batch {
     pub(super) fn new<M: Checked>() -> Self {
         Self { tally: Tally::new::<M>(), groups: Groups::default(), unsound: None }
+    }
+
+    /// Whether a run has had a storm of messages, and so has taken a hundred times as long as others.
+    pub(super) fn has_storm(&self) -> bool {
+        self.groups.iter().any(|(it, _)| it.kind == STORM)
     }
 
     /// Adds the batch of the next sequences.
@@ -268,6 +274,10 @@ impl<M: Checked> Runner<M> {
         }
         let branches = M::reached(run.state());
         if !self.skips_later_phases {
+            // They may be cut off.
+            if !run.failures().is_empty() {
+                watch::note_violations(sequence, run.failures());
+            }
             run.finish();
         }
         run.count(&mut tally.counted);

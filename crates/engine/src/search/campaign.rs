@@ -261,8 +261,12 @@ impl<S> Campaign<'_, S> {
             let number = next.fetch_add(1, Relaxed);
             if number < last.load(Relaxed) && proceed() {
                 let run = || source.run(&job, batch_of(starts[number]));
-                let batch = batches[number].get_or_init(|| progress.batch(starts[number], run));
-                if source.is_slow() && batch.groups.len() >= self.stop.kinds() {
+                let ended = progress.batch(starts[number], run);
+                let Some(batch) = ended else { return };
+                let batch = batches[number].get_or_init(|| batch);
+                if (source.is_slow() || batch.has_storm())
+                    && batch.groups.len() >= self.stop.kinds()
+                {
                     last.fetch_min(number, Relaxed);
                 }
             }

@@ -61,7 +61,7 @@ fn steps_needed<M: Checked>(
         let trials = Progress::watch(u64::MAX, None, &|run| drop(source.trial(run)), |progress| {
             parallel::map(runs, |run| progress.batch(run as u64, || source.trial(run as u64)))
         });
-        for states in trials {
+        for states in trials.into_iter().flatten() {
             for (state, step) in states.into_iter().zip(0..=length) {
                 earliest
                     .entry(state)

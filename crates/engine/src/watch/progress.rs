@@ -11,7 +11,7 @@ use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Minimum number of seconds for which a sequence must outlast its repetition, to count as blocked.
 const PATIENCE_SECONDS_MIN: u64 = 30;
@@ -20,10 +20,13 @@ thread_local! {
     static SIGHTINGS: RefCell<Option<Sightings>> = const { RefCell::new(None) };
 }
 
-/// The sequences of `range`, until the process is asked to stop.
+/// The sequences of `range`, until the process is asked to stop. After the deadline, only the first begins.
 #[inline]
 pub(crate) fn sequences(range: Range<u64>) -> impl Iterator<Item = u64> {
-    range.take_while(|_| !stop::is_requested()).inspect(|&sequence| begin(sequence))
+    let first = range.start;
+    range
+        .take_while(move |&it| !stop::is_requested() && (it == first || !stop::is_over()))
+        .inspect(|&sequence| begin(sequence))
 }
 
 fn begin(sequence: u64) {
@@ -99,10 +102,15 @@ impl Progress {
         });
     }
 
-    /// Runs a batch that begins with sequence `first`, on this thread and without trails.
-    pub(crate) fn batch<T>(&self, first: u64, run: impl FnOnce() -> T) -> T {
-        let _batch = Batch::begin(self, first);
-        run()
+    /// Runs a batch that begins with sequence `first`, on this thread and without trails. `None` if it is cut off.
+    pub(crate) fn batch<T>(&self, first: u64, run: impl FnOnce() -> T) -> Option<T> {
+        let (_batch, started) = (Batch::begin(self, first), Instant::now());
+        let result = stop::attempt_with_overtime(run);
+        if let (None, Some(sightings)) = (&result, &self.sightings) {
+            sightings
+                .note_cut_off(SLOT.with(|slot| slot.sequence.load(Relaxed)), started.elapsed());
+        }
+        result
     }
 
     /// Looks at all threads, and returns one that has stood still for a quarter of the limit, with its beats.

@@ -9,6 +9,7 @@ use highwater_base::parallel::lock;
 use highwater_types::{Numbered, PropertyId, Selection};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 /// Maximum number of panics that are told apart. Without a place, each may have another message.
 const PANICS_MAX: usize = 32;
@@ -80,9 +81,9 @@ pub struct Sighting {
     pub failure: Failure,
 }
 
-/// For each symptom, the sequence that shows it soonest. Clones share them.
+/// For each symptom, the sequence that shows it soonest; and the run that was [cut off](Self::cut_off). Clones share them.
 #[derive(Clone, Default, Debug)]
-pub struct Sightings(Arc<Mutex<BTreeMap<Symptom, Sighting>>>);
+pub struct Sightings(Arc<Mutex<BTreeMap<Symptom, Sighting>>>, Arc<Mutex<Option<(Duration, u64)>>>);
 
 impl Sightings {
     /// As [`Campaign::run`], and collects its violations.
@@ -93,6 +94,16 @@ impl Sightings {
         on_progress: impl FnMut(&Results),
     ) -> Results {
         campaign.run_with(Some(self), proceed, on_progress)
+    }
+
+    pub(super) fn note_cut_off(&self, sequence: u64, time: Duration) {
+        let mut longest = lock(&self.1);
+        *longest = longest.max(Some((time, sequence)));
+    }
+
+    /// The longest batch that time has cut off: how long it had taken, and its last sequence.
+    pub fn cut_off(&self) -> Option<(Duration, u64)> {
+        *lock(&self.1)
     }
 
     pub(super) fn add(&self, sequence: u64, failures: &[Failure]) {

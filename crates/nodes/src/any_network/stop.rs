@@ -42,7 +42,12 @@ impl<'p> Meter<'p> {
     pub fn spend(&mut self, work: u64) -> Result<(), Stop> {
         let is_due = self.work % Self::BETWEEN_CHECKS + work >= Self::BETWEEN_CHECKS;
         self.work += work;
-        if is_due { self.check() } else { Ok(()) }
+        // A node's code may be slow.
+        if is_due || work >= Self::REAL_STEP && highwater_base::stop::is_over() {
+            self.check()
+        } else {
+            Ok(())
+        }
     }
 
     pub fn lift_limits(&mut self) {

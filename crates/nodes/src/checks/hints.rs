@@ -3,6 +3,7 @@
 use crate::log_view::value_in;
 use crate::setup::{Part, Setup};
 use crate::{Fault, Id};
+use highwater_engine::recoveries::STORM;
 use highwater_invariants::{Evidence, Fact};
 
 const OWN_EPOCHS: &str = "If a new leader stores entries under its own epoch, as in Paxos, declare \
@@ -32,6 +33,10 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
     };
     let limits_crashes = (1..setup.nodes).contains(&setup.faults.most(Fault::Crash, setup.nodes));
     match evidence.kind() {
+        STORM if setup.hosted.is_some() => {
+            Some("If so many are correct, raise the model's `recovery_budget`.")
+        }
+        STORM => Some("If so many are correct, declare `.with_recovery_budget(steps, messages)`."),
         "epoch-decreased-in-log" => Some(OWN_EPOCHS),
         _ if differ_only_in_epoch => Some(OWN_EPOCHS),
         "applied-hw-decreased" if setup.controller.is_some() && setup.checks(Part::FollowerHw) => {

@@ -15,13 +15,14 @@ pub(crate) use hints::hint;
 pub(crate) use situations::{SITUATIONS, situation_bits, situations};
 pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
-use crate::recovery::Recovered;
+use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Part;
 use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};
 use commits::Commits;
 use highwater_engine::model::Words;
+use highwater_engine::recoveries::STORM;
 use highwater_invariants::{
     Event, Evidence, Findings, Ledger, PropertyId, Renaming, Selection, Stamped, Violation,
     clone_in_place,
@@ -175,6 +176,21 @@ impl Checks {
         }
     }
 
+    pub fn report_storm(&self, words: String, findings: &mut Findings) {
+        if self.checks_recovery && findings.violations.iter().all(|it| it.property != RECOVERY) {
+            let evidence = Evidence::told(STORM, words);
+            findings.tested[RECOVERY.index()] += 1;
+            findings.violations.push(Violation { property: RECOVERY, evidence });
+        }
+    }
+
+    /// A recovery without steps left has most likely stalled, so its search must not be clean.
+    pub fn give_up_recovery(&self, findings: &mut Findings) {
+        if self.checks_recovery {
+            findings.undecided = findings.undecided.with(RECOVERY);
+        }
+    }
+
     pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
         let Recovered { is_read, is_written, ticks, stall, stuck, .. } = recovered;
         let is_excused =
@@ -185,6 +201,11 @@ impl Checks {
             situations.end(&Recovered { stress, ..recovered }, is_excused);
         }
         let (before, tested) = (findings.violations.len(), findings.tested[RECOVERY.index()]);
+        // It has recovered before its load, in the middle of which nothing has to be settled.
+        if recovered.unjudged == Some(Unjudged::IdleTimer) {
+            findings.tested[RECOVERY.index()] += u64::from(self.checks_recovery);
+            return;
+        }
         // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
         if let Some(log) = self.log.as_mut().filter(|_| stall.is_none() || is_excused) {
             restated(findings, |findings| log.end_recovery(recovered, findings));

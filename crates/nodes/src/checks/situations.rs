@@ -44,10 +44,11 @@ enum Situation {
     Failover,
     TooFewLeft,
     NotWhole,
+    IdleTimer,
 }
 
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 31] = [
+pub(crate) const SITUATIONS: [&str; 32] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -79,6 +80,7 @@ pub(crate) const SITUATIONS: [&str; 31] = [
     "claims.failover",
     "not_judged.failover, because too few nodes would be left, or none may crash",
     "not_judged.load or failover, because the cluster did not stay whole",
+    "not_judged.load that outlasts a long, idle timer (give --stress load)",
 ];
 
 /// The faults that a model has only if it claims them.
@@ -112,6 +114,7 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         (Situation::Failover, failover),
         (Situation::TooFewLeft, failover),
         (Situation::NotWhole, load || failover),
+        (Situation::IdleTimer, load && simulator.is_slow()),
     ];
     (0..end as usize)
         .chain(rest as usize..Situation::WithoutRecovery as usize)
@@ -189,13 +192,14 @@ impl Situations {
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
         self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
         let Recovered { stress, unjudged, .. } = *recovered;
-        let is_judged =
-            stress != Stress::None && matches!(unjudged, None | Some(Unjudged::LongTimeout));
+        let is_judged = stress != Stress::None
+            && matches!(unjudged, None | Some(Unjudged::LongTimeout | Unjudged::IdleTimer));
         self.reach(
             if stress == Stress::Load { Situation::Load } else { Situation::Failover },
             is_judged,
         );
         self.reach(Situation::LongTimeout, unjudged == Some(Unjudged::LongTimeout));
+        self.reach(Situation::IdleTimer, unjudged == Some(Unjudged::IdleTimer));
         self.reach(Situation::TooFewLeft, unjudged == Some(Unjudged::TooFewLeft));
         self.reach(Situation::NotWhole, unjudged == Some(Unjudged::NotWhole));
     }

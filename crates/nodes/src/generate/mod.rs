@@ -272,7 +272,8 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     fn model_of_sequence(&self, rng: &mut Dice, index: u64) -> Cow<'_, Nodes<N>> {
         let (mut model, stress) = (self.model(rng), self.stress(index));
         if model.setup.stress != stress {
-            model.to_mut().setup.stress = stress;
+            let setup = &mut model.to_mut().setup;
+            (setup.stress, setup.skips_idle_timers) = (stress, setup.is_slow());
         }
         model
     }

@@ -5,15 +5,21 @@
 //!
 //! It consists of ordinary steps, so a violation in it can be written out and shrunk.
 
+mod budget;
+mod idle_timers;
 mod stall;
 mod stress;
+
+pub(crate) use budget::NO_STEPS;
 
 use crate::convergence::{Replicas, given_up, stuck};
 use crate::setup::Part;
 use crate::stress::Stress;
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Limit, Request, Step, Value, step};
+use budget::Budget;
 use highwater_base::dice::Dice;
+use highwater_base::panics::caught;
 use highwater_engine::collections::Set;
 use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::PropertyId;
@@ -55,6 +61,7 @@ pub(crate) enum Unjudged {
     NotWhole,
     TooFewLeft,
     LongTimeout,
+    IdleTimer,
 }
 
 /// A state, and a way to apply steps to it that also checks or reports them.
@@ -65,6 +72,22 @@ pub(crate) trait Stage {
     /// Whether the rest of this recovery is known to be clean. `position` writes all that decides it, besides the state.
     fn knows_rest(&mut self, _position: &dyn Fn(&mut Words)) -> bool {
         false
+    }
+
+    /// Takes the evidence of a storm, which ends the recovery like a limit.
+    fn storm(&mut self, _evidence: String) {}
+}
+
+/// A state whose steps are neither checked nor reported.
+struct Rehearsal<'r>(Simulator<'r>, World);
+
+impl Stage for Rehearsal<'_> {
+    fn world(&mut self) -> &mut World {
+        &mut self.1
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        self.1.apply(self.0, step, effects, None)
     }
 }
 
@@ -139,6 +162,7 @@ pub(crate) fn recover(
 ) -> Result<Recovered, Halted> {
     let (dice, result) = (Dice::new(0, 0), Recovered::default());
     let mut recovery = Recovery {
+        budget: Budget::new(&simulator, stage.world()),
         simulator,
         stage,
         dice,
@@ -166,6 +190,7 @@ fn spared(world: &World) -> Set<Id> {
 struct Recovery<'r> {
     simulator: Simulator<'r>,
     stage: &'r mut dyn Stage,
+    budget: Budget,
     /// Has a fixed seed, so that recovery depends only on the state.
     dice: Dice,
     /// Numbers of requests before recovery. Answers to those prove nothing about it.
@@ -206,6 +231,17 @@ impl Recovery<'_> {
         }
         self.serve()?;
         if self.simulator.stress == Stress::None { Ok(()) } else { self.stress() }
+    }
+
+    /// Asks what would happen, on a copy. A panic or a limit there counts as false.
+    fn rehearse(
+        &mut self,
+        test: &mut dyn FnMut(&mut Recovery<'_>) -> Result<bool, Halted>,
+    ) -> bool {
+        let stage = &mut Rehearsal(self.simulator, self.stage.world().clone());
+        let mut copy =
+            Recovery { stage, dice: self.dice.clone(), open: self.open.clone(), ..*self };
+        caught(|| test(&mut copy)) == Ok(Ok(true))
     }
 
     const fn is_served(&self) -> bool {
@@ -304,7 +340,7 @@ impl Recovery<'_> {
         if self.simulator.stress != Stress::None {
             return Ok(());
         }
-        let Self { stage, dice, first_value, first_read, result, .. } = self;
+        let Self { stage, dice, first_value, first_read, result, budget, .. } = self;
         let world = stage.world();
         if !world.shared.now.is_multiple_of(TICKS_PER_LOOKUP) || !spared(world).is_empty() {
             return Ok(());
@@ -314,7 +350,7 @@ impl Recovery<'_> {
             let mut dice = dice.clone();
             let draws = [(); 2].map(|()| dice.below(u32::MAX));
             let Recovered { is_read, is_written, target, had_too_few_fit, .. } = *result;
-            (draws, *first_value, *first_read, &clients).hash(words);
+            (draws, *first_value, *first_read, budget.messages, &clients).hash(words);
             (is_read, is_written, target, had_too_few_fit).hash(words);
         };
         if stage.knows_rest(&position) { Err(KNOWN) } else { Ok(()) }
@@ -375,12 +411,8 @@ impl Recovery<'_> {
         if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick).map(drop);
         }
-        let (setup, shared) = (self.simulator.setup, &self.stage.world().shared);
-        let down = shared.down;
-        let can_arrive = |message: &InFlight| !down.contains(&message.to);
-        let (mut now, wire) = (shared.now + 1, &shared.wire);
-        let in_flight =
-            if down.is_empty() { wire.len() } else { wire.messages().filter(can_arrive).count() };
+        let (setup, in_flight) = (self.simulator.setup, self.deliverable());
+        let mut now = self.stage.world().shared.now + 1;
         if in_flight == 0 {
             let timers = self.stage.world().hosts.iter().flat_map(|host| &host.timers.set);
             now = now.max(timers.map(|timer| timer.due).fold(latest, u64::min));
@@ -412,6 +444,14 @@ impl Recovery<'_> {
         Ok(())
     }
 
+    /// The number of messages in flight whose receivers are up.
+    fn deliverable(&mut self) -> usize {
+        let shared = &self.stage.world().shared;
+        let (down, wire) = (shared.down, &shared.wire);
+        let can_arrive = |message: &InFlight| !down.contains(&message.to);
+        if down.is_empty() { wire.len() } else { wire.messages().filter(can_arrive).count() }
+    }
+
     /// Delivers this number of messages, the oldest first.
     #[inline]
     fn deliver(&mut self, messages: usize) -> Result<(), Halted> {
@@ -433,6 +473,7 @@ impl Recovery<'_> {
         if let Outcome::Halted(limit) = self.stage.apply(&step, &mut effects) {
             return Err(limit);
         }
+        self.spend()?;
         if self.simulator.stress != Stress::None {
             self.follow_writes(&step, &effects);
         }

@@ -36,7 +36,8 @@ impl Recovery<'_> {
             _ if unrests == UNRESTS_MAX => self.unjudged = Some(Unjudged::NotWhole),
             stress => self.fail_over(stress == Stress::LeaderDies)?,
         }
-        if self.result.stall.is_none() { self.serve() } else { Ok(()) }
+        let has_ended = self.result.stall.is_some() || self.unjudged == Some(Unjudged::IdleTimer);
+        if has_ended { Ok(()) } else { self.serve() }
     }
 
     pub(super) fn follow_writes(&mut self, step: &Step, effects: &Effects) {
@@ -79,7 +80,7 @@ impl Recovery<'_> {
     }
 
     /// A tick in which no timer is late, because a late one is a fault.
-    fn punctual_tick(&mut self) -> Result<(), Halted> {
+    pub(super) fn punctual_tick(&mut self) -> Result<(), Halted> {
         if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick).map(drop);
         }
@@ -133,6 +134,10 @@ impl Recovery<'_> {
         self.failed = None;
         let (mut ticks, mut last_answer) = (0, 0);
         while ticks < length || !self.open.is_empty() {
+            if self.may_end_load(ticks, length) {
+                self.unjudged = Some(Unjudged::IdleTimer);
+                break;
+            }
             if ticks < length {
                 self.write()?;
             }
@@ -163,7 +168,7 @@ impl Recovery<'_> {
     }
 
     /// Writes at the node that has served the last write. After a refusal, a client tries the others.
-    fn write(&mut self) -> Result<(), Halted> {
+    pub(super) fn write(&mut self) -> Result<(), Halted> {
         let (nodes, first) = (self.simulator.nodes, self.writer.index());
         let mut refused = None;
         for node in (first..first + nodes).map(|index| Id::new(index % nodes)) {

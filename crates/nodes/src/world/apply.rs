@@ -6,13 +6,14 @@ use crate::world::down_log::DownLog;
 use crate::world::wire::InFlight;
 use crate::world::{Effects, Input, Simulator, World, tell};
 use crate::{Action, Fault, Id, Level, MessageName, Request, Step};
+use highwater_base::stop;
 use highwater_base::text::expected;
 use highwater_engine::collections::Set;
 use highwater_engine::model::{Operation, Outcome};
 use highwater_engine::panel::Story;
 use highwater_engine::sim::NetworkFault;
 
-/// Maximum number of messages in flight. A step takes time in proportion to it.
+/// Maximum number of messages in flight, unless a model raises its budget. A step takes time in proportion to it.
 const IN_FLIGHT_MAX: usize = 4096;
 
 pub(super) const NOT_CLAIMED: &str = "it is beyond the model's faults";
@@ -31,6 +32,7 @@ impl World {
         effects: &mut Effects,
         mut story: Option<&mut Story>,
     ) -> Outcome {
+        stop::check();
         let tried = self.try_step(simulator, step, effects, story.as_deref_mut());
         if tried.is_ok() && self.simulation.is_some() {
             self.simulate(simulator, Some(step), effects, story);
@@ -44,7 +46,7 @@ impl World {
         }
         match tried {
             Err(why) => Outcome::Refused(why),
-            Ok(()) if self.shared.wire.len() > IN_FLIGHT_MAX => {
+            Ok(()) if self.is_flooded(&simulator) => {
                 Outcome::Halted("more than 4,096 messages are in flight")
             }
             Ok(())
@@ -57,6 +59,12 @@ impl World {
             }
             Ok(()) => Outcome::Applied(()),
         }
+    }
+
+    /// Whether too many messages are in flight for the run to go on.
+    pub fn is_flooded(&self, setup: &Setup) -> bool {
+        let in_flight = self.shared.wire.len();
+        in_flight > IN_FLIGHT_MAX && in_flight.div_ceil(8) > setup.recovery_messages as usize
     }
 
     /// The timers or actions of a step's node, if the step names another one.

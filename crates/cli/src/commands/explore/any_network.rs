@@ -6,6 +6,7 @@ use crate::lab::options::{require_no_second_phase, require_writable, thread_pool
 use crate::lab::output::{print, print_json, warn_of_overflow};
 use crate::lab::{Exit, Failed, interrupt, memory};
 use crate::report::{Finding, ProofReport};
+use highwater_base::stop;
 use highwater_engine::any_network::Task;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Case, Shrinker, Target};
@@ -40,7 +41,8 @@ impl Explore {
         (task.climbs_on, task.proceed, task.progress) = (self.duration.is_some(), &proceed, &show);
         task.states_max = self.max_states.unwrap_or(u64::MAX);
         task.memory_max = memory::budget(self.max_memory)? as u64;
-        let ladder = thread_pool(self.threads)?.install(|| model.explore_any_network(&task));
+        let ladder = thread_pool(self.threads)?
+            .install(|| stop::within(limit, || model.explore_any_network(&task)));
         bar.finish_and_clear();
         let (ladder, seconds) = (ladder?, started.elapsed().as_secs_f64());
         let report = ProofReport::of(model, &task, &ladder, interrupt::is_requested());
@@ -76,7 +78,6 @@ impl Explore {
 }
 
 fn shrunk<M: Checked>(case: &Case<M>) -> Finding<M> {
-    let started = Instant::now();
-    let mut shrinker = Shrinker::new(Target::of(&case.failure), || started.elapsed() < SHRINK_TIME);
-    Finding::new(shrinker.shrink(&case.scenario).as_ref().unwrap_or(case), None)
+    let shrink = || Shrinker::new(Target::of(&case.failure), || true).shrink(&case.scenario);
+    Finding::new(stop::within(Some(SHRINK_TIME), shrink).as_ref().unwrap_or(case), None)
 }

@@ -5,6 +5,7 @@ use super::{Explore, checkpoint_in};
 use crate::lab::workers::connect::share_threads;
 use crate::lab::{Failed, interrupt};
 use highwater_base::files::{create_folder_durably, name_of};
+use highwater_base::stop;
 use highwater_engine::explore::{CheckpointError, Exploration, Explored, Trouble};
 use highwater_engine::model::Checked;
 use highwater_engine::team::{Team, Workers, hear_all, run_on};
@@ -68,10 +69,12 @@ impl Explore {
                 (number == 0).then(|| Bar::new(started, exploration.fingerprint_bits));
             let is_in_time = || duration.is_none_or(|limit| started.elapsed() < limit);
             let go_on = || !interrupt::is_requested() && is_in_time();
-            let explored = exploration.run_together(team, checkpoint.as_ref(), go_on, |done| {
-                if let Some(bar) = &mut progress {
-                    bar.show(done);
-                }
+            let explored = stop::within(duration, || {
+                exploration.run_together(team, checkpoint.as_ref(), go_on, |done| {
+                    if let Some(bar) = &mut progress {
+                        bar.show(done);
+                    }
+                })
             });
             if let Some(bar) = progress {
                 bar.finish();

@@ -7,8 +7,9 @@ use super::run::SearchRun;
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_writable, thread_pool};
 use crate::lab::{Exit, Failed, interrupt};
+use highwater_base::stop;
 use highwater_engine::model::Checked;
-use highwater_engine::search::{Campaign, Results, Source};
+use highwater_engine::search::{Campaign, Ended, Results, Source};
 use highwater_engine::watch;
 use std::sync::OnceLock;
 use std::time::Instant;
@@ -44,7 +45,14 @@ impl<M: Checked> SearchRun<'_, M> {
             let searched = started.elapsed();
             pool.install(|| self.conclude(&results, searched, found))
         };
-        watch::rescuing(whole, &|step, may_run| Exit::code_of(self.rescue(&so_far, step, may_run)))
+        let ended = watch::rescuing(whole, &|step, may_run| {
+            Exit::code_of(self.rescue(&so_far, step, may_run))
+        });
+        if let Err(Failed(_, Exit::Nondeterministic)) = ended {
+            // They would not replay.
+            self.sighted.remove();
+        }
+        ended
     }
 
     fn search<S: Source<M>>(
@@ -55,19 +63,25 @@ impl<M: Checked> SearchRun<'_, M> {
     ) -> Result<Results, Failed> {
         let (number, started) = (campaign.range.end - campaign.range.start, so_far.started);
         let progress = progress::of_search(number, self.search.duration);
-        let is_in_time = || self.search.duration.is_none_or(|limit| started.elapsed() < limit);
         let failed = OnceLock::new();
-        let results = so_far.sightings.run::<M, _>(
-            campaign,
-            || !interrupt::is_requested() && is_in_time() && failed.get().is_none(),
-            |results| {
-                so_far.set(results);
-                progress::show(&progress, results, started);
-                if let Err(why) = found.print_new(results, &progress) {
-                    let _ = failed.set(why);
-                }
-            },
-        );
+        let save = || self.sighted.save(self.search, campaign.source, &progress);
+        let proceed = || {
+            save();
+            !interrupt::is_requested() && !stop::is_over() && failed.get().is_none()
+        };
+        let on_round = |results: &Results| {
+            save();
+            so_far.set(results);
+            progress::show(&progress, results, started);
+            if let Err(why) = stop::exempt(|| found.print_new(results, &progress)) {
+                let _ = failed.set(why);
+            }
+        };
+        let search = || self.sighted.sightings.run::<M, _>(campaign, proceed, on_round);
+        let mut results = stop::within(self.search.duration, search);
+        if results.ended == Ended::Interrupted {
+            self.sighted.add_to(&mut results.groups);
+        }
         progress.finish_and_clear();
         failed.into_inner().map_or(Ok(results), Err)
     }

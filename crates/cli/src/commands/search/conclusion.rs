@@ -2,6 +2,7 @@
 
 use super::findings::Findings;
 use super::run::SearchRun;
+use crate::lab::deadline::in_time;
 use crate::lab::output::{error, print, warn_of_overflow};
 use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
@@ -9,6 +10,7 @@ use crate::report::{
     CandidateResult, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
     coverage_json, not_covered, survey, unmet_claims, worth_shrinking,
 };
+use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Ended, Group, Groups, Results, Shrunk};
@@ -30,7 +32,10 @@ impl<M: Checked> SearchRun<'_, M> {
         mut found: Findings<'_, M>,
     ) -> Result<Exit, Failed> {
         let Self { search, source, .. } = self;
-        let is_told = !results.groups.is_empty() || matches!(results.ended, Ended::Unsound(_));
+        let cut_off = self.sighted.sightings.cut_off();
+        let is_told = cut_off.is_some()
+            || !results.groups.is_empty()
+            || matches!(results.ended, Ended::Unsound(_));
         if results.tally.operations == 0 && !is_told && !interrupt::is_requested() {
             let seed = search.seed;
             return Err(Failed::from(format!(
@@ -50,7 +55,11 @@ impl<M: Checked> SearchRun<'_, M> {
         let groups = worth_shrinking(&groups, source.is_slow());
         let mut shrunk = found.shrunk(&groups)?;
         let certificates = self.certify_all(&mut shrunk)?;
-        let (groups, saved, unsaved) = self.save(&groups, &shrunk);
+        let (groups, saved, unsaved) =
+            stop::within(search.shrink_for, || self.save(&groups, &shrunk));
+        if unsaved.is_none() {
+            self.sighted.remove();
+        }
         let result = self.result(results, groups, searched);
         let mut findings = shown(&result, &saved);
         let next = found.report(&result, &findings)?;
@@ -79,9 +88,16 @@ impl<M: Checked> SearchRun<'_, M> {
         let Some(folder) = &self.search.html else { return Ok(()) };
         let mut pages = Pages::default();
         let add = |(file, finding): &(&Path, &Finding<M>)| {
-            pages.add_of(folder, file, Picture::of(&finding.file))
+            let picture = in_time(self.search.shrink_for, || Picture::of(&finding.file));
+            if picture.is_none() {
+                error(&format!(
+                    "{}: time ran out before its page was drawn; use `replay --html`",
+                    file.display()
+                ));
+            }
+            Some(pages.add_of(folder, file, picture?))
         };
-        let found = findings.iter().map(add).collect::<Result<Vec<_>, _>>()?;
+        let found = findings.iter().filter_map(add).collect::<Result<Vec<_>, _>>()?;
         pages.add(folder.join("search.html"), &survey::of_search(&json!(result), &found))?;
         pages.publish(!self.search.json)
     }
@@ -160,6 +176,12 @@ impl<M: Checked> SearchRun<'_, M> {
             timing: json!({"seconds": seconds, "operations_per_second": operations as f64 / seconds}),
         };
         result.conclude();
+        // A run that fails to recover takes longest, so it is the most likely one to be cut off.
+        if result.verdict == SearchVerdict::Clean
+            && self.sighted.sightings.cut_off().is_some_and(|(time, _)| 2 * time > searched)
+        {
+            result.verdict = SearchVerdict::Undecided;
+        }
         result
     }
 
@@ -183,6 +205,13 @@ impl<M: Checked> SearchRun<'_, M> {
             let (sequence, seed) = (unsound.sequence, self.search.seed);
             error(&format!("sequence {sequence} of seed {seed}: {}", unsound.flaw));
             self.difference_in(sequence).inspect(|difference| error(difference));
+        }
+        if let Some((time, sequence)) = self.sighted.sightings.cut_off() {
+            error(&format!(
+                "sequence {sequence} was cut off after {} s, and has no verdict; to finish it, give --sequences {} in place of --for",
+                time.as_secs(),
+                sequence + 1
+            ));
         }
         let exit = Exit::from(result.verdict);
         let is_missed = self.search.require_coverage && !open.is_empty();

@@ -4,6 +4,7 @@ use super::progress;
 use super::run::SearchRun;
 use crate::lab::workers::connect::share_threads;
 use crate::lab::{Exit, Failed, interrupt};
+use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Campaign, Results, Source, Stop};
 use highwater_engine::team::{Different, Lost, Workers, run_on, who_differs, who_has_changed};
@@ -66,7 +67,7 @@ fn first_results<M: Checked, S: Source<M>>(
 
 impl<M: Checked> SearchRun<'_, M> {
     /// Searches as one of several workers. All workers get the same results.
-    pub(super) fn search_distributed<S>(
+    pub(super) fn search_distributed<S: Source<M>>(
         &self,
         campaign: &Campaign<'_, S>,
         workers: Workers,
@@ -96,16 +97,27 @@ impl<M: Checked> SearchRun<'_, M> {
             let campaign = Campaign { source, seed, range, selection, stop, check_determinism };
             let bar = progress::of_search(campaign.range.end - campaign.range.start, duration);
             let is_in_time = || duration.is_none_or(|limit| started.elapsed() < limit);
-            let results = campaign.run_together::<M>(
-                team,
-                &properties,
-                || !interrupt::is_requested() && is_in_time(),
-                |results| progress::show(&bar, results, started),
-            );
+            let results = stop::within(duration, || {
+                campaign.run_together::<M>(
+                    team,
+                    &properties,
+                    || !interrupt::is_requested() && is_in_time(),
+                    |results| progress::show(&bar, results, started),
+                )
+            });
             bar.finish_and_clear();
             Ok(results?)
         })?;
         let first = results.into_iter().next();
-        Ok(first.unwrap_or_else(|| unreachable!("at least one worker returned a result")))
+        let results =
+            first.unwrap_or_else(|| unreachable!("at least one worker returned a result"));
+        // Other workers send only the numbers of their violating sequences.
+        for (_, group) in results.groups.iter().filter(|_| self.search.team.is_first()) {
+            let sequence = group.candidates[0].sequence;
+            let again = Campaign { range: sequence..sequence + 1, ..*campaign };
+            self.sighted.sightings.run::<M, _>(&again, || true, |_| ());
+            self.sighted.save(self.search, campaign.source, &indicatif::ProgressBar::hidden());
+        }
+        Ok(results)
     }
 }

@@ -3,20 +3,20 @@
 use super::progress::explaining;
 use super::run::SearchRun;
 use crate::commands::shrink::CUT_SHORT;
+use crate::lab::deadline::in_time;
 use crate::lab::output::{error, print, print_json, width};
 use crate::lab::{Failed, interrupt};
 use crate::report::{
     Example, Finding, FindingResult, HIDDEN_SEQUENCES, SearchResult, by_cause, corrected,
-    next_steps, rank, representatives, worth_shrinking,
+    next_steps, rank, representatives, unshrunk, worth_shrinking,
 };
-use highwater_base::{parallel, sort};
+use highwater_base::{parallel, sort, stop};
 use highwater_engine::model::Checked;
 use highwater_engine::search::{Campaign, Ended, Groups, Results, Shrunk, Stop, shrink_all};
 use indicatif::ProgressBar;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// The findings of a search so far.
@@ -26,7 +26,7 @@ pub(super) struct Findings<'r, M: Checked> {
     /// The time for shrinking, and how much it has taken.
     pub(super) limit: Option<Duration>,
     spent: Duration,
-    is_cut_short: AtomicBool,
+    is_cut_short: bool,
     /// The explained runs, each with the signature of the finding from which it comes.
     examples: Vec<(String, Example<M>)>,
     /// The files of the printed examples, by their usual names.
@@ -57,13 +57,11 @@ impl<'r, M: Checked> Findings<'r, M> {
         };
         let known: Vec<_> = self.shrunk.iter().map(|it| (it.target, it.candidate)).collect();
         let new = groups.filtered(&|target, candidate| !known.contains(&(target, candidate)));
-        let (started, is_in_time, is_cut_short) =
-            (Instant::now(), self.is_in_time(), &self.is_cut_short);
-        let new = self.run.shrink(&new, &|| {
-            let is_late = !is_in_time();
-            is_cut_short.fetch_or(is_late, Ordering::Relaxed);
-            !is_late
-        })?;
+        let started = Instant::now();
+        let (new, is_over) =
+            stop::within(self.time_left(), || (self.run.shrink(&new), stop::is_over()));
+        let new = new?;
+        self.is_cut_short |= is_over && !new.is_empty();
         self.spent += started.elapsed();
         self.shrunk.extend(new);
         let wanted = groups.iter().flat_map(|(target, group)| {
@@ -96,15 +94,23 @@ impl<'r, M: Checked> Findings<'r, M> {
         })
     }
 
+    fn time_left(&self) -> Option<Duration> {
+        self.limit.map(|it| it.saturating_sub(self.spent))
+    }
+
     /// Whether there is time left for shrinking, which begins now.
     pub(super) fn is_in_time(&self) -> impl Fn() -> bool + Sync + use<M> {
         let (started, spent, limit) = (Instant::now(), self.spent, self.limit);
         move || limit.is_none_or(|limit| spent + started.elapsed() < limit)
     }
 
+    fn is_explained(&self, signature: &str) -> bool {
+        self.examples.iter().any(|(origin, _)| origin == signature)
+    }
+
     /// Explains those findings that are not known yet.
     fn add(&mut self, mut findings: Vec<Finding<M>>) {
-        findings.retain(|new| self.examples.iter().all(|(origin, _)| *origin != new.signature));
+        findings.retain(|new| !self.is_explained(&new.signature));
         self.explain(findings);
     }
 
@@ -114,15 +120,19 @@ impl<'r, M: Checked> Findings<'r, M> {
         });
         let (is_in_time, keeps_going) = (self.is_in_time(), self.run.search.keeps_going());
         explaining(|| {
-            let mut new =
-                parallel::map(findings.len(), |number| Example::of(findings[number].clone()));
+            let limit = self.run.search.shrink_for;
+            let new = parallel::map(findings.len(), |number| {
+                in_time(limit, || Example::of(findings[number].clone()))
+            });
+            let mut new: Vec<_> = new.into_iter().flatten().collect();
             sort::by_key(&mut new, Example::is_mixed);
             // Only the first finding is printed with its run.
             if self.examples.is_empty() {
                 self.put_easiest_first(&mut new, &is_in_time);
             }
             for example in new {
-                let parts = keeps_going.then(|| example.parts(&self.known(), &is_in_time));
+                let parts = || in_time(limit, || example.parts(&self.known(), &is_in_time));
+                let parts = keeps_going.then(parts).flatten();
                 let origin = example.finding.signature.clone();
                 let all = parts.into_iter().flatten().chain([example]);
                 self.examples.extend(all.map(|it| (origin.clone(), it)));
@@ -139,7 +149,8 @@ impl<'r, M: Checked> Findings<'r, M> {
             new[..=easiest].rotate_right(1);
         }
         if !self.run.source.is_slow() && !self.run.search.certify.is_asked_for() {
-            let shorter = new[0].shorter(self.run.selection, proceed);
+            let shorter =
+                in_time(self.time_left(), || new[0].shorter(self.run.selection, proceed)).flatten();
             self.examples.extend(shorter.map(|it| (new[0].finding.signature.clone(), it)));
         }
     }
@@ -186,12 +197,14 @@ impl<'r, M: Checked> Findings<'r, M> {
                 stop: Stop::AtFirstViolation,
                 check_determinism: false,
             };
-            let shrunk = explaining(|| {
+            let time = self.time_left().into_iter().chain(search.duration.map(|it| it / 4)).min();
+            let hunt = || {
                 let groups = worth_shrinking(&campaign.run::<M>(proceed, |_| ()).groups, true);
                 // The verdict stands, so a run that does not repeat can be left to a search after the fixes.
                 shrink_all(campaign.source, search.seed, &groups, proceed, || ())
                     .unwrap_or_default()
-            });
+            };
+            let shrunk = explaining(|| in_time(time, hunt)).unwrap_or_default();
             self.explain(shrunk.iter().map(|it| self.run.finding(it)).collect());
         }
     }
@@ -206,7 +219,7 @@ impl<'r, M: Checked> Findings<'r, M> {
                 continue;
             }
             // The end of the search reports a folder that cannot be written.
-            let saved = example.save(&search.out);
+            let saved = stop::within(search.shrink_for, || example.save(&search.out));
             let file = saved.as_ref().map_or_else(|_| search.out.join(&name), PathBuf::clone);
             if self.printed.is_empty() {
                 self.next = next_steps(&example.file, picture, &file, &search.out);
@@ -229,13 +242,24 @@ impl<'r, M: Checked> Findings<'r, M> {
         findings: &[(&Path, &Finding<M>)],
     ) -> Result<String, Failed> {
         let search = self.run.search;
-        let cut_short = if *self.is_cut_short.get_mut() { CUT_SHORT } else { "" };
+        let cut_short = if self.is_cut_short { CUT_SHORT } else { "" };
         if search.json {
             cut_short.lines().for_each(error);
             return print_json(&json!(result)).map(|()| String::new());
         }
         self.add(findings.iter().map(|&(_, finding)| finding.clone()).collect());
         self.print_new_causes()?;
+        for (file, finding) in findings.iter().filter(|it| !self.is_explained(&it.1.signature)) {
+            let is_its = |it: &&Shrunk<M>| {
+                (it.target.property, it.target.kind) == (finding.property, finding.kind)
+            };
+            let cases = self.shrunk.iter().filter(is_its).map(|it| &it.case);
+            if let Some(case) =
+                cases.min_by_key(|it| it.scenario.operations != finding.file.scenario.operations)
+            {
+                print(&unshrunk::not_drawn(&case.scenario.model, &case.failure, file))?;
+            }
+        }
         if search.keep_going && !result.stopped {
             self.add_hidden(result.ranges[0]);
             self.print_new_causes()?;
@@ -271,6 +295,7 @@ impl<'r, M: Checked> Findings<'r, M> {
             let members = result.findings.iter().filter(|it| members.contains(&&it.signature));
             [example].into_iter().chain(members.filter(|it| it.file != example.file)).collect()
         });
-        result.text_by_cause(&causes.collect::<Vec<_>>())
+        let others = result.findings.iter().filter(|it| !self.is_explained(&it.signature));
+        result.text_by_cause(&causes.chain(others.map(|it| vec![it])).collect::<Vec<_>>())
     }
 }

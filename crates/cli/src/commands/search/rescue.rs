@@ -8,14 +8,13 @@ use highwater_base::parallel::lock;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Candidate, Ended, Groups, Results, Shrunk, Tally};
-use highwater_engine::watch::{Sighting, Sightings, Unfinished};
+use highwater_engine::watch::Unfinished;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 /// What a search shows to other threads.
 pub(super) struct SoFar {
     pub(super) started: Instant,
-    pub(super) sightings: Sightings,
     /// The results of its complete rounds.
     results: Mutex<Results>,
 }
@@ -24,7 +23,7 @@ impl SoFar {
     pub(super) fn new<M: Checked>(started: Instant, first: u64) -> Self {
         let (tally, groups) = (Tally::new::<M>(), Groups::default());
         let results = Results { range: first..first, tally, groups, ended: Ended::Complete };
-        Self { started, sightings: Sightings::default(), results: Mutex::new(results) }
+        Self { started, results: Mutex::new(results) }
     }
 
     pub(super) fn set(&self, results: &Results) {
@@ -43,12 +42,7 @@ impl<M: Checked> SearchRun<'_, M> {
         let mut results = lock(&so_far.results).clone();
         let is_new =
             |groups: &Groups, failure| groups.iter().all(|(it, _)| it != Target::of(failure));
-        let sighted = so_far.sightings.filtered(&|_| true);
-        for (_, Sighting { sequence, failure }) in &sighted {
-            if is_new(&results.groups, failure) {
-                results.groups.count(*sequence, std::slice::from_ref(failure));
-            }
-        }
+        self.sighted.add_to(&mut results.groups);
         if !may_run {
             for (target, group) in results.groups.iter() {
                 let (name, sequence) = (target.property.name(), group.first_sequence);

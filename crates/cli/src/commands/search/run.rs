@@ -1,8 +1,10 @@
 //! A search of one model: what its sequences depend on, and how a violating one is shrunk.
 
+use super::sighted::Sighted;
 use super::{Search, progress};
 use crate::lab::{Exit, Failed};
-use crate::report::Finding;
+use crate::report::{Finding, unshrunk};
+use highwater_base::{parallel, stop};
 use highwater_engine::model::{Checked, Scope};
 use highwater_engine::run::{caught, difference_of_runs};
 use highwater_engine::scenario::Found;
@@ -28,6 +30,7 @@ pub(super) struct SearchRun<'s, M: Checked> {
     pub(super) lengths: RangeInclusive<u32>,
     /// The checked properties.
     pub(super) selection: Selection,
+    pub(super) sighted: Sighted,
 }
 
 /// The error for a violation that did not recur when its sequence was repeated for shrinking.
@@ -41,26 +44,42 @@ pub(crate) fn not_reproduced(target: Target, candidate: Candidate, seed: u64) ->
 }
 
 impl<M: Checked> SearchRun<'_, M> {
-    /// Shrinks the candidates of `groups` for as long as `proceed` returns true.
-    pub(super) fn shrink(
+    /// Shrinks a candidate. If time does not even suffice to run it again, the first of its group stays as it was seen.
+    fn shrink_one(
         &self,
         groups: &Groups,
-        proceed: &(dyn Fn() -> bool + Sync),
-    ) -> Result<Vec<Shrunk<M>>, Failed> {
-        let Self { search, source, .. } = self;
-        let number = groups.iter().map(|(_, group)| group.candidates.len()).sum::<usize>();
-        for (target, group) in
-            groups.iter().filter(|(_, it)| source.is_slow() && !it.candidates.is_empty())
-        {
-            eprintln!(
-                "sequence {} violates {}; shrinking",
-                group.candidates[0].sequence,
-                target.property.name()
-            );
+        target: Target,
+        candidate: Candidate,
+    ) -> Result<Option<Shrunk<M>>, (Target, Candidate)> {
+        let (source, seed) = (&**self.source, self.search.seed);
+        let only = groups.filtered(&|its, it| (its, it) == (target, candidate));
+        let shrink = || Ok(shrink_all(&*self.source, seed, &only, || true, || ())?.pop());
+        let sighting = self.sighted.of(target, candidate.sequence);
+        let is_first =
+            groups.iter().any(|(its, it)| (its, it.candidates[0]) == (target, candidate));
+        if is_first && sighting.is_none() {
+            return shrink();
         }
-        let progress = progress::of_shrinking(number as u64);
-        let shrunk = shrink_all(&**source, search.seed, groups, proceed, || progress.inc(1));
+        stop::attempt_with_overtime(shrink).unwrap_or_else(|| {
+            let case =
+                sighting.map(|it| unshrunk::drawn(source, seed, &it).ok_or((target, candidate)));
+            Ok(case.transpose()?.map(|case| Shrunk { target, candidate, case, runs: 0 }))
+        })
+    }
+
+    /// Shrinks the candidates of `groups`, until the deadline.
+    pub(super) fn shrink(&self, groups: &Groups) -> Result<Vec<Shrunk<M>>, Failed> {
+        let search = self.search;
+        let all = groups
+            .iter()
+            .flat_map(|(target, group)| group.candidates.iter().map(move |&it| (target, it)));
+        let all: Vec<_> = all.collect();
+        let progress = progress::of_shrinking(all.len() as u64);
+        let shrunk = parallel::map(all.len(), |number| {
+            self.shrink_one(groups, all[number].0, all[number].1).inspect(|_| progress.inc(1))
+        });
         progress.finish_and_clear();
+        let shrunk: Result<Vec<_>, _> = shrunk.into_iter().filter_map(Result::transpose).collect();
         let shrunk =
             shrunk.map_err(|(target, candidate)| match self.difference_in(candidate.sequence) {
                 Some(difference) => self.not_deterministic(candidate.sequence, &difference),
@@ -68,7 +87,10 @@ impl<M: Checked> SearchRun<'_, M> {
             })?;
         // Real code may differ only now and then, and a finding that does not replay is worthless.
         for one in shrunk.iter().filter(|_| !self.model.facts().identity_is_complete) {
-            if let Some(difference) = difference_of_runs(&one.case.scenario, TRIES) {
+            if let Some(difference) =
+                stop::attempt_with_overtime(|| difference_of_runs(&one.case.scenario, TRIES))
+                    .flatten()
+            {
                 return Err(self.not_deterministic(one.candidate.sequence, &difference));
             }
         }

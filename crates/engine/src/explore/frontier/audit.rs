@@ -31,12 +31,17 @@ impl Frontier<'_> {
         // A level that a limit has left unexpanded may have far more steps than all before it.
         let is_expanded = self.level < self.plan.limits.depth_max
             && self.expanded == self.tree.len_of(self.level);
-        self.audit(self.level + usize::from(is_expanded))?;
-        Ok(if self.workers.agree(!stop::is_requested())? { extent } else { Extent::Interrupted })
+        let has_ended = self.audit(self.level + usize::from(is_expanded))?;
+        Ok(if self.workers.agree(has_ended && !stop::is_requested())? {
+            extent
+        } else {
+            Extent::Interrupted
+        })
     }
 
-    /// Audits this number of levels. Workers and threads share the batches.
-    fn audit(&mut self, levels: usize) -> Result<()> {
+    /// Audits this number of levels. Workers and threads share the batches. Returns false if time has run out.
+    fn audit(&mut self, levels: usize) -> Result<bool> {
+        let mut has_ended = true;
         let (expander, renamings) = (self.plan.expander, self.plan.renamings);
         let widths: Vec<_> = (0..levels).map(|level| self.tree.len_of(level) as u64).collect();
         let sample = Sample::of(&widths, self.counts.generated);
@@ -52,14 +57,16 @@ impl Frontier<'_> {
             };
             let flaws = parallel::map(batches.len(), |number| {
                 let Ok(batch) = sample.batch(batches.start + number, renamings, origins);
-                expander.audit(&batch)
+                stop::attempt_with_overtime(|| expander.audit(&batch))
             });
-            self.unsound = self.workers.first_of_all(flaws.into_iter().flatten().next())?;
+            has_ended &= flaws.iter().all(Option::is_some);
+            self.unsound =
+                self.workers.first_of_all(flaws.into_iter().flatten().flatten().next())?;
             if self.unsound.is_some() {
                 break;
             }
         }
-        Ok(())
+        Ok(has_ended)
     }
 
     /// For each level, the edges to the states in some batches and on the paths to them.

@@ -3,6 +3,7 @@
 
 use super::{Case, Judge, Shrinker};
 use crate::model::Checked;
+use highwater_base::stop;
 
 /// True if anything was removed.
 pub(super) fn run<M: Checked, J: Judge<M>>(
@@ -27,7 +28,7 @@ fn delete_runs<M: Checked, J: Judge<M>>(
 ) -> bool {
     let before = case.scenario.operations.len();
     let mut end = before;
-    while end > 0 {
+    while end > 0 && !stop::is_over() {
         let start = end.saturating_sub(length);
         let operations = &case.scenario.operations;
         let shorter = [&operations[..start], &operations[end..]].concat();

@@ -125,18 +125,26 @@ impl<'g, J> Shrinker<'g, J> {
         J: Judge<M>,
     {
         let mut case = self.try_case(scenario)?;
-        if let Some(written_out) = self.write_out(&case) {
+        if let Some(written_out) = stop::attempt(|| self.write_out(&case)).flatten() {
             self.target = Target::of(&written_out.failure);
             case = written_out;
         }
         self.simplify(&mut case);
-        if !self.keep_schedule && reschedule::run(self, &mut case) {
+        if !self.keep_schedule && stop::attempt(|| reschedule::run(self, &mut case)) == Some(true) {
             self.simplify(&mut case);
         }
         // An operation may be needed only because another one has an inexact name.
-        while !self.keep_names && rename::run(self, &mut case) && self.simplify(&mut case) {}
-        let exact = case.scenario.resolved().and_then(|exact| self.try_case(&exact));
+        while !self.keep_names
+            && stop::attempt_with_overtime(|| rename::run(self, &mut case)) == Some(true)
+            && self.simplify(&mut case)
+        {}
+        let exact =
+            stop::attempt_with_overtime(|| self.try_case(&case.scenario.resolved()?)).flatten();
         Some(exact.unwrap_or(case))
+    }
+
+    fn goes_on(&mut self) -> bool {
+        (self.proceed)() && !stop::is_over()
     }
 
     /// Repeats the passes until none changes anything. True if one did.
@@ -145,7 +153,7 @@ impl<'g, J> Shrinker<'g, J> {
         J: Judge<M>,
     {
         let (before, mut has_changed) = (case.size(), true);
-        while has_changed && (self.proceed)() && !stop::is_overdue() {
+        while has_changed && self.goes_on() {
             has_changed = delete::run(self, case);
             has_changed |= merge::run(self, case);
             has_changed |= parts::run(self, case);
@@ -161,7 +169,9 @@ impl<'g, J> Shrinker<'g, J> {
     where
         J: Judge<M>,
     {
-        if self.target.phase == Phase::Operations {
+        if self.target.phase == Phase::Operations
+            || self.target.property.name() == PropertyId::Recovery.name()
+        {
             return None;
         }
         let Scenario { model, start, operations } = &case.scenario;
@@ -201,10 +211,10 @@ impl<'g, J> Shrinker<'g, J> {
     where
         J: Judge<M>,
     {
-        if !(self.proceed)() || stop::is_overdue() {
+        if !self.goes_on() {
             return false;
         }
-        match self.try_case(scenario) {
+        match stop::attempt(|| self.try_case(scenario)).flatten() {
             Some(better) if better.size() < case.size() => {
                 *case = better;
                 true

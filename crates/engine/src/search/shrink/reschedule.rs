@@ -11,7 +11,7 @@ pub(super) fn run<M: Checked, J: Judge<M>>(
     case: &mut Case<M>,
 ) -> bool {
     let Scenario { model, start, operations } = &case.scenario;
-    let proceed = &mut || (shrinker.proceed)() && !stop::is_overdue();
+    let proceed = &mut || (shrinker.proceed)() && !stop::is_over();
     let shorter = model.rescheduled(*start, operations, &shrinker.target, proceed);
     // Not `improve`: the result is kept even if the time is up.
     let shorter = shorter.and_then(|shorter| shrinker.try_case(&case.scenario.with(shorter)));

@@ -1,0 +1,49 @@
+//! A violation as a search has seen it. `search` and `nightly` save it at once, because shrinking may never end.
+
+use highwater_base::stop;
+use highwater_base::text::{harmless, shell_quoted, typed};
+use highwater_engine::model::Checked;
+use highwater_engine::run::{Failure, Scenario, caught};
+use highwater_engine::search::Source;
+use highwater_engine::search::shrink::Case;
+use highwater_engine::watch::Sighting;
+use std::path::Path;
+
+/// The run of a sighting, drawn again even if time is over. `None` if the model is not deterministic.
+pub(crate) fn drawn<M: Checked>(
+    source: &dyn Source<M>,
+    seed: u64,
+    sighting: &Sighting,
+) -> Option<Case<M>> {
+    let scenario = stop::exempt(|| caught(|| source.draw_carefully(seed, sighting.sequence)));
+    Some(up_to(&scenario.ok()?, &sighting.failure))
+}
+
+/// A scenario without the operations after its failure.
+pub(crate) fn up_to<M: Checked>(scenario: &Scenario<M>, failure: &Failure) -> Case<M> {
+    let operations = scenario.operations.iter().take(failure.operation).cloned().collect();
+    Case { scenario: scenario.with(operations), failure: failure.clone() }
+}
+
+pub(crate) fn announcement(invariant: &str, file: &Path) -> String {
+    format!("{invariant} is violated; saved as {}", file.display())
+}
+
+/// The beginning of a report, which needs no further run.
+pub(crate) fn in_words<M: Checked>(model: &M, failure: &Failure) -> String {
+    format!(
+        "VIOLATED {} {}\n  {}",
+        failure.property().name(),
+        failure.phase.place_in_words(failure.operation),
+        harmless(&model.explain(&failure.violation.evidence).replace('\n', " ")),
+    )
+}
+
+/// The report of a saved run that there was no time to draw.
+pub(crate) fn not_drawn<M: Checked>(model: &M, failure: &Failure, file: &Path) -> String {
+    let (words, file) = (in_words(model, failure), shell_quoted(&file.display().to_string()));
+    format!(
+        "{words}\n\nTime ran out before the run was drawn. To see it:\n  {} replay {file}\n",
+        typed()
+    )
+}

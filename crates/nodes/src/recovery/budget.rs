@@ -1,0 +1,95 @@
+//! Bounds the work of a recovery, and tells a storm of messages from a burst.
+
+use super::{Halted, Recovery};
+use crate::setup::Setup;
+use crate::world::World;
+use highwater_base::sort;
+use highwater_base::text::cut;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+const STORM: Halted = "messages multiply without end";
+pub(crate) const NO_STEPS: Halted =
+    "recovery has used up its steps; if it needs more, raise the model's recovery budget";
+
+/// Messages that are no storm ebb away within this number of deliveries for each.
+const DELIVERIES_EACH: usize = 32;
+
+/// A step is a burst if it sends more than this part of the budget, as a whole log in single entries may be.
+const BURST_PART: usize = 8;
+
+/// Number of kinds of messages that a report names.
+const KINDS_MAX: usize = 3;
+
+/// What is left of the budget.
+#[derive(Clone, Copy)]
+pub(super) struct Budget {
+    steps: u32,
+    /// Beyond this number in flight, messages are suspected of a storm.
+    pub messages: usize,
+    in_flight: usize,
+}
+
+impl Budget {
+    pub fn new(setup: &Setup, world: &World) -> Self {
+        // A large cluster has more links, and the run may have held messages back.
+        let (links, in_flight) = (setup.hosts().pow(2), world.shared.wire.len());
+        let messages = (setup.recovery_messages as usize).max(32 * links).max(2 * in_flight);
+        Self { steps: setup.recovery_steps, messages, in_flight }
+    }
+}
+
+impl Recovery<'_> {
+    /// Counts the step that was just taken.
+    #[inline]
+    pub(super) fn spend(&mut self) -> Result<(), Halted> {
+        let (budget, in_flight) = (&mut self.budget, self.stage.world().shared.wire.len());
+        budget.steps = budget.steps.checked_sub(1).ok_or(NO_STEPS)?;
+        let before = std::mem::replace(&mut budget.in_flight, in_flight);
+        if in_flight > before + self.simulator.recovery_messages as usize / BURST_PART {
+            budget.messages = budget.messages.max(4 * in_flight);
+        }
+        if in_flight > budget.messages { self.judge_messages(in_flight) } else { Ok(()) }
+    }
+
+    /// Timers and clients may cause any number of messages. In a storm, they go on without either.
+    #[cold]
+    fn judge_messages(&mut self, in_flight: usize) -> Result<(), Halted> {
+        self.budget.messages = 2 * in_flight;
+        let goes_on = self.rehearse(&mut |it| {
+            it.budget.messages = usize::MAX;
+            for _ in 0..DELIVERIES_EACH {
+                if it.deliver(in_flight).is_err() {
+                    return Ok(it.stage.world().is_flooded(&it.simulator));
+                }
+                if it.deliverable() < in_flight / 4 {
+                    return Ok(false);
+                }
+            }
+            Ok(true)
+        });
+        if !goes_on {
+            return Ok(());
+        }
+        let kinds = commonest(self.stage.world());
+        self.stage.storm(format!(
+            "without any fault, messages multiply: {in_flight} are in flight, and they go on without timers or clients:{kinds}"
+        ));
+        Err(STORM)
+    }
+}
+
+/// A line for each of the commonest kinds of messages in flight, with its newest one.
+fn commonest(world: &World) -> String {
+    let (wire, mut kinds) = (&world.shared.wire, BTreeMap::new());
+    for message in wire.newest() {
+        kinds.entry(wire.content(message).kind()).or_insert((0, message)).0 += 1;
+    }
+    let mut kinds: Vec<_> = kinds.into_values().collect();
+    sort::by_key(&mut kinds, |&(count, it)| (Reverse(count), it.place));
+    let lines = kinds.into_iter().take(KINDS_MAX).map(|(count, it)| {
+        let text = format!("{:?}", wire.content(it));
+        format!("\n{count} like `{}` from {} to {}", cut(&text, 60), it.from, it.to)
+    });
+    lines.collect()
+}
