@@ -69,3 +69,12 @@ def test_a_change_that_no_code_names_is_not_clean(ticking: Run) -> None:
     tick = "vars(getattr(sys, 'modules')['__main__'])['N'].append(1)"
     assert "HERE: `N` has changed" in ticking(2, module, tick)
     assert "own copy of: `N`" in ticking(0, module, tick, "assert N == []")
+
+
+def test_a_thread_of_an_import_may_change_a_variable(ticking: Run) -> None:
+    module = """
+SAMPLES, GO, DONE = [], threading.Event(), threading.Event()
+def sample(): GO.wait(); SAMPLES.append(1); DONE.set()
+threading.Thread(target=sample, daemon=True).start()
+"""
+    ticking(0, LARGE + module, "GO.set(); DONE.wait(60)")

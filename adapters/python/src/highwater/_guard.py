@@ -41,7 +41,7 @@ class Guard:
         words: set[str] = set()
         clocks().in_step = self.read_clock
         self.background = Background(self.code, words, self.is_in_step)
-        self.shared = Shared(self.code, words)
+        self.shared = Shared(self.code, words, self.outsiders)
         self.hook_imports()
         self.hook_loggers()
 

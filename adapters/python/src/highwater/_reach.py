@@ -9,8 +9,9 @@ import gc
 import sys
 import weakref
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from itertools import pairwise
+from threading import get_ident
 from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
@@ -19,8 +20,7 @@ from ._code import Code
 from ._encoding import RESOLVED, SCALARS
 
 ANYWHERE = frozenset(
-    {"eval", "exec", "import_module", "__import__", "resolve_name", "getmodule", "mock"}
-    | {"pickle", "patch"}
+    {"eval", "exec", "import_module", "__import__", "resolve_name", "getmodule", "pickle", "patch"}
     | {"__globals__", "f_globals", "f_locals", "get_objects", "get_referrers", "__subclasses__"}
 )
 """Code with these names can reach a value without naming it."""
@@ -44,7 +44,7 @@ class Reach:
         self.is_everything = False
         self.tracer: Any = None
         self.begin(cells)
-        self.listen()
+        self.add_registered()
 
     def begin(self, cells: Iterable[Cell]) -> None:
         """Looks at all values anew, since an import may have linked them."""
@@ -84,8 +84,8 @@ class Reach:
             )
             todo = [it for it in todo if id(it) not in self.cells_of and not is_ours(it)]
 
-    def listen(self) -> None:
-        self.add_registered()
+    def listen(self, outsiders: Container[int | None]) -> None:
+        """Follows the calls from now on, except for those of these threads."""
         calls, called = self.calls, self.called
 
         def trace(frame: FrameType, event: str, argument: object) -> None:
@@ -93,6 +93,8 @@ class Reach:
                 called(frame)
 
         def monitor(code: CodeType, offset: int) -> object:
+            if get_ident() in outsiders:
+                return None
             called(sys._getframe(1))
             return monitoring.DISABLE
 

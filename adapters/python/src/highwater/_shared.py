@@ -45,8 +45,8 @@ SMALL = 2000
 class Shared:
     """The mutable values that the user's modules can reach."""
 
-    def __init__(self, code: Code, words: set[str]) -> None:
-        self.code = code
+    def __init__(self, code: Code, words: set[str], outsiders: set[int | None]) -> None:
+        self.code, self.outsiders = code, outsiders
         self.cells: dict[int, Cell] = {}
         self.changing: dict[Cell, None] = {}
         self.caches: dict[tuple[str, str], tuple[Any, object]] = {}
@@ -92,6 +92,7 @@ class Shared:
         elif self.size > SMALL:
             # Nodes may hold what earlier steps have reached.
             self.reach = Reach(self.code, self.cells.values(), earlier)
+            self.reach.listen(self.outsiders)
         self.rebase()
 
     def parts(self, file: str, name: str, value: Any) -> Iterator[Part]:
@@ -183,6 +184,10 @@ class Shared:
         known = set(self.suspects())
         for cell in self.cells.values():
             if cell not in known and (change := cell.change()) is not None:
+                if self.reach and self.outsiders:
+                    # A thread of an import may have changed it.
+                    self.reach.cells[cell] = None
+                    continue
                 name = next(iter(cell.names(change)), "")
                 raise UsageError(
                     f"{definition(cell.file, name)}: `{name}` has changed, although no code that "
