@@ -71,7 +71,7 @@ impl Recovery<'_> {
         if !goes_on {
             return Ok(());
         }
-        let kinds = commonest(self.stage.world());
+        let kinds = commonest(&self.simulator, self.stage.world());
         self.stage.storm(format!(
             "without any fault, messages multiply: {in_flight} are in flight, and they go on without timers or clients:{kinds}"
         ));
@@ -80,7 +80,7 @@ impl Recovery<'_> {
 }
 
 /// A line for each of the commonest kinds of messages in flight, with its newest one.
-fn commonest(world: &World) -> String {
+fn commonest(setup: &Setup, world: &World) -> String {
     let (wire, mut kinds) = (&world.shared.wire, BTreeMap::new());
     for message in wire.newest() {
         kinds.entry(wire.content(message).kind()).or_insert((0, message)).0 += 1;
@@ -88,8 +88,9 @@ fn commonest(world: &World) -> String {
     let mut kinds: Vec<_> = kinds.into_values().collect();
     sort::by_key(&mut kinds, |&(count, it)| (Reverse(count), it.place));
     let lines = kinds.into_iter().take(KINDS_MAX).map(|(count, it)| {
-        let text = format!("{:?}", wire.content(it));
+        let text = setup.message_in_words(wire.content(it));
         format!("\n{count} like `{}` from {} to {}", cut(&text, 60), it.from, it.to)
     });
-    lines.collect()
+    // A page shows them in one line.
+    lines.collect::<Vec<_>>().join(";")
 }
