@@ -17,7 +17,8 @@ use std::path::Path;
 const SCENARIO_FILES: &str = include_str!("../../docs/reference/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
-    // The jobs of `.ci/run` run these four.
+    // The jobs of `.ci/run` run these five.
+    (Elsewhere, "cargo invariants"),
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install cargo-fuzz --locked"),
     (Elsewhere, "cargo fuzz run isr_ops"),
