@@ -283,6 +283,7 @@ pub(crate) fn model() -> Nodes<Replica> {
         .with_log_invariants()
         .serving_while_down(Limit::Minority)
         .catching_up_without_writes()
+        .responsive()
         .serving_under_load()
         .failing_over()
         .symmetric()

@@ -340,6 +340,7 @@ pub(crate) fn model() -> Nodes<Replica> {
         .with_log_invariants()
         .surviving(Fault::Crash, Limit::Minority)
         .serving_while_down(Limit::Minority)
+        .responsive()
         .serving_under_load()
         .failing_over()
         .without_faults([Fault::PowerLoss])

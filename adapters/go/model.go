@@ -40,6 +40,8 @@ type Model struct {
 	RecoveryTicks uint32 `json:"recovery_ticks,omitempty"`
 	// RecoveryBudget is the most steps of a recovery, and the messages in flight that can be a storm.
 	RecoveryBudget [2]uint32 `json:"recovery_budget,omitzero"`
+	// ResponsiveWithin claims [Responsive] with these ticks to settle and for an answer.
+	ResponsiveWithin [2]uint32 `json:"responsive_within,omitzero"`
 	// Epoch is the protocol's word for an epoch, such as "term".
 	Epoch string `json:"epoch,omitempty"`
 	// Tear returns the disks that a torn write from before to after can leave.
@@ -117,6 +119,9 @@ const (
 	LeaderReads             Claim = "leader-reads"               // replicas are [LeaderReader]
 	LocalReads              Claim = "local-reads"                // replicas are [LocalReader]
 	CommittedReads          Claim = "committed-reads"            // those two return only committed values
+	Responsive              Claim = "responsive"                 // while enough nodes are healthy, clients are served
+	AnsweringEveryRequest   Claim = "answering-every-request"    // also, no earlier request is forgotten
+	SurvivingOneWayFaults   Claim = "surviving-one-way-faults"   // also while a follower can only send, or only receive
 	ServingUnderLoad        Claim = "serving-under-load"         // steady writes succeed, and nobody leaves the ISR
 	FailingOver             Claim = "failing-over"               // a whole cluster serves again after one node dies
 	LossesInTurn            Claim = "losses-in-turn"             // a repaired replica does not count against the limits of losses

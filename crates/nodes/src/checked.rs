@@ -5,7 +5,7 @@ use crate::fuzz::StepBytes;
 use crate::ghost::{Ghost, OwnGhost};
 use crate::recovery::Stage;
 use crate::setup::Setup;
-use crate::stress::{STRESS, Stress};
+use crate::stress::STRESS;
 use crate::world::{Effects, World, tell};
 use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
 use highwater_engine::any_network::{Ladder, Task};
@@ -13,7 +13,7 @@ use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Fixed, Model, Outcome, Parameter, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::recoveries::Recoveries;
-use highwater_engine::run::NO_PANIC;
+use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
@@ -104,7 +104,8 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
-        crate::stress::left_open(self.simulator(), is_search)
+        let start = || Some(caught(|| self.start(0)).ok()??.world);
+        crate::left_open::left_open(self.simulator(), is_search, &start)
     }
 
     fn usual(&self) -> Selection {
@@ -217,9 +218,8 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn ignores_option(&self, parameter: &str) -> Option<&'static str> {
-        let needs_crash = matches!(self.setup.stress, Stress::LeaderDies | Stress::FollowerDies);
-        if parameter == STRESS && needs_crash && !self.setup.faults.has(Fault::Crash) {
-            return Some("no node may die; add crash to --faults");
+        if parameter == STRESS {
+            return self.setup.stress.lacks_fault(&self.setup);
         }
         let faults = (parameter == "faults").then_some(self.setup.faults)?;
         if faults.has(Fault::Controller) && self.setup.controller.is_none() {
@@ -302,6 +302,9 @@ impl<N: Node> Checked for Nodes<N> {
         }
         if self.setup.catches_up_when_idle {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
+        }
+        if self.setup.stress.keeps_faults() {
+            phases[0] = "the faults last, as far as the cluster can do without those nodes";
         }
         phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
         let counted = checks::situations(self.simulator());

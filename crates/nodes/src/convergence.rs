@@ -4,7 +4,7 @@ use crate::log_view::{final_members, value_in};
 use crate::world::{Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
-use highwater_invariants::Entry;
+use highwater_invariants::{Entry, LeaderEpoch, NodeSet};
 
 /// The nodes that have stopped over damaged data.
 pub(crate) fn given_up(world: &World) -> Set<Id> {
@@ -25,18 +25,31 @@ pub(crate) fn stuck(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     stuck.iter().filter(|&node| node == Id::CONTROLLER || members.has(node)).collect()
 }
 
+/// A node, its epoch, whether it leads, and its ISR.
+pub(crate) type Role = (Id, LeaderEpoch, bool, NodeSet);
+
 /// The nodes that must catch up, with their logs.
+#[derive(Clone)]
 pub(crate) struct Replicas(Vec<(Id, LogView)>);
 
 impl Replicas {
     pub fn of(simulator: Simulator<'_>, world: &World) -> Self {
         let logs =
             Id::all(simulator.nodes).filter_map(|node| Some((node, world.log(simulator, node)?)));
-        let logs = logs.filter(|(node, log)| !log.is_absent && !given_up(world).contains(node));
+        Self::among(simulator, logs.filter(|(node, _)| !given_up(world).contains(node)))
+    }
+
+    pub fn among(simulator: Simulator<'_>, logs: impl Iterator<Item = (Id, LogView)>) -> Self {
+        let logs = logs.filter(|(_, log)| !log.is_absent);
         let mut logs: Vec<_> = logs.map(|(node, log)| (node, log.comparable(&simulator))).collect();
         let members = final_members(logs.iter().map(|(_, log)| log));
         logs.retain(|&(node, _)| members.has(node));
         Self(logs)
+    }
+
+    pub fn without(mut self, nodes: Set<Id>) -> Self {
+        self.0.retain(|(node, _)| !nodes.contains(node));
+        self
     }
 
     fn logs(&self) -> impl Iterator<Item = &LogView> {
@@ -44,8 +57,48 @@ impl Replicas {
     }
 
     /// What each knows of its role.
-    pub fn roles(&self) -> impl PartialEq + use<> {
-        self.0.iter().map(|(node, it)| (*node, it.epoch, it.leads, it.isr)).collect::<Vec<_>>()
+    pub fn roles(&self) -> Vec<Role> {
+        self.0.iter().map(|(node, it)| (*node, it.epoch, it.leads, it.isr)).collect()
+    }
+
+    /// The leader of the latest epoch that has one.
+    pub fn leader(&self) -> Option<&(Id, LogView)> {
+        self.0.iter().filter(|(_, log)| log.leads).max_by_key(|(_, log)| log.epoch)
+    }
+
+    /// Those that are not in the leader's ISR, if there is one.
+    pub fn outside_isr(&self) -> Set<Id> {
+        let isr = self.leader().map(|(_, log)| log.in_sync()).unwrap_or_default();
+        self.0.iter().map(|it| it.0).filter(|it| !isr.is_empty() && !isr.contains(it)).collect()
+    }
+
+    pub fn longest(&self) -> Option<usize> {
+        self.logs().map(|it| it.entries.len()).max()
+    }
+
+    /// Whether there is a leader, and all have its log up to this number of entries.
+    pub fn follow_leader(&self, entries: usize) -> bool {
+        self.leader().is_some_and(|(_, leader)| {
+            self.logs().all(|it| it.has_prefix_of(leader, entries.min(leader.entries.len())))
+        })
+    }
+
+    /// The number of committed entries, without blank ones at the end.
+    pub fn committed_values(&self) -> usize {
+        self.best().map_or(0, |(_, log)| {
+            let committed = log.committed.entries();
+            end_of_values(&log.entries[..committed]).max(log.compacted().min(committed))
+        })
+    }
+
+    /// How many of the first `target` entries they lack, together.
+    pub fn missing(&self, target: usize) -> usize {
+        self.logs().map(|it| target.saturating_sub(it.entries.len())).sum()
+    }
+
+    /// A node with a lower HW.
+    pub fn below_hw(&self, committed: usize) -> Option<Id> {
+        self.0.iter().find(|(_, log)| log.committed.entries() < committed).map(|it| it.0)
     }
 
     /// The node with the highest HW.

@@ -114,9 +114,10 @@ impl Hosted {
         io.context.effects.is_restart.then(|| io.context.shared.wire.next_id().0 + 1)
     }
 
-    /// Whether steady writes follow the recovery of this run.
+    /// Whether this run ends with steady writes, or with a case of [`Nodes::responsive`].
     pub fn ends_under_load<N: Node>(io: &Io<'_, N>) -> bool {
-        io.context.setup.stress == crate::stress::Stress::Load
+        let stress = io.context.setup.stress;
+        stress == crate::stress::Stress::Load || stress.case().is_some()
     }
 
     /// The seed of the run.

@@ -97,17 +97,14 @@ impl<N: Node> Model for Nodes<N> {
         let scoped = |one: Parameter<Self>| {
             if is_real && one.name() == "system_seed" { one.of(Scope::Drawn) } else { one }
         };
-        let stress =
-            (self.setup.serves_under_load || self.setup.fails_over).then(Stress::parameter);
+        let stress = Stress::parameter(&self.setup);
         Self::parameters().into_iter().map(scoped).chain(stress).collect()
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
         check_parameters(self)?;
-        if !self.setup.stress.is_claimed(&self.setup) {
-            let claim =
-                if self.setup.fails_over { "`.serving_under_load()`" } else { "`.failing_over()`" };
-            let why = self.setup.reworded(&format!("that needs the claim {claim}"));
+        if let Some(claim) = self.setup.stress.lacks(&self.setup) {
+            let why = self.setup.reworded(&format!("that needs {claim}"));
             return Err(BadParameter::new(STRESS, why));
         }
         if self.setup.faults.has(Fault::LossesInTurn) && self.setup.log.is_none() {
@@ -236,7 +233,7 @@ impl<N: Node> Model for Nodes<N> {
 
     fn complexity(&self, steps: &[Step]) -> u64 {
         self.setup.nodes as u64
-            + u64::from(self.setup.stress != Stress::None)
+            + self.setup.stress.complexity()
             + steps.iter().map(simplify::complexity).sum::<u64>()
     }
 
@@ -253,9 +250,9 @@ impl<N: Node> Model for Nodes<N> {
 
     /// Never goes below the smallest size that the user allows: with fewer nodes, most protocols fail trivially.
     fn simpler(&self, simpler: &mut Vec<Self>) {
-        if self.setup.stress != Stress::None {
+        for stress in self.setup.stress.simpler(&self.setup) {
             let mut model = self.clone();
-            model.setup.stress = Stress::None;
+            model.setup.stress = stress;
             simpler.push(model);
         }
         for nodes in self.fewest_nodes().unwrap_or(usize::MAX)..self.setup.nodes {

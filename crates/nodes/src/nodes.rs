@@ -123,6 +123,11 @@ impl<N: Node> Nodes<N> {
             catches_up_when_idle: false,
             serves_under_load: false,
             fails_over: false,
+            is_responsive: false,
+            answers_every_request: false,
+            survives_one_way_faults: false,
+            response_bounds: None,
+            sends_snapshots: false,
             is_proved_nightly: false,
             stress: Stress::None,
             counted_situations: 0,
@@ -269,6 +274,17 @@ impl<N: Node> Nodes<N> {
         N: LogNode,
     {
         self.setup.state_machine = Some(Arc::new(state));
+        self.with_log_invariants()
+    }
+
+    /// Declares that replicas catch up by snapshots, so that a search says if none ever did.
+    /// [`Nodes::with_state_machine`] includes this.
+    #[must_use]
+    pub fn sending_snapshots(mut self) -> Self
+    where
+        N: LogNode,
+    {
+        self.setup.sends_snapshots = true;
         self.with_log_invariants()
     }
 

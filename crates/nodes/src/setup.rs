@@ -66,11 +66,17 @@ pub(crate) struct Setup {
     pub catches_up_when_idle: bool,
     pub serves_under_load: bool,
     pub fails_over: bool,
+    pub is_responsive: bool,
+    pub answers_every_request: bool,
+    pub survives_one_way_faults: bool,
+    /// The ticks to settle and for an answer, if the model states them.
+    pub response_bounds: Option<[u32; 2]>,
+    pub sends_snapshots: bool,
     pub is_proved_nightly: bool,
-    /// What follows the recovery of this run.
+    /// The test of progress at the end of this run.
     pub stress: Stress,
     /// A bit for each situation that the checks count. Only a search counts, and in all its configurations the same.
-    pub counted_situations: u32,
+    pub counted_situations: u64,
     pub renames_nodes: bool,
     pub renamed_values: usize,
     /// The offered kinds of steps, a bit each.
@@ -170,6 +176,11 @@ impl Setup {
     #[inline]
     pub const fn is_slow(&self) -> bool {
         self.hosted.is_some() && self.replica.is_replayed
+    }
+
+    /// Whether requests get answers even from too few replicas. Only a controller can tell them that they are too few.
+    pub const fn answers_below_minimum(&self) -> bool {
+        self.answers_every_request && self.controller.is_some()
     }
 
     /// Replaces the Rust calls in a hint with those of the program's language.

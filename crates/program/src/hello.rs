@@ -46,6 +46,7 @@ pub(crate) struct Hello {
     pub steps: Option<[u32; 2]>,
     pub recovery_ticks: Option<u32>,
     pub recovery_budget: Option<[u32; 2]>,
+    pub responsive_within: Option<[u32; 2]>,
     pub epoch: Option<Text>,
     #[serde(default)]
     pub calls: Calls,
@@ -146,6 +147,9 @@ pub(crate) enum Claim {
     Corruption,
     ServingUnderLoad,
     FailingOver,
+    Responsive,
+    AnsweringEveryRequest,
+    SurvivingOneWayFaults,
     LossesInTurn,
     ClockResets,
 }
@@ -166,6 +170,9 @@ impl Claim {
                 | Corruption
                 | Self::ServingUnderLoad
                 | Self::FailingOver
+                | Self::Responsive
+                | Self::AnsweringEveryRequest
+                | Self::SurvivingOneWayFaults
                 | Self::ClockResets
         )
     }

@@ -32,6 +32,9 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     if let Some([steps, messages]) = hello.recovery_budget {
         model = model.with_recovery_budget(steps, messages);
     }
+    if let Some([settle, answer]) = hello.responsive_within {
+        model = model.responsive_within(settle, answer);
+    }
     if let Some(files) = hello.files {
         model = model.with_files(files.map(|it| it.0), |disk| &mut disk.0[1]);
     }
@@ -188,6 +191,9 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::LocalReads => model.with_reads_at(Level::Local),
         Claim::ServingUnderLoad => model.serving_under_load(),
         Claim::FailingOver => model.failing_over(),
+        Claim::Responsive => model.responsive(),
+        Claim::AnsweringEveryRequest => model.answering_every_request(),
+        Claim::SurvivingOneWayFaults => model.surviving_one_way_faults(),
         // These must follow the reads, and the list of faults.
         Claim::CommittedReads | Claim::ClockResets => model,
         Claim::TornWrites => model.with_torn_writes(Limit::All, |before, disk| {
@@ -227,6 +233,9 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         ("call `without_reads`", r#"add the claim "without-reads""#),
         ("`.serving_under_load()`", r#""serving-under-load""#),
         ("`.failing_over()`", r#""failing-over""#),
+        ("`.responsive()`", r#""responsive""#),
+        ("`.answering_every_request()`", r#""answering-every-request""#),
+        ("`.surviving_one_way_faults()`", r#""surviving-one-way-faults""#),
         ("`Fault::LossesInTurn`", r#""losses-in-turn""#),
         ("`Fault::ClockReset`", r#""clock-resets""#),
         ("`LogView::leading`", "`leads` in its log"),

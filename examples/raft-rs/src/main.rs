@@ -317,6 +317,7 @@ fn main() -> ExitCode {
         .with_state_machine(<[Value]>::to_vec)
         .serving_while_down(Limit::Minority)
         .catching_up_without_writes()
+        .responsive()
         .serving_under_load()
         .failing_over();
     Lab::new().model(nodes).main()

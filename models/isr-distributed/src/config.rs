@@ -39,6 +39,10 @@ declare_model! {
         pub(crate) fence_old_processes: bool,
         /// A follower has caught up if it has what the leader had at its previous fetch, since writes may never pause.
         pub(crate) keep_busy_followers: bool,
+        /// A repeated fetch that lacks the round of a read keeps nobody in the ISR, since its sender may hear nothing.
+        pub(crate) drop_deaf_followers: bool,
+        /// The HW waits for a follower that gains records outside the ISR, or steady writes would keep it out for ever.
+        pub(crate) wait_for_catch_up: bool,
 
         /// A LINEARIZABLE read returns the value at the HW, not that at the log's end.
         pub(crate) read_below_hw: bool,
@@ -101,6 +105,8 @@ impl Default for Settings {
             fence_old_fetches: true,
             fence_old_processes: true,
             keep_busy_followers: true,
+            drop_deaf_followers: true,
+            wait_for_catch_up: true,
             read_below_hw: true,
             read_after_inherited: true,
             confirm_reads: true,

@@ -11,6 +11,8 @@ type Field = fn(&mut Settings) -> &mut bool;
 const ADDED: &[(u8, &str, Field)] = &[
     (1, "keep-busy-followers", |it| &mut it.keep_busy_followers),
     (1, "fence-old-heartbeats", |it| &mut it.fence_old_heartbeats),
+    (2, "drop-deaf-followers", |it| &mut it.drop_deaf_followers),
+    (2, "wait-for-catch-up", |it| &mut it.wait_for_catch_up),
 ];
 
 const LATEST: u8 = ADDED[ADDED.len() - 1].0;

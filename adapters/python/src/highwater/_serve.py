@@ -24,7 +24,16 @@ CALLS = {
     "corrupt": "serve(..., corrupt=function)",
 }
 
-ADDITIONS = frozenset({"serving-under-load", "failing-over", "clock-resets"})
+ADDITIONS = frozenset(
+    {
+        "responsive",
+        "answering-every-request",
+        "surviving-one-way-faults",
+        "serving-under-load",
+        "failing-over",
+        "clock-resets",
+    }
+)
 """A clean report suggests these claims. Following its advice must not drop the default one."""
 
 
@@ -50,6 +59,7 @@ def serve(
     steps: tuple[int, int] | None = None,
     recovery_ticks: int | None = None,
     recovery_budget: tuple[int, int] | None = None,
+    responsive_within: tuple[int, int] | None = None,
     epoch: str | None = None,
     version: str | None = None,
     harmless: Sequence[str] = (),
@@ -80,6 +90,7 @@ def serve(
         recovery_ticks: The minimum time that recovery gets after faults have stopped.
         recovery_budget: The most steps of a recovery, and the number of messages in flight beyond
             which they can be a storm; by default (4_000_000, 512).
+        responsive_within: Claims "responsive" with these ticks to settle and for an answer.
         epoch: The protocol's word for an epoch, such as "term".
         version: The version of the code, which findings record.
         harmless: Names that cannot affect a node, and are not checked: variables, which all nodes
@@ -128,6 +139,8 @@ def serve(
     }
     if recovery_budget:
         hello["recovery_budget"] = recovery_budget
+    if responsive_within:
+        hello["responsive_within"] = responsive_within
     if os.environ.get("HIGHWATER_NOTES"):
         hello["notes"] = True
     guard = Guard(filter(None, (replica, controller)), harmless)

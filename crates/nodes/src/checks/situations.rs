@@ -4,7 +4,7 @@ use crate::checks::logs::Logs;
 use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Setup;
 use crate::standing::{Standing, Standings};
-use crate::stress::Stress;
+use crate::stress::{Stress, Workload};
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step};
 use highwater_base::text::lasting;
@@ -45,10 +45,16 @@ enum Situation {
     TooFewLeft,
     NotWhole,
     IdleTimer,
+    Responsive,
+    EarlierRequests,
+    ServedInOutage,
+    ServedOneWay,
+    SmallCore,
+    LongTrial,
 }
 
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 32] = [
+pub(crate) const SITUATIONS: [&str; 38] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -81,6 +87,12 @@ pub(crate) const SITUATIONS: [&str; 32] = [
     "not_judged.failover, because too few nodes would be left, or none may crash",
     "not_judged.load or failover, because the cluster did not stay whole",
     "not_judged.load that outlasts a long, idle timer (give --stress load)",
+    "claims.responsive",
+    "claims.earlier requests",
+    "situations.clients are served while a fault lasts",
+    "situations.clients are served despite a one-way fault",
+    "not_judged.the success of requests, because the healthy nodes were too few or not electable",
+    "not_judged.steady clients that outlast the longest timer",
 ];
 
 /// The faults that a model has only if it claims them.
@@ -103,6 +115,7 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         .zip(CLAIMED)
         .filter(move |&(_, fault)| simulator.faults.has(fault));
     let (load, failover) = (simulator.serves_under_load, simulator.fails_over);
+    let sends_snapshots = simulator.sends_snapshots && simulator.state_machine.is_none();
     let optional = [
         (Situation::LossAfterRepair, simulator.faults.has(Fault::LossesInTurn)),
         (
@@ -115,8 +128,15 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         (Situation::TooFewLeft, failover),
         (Situation::NotWhole, load || failover),
         (Situation::IdleTimer, load && simulator.is_slow()),
+        (Situation::Responsive, simulator.is_responsive),
+        (Situation::EarlierRequests, simulator.answers_every_request),
+        (Situation::ServedInOutage, simulator.is_responsive),
+        (Situation::ServedOneWay, simulator.survives_one_way_faults),
+        (Situation::SmallCore, simulator.is_responsive),
+        (Situation::LongTrial, simulator.is_responsive),
     ];
     (0..end as usize)
+        .chain(sends_snapshots.then_some(Situation::CatchUpBySnapshot as usize))
         .chain(rest as usize..Situation::WithoutRecovery as usize)
         .chain(simulator.is_slow().then_some(Situation::WithoutRecovery as usize))
         .chain(claimed.map(|(number, _)| number))
@@ -124,14 +144,14 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
 }
 
 /// A bit for each of [`numbers`].
-pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u32 {
+pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u64 {
     numbers(simulator).map(|number| 1 << number).sum()
 }
 
 /// The counters of a model.
 pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
     // The engines need static lists. A process has only a few different ones.
-    static LISTS: Mutex<BTreeMap<(u32, usize), &[&str]>> = Mutex::new(BTreeMap::new());
+    static LISTS: Mutex<BTreeMap<(u64, usize), &[&str]>> = Mutex::new(BTreeMap::new());
     let own = simulator.declared.situations.iter();
     let key = (situation_bits(simulator), own.len());
     let own = own.map(|(_, name)| lasting(format!("situations.{name}")));
@@ -145,7 +165,7 @@ pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Situations {
     /// A bit for each built-in situation.
-    reached: u32,
+    reached: u64,
     /// A bit for each situation that a program has declared.
     own: u32,
     /// The current abstract state.
@@ -168,21 +188,22 @@ pub(crate) struct Situations {
 
 impl Situations {
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
-        let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
-        let reached = self.reached | u32::from(!self.is_over) << Situation::WithoutRecovery as u32;
+        let own = (0..simulator.declared.situations.len()).map(|bit| u64::from(self.own >> bit));
+        let reached = self.reached | u64::from(!self.is_over) << Situation::WithoutRecovery as u32;
         let reached = simulator.declared.untested_faults.iter().fold(reached, |all, &name| {
             let is_it = |it: &&str| it.strip_prefix("claimed_faults.") == Some(name);
             SITUATIONS.iter().position(is_it).map_or(all, |bit| all & !(1 << bit))
         });
-        let counted = (0..u32::BITS).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
+        let counted =
+            (0..SITUATIONS.len()).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
         for (bits, count) in counted.map(|bit| reached >> bit).chain(own).zip(counts) {
-            *count += u64::from(bits & 1);
+            *count += bits & 1;
         }
     }
 
     #[inline]
     fn reach(&mut self, situation: Situation, is_reached: bool) {
-        self.reached |= u32::from(is_reached) << situation as u32;
+        self.reached |= u64::from(is_reached) << situation as u32;
     }
 
     /// Notes what recovery has not judged.
@@ -192,6 +213,19 @@ impl Situations {
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
         self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
         let Recovered { stress, unjudged, .. } = *recovered;
+        if let Some(case) = stress.case() {
+            let is_judged = matches!(unjudged, None | Some(Unjudged::LongTrial));
+            let is_served = is_judged && case.workload != Workload::NoClients;
+            self.reach(Situation::Responsive, is_served);
+            self.reach(Situation::EarlierRequests, is_judged);
+            self.reach(Situation::ServedInOutage, is_served && !recovered.outage.is_none());
+            self.reach(
+                Situation::ServedOneWay,
+                is_served && !recovered.outage.one_way().is_empty(),
+            );
+            self.reach(Situation::SmallCore, unjudged == Some(Unjudged::SmallCore));
+            return self.reach(Situation::LongTrial, unjudged == Some(Unjudged::LongTrial));
+        }
         let is_judged = stress != Stress::None
             && matches!(unjudged, None | Some(Unjudged::LongTimeout | Unjudged::IdleTimer));
         self.reach(
@@ -215,7 +249,7 @@ impl Situations {
             effects.has_io_error,
         ];
         for (bit, has_happened) in (Situation::Claimed as u32..).zip(happened) {
-            self.reached |= u32::from(has_happened) << bit;
+            self.reached |= u64::from(has_happened) << bit;
         }
     }
 

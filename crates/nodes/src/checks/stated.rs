@@ -22,8 +22,8 @@ pub(super) const LINEARIZABLE: PropertyId = stated(
 
 pub(super) const RECOVERY: PropertyId = stated(
     PropertyId::Recovery,
-    "after faults have stopped, a read and a write succeed within a bounded time; all replicas of a log get the \
-     committed entries, and are in the ISR if there is one; if claimed, that holds under load and after a failover too",
+    "after faults have stopped, a read and a write succeed, and all replicas catch up and join the ISR, if there is one; \
+     if claimed, also under load and while some faults last",
 );
 
 /// Reuses the index of an invariant that only `isr` has. A new index would leave fewer for users' properties.

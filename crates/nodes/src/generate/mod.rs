@@ -203,13 +203,9 @@ impl<N: Node> Generator<N> {
         self.turns[(index % self.turns.len() as u64) as usize]
     }
 
-    fn stress(&self, index: u64) -> Stress {
-        let setup = &self.model.setup;
-        if self.draws_stress && setup.stress == Stress::None {
-            Stress::of_sequence(setup, index)
-        } else {
-            setup.stress
-        }
+    fn stress(&self, setup: &Setup, rng: &Dice, index: u64) -> Stress {
+        let is_off = !self.draws_stress && setup.stress == Stress::None;
+        if is_off { Stress::None } else { setup.stress.of_sequence(setup, rng, index) }
     }
 
     fn start(&self, model: &Nodes<N>, rng: &mut Dice) -> usize {
@@ -270,7 +266,8 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
     }
 
     fn model_of_sequence(&self, rng: &mut Dice, index: u64) -> Cow<'_, Nodes<N>> {
-        let (mut model, stress) = (self.model(rng), self.stress(index));
+        let mut model = self.model(rng);
+        let stress = self.stress(&model.setup, rng, index);
         if model.setup.stress != stress {
             let setup = &mut model.to_mut().setup;
             (setup.stress, setup.skips_idle_timers) = (stress, setup.is_slow());
@@ -292,9 +289,12 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
 
     /// Recovery takes half of the time of real code, and guided runs resemble each other.
     fn skips_later_phases(&self, index: u64, selection: Selection) -> bool {
-        let is_sampled = (index.is_multiple_of(7) || self.stress(index) != Stress::None)
-            && selection.contains(PropertyId::Recovery);
-        self.model.setup.is_slow() && self.turn(index) == Turn::Guided && !is_sampled
+        let setup = &self.model.setup;
+        let is_sampled = || {
+            (index.is_multiple_of(7) || self.stress(setup, &Dice::new(0, 0), index) != Stress::None)
+                && selection.contains(PropertyId::Recovery)
+        };
+        setup.is_slow() && self.turn(index) == Turn::Guided && !is_sampled()
     }
 
     fn generation_end(&self, index: u64) -> u64 {
@@ -315,8 +315,10 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
             (self.start(model, &mut rng), model.simulator(), &self.options);
         let mut strategy: Box<dyn Strategy> = match self.turn(index) {
             Turn::Steps => Box::new(Steps::new(simulator, options, rng)),
-            Turn::Scenes => Box::new(Scenes::new(simulator, options, rng)),
-            Turn::Stragglers => Box::new(Scenes::straggling(simulator, &self.of_long_runs, rng)),
+            Turn::Scenes => Box::new(Scenes::new(simulator, options, rng).with_some_strikes()),
+            Turn::Stragglers => {
+                Box::new(Scenes::straggling(simulator, &self.of_long_runs, rng).with_some_strikes())
+            }
             Turn::Guided => {
                 let script = self.script(seed, index);
                 let run = GuidedRun::new(simulator, options, script);

@@ -3,8 +3,8 @@
 //!
 //! The run ends there, so it is a prefix of the whole one, and a finding replays without this.
 
+use super::stress::roles;
 use super::{Halted, ROUNDS, Recovery};
-use crate::convergence::Replicas;
 use crate::world::Effects;
 use highwater_engine::model::Outcome;
 
@@ -30,9 +30,8 @@ impl Recovery<'_> {
             let world = &*it.stage.world();
             let timers = world.hosts.iter().flat_map(|host| &host.timers.set);
             let short = timers.filter(|timer| u64::from(timer.ticks) <= ticks).count();
-            let roles = (Replicas::of(simulator, world).roles(), world.assignment(simulator));
             (
-                roles,
+                roles(simulator, world),
                 short,
                 world.shared.wire.next_id(),
                 world.shared.down,
@@ -63,8 +62,8 @@ impl Recovery<'_> {
 
     /// Whether the open writes succeed within these ticks, and the cluster serves afterwards.
     fn ends_well(&mut self, ticks: u64) -> Result<bool, Halted> {
-        (0..ticks).try_for_each(|_| self.punctual_tick())?;
-        if !self.open.is_empty() || self.failed.is_some() {
+        (0..ticks).try_for_each(|_| self.timely_tick(false))?;
+        if !self.requests.open.is_empty() || self.requests.failed.is_some() {
             return Ok(false);
         }
         self.serve()?;

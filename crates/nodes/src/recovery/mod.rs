@@ -1,28 +1,37 @@
 //! The end of a run: faults stop, clocks are true, and clients try until they are served.
 //!
 //! A model may claim more, which is tried first: that it serves while some nodes stay down, and that replicas catch up
-//! before any client comes. Some runs then put the recovered cluster under [stress].
+//! before any client comes. Some runs also have a [stress], before or after the recovery.
 //!
 //! It consists of ordinary steps, so a violation in it can be written out and shrunk.
 
 mod budget;
 mod idle_timers;
+mod load;
+mod outage;
+mod rehearsal;
+mod requests;
+mod responsive;
 mod stall;
 mod stress;
+mod timely;
 
 pub(crate) use budget::NO_STEPS;
+pub(crate) use responsive::Bounds;
+pub(crate) use timely::longest_timeout;
 
 use crate::convergence::{Replicas, given_up, stuck};
 use crate::setup::Part;
 use crate::stress::Stress;
 use crate::world::{Effects, InFlight, Simulator, World};
-use crate::{Answer, Id, Limit, Request, Step, Value, step};
+use crate::{Answer, Id, Limit, Request, Step, step};
 use budget::Budget;
 use highwater_base::dice::Dice;
-use highwater_base::panics::caught;
 use highwater_engine::collections::Set;
 use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::PropertyId;
+use outage::{Outage, Quorum};
+use requests::{RequestKind, Requests};
 use stall::{Stall, Wait};
 use std::hash::Hash;
 
@@ -52,6 +61,8 @@ pub(crate) struct Recovered {
     /// The claim that has failed; recovery ends there.
     pub stall: Option<Stall>,
     pub stress: Stress,
+    /// The faults under which a case was judged.
+    pub outage: Outage,
     /// Why the stress has shown less than the model claims.
     pub unjudged: Option<Unjudged>,
 }
@@ -62,6 +73,8 @@ pub(crate) enum Unjudged {
     TooFewLeft,
     LongTimeout,
     IdleTimer,
+    SmallCore,
+    LongTrial,
 }
 
 /// A state, and a way to apply steps to it that also checks or reports them.
@@ -76,19 +89,6 @@ pub(crate) trait Stage {
 
     /// Takes the evidence of a storm, which ends the recovery like a limit.
     fn storm(&mut self, _evidence: String) {}
-}
-
-/// A state whose steps are neither checked nor reported.
-struct Rehearsal<'r>(Simulator<'r>, World);
-
-impl Stage for Rehearsal<'_> {
-    fn world(&mut self) -> &mut World {
-        &mut self.1
-    }
-
-    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
-        self.1.apply(self.0, step, effects, None)
-    }
 }
 
 /// Ends a recovery like a limit, because of [`Stage::knows_rest`].
@@ -109,8 +109,12 @@ type Halted = &'static str;
 
 const NO_NUMBERS: Halted = "the clients have no numbers left";
 
-/// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`.
+/// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`. A case of
+/// `responsive` decides by itself which faults last.
 pub(crate) fn stop_faults(simulator: Simulator<'_>, stage: &mut dyn Stage) -> Result<(), Halted> {
+    if simulator.stress.keeps_faults() {
+        return Ok(());
+    }
     // Only its start shows whether a node has to recover. If it does, another one must come up.
     loop {
         let down = to_spare(simulator, stage.world());
@@ -144,7 +148,7 @@ fn unfit(simulator: Simulator<'_>, world: &World) -> Set<Id> {
 
 fn bring_up(stage: &mut dyn Stage, except: Set<Id>) -> Result<(), Halted> {
     let world = stage.world();
-    let resumed = world.shared.paused.iter().map(|node| Step::Resume { node });
+    let resumed = (world.shared.paused - except).into_iter().map(|node| Step::Resume { node });
     let restarted =
         (world.shared.down - except).into_iter().map(|node| Step::Restart { node, choice: 0 });
     for step in [Step::Heal].into_iter().chain(resumed).chain(restarted) {
@@ -168,9 +172,11 @@ pub(crate) fn recover(
         dice,
         first_value: 0,
         first_read: 0,
-        open: Vec::new(),
-        failed: None,
-        writer: Id::new(0),
+        requests: Requests::new(),
+        outage: Outage::default(),
+        judged_outage: Outage::default(),
+        quorum: None,
+        ticks: 0,
         owed: 0,
         unjudged: None,
         result,
@@ -187,6 +193,11 @@ fn spared(world: &World) -> Set<Id> {
     world.shared.down - world.shared.stopped()
 }
 
+#[inline]
+fn can_arrive(world: &World, message: &InFlight) -> bool {
+    world.runs(message.to) && !world.shared.wire.is_cut(message.from, message.to)
+}
+
 struct Recovery<'r> {
     simulator: Simulator<'r>,
     stage: &'r mut dyn Stage,
@@ -196,12 +207,14 @@ struct Recovery<'r> {
     /// Numbers of requests before recovery. Answers to those prove nothing about it.
     first_value: u16,
     first_read: u16,
-    /// In a run with a stress: the writes without an answer, the first that has failed, and the node that took the last
-    /// successful one.
-    open: Vec<(Value, Id)>,
-    failed: Option<(Value, Id)>,
-    writer: Id,
-    /// The time by which the clocks lag the punctual ticks. A timer moves them too, but a wait only by whole ticks.
+    /// Only a run with a stress follows them.
+    requests: Requests,
+    outage: Outage,
+    judged_outage: Outage,
+    quorum: Option<Quorum>,
+    /// Number of [timely] ticks so far.
+    ticks: u64,
+    /// The time by which the clocks lag the timely ticks. A timer moves them too, but a wait only by whole ticks.
     owed: u64,
     unjudged: Option<Unjudged>,
     result: Recovered,
@@ -209,6 +222,16 @@ struct Recovery<'r> {
 
 impl Recovery<'_> {
     fn run(&mut self) -> Result<(), Halted> {
+        if let Some(case) = self.simulator.stress.case() {
+            return self.play_case(case);
+        }
+        self.recover()?;
+        let has_ended =
+            self.result.stall.is_some() || matches!(self.simulator.stress, Stress::None);
+        if has_ended { Ok(()) } else { self.stress_whole_cluster() }
+    }
+
+    fn recover(&mut self) -> Result<(), Halted> {
         let down = spared(self.stage.world());
         if !down.is_empty() {
             self.serve()?;
@@ -221,7 +244,7 @@ impl Recovery<'_> {
                 }
                 self.result.had_too_few_fit = true;
             }
-            bring_up(self.stage, Set::new())?;
+            self.heal()?;
         }
         if self.simulator.catches_up_when_idle {
             self.idle()?;
@@ -229,19 +252,7 @@ impl Recovery<'_> {
         if self.result.stall.is_some() {
             return Ok(());
         }
-        self.serve()?;
-        if self.simulator.stress == Stress::None { Ok(()) } else { self.stress() }
-    }
-
-    /// Asks what would happen, on a copy. A panic or a limit there counts as false.
-    fn rehearse(
-        &mut self,
-        test: &mut dyn FnMut(&mut Recovery<'_>) -> Result<bool, Halted>,
-    ) -> bool {
-        let stage = &mut Rehearsal(self.simulator, self.stage.world().clone());
-        let mut copy =
-            Recovery { stage, dice: self.dice.clone(), open: self.open.clone(), ..*self };
-        caught(|| test(&mut copy)) == Ok(Ok(true))
+        self.serve()
     }
 
     const fn is_served(&self) -> bool {
@@ -252,6 +263,7 @@ impl Recovery<'_> {
         let (is_served, world, result) = (self.is_served(), self.stage.world(), &mut self.result);
         (result.given_up, result.stuck) = (given_up(world), stuck(self.simulator, world));
         (result.stress, result.unjudged) = (self.simulator.stress, self.unjudged);
+        result.outage = self.judged_outage;
         result.is_beyond_limits = !is_served && world.exceeds_limits(self.simulator);
     }
 
@@ -392,13 +404,7 @@ impl Recovery<'_> {
         let (nodes, down) = (self.simulator.nodes, self.stage.world().shared.down);
         let all = (first..first + nodes).map(|index| Id::new(index % nodes));
         for node in all.filter(|node| !down.contains(node)) {
-            let clients = &self.stage.world().shared.clients;
-            let step = if is_read {
-                clients.next_read().map(|read| Step::Read { node, read, choice: 0 })
-            } else {
-                clients.next_value().map(|value| Step::Write { node, value, choice: 0 })
-            };
-            let effects = self.take(step.ok_or(NO_NUMBERS)?)?;
+            let effects = self.send(RequestKind { is_read, level: None }, node, None)?;
             if !effects.answers.iter().any(|(_, _, answer)| *answer == Answer::Refused) {
                 break;
             }
@@ -444,12 +450,16 @@ impl Recovery<'_> {
         Ok(())
     }
 
-    /// The number of messages in flight whose receivers are up.
+    /// The number of messages in flight that can arrive.
     fn deliverable(&mut self) -> usize {
-        let shared = &self.stage.world().shared;
-        let (down, wire) = (shared.down, &shared.wire);
-        let can_arrive = |message: &InFlight| !down.contains(&message.to);
-        if down.is_empty() { wire.len() } else { wire.messages().filter(can_arrive).count() }
+        let world = &*self.stage.world();
+        let (is_healthy, wire) =
+            (world.shared.down.is_empty() && self.outage.is_none(), &world.shared.wire);
+        if is_healthy {
+            wire.len()
+        } else {
+            wire.messages().filter(|it| can_arrive(world, it)).count()
+        }
     }
 
     /// Delivers this number of messages, the oldest first.
@@ -458,7 +468,7 @@ impl Recovery<'_> {
         for _ in 0..messages {
             let world = self.stage.world();
             // A receiver may have stopped.
-            let Some(oldest) = world.shared.wire.messages().find(|it| world.runs(it.to)) else {
+            let Some(oldest) = world.shared.wire.messages().find(|it| can_arrive(world, it)) else {
                 break;
             };
             let step = world.delivery(oldest);
@@ -474,8 +484,8 @@ impl Recovery<'_> {
             return Err(limit);
         }
         self.spend()?;
-        if self.simulator.stress != Stress::None {
-            self.follow_writes(&step, &effects);
+        if !matches!(self.simulator.stress, Stress::None) {
+            self.requests.follow(&step, &effects, self.ticks);
         }
         for (_, request, _) in effects.answers.iter().filter(|(_, _, answer)| answer.serves()) {
             match request {

@@ -1,5 +1,8 @@
 //! The failures of what a model claims beyond the usual recovery, and who waits for whom in them.
 
+use super::outage::Outage;
+use super::responsive::{Bounds, Lapse};
+use crate::stress::Workload;
 use crate::world::{Simulator, World};
 use crate::{Id, Value};
 use highwater_base::text::counted;
@@ -24,6 +27,15 @@ pub(crate) enum Stall {
     FailedWrite(Value, Id),
     /// Under load, a write gets no answer.
     OpenWrite(Value, Wait),
+    /// No write is answered while the load lasts.
+    SilentLoad,
+    Unresponsive {
+        lapse: Lapse,
+        outage: Outage,
+        workload: Workload,
+        bounds: Bounds,
+        wait: Wait,
+    },
     NoFailover {
         dead: Id,
         of_leader: bool,
@@ -68,6 +80,29 @@ impl Stall {
                     "{ticks} ticks after steady writes began, without any fault, {value} has no answer: {wait}"
                 ),
             ),
+            Self::SilentLoad => ("no-answer-under-load", format!("{load}, none has an answer")),
+            Self::Unresponsive { lapse, outage, workload, bounds, wait } => {
+                let (kind, words) = lapse.in_words();
+                let clients = match workload {
+                    Workload::NoClients | Workload::LoneWrite | Workload::LoneRead => {
+                        "no other client sends"
+                    }
+                    Workload::SteadyWrites => "clients keep writing",
+                    Workload::SteadyReads => "clients keep reading",
+                    Workload::Steady | Workload::Busy => "clients keep sending",
+                };
+                let wait = match (lapse, wait) {
+                    (_, Wait::Unknown | Wait::ForAnswer(_)) => String::new(),
+                    (Lapse::Unanswered(_) | Lapse::Refused(_), _) => format!(": {wait}"),
+                    _ => String::new(),
+                };
+                (
+                    kind,
+                    format!(
+                        "{words}, while {outage} and {clients}{wait}.\nThe bounds are {bounds}"
+                    ),
+                )
+            }
             Self::NoFailover { dead, of_leader, wait } => (
                 if of_leader {
                     "not-served-after-leader-dies"
@@ -93,14 +128,15 @@ pub(crate) enum Wait {
 }
 
 impl Wait {
-    pub fn of(simulator: Simulator<'_>, world: &World) -> Self {
-        let Some((leader, log)) = world.leader(simulator) else {
+    /// `out` are the nodes with lasting faults.
+    pub fn of(simulator: Simulator<'_>, world: &World, out: Set<Id>) -> Self {
+        let Some((leader, log)) = world.leader(simulator).filter(|it| !out.contains(&it.0)) else {
             let named =
                 world.assignment(simulator).and_then(|it| Some(Id::new(it.leader?.index())));
             return if simulator.log.is_some() { Self::ForLeader(named) } else { Self::Unknown };
         };
         let (isr, down) = (log.in_sync(), world.shared.down);
-        let up = Id::all(simulator.nodes).collect::<Set<_>>() - down;
+        let up = Id::all(simulator.nodes).collect::<Set<_>>() - down - out;
         let is_small = !isr.is_empty() && Some(isr.len()) < log.quorum;
         let lags = |&node: &Id| {
             world
@@ -109,6 +145,7 @@ impl Wait {
         };
         let reasons = [
             (isr & down, "is down, but stays in the ISR"),
+            (isr & out, "is faulty, but stays in the ISR"),
             (if is_small { up - isr } else { Set::new() }, "is up, but does not join the ISR"),
             (up.iter().filter(lags).collect(), "is up, but lacks entries"),
         ];

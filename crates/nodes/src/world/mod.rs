@@ -149,6 +149,7 @@ impl World {
         let context =
             Context { id, choice, setup, timers, shared, effects, story: story.as_deref_mut() };
         process.handle(input, simulator.config, context);
+        self.shared.has_saved = effects.has_saved;
         if effects.has_stopped {
             self.abort(setup, (id, first), effects, story);
         }

@@ -2,6 +2,7 @@
 
 use crate::world::{Simulator, World};
 use crate::{Assignment, Id, LogView};
+use highwater_engine::collections::Set;
 
 impl World {
     /// The running node that leads in the latest epoch, with its log.
@@ -14,6 +15,13 @@ impl World {
     /// The decisions of the controller, if it runs and shows them.
     pub fn assignment(&self, simulator: Simulator<'_>) -> Option<Assignment> {
         let (ask, mut shown) = (simulator.assignment?, None);
+        self.hosts[simulator.nodes].process.inspect(&mut |controller| shown = ask(controller));
+        shown
+    }
+
+    /// The nodes that the controller may elect, if it runs and shows them.
+    pub fn electable(&self, simulator: Simulator<'_>) -> Option<Set<Id>> {
+        let (ask, mut shown) = (simulator.electable?, None);
         self.hosts[simulator.nodes].process.inspect(&mut |controller| shown = ask(controller));
         shown
     }

@@ -20,13 +20,15 @@ pub(crate) struct Shared {
     pub without_disk: Set<Id>,
     /// The time, for schedulers only: it limits no step, and is no part of the identity.
     pub now: u64,
+    /// Whether the last step of a node has changed its disk. Like `now`, it is only for schedulers.
+    pub has_saved: bool,
     pub services: Services,
     pub clocks: Option<Box<Clocks>>,
     /// `None` until a disk fails, or a node stops itself or takes a nonce.
     pub disks: Option<Box<Disks>>,
 }
 
-clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now, services } copied {} cloned { wire, clients, clocks, disks });
+clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now, has_saved, services } copied {} cloned { wire, clients, clocks, disks });
 
 /// The faults of disks so far.
 #[derive(Clone, Debug, Default)]

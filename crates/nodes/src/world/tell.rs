@@ -205,6 +205,9 @@ pub(crate) fn cause(setup: &Setup, step: &Step, story: &mut Story) {
         Step::Timeout { timer, .. } => format!("timeout {timer:?}"),
         Step::Write { value, .. } => format!("write {value}"),
         Step::Read { read, .. } => format!("read {read:?}"),
+        Step::LeaderWrite { value, .. } => format!("LEADER write {value}"),
+        Step::LeaderRead { read, .. } => format!("LEADER read {read:?}"),
+        Step::LocalRead { read, .. } => format!("LOCAL read {read:?}"),
         _ => return,
     };
     story.happen(&CAUSE, step.node().map(|node| setup.place(node)), [words.into()]);

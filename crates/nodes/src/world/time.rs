@@ -43,10 +43,16 @@ impl World {
         is_due.then_some(until)
     }
 
-    /// All such timers, in the order of their deadlines.
+    /// The ticks since a timer was due.
+    pub fn lateness(&self, node: Id, timer: &Timer) -> u64 {
+        let by_clock = self.shared.clock(node).map(|it| it.saturating_sub(timer.deadline) / TICK);
+        by_clock.unwrap_or(self.shared.now.saturating_sub(timer.due))
+    }
+
+    /// The timers of running nodes that are due within `time`, in the order of their deadlines.
     pub fn due_timers(&self, setup: &Setup, time: u64) -> Vec<(Id, &'static str)> {
         let mut due = Vec::new();
-        for node in setup.ids() {
+        for node in setup.ids().filter(|&node| self.runs(node)) {
             let timers = self.hosts[setup.place(node)].timers.set.iter();
             due.extend(timers.filter_map(|it| Some((self.due_within(node, it, time)?, node, it))));
         }

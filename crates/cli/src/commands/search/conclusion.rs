@@ -193,9 +193,11 @@ impl<M: Checked> SearchRun<'_, M> {
         // Like `--invariant`, `--stress` selects what must be tested.
         let deselected: &[&str] = match result.options["fixed"]["stress"].as_str() {
             None => &[],
-            Some("none") => &["load", "failover"],
-            Some("load") => &["failover"],
-            Some(_) => &["load"],
+            Some("none") => &["load", "failover", "responsive", "earlier requests"],
+            Some("load") => &["failover", "responsive", "earlier requests"],
+            Some("leader-dies" | "follower-dies") => &["load", "responsive", "earlier requests"],
+            Some(case) if case.ends_with("no-clients") => &["load", "failover", "responsive"],
+            Some(_) => &["load", "failover"],
         };
         open.extend(unmet_claims(&result.coverage).filter(|it| !deselected.contains(&&**it)));
         if result.verdict == SearchVerdict::Clean {

@@ -5,7 +5,7 @@
 //! So one part of the cluster makes progress, while the rest becomes stale.
 //!
 //! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`] or [`incidents`]. That draws each scene as a list of moves, and
-//! [`play`] turns those into steps.
+//! [`play`] turns those into steps. Some runs add [`strikes`].
 
 mod holds;
 mod incidents;
@@ -13,6 +13,7 @@ mod play;
 mod races;
 mod splits;
 mod stragglers;
+mod strikes;
 mod style;
 
 pub(super) use style::{Plot, has_races};
@@ -32,6 +33,7 @@ use races::Race;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 use stragglers::Stragglers;
+use strikes::Strikes;
 use style::Style;
 
 /// Number of steps after which a side stops trying to get a write answered.
@@ -70,8 +72,8 @@ enum Move {
     Late(MessageId),
     /// Some held message arrives.
     Arrival,
-    /// A delivery whose message has just been copied.
-    Copied(Step),
+    /// This very step, without a further copy of its message.
+    Exactly(Step),
 }
 
 pub(super) struct Scenes<'m> {
@@ -93,6 +95,7 @@ pub(super) struct Scenes<'m> {
     holds: Holds,
     race: Race,
     stragglers: Stragglers,
+    strikes: Option<Box<Strikes>>,
     last_action: Option<Action>,
     /// The node that has taken the last step.
     active: Id,
@@ -161,6 +164,7 @@ impl<'m> Scenes<'m> {
             holds: Holds::default(),
             race: Race::default(),
             stragglers: Stragglers::default(),
+            strikes: None,
             last_action: None,
             active: Id::new(0),
             empty: 0,

@@ -12,9 +12,10 @@ impl Scenes<'_> {
     /// The next step of this scene; `None` at its end.
     pub fn play(&mut self, world: &World) -> Option<Step> {
         self.watch_stragglers(world);
+        self.strike(world);
         while self.steps < self.length {
             let planned = self.moves.pop_front()?;
-            let is_copied = matches!(planned, Move::Copied(_));
+            let is_copied = matches!(planned, Move::Exactly(_));
             let Some(mut step) = self.step_of(world, planned) else { continue };
             if !self.allows(step.kind()) {
                 continue;
@@ -22,7 +23,10 @@ impl Scenes<'_> {
             if self.plot() == Plot::Stragglers {
                 self.stragglers.note(&step, &world.shared.wire);
             } else if !is_copied && let Some(copy) = self.copy(world, &step) {
-                self.moves.push_front(Move::Copied(std::mem::replace(&mut step, copy)));
+                self.moves.push_front(Move::Exactly(std::mem::replace(&mut step, copy)));
+            }
+            if let Some(strikes) = &mut self.strikes {
+                strikes.note(&step, world);
             }
             (self.steps, self.active) = (self.steps + 1, step.node().unwrap_or(self.active));
             self.empty = 0;
@@ -51,7 +55,7 @@ impl Scenes<'_> {
 
     fn step_of(&mut self, world: &World, planned: Move) -> Option<Step> {
         match planned {
-            Move::Copied(step) => Some(step),
+            Move::Exactly(step) => Some(step),
             Move::At(kind, node) => self.at(world, kind, node),
             Move::Command(node) => self.command(world, node),
             Move::Timer => next_timer(&self.simulator, world, self.side, &mut self.rng),

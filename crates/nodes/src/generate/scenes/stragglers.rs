@@ -56,7 +56,8 @@ impl Stragglers {
     pub fn note(&mut self, step: &Step, wire: &Wire) {
         let sender = if let Step::Deliver { from, .. } = *step { Some(from) } else { None };
         let (is_restart, first_sent) = (matches!(step, Step::Restart { .. }), wire.next_id());
-        let node = step.node().filter(|_| !matches!(step, Step::Duplicate { .. }));
+        let node =
+            step.node().filter(|_| !matches!(step, Step::Duplicate { .. } | Step::Drop { .. }));
         self.last = node.map(|node| Taken { node, sender, is_restart, first_sent });
     }
 
@@ -259,7 +260,7 @@ impl Scenes<'_> {
             && self.is_straggler(wire, one)
         {
             self.hold(wire, one);
-            self.moves.push_front(Move::Copied(world.delivery(one)));
+            self.moves.push_front(Move::Exactly(world.delivery(one)));
             return Some(Step::Duplicate { from: one.from, to: one.to, message: wire.name(one) });
         }
         Some(world.delivery(one))

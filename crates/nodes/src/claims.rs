@@ -1,0 +1,52 @@
+//! The claims of progress.
+
+use crate::{Node, Nodes};
+
+impl<N: Node> Nodes<N> {
+    /// Adds clients, and claims progress while enough nodes are healthy, whatever has happened before. After a time to
+    /// settle, these nodes answer each new request, a client that tries again succeeds, and their replicas catch up,
+    /// stay in the ISR and learn the HW. See `docs/reference/progress.md`.
+    #[must_use]
+    pub const fn responsive(mut self) -> Self {
+        self.setup.is_responsive = true;
+        self.with_clients()
+    }
+
+    /// Claims [`Nodes::responsive`], and that a healthy node also answers the requests that it took earlier. With a
+    /// controller, it answers even while too few replicas are healthy.
+    #[must_use]
+    pub const fn answering_every_request(mut self) -> Self {
+        self.setup.answers_every_request = true;
+        self.responsive()
+    }
+
+    /// Claims [`Nodes::responsive`], also while a follower can only send, or only receive.
+    #[must_use]
+    pub const fn surviving_one_way_faults(mut self) -> Self {
+        self.setup.survives_one_way_faults = true;
+        self.responsive()
+    }
+
+    /// Claims [`Nodes::responsive`] with these bounds in ticks, instead of those that follow from the timers.
+    #[must_use]
+    pub const fn responsive_within(mut self, settle: u32, answer: u32) -> Self {
+        self.setup.response_bounds = Some([settle, answer]);
+        self.responsive()
+    }
+
+    /// Adds clients, and claims that a whole cluster keeps up with a write in every tick, for longer than its timeouts:
+    /// each write succeeds, and nobody leaves the ISR. A search tests that after the recovery of some runs.
+    #[must_use]
+    pub const fn serving_under_load(mut self) -> Self {
+        self.setup.serves_under_load = true;
+        self.with_clients()
+    }
+
+    /// Adds clients, and claims that a whole cluster serves again when its leader or a follower dies and stays down, if
+    /// enough nodes are left. A search tests that after the recovery of some runs.
+    #[must_use]
+    pub const fn failing_over(mut self) -> Self {
+        self.setup.fails_over = true;
+        self.with_clients()
+    }
+}

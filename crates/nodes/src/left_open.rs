@@ -1,0 +1,94 @@
+//! What a clean result does not show.
+
+use crate::Fault;
+use crate::recovery::{Bounds, longest_timeout};
+use crate::stress::Stress;
+use crate::world::{Simulator, World};
+
+/// The limits of losses that are below the size of the cluster, in words.
+fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
+    let (faults, nodes) = (simulator.faults, simulator.nodes);
+    let together = simulator.most_lossy(Fault::PowerLoss).unwrap_or(nodes);
+    let [power, disk] = [Fault::PowerLoss, Fault::LoseDisk].map(|it| faults.most(it, nodes));
+    let mut limits = vec![(power, "power"), (disk, "a disk")];
+    limits.retain(|&(most, _)| most > 0);
+    let is_shared = together < nodes.min(power + disk);
+    let shared: Vec<_> = limits.iter().map(|&(_, what)| what).collect();
+    let shared = shared.join(" or ");
+    limits.retain(|&(most, _)| most < if is_shared { together } else { nodes });
+    limits.extend(is_shared.then_some((together, &*shared)));
+    limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}")).collect()
+}
+
+/// What a clean result leaves open, each with the reason or the remedy.
+pub(crate) fn left_open(
+    simulator: Simulator<'_>,
+    is_search: bool,
+    start: &dyn Fn() -> Option<World>,
+) -> Vec<(String, String)> {
+    let (faults, nodes, limits) = (simulator.faults, simulator.nodes, limits_of_losses(simulator));
+    let mut open = Vec::new();
+    if !limits.is_empty() {
+        let when = if faults.has(Fault::LossesInTurn) { "at a time" } else { "in a whole run" };
+        open.push(("further losses".into(), format!("{} {when}", limits.join(", and "))));
+    }
+    if !is_search {
+        let remedy = "`search` tests it; here, give --stress";
+        if simulator.serves_under_load && simulator.stress != Stress::Load {
+            open.push(("load".into(), remedy.into()));
+        }
+        let of_failover = match simulator.stress {
+            Stress::LeaderDies => "of a follower, and wherever too few nodes would be left",
+            Stress::FollowerDies => "of the leader, and wherever too few nodes would be left",
+            _ => remedy,
+        };
+        open.extend(simulator.fails_over.then(|| ("failover".into(), of_failover.into())));
+        let of_cases =
+            simulator.stress.case().map_or(remedy.into(), |it| format!("in cases other than {it}"));
+        open.extend(simulator.is_responsive.then(|| ("responsive".into(), of_cases)));
+        return open;
+    }
+    if let Some(world) = simulator.is_responsive.then(start).flatten() {
+        let bounds =
+            Bounds::new(&simulator, longest_timeout(&simulator, &world, simulator.all()), 0);
+        let source = if simulator.response_bounds.is_some() { "" } else { ", by the first timers" };
+        open.push(("tighter bounds".into(), format!("{bounds}{source}")));
+    }
+    let lacks_progress = simulator.has_writes && !simulator.is_responsive;
+    open.extend(
+        lacks_progress.then(|| ("progress".into(), simulator.reworded("claim `.responsive()`"))),
+    );
+    let claims = [
+        ("load", "`.serving_under_load()`", lacks_progress && !simulator.serves_under_load),
+        ("failover", "`.failing_over()`", lacks_progress && !simulator.fails_over && nodes > 1),
+        (
+            "earlier requests",
+            "`.answering_every_request()`",
+            simulator.is_responsive && !simulator.answers_every_request,
+        ),
+        (
+            "one-way faults",
+            "`.surviving_one_way_faults()`",
+            simulator.is_responsive
+                && !simulator.survives_one_way_faults
+                && faults.has(Fault::Cut)
+                && nodes > 1,
+        ),
+        (
+            "losses in turn",
+            "`Fault::LossesInTurn`",
+            simulator.log.is_some() && !limits.is_empty() && !faults.has(Fault::LossesInTurn),
+        ),
+        (
+            "clock resets",
+            "`Fault::ClockReset`",
+            simulator.drift().is_some() && !faults.has(Fault::ClockReset),
+        ),
+    ];
+    let (names, calls): (Vec<_>, Vec<_>) =
+        claims.iter().filter(|it| it.2).map(|it| (it.0, it.1)).unzip();
+    if !names.is_empty() {
+        open.push((names.join(", "), simulator.reworded(&format!("claim {}", calls.join(", ")))));
+    }
+    open
+}

@@ -1,0 +1,46 @@
+//! The ways in which a core can fail its clients.
+
+use crate::recovery::requests::{RequestKind, Sent};
+use crate::{Id, Request};
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Lapse {
+    Unanswered(Sent),
+    /// A request from before the core had settled has no answer.
+    Forgotten(Request, Id),
+    /// No request of this kind succeeds.
+    Refused(RequestKind),
+    Lags(Id),
+    StaysOut(Id),
+    LeavesIsr(Id),
+    /// It does not learn the HW.
+    Unaware(Id),
+}
+
+impl Lapse {
+    /// The kind of its violation, and its sentence.
+    pub fn in_words(self) -> (&'static str, String) {
+        match self {
+            Self::Unanswered(Sent { request, kind, node, .. }) => (
+                "request-not-answered",
+                format!("{node} does not answer the {}{request:?}", kind.level_in_words()),
+            ),
+            Self::Forgotten(request, node) => {
+                ("request-forgotten", format!("{node} never answers the earlier {request:?}"))
+            }
+            Self::Refused(kind) => {
+                ("retries-never-succeed", format!("every {kind} is refused or fails"))
+            }
+            Self::Lags(node) => {
+                ("healthy-replica-lags", format!("{node} does not get the committed entries"))
+            }
+            Self::StaysOut(node) => {
+                ("healthy-replica-stays-out", format!("{node} does not join the ISR"))
+            }
+            Self::LeavesIsr(node) => {
+                ("healthy-replica-leaves-isr", format!("{node} leaves the ISR"))
+            }
+            Self::Unaware(node) => ("hw-not-learned", format!("{node} does not learn the HW")),
+        }
+    }
+}

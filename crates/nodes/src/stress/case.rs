@@ -1,0 +1,243 @@
+//! A case of progress: the last events before the core is healthy, and the clients from then on.
+//!
+//! Events name nodes by their roles, so a case still fits its run when shrinking removes steps or nodes.
+
+use crate::Fault;
+use highwater_base::text::expected;
+use std::fmt;
+
+const EVENTS_MAX: usize = 8;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Case {
+    events: [Option<Event>; EVENTS_MAX],
+    pub workload: Workload,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Event {
+    /// All faults end.
+    Heal,
+    /// The usual recovery.
+    Recover,
+    /// Anywhere in a case, it lets faults leave too few replicas.
+    BelowMinimum,
+    /// One request at the leader.
+    Write,
+    Read,
+    Wait(u8),
+    /// Time passes until some node has another role, epoch or ISR.
+    Change,
+    /// Time passes until there is a new leader.
+    Election,
+    Hit(Target, Harm),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Target {
+    Leader,
+    Follower,
+    /// The next after the one that `Follower` would hit.
+    OtherFollower,
+    Controller,
+}
+
+/// All but a restart take the node out of the core.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Harm {
+    Down,
+    Restarts,
+    Paused,
+    CutOff,
+    SendsOnly,
+    ReceivesOnly,
+}
+
+/// The clients, the simplest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Workload {
+    NoClients,
+    LoneWrite,
+    LoneRead,
+    /// These send in every tick, also while their requests are open.
+    SteadyWrites,
+    SteadyReads,
+    Steady,
+    /// Several readers and writers, each with one request at a time.
+    Busy,
+}
+
+impl Harm {
+    pub const fn fault(self) -> Fault {
+        match self {
+            Self::Down | Self::Restarts => Fault::Crash,
+            Self::Paused => Fault::Pause,
+            Self::CutOff | Self::SendsOnly | Self::ReceivesOnly => Fault::Cut,
+        }
+    }
+
+    pub const fn is_one_way(self) -> bool {
+        matches!(self, Self::SendsOnly | Self::ReceivesOnly)
+    }
+}
+
+impl Workload {
+    const NAMED: [(&'static str, Self); 7] = [
+        ("no-clients", Self::NoClients),
+        ("lone-write", Self::LoneWrite),
+        ("lone-read", Self::LoneRead),
+        ("steady-writes", Self::SteadyWrites),
+        ("steady-reads", Self::SteadyReads),
+        ("steady", Self::Steady),
+        ("busy", Self::Busy),
+    ];
+
+    pub const fn only_reads(self) -> bool {
+        matches!(self, Self::LoneRead | Self::SteadyReads)
+    }
+
+    pub const fn only_writes(self) -> bool {
+        matches!(self, Self::LoneWrite | Self::SteadyWrites)
+    }
+}
+
+impl Event {
+    /// All but the waits.
+    const NAMED: [(&'static str, Self); 24] = {
+        use Event::Hit;
+        use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
+        use Target::{Controller, Follower, Leader, OtherFollower};
+        [
+            ("heal", Self::Heal),
+            ("recover", Self::Recover),
+            ("below-minimum", Self::BelowMinimum),
+            ("write", Self::Write),
+            ("read", Self::Read),
+            ("change", Self::Change),
+            ("election", Self::Election),
+            ("leader-down", Hit(Leader, Down)),
+            ("leader-restarts", Hit(Leader, Restarts)),
+            ("leader-paused", Hit(Leader, Paused)),
+            ("leader-cut-off", Hit(Leader, CutOff)),
+            ("follower-down", Hit(Follower, Down)),
+            ("follower-restarts", Hit(Follower, Restarts)),
+            ("follower-paused", Hit(Follower, Paused)),
+            ("follower-cut-off", Hit(Follower, CutOff)),
+            ("follower-sends-only", Hit(Follower, SendsOnly)),
+            ("follower-receives-only", Hit(Follower, ReceivesOnly)),
+            ("other-follower-down", Hit(OtherFollower, Down)),
+            ("other-follower-restarts", Hit(OtherFollower, Restarts)),
+            ("other-follower-paused", Hit(OtherFollower, Paused)),
+            ("other-follower-cut-off", Hit(OtherFollower, CutOff)),
+            ("other-follower-sends-only", Hit(OtherFollower, SendsOnly)),
+            ("other-follower-receives-only", Hit(OtherFollower, ReceivesOnly)),
+            ("controller-restarts", Hit(Controller, Restarts)),
+        ]
+    };
+
+    fn parse(word: &str) -> Result<Self, String> {
+        if let Some(ticks) = word.strip_prefix("wait-") {
+            return ticks
+                .parse()
+                .map(Self::Wait)
+                .map_err(|_| format!("{word:?}: give 0 to 255 ticks"));
+        }
+        named(&Self::NAMED, word).ok_or_else(|| {
+            let known = Self::NAMED.iter().map(|it| it.0).chain(["wait-10"]);
+            format!("unknown event {word:?}; {}", expected(word, known))
+        })
+    }
+
+    fn complexity(self) -> u64 {
+        1 + match self {
+            Self::Wait(ticks) => ticks.into(),
+            Self::Hit(target, harm) => target as u64 + harm as u64,
+            _ => 0,
+        }
+    }
+
+    fn simpler(self) -> Vec<Self> {
+        match self {
+            Self::Wait(ticks @ 2..) => vec![Self::Wait(ticks / 2), Self::Wait(ticks - 1)],
+            Self::Hit(Target::Controller, _) => Vec::new(),
+            Self::Hit(target, harm) => {
+                vec![Self::Hit(target, Harm::Down), Self::Hit(Target::Follower, harm)]
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl Case {
+    pub fn new(events: impl IntoIterator<Item = Event>, workload: Workload) -> Self {
+        let mut events = events.into_iter();
+        Self { events: std::array::from_fn(|_| events.next()), workload }
+    }
+
+    /// `others` are the further names that may stand alone, for the error.
+    pub fn parse(text: &str, others: &[&str]) -> Result<Self, String> {
+        let mut words: Vec<_> = text.split(',').map(str::trim).collect();
+        let last = words.pop().unwrap_or_default();
+        let workload = named(&Workload::NAMED, last).ok_or_else(|| {
+            let known = Workload::NAMED.iter().map(|it| it.0);
+            if words.is_empty() && Event::parse(last).is_err() {
+                let known = others.iter().copied().chain(known.map(|it| it as &str));
+                return format!("unknown stress {last:?}; {}", expected(last, known));
+            }
+            format!("a case ends with its clients, not with {last:?}; {}", expected(last, known))
+        })?;
+        if words.len() > EVENTS_MAX {
+            return Err(format!("a case has at most {EVENTS_MAX} events"));
+        }
+        let events: Result<Vec<_>, _> = words.into_iter().map(Event::parse).collect();
+        Ok(Self::new(events?, workload))
+    }
+
+    pub fn events(self) -> impl Iterator<Item = Event> {
+        self.events.into_iter().flatten()
+    }
+
+    pub fn has(self, event: Event) -> bool {
+        self.events.contains(&Some(event))
+    }
+
+    pub fn complexity(self) -> u64 {
+        self.workload as u64 + self.events().map(Event::complexity).sum::<u64>()
+    }
+
+    /// The cases with one event less, a milder one, or simpler clients.
+    pub fn simpler(self) -> Vec<Self> {
+        let mut all = vec![Self::new([], self.workload)];
+        for (index, event) in self.events().enumerate() {
+            for other in [None].into_iter().chain(event.simpler().into_iter().map(Some)) {
+                let mut events = self.events;
+                events[index] = other;
+                all.push(Self::new(events.into_iter().flatten(), self.workload));
+            }
+        }
+        all.extend(Workload::NAMED.map(|(_, workload)| Self::new(self.events(), workload)));
+        all.retain(|it| it.complexity() < self.complexity());
+        all.dedup();
+        all
+    }
+}
+
+impl fmt::Display for Case {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for event in self.events() {
+            match event {
+                Event::Wait(ticks) => write!(f, "wait-{ticks},")?,
+                _ => write!(f, "{},", name(&Event::NAMED, &event))?,
+            }
+        }
+        f.write_str(name(&Workload::NAMED, &self.workload))
+    }
+}
+
+fn named<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
+    table.iter().find(|it| it.0 == name).map(|it| it.1)
+}
+
+fn name<T: PartialEq>(table: &[(&'static str, T)], item: &T) -> &'static str {
+    table.iter().find(|it| it.1 == *item).expect("each has a name").0
+}
