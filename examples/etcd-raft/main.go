@@ -15,7 +15,7 @@ func main() {
 		ServingWhileDown: highwater.Minority,
 		Claims: []highwater.Claim{
 			highwater.Linearizable, highwater.LogInvariants, highwater.AppliedValues, highwater.CatchingUpWithoutWrites,
-			highwater.ServingUnderLoad, highwater.FailingOver,
+			highwater.Responsive, highwater.ServingUnderLoad, highwater.FailingOver,
 		},
 		Replica: highwater.Role{Start: start, Actions: []highwater.Action{
 			{Name: "campaign"},

@@ -11,6 +11,11 @@ const LINE: usize = 76;
 const TWO_LINES: usize = 160;
 /// Number of elements that a list may have before its middle is omitted.
 const LISTED_MAX: usize = 3;
+/// The same for the entries of a map, in an outline.
+const FIELDS_MAX: usize = 32;
+const OUTLINE_MAX: usize = 900;
+/// Number of changed fields that one step shows.
+const CHANGES_MAX: usize = 8;
 /// Brackets that are nested deeper are not looked into.
 const DEPTH_MAX: usize = 6;
 
@@ -105,6 +110,61 @@ pub fn differences(one: &str, other: &str) -> Vec<[String; 3]> {
     all
 }
 
+/// The text of one field of a struct.
+#[doc(hidden)]
+pub fn member<'t>(text: &'t str, name: &str) -> Option<&'t str> {
+    Group::of(text)?.members()?.into_iter().find(|it| it.0 == name).map(|it| it.1)
+}
+
+/// The changes inside one field of a struct, as in `term: 1 → 2, vote: None → node-1`; `None` if there are none.
+#[doc(hidden)]
+pub fn changes_of(name: &str, before: &str, after: &str) -> Option<String> {
+    let mut all = differences(member(before, name)?, member(after, name)?);
+    all.retain(|[path, ..]| !path.is_empty());
+    let mut parent = "";
+    let each = all.iter().take(CHANGES_MAX).map(|[path, old, new]| {
+        // Fields of one struct name it once.
+        let (own, last) = path.split_at(path.rfind('.').unwrap_or(0));
+        let path = if std::mem::replace(&mut parent, own) == own { last } else { path };
+        format!("{path}: {old} → {new}")
+    });
+    let each: Vec<_> = each.chain((all.len() > CHANGES_MAX).then(|| "…".into())).collect();
+    (!each.is_empty()).then(|| each.join(", "))
+}
+
+/// A value without the names of its structs and the middle of its long lists. Unlike [`brief`], it keeps empty fields.
+#[doc(hidden)]
+pub fn outline(text: &str) -> String {
+    cut(&outline_within(text, 0), OUTLINE_MAX)
+}
+
+fn outline_within(text: &str, depth: usize) -> String {
+    let Some(Group { head, open, inside, tail }) =
+        Group::of(text).filter(|_| depth <= 2 * DEPTH_MAX)
+    else {
+        return cut(text, LINE);
+    };
+    let mut parts = parts(inside);
+    if parts.len() > if open == '[' { LISTED_MAX } else { FIELDS_MAX } {
+        parts.splice(1..parts.len() - 1, ["…"]);
+    }
+    let inside =
+        parts.iter().map(|it| outline_within(it, depth + 1)).collect::<Vec<_>>().join(", ");
+    let (label, name) = head
+        .rsplit_once(':')
+        .map_or((String::new(), head), |(label, name)| (format!("{label}: "), name.trim()));
+    match open {
+        '(' if name == "Some" => format!("{label}{inside}{tail}"),
+        '(' => format!("{label}{name}({inside}){tail}"),
+        '[' => format!("{label}{name}[{inside}]{tail}"),
+        // Directly in a node, the name may be a variant, such as a role.
+        _ if depth == 2 && !name.is_empty() && !label.starts_with(&name.to_lowercase()) => {
+            format!("{label}{name} {{{inside}}}{tail}")
+        }
+        _ => format!("{label}{{{inside}}}{tail}"),
+    }
+}
+
 fn add_differences(path: &str, texts: [&str; 2], depth: usize, all: &mut Vec<[String; 3]>) {
     if texts[0] == texts[1] {
         return;
@@ -112,10 +172,10 @@ fn add_differences(path: &str, texts: [&str; 2], depth: usize, all: &mut Vec<[St
     if let [Some(one), Some(other)] = texts.map(Group::of)
         && (one.head, one.open, one.tail) == (other.head, other.open, other.tail)
         && let [Some(ones), Some(others)] = [one, other].map(Group::members)
-        && ones.iter().map(|it| it.0).eq(others.iter().map(|it| it.0))
+        && let Some(pairs) = paired(&ones, &others)
         && depth <= 2 * DEPTH_MAX
     {
-        for ((name, one), (_, other)) in ones.into_iter().zip(others) {
+        for (name, [one, other]) in pairs {
             add_differences(
                 format!("{path}.{name}").trim_matches('.'),
                 [one, other],
@@ -131,6 +191,26 @@ fn add_differences(path: &str, texts: [&str; 2], depth: usize, all: &mut Vec<[St
     }
     let [one, other] = values;
     all.push([path.to_owned(), one, other]);
+}
+
+/// The values of each name. One side may have further names, as a map or a Python object that has grown.
+fn paired<'t>(
+    ones: &[(&'t str, &'t str)],
+    others: &[(&'t str, &'t str)],
+) -> Option<Vec<(&'t str, [&'t str; 2])>> {
+    let longer = if ones.len() < others.len() { others } else { ones };
+    let mut sides = [ones, others].map(|it| it.iter().peekable());
+    let pairs = longer.iter().map(|&(name, _)| {
+        (
+            name,
+            sides
+                .each_mut()
+                .map(|side| side.next_if(|it| it.0 == name).map_or("absent", |it| it.1)),
+        )
+    });
+    let pairs = pairs.collect();
+    (!ones.is_empty() && !others.is_empty() && sides.iter_mut().all(|it| it.peek().is_none()))
+        .then_some(pairs)
 }
 
 /// The first brackets of a text, and what surrounds them.

@@ -4,13 +4,15 @@ use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
 use crate::ghost::{Ghost, OwnGhost};
 use crate::recovery::Stage;
-use crate::setup::Setup;
+use crate::setup::{COPIES, Setup};
 use crate::stress::STRESS;
 use crate::world::{Effects, World, tell};
-use crate::{Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule};
+use crate::{
+    Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule, step,
+};
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
-use highwater_engine::model::{Checked, Fixed, Model, Outcome, Parameter, RunFacts, Words};
+use highwater_engine::model::{Checked, Fixed, Kind, Model, Outcome, Parameter, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::recoveries::Recoveries;
 use highwater_engine::run::{NO_PANIC, caught};
@@ -304,7 +306,7 @@ impl<N: Node> Checked for Nodes<N> {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
         }
         if self.setup.stress.keeps_faults() {
-            phases[0] = "the faults last, as far as the cluster can do without those nodes";
+            phases[0] = "faults last, as far as enough nodes are left";
         }
         phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
         let counted = checks::situations(self.simulator());
@@ -319,12 +321,50 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        // Clients of nodes have only one level of acknowledgement.
-        let words =
-            evidence.in_words(&Spelling::of_evidence(&self.setup)).replace("an ALL_ISR ", "a ");
-        let words = picture::with_own_epochs(&self.setup, &words.replace("ALL_ISR ", ""));
-        let hint = checks::hint(&self.setup, evidence);
-        self.setup.reworded(&hint.map_or(words.clone(), |hint| format!("{words}.\n{hint}")))
+        let mut words = evidence.in_words(&Spelling::of_evidence(&self.setup));
+        // Only our own sentences have facts. A user's text stays as it is.
+        if !evidence.facts().is_empty() {
+            // Clients of nodes have only one level of acknowledgement.
+            words = words.replace("an ALL_ISR ", "a ").replace("ALL_ISR ", "");
+            words = picture::with_own_epochs(&self.setup, &words);
+        }
+        if evidence.kind() != checks::REPORTED {
+            words = self.setup.reworded(&words);
+        }
+        self.advice(evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
+    }
+
+    fn advice(&self, evidence: &Evidence) -> Option<String> {
+        checks::hint(&self.setup, evidence).map(|it| self.setup.reworded(it))
+    }
+
+    fn tell_stall(&self, cluster: &Cluster<N>, story: &mut Story) {
+        crate::diagnosis::tell(self.simulator(), &cluster.world, story);
+    }
+
+    fn headings_at_defaults(&self) -> Vec<String> {
+        let setup = Setup {
+            faults: self.setup.declared_faults,
+            copies: COPIES,
+            seed: 0,
+            ..self.setup.clone()
+        };
+        let usual = Self { config: self.declared_config.clone(), setup, ..self.clone() };
+        let mut all = Self::parameters();
+        all.retain(|it| {
+            !["nodes", "min_insync"].contains(&it.name()) && it.get(self) == it.get(&usual)
+        });
+        all.iter().map(Parameter::heading).collect()
+    }
+
+    fn absent_kinds(&self) -> Vec<&'static str> {
+        let is_absent = |&kind: &usize| {
+            if step::OPTIONAL.contains(&kind) {
+                return !self.simulator().declares(Kind(kind));
+            }
+            self.excludes(step::class_of(Kind(kind))).is_some()
+        };
+        (0..step::KINDS).filter(is_absent).map(|kind| Step::NAMES[kind]).collect()
     }
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {

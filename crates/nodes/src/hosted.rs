@@ -120,6 +120,16 @@ impl Hosted {
         stress == crate::stress::Stress::Load || stress.case().is_some()
     }
 
+    /// Whether a report shows this step.
+    pub fn is_told<N: Node>(io: &Io<'_, N>) -> bool {
+        io.context.story.is_some()
+    }
+
+    /// Makes the present faults the model's defaults.
+    pub fn declare_faults<N: Node>(model: &mut Nodes<N>) {
+        model.setup.declared_faults = model.setup.faults;
+    }
+
     /// The seed of the run.
     pub fn seed<N: Node>(io: &Io<'_, N>) -> u32 {
         io.context.setup.seed

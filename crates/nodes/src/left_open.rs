@@ -51,7 +51,7 @@ pub(crate) fn left_open(
     if let Some(world) = simulator.is_responsive.then(start).flatten() {
         let bounds =
             Bounds::new(&simulator, longest_timeout(&simulator, &world, simulator.all()), 0);
-        let source = if simulator.response_bounds.is_some() { "" } else { ", by the first timers" };
+        let source = if simulator.response_bounds.is_some() { "" } else { ", by the timers" };
         open.push(("tighter bounds".into(), format!("{bounds}{source}")));
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;

@@ -49,6 +49,7 @@ mod clients;
 mod cluster;
 mod configurations;
 mod convergence;
+mod diagnosis;
 mod disk;
 mod faults;
 mod follow;

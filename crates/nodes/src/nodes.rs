@@ -4,7 +4,7 @@ use crate::configurations::Configuration;
 use crate::faults::Faults;
 use crate::in_memory::{InMemory, Plain};
 use crate::replayed::Replayed;
-use crate::setup::{LogAccess, Part, Role, Setup, Weak};
+use crate::setup::{COPIES, LogAccess, Part, Role, Setup, Weak};
 use crate::storage::{Storage, Ways};
 use crate::stress::Stress;
 use crate::world::{Factories, Process, Simulator};
@@ -29,6 +29,8 @@ use std::sync::Arc;
 /// ```
 pub struct Nodes<N: Node> {
     pub(crate) config: Arc<N::Config>,
+    /// The configuration before any option or file has changed it.
+    pub(crate) declared_config: Arc<N::Config>,
     pub(crate) setup: Setup,
     pub(crate) factories: Factories,
     pub(crate) configurations: &'static [Configuration<N>],
@@ -36,7 +38,12 @@ pub struct Nodes<N: Node> {
 
 impl<N: Node> Clone for Nodes<N> {
     fn clone(&self) -> Self {
-        Self { config: self.config.clone(), setup: self.setup.clone(), ..*self }
+        Self {
+            config: self.config.clone(),
+            declared_config: self.declared_config.clone(),
+            setup: self.setup.clone(),
+            ..*self
+        }
     }
 }
 
@@ -98,7 +105,8 @@ impl<N: Node> Nodes<N> {
             replica,
             controller: None,
             faults: Faults::USUAL,
-            copies: 2,
+            declared_faults: Faults::USUAL,
+            copies: COPIES,
             has_writes: false,
             has_reads: false,
             is_linearizable: false,
@@ -142,7 +150,8 @@ impl<N: Node> Nodes<N> {
             declared: &crate::hosted::NOT_HOSTED,
         };
         let factories = Factories { replica: process, controller: None, simulation: None };
-        Self { config: Arc::new(config), setup, factories, configurations: &[] }
+        let config = Arc::new(config);
+        Self { declared_config: config.clone(), config, setup, factories, configurations: &[] }
     }
 
     /// Sets the model's name on the command line and in files. The default is that of its configuration.
@@ -362,6 +371,7 @@ impl<N: Node> Nodes<N> {
         if let Err(why) = self.setup.faults.set(fault, limit).and_then(|()| self.check_faults()) {
             panic!("{why}");
         }
+        self.setup.declared_faults = self.setup.faults;
         self
     }
 

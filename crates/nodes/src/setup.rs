@@ -18,6 +18,9 @@ use std::sync::Arc;
 /// Number of bytes of a message's text that pictures look at. A message may carry a whole log.
 const READ_MAX: usize = 2000;
 
+/// The default of [`Setup::copies`].
+pub(crate) const COPIES: u8 = 2;
+
 #[derive(Clone, Debug)]
 pub(crate) struct Setup {
     pub name: &'static str,
@@ -26,6 +29,8 @@ pub(crate) struct Setup {
     pub replica: Role,
     pub controller: Option<Role>,
     pub faults: Faults,
+    /// The faults before any option or file has changed them.
+    pub declared_faults: Faults,
     /// The most equal messages that a link holds, if messages can be lost.
     pub copies: u8,
     pub has_writes: bool,

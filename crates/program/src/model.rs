@@ -90,6 +90,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
             model = model.surviving(fault, Limit::All);
         }
     }
+    Hosted::declare_faults(&mut model);
     for draw in &hello.draws {
         Hosted::drawn(&model, draw).map_err(|why| format!("draws: {why}"))?;
     }

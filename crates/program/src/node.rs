@@ -31,9 +31,13 @@ impl fmt::Display for Disk {
 
 impl fmt::Debug for Disk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let json = serde_json::from_str(&self.to_string()).map(without_tags);
-        Opaque::new(&json.map_or_else(|_| self.to_string(), |it| it.to_string())).fmt(f)
+        untagged(&self.to_string()).fmt(f)
     }
+}
+
+fn untagged(text: &str) -> Opaque {
+    let json = serde_json::from_str(text).map(without_tags);
+    Opaque::new(&json.map_or_else(|_| text.to_owned(), |it| it.to_string()))
 }
 
 #[derive(Hash)]
@@ -57,6 +61,7 @@ struct Step {
     new_disk: Option<u64>,
     /// Whether it is a start in a run that ends under load.
     load: bool,
+    wants_state: bool,
 }
 
 impl fmt::Display for Step {
@@ -106,7 +111,7 @@ impl fmt::Display for Step {
                 write!(f, r#","{name}":{number}"#)?;
             }
         }
-        if program().form == Form::InstanceWithState {
+        if self.wants_state {
             f.write_str(r#","wants_state":true"#)?;
         }
         self.state.iter().try_for_each(|state| write!(f, r#","state":{state}"#))
@@ -135,7 +140,7 @@ impl Hash for Remote {
 impl fmt::Debug for Remote {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.state {
-            Some(state) => write!(f, "Remote {state:?}"),
+            Some(state) => write!(f, "Remote {:?}", untagged(&state.to_string())),
             None => f.write_str(self.view.summary.as_deref().unwrap_or("up")),
         }
     }
@@ -170,6 +175,8 @@ impl Remote {
             new_disk: Hosted::restart(io)
                 .filter(|_| !hello.reports_state && Hosted::disk(io).is_none()),
             load: is_start && Hosted::ends_under_load(io),
+            wants_state: *form == Form::InstanceWithState
+                || has_instance && hello.reports_state && Hosted::is_told(io),
             input,
             cluster: is_new.then(|| (id, io.nodes().count(), Hosted::seed(io), config.clone())),
             state: self.state.clone().filter(|_| !has_instance),

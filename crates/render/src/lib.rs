@@ -3,6 +3,8 @@
 //! All formats are made from a [`Picture`], which uses only the types in [`highwater_engine::panel`].
 
 mod actor_text;
+mod captions;
+mod fields;
 mod html;
 mod itf;
 mod lanes;

@@ -121,7 +121,11 @@ fn record<M: Checked>(
             } else {
                 run.settle();
             }
-            if let Some(state) = &mut traced {
+            if let Some(state) =
+                traced.as_ref().filter(|_| model.has_nodes() && is_stalled(run.failures()))
+            {
+                let _ = caught(|| model.tell_stall(state, &mut recorder.story));
+            } else if let Some(state) = &mut traced {
                 let tell =
                     if phase == Phase::Recovery { M::tell_recovery } else { M::tell_settling };
                 // The run has a violation for a panic, and the events lead up to it.
@@ -137,6 +141,12 @@ fn record<M: Checked>(
     let exact = exact.filter(|exact| run::run(exact, selection).failures == verdict.failures);
     let exact = exact.map(|scenario| ScenarioFile { scenario, ..file.clone() });
     (recorder.record(exact.as_ref().unwrap_or(file), &verdict).with_short_recovery(), verdict)
+}
+
+/// Whether `recovery` is violated, and nothing else is in its phase.
+fn is_stalled(failures: &[Failure]) -> bool {
+    let mut late = failures.iter().filter(|it| it.phase == Phase::Recovery).peekable();
+    late.peek().is_some() && late.all(|it| it.property().name() == PropertyId::Recovery.name())
 }
 
 /// Serializes an operation for a step.
@@ -287,7 +297,8 @@ impl Recorder {
             && verdict.is_clean()
             && verdict.operations > 0
             && steps.iter().all(|step| step.refused || step.number <= Some(0));
-        Picture {
+        let first = failures.first().copied();
+        let mut picture = Picture {
             format: PICTURE_FORMAT.into(),
             program: typed().into(),
             file: String::new(),
@@ -327,8 +338,11 @@ impl Recorder {
             remedies: Vec::new(),
             scenario: file.to_json(),
             rust_test: Default::default(),
+        };
+        if model.has_nodes() {
+            picture.add_captions(model, first);
         }
-        .with_rust_test(model)
+        picture.with_rust_test(model)
     }
 }
 

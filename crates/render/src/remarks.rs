@@ -14,15 +14,15 @@ const FIELDS_MAX: usize = 3;
 
 event_kinds! {
     LATE = "message_late", "{}" { labels: &["{0}", "late"], tone: Tone::Notable };
-    HARM = "harm", "{}" { labels: &["{0}", "harm"], tone: Tone::Bad };
+    HARM = "harm", "{}" { labels: &["{0}"], tone: Tone::Bad };
 }
 
 /// An event to add to a step.
 pub(super) struct Remark {
-    step: usize,
-    kind: &'static EventKind,
-    actor: usize,
-    words: String,
+    pub step: usize,
+    pub kind: &'static EventKind,
+    pub actor: usize,
+    pub words: String,
 }
 
 /// A remark for each field that the harmful step leaves otherwise than it would under a remedy.

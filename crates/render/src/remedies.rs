@@ -5,7 +5,7 @@ use highwater_base::sort;
 use highwater_base::stop;
 use highwater_engine::model::{Checked, notable_answer};
 use highwater_engine::panel::{Difference, EventKind};
-use highwater_engine::run::{Remedy, Verdict, caught, remedies};
+use highwater_engine::run::{NO_PANIC, Phase, Remedy, Verdict, caught, remedies};
 use highwater_engine::scenario::ScenarioFile;
 
 /// Number of changes named by a remedy.
@@ -58,6 +58,14 @@ impl Picture {
             let mut all = self.late_messages();
             let harm = caught(|| remarks::harm(scenario, found.first()?));
             all.extend(harm.ok().flatten().unwrap_or_default());
+            if let Some(failure) = failure.filter(|_| found.is_empty()) {
+                // The step that panics would do so again.
+                let panics = failure.property() == NO_PANIC && failure.phase == Phase::Operations;
+                let steps = failure.operation.saturating_sub(panics.into());
+                all.extend(
+                    caught(|| self.fields(scenario, steps)).ok().flatten().unwrap_or_default(),
+                );
+            }
             self.add_remarks(all, failure.is_some_and(|it| remarks::is_timeless(scenario, it)));
         }
     }

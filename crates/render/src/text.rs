@@ -1,5 +1,7 @@
 //! A picture as text: the violation in a sentence, the run in lanes, and rules that would have prevented the violation.
 
+use crate::captions::{ADVICE, SETTINGS};
+use crate::wrap::wrap;
 use crate::{Picture, RemedyPicture, ViolationPicture};
 use anstream::adapter::strip_str;
 use highwater_base::text::harmless;
@@ -74,21 +76,27 @@ impl Picture {
     /// Like [`text_of_the_expected`](Self::text_of_the_expected), with terminal colours.
     pub fn coloured_text_of_the_expected(&self, width: usize) -> String {
         let first = self.violations.first();
-        let first = first.map_or(String::new(), |violation| format!("{}\n", in_words(violation)));
+        let first = first
+            .map_or(String::new(), |violation| format!("{}\n", self.in_words(violation, width)));
         format!("{first}{}{}", self.run_in_words(width), self.remedies_in_words())
     }
 
     /// The first violation and its remedies, without the run.
     #[doc(hidden)]
     pub fn text_without_the_run(&self) -> String {
-        let first = self.violations.first().map(in_words).unwrap_or_default();
+        let first =
+            self.violations.first().map(|it| self.in_words(it, usize::MAX)).unwrap_or_default();
         first + self.remedies_in_words().strip_prefix('\n').unwrap_or_default()
     }
 
     /// The violations after the first, each with its evidence.
     #[doc(hidden)]
     pub fn text_of_further_violations(&self) -> String {
-        self.violations.iter().skip(1).map(|one| format!("ALSO {}", in_words(one))).collect()
+        self.violations
+            .iter()
+            .skip(1)
+            .map(|one| format!("ALSO {}", self.in_words(one, usize::MAX)))
+            .collect()
     }
 
     /// The configuration, the lanes, and whether the run ended early.
@@ -100,18 +108,22 @@ impl Picture {
         } else {
             format!("{} {}", self.model, self.title)
         };
-        let configuration = configuration.collect::<Vec<_>>().join(", ");
+        let all = || configuration.collect::<Vec<_>>().join(", ");
+        let configuration = self.caption(SETTINGS).map_or_else(all, str::to_owned);
         let line =
             if configuration.is_empty() { title } else { format!("{title}: {configuration}") };
-        let mut text =
-            format!("{}\n\n{}", textwrap::fill(&harmless(&line), width.max(40)), self.lanes(width));
+        let mut text = format!(
+            "{}\n\n{}",
+            wrap(&harmless(&line), width.max(40)).join("\n"),
+            self.lanes(width)
+        );
         if let Some(limit) = &self.halted {
             text.push_str(&format!("\nThe run ended early: {limit}.\n"));
         }
         text
     }
 
-    /// The rules that would have prevented the first violation; empty if unknown.
+    /// The rules that would have prevented the first violation, and then the advice; empty if there is neither.
     fn remedies_in_words(&self) -> String {
         let mut text = String::new();
         for RemedyPicture { rules, step, instead } in &self.remedies {
@@ -128,6 +140,7 @@ impl Picture {
             let instead = instead.iter().take(INSTEAD_MAX);
             instead.for_each(|words| text.push_str(&format!("  {}\n", harmless(words))));
         }
+        text.extend(self.caption(ADVICE).map(|advice| format!("\n{}\n", harmless(advice))));
         text
     }
 
@@ -148,20 +161,28 @@ impl Picture {
         }
         text
     }
-}
 
-/// The violated property, its position, the evidence, and the property's statement.
-fn in_words(violation: &ViolationPicture) -> String {
-    let ViolationPicture { statement, kind, evidence, .. } = violation;
-    // The kind is omitted if it is only `violated`.
-    let besides =
-        [kind, statement].into_iter().filter(|it| !["", "violated"].contains(&it.as_str()));
-    let besides: Vec<_> = besides.map(String::as_str).collect();
-    let besides =
-        if besides.is_empty() { String::new() } else { format!("  ({})\n", besides.join(": ")) };
-    // A property may show its evidence on several lines.
-    let evidence: Vec<_> = evidence.split('\n').map(harmless).collect();
-    format!("{}\n  {}\n{besides}", headline(violation), evidence.join("\n  "))
+    /// The violated property, its position, the evidence, and the property's statement.
+    fn in_words(&self, violation: &ViolationPicture, width: usize) -> String {
+        let ViolationPicture { statement, kind, evidence, .. } = violation;
+        // The kind is omitted if it is only `violated`.
+        let besides =
+            [kind, statement].into_iter().filter(|it| !["", "violated"].contains(&it.as_str()));
+        let besides: Vec<_> = besides.map(String::as_str).collect();
+        let room = if self.has_nodes() { width.max(40) - 4 } else { u32::MAX as usize };
+        let besides = if besides.is_empty() {
+            String::new()
+        } else {
+            format!("  ({})\n", wrap(&besides.join(": "), room).join("\n  "))
+        };
+        // A property may show its evidence on several lines.
+        let evidence: Vec<_> = evidence
+            .split('\n')
+            .filter(|&it| Some(it) != self.caption(ADVICE))
+            .map(harmless)
+            .collect();
+        format!("{}\n  {}\n{besides}", headline(violation), evidence.join("\n  "))
+    }
 }
 
 fn headline(violation: &ViolationPicture) -> String {

@@ -14,7 +14,11 @@ pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection)
     let mut selected: Vec<_> = model.usual().or(selection).among(&model.properties()).collect();
     selected.extend(model.usual().contains(NO_PANIC).then_some(NO_PANIC));
     let (reasons, counted) = (not_applicable_json(model, true), model.run_facts().counted);
-    counts_json(&model.facts(), tally, &selected, reasons, counted)
+    let mut coverage = counts_json(&model.facts(), tally, &selected, reasons, counted);
+    for kind in model.absent_kinds() {
+        coverage["operations"][kind][ABSENT] = true.into();
+    }
+    coverage
 }
 
 fn counts_json(
@@ -77,6 +81,9 @@ fn counts_json(
     }
     coverage
 }
+
+/// The field that marks a kind of operations which the model does not have.
+pub(super) const ABSENT: &str = "absent";
 
 /// The field for invariants that cannot apply to a model. It is left out if there are none.
 pub(super) const NOT_APPLICABLE: &str = "not_applicable";

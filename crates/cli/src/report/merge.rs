@@ -161,7 +161,7 @@ fn add_numbers(sum: &mut Value, other: &Value, place: &str) -> Result<(), String
         json!(one.saturating_add(two))
     } else if let (Some(one), Some(two)) = (sum.as_f64(), other.as_f64()) {
         json!(one + two)
-    } else if place.contains(NOT_APPLICABLE) && sum == other {
+    } else if (place.contains(NOT_APPLICABLE) || sum.is_boolean()) && sum == other {
         return Ok(());
     } else {
         return Err(place.to_owned());

@@ -284,6 +284,10 @@ impl SearchResult {
             (self.configuration_in_words(), &self.options["invariants"]);
         if !self.findings.is_empty() {
             let found = Self::findings_in_words(causes);
+            // A finding of nodes has its own settings, which may not be these.
+            if has_situations(&self.coverage) {
+                return format!("{found}\n{verdict}");
+            }
             return format!(
                 "{found}{}\n{configuration}{verdict}",
                 coverage_in_short(&self.coverage, asked_for)
@@ -300,7 +304,9 @@ impl SearchResult {
     /// What follows the report: the tables of `--show-coverage`, or else a pointer to that option.
     pub(crate) fn appendix(&self, shows_coverage: bool) -> String {
         if shows_coverage {
-            coverage_text(&self.coverage)
+            let is_due = !self.findings.is_empty() && has_situations(&self.coverage);
+            let configuration = if is_due { self.configuration_in_words() } else { String::new() };
+            configuration + &coverage_text(&self.coverage)
         } else if self.findings.is_empty() {
             "--show-coverage prints the counts of each operation and invariant\n".into()
         } else {

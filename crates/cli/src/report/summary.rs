@@ -1,8 +1,8 @@
 //! What a search without a finding has tested, and what it has not, in a few lines.
 
 use crate::report::coverage::{
-    CLAIMS, NOT_APPLICABLE, NOT_JUDGED, SITUATIONS, fields, has_situations, not_applicable_text,
-    not_covered_of, unmet_claims,
+    ABSENT, CLAIMS, NOT_APPLICABLE, NOT_JUDGED, SITUATIONS, fields, has_situations,
+    not_applicable_text, not_covered_of, unmet_claims,
 };
 use highwater_base::text::counted;
 use serde_json::Value;
@@ -39,7 +39,11 @@ pub(super) fn summary(coverage: &Value, asked_for: &Value) -> String {
             counted(count.as_u64().unwrap_or(0), "sequence")
         );
     }
-    text += &list("never applied", &named("operations", |counts| counts["applied"] == 0), ",");
+    text += &list(
+        "never applied",
+        &named("operations", |counts| counts["applied"] == 0 && counts[ABSENT] != true),
+        ",",
+    );
     let (part, what) = if has_situations(coverage) {
         (SITUATIONS, SITUATIONS)
     } else {

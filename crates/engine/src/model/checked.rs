@@ -334,6 +334,28 @@ pub trait Checked: Model {
         false
     }
 
+    /// Tells what explains the failed recovery of a settled state, in place of all its events. Only nodes do.
+    #[doc(hidden)]
+    fn tell_stall(&self, _state: &Self::State, _story: &mut Story) {}
+
+    /// How to declare that a violation is intended. [`Checked::explain`] ends with it.
+    #[doc(hidden)]
+    fn advice(&self, _evidence: &Evidence) -> Option<String> {
+        None
+    }
+
+    /// The headings of the parameters that a finding need not show.
+    #[doc(hidden)]
+    fn headings_at_defaults(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The kinds of operations that this model never offers.
+    #[doc(hidden)]
+    fn absent_kinds(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// The `Debug` text of each node, with the fields `node`, `disk` and `timers`.
     #[doc(hidden)]
     fn actor_states(&self, _state: &Self::State) -> Vec<String> {

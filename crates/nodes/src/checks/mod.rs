@@ -32,6 +32,9 @@ use log_watch::LogWatch;
 use situations::Situations;
 use stated::{COMMITTED_VALUES, LINEARIZABLE, RECOVERY};
 
+/// The kind of a violation that a program has found itself.
+pub(crate) const REPORTED: &str = "reported";
+
 /// Ghost state of the built-in checks.
 #[derive(Debug)]
 pub(crate) struct Checks {
@@ -119,7 +122,7 @@ impl Checks {
                 self.selection = self.selection.without(property);
                 findings
                     .violations
-                    .push(Violation { property, evidence: Evidence::told("reported", words) });
+                    .push(Violation { property, evidence: Evidence::told(REPORTED, words) });
             }
         }
         let request = step.request();

@@ -18,6 +18,7 @@ mod timely;
 
 pub(crate) use budget::NO_STEPS;
 pub(crate) use responsive::Bounds;
+pub(crate) use stall::Stall;
 pub(crate) use timely::longest_timeout;
 
 use crate::convergence::{Replicas, given_up, stuck};
@@ -32,7 +33,7 @@ use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::PropertyId;
 use outage::{Outage, Quorum};
 use requests::{RequestKind, Requests};
-use stall::{Stall, Wait};
+use stall::Wait;
 use std::hash::Hash;
 
 /// Number of times that clients try again. Elections with random timeouts can fail many times in a row.

@@ -1,10 +1,11 @@
 //! The failures of what a model claims beyond the usual recovery, and who waits for whom in them.
 
+use super::Recovered;
 use super::outage::Outage;
 use super::responsive::{Bounds, Lapse};
 use crate::stress::Workload;
 use crate::world::{Simulator, World};
-use crate::{Id, Value};
+use crate::{Id, Request, Value};
 use highwater_base::text::counted;
 use highwater_engine::collections::Set;
 use std::fmt;
@@ -43,7 +44,56 @@ pub(crate) enum Stall {
     },
 }
 
+impl Recovered {
+    /// Whether it has failed because no such request succeeds.
+    pub const fn lacks(&self, request: Request) -> bool {
+        let is_read = request.value().is_none();
+        match self.stall {
+            Some(Stall::Unresponsive { lapse: Lapse::Refused(kind), .. }) => {
+                kind.is_read == is_read
+            }
+            None | Some(Stall::WhileDown(_) | Stall::NoFailover { .. }) => {
+                if is_read {
+                    self.is_written && !self.is_read
+                } else {
+                    !self.is_written
+                }
+            }
+            _ => false,
+        }
+    }
+}
+
 impl Stall {
+    /// The request that has no answer.
+    pub const fn request(self) -> Option<Request> {
+        match self {
+            Self::OpenWrite(value, _) => Some(Request::Write(value)),
+            Self::Unresponsive { lapse: Lapse::Unanswered(sent), .. } => Some(sent.request),
+            Self::Unresponsive { lapse: Lapse::Forgotten(request, _), .. } => Some(request),
+            _ => None,
+        }
+    }
+
+    /// The replica that is left behind.
+    pub fn node(self) -> Option<Id> {
+        use Lapse::{Lags, LeavesIsr, StaysOut, Unaware};
+        match self {
+            Self::WhileIdle(nodes, _)
+            | Self::Unaware(nodes, _)
+            | Self::LeftIsr { left: nodes, .. } => nodes.first(),
+            Self::Unresponsive {
+                lapse: Lags(node) | LeavesIsr(node) | StaysOut(node) | Unaware(node),
+                ..
+            } => Some(node),
+            _ => None,
+        }
+    }
+
+    pub fn outside_core(self) -> Set<Id> {
+        if let Self::Unresponsive { outage, .. } = self { outage.nodes() } else { Set::new() }
+    }
+
     /// The kind and the sentence of its violation. `request` completes "no …".
     pub fn evidence(self, ticks: u64, request: &str) -> (&'static str, String) {
         let idle = format!("after {ticks} ticks without faults and without new writes");

@@ -138,7 +138,7 @@ impl Stress {
         Some(match self {
             Self::None => return None,
             Self::AnyCase | Self::Case(_) => {
-                "the events of the stress happen; then its clients ask the healthy nodes"
+                "the stress follows: its last faults, and then its clients"
             }
             Self::Load => {
                 "the cluster recovers; then clients write in every tick, without any fault"

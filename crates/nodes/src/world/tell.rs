@@ -116,6 +116,12 @@ pub(crate) fn note(actor: usize, words: String, story: &mut Story) {
     story.happen(&NOTED, Some(actor), [words.into()]);
 }
 
+/// Takes the events of a story, and returns the texts of its notes.
+pub(crate) fn notes(story: &mut Story) -> Vec<String> {
+    let notes = story.take().into_iter().filter(|it| *it.kind == NOTED);
+    notes.map(|it| NOTED.in_words(&it.values)).collect()
+}
+
 /// Reports what a fault has taken from a disk: entries of the log, or else fields. `spared` has had a mere crash.
 pub(crate) fn lost_data(
     simulator: Simulator<'_>,

@@ -151,6 +151,22 @@ forward! {
             Checked::actor_states(self, state.of::<M>())
         }
 
+        fn tell_stall(&self, state: &AnyState, story: &mut Story) {
+            Checked::tell_stall(self, state.of::<M>(), story);
+        }
+
+        fn advice(&self, evidence: &Evidence) -> Option<String> {
+            Checked::advice(self, evidence)
+        }
+
+        fn headings_at_defaults(&self) -> Vec<String> {
+            Checked::headings_at_defaults(self)
+        }
+
+        fn absent_kinds(&self) -> Vec<&'static str> {
+            Checked::absent_kinds(self)
+        }
+
         fn with_wrong_clocks(&self, operations: &[AnyOperation]) -> Vec<AnyModel> {
             Checked::with_wrong_clocks(self, &typed::<M>(operations)).into_iter().map(AnyModel::new).collect()
         }

@@ -260,6 +260,9 @@ function drawEvents(picture, row, geometry, from, to) {
     .map((moment) => drawMoment(picture, row, moment, geometry));
 }
 
+/** Whether an event has no shorter text, and so may cross all lanes. */
+const isRemark = ({ kind }) => /^(harm|fields_changed|disk_used|stall_.*)$/.test(kind.name);
+
 /** The room for a label: beside its lane, and up to the next element at its height. */
 function roomOf({ actor, until }, { lane, end, overall, x, width, tick }) {
   // Without `until`, a moment is alone at its height.
@@ -275,7 +278,7 @@ function drawMoment(picture, { index, top }, moment, geometry) {
   const y = top + at;
   const isOverall = actor === null;
   const left = isOverall ? end + 6 : x(actor) + 13;
-  const [room, free] = roomOf(moment, geometry);
+  const [room, free] = events.some(isRemark) ? Array(2).fill(width - tick - 12) : roomOf(moment, geometry);
   const base = comesFromRight(picture, moment) ? y + ROW.below + 1 : y;
   const entry = entryOf(picture, index, moment);
   const labels = labelsOf(picture, moment, entry);

@@ -19,7 +19,7 @@ function drawHead(picture, go) {
     picture.expectation_met === false && span('expected', `The file expects: ${picture.expectation}`),
   );
   const headline = main
-    ? sentence(isPrinted(main) ? `“${main.invariant}” no longer holds` : main.evidence.replace(/ The state was .*$/s, ''))
+    ? sentence(isPrinted(main) ? `“${main.invariant}” no longer holds` : withoutAdvice(picture, main).replace(/ The state was .*$/s, ''))
     : picture.cycle
       ? `${picture.name && `${picture.name}: `}${cycleInWords(picture.cycle)}.`
       : picture.verdict === 'undecided'
@@ -34,24 +34,38 @@ function drawHead(picture, go) {
   const refused = picture.steps.filter((step) => step.refused).length;
   showTerms('facts', [
     ['model', title.startsWith(model) ? title : `${model} ${title}`],
-    ...picture.configuration,
+    ...(captionOf(picture, 'settings') ? [['settings', withBreaks(captionOf(picture, 'settings'))]] : picture.configuration),
     ...RESERVATIONS.map(([term, list]) => picture[list].length > 0 && [term, picture[list].join(', ')]),
     main && picture.cycle && ['for ever', cycleInWords(picture.cycle)],
     !main && refused > 0 && ['refused', plural(refused, 'step')],
     picture.halted && ['run', `ended early: ${picture.halted}`],
+    captionOf(picture, 'advice') && ['if intended', captionOf(picture, 'advice')],
   ]);
 }
+
+const captionOf = ({ kinds }, name) => kinds.find((kind) => kind.name === name)?.words;
+
+const withoutAdvice = (picture, { evidence }) => evidence.replace(`\n${captionOf(picture, 'advice')}`, '');
+
+/** Lets a list break after its commas, and not inside its words. */
+const withBreaks = (text) => text.split(/(?<=,)/).map((part) => [part, html('wbr', {})]);
 
 /** If a phase after the operations fails: how the actors ended, and which events repeat. */
 function drawEnding(picture) {
   const step = picture.steps[picture.violations[0]?.step];
   const isShown = step?.number === null;
   const terms = [
+    ['Who waits', isShown ? textsIn(step, 'stall_waits').map((text) => text.replace(/\.$/, '')) : []],
     ['At the end', isShown && picture.hasLogs ? endOf(picture, step) : []],
-    ['Keeps repeating', isShown ? repeatedIn(step) : []],
+    ['Keeps repeating', isShown ? textsIn(step, 'events_repeated') : []],
   ];
   const line = ([term, parts]) => html('p', {}, html('b', {}, `${term}: `), withNames(picture, `${parts.join('; ')}.`));
-  fill('ending', terms.filter(([, parts]) => parts.length > 0).map(line));
+  const fields = (isShown ? textsIn(step, 'stall_fields') : []).map((text) => html('p', {}, text));
+  fill(
+    'ending',
+    terms.filter(([, parts]) => parts.length > 0).map(line),
+    fields.length > 0 && html('details', {}, html('summary', {}, 'Fields and timers of the stuck nodes'), fields),
+  );
 }
 
 function endOf(picture, step) {
@@ -78,9 +92,9 @@ function firstDifference(picture, logs) {
   return Array.from({ length: longest }).findIndex(differs) + 1;
 }
 
-/** The summary of a recovery that is too long to be drawn in full. */
-const repeatedIn = ({ events }) =>
-  events.filter(({ kind }) => kind.name === 'events_repeated').map(({ values }) => shown(values[0]));
+/** A part of the summary of a recovery that is too long to be drawn in full. */
+const textsIn = ({ events }, name) =>
+  events.filter(({ kind }) => kind.name === name).map(({ values }) => shown(values[0]));
 
 function cycleInWords({ from, to }) {
   if (from > to) return `nothing more happens after step ${to}`;

@@ -1,20 +1,19 @@
 //! Draws a picture in the terminal: one lane for each actor, time runs downwards.
 
+mod rows;
+mod stall;
+
 use crate::parts::{Event, NOTHING_MORE};
-use crate::wrap::{columns, wrap};
+use crate::wrap::columns;
 use crate::{ActorState, Picture, State, Step};
 use highwater_base::debug_text;
-use highwater_base::text::harmless;
 use highwater_engine::model::notable_answer;
-use highwater_engine::panel::{EventKind, Look, Message, Tone};
-use std::borrow::Cow;
+use highwater_engine::panel::{EventKind, Fate, Look, Message, Tone};
 
 /// Minimum width of a readable lane.
 const LANE_MIN: usize = 10;
 /// Width of the column for numbers at the left.
 const GUTTER: usize = 7;
-/// Width of a lane's text in which wrapped words are still easy to read.
-const ROOMY: usize = 20;
 /// Length of a message that is shown in full where it is sent.
 const SENT_MAX: usize = 32;
 
@@ -32,6 +31,7 @@ impl Picture {
         let mut lanes = Lanes::new(self, width);
         lanes.head();
         let mut moments = self.moments();
+        lanes.is_finding = lanes.has_nodes && !self.violations.is_empty();
         // The phases after the first violation only show its consequences.
         let first = self.violations.first().map_or(usize::MAX, |violation| violation.step);
         while let Some((index, step, before, after)) = moments.step() {
@@ -71,6 +71,9 @@ struct Lanes<'p> {
     width: usize,
     /// Number of steps without an effect that share the row of the next step.
     repeats: usize,
+    has_nodes: bool,
+    /// Whether it is a whole counterexample of nodes, which leaves out the messages that play no part.
+    is_finding: bool,
     text: String,
 }
 
@@ -78,7 +81,15 @@ impl<'p> Lanes<'p> {
     fn new(picture: &'p Picture, width: usize) -> Self {
         let actors = picture.actors.len().max(1);
         let lane = (width.saturating_sub(GUTTER) / actors).max(LANE_MIN);
-        Self { picture, lane, width: GUTTER + lane * actors, repeats: 0, text: String::new() }
+        Self {
+            picture,
+            lane,
+            width: GUTTER + lane * actors,
+            repeats: 0,
+            has_nodes: picture.has_nodes(),
+            is_finding: false,
+            text: String::new(),
+        }
     }
 
     fn head(&mut self) {
@@ -138,6 +149,9 @@ impl<'p> Lanes<'p> {
 
     fn effects(&mut self, step: &Step, before: &State, after: &State) {
         match self.picture.summary_of(step) {
+            _ if step.events.iter().any(|it| self.picture.kind_of(it).name == "stall_heading") => {
+                self.stall(step)
+            }
             Some(repeated) => {
                 for words in &repeated {
                     self.across("", "", words);
@@ -166,8 +180,9 @@ impl<'p> Lanes<'p> {
             let sent = message(one, EventKind::SENT).zip(message(other, EventKind::SENT));
             sent.is_some_and(|(one, other)| (one.from, &one.words) == (other.from, &other.words))
         };
-        for events in step.events.chunk_by(is_broadcast) {
-            let (event, kind) = (&events[0], picture.kind_of(&events[0]));
+        let shown: Vec<_> = step.events.iter().filter(|it| self.matters(step, it)).collect();
+        for events in shown.chunk_by(|one, other| is_broadcast(one, other)) {
+            let (event, kind) = (events[0], picture.kind_of(events[0]));
             if *kind == EventKind::STEP {
                 // The event would only repeat the operation's text.
                 continue;
@@ -193,13 +208,32 @@ impl<'p> Lanes<'p> {
             }
             match event.actor {
                 None => self.across(&at, "", &words),
-                Some(place) => {
-                    let mut cells = vec![("", String::new()); picture.actors.len()];
-                    cells[place] = (style_of(kind.tone), words);
-                    self.row(&at, &cells, mark);
-                }
+                Some(place) => self.remark(&at, place, (style_of(kind.tone), words), mark),
             }
         }
+    }
+
+    /// Whether an event is worth a line. A message that never arrives is not, unless a failed recovery may have got it.
+    fn matters(&self, step: &Step, event: &Event) -> bool {
+        let (picture, kind) = (self.picture, self.picture.kind_of(event));
+        let Some(message) = event.message.filter(|_| self.is_finding) else { return true };
+        let is_stalled =
+            picture.steps.get(picture.violations[0].step).is_none_or(|it| it.number.is_none());
+        let arrives = picture.messages[message].arrivals.iter().any(|it| it.fate != Fate::Dropped);
+        *kind != EventKind::DUPLICATED && (arrives || is_stalled && step.number != Some(0))
+    }
+
+    /// Adds a text in one lane.
+    fn remark<'m>(
+        &mut self,
+        left: &str,
+        place: usize,
+        cell: (&str, String),
+        mark: impl Fn(usize) -> &'m str,
+    ) {
+        let mut cells = vec![("", String::new()); self.picture.actors.len()];
+        cells[place] = cell;
+        self.row(left, &cells, mark);
     }
 
     /// Adds an arrow from the lane of a message's sender to that of its receiver.
@@ -255,6 +289,14 @@ impl<'p> Lanes<'p> {
             return String::new();
         }
         let whole = self.picture.actor_in_words(actor);
+        if self.has_nodes
+            && before.is_some_and(|it| {
+                self.picture.actor_in_words(it) == whole
+                    && it.looks.has(Look::Leads) == actor.looks.has(Look::Leads)
+            })
+        {
+            return String::new();
+        }
         match before.filter(|_| columns(&whole) > self.lane - 3) {
             Some(before) => self.picture.changes_in_words(before, actor),
             None => whole,
@@ -311,88 +353,6 @@ impl<'p> Lanes<'p> {
                 DIM,
                 "should: what the same step leaves if the disabled rule is enabled",
             );
-        }
-    }
-
-    /// Adds a row: the label at the left, and a cell for each lane.
-    fn row<'m>(&mut self, left: &str, cells: &[(&str, String)], mark: impl Fn(usize) -> &'m str) {
-        let texts: Vec<_> = cells.iter().map(|(_, words)| harmless(words)).collect();
-        let (mut inner, mut shown) = (self.lane - 3, cells.len());
-        // A text that is alone in its row, and would take many lines, covers the lanes at its right.
-        let mut filled = texts.iter().enumerate().filter(|(_, words)| !words.is_empty());
-        if let (Some((place, words)), None) = (filled.next(), filled.next())
-            && words.len() > inner
-            && (inner < ROOMY || wrap(words, inner).len() > 2)
-        {
-            let needed = (columns(words) + 3).div_ceil(self.lane).min(cells.len() - place);
-            (inner, shown) = (needed * self.lane - 3, place + 1);
-        }
-        // Most cells are empty, so they skip `wrap`.
-        let lines = texts[..shown]
-            .iter()
-            .map(|it| if it.is_empty() { Vec::new() } else { wrap(it, inner) });
-        let wrapped: Vec<_> = lines.collect();
-        let height = wrapped.iter().map(Vec::len).max().unwrap_or(1).max(1);
-        for line in 0..height {
-            let start = self.begin(if line == 0 { left } else { "" });
-            // Gaps are written only before further text, so that lines have no trailing spaces.
-            let mut gap = 0;
-            for (node, lines) in wrapped.iter().enumerate() {
-                let words = lines.get(line).map_or("", Cow::as_ref);
-                self.space(gap);
-                self.text.push_str(mark(node));
-                self.text.push(' ');
-                self.paint(cells[node].0, words);
-                gap = (self.lane - 3).saturating_sub(columns(words)) + 1;
-            }
-            self.end(start);
-        }
-    }
-
-    /// Adds text across all lanes.
-    fn across(&mut self, left: &str, style: &str, words: &str) {
-        // A long label takes room from the text.
-        let room = self.width.saturating_sub(GUTTER.max(left.chars().count() + 1)).max(1);
-        for (line, words) in wrap(&harmless(words), room).iter().enumerate() {
-            let start = self.begin(if line == 0 { left } else { "" });
-            self.paint(style, words);
-            self.end(start);
-        }
-    }
-
-    /// Begins a line with its label, and returns its start.
-    fn begin(&mut self, left: &str) -> usize {
-        let start = self.text.len();
-        self.space((GUTTER - 1).saturating_sub(left.chars().count()));
-        self.text.push_str(left);
-        self.text.push(' ');
-        start
-    }
-
-    /// Ends a line, without trailing spaces.
-    fn end(&mut self, start: usize) {
-        let end = start + self.text[start..].trim_end().len();
-        self.text.truncate(end);
-        self.text.push('\n');
-    }
-
-    fn space(&mut self, columns: usize) {
-        const SPACES: &str = "                                                                ";
-        let mut left = columns;
-        while left > 0 {
-            let part = left.min(SPACES.len());
-            self.text.push_str(&SPACES[..part]);
-            left -= part;
-        }
-    }
-
-    fn paint(&mut self, style: &str, words: &str) {
-        if style.is_empty() || words.is_empty() {
-            self.text.push_str(words);
-        } else {
-            for part in ["\u{1b}[", style, "m", words, "\u{1b}[0m"] {
-                self.text.push_str(part);
-            }
         }
     }
 }

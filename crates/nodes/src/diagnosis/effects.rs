@@ -1,0 +1,99 @@
+//! The effects of one step, in words.
+
+use crate::world::{Effects, Simulator, World};
+use crate::{Id, Step};
+use highwater_base::debug_text;
+
+/// Number of answers, and of different messages, that are named.
+const NAMED_MAX: usize = 3;
+
+/// A node before its step.
+pub(super) struct Before {
+    node: Id,
+    fields: String,
+    view: String,
+    timers: Vec<&'static str>,
+}
+
+impl Before {
+    pub fn of(simulator: Simulator<'_>, world: &mut World, node: Id) -> Self {
+        // That marks the timers which the step leaves alone. No step depends on these times.
+        world.shared.now = 1;
+        let host = &mut *world.hosts[simulator.place(node)];
+        host.timers.set.iter_mut().for_each(|it| it.due = 0);
+        let (fields, timers) = (host.fields(), host.timers.set.iter().map(|it| it.name).collect());
+        Self { node, fields, timers, view: view(simulator, world, node) }
+    }
+
+    pub fn effects_in_words(
+        &self,
+        simulator: Simulator<'_>,
+        world: &World,
+        (step, effects): (&Step, &Effects),
+        notes: Vec<String>,
+    ) -> String {
+        let host = &world.hosts[simulator.place(self.node)];
+        // Real code shows no fields.
+        let changes = debug_text::changes_of("node", &self.fields, &host.fields())
+            .or_else(|| Some(view(simulator, world, self.node)).filter(|it| *it != self.view));
+        let mut parts: Vec<_> = changes.into_iter().collect();
+        let fired = if let Step::Timeout { timer, .. } = step { timer.as_str() } else { "" };
+        for timer in host.timers.set.iter().filter(|it| it.due > 0 && it.name != fired) {
+            let verb = if self.timers.contains(&timer.name) { "restarts" } else { "sets" };
+            parts.push(format!("{verb} {:?}", timer.name));
+        }
+        let cancelled =
+            self.timers.iter().filter(|&&it| it != fired && host.timers.get(it).is_none());
+        parts.extend(cancelled.map(|it| format!("cancels {it:?}")));
+        parts.extend(effects.has_saved.then(|| "saves".into()));
+        parts.extend(effects.has_stopped.then(|| "stops".into()));
+        let sent = sent(simulator, effects);
+        if parts.is_empty() && effects.answers.is_empty() && (fired.is_empty() || sent.is_none()) {
+            parts.push("no visible change".into());
+        }
+        parts.extend(notes);
+        let answers = effects
+            .answers
+            .iter()
+            .map(|(_, request, answer)| format!("{request:?} {}", answer.in_words()));
+        parts.extend(listed(answers.collect()).into_iter().chain(sent));
+        parts.join("; ")
+    }
+}
+
+fn view(simulator: Simulator<'_>, world: &World, node: Id) -> String {
+    let log =
+        (node != Id::CONTROLLER).then(|| world.log(simulator, node)).flatten().zip(simulator.log);
+    let log = log.map(|(log, access)| {
+        let isr =
+            if log.isr.is_empty() { String::new() } else { format!(", ISR {:?}", log.in_sync()) };
+        let (leads, epoch) =
+            (if log.leads { "leads " } else { "" }, (access.epoch_in_words)(log.epoch.0.into()));
+        format!(
+            "{leads}{} {epoch}{isr}, log end {}, HW {}",
+            access.epoch,
+            log.entries.len(),
+            log.committed
+        )
+    });
+    log.into_iter()
+        .chain(world.hosts[simulator.place(node)].process.summary())
+        .collect::<Vec<_>>()
+        .join(", ")
+}
+
+fn sent(simulator: Simulator<'_>, effects: &Effects) -> Option<String> {
+    let all = effects.sent.iter().flatten().map(|(_, it)| simulator.message_in_words(it));
+    let name =
+        |words: String| debug_text::name(&words).split(' ').next().unwrap_or_default().to_owned();
+    let mut names: Vec<_> = all.map(name).collect();
+    names.dedup();
+    listed(names).map(|it| format!("sends {it}"))
+}
+
+fn listed(mut all: Vec<String>) -> Option<String> {
+    if all.len() > NAMED_MAX {
+        all.splice(NAMED_MAX.., ["…".into()]);
+    }
+    (!all.is_empty()).then(|| all.join(", "))
+}

@@ -1,0 +1,119 @@
+//! The steps of a recovery, with what is cheap to note about each.
+
+use crate::recovery::Stage;
+use crate::setup::Setup;
+use crate::standing::Standing;
+use crate::world::{Effects, Simulator, World};
+use crate::{Answer, Id, Step};
+use highwater_engine::model::{Operation, Outcome};
+use std::ops::Range;
+
+pub(super) struct Journal<'s> {
+    pub simulator: Simulator<'s>,
+    pub world: World,
+    pub entries: Vec<Entry>,
+    /// The ticks since the recovery began. The world's own time begins anew in each part of it.
+    pub tick: u64,
+    now: u64,
+}
+
+pub(super) struct Entry {
+    pub step: Step,
+    pub tick: u64,
+    pub change: Change,
+    /// The step that has sent its message.
+    pub sender: Option<usize>,
+    /// Whether it has refused a request.
+    pub refuses: bool,
+    /// The numbers of the messages that it has sent.
+    sent: Range<u64>,
+}
+
+/// The gravest thing that a step has changed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Change {
+    Nothing,
+    /// A log or a HW; without logs, a client was served.
+    Log,
+    /// An epoch, the leader or the ISR.
+    Role,
+    Fault,
+}
+
+impl Entry {
+    pub fn cause(&self, setup: &Setup) -> String {
+        let mut step = self.step.clone();
+        step.choice_mut().into_iter().for_each(|it| *it = 0);
+        step.message_mut()
+            .map(|(.., it)| setup.message_in_words(it))
+            .unwrap_or_else(|| step.in_words())
+    }
+}
+
+impl<'s> Journal<'s> {
+    pub const fn new(simulator: Simulator<'s>, world: World) -> Self {
+        Self { simulator, world, entries: Vec::new(), tick: 0, now: u64::MAX }
+    }
+
+    /// A node's role and its log, as far as they can change.
+    fn look(&self, node: Option<Id>) -> (impl PartialEq + use<'s>, impl PartialEq + use<'s>) {
+        let Self { simulator, world, .. } = self;
+        let is_controller = node == Some(Id::CONTROLLER);
+        let decided =
+            is_controller.then(|| (world.assignment(*simulator), world.electable(*simulator)));
+        let log = node.filter(|_| !is_controller).and_then(|it| world.log(*simulator, it));
+        let it = log.map(|log| Standing::of(&log, false)).unwrap_or_default();
+        ((decided, it.epoch, it.leads, it.isr, it.voters), (it.entries, it.last, it.committed))
+    }
+}
+
+impl Stage for Journal<'_> {
+    fn world(&mut self) -> &mut World {
+        &mut self.world
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        let (before, first_sent) = (self.look(step.node()), self.world.shared.wire.next_id().0);
+        let now = self.world.shared.now;
+        self.tick += now.saturating_sub(std::mem::replace(&mut self.now, now));
+        let (outcome, _) = super::apply(self.simulator, &mut self.world, step, effects);
+        if outcome.is_refused() {
+            return outcome;
+        }
+        let (after, answers) = (self.look(step.node()), || effects.answers.iter().map(|it| &it.2));
+        let change = match step {
+            Step::Crash { .. }
+            | Step::Restart { .. }
+            | Step::Pause { .. }
+            | Step::Resume { .. }
+            | Step::Cut { .. }
+            | Step::Partition { .. }
+            | Step::Heal => Change::Fault,
+            _ if before.0 != after.0
+                || step.node() == Some(Id::CONTROLLER) && effects.has_saved =>
+            {
+                Change::Role
+            }
+            _ if before.1 != after.1 => Change::Log,
+            _ if self.simulator.log.is_none()
+                && (effects.has_saved || answers().any(Answer::serves)) =>
+            {
+                Change::Log
+            }
+            _ => Change::Nothing,
+        };
+        let sender = self.entries.partition_point(|it| it.sent.end <= effects.delivered.0);
+        let has_sent = |&it: &usize| {
+            self.entries.get(it).is_some_and(|it| it.sent.contains(&effects.delivered.0))
+        };
+        self.entries.push(Entry {
+            step: step.clone(),
+            tick: self.tick,
+            change,
+            sender: matches!(step, Step::Deliver { .. }).then_some(sender).filter(has_sent),
+            refuses: !answers().all(Answer::serves),
+            sent: first_sent..self.world.shared.wire.next_id().0,
+        });
+        outcome
+    }
+}

@@ -1,0 +1,37 @@
+//! Draws the diagnosis that nodes give of a failed recovery.
+
+use super::{BOLD, Lanes, RED};
+use crate::Step;
+use highwater_engine::panel::EventKind;
+
+impl Lanes<'_> {
+    pub(super) fn stall(&mut self, step: &Step) {
+        let (picture, mut at) = (self.picture, String::new());
+        let mut events = step.events.iter().peekable();
+        while let Some(event) = events.next() {
+            let (kind, mut words) = (picture.kind_of(event), picture.words_of(event).into_owned());
+            at = event.tick.map_or(at, |tick| format!("@{tick}"));
+            if let Some(message) = event.message.map(|it| &picture.messages[it]) {
+                let [from, to] = [message.from, message.to].map(|it| &picture.actors[it]);
+                words = format!("{from} → {to}: {}", message.words);
+            }
+            match (kind.name, event.actor) {
+                _ if *kind == EventKind::SENT => {}
+                ("stall_waits", _) => self.across("", RED, &words),
+                ("stall_heading", _) => {
+                    self.text.push('\n');
+                    self.across("", BOLD, &words);
+                }
+                ("stall_fields", _) => self.across("·", "", &words),
+                // The roles at that time are not those at the end.
+                ("stall_effect", Some(actor)) => self.remark("", actor, ("", words), |_| "│"),
+                _ => match events.next_if(|it| picture.kind_of(it).name == "stall_repeated") {
+                    Some(effect) => {
+                        self.across("∞", "", &format!("{words} ─ {}", picture.words_of(effect)))
+                    }
+                    None => self.across(&at, BOLD, &words),
+                },
+            }
+        }
+    }
+}
