@@ -130,7 +130,6 @@ impl Replica {
 pub(crate) fn model() -> Nodes<Replica> {
     Nodes::new(3, Abd { write_back: true, sync_before_ack: true })
         .linearizable()
-        .responsive()
         .serving_under_load()
         .failing_over()
         .symmetric()

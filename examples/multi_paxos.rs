@@ -234,7 +234,6 @@ impl LogNode for Peer {
 pub(crate) fn model() -> Nodes<Peer> {
     Nodes::new(3, MultiPaxos { pick_highest: true, sync_vote: true, match_ballot: true })
         .with_log_invariants()
-        .responsive()
         .serving_under_load()
         .failing_over()
         .except("epoch-order", "a new leader proposes old commands in its own ballot")

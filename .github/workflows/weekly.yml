@@ -71,6 +71,7 @@ jobs:
           - night mutants isr
           - night mutants nodes
           - night mutants protocol
+          - night mutants distributed
     steps:
       - uses: actions/checkout@v7
         with:

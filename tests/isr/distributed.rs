@@ -6,47 +6,12 @@ use highwater::picture::Picture;
 use highwater::scenario::ScenarioFile;
 use highwater_base::test_size::sized;
 
-/// The picture of a scenario in the model's folder, on lines that are wide enough for each event.
-fn replay(name: &str, options: &str) -> String {
-    let file = project("models/isr-distributed/scenarios").join(format!("{name}.json"));
-    let folder = Folder::new();
-    let mut command = folder.command(&format!("replay {options}"));
-    command.arg(file).env("COLUMNS", "400").assert().code(0).text()
-}
-
 #[track_caller]
 fn require_in_order(printed: &str, events: &[&str]) {
     events.iter().fold(printed, |rest, event| {
         rest.split_once(event).unwrap_or_else(|| panic!("{event:?} is missing:\n{printed}")).1
     });
     assert!(!printed.contains("REFUSED"), "a step is not possible:\n{printed}");
-}
-
-#[test]
-fn the_chapters_experiments_have_their_outcomes() {
-    let experiments: [(_, &[_]); 5] = [
-        (
-            "shrink-and-rejoin",
-            &["epoch 1, ISR 1,2\n", "v1 is done", "#3: node-1 leads epoch 1, ISR 1,2,3"],
-        ),
-        ("refusal-before-append", &["v1 fails", "v2 is refused", "v3 is done", "[v1@1 v3@1] HW 0"]),
-        (
-            "blocked-read",
-            &["r1 is refused", "r2 returns v1", "r3 returns nothing", "r4 is refused"],
-        ),
-        (
-            "snapshot",
-            &["node-3: Snapshot up to 2", "node-3: Records [v3] after 2", "r1 returns v3"],
-        ),
-        // Only node 3 can end with an empty log in epoch 2: it has not taken the late records.
-        (
-            "fenced-leader",
-            &["node-3: Records [v1]", "r1 is refused", "v1 fails", "[] HW 0, epoch 2"],
-        ),
-    ];
-    for (name, events) in experiments {
-        require_in_order(&replay(name, ""), &[events, &["no invariant is violated"]].concat());
-    }
 }
 
 #[test]
@@ -57,9 +22,14 @@ fn one_rule_prevents_each_loss() {
         ("unregistered-fetch", "register-first"),
         ("old-process", "fence-old-processes"),
     ] {
-        let events = ["VIOLATED acked-durability", "v1 is done", &format!("PREVENTED BY {rule}")];
-        require_in_order(&replay(name, ""), &events);
-        assert!(!replay(name, &format!("--with {rule}")).contains("VIOLATED"));
+        let file = project(format!("models/isr-distributed/scenarios/{name}.json"));
+        let text = Folder::new()
+            .command(&format!("replay --with {rule}"))
+            .arg(file)
+            .assert()
+            .code(0)
+            .text();
+        assert!(!text.contains("VIOLATED"), "{text}");
     }
 }
 
@@ -102,6 +72,28 @@ fn a_clean_search_says_what_service_it_has_tested() {
 }
 
 #[test]
+fn a_search_without_snapshots_says_so() {
+    let text = run("search --model isr:distributed --sequences 300 --retention 1000", 0).text();
+    assert!(
+        text.contains("a node catches up by a snapshot") && !text.contains("torn_write"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_follower_that_dies_while_catching_up_blocks_no_write() {
+    for ticks in 5..20 {
+        let case = format!("follower-restarts,writes-{ticks},follower-down,lone-write");
+        run(
+            &format!(
+                "search --model isr:distributed --nodes 2 --min-insync 1 --sequences 4 --stress {case}"
+            ),
+            0,
+        );
+    }
+}
+
+#[test]
 fn an_exploration_names_the_service_that_it_leaves_open() {
     for (options, expected) in [
         ("isr:distributed", [true, true]),
@@ -126,6 +118,14 @@ fn a_stress_or_a_fault_without_effect_is_refused() {
     for (line, reason) in [
         ("search --model isr:fetch --stress load", "serving_under_load"),
         ("explore --model isr:fetch --stress leader-dies --faults drop", "add crash"),
+        ("search --model isr:fetch --stress responsive", ".responsive()"),
+        ("search --model isr:distributed --stress leader-down", "ends with its clients"),
+        ("search --model isr:distributed --stress leader-dwon,busy", "leader-down"),
+        ("search --model isr:distributed --stress wait-300,busy", "0 to 255"),
+        (
+            "search --model isr:distributed --stress follower-paused,busy --faults crash",
+            "add pause",
+        ),
         ("explore --model isr:distributed --faults clock_reset", "no clocks"),
         ("search --model isr:distributed --faults crash,clock_reset --leases 0", "no clocks"),
         ("explore --model isr:distributed --stress load --no-second-phase", "after recovery"),

@@ -1,44 +1,42 @@
 //! A counterexample of `isr:distributed` says what went wrong, also without the name of its rule.
 
 use crate::support::command::{Folder, Printed, run};
-use crate::support::files::regression;
+use crate::support::files::{files, project, regression, same_as_file};
 use highwater_base::test_size::sized;
 
-/// The lanes of a stored counterexample, on lines that are wide enough for each event.
-fn lanes(rule: &str) -> String {
-    let (folder, file) =
-        (Folder::new(), regression(&format!("isr-distributed-without-{rule}.json")));
-    let text = folder.command("replay").arg(file).env("COLUMNS", "500").assert().code(0).text();
-    text.split("PREVENTED BY").next().unwrap().to_owned()
-}
-
+/// `HIGHWATER_UPDATE=1 cargo test --release whole_reports` writes them.
 #[test]
-fn the_lanes_show_the_harm_and_its_circumstances() {
-    let cases: [(_, &[_]); 6] = [
-        (
-            "keep-proposal",
-            &["role.proposal: {", "→ None, but should not change", "should: what the same"],
-        ),
-        ("allow-for-drift", &["has a lease until clock", "role.lease_end: 0ns →", "but should be"]),
-        ("sync-decisions", &["unsynced_writes: 0 → 1", "loses all that it has saved"]),
-        ("fence-old-processes", &["late: sent in step", "by an earlier process of node-"]),
-        ("distrust-restarted", &["loses [v1] from its log"]),
-        ("end-epoch-on-refusal", &["has been silent since its session ended"]),
+fn whole_reports_are_as_in_their_files() {
+    let rules = [
+        // The harm, and its circumstances. Only leases need times.
+        "keep-proposal",
+        "allow-for-drift",
+        "wait-out-lease",
+        "sync-decisions",
+        "fence-old-processes",
+        "distrust-restarted",
+        "end-epoch-on-refusal",
+        // Stalls.
+        "keep-busy-followers",
+        "drop-deaf-followers",
+        "wait-for-catch-up",
     ];
-    for (rule, parts) in cases {
-        let text = lanes(rule);
-        assert!(parts.iter().all(|it| text.contains(it)), "{parts:?}\n{text}");
-    }
-}
-
-#[test]
-fn times_are_shown_only_where_they_matter() {
-    for (rule, matters) in
-        [("keep-proposal", false), ("wait-out-lease", true), ("allow-for-drift", true)]
-    {
-        let text = lanes(rule);
-        assert!(text.contains("leases 1"), "{text}");
-        assert_eq!(text.contains(" clock ") || text.contains("ms later"), matters, "{text}");
+    let mut all = files(project("models/isr-distributed/scenarios"));
+    all.extend(rules.map(|rule| regression(&format!("isr-distributed-without-{rule}.json"))));
+    // No rule prevents this one.
+    all.push(project("tests/isr/excess-losses.json"));
+    for file in all {
+        let text = Folder::new()
+            .command("replay")
+            .arg(&file)
+            .env("COLUMNS", "100")
+            .assert()
+            .code(0)
+            .text();
+        let name =
+            file.file_stem().unwrap().to_str().unwrap().trim_start_matches("isr-distributed-");
+        // The first line has the file's path.
+        same_as_file(&format!("tests/isr/reports/{name}.txt"), text.split_once('\n').unwrap().1);
     }
 }
 

@@ -6,6 +6,7 @@ mod contract;
 mod disks;
 mod levels;
 mod recovery;
+mod responsive;
 mod views;
 mod waived_recovery;
 mod waived_steps;

@@ -380,21 +380,12 @@ fn parts_of(value: &Value) -> impl Iterator<Item = &Value> {
 fn the_generated_rust_test_is_up_to_date() {
     let file = "corpus/regressions/published-acked-durability-acked-not-in-history.json";
     let text = command().args(["replay", "--rust-test"]).arg(project(file)).assert().code(0).text();
-    same_as_file("tests/generated/rust_test.rs", &text);
+    crate::support::files::same_as_file("tests/generated/rust_test.rs", &text);
     // No text in a scenario can end its string literal too early.
     let text = hostile().rust_test();
     let fence = text.split("r#").nth(1).unwrap().split('"').next().unwrap();
     let end = format!("\"#{fence}");
     assert_eq!(text.matches(&end).count(), 1, "{text}");
-}
-
-/// Compares with a committed file, or writes it if `HIGHWATER_UPDATE` says so.
-fn same_as_file(path: &str, content: &str) {
-    if std::env::var_os("HIGHWATER_UPDATE").is_some() {
-        std::fs::write(project(path), content).unwrap();
-    }
-    let there = std::fs::read_to_string(project(path)).unwrap_or_default();
-    assert!(there == content, "{path} is out of date: run this test with HIGHWATER_UPDATE=1");
 }
 
 #[test]

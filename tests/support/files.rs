@@ -61,3 +61,15 @@ pub fn operations(file: &Path) -> usize {
     let json: serde_json::Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
     json["operations"].as_array().unwrap().len()
 }
+
+/// Compares with a committed file, or writes it if `HIGHWATER_UPDATE` says so.
+pub fn same_as_file(path: &str, content: &str) {
+    if std::env::var_os("HIGHWATER_UPDATE").is_some() {
+        std::fs::write(project(path), content).unwrap();
+    }
+    let there = std::fs::read_to_string(project(path)).unwrap_or_default();
+    assert!(
+        there == content,
+        "{path} is out of date: run this test with HIGHWATER_UPDATE=1, to write:\n{content}"
+    );
+}

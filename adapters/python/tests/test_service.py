@@ -141,3 +141,52 @@ def test_shards_agree_if_a_node_knows_of_load(
 def test_given_lengths_hold_even_if_they_are_the_default(highwater: Run, examples: Path) -> None:
     search = "--ops 20..600 --sequences 6 --profile calm --invariant no-panic"
     assert operations(highwater, search, examples / "isr.py") > 6 * 200
+
+
+BATCHING = """
+from highwater import *
+class Batching(Node):
+    queue = ()
+    def start(self, disk): pass
+    def write(self, value):
+        if {} or not self.queue: self.set_timer("flush", 3)
+        self.queue += (value,)
+    def flush(self):
+        for value in self.queue: self.acknowledge(value)
+        self.queue = ()
+serve(Batching, nodes=1, claims=["without-reads", "responsive"], responsive_within={})
+"""
+
+
+@pytest.mark.parametrize(
+    ("restarts", "bounds", "code", "parts"),
+    [
+        (False, None, 0, ["responsive in", "64 ticks for an answer"]),
+        (False, (10, 2), 1, ["stress lone-write", "2 ticks for an answer, after 10 to settle"]),
+        (True, None, 1, ["waits at node-1 since tick", 'restarts "flush"', "(3), and {queue: ["]),
+    ],
+)
+def test_a_stall_shows_its_request_and_the_fields(
+    highwater: Run,
+    tmp_path: Path,
+    restarts: bool,
+    bounds: tuple[int, int] | None,
+    code: int,
+    parts: list[str],
+) -> None:
+    (tmp_path / "nodes.py").write_text(BATCHING.format(restarts, bounds))
+    text = highwater(code, "search --sequences 8", "nodes.py")
+    assert all(part in text for part in parts), text
+
+
+def test_the_text_of_an_assertion_is_unchanged(highwater: Run, tmp_path: Path) -> None:
+    words = "expected an ALL_ISR write in epoch 3"
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Failing(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def view(self): return Log(0, [], 0)\n"
+        f"    def write(self, value): raise ValueError({words[:12]!r} + {words[12:]!r})\n"
+        "serve(Failing, claims=['without-reads'], epoch='term')\n"
+    )
+    assert words in highwater(1, "search --sequences 8", "nodes.py")

@@ -185,6 +185,21 @@ fn add_differences(path: &str, texts: [&str; 2], depth: usize, all: &mut Vec<[St
         }
         return;
     }
+    // A list that keeps its length is usually a table, as of peers.
+    if let [Some(one), Some(other)] = texts.map(Group::of)
+        && [&one, &other].iter().all(|it| (it.head, it.open, it.tail) == ("", '[', ""))
+        && let [ones, others] = [one.inside, other.inside].map(parts)
+        && (ones.len() > 1 && ones.len() == others.len() && depth <= 2 * DEPTH_MAX)
+        && let [index] =
+            (0..ones.len()).filter(|&it| ones[it] != others[it]).collect::<Vec<_>>()[..]
+    {
+        return add_differences(
+            &format!("{path}[{index}]"),
+            [ones[index], others[index]],
+            depth + 1,
+            all,
+        );
+    }
     let mut values = texts.map(|it| cut(&shortened(it, false, 0), TWO_LINES));
     if values[0] == values[1] {
         values = texts.map(|it| cut(it, TWO_LINES));

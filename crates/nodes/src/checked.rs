@@ -8,7 +8,8 @@ use crate::setup::{COPIES, Setup};
 use crate::stress::STRESS;
 use crate::world::{Effects, World, tell};
 use crate::{
-    Cluster, Fault, Node, Nodes, Step, follow, generate, picture, recovery, reschedule, step,
+    Cluster, Fault, Node, Nodes, Step, diagnosis, follow, generate, picture, recovery, reschedule,
+    step,
 };
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
@@ -199,7 +200,11 @@ impl<N: Node> Checked for Nodes<N> {
     fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
         // A shrunk run leaves most messages in flight. Their long arrows would cross all those that matter.
         story.abandon_messages();
+        let mut clock = diagnosis::Stopwatch::default();
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+            if story.wants_records() {
+                story.at(clock.read(&cluster.world));
+            }
             tell::cause(&self.setup, step, story);
             cluster.apply(self, step, effects, Some(story))
         };
@@ -339,7 +344,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn tell_stall(&self, cluster: &Cluster<N>, story: &mut Story) {
-        crate::diagnosis::tell(self.simulator(), &cluster.world, story);
+        diagnosis::tell(self.simulator(), &cluster.world, story);
     }
 
     fn headings_at_defaults(&self) -> Vec<String> {

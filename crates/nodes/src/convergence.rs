@@ -52,6 +52,10 @@ impl Replicas {
         self
     }
 
+    pub fn each(&self) -> &[(Id, LogView)] {
+        &self.0
+    }
+
     fn logs(&self) -> impl Iterator<Item = &LogView> {
         self.0.iter().map(|(_, log)| log)
     }

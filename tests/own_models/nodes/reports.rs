@@ -105,7 +105,7 @@ fn a_failed_recovery_shows_what_repeats_and_what_differs() {
     assert_has(
         &text,
         &[
-            "keeps repeating: Append (node-1 → node-2, node-1 → node-3)",
+            "∞ node-1 → node-3: Append",
             "the logs first differ at offset 1: node-1 has v1@3.1, node-2 has v1@3.1, node-3 has none",
         ],
     );

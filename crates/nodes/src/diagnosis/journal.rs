@@ -12,9 +12,23 @@ pub(super) struct Journal<'s> {
     pub simulator: Simulator<'s>,
     pub world: World,
     pub entries: Vec<Entry>,
-    /// The ticks since the recovery began. The world's own time begins anew in each part of it.
-    pub tick: u64,
-    now: u64,
+    pub clock: Stopwatch,
+}
+
+/// The ticks since a recovery began. The world's own time begins anew in each part of it.
+#[derive(Default)]
+pub(crate) struct Stopwatch {
+    pub ticks: u64,
+    last: Option<u64>,
+}
+
+impl Stopwatch {
+    /// Call it before each step.
+    pub fn read(&mut self, world: &World) -> u64 {
+        let now = world.shared.now;
+        self.ticks += now.saturating_sub(self.last.replace(now).unwrap_or(now));
+        self.ticks
+    }
 }
 
 pub(super) struct Entry {
@@ -51,8 +65,8 @@ impl Entry {
 }
 
 impl<'s> Journal<'s> {
-    pub const fn new(simulator: Simulator<'s>, world: World) -> Self {
-        Self { simulator, world, entries: Vec::new(), tick: 0, now: u64::MAX }
+    pub fn new(simulator: Simulator<'s>, world: World) -> Self {
+        Self { simulator, world, entries: Vec::new(), clock: Stopwatch::default() }
     }
 
     /// A node's role and its log, as far as they can change.
@@ -74,8 +88,7 @@ impl Stage for Journal<'_> {
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
         let (before, first_sent) = (self.look(step.node()), self.world.shared.wire.next_id().0);
-        let now = self.world.shared.now;
-        self.tick += now.saturating_sub(std::mem::replace(&mut self.now, now));
+        let tick = self.clock.read(&self.world);
         let (outcome, _) = super::apply(self.simulator, &mut self.world, step, effects);
         if outcome.is_refused() {
             return outcome;
@@ -108,7 +121,7 @@ impl Stage for Journal<'_> {
         };
         self.entries.push(Entry {
             step: step.clone(),
-            tick: self.tick,
+            tick,
             change,
             sender: matches!(step, Step::Deliver { .. }).then_some(sender).filter(has_sent),
             refuses: !answers().all(Answer::serves),

@@ -6,7 +6,9 @@ mod journal;
 mod selection;
 mod suspects;
 
-use crate::recovery::{self};
+pub(crate) use journal::Stopwatch;
+
+use crate::recovery;
 use crate::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use crate::{Id, Step};
@@ -55,7 +57,7 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
         let words = format!("{} (×{count})", effects[&index]);
         tell_step(&simulator, &journal.entries[index], (&REPEATED, &words), story);
     }
-    story.happen(&HEADING, None, [format!("At the end, in tick {}:", journal.tick).into()]);
+    story.happen(&HEADING, None, [format!("At the end, in tick {}:", journal.clock.ticks).into()]);
     for node in suspects {
         story.happen(&FIELDS, None, [fields(&simulator, &journal.world, node).into()]);
     }

@@ -71,7 +71,7 @@ pub(super) fn period(journal: &Journal<'_>, suspects: &[Id]) -> Vec<(usize, usiz
     period
 }
 
-/// Whether it is a weak request, or the refusal of a follower while there is a leader.
+/// Whether it is a weak request that is served, or the refusal of a follower while there is a leader.
 fn is_aside(journal: &Journal<'_>, entry: &Entry) -> bool {
     entry.step.request().is_some_and(|(_, level)| {
         let leader = || journal.world.leader(journal.simulator);

@@ -77,15 +77,11 @@ impl Stall {
 
     /// The replica that is left behind.
     pub fn node(self) -> Option<Id> {
-        use Lapse::{Lags, LeavesIsr, StaysOut, Unaware};
         match self {
             Self::WhileIdle(nodes, _)
             | Self::Unaware(nodes, _)
             | Self::LeftIsr { left: nodes, .. } => nodes.first(),
-            Self::Unresponsive {
-                lapse: Lags(node) | LeavesIsr(node) | StaysOut(node) | Unaware(node),
-                ..
-            } => Some(node),
+            Self::Unresponsive { lapse, .. } => lapse.node().filter(|_| self.request().is_none()),
             _ => None,
         }
     }
@@ -141,11 +137,14 @@ impl Stall {
                     Workload::SteadyReads => "clients keep reading",
                     Workload::Steady | Workload::Busy => "clients keep sending",
                 };
-                let wait = match (lapse, wait) {
-                    (_, Wait::Unknown | Wait::ForAnswer(_)) => String::new(),
-                    (Lapse::Unanswered(_) | Lapse::Refused(_), _) => format!(": {wait}"),
-                    _ => String::new(),
+                // Under load, some follower always lags.
+                let is_cause = match wait {
+                    Wait::ForFollowers(_, nodes, _) => nodes.is_subset(&outage.nodes()),
+                    _ => matches!(wait, Wait::ForLeader(_)),
                 };
+                let is_shown =
+                    is_cause && matches!(lapse, Lapse::Unanswered(_) | Lapse::Refused(_));
+                let wait = if is_shown { format!(": {wait}") } else { String::new() };
                 (
                     kind,
                     format!(

@@ -60,6 +60,10 @@ impl Recovery<'_> {
                 Ok(())
             }
             Event::Wait(ticks) => (0..ticks).try_for_each(|_| self.timely_tick(true)),
+            Event::Writes(ticks) => (0..ticks).try_for_each(|_| {
+                self.play(Event::Write)?;
+                self.timely_tick(true)
+            }),
             Event::Change => self.await_change(|simulator, world| Some(roles(simulator, world))),
             Event::Election => {
                 self.await_change(|simulator, world| match world.assignment(simulator) {

@@ -26,6 +26,8 @@ pub(crate) enum Event {
     Write,
     Read,
     Wait(u8),
+    /// The leader gets a write in each of these ticks.
+    Writes(u8),
     /// Time passes until some node has another role, epoch or ISR.
     Change,
     /// Time passes until there is a new leader.
@@ -102,7 +104,7 @@ impl Workload {
 }
 
 impl Event {
-    /// All but the waits.
+    /// All but those with a number.
     const NAMED: [(&'static str, Self); 24] = {
         use Event::Hit;
         use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
@@ -136,14 +138,14 @@ impl Event {
     };
 
     fn parse(word: &str) -> Result<Self, String> {
-        if let Some(ticks) = word.strip_prefix("wait-") {
+        if let Some((name @ ("wait" | "writes"), ticks)) = word.split_once('-') {
             return ticks
                 .parse()
-                .map(Self::Wait)
+                .map(if name == "wait" { Self::Wait } else { Self::Writes })
                 .map_err(|_| format!("{word:?}: give 0 to 255 ticks"));
         }
         named(&Self::NAMED, word).ok_or_else(|| {
-            let known = Self::NAMED.iter().map(|it| it.0).chain(["wait-10"]);
+            let known = Self::NAMED.iter().map(|it| it.0).chain(["wait-10", "writes-10"]);
             format!("unknown event {word:?}; {}", expected(word, known))
         })
     }
@@ -151,6 +153,7 @@ impl Event {
     fn complexity(self) -> u64 {
         1 + match self {
             Self::Wait(ticks) => ticks.into(),
+            Self::Writes(ticks) => 2 * u64::from(ticks),
             Self::Hit(target, harm) => target as u64 + harm as u64,
             _ => 0,
         }
@@ -159,6 +162,9 @@ impl Event {
     fn simpler(self) -> Vec<Self> {
         match self {
             Self::Wait(ticks @ 2..) => vec![Self::Wait(ticks / 2), Self::Wait(ticks - 1)],
+            Self::Writes(ticks @ 1..) => {
+                vec![Self::Wait(ticks), Self::Writes(ticks / 2), Self::Writes(ticks - 1)]
+            }
             Self::Hit(Target::Controller, _) => Vec::new(),
             Self::Hit(target, harm) => {
                 vec![Self::Hit(target, Harm::Down), Self::Hit(Target::Follower, harm)]
@@ -227,6 +233,7 @@ impl fmt::Display for Case {
         for event in self.events() {
             match event {
                 Event::Wait(ticks) => write!(f, "wait-{ticks},")?,
+                Event::Writes(ticks) => write!(f, "writes-{ticks},")?,
                 _ => write!(f, "{},", name(&Event::NAMED, &event))?,
             }
         }

@@ -4,9 +4,6 @@ use super::{Case, Event, Harm, Stress, Target, Workload};
 use crate::setup::Setup;
 use highwater_base::dice::Dice;
 
-/// Number of sequences with more cases, so that a short search has all kinds.
-const DENSE: u64 = 256;
-
 impl Stress {
     /// The stress of a sequence, given the model's. It takes nothing from `rng`, so the run's steps stay the same.
     pub fn of_sequence(self, setup: &Setup, rng: &Dice, index: u64) -> Self {
@@ -18,8 +15,7 @@ impl Stress {
             return if self == Self::AnyCase { drawn(index) } else { self };
         }
         // Primes, so that each strategy gets each stress. A program has few runs.
-        let (cycle, period) = if setup.is_slow() { (23, 13) } else { (67, 29) };
-        let period = if index < DENSE { 3 } else { period };
+        let (cycle, period) = (if setup.is_slow() { 23 } else { 67 }, period(setup, index));
         let fixed = [Self::Load, Self::LeaderDies, Self::FollowerDies];
         match fixed.get((index % cycle).wrapping_sub(2) as usize) {
             Some(&stress) if stress.lacks(setup).is_none() => stress,
@@ -30,6 +26,20 @@ impl Stress {
             }
             _ => Self::None,
         }
+    }
+}
+
+/// One in this number of sequences has a case. The first ones have more, so that a short search has all kinds.
+const fn period(setup: &Setup, index: u64) -> u64 {
+    let has_other_stress = setup.serves_under_load && setup.fails_over;
+    match (setup.is_slow(), index) {
+        // A case takes as long as ten runs of Kafka's code.
+        (true, _) if has_other_stress => 47,
+        (true, ..64) | (false, ..256) => 3,
+        (true, _) => 19,
+        // Without a controller, runs are much shorter than a case.
+        (false, 4096..) if setup.controller.is_none() => 151,
+        (false, _) => 29,
     }
 }
 
@@ -44,14 +54,15 @@ fn workload(setup: &Setup, turn: u64) -> Workload {
 }
 
 fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
-    use Event::{BelowMinimum, Change, Election, Heal, Hit, Read, Recover, Wait, Write};
+    use Event::{BelowMinimum, Change, Election, Heal, Hit, Read, Recover, Wait, Write, Writes};
     let mut events = Vec::new();
     events.extend(dice.chance(1, 5).then_some(BelowMinimum));
     events.extend(dice.pick(&[None, None, None, Some(Heal), Some(Recover), Some(Recover)]));
     let [first, second] = [(); 2].map(|()| fault(setup, dice));
     let request = dice.pick(&[None, None, Some(Write), Some(Read)]);
     let ticks = dice.within(&(1..=40)) as u8;
-    let pause = dice.pick(&[Change, Election, Wait(ticks), Wait(1 + ticks % 4)]);
+    let pause =
+        dice.pick(&[Change, Election, Wait(ticks), Wait(1 + ticks % 4), Writes(1 + ticks / 3)]);
     let leader_down = Hit(Target::Leader, Harm::Down);
     let (first, rest): (_, &[_]) = match dice.below(10) {
         0 | 1 => (None, &[]),
@@ -59,6 +70,7 @@ fn events(setup: &Setup, dice: &mut Dice) -> Vec<Event> {
         5 | 6 => (Some(first), &[pause, second]),
         // The node that was just elected dies.
         7 => (Some(Hit(Target::Leader, Harm::Restarts)), &[Election, leader_down]),
+        8 => (Some(Writes(1 + ticks / 3)), &[second]),
         // A node returns after the others have noticed its absence.
         _ => (Some(first), &[Change, Wait(ticks), Heal]),
     };

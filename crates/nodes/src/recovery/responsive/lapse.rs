@@ -18,6 +18,18 @@ pub(crate) enum Lapse {
 }
 
 impl Lapse {
+    pub const fn node(self) -> Option<Id> {
+        match self {
+            Self::Unanswered(Sent { node, .. })
+            | Self::Forgotten(_, node)
+            | Self::Lags(node)
+            | Self::StaysOut(node)
+            | Self::LeavesIsr(node)
+            | Self::Unaware(node) => Some(node),
+            Self::Refused(_) => None,
+        }
+    }
+
     /// The kind of its violation, and its sentence.
     pub fn in_words(self) -> (&'static str, String) {
         match self {

@@ -6,6 +6,7 @@
 mod bounds;
 mod lapse;
 mod lone;
+mod pace;
 mod steady;
 
 pub(crate) use bounds::Bounds;
@@ -14,7 +15,7 @@ pub(crate) use lapse::Lapse;
 use super::outage::Quorum;
 use super::requests::RequestKind;
 use super::{Halted, Recovery, Stall, Unjudged, Wait};
-use crate::convergence::{Replicas, Role};
+use crate::convergence::{Replicas, Role, given_up};
 use crate::log_view::final_members;
 use crate::setup::Part;
 use crate::stress::Workload;
@@ -111,6 +112,11 @@ impl<'t, 'r> Trial<'t, 'r> {
     }
 
     fn is_excused(&mut self, lapse: Lapse) -> bool {
+        // A damaged node may lead, so clients ask it. But it may also need an absent one for its repair.
+        if lapse.node().is_some_and(|it| self.recovery.stage.world().shared.damaged().contains(&it))
+        {
+            return true;
+        }
         let is_silent = matches!(lapse, Lapse::Unanswered(_) | Lapse::Forgotten(..));
         !(is_silent && self.recovery.simulator.answers_below_minimum()
             || self.recovery.is_core_enough())
@@ -157,11 +163,13 @@ impl<'t, 'r> Trial<'t, 'r> {
         core.bounds =
             Bounds::new(&simulator, timeout.max(core.bounds.timeout), core.entries as u64);
         let world = &*recovery.stage.world();
-        let out = recovery.outage.nodes() | world.shared.damaged();
+        let out = recovery.outage.nodes() | given_up(world);
         let logs = Id::all(simulator.nodes).filter_map(|it| Some((it, world.log(simulator, it)?)));
         let logs: Vec<_> = logs.collect();
         let members = final_members(logs.iter().map(|(_, log)| log));
-        let serves = |&it: &Id| !out.contains(&it) && world.runs(it) && members.has(it);
+        let leads = |node| logs.iter().any(|it| it.0 == node && it.1.leads);
+        let serves =
+            |&it: &Id| !out.contains(&it) && world.runs(it) && (members.has(it) || leads(it));
         core.serving = Id::all(simulator.nodes).filter(serves).collect();
         core.replicas = Replicas::among(simulator, logs.into_iter()).without(out);
         if let Some((_, leader)) = core.replicas.leader() {

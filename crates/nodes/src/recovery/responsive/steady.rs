@@ -1,5 +1,6 @@
 //! Clients that send without a pause, from the last fault on. They go on while the faulty nodes return.
 
+use super::pace::Pace;
 use super::{End, Lapse, Retries, Trial};
 use crate::recovery::requests::RequestKind;
 use crate::recovery::{Unjudged, load};
@@ -37,20 +38,33 @@ struct Window {
 
 impl Trial<'_, '_> {
     pub(super) fn steady_clients(&mut self, workload: Workload) -> Result<(), End> {
-        let (kinds, mut load) = (self.kinds(workload), 0);
+        let (kinds, mut load, mut pace) = (self.kinds(workload), 0, Pace::default());
         let (mut streams, mut window) = self.begin_window(&kinds);
         if self.core.bounds.window < 3 * self.core.bounds.timeout {
             self.recovery.unjudged = Some(Unjudged::LongTrial);
         }
         while load < load::TICKS_MAX {
-            for (client, stream) in streams.iter().enumerate() {
-                self.send_stream(client, stream, workload)?;
+            let now = self.now();
+            let is_paused = pace.is_saturated(&self.core.replicas, now, self.core.bounds.timeout);
+            if is_paused {
+                // Clients pause, and their time does not run.
+                window.began += 1;
+                self.recovery
+                    .requests
+                    .open
+                    .iter_mut()
+                    .for_each(|it| it.waits_since = now.min(it.waits_since + 1));
+                streams.iter_mut().for_each(|it| it.retries.since += 1);
+            } else {
+                for (client, stream) in streams.iter().enumerate() {
+                    self.send_stream(client, stream, workload)?;
+                }
+                self.probe(&kinds)?;
             }
-            self.probe(&kinds)?;
             // Ticks in which all requests are refused cost little.
             let requests = &self.recovery.requests;
             let is_taken = requests.open.last().is_some_and(|it| it.at == self.now());
-            load += u64::from(is_taken || requests.served_at == Some(self.now()));
+            load += u64::from(is_paused || is_taken || requests.served_at == Some(self.now()));
             self.tick()?;
             self.take_answers(&mut streams);
             match self.is_complete(&mut window, &streams) {

@@ -1,0 +1,18 @@
+//! What `highwater search` finds in the protocol. `.ci/mutants distributed` judges mutants by this test alone.
+
+use highwater_engine::model::Checked;
+use highwater_engine::search::{Campaign, SequenceOptions, Stop};
+use highwater_isr_distributed::{Broker, registration};
+use highwater_nodes::Nodes;
+
+#[test]
+fn a_search_finds_no_mistake() {
+    let model = registration().model;
+    let source = &*Nodes::<Broker>::usual_sequences()
+        .source(&model, &SequenceOptions { operations: 20..=300, ..Default::default() });
+    let (range, selection, stop) = (0..16_000, model.usual(), Stop::AtFirstViolation);
+    let campaign = Campaign { source, seed: 0, range, selection, stop, check_determinism: false };
+    let results = campaign.run::<Nodes<Broker>>(|| true, |_| ());
+    assert!(results.groups.is_empty(), "{:?}", results.groups);
+    assert_eq!(results.tally.halted, 0);
+}
