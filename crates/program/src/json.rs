@@ -76,6 +76,16 @@ impl fmt::Debug for Opaque {
 /// A value for pictures, without the tags by which a library marks types, as in `{"$tuple": [1, 2]}`.
 pub(crate) fn without_tags(value: Json) -> Json {
     match value {
+        // Python's library lists the pairs of a map whose keys are not texts.
+        Json::Object(fields)
+            if fields
+                .get("$dict")
+                .and_then(Json::as_array)
+                .is_some_and(|all| all.iter().all(|it| it[0].is_number())) =>
+        {
+            let pairs = fields["$dict"].as_array().into_iter().flatten();
+            pairs.map(|it| (it[0].to_string(), without_tags(it[1].clone()))).collect()
+        }
         Json::Object(fields)
             if fields.len() == 1 && fields.keys().all(|it| it.starts_with('$')) =>
         {

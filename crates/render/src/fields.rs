@@ -9,7 +9,7 @@ use highwater_engine::panel::{EventKind, Look, Story, event_kinds};
 use highwater_engine::run::Scenario;
 
 /// Number of steps whose fields are shown, and of steps that are looked at.
-const CHANGES_MAX: usize = 5;
+const CHANGES_MAX: usize = 8;
 const STEPS_MAX: usize = 100;
 
 /// A longer text of a disk is not shown. That of real code has whole files.
@@ -51,8 +51,13 @@ impl Picture {
                     [true, true] => {}
                     [false, false] => {
                         uses[actor].extend(
-                            disk_use(old, new, before.log != after.log)
-                                .map(|it| remark(&DISK, it.into())),
+                            disk_use(
+                                old,
+                                new,
+                                before.log != after.log
+                                    || after.marks.is_empty() && before.cells != after.cells,
+                            )
+                            .map(|it| remark(&DISK, it.into())),
                         );
                         // Without a log and a summary, the lane has the fields already.
                         let is_shown = after.marks.is_empty()
@@ -75,7 +80,7 @@ fn content(actor: &str) -> Option<String> {
     Some(if disk == "None" { "nothing".into() } else { outline(disk) })
 }
 
-fn disk_use(old: &str, new: &str, has_new_log: bool) -> Option<&'static str> {
+fn disk_use(old: &str, new: &str, has_changed: bool) -> Option<&'static str> {
     let [before, after] = [old, new].map(|it| member(it, "unsynced_writes"));
     let [had, has] = [old, new].map(|it| member(it, "disk"));
     match (had != has, after == Some("0")) {
@@ -83,6 +88,6 @@ fn disk_use(old: &str, new: &str, has_new_log: bool) -> Option<&'static str> {
         (false, true) if before != after => Some("syncs"),
         (is_saved, false) if is_saved || before != after => Some("saves, without a sync"),
         // Real code does not show its disk.
-        _ => (has_new_log && has.is_some()).then_some("changes its log, and saves nothing"),
+        _ => (has_changed && has.is_some()).then_some("saves nothing"),
     }
 }

@@ -7,6 +7,8 @@ use highwater_base::debug_text;
 /// Number of answers, and of different messages, that are named.
 const NAMED_MAX: usize = 3;
 
+pub(super) const NO_CHANGE: &str = "no visible change";
+
 /// A node before its step.
 pub(super) struct Before {
     node: Id,
@@ -49,7 +51,7 @@ impl Before {
         parts.extend(effects.has_stopped.then(|| "stops".into()));
         let sent = sent(simulator, effects);
         if parts.is_empty() && effects.answers.is_empty() && (fired.is_empty() || sent.is_none()) {
-            parts.push("no visible change".into());
+            parts.push(NO_CHANGE.into());
         }
         parts.extend(notes);
         let answers = effects

@@ -12,11 +12,12 @@ use crate::recovery;
 use crate::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use crate::{Id, Step};
-use effects::Before;
+use effects::{Before, NO_CHANGE};
 use highwater_base::debug_text;
 use highwater_engine::model::Outcome;
 use highwater_engine::panel::{EventKind, Story, Tone, event_kinds};
 use journal::{Entry, Journal};
+use selection::Repeated;
 use std::collections::BTreeMap;
 
 // The renderers know these names.
@@ -37,7 +38,8 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
     let suspects = suspects::nodes(&journal, waiting, recovered.and_then(|it| it.stall));
     let period = selection::period(&journal, &suspects);
     let changes = selection::last_changes(&journal, waiting.map(|it| it.0), &period);
-    let shown = changes.iter().chain(period.iter().map(|(index, _)| index));
+    let shown =
+        changes.iter().chain(period.iter().flat_map(|it| it.samples.iter().chain([&it.index])));
     let effects = effects_of(&journal, world.clone(), shown.copied());
 
     for words in waits {
@@ -53,8 +55,10 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
     let heading =
         if period.is_empty() { "Then nothing repeats." } else { "Then this keeps repeating:" };
     story.happen(&HEADING, None, [heading.into()]);
-    for (index, count) in period {
-        let words = format!("{} (×{count})", effects[&index]);
+    for Repeated { index, count, samples } in period {
+        let is_idle = |index: &usize| effects[index].starts_with(NO_CHANGE);
+        let when = if is_idle(&index) && !samples.iter().all(is_idle) { "at times " } else { "" };
+        let words = format!("{when}{} (×{count})", effects[&index]);
         tell_step(&simulator, &journal.entries[index], (&REPEATED, &words), story);
     }
     story.happen(&HEADING, None, [format!("At the end, in tick {}:", journal.clock.ticks).into()]);

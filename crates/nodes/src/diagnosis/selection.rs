@@ -11,6 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const PERIOD_MAX: usize = 14;
 const CHANGES_MAX: [(Change, usize); 3] = [(Change::Fault, 4), (Change::Role, 4), (Change::Log, 2)];
 
+/// Number of further steps that must agree before one is said to change nothing.
+const SAMPLES: usize = 12;
+
 /// What steps have in common if they differ only in their numbers, or in nodes that are alike.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Pattern {
@@ -27,6 +30,7 @@ impl Pattern {
                 let name = words.chars().take_while(|it| !"[{(".contains(*it));
                 (name.filter(|it| it.is_alphabetic()).collect(), Some(*from))
             }
+            Step::Cut { from, .. } => (String::new(), Some(*from)),
             Step::Timeout { timer, .. } => (timer.as_str().to_owned(), None),
             Step::Wait { .. } | Step::Tick | Step::Drop { .. } | Step::Drift { .. } => return None,
             _ => (String::new(), None),
@@ -39,8 +43,16 @@ impl Pattern {
     }
 }
 
-/// One step of each pattern that repeats in the second half, with its count. Each message follows its sender.
-pub(super) fn period(journal: &Journal<'_>, suspects: &[Id]) -> Vec<(usize, usize)> {
+/// A step that repeats.
+pub(super) struct Repeated {
+    pub index: usize,
+    /// The number of such steps at the same nodes, and the last few of them.
+    pub count: usize,
+    pub samples: Vec<usize>,
+}
+
+/// One step of each pattern that repeats in the second half. Each message follows its sender.
+pub(super) fn period(journal: &Journal<'_>, suspects: &[Id]) -> Vec<Repeated> {
     let (Journal { entries, .. }, alike) = (journal, alike(journal, suspects));
     let half = entries.len() / 2;
     let (mut steps, mut caused) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
@@ -63,8 +75,14 @@ pub(super) fn period(journal: &Journal<'_>, suspects: &[Id]) -> Vec<(usize, usiz
     });
     let mut period = Vec::new();
     while let Some(index) = roots.pop().filter(|_| period.len() < PERIOD_MAX) {
-        if let Some(all) = pattern(index).and_then(|it| steps.remove(&it)) {
-            period.push((index, all.len()));
+        if let Some(mut all) = pattern(index).and_then(|it| steps.remove(&it)) {
+            let exact = |index: usize| Pattern::of(journal, &entries[index], &|it| it);
+            all.retain(|&it| exact(it) == exact(index));
+            period.push(Repeated {
+                index,
+                count: all.len(),
+                samples: all.into_iter().rev().take(SAMPLES).collect(),
+            });
             roots.extend(caused.get(&Some(index)).into_iter().flatten().rev());
         }
     }
@@ -86,9 +104,8 @@ fn alike(journal: &Journal<'_>, suspects: &[Id]) -> BTreeMap<Id, Id> {
     let isr = world.leader(*simulator).map(|(_, log)| log.in_sync()).unwrap_or_default();
     let look = |node: Id| {
         let it = (node != Id::CONTROLLER).then(|| Standing::of_node(*simulator, world, node))?;
-        let is_linked = simulator
-            .ids()
-            .all(|to| !world.shared.wire.is_cut(node, to) || !suspects.contains(&to));
+        let wire = &world.shared.wire;
+        let is_linked = suspects.iter().all(|&it| !wire.is_cut(node, it) && !wire.is_cut(it, node));
         Some((
             it.epoch,
             it.leads,
@@ -107,13 +124,13 @@ fn alike(journal: &Journal<'_>, suspects: &[Id]) -> BTreeMap<Id, Id> {
 pub(super) fn last_changes(
     journal: &Journal<'_>,
     waiting: Option<Request>,
-    period: &[(usize, usize)],
+    period: &[Repeated],
 ) -> BTreeSet<usize> {
     let entries = &journal.entries;
     let pattern = |index: usize| Pattern::of(journal, &entries[index], &|it| it);
     let mut shown: BTreeSet<_> = waiting.and_then(|it| journal.step_of(it)).into_iter().collect();
     for (change, most) in CHANGES_MAX {
-        let repeated = period.iter().map(|it| it.0).filter(|&it| entries[it].change == change);
+        let repeated = period.iter().map(|it| it.index).filter(|&it| entries[it].change == change);
         let mut seen: BTreeSet<_> = repeated.map(pattern).collect();
         let all = (0..entries.len()).rev().filter(|&it| entries[it].change == change);
         for index in all.filter(|&it| seen.insert(pattern(it))).take(most) {

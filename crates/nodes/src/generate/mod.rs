@@ -315,10 +315,10 @@ impl<N: Node> Guide<Nodes<N>> for Generator<N> {
             (self.start(model, &mut rng), model.simulator(), &self.options);
         let mut strategy: Box<dyn Strategy> = match self.turn(index) {
             Turn::Steps => Box::new(Steps::new(simulator, options, rng)),
-            Turn::Scenes => Box::new(Scenes::new(simulator, options, rng).with_some_strikes()),
-            Turn::Stragglers => {
-                Box::new(Scenes::straggling(simulator, &self.of_long_runs, rng).with_some_strikes())
-            }
+            Turn::Scenes => Box::new(Scenes::new(simulator, options, rng).with_some_strikes(index)),
+            Turn::Stragglers => Box::new(
+                Scenes::straggling(simulator, &self.of_long_runs, rng).with_some_strikes(index),
+            ),
             Turn::Guided => {
                 let script = self.script(seed, index);
                 let run = GuidedRun::new(simulator, options, script);

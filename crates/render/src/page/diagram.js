@@ -130,7 +130,7 @@ function ticksOf(picture, rows) {
       own.push({ tick: now, y });
     };
     for (const { events, at, isHidden } of row.moments) {
-      if (events.length > 0 && !isHidden) say(events[0].tick, row.top + at);
+      if (events.length > 0 && !isHidden && picture.steps[row.index].tick !== null) say(events[0].tick, row.top + at);
     }
     say(picture.steps[row.index].tick, row.top + (row.moments.at(-1)?.at ?? ROW.first));
     ticks.set(row, own);

@@ -48,7 +48,8 @@ const captionOf = ({ kinds }, name) => kinds.find((kind) => kind.name === name)?
 const withoutAdvice = (picture, { evidence }) => evidence.replace(`\n${captionOf(picture, 'advice')}`, '');
 
 /** Lets a list break after its commas, and not inside its words. */
-const withBreaks = (text) => text.split(/(?<=,)/).map((part) => [part, html('wbr', {})]);
+const withBreaks = (text) =>
+  text.split(/(?<=[, ])/).flatMap((part) => [part.length < 30 ? span('unbroken', part) : part, html('wbr', {})]);
 
 /** If a phase after the operations fails: how the actors ended, and which events repeat. */
 function drawEnding(picture) {

@@ -119,7 +119,8 @@ impl Trial<'_, '_> {
         } else {
             // A queue that moves, but grows, shows that the protocol is at its capacity.
             let is_queued = open.next().is_some_and(|oldest| {
-                oldest.waits_since > oldest.at && now - oldest.at > 2 * fastest.unwrap_or(0)
+                oldest.waits_since > oldest.at
+                    && now - oldest.at > 2 * fastest.unwrap_or(self.core.bounds.timeout / 4)
             });
             usize::from(!is_queued)
         };
