@@ -151,6 +151,9 @@ func (io *IO) Acknowledge(value Value) { io.emit("acknowledge", value) }
 // RefuseWrite tells the client that its write will never take effect.
 func (io *IO) RefuseWrite(value Value) { io.emit("refuse_write", value) }
 
+// FailWrite tells the client that its write has failed, but may take effect.
+func (io *IO) FailWrite(value Value) { io.emit("fail_write", value) }
+
 // RefuseRead tells the client that its read has failed.
 func (io *IO) RefuseRead(read Read) { io.emit("refuse_read", read) }
 

@@ -197,7 +197,7 @@ fn only_the_keys_of_an_earlier_release_select_its_revision() {
         let file = parse(&parse(&json).to_json());
         let text = Picture::of(&file).text(400);
         assert_eq!(
-            text.contains("without keep-busy-followers, fence-old-heartbeats"),
+            text.contains("without keep-busy-followers, drop-deaf-followers, wait-for-catch-up, fence-old-heartbeats"),
             revision == 0,
             "{text}"
         );

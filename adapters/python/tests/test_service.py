@@ -179,6 +179,21 @@ def test_a_stall_shows_its_request_and_the_fields(
     assert all(part in text for part in parts), text
 
 
+@pytest.mark.parametrize(("answer", "code"), [("self.fail_write(value)", 0), ("pass", 1)])
+def test_a_failure_is_an_answer(highwater: Run, tmp_path: Path, answer: str, code: int) -> None:
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Unsure(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def write(self, value):\n"
+        f"        if value == 1: {answer}\n"
+        "        else: self.acknowledge(value)\n"
+        "serve(Unsure, nodes=1, claims=['without-reads', 'answering-every-request'])\n"
+    )
+    text = highwater(code, "search --sequences 30", "nodes.py")
+    assert ("earlier requests in" in text) == (code == 0), text
+
+
 def test_the_text_of_an_assertion_is_unchanged(highwater: Run, tmp_path: Path) -> None:
     words = "expected an ALL_ISR write in epoch 3"
     (tmp_path / "nodes.py").write_text(

@@ -126,6 +126,9 @@ final class Producer {
                                                                 + " is acknowledged at offset "
                                                                 + response.baseOffset
                                                                 + ", but is not there"));
+                    } else if (first != null && broker.settings.hasLoad()) {
+                        // Only the first answer counts, so other runs wait for a retry's.
+                        step.effects.addObject().put("fail_write", value);
                     }
                 });
     }

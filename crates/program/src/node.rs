@@ -308,6 +308,7 @@ fn perform(effect: &Effect, io: &mut Io<'_, Remote>) {
         Effect::Choose(options) => _ = io.choose(0..options),
         Effect::Acknowledge(value) => io.answer(Request::Write(value.0), Answer::Done),
         Effect::RefuseWrite(value) => io.answer(Request::Write(value.0), Answer::Refused),
+        Effect::FailWrite(value) => io.answer(Request::Write(value.0), Answer::Failed),
         Effect::RefuseRead(read) => io.answer(Request::Read(read), Answer::Refused),
         Effect::AnswerValue { read, value } => {
             io.answer(Request::Read(read), Answer::Value(value.map(|it| it.0)));

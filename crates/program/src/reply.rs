@@ -79,6 +79,7 @@ pub(crate) enum Effect {
     },
     Acknowledge(ValueNumber),
     RefuseWrite(ValueNumber),
+    FailWrite(ValueNumber),
     RefuseRead(Read),
     AnswerValue {
         read: Read,

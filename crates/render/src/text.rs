@@ -112,6 +112,11 @@ impl Picture {
         let configuration = self.caption(SETTINGS).map_or_else(all, str::to_owned);
         let line =
             if configuration.is_empty() { title } else { format!("{title}: {configuration}") };
+        // A list that exceeds a line breaks at its commas.
+        let words = line.split(' ').map(|it| {
+            if it.len() > width { it.replace(',', ", ").trim_end().into() } else { it.to_owned() }
+        });
+        let line = words.collect::<Vec<String>>().join(" ");
         let mut text = format!(
             "{}\n\n{}",
             wrap(&harmless(&line), width.max(40)).join("\n"),

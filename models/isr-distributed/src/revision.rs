@@ -3,6 +3,8 @@
 use crate::config::Settings;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{Parameter, Rule, Scope};
+use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 type Field = fn(&mut Settings) -> &mut bool;
@@ -20,6 +22,26 @@ const LATEST: u8 = ADDED[ADDED.len() - 1].0;
 /// The parameters in the files of release ef290e4c, which have revision 0 without saying so.
 const FIRST_KEYS: &[&str] =
     &["nodes", "faults", "copies", "min_insync", "retention", "leases", "drift", "excess_losses"];
+
+/// A field that a later rule has added to a node. Until that rule uses it, states keep the fingerprints that checkpoints
+/// have stored.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct Added<T>(pub T);
+
+impl<T: Hash + PartialEq + Default> Hash for Added<T> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        if self.0 != T::default() {
+            // The mark tells it from the next field.
+            (u64::MAX, &self.0).hash(hasher);
+        }
+    }
+}
+
+impl<T: fmt::Debug> fmt::Debug for Added<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
 
 /// The settings of one revision of the protocol.
 #[derive(Clone, Debug)]

@@ -122,7 +122,8 @@ fn mutations_of_whole_steps_reach_a_violation() {
 #[test]
 fn raft_without_pre_vote_stalls_only_under_one_way_faults() {
     for (fault, is_clean) in [("cut-off", true), ("receives-only", true), ("sends-only", false)] {
-        let mut model = raft::model().surviving_one_way_faults();
+        // It serves between the elections, so the bound must be shorter than one.
+        let mut model = raft::model().surviving_one_way_faults().responsive_within(200, 10);
         let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
         stress.set_text(&mut model, &format!("recover,follower-{fault},steady")).unwrap();
         assert_eq!(Scenario::new(model, Vec::new()).verdict().is_clean(), is_clean, "{fault}");

@@ -297,6 +297,10 @@ class Node:
         """Tells the client that its write has no effect."""
         self._highwater.add(refuse_write=value)
 
+    def fail_write(self, value: int) -> None:
+        """Tells the client that its write has failed, but may take effect."""
+        self._highwater.add(fail_write=value)
+
     def answer_log(self, read: int, values: Iterable[int]) -> None:
         """Answers a read with all committed values."""
         self._highwater.add(answer_log={"read": read, "values": list(values)})

@@ -56,11 +56,12 @@ pub(super) enum Change {
 
 impl Entry {
     pub fn cause(&self, setup: &Setup) -> String {
+        if let Step::Deliver { message, .. } = &self.step {
+            return setup.message_in_words(message);
+        }
         let mut step = self.step.clone();
         step.choice_mut().into_iter().for_each(|it| *it = 0);
-        step.message_mut()
-            .map(|(.., it)| setup.message_in_words(it))
-            .unwrap_or_else(|| step.in_words())
+        step.in_words()
     }
 }
 

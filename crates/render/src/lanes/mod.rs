@@ -150,7 +150,7 @@ impl<'p> Lanes<'p> {
     fn effects(&mut self, step: &Step, before: &State, after: &State) {
         match self.picture.summary_of(step) {
             _ if step.events.iter().any(|it| self.picture.kind_of(it).name == "stall_heading") => {
-                self.stall(step)
+                self.stall(step);
             }
             Some(repeated) => {
                 for words in &repeated {

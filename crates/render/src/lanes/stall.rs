@@ -27,7 +27,7 @@ impl Lanes<'_> {
                 ("stall_effect", Some(actor)) => self.remark("", actor, ("", words), |_| "│"),
                 _ => match events.next_if(|it| picture.kind_of(it).name == "stall_repeated") {
                     Some(effect) => {
-                        self.across("∞", "", &format!("{words} ─ {}", picture.words_of(effect)))
+                        self.across("∞", "", &format!("{words} ─ {}", picture.words_of(effect)));
                     }
                     None => self.across(&at, BOLD, &words),
                 },

@@ -12,7 +12,7 @@ const SLOW_WINDOW_MAX: u64 = 192;
 pub(crate) struct Bounds {
     /// The longest timeout.
     pub timeout: u64,
-    /// The time to settle. It passes only while the core has a leader, and has repaired its logs.
+    /// The time to settle. It passes only while the core has a leader, and is not repairing its logs.
     pub settle: u64,
     /// The time to settle in any case. Elections with random timeouts can fail many times in a row.
     pub settle_max: u64,
@@ -31,6 +31,11 @@ impl Bounds {
         let is_slow = setup.hosted.is_some() || setup.replica.is_replayed;
         let window = (3 * timeout).min(if is_slow { SLOW_WINDOW_MAX } else { load::TICKS_MAX / 2 });
         Self { timeout, settle, settle_max, answer, window }
+    }
+
+    /// The longest load. It outlasts the time to settle, unless a timer is very long.
+    pub const fn load_max(self) -> u64 {
+        if self.window < 3 * self.timeout { load::TICKS_MAX } else { 4 * load::TICKS_MAX }
     }
 
     /// The time after which unchanged roles are likely to stay.

@@ -21,12 +21,17 @@ use crate::setup::Part;
 use crate::stress::Workload;
 use crate::{Assignment, Id, Level, step};
 use highwater_engine::collections::Set;
+use highwater_invariants::LeaderEpoch;
+use std::collections::BTreeSet;
 
 /// The ticks after which a node that has stopped itself is started again.
 const RESTART_TICKS: u64 = 8;
 
 /// Maximum number of messages that wait for a paused node, if none may be lost.
 const BACKLOG_MAX: usize = 1024;
+
+/// Number of leaders after which the repair of logs is no excuse any more.
+const LEADERS_MAX: usize = 8;
 
 /// Why a trial ends early.
 enum End {
@@ -61,6 +66,8 @@ struct Core {
     entries: usize,
     /// The ticks that count for [`Bounds::settle`].
     orderly: u64,
+    /// The epochs in which the core has had a leader.
+    led: BTreeSet<LeaderEpoch>,
     replicas: Replicas,
     /// The nodes that must answer.
     serving: Set<Id>,
@@ -78,6 +85,7 @@ impl<'t, 'r> Trial<'t, 'r> {
             began,
             entries: replicas.longest().unwrap_or(world.shared.clients.writes.into()),
             orderly: 0,
+            led: BTreeSet::new(),
             replicas,
             serving: Set::new(),
             roles: Default::default(),
@@ -153,7 +161,10 @@ impl<'t, 'r> Trial<'t, 'r> {
             return Err(End::Unjudged(Unjudged::LongTrial));
         }
         self.look();
-        self.core.orderly += u64::from(self.core.replicas.follow_leader(self.core.entries));
+        let Core { replicas, led, orderly, entries, .. } = &mut self.core;
+        led.extend(replicas.leader().map(|(_, log)| log.epoch));
+        *orderly +=
+            u64::from(replicas.follow_leader(if led.len() > LEADERS_MAX { 0 } else { *entries }));
         Ok(())
     }
 

@@ -2,8 +2,8 @@
 
 use super::pace::Pace;
 use super::{End, Lapse, Retries, Trial};
+use crate::recovery::Unjudged;
 use crate::recovery::requests::RequestKind;
-use crate::recovery::{Unjudged, load};
 use crate::stress::Workload;
 
 /// Number of readers, and of writers, in [`Workload::Busy`].
@@ -43,7 +43,7 @@ impl Trial<'_, '_> {
         if self.core.bounds.window < 3 * self.core.bounds.timeout {
             self.recovery.unjudged = Some(Unjudged::LongTrial);
         }
-        while load < load::TICKS_MAX {
+        while load < self.core.bounds.load_max() {
             let now = self.now();
             let is_paused = pace.is_saturated(&self.core.replicas, now, self.core.bounds.timeout);
             if is_paused {
@@ -54,7 +54,9 @@ impl Trial<'_, '_> {
                     .open
                     .iter_mut()
                     .for_each(|it| it.waits_since = now.min(it.waits_since + 1));
-                streams.iter_mut().for_each(|it| it.retries.since += 1);
+                for stream in &mut streams {
+                    stream.retries.since += 1;
+                }
             } else {
                 for (client, stream) in streams.iter().enumerate() {
                     self.send_stream(client, stream, workload)?;
@@ -112,7 +114,7 @@ impl Trial<'_, '_> {
         stream: &Stream,
         workload: Workload,
     ) -> Result<(), End> {
-        let (now, Stream { kind, retries, fastest, .. }) = (self.now(), stream);
+        let (now, Stream { kind, retries, fastest, served }) = (self.now(), stream);
         let mut open = self.recovery.requests.open.iter().filter(|it| it.client == Some(client));
         let count = if workload == Workload::Busy {
             BUSY_CLIENTS.saturating_sub(open.count())
@@ -120,6 +122,7 @@ impl Trial<'_, '_> {
             // A queue that moves, but grows, shows that the protocol is at its capacity.
             let is_queued = open.next().is_some_and(|oldest| {
                 oldest.waits_since > oldest.at
+                    && *served <= Some(oldest.at)
                     && now - oldest.at > 2 * fastest.unwrap_or(self.core.bounds.timeout / 4)
             });
             usize::from(!is_queued)
