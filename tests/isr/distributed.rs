@@ -94,14 +94,16 @@ fn a_follower_that_dies_while_catching_up_blocks_no_write() {
 }
 
 #[test]
-fn a_joiner_that_is_always_refused_blocks_no_other() {
-    let text = Folder::new()
-        .command("replay")
-        .arg(project("tests/isr/refused-joiner.json"))
-        .assert()
-        .code(0)
-        .text();
-    require_in_order(&text, &["VIOLATED recovery", "PREVENTED BY drop-deaf-followers"]);
+fn a_joiner_that_is_always_refused_blocks_nothing() {
+    for name in ["refused-joiner", "blocked-shrink"] {
+        let text = Folder::new()
+            .command("replay")
+            .arg(project(format!("tests/isr/{name}.json")))
+            .assert()
+            .code(0)
+            .text();
+        require_in_order(&text, &["VIOLATED recovery", "PREVENTED BY drop-deaf-followers"]);
+    }
 }
 
 #[test]

@@ -39,7 +39,7 @@ declare_model! {
         pub(crate) fence_old_processes: bool,
         /// A follower has caught up if it has what the leader had at its previous fetch, since writes may never pause.
         pub(crate) keep_busy_followers: bool,
-        /// A follower that only repeats its fetch blocks neither reads nor other joiners, since it may hear nothing.
+        /// A follower that only repeats its fetch blocks neither reads nor changes of the ISR, since it may hear nothing.
         pub(crate) drop_deaf_followers: bool,
         /// The HW waits for a follower that gains records outside the ISR, or steady writes would keep it out for ever.
         pub(crate) wait_for_catch_up: bool,
