@@ -154,7 +154,7 @@ class Batching(Node):
     def flush(self):
         for value in self.queue: self.acknowledge(value)
         self.queue = ()
-serve(Batching, nodes=1, claims=["without-reads", "responsive"], responsive_within={})
+serve(Batching, "it", nodes=1, claims=["without-reads", "responsive"], responsive_within={})
 """
 
 
@@ -188,7 +188,7 @@ def test_a_failure_is_an_answer(highwater: Run, tmp_path: Path, answer: str, cod
         "    def write(self, value):\n"
         f"        if value == 1: {answer}\n"
         "        else: self.acknowledge(value)\n"
-        "serve(Unsure, nodes=1, claims=['without-reads', 'answering-every-request'])\n"
+        "serve(Unsure, 'it', nodes=1, claims=['without-reads', 'answering-every-request'])\n"
     )
     text = highwater(code, "search --sequences 30", "nodes.py")
     assert ("earlier requests in" in text) == (code == 0), text
@@ -202,6 +202,6 @@ def test_the_text_of_an_assertion_is_unchanged(highwater: Run, tmp_path: Path) -
         "    def start(self, disk): pass\n"
         "    def view(self): return Log(0, [], 0)\n"
         f"    def write(self, value): raise ValueError({words[:12]!r} + {words[12:]!r})\n"
-        "serve(Failing, claims=['without-reads'], epoch='term')\n"
+        "serve(Failing, 'it', claims=['without-reads'], epoch='term')\n"
     )
     assert words in highwater(1, "search --sequences 8", "nodes.py")
