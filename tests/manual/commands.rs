@@ -34,7 +34,10 @@ const TUTORIAL: &[(Ends, &str)] = &[
     (Excerpt(1), "highwater replay findings --with match-before-join"),
     (Excerpt(1), "highwater replay --regression findings"),
     (Excerpt(0), "highwater replay --regression findings --variant hardened"),
-    (Excerpt(1), "highwater search --model isr:distributed --without keep-proposal --out late"),
+    (
+        Excerpt(1),
+        "highwater search --model isr:distributed --without keep-proposal --seed 7 --out late",
+    ),
     (
         Excerpt(1),
         "highwater explore --any-network --model isr:distributed --nodes 2 --min-insync 1 --operations write=1,decision=2 --without keep-proposal --out late",
