@@ -26,9 +26,12 @@ fn whole_reports_are_as_in_their_files() {
     // No rule prevents this one.
     all.push(project("tests/isr/excess-losses.json"));
     for file in all {
+        // Reports name their file, so its path must not depend on the checkout.
+        let file = file.strip_prefix(project("")).unwrap();
         let text = Folder::new()
             .command("replay")
-            .arg(&file)
+            .current_dir(project(""))
+            .arg(file)
             .env("COLUMNS", "100")
             .assert()
             .code(0)
