@@ -130,6 +130,12 @@ impl Hosted {
         model.setup.declared_faults = model.setup.faults;
     }
 
+    /// Whether the messages of a link can arrive in any order.
+    #[doc(hidden)]
+    pub fn reorders<N: Node>(io: &Io<'_, N>) -> bool {
+        !io.context.setup.is_fifo()
+    }
+
     /// The seed of the run.
     pub fn seed<N: Node>(io: &Io<'_, N>) -> u32 {
         io.context.setup.seed

@@ -68,6 +68,9 @@ pub(crate) struct Hello {
     /// Whether the program answers the request `notes`.
     #[serde(default)]
     pub notes: bool,
+    /// Whether answers have `hidden`.
+    #[serde(default)]
+    pub reports_hidden: bool,
 }
 
 impl Hello {

@@ -17,6 +17,7 @@ mod model;
 mod node;
 mod program;
 mod reply;
+mod variants;
 
 pub use arguments::lab;
 
@@ -48,6 +49,11 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
         .main_with(arguments);
     for note in program.notes()? {
         eprintln!("NOTE: {}", highwater_base::text::printable(&note));
+    }
+    if program.variants.is_incomplete() && exit == Exit::Clean.into() {
+        eprintln!(
+            "NOT CHECKED: some of the nodes that differ only in the order of a set or by `is` (they are too many; run `search` too)"
+        );
     }
     if let Some(why) = program.stop().filter(|_| exit == Exit::Clean.into()) {
         failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));

@@ -6,6 +6,7 @@ use crate::hello::Claim;
 use crate::json::{Name, NodeNumber, Opaque, without_tags};
 use crate::program::{Link, Program, Question, program};
 use crate::reply::{Effect, Message, Reply, Sent, View, values};
+use crate::variants::Edge;
 use highwater_engine::collections::Set;
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{
@@ -191,9 +192,19 @@ impl Remote {
         let key = if has_instance { path } else { own };
         let question = Question { key, step: &step, has_instance, before, flaw };
         if *form == Form::ComparedState && !is_start {
-            program().compare(question, path);
+            program().compare(question, path, Hosted::reorders(io));
         }
         let reply = program().step(question);
+        let step = Arc::new(step);
+        if *form == Form::ComparedState && hello.reports_hidden {
+            program().variants.add(own, || Edge {
+                states: [&step.state, &reply.state]
+                    .map(|it| Some(digest(&(&step.cluster, it.as_ref()?)))),
+                step: step.clone(),
+                hidden: reply.hidden.clone(),
+                reorders: Hosted::reorders(io),
+            });
+        }
         if let Some(view) = &reply.view {
             self.view = Arc::clone(view);
         }
@@ -210,7 +221,7 @@ impl Remote {
         self.state.clone_from(&reply.state);
         self.featured = (!reply.features.is_empty()).then(|| Arc::clone(&reply));
         if *form != Form::State {
-            let link = Link { before: self.last.take(), key: path, step: Box::new(step), reply };
+            let link = Link { before: self.last.take(), key: path, step, reply };
             self.last = Some(Arc::new(link));
         }
     }

@@ -7,6 +7,7 @@ use crate::failure::{self, require_same};
 use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
 use crate::reply::Reply;
+use crate::variants::Variants;
 use highwater_base::panics::Panic;
 use highwater_base::parallel::lock;
 use highwater_cli::lab::Exit;
@@ -35,6 +36,7 @@ pub(crate) struct Program {
     pub form: Form,
     /// Number of paths that were compared with instances.
     compared: AtomicU64,
+    pub variants: Variants,
     greeting: String,
     source: Source,
     /// Whether every cached answer is asked for again.
@@ -52,7 +54,7 @@ pub(crate) struct Link {
     pub before: Option<Arc<Self>>,
     /// A digest of all those steps.
     pub key: u128,
-    pub step: Box<dyn Display + Send + Sync>,
+    pub step: Arc<dyn Display + Send + Sync>,
     pub reply: Arc<Reply>,
 }
 
@@ -110,6 +112,7 @@ impl Program {
         Ok(PROGRAM.get_or_init(|| Self {
             form: Form::of(&hello, arguments),
             compared: AtomicU64::new(0),
+            variants: Variants::default(),
             hello,
             greeting,
             source,
@@ -167,7 +170,7 @@ impl Program {
 
     /// For a sample of paths, lets the program compare a step from a state with the same step of an instance that has
     /// had the earlier ones. `path` is a digest of them all. A difference ends this process.
-    pub fn compare(&self, question: Question<'_>, path: u128) {
+    pub fn compare(&self, question: Question<'_>, path: u128, reorders: bool) {
         let is_new = !self.cache.has(question.key);
         // Comparing is slow, so the sample thins out as the exploration grows.
         let one_in = (self.compared.load(Relaxed) / 2048 + 1).pow(2) << if is_new { 0 } else { 4 };
@@ -182,14 +185,33 @@ impl Program {
         self.compared.fetch_add(1, Relaxed);
         let steps =
             [question.step].into_iter().chain(earlier.map(|link| &*link.step as &dyn Display));
-        let mut steps: Vec<_> = steps.map(|step| format!("{{{step}}}")).collect();
-        steps.reverse();
-        let step = &format!(r#""op":"compare","steps":[{}]"#, steps.join(","));
+        let step = &self.comparison(steps.collect::<Vec<_>>().into_iter().rev(), reorders);
         if let Some(why) =
             &self.answer(Question { key: !path, step, flaw: &|_| None, ..question }).error
         {
             failure::end(Exit::BadInput, why);
         }
+    }
+
+    /// The same for the steps that make a [variant](crate::variants), and one more.
+    pub fn compare_variant(
+        &self,
+        steps: impl Iterator<Item = impl Display>,
+        reorders: bool,
+    ) -> Reply {
+        let step = &self.comparison(steps, reorders);
+        let reply =
+            self.ask(Question { key: 0, step, has_instance: false, before: None, flaw: &|_| None });
+        if let Some(why) = &reply.error {
+            failure::end(Exit::BadInput, why);
+        }
+        reply
+    }
+
+    fn comparison(&self, steps: impl Iterator<Item = impl Display>, reorders: bool) -> String {
+        let steps: Vec<_> = steps.map(|step| format!("{{{step}}}")).collect();
+        let order = if reorders && self.hello.reports_hidden { r#","reorders":true"# } else { "" };
+        format!(r#""op":"compare","steps":[{}]{order}"#, steps.join(","))
     }
 
     pub fn answer(&self, question: Question<'_>) -> Arc<Reply> {
@@ -280,7 +302,14 @@ impl Host {
             flaw.map_or(Ok(reply), |why| Err(self.child.complaint(line, &why, 0)))
         });
         let reply = reply.unwrap_or_else(|why| failure::end(Exit::BadInput, &why));
-        Ok(Reply { line: self.child.line.as_str().into(), ..reply })
+        // `hidden` may depend on addresses, so a repeated answer need not have the same.
+        let line = match reply.hidden.as_ref().map(|it| format!(r#""hidden":{it}"#)) {
+            Some(field) => {
+                self.child.line.replace(&format!(",{field}"), "").replace(&field, "").into()
+            }
+            None => self.child.line.as_str().into(),
+        };
+        Ok(Reply { line, ..reply })
     }
 
     /// An instance with this history: takes the one with the longest prefix of it, or a new one, and replays the rest.

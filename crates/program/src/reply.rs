@@ -18,6 +18,8 @@ pub(crate) struct Reply {
     #[serde(deserialize_with = "shared_view")]
     pub view: Option<Arc<View>>,
     pub state: Option<Opaque>,
+    /// What the node has that one rebuilt from `state` would lack.
+    pub hidden: Option<Opaque>,
     /// The coverage features of the step, as digests.
     #[serde(deserialize_with = "features")]
     pub features: Vec<u64>,

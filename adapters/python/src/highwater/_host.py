@@ -10,6 +10,7 @@ from ._assignment import Assigning
 from ._declarations import Option, UsageError
 from ._encoding import Decoder, Encoder, EncodingError, attributes, decode, encode
 from ._guard import Guard
+from ._hidden import Hidden
 from ._lines import executed, fork
 from ._node import CONTROLLER, Log, Node, Step, Stopped, call
 from ._process import Process
@@ -41,13 +42,14 @@ class Host:
     def __post_init__(self) -> None:
         self.twins = Twins(self.guard, self.create, self.act)
         self.rebuilt = Rebuilt(self.twins)
+        self.hidden = Hidden(self.guard.code)
 
     def answer(self, request: Json) -> Json | None:
         match request["op"]:
             case "start" | "receive" | "timeout" | "write" | "read" | "act":
                 return self.checked_step(self.instance_for(request), request)
             case "compare":
-                return self.compare(request["steps"])
+                return self.compare(request["steps"], request.get("reorders", False))
             case "hello":
                 self.twins.notice.open(request.get("scratch"))
                 return self.hello
@@ -142,18 +144,21 @@ class Host:
         needs_state = "instance" not in request
         if needs_state or is_blank or "wants_state" in request:
             try:
-                state = Encoder(node).fields(attributes(node))
+                if needs_state and "reports_hidden" in self.hello:
+                    fields = self.hidden.encode(node)
+                else:
+                    fields = {"state": Encoder(node).fields(attributes(node))}
             except EncodingError:
                 if needs_state:
                     raise
                 return reply
             if needs_state or "wants_state" in request:
-                reply["state"] = state
+                reply |= fields
             if is_blank:
                 view["summary"] = Printer().fields(attributes(node))[2:-2]
         return reply
 
-    def compare(self, steps: list[Json]) -> Json:
+    def compare(self, steps: list[Json], reorders: bool) -> Json:
         """Takes the last step with a node that has had all others, and with a rebuilt one."""
 
         def live() -> Instance:
@@ -166,18 +171,24 @@ class Host:
         def rebuilt() -> Instance:
             return self.create(steps[-1], Process())
 
-        def outcome(node: Instance) -> str:
+        def outcome(node: Instance) -> tuple[str, object]:
+            """All that counts of the step, and what the state hides after it."""
             try:
-                return repr(self.step(node, steps[-1]))
+                reply = self.step(node, steps[-1])
             except Exception as error:  # noqa: BLE001
-                return type(error).__name__
+                return type(error).__name__, None
+            effects = sorted(reply["effects"], key=lambda it: channel(it, reorders))
+            return repr((conduct(reply | {"effects": effects}), reply.get("state"))), reply.get(
+                "hidden"
+            )
 
         def lines(node: Instance) -> list[str]:
             return executed(lambda: outcome(node), self.guard.code.files)
 
         try:
             node = live()
-            is_same = outcome(node) == outcome(rebuilt())
+            own, hidden = outcome(node)
+            is_same = own == outcome(rebuilt())[0]
         except Exception:  # noqa: BLE001
             is_same = False
         if is_same:
@@ -187,8 +198,8 @@ class Host:
                 with suppress(Exception):
                     for step in steps:
                         self.checked_step(node, step | {"instance": None})
-            return {}
-        if len(steps) > 2 and (earlier := self.compare(steps[:-1])):
+            return {"hidden": hidden} if hidden else {}
+        if len(steps) > 2 and "error" in (earlier := self.compare(steps[:-1], reorders)):
             return earlier
         at = fork(lines(live()), lines(rebuilt()))
         return {
@@ -197,6 +208,24 @@ class Host:
             "comparison with a constant object (use an Enum), a cache, a variable of a module or "
             "class, and the order of a set"
         }
+
+
+def channel(effect: Any, reorders: bool) -> str:
+    """Only effects with the same channel have an order that matters."""
+    match effect:
+        case {"send": {"to": to} as message}:
+            return f"send {message if reorders else to}"
+        case {"set_timer": {"name": name}} | {"cancel_timer": name}:
+            return f"timer {name}"
+        case {"acknowledge": value} | {"refuse_write": value} | {"fail_write": value}:
+            return f"write {value}"
+        case (
+            {"answer_log": {"read": read}}
+            | {"answer_value": {"read": read}}
+            | {"refuse_read": read}
+        ):
+            return f"read {read}"
+    return ""
 
 
 def handle(node: Node, request: Json) -> None:

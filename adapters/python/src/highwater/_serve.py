@@ -143,6 +143,8 @@ def serve(
         hello["responsive_within"] = responsive_within
     if os.environ.get("HIGHWATER_NOTES"):
         hello["notes"] = True
+    if os.environ.get("HIGHWATER_HIDDEN"):
+        hello["reports_hidden"] = True
     guard = Guard(filter(None, (replica, controller)), harmless)
     run(Host(hello, replica, controller, options, tear, corrupt, guard))
 
