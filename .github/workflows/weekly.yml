@@ -70,6 +70,7 @@ jobs:
           - night mutants model
           - night mutants isr
           - night mutants nodes
+          - night mutants prover
           - night mutants protocol
           - night mutants distributed
     steps:

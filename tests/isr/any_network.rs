@@ -11,7 +11,9 @@ fn the_first_rung_is_proved() {
     let text = run(&format!("{EXPLORE} {FIRST_RUNG}"), 0).text();
     let lines = [
         "No invariant is violated with 3 brokers, 1 write and 1 decision, however messages are delayed, lost, \
-         duplicated or reordered.\n",
+         duplicated or reordered (unlike the defaults: leases 0).\n",
+        "reached with 3 brokers: a message from an earlier epoch arrives; two nodes lead at once",
+        "a restarted node leads; a restarted node joins the ISR\nLEFT OUT",
         "LEFT OUT: progress (recovery, load, failover), clocks, any read, any process crash,",
         "NOT TESTED: linearizable-read-below-hw",
     ];
@@ -48,7 +50,7 @@ fn a_ladder_is_the_same_on_any_number_of_threads() {
         json
     });
     assert_eq!(one, many);
-    assert_eq!(one["rungs"][0]["options"], FIRST_RUNG);
+    assert_eq!(one["rungs"][0]["options"], format!("{FIRST_RUNG},weak=0"));
     assert_eq!(one["counterexample"]["scenario"]["parameters"]["nodes"], 2);
 }
 
@@ -80,6 +82,48 @@ fn the_sentence_claims_only_the_checked_invariants() {
         run(&line("hw-monotonicity"), 0).text().contains("\nhw-monotonicity holds with 2 brokers")
     );
     assert!(run(&line("none"), 3).text().starts_with("undecided: no invariant was checked"));
+}
+
+#[test]
+fn the_sentence_names_each_unusual_setting() {
+    let line = format!(
+        "{EXPLORE} {FIRST_RUNG},weak=0 --nodes 2 --min-insync 1 --retention 0 --without allow-for-drift --json"
+    );
+    let json = run(&line, 0).json();
+    let sentence = "No invariant is violated with 2 brokers, 1 write, 1 decision and 0 weak requests, however messages \
+        are delayed, lost, duplicated or reordered (unlike the defaults: min-insync 1, retention 0, leases 0, without \
+        allow-for-drift).";
+    assert_eq!(json["proved"][0], sentence);
+    let has =
+        |list: &serde_json::Value, item: &str| list.as_array().unwrap().contains(&item.into());
+    assert!(has(&json["rungs"][0]["reached"], "a node catches up by a snapshot"));
+    assert!(has(&json["never_reached"], "a restarted node leads"));
+    assert!(
+        has(&json["left_out"], "any weak request") && has(&json["not_tested"], "leader-writes")
+    );
+}
+
+#[test]
+fn weak_requests_have_a_bound_of_their_own() {
+    let [none, one, both, free] = [",weak=0", ",weak=1", ",weak=2", ""].map(|weak| {
+        let json = run(&format!("{EXPLORE} --nodes 2 --operations write=2{weak} --json"), 0).json();
+        json["rungs"][0]["states"].as_u64().unwrap()
+    });
+    assert!(none < one && one < both && one < free, "{none} {one} {both} {free}");
+}
+
+#[test]
+fn a_write_that_all_brokers_lose_is_found_or_named() {
+    let (folder, lossy) =
+        (Folder::new(), "--nodes 2 --excess-losses 1 --operations write=1,lose_disk=2");
+    let text = folder.run(&format!("{EXPLORE} {lossy},decision=2"), 1).text();
+    assert!(text.contains("\nviolated: acked-durability"), "{text}");
+    assert!(folder.run("replay findings", 0).text().contains("VIOLATED acked-durability"));
+    let plain = format!("explore --model isr:distributed {lossy},deliver=3");
+    folder.run(&plain, 1);
+    let text = folder.run(&format!("{plain} --no-second-phase"), 0).text();
+    let line = text.lines().find(|it| it.starts_with("LEFT OUT by --no-second-phase: recovery"));
+    assert!(line.is_some_and(|it| it.contains("acked-on-no-node")), "{text}");
 }
 
 #[test]

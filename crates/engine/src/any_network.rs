@@ -79,14 +79,37 @@ pub struct Rung {
     pub states: u64,
     /// The properties whose premise has held.
     pub tested: Selection,
+    /// The parameters and rules that differ from the model's defaults, and that `cluster` does not name.
+    pub settings: Vec<String>,
+    /// Those of [`Ladder::situations`] that a run within the bounds has reached.
+    pub reached: Vec<&'static str>,
+    /// Whether no request succeeds, although the bounds have some, and the model claims to serve them.
+    pub is_idle: bool,
+    /// The fields outside a node's `Hash` that have too many values for a complete audit.
+    pub unaudited: Vec<String>,
 }
 
 impl Default for Rung {
     fn default() -> Self {
         let (cluster, bounds, options, end, reason, growth, is_largest, states) =
             Default::default();
-        let tested = Selection::NONE;
-        Self { cluster, bounds, options, end, reason, growth, is_largest, states, tested }
+        let (tested, (settings, reached, is_idle, unaudited)) =
+            (Selection::NONE, Default::default());
+        Self {
+            cluster,
+            bounds,
+            options,
+            end,
+            reason,
+            growth,
+            is_largest,
+            states,
+            tested,
+            settings,
+            reached,
+            is_idle,
+            unaudited,
+        }
     }
 }
 
@@ -100,12 +123,17 @@ pub struct Ladder<M: Checked> {
     pub terms: Vec<String>,
     /// What no rung covers.
     pub left_out: Vec<String>,
+    /// The situations that a search of the model counts, without those of recovery.
+    pub situations: Vec<&'static str>,
+    /// Whether the model has nothing to prove but its assertions, which makes `no-panic` a default.
+    pub only_assertions: bool,
     /// The violation in the last rung, not shrunk.
     pub counterexample: Option<Case<M>>,
 }
 
 impl<M: Checked> Default for Ladder<M> {
     fn default() -> Self {
-        Self { rungs: Vec::new(), terms: Vec::new(), left_out: Vec::new(), counterexample: None }
+        let (rungs, terms, left_out, situations, only_assertions) = Default::default();
+        Self { rungs, terms, left_out, situations, only_assertions, counterexample: None }
     }
 }

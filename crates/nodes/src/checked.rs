@@ -4,7 +4,7 @@ use crate::checks::{self, Checks, Spelling};
 use crate::fuzz::StepBytes;
 use crate::ghost::{Ghost, OwnGhost};
 use crate::recovery::Stage;
-use crate::setup::{COPIES, Setup};
+use crate::setup::Setup;
 use crate::stress::STRESS;
 use crate::world::{Effects, World, tell};
 use crate::{
@@ -348,14 +348,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn headings_at_defaults(&self) -> Vec<String> {
-        let setup = Setup {
-            faults: self.setup.declared_faults,
-            copies: COPIES,
-            seed: 0,
-            ..self.setup.clone()
-        };
-        let usual = Self { config: self.declared_config.clone(), setup, ..self.clone() };
-        let mut all = Self::parameters();
+        let (usual, mut all) = (self.at_defaults(), Self::parameters());
         all.retain(|it| {
             !["nodes", "min_insync"].contains(&it.name()) && it.get(self) == it.get(&usual)
         });

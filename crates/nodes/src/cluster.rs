@@ -8,13 +8,21 @@ use highwater_engine::watch::{Trail, is_trailed};
 use std::cell::Cell;
 use std::fmt;
 
-thread_local! {
-    static IS_NETWORK_READ: Cell<bool> = const { Cell::new(false) };
+/// How code has looked at the messages in flight.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum NetworkRead {
+    /// By the cluster's `Debug` text, as the evidence of a violation does.
+    Printed,
+    Inspected,
 }
 
-/// Whether this thread has called [`Cluster::messages`] since it last asked.
-pub(crate) fn take_network_read() -> bool {
-    IS_NETWORK_READ.take()
+thread_local! {
+    static NETWORK_READ: Cell<Option<NetworkRead>> = const { Cell::new(None) };
+}
+
+/// How this thread has looked at the messages in flight since it last asked.
+pub(crate) fn take_network_read() -> Option<NetworkRead> {
+    NETWORK_READ.take()
 }
 
 /// The state of [`Nodes`], for properties of your own.
@@ -55,6 +63,21 @@ impl<N: Node> Cluster<N> {
         trail.watch(apply)
     }
 
+    /// The world, for a public method whose result depends on the messages in flight.
+    #[inline]
+    pub(crate) fn with_network(&self) -> &World {
+        NETWORK_READ.set(Some(NetworkRead::Inspected));
+        &self.world
+    }
+
+    /// Trying a step shows whether its message is in flight.
+    #[inline]
+    pub(crate) fn note_network_read(&self, step: &Step) {
+        if matches!(step, Step::Deliver { .. } | Step::Drop { .. } | Step::Duplicate { .. }) {
+            self.with_network();
+        }
+    }
+
     /// Looks at a node, if it is up. Unlike [`Cluster::node`], this also works under [`Nodes::replayed`].
     pub fn inspect<T>(&self, id: Id, look: impl Fn(&N) -> T) -> Option<T> {
         let (host, mut seen) = (self.world.hosts[..self.world.replicas].get(id.index())?, None);
@@ -83,8 +106,7 @@ impl<N: Node> Cluster<N> {
 
     /// The messages in flight, as `(sender, receiver, message)`.
     pub fn messages(&self) -> impl Iterator<Item = (Id, Id, &N::Message)> {
-        IS_NETWORK_READ.set(true);
-        let wire = &self.world.shared.wire;
+        let wire = &self.with_network().shared.wire;
         wire.messages().filter_map(|it| Some((it.from, it.to, wire.content(it).get()?)))
     }
 
@@ -109,6 +131,7 @@ impl<N: Node> Clone for Cluster<N> {
 
 impl<N: Node> fmt::Debug for Cluster<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        NETWORK_READ.set(NETWORK_READ.get().max(Some(NetworkRead::Printed)));
         let World { hosts, replicas, shared, .. } = &self.world;
         let named = hosts.iter().enumerate().map(|(place, host)| {
             (if place < *replicas { Id::new(place) } else { Id::CONTROLLER }, &host.process)
@@ -130,7 +153,7 @@ impl<N: Node> fmt::Debug for Cluster<N> {
 
 impl<N: Node> Identity for Cluster<N> {
     fn identify(&self, words: &mut Words) {
-        self.world.identify_in_order(words);
+        self.with_network().identify_in_order(words);
     }
 }
 

@@ -1,6 +1,7 @@
 //! The further configurations that a model supports.
 
 use crate::hosted::Draw;
+use crate::setup::{COPIES, Setup};
 use crate::{Hosted, Node, Nodes};
 use highwater_engine::model::{Checked, Fixed, Model, rules_off};
 use highwater_invariants::MAX_NODES;
@@ -34,6 +35,17 @@ impl<N: Node> Nodes<N> {
         }
         self.configurations = all;
         self
+    }
+
+    /// The model as it is declared, but with this number of nodes.
+    pub(crate) fn at_defaults(&self) -> Self {
+        let setup = Setup {
+            faults: self.setup.declared_faults,
+            copies: COPIES,
+            seed: 0,
+            ..self.setup.clone()
+        };
+        Self { config: self.declared_config.clone(), setup, ..self.clone() }
     }
 
     /// The model in each of [`Nodes::with_configurations`] that can keep the fixed parameters.

@@ -64,6 +64,10 @@ impl<N: Plain> Process for InMemory<N> {
         self.disk.unsynced()
     }
 
+    fn sync(&mut self) {
+        self.disk.sync();
+    }
+
     fn disk(&self) -> &dyn Any {
         &self.disk
     }

@@ -43,10 +43,11 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn offer(&self, cluster: &Cluster<N>, steps: &mut Vec<Step>) {
-        cluster.world.offer(self.simulator(), steps);
+        cluster.with_network().offer(self.simulator(), steps);
     }
 
     fn apply(&self, cluster: &mut Cluster<N>, step: &Step) -> Outcome {
+        cluster.note_network_read(step);
         cluster.apply(self, step, &mut Effects::default(), None)
     }
 
@@ -207,11 +208,11 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn identify(&self, cluster: &Cluster<N>, words: &mut Words) {
-        cluster.world.identify(&self.setup, words);
+        cluster.with_network().identify(&self.setup, words);
     }
 
     fn identify_future(&self, cluster: &Cluster<N>, words: &mut Words) {
-        cluster.world.identify_in_order(words);
+        cluster.with_network().identify_in_order(words);
     }
 
     fn symmetries(&self) -> Result<Vec<Renaming>, String> {
@@ -228,7 +229,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn identify_renamed(&self, cluster: &Cluster<N>, renaming: &Renaming, words: &mut Words) {
-        symmetry::renamed(renaming, || cluster.world.identify_renamed(&self.setup, words));
+        symmetry::renamed(renaming, || cluster.with_network().identify_renamed(&self.setup, words));
     }
 
     fn complexity(&self, steps: &[Step]) -> u64 {
@@ -279,7 +280,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn resolved(&self, cluster: &Cluster<N>, step: &Step) -> Option<Step> {
-        cluster.world.resolved(&self.setup, step)
+        cluster.with_network().resolved(&self.setup, step)
     }
 
     fn operation_in_words(&self, step: &Step) -> String {
@@ -335,7 +336,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn draw(&self, cluster: &Cluster<N>, panel: &mut Panel) {
-        picture::draw(self.simulator(), &cluster.world, panel);
+        picture::draw(self.simulator(), cluster.with_network(), panel);
     }
 
     fn tell_start(&self, start: usize, story: &mut Story) -> Option<Cluster<N>> {
@@ -343,6 +344,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn tell(&self, cluster: &mut Cluster<N>, step: &Step, story: &mut Story) -> Outcome {
+        cluster.note_network_read(step);
         cluster.apply(self, step, &mut Effects::default(), Some(story))
     }
 }

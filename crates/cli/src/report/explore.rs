@@ -161,6 +161,31 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
         self.names(usual, |property| !self.explored.checked.contains(property))
     }
 
+    /// The selected checks, and parts of them, that only the skipped second phase makes.
+    fn skipped(&self) -> Vec<&'static str> {
+        let Exploration { model, second_phase, .. } = *self.exploration;
+        if second_phase || !model.run_facts().has_second_phase {
+            return Vec::new();
+        }
+        let checked = self.names(self.explored.checked, |_| true);
+        let all = [
+            (PropertyId::Quiescence, true, "quiescence"),
+            (
+                PropertyId::Recovery,
+                true,
+                "recovery (progress, and committed entries that every node loses)",
+            ),
+            (
+                PropertyId::AckedDurability,
+                model.has_nodes(),
+                "a part of acked-durability (acked-on-no-node: acknowledged writes that every node loses)",
+            ),
+        ];
+        let skipped =
+            all.into_iter().filter(|&(it, applies, _)| applies && checked.contains(&it.name()));
+        skipped.map(|it| it.2).collect()
+    }
+
     fn undecided(&self) -> Vec<&'static str> {
         self.names(self.explored.counts.undecided, |_| true)
     }
@@ -302,7 +327,11 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
                     none if none.is_empty() => none,
                     names => format!("\nLEFT OUT by the bounds, see --operations: {names}"),
                 };
-                format!("exhausted: clean{of}, {title}. {all}{left_out}")
+                let skipped = match self.skipped().join(", ") {
+                    none if none.is_empty() => none,
+                    checks => format!("\nLEFT OUT by --no-second-phase: {checks}"),
+                };
+                format!("exhausted: clean{of}, {title}. {all}{left_out}{skipped}")
             }
             Extent::Exhausted if self.overlooks().is_some() => format!(
                 "undecided: states that differ only in {} count as one, so some may have been missed, and their \
@@ -392,6 +421,9 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
             "bytes": explored.bytes,
             "bytes_on_disk": explored.bytes_on_disk,
         });
+        if let skipped @ [_, ..] = &self.skipped()[..] {
+            json["skipped"] = skipped.into();
+        }
         if let Some(reasons) = not_applicable_json(self.exploration.model, false) {
             json[NOT_APPLICABLE] = reasons;
         }

@@ -5,8 +5,9 @@ use crate::report::Finding;
 use crate::report::coverage::{NOT_APPLICABLE, not_applicable_json, not_applicable_text};
 use crate::report::explore::{configuration_of, counterexample_json};
 use crate::report::survey::FindingPage;
+use highwater_base::account::UNCHECKED;
 use highwater_base::sort;
-use highwater_base::text::counted;
+use highwater_base::text::{counted, cut, printable};
 use highwater_engine::any_network::{End, Ladder, Rung, Task};
 use highwater_engine::model::Checked;
 use highwater_engine::run::NO_PANIC;
@@ -14,14 +15,18 @@ use highwater_render::{Cell, Survey};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 const NETWORK: &str = "however messages are delayed, lost, duplicated or reordered";
 
 const ENDLESS: &str = "If that has no end, cap it in the node, leave it out of the node's identity, or bound its \
     cause, as in --operations write=1,timeout=2.";
 
-/// The most further bounds that the text lists for one cluster, and the most rungs that were cut short.
-const LISTED_MAX: usize = 4;
+const IDLE: &str = "Nodes that do nothing violate no invariant. Raise the bounds with --operations, or run `search` to see \
+    why the clients wait.\n";
+
+/// The most bounds that the text lists for the given cluster, for all others, and of those that were cut short.
+const LISTED_MAX: usize = 3;
 
 pub(crate) struct ProofReport<'r, M: Checked> {
     model: &'r M,
@@ -40,7 +45,9 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         was_stopped: bool,
     ) -> Self {
         let has_own_bounds = task.operations.is_some();
-        Self { model, ladder, selection: task.selection, has_own_bounds, was_stopped }
+        let selection =
+            if ladder.only_assertions { task.selection.with(NO_PANIC) } else { task.selection };
+        Self { model, ladder, selection, has_own_bounds, was_stopped }
     }
 
     fn ended(&self, end: End) -> impl Iterator<Item = &'r Rung> + use<'r, M> {
@@ -71,6 +78,15 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         })
     }
 
+    /// The proved rungs of the given cluster.
+    fn given(&self) -> impl Iterator<Item = &'r Rung> {
+        self.ended(End::Proved).filter(|it| it.cluster == self.ladder.rungs[0].cluster)
+    }
+
+    fn is_idle(&self) -> bool {
+        self.given().next().is_some() && self.given().all(|it| it.is_idle)
+    }
+
     pub(crate) fn exit(&self) -> Exit {
         self.verdict().0
     }
@@ -90,6 +106,8 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             undecided(&format!("nothing is proved for {}", rungs[0].cluster))
         } else if self.checked().is_empty() {
             undecided("no invariant was checked")
+        } else if self.is_idle() && unseen.is_empty() {
+            undecided("no request succeeds within these bounds")
         } else if unseen.is_empty() {
             (Exit::Clean, "exhausted", format!("clean within these bounds, {title}"))
         } else if self.has_own_bounds {
@@ -115,7 +133,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             return Vec::new();
         }
         let rungs = &self.ladder.rungs;
-        let mut all: Vec<_> = rungs.iter().filter(|it| it.is_largest).collect();
+        let mut all: Vec<_> = rungs.iter().filter(|it| it.is_largest && !it.is_idle).collect();
         sort::by_key(&mut all, |rung| {
             let cluster = rungs.iter().position(|it| it.cluster == rung.cluster);
             (cluster, Reverse((rung.bounds.len(), rung.states)))
@@ -132,7 +150,11 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             [only] => format!("{only} holds"),
             some => format!("{} hold", listed(some)),
         };
-        format!("{claim} with {}, {NETWORK}.", bounds_of(rung))
+        let settings = match &rung.settings[..] {
+            [] => String::new(),
+            all => format!(" (unlike the defaults: {})", all.join(", ")),
+        };
+        format!("{claim} with {}, {NETWORK}{settings}.", bounds_of(rung))
     }
 
     pub(crate) fn effort(&self) -> String {
@@ -149,10 +171,30 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     fn not_applicable(&self) -> Value {
         let mut all = not_applicable_json(self.model, false).unwrap_or_else(|| json!({}));
         // Its remedy is for a plain exploration.
-        for claim in ["load", "failover"] {
+        for claim in ["load", "failover", "responsive"] {
             all.as_object_mut().and_then(|it| it.shift_remove(claim));
         }
+        let fields: BTreeSet<_> = self.ended(End::Proved).flat_map(|it| &it.unaudited).collect();
+        if !fields.is_empty() {
+            let fields: Vec<_> = fields.iter().map(|it| format!("`{}`", printable(it))).collect();
+            let what = format!("all values of {}", cut(&listed(&fields), 200));
+            all[what] = format!(
+                "{UNCHECKED}`Hash` omits them, and the proof assumes that they do not matter"
+            )
+            .into();
+        }
         all
+    }
+
+    /// The situations that the given cluster has reached, those that only others have, and the rest.
+    fn situations(&self) -> [Vec<&'static str>; 3] {
+        let all = self.ladder.situations.iter();
+        let (given, rest): (_, Vec<&str>) =
+            all.partition(|it| self.given().any(|rung| rung.reached.contains(it)));
+        let (others, never) = rest
+            .iter()
+            .partition(|it| self.ended(End::Proved).any(|rung| rung.reached.contains(it)));
+        [given, others, never]
     }
 
     fn reason<'a>(&self, rung: &'a Rung) -> &'a str {
@@ -164,16 +206,25 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         if matches!(self.exit(), Exit::Violated | Exit::Nondeterministic) {
             return text;
         }
-        for rungs in self.largest() {
-            text.push_str(&format!("\n{}\n", self.sentence(rungs[0])));
-            for rung in rungs.iter().skip(1).take(LISTED_MAX) {
-                text.push_str(&format!("  The same holds with {}.\n", listed(&rung.bounds)));
-            }
-            if let more @ 1.. = rungs.len().saturating_sub(1 + LISTED_MAX) {
-                text.push_str(&format!("  --html and --json list {more} more.\n"));
-            }
-        }
+        text.push_str(&self.proofs());
         format!("{text}\n{}", self.caveats())
+    }
+
+    /// The few largest bounds of the first cluster, and those of others that reach further situations.
+    fn proofs(&self) -> String {
+        let clusters = self.largest();
+        let Some((first, others)) = clusters.split_first() else { return String::new() };
+        let mut shown = vec![first[0]];
+        add_furthest(&mut shown, first, LISTED_MAX - 1);
+        add_furthest(&mut shown, &others.concat(), LISTED_MAX);
+        let mut text = format!("\n{}\n", self.sentence(first[0]));
+        for rung in &shown[1..] {
+            text.push_str(&format!("  The same holds with {}.\n", bounds_of(rung)));
+        }
+        if let more @ 1.. = clusters.concat().len() - shown.len() {
+            text.push_str(&format!("  --html and --json list {more} more.\n"));
+        }
+        text
     }
 
     /// What the proofs do not say, a line each.
@@ -189,8 +240,17 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         if let Some(growth) = self.ladder.rungs.iter().find_map(|it| it.growth.as_ref()) {
             text.push_str(&format!("{growth}. {ENDLESS}\n"));
         }
+        if self.is_idle() {
+            text.push_str(IDLE);
+        }
         if self.largest().is_empty() {
             return text;
+        }
+        let given = format!("reached with {}", self.ladder.rungs[0].cluster);
+        let headings = [&given, "reached only in other clusters", "NEVER REACHED"];
+        for (heading, names) in headings.iter().zip(self.situations()).filter(|it| !it.1.is_empty())
+        {
+            text.push_str(&format!("{heading}: {}\n", printable(&names.join("; "))));
         }
         text.push_str(&format!("LEFT OUT: {}; `search` tests these\n", self.left_out().join(", ")));
         for (what, names) in
@@ -224,6 +284,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
                 "reason": Some(self.reason(rung)).filter(|it| !it.is_empty()),
                 "growth": rung.growth,
                 "states": rung.states,
+                "reached": rung.reached,
             })
         });
         let mut json = json!({
@@ -236,6 +297,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             "rungs": rungs.collect::<Vec<_>>(),
             "counterexample": finding.map(counterexample_json),
             "left_out": self.left_out(),
+            "never_reached": self.situations()[2],
             "not_tested": self.untested(false),
             "never_seen": self.untested(true),
             "not_checked": self.not_checked(),
@@ -243,7 +305,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         });
         if self.largest().is_empty() {
             // These qualify a proof.
-            for field in ["left_out", "not_tested", "never_seen"] {
+            for field in ["left_out", "never_reached", "not_tested", "never_seen"] {
                 json[field] = json!([]);
             }
         }
@@ -266,6 +328,21 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         let head = ["bounds", "result", "states", "options for this rung alone"].map(String::from);
         survey.table("Rungs", "The cheapest comes first.", &head, &rows.collect::<Vec<_>>());
         survey.html()
+    }
+}
+
+/// Adds one of the rungs, and up to `most` while they reach further situations or test further invariants.
+fn add_furthest<'r>(shown: &mut Vec<&'r Rung>, rungs: &[&'r Rung], most: usize) {
+    for added in 0..most {
+        let news = |rung: &Rung| {
+            let reached =
+                rung.reached.iter().filter(|it| shown.iter().all(|old| !old.reached.contains(it)));
+            let tested =
+                shown.iter().fold(rung.tested.bits(), |bits, old| bits & !old.tested.bits());
+            reached.count() + tested.count_ones() as usize
+        };
+        let best = rungs.iter().filter(|it| !shown.contains(it)).min_by_key(|it| Reverse(news(it)));
+        shown.extend(best.filter(|it| added == 0 || news(it) > 0));
     }
 }
 

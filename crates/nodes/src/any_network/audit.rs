@@ -1,6 +1,7 @@
 //! Tests what a proof relies on: steps are deterministic, nodes with one hash behave alike, and every state of the real
 //! simulator is covered. Its limits are counts, so its result is the same on every machine.
 
+use super::budget::WEAK;
 use super::search::Search;
 use super::space::Space;
 use super::stop::{Meter, Stop};
@@ -8,13 +9,11 @@ use super::table::{Origin, Table, Transition, UNKNOWN};
 use super::visited::{State, is_within};
 use crate::world::Host;
 use crate::{Step, step};
-use foldhash::HashSet;
+use foldhash::HashMap;
 use highwater_base::dice::Dice;
 use highwater_base::text::cut;
 use highwater_engine::model::{Kind, Operation};
-use highwater_engine::symmetry::digest;
 use highwater_invariants::Stamped;
-use std::collections::VecDeque;
 
 /// Up to this number of transitions, all are repeated; of the others, one in `SAMPLED`.
 const REPEATED: usize = 4096;
@@ -25,37 +24,37 @@ const CAUSES: &str = "use no `HashMap`, random numbers, system clock or global v
 /// Number of steps of a random run.
 const LENGTH: usize = 100;
 
-/// Repeats steps of the table. If one leads to a *twin*, which has the hash of a known state but another text, that must
-/// behave as the known one does, and so must its successors.
+/// Repeats a sample of the table's steps.
 pub(super) fn repeat_steps(table: &mut Table<'_>) -> Result<(), Stop> {
-    let (mut twins, mut met, all) = (VecDeque::new(), HashSet::default(), table.transitions.len());
-    let mut dice = Dice::new(0, 0);
-    for number in (0..all).filter(|&it| it < REPEATED || dice.chance(1, SAMPLED as u32)) {
-        twins.extend(repeat(table, number as u32, None, &mut met)?);
-    }
-    let (mut left, mut goes_deep) = (4 * REPEATED + all / SAMPLED, false);
-    // A counter may matter only after many steps, so the newest twin and the oldest take turns.
-    while left > 0
-        && let Some((state, twin)) = if goes_deep { twins.pop_back() } else { twins.pop_front() }
-    {
+    let (mut dice, all) = (Dice::new(0, 0), 0..table.transitions.len());
+    let mut sample = all.filter(|&it| it < REPEATED || dice.chance(1, SAMPLED as u32));
+    sample.try_for_each(|number| repeat(table, number as u32, None))
+}
+
+/// Requires that each [twin](super::twins) takes the steps of its state, and so do the twins that it leads to. Returns
+/// false if they are too many.
+pub(super) fn compare_twins(table: &mut Table<'_>) -> Result<bool, Stop> {
+    let (mut left, mut goes_deep) = (4 * REPEATED + table.transitions.len(), false);
+    while left > 0 {
+        // A counter may matter only after many steps, so the newest twin and the oldest take turns.
+        let waiting = &mut table.twins.waiting;
+        let next = if goes_deep { waiting.pop_back() } else { waiting.pop_front() };
+        let Some((state, twin)) = next else { return Ok(!table.twins.has_overflowed) };
         goes_deep = !goes_deep;
+        if table.synced[state as usize].is_some_and(|it| it != state) {
+            table.sync(state, Some(&twin));
+        }
         for number in
             table.state(state).row.clone().into_iter().filter(|it| *it != UNKNOWN).flatten()
         {
-            twins.extend(repeat(table, number, Some(&twin), &mut met)?);
+            repeat(table, number, Some(&twin))?;
             left = left.saturating_sub(1);
         }
     }
-    Ok(())
+    Ok(false)
 }
 
-/// Repeats a transition, and returns the new twin that it leads to.
-fn repeat(
-    table: &mut Table<'_>,
-    number: u32,
-    twin: Option<&Stamped<Host>>,
-    met: &mut HashSet<u128>,
-) -> Result<Option<(u32, Stamped<Host>)>, Stop> {
+fn repeat(table: &mut Table<'_>, number: u32, twin: Option<&Stamped<Host>>) -> Result<(), Stop> {
     let known = table.transitions[number as usize];
     let again = table.run((known.from, twin), known.input, known.choice)?;
     let (effect, text) =
@@ -74,21 +73,18 @@ fn repeat(
             }
         }));
     }
-    let expected = table.state(known.to);
-    let (host, shown) =
-        (&table.world.hosts[expected.place], text(&table.world.hosts[expected.place]));
-    let is_new = known.label != Transition::PANIC
-        && shown != text(&expected.host)
-        && met.insert(digest(&(known.to, shown)));
-    Ok(is_new.then(|| (known.to, host.clone())))
+    Ok(())
 }
 
 /// Makes random runs of the real simulator within the bounds. A visited state must cover each of their states.
 pub(super) fn cover_runs(search: &mut Search<'_>, runs: u64) -> Result<(), Stop> {
-    let Search { space, visited, starts, .. } = search;
-    let mut by_monitor = vec![Vec::new(); space.monitors.all.len()];
+    let Search { space, visited, starts, reach, .. } = search;
+    let mut by_monitor = HashMap::<_, Vec<_>>::default();
     for (number, entry) in (0..).zip(&visited.entries).filter(|it| !it.1.is_covered) {
-        by_monitor[entry.monitor as usize].push(number);
+        by_monitor
+            .entry(space.monitors.without_limits(&space.table, entry.monitor))
+            .or_default()
+            .push(number);
     }
     for run in 0..runs {
         let (mut dice, mut steps, mut state) = (Dice::new(1, run), Vec::new(), State::default());
@@ -97,13 +93,15 @@ pub(super) fn cover_runs(search: &mut Search<'_>, runs: u64) -> Result<(), Stop>
         while holds {
             let Space { table, monitors, .. } = &mut *space;
             table.meter.spend(4 * Meter::REAL_STEP)?;
+            reach.confirmed |= monitors.subject.checks().take_situations();
             let ghost = monitors.subject.ghost();
             (state.nodes, state.mail) = table.intern_world(monitors.subject.world());
             state.monitor = monitors.intern(table, state.nodes, epochs.clone());
             epochs.clone_from(&monitors.all[state.monitor as usize].epochs);
+            let monitor = monitors.without_limits(table, state.monitor);
             monitors.subject.restore(&*ghost);
-            monitors.subject.world().shared.wire.clone_from(&table.world.shared.wire);
-            let mut candidates = by_monitor.get(state.monitor as usize).into_iter().flatten();
+            monitors.subject.world().clone_from(&table.world);
+            let mut candidates = by_monitor.get(&monitor).into_iter().flatten();
             if !candidates.any(|&it| covers(space, &visited.get(it), &state)) {
                 let last = steps.last().map_or("the start".into(), Step::in_words);
                 return Err(Stop::Flaw(format!(
@@ -128,13 +126,17 @@ pub(super) fn cover_runs(search: &mut Search<'_>, runs: u64) -> Result<(), Stop>
 }
 
 fn covers(space: &mut Space<'_>, kept: &State, real: &State) -> bool {
+    let syncs = space.syncs(&real.used);
     let Space { table, components, .. } = space;
     let places = 0..table.simulator.hosts();
     let has_node = |place: usize| {
         let component = components.of(table, kept.nodes[place], kept.mail[place]);
-        component.is_ok_and(|it| components.members(it).contains(&real.nodes[place]))
+        let own = real.nodes[place];
+        let is_alike = |&it: &u32| it == own || syncs && table.synced(it) == table.synced(own);
+        component.is_ok_and(|it| components.members(it).iter().any(is_alike))
     };
     is_within(&kept.used, &real.used)
+        && (syncs || kept.monitor == real.monitor)
         && places.clone().all(has_node)
         && places.into_iter().all(|place| {
             // The real network does not mark outdated messages.
@@ -157,7 +159,11 @@ fn draw(space: &mut Space<'_>, state: &mut State, dice: &mut Dice) -> Result<Opt
         };
         let is_delay = [step::CUT, step::PARTITION, step::HEAL, step::PAUSE].contains(&kind);
         steps.clear();
-        if space.table.budget.offers(step::class_of(kind)) && !is_delay {
+        let offers = |class| space.table.budget.offers(class);
+        if offers(step::class_of(kind))
+            && !is_delay
+            && (offers(WEAK) || !step::WEAK.contains(&kind.0))
+        {
             space.monitors.subject.world().offer_kind(simulator, kind, &mut steps);
         }
         let Some(step) = steps.get(dice.below(steps.len().max(1) as u32) as usize) else {

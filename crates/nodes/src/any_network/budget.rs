@@ -5,9 +5,18 @@ use crate::setup::Setup;
 use crate::step::{self, CLASSES};
 use highwater_engine::explore::{Bounds, Used};
 use highwater_engine::model::Class;
+use std::ops::RangeInclusive;
 
 pub(super) const DECISION: Class = Class(CLASSES.len());
 pub(super) const EPOCH: Class = Class(CLASSES.len() + 1);
+/// The requests at weak levels, which also count as writes or reads.
+pub(super) const WEAK: Class = Class(CLASSES.len() + 2);
+
+/// The greatest number in a bound of a ladder. It ends the ladder of a model whose states do not grow.
+const NUMBER_MAX: u8 = 12;
+
+/// The numbers of the weak levels in a ladder: off, and without a bound of their own.
+pub(super) const SWITCH: RangeInclusive<u8> = 0..=1;
 
 /// The steps that the growing set of messages stands for.
 const OF_NETWORK: [&str; 8] =
@@ -40,6 +49,7 @@ impl Classes {
         let lacks = |has: bool, why| (!has).then(|| format!("{} {why}", setup.name));
         all.push(("decision", lacks(has_controller, "has no controller that makes a decision")));
         all.push(("epoch", lacks(setup.log.is_some(), "has no log that shows an epoch")));
+        all.push(("weak", lacks(setup.weak.has_any(), "has no requests at weak levels")));
         // The limits of these faults do not hold for the controller.
         for (kind, fault) in [(step::CRASH, Fault::Crash), (step::POWER_LOSS, Fault::PowerLoss)] {
             all[kind.0]
@@ -57,14 +67,24 @@ impl Classes {
         CRASHES.into_iter().filter(|it| self.has(it)).collect()
     }
 
-    /// The bounds that a ladder raises, each with its number in the first rung.
-    pub fn dimensions(&self) -> Vec<(String, u8)> {
+    /// The bounds that a ladder raises, each with the range of its numbers.
+    pub fn dimensions(&self) -> Vec<(String, RangeInclusive<u8>)> {
         let (crashes, turn) =
             (self.crashes().join("+"), if self.has_controller { "decision" } else { "epoch" });
         let all =
             [("write", 1), ("read", 0), ("act", 0), (&crashes, 0), ("io_error", 0), (turn, 1)];
-        let own = all.into_iter().filter(|it| it.0.split('+').all(|name| self.has(name)));
-        own.map(|(names, first)| (names.to_owned(), first)).collect()
+        let all = all.into_iter().map(|(names, first)| (names, first..=NUMBER_MAX));
+        let own =
+            all.chain([("weak", SWITCH)]).filter(|it| it.0.split('+').all(|name| self.has(name)));
+        own.map(|(names, numbers)| (names.to_owned(), numbers)).collect()
+    }
+
+    /// The bounds with these numbers in the dimensions, as `--operations` takes them.
+    pub fn operations(&self, numbers: &[u8]) -> String {
+        let all = self.dimensions().into_iter().zip(numbers);
+        let named = all.filter(|((_, range), number)| (**number == 0) == (*range == SWITCH));
+        let named = named.map(|((names, _), number)| format!("{names}={number}"));
+        named.reduce(|all, one| format!("{all},{one}")).unwrap_or_else(|| "deliver".into())
     }
 
     /// Reads the bounds of `--operations`.
@@ -73,7 +93,7 @@ impl Classes {
             return Err("nothing is offered; give bounds, as in write=1,crash=1".into());
         }
         let known: Vec<_> = self.all.iter().map(|it| it.0).collect();
-        let mut free = vec!["deliver", "drop", "duplicate", "timeout", "restart"];
+        let mut free = vec!["deliver", "drop", "duplicate", "timeout", "restart", "weak"];
         free.extend(self.has_controller.then_some("epoch"));
         let mut words = Vec::new();
         for part in text.split(',').map(str::trim).filter(|it| !it.is_empty()) {
@@ -129,6 +149,7 @@ impl Classes {
             "crash" => "process crash".into(),
             "lose_disk" => "lost disk".into(),
             "io_error" => "I/O error".into(),
+            "weak" => "weak request".into(),
             "act" => "operator's command".into(),
             "epoch" => format!("new {}", self.epoch),
             _ => name.replace('_', " "),
@@ -150,6 +171,9 @@ impl Classes {
             let what =
                 setup.assignment.map_or("state", |_| "disk, the epoch, the leader or the ISR");
             terms.push(format!("A decision is a step in which the controller changes its {what}."));
+        }
+        if budgets.iter().any(|it| !it.is_free(WEAK)) {
+            terms.push("A weak request is one at the level LEADER or LOCAL.".into());
         }
         terms
     }
@@ -173,6 +197,14 @@ impl Budget {
     /// Whether steps of a class may happen any number of times.
     pub fn is_free(&self, class: Class) -> bool {
         self.bounds.allow(class, &Used::default().map(|_| u8::MAX))
+    }
+
+    /// Whether no fault that loses or damages data is left. An I/O error may be counted long before it strikes.
+    #[inline]
+    pub fn is_lossless(&self, used: &Used) -> bool {
+        let lossy = [step::POWER_LOSS, step::LOSE_DISK, step::TORN_WRITE, step::CORRUPTION];
+        !self.offers(Class(step::IO_ERROR.0))
+            && !lossy.iter().any(|it| self.bounds.allow(Class(it.0), used))
     }
 
     /// Counts a step; false if it is beyond its bound.

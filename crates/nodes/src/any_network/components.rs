@@ -8,6 +8,7 @@ use crate::{Step, step};
 use foldhash::{HashMap, HashSet};
 use highwater_base::graph::strong_components;
 use highwater_engine::model::Class;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A strongly connected component of quiet steps.
@@ -20,6 +21,16 @@ pub(super) struct Component {
     pub sent: u32,
 }
 
+/// The transitions of one class from all members of a component, as ranges of [`Components::steps`].
+#[derive(Clone)]
+pub(super) struct Exits {
+    pub outer: Range<u32>,
+    /// The quiet ones that stay in the component. They matter only to the checks.
+    pub inner: Range<u32>,
+    /// The number of the set of their labels.
+    pub inner_labels: u32,
+}
+
 /// The class that stands for all deliveries and timeouts.
 pub(super) const NETWORK: Class = step::class_of(step::DELIVER);
 
@@ -27,9 +38,10 @@ pub(super) const NETWORK: Class = step::class_of(step::DELIVER);
 pub(super) struct Components {
     known: HashMap<(u32, Inbox), Component>,
     members: Interned<Vec<u32>>,
-    /// The ranges of `exits`, by members, inbox, class and number of earlier requests.
-    ranges: HashMap<(u32, Inbox, u8, u16), Range<u32>>,
-    pub exits: Vec<u32>,
+    /// By first member, inbox, class, number of earlier requests, and whether disks get synced.
+    exits: HashMap<(u32, Inbox, u8, u16, bool), Exits>,
+    steps: Vec<u32>,
+    label_sets: Interned<Vec<u32>>,
 }
 
 impl Components {
@@ -49,6 +61,10 @@ impl Components {
 
     pub fn members(&self, component: Component) -> &[u32] {
         &self.members[component.members as usize]
+    }
+
+    pub fn steps(&self, range: Range<u32>) -> &[u32] {
+        &self.steps[range.start as usize..range.end as usize]
     }
 
     /// Finds the components of all states that quiet steps lead to.
@@ -93,20 +109,22 @@ impl Components {
         Ok(())
     }
 
-    /// The transitions of a class from all members, as a range of `exits`. Of those with the same effect, one is kept.
+    /// The exits of the component with this first member. Of transitions with the same effect, one is kept.
     pub fn exits(
         &mut self,
         table: &mut Table<'_>,
-        (component, inbox): (Component, Inbox),
+        (first, inbox): (u32, Inbox),
         (class, requests): (Class, u16),
-    ) -> Result<Range<u32>, Stop> {
-        let key = (component.members, inbox, class.0 as u8, requests);
-        if let Some(known) = self.ranges.get(&key) {
+        syncs: bool,
+    ) -> Result<Exits, Stop> {
+        let key = (first, inbox, class.0 as u8, requests, syncs);
+        if let Some(known) = self.exits.get(&key) {
             return Ok(known.clone());
         }
+        let component = self.of(table, first, inbox)?;
         let (mut all, mut messages) = (Vec::new(), table.inboxes.inputs(inbox));
         if table.is_transparent {
-            add_faults(table, table.state(component.first).place, &mut messages);
+            add_faults(table, table.state(first).place, &mut messages);
         }
         for &member in self.members(component) {
             if class == NETWORK {
@@ -117,7 +135,8 @@ impl Components {
                 }
             }
         }
-        let (start, mut effects) = (self.exits.len() as u32, HashSet::default());
+        let (start, mut effects) = (self.steps.len() as u32, HashSet::default());
+        let mut inner = BTreeMap::new();
         for number in all {
             let it = table.transitions[number as usize];
             // Such a target may be beyond the bounds, so its code must not run.
@@ -125,19 +144,30 @@ impl Components {
                 || table.view(it.to).epoch() != table.view(it.from).epoch()
                 || class == NETWORK && !table.budget.is_free(it.class());
             let to = match it.to {
-                to if to == it.from => component.first,
+                to if to == it.from => first,
                 to if is_far => to,
                 to => self.of(table, to, inbox)?.first,
             };
-            let sent = if it.is_quiet && to == component.first { 0 } else { it.sent };
-            if effects.insert((it.label, to, sent, it.class(), it.is_decision))
+            if it.is_quiet && to == first {
+                inner.entry(it.label).or_insert(number);
+                continue;
+            }
+            let to = if syncs && table.synced(it.to) != it.to { table.synced(it.to) } else { to };
+            if effects.insert((it.label, to, it.sent, it.class(), it.is_decision))
                 || table.is_transparent
             {
-                self.exits.push(number);
+                self.steps.push(number);
             }
         }
-        self.ranges.insert(key, start..self.exits.len() as u32);
-        Ok(start..self.exits.len() as u32)
+        let middle = self.steps.len() as u32;
+        self.steps.extend(inner.values());
+        let exits = Exits {
+            outer: start..middle,
+            inner: middle..self.steps.len() as u32,
+            inner_labels: self.label_sets.insert_full(inner.into_keys().collect()).0 as u32,
+        };
+        self.exits.insert(key, exits.clone());
+        Ok(exits)
     }
 }
 

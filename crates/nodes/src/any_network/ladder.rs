@@ -3,12 +3,46 @@
 //! A rung is ready once all rungs directly below it are proved. Their work gives an estimate of its own, which exceeds
 //! their estimates. So the order of rungs is the same for any number of threads.
 
+use super::budget::SWITCH;
 use highwater_base::parallel::{self, lock};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::sync::{Condvar, Mutex, PoisonError};
 
-/// The greatest number in a bound. It ends the ladder of a model whose states do not grow.
-const NUMBER_MAX: u8 = 12;
+/// The rungs of one configuration.
+pub(super) struct Grid {
+    pub cluster: Cluster,
+    /// The numbers of each bound.
+    pub ranges: Vec<RangeInclusive<u8>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cluster {
+    Given,
+    Smaller,
+    /// It has the given size, and other parameters. It waits for the first rung of the given cluster.
+    Variant,
+}
+
+impl Grid {
+    fn first(&self, configuration: usize) -> Position {
+        Position { configuration, numbers: self.ranges.iter().map(|it| *it.start()).collect() }
+    }
+
+    /// The factor by which the work of a rung counts more, because other rungs show more for the same work.
+    fn weight(&self, position: &Position) -> u64 {
+        let of_cluster = match self.cluster {
+            Cluster::Given => 1,
+            Cluster::Smaller => 4,
+            Cluster::Variant => 32,
+        };
+        // A first step of any kind comes before a second one, and before the weak levels.
+        let mut bounds = self.ranges.iter().zip(&position.numbers);
+        let repeats = position.numbers.iter().any(|&it| it > 1);
+        let has_weak = bounds.any(|(range, &number)| *range == SWITCH && number == 1);
+        of_cluster * if repeats { 3 } else { 1 } * if has_weak { 4 } else { 1 }
+    }
+}
 
 /// A configuration, and a number for each bound.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -42,10 +76,11 @@ struct Schedule {
     last: Option<Turn>,
 }
 
-/// Explores the `first` rung of each configuration, and those above up to an estimate. Returns the rung that has ended
+/// Explores the first rung of each configuration, and those above up to an estimate. Returns the rung that has ended
 /// the ladder, if one has.
-pub(super) fn climb(first: &[Position], estimate_max: u64, explore: Explore<'_>) -> Option<Turn> {
-    let ready = first.iter().map(|it| (0, it.clone())).collect();
+pub(super) fn climb(grids: &[Grid], estimate_max: u64, explore: Explore<'_>) -> Option<Turn> {
+    let first = grids.iter().enumerate().filter(|it| it.1.cluster != Cluster::Variant);
+    let ready = first.map(|(number, it)| (0, it.first(number))).collect();
     let (schedule, changed) =
         (Mutex::new(Schedule { ready, ..Schedule::default() }), Condvar::new());
     parallel::map(parallel::threads(), |_| {
@@ -62,7 +97,7 @@ pub(super) fn climb(first: &[Position], estimate_max: u64, explore: Explore<'_>)
             let sequel = explore(&turn, &|| lock(&schedule).wants(&turn));
             let mut all = lock(&schedule);
             match sequel {
-                Sequel::Higher(work) => all.prove(&first[turn.1.configuration], &turn, work),
+                Sequel::Higher(work) => all.prove(grids, &turn, work),
                 Sequel::End if all.wants(&turn) => all.last = Some(turn),
                 Sequel::End | Sequel::Others => {}
             }
@@ -82,8 +117,7 @@ impl Position {
 
     /// The rungs directly above.
     pub fn above(&self) -> impl Iterator<Item = Self> {
-        let open = (0..self.numbers.len()).filter(|&it| self.numbers[it] < NUMBER_MAX);
-        open.map(|bound| self.moved(bound, 1))
+        (0..self.numbers.len()).map(|bound| self.moved(bound, 1))
     }
 }
 
@@ -92,21 +126,32 @@ impl Schedule {
         self.last.as_ref().is_none_or(|last| turn < last)
     }
 
-    fn prove(&mut self, first: &Position, (estimate, position): &Turn, work: u64) {
-        self.proved.insert(position.clone(), (*estimate, work.max(1)));
-        for higher in position.above() {
-            self.ready.extend(self.estimate(first, &higher).map(|it| (it, higher)));
+    fn prove(&mut self, grids: &[Grid], (estimate, position): &Turn, work: u64) {
+        let (grid, work) = (&grids[position.configuration], work.max(1));
+        let first = grid.first(position.configuration);
+        self.proved.insert(position.clone(), (*estimate, work));
+        let exists =
+            |it: &Position| grid.ranges.iter().zip(&it.numbers).all(|it| it.0.contains(it.1));
+        for higher in position.above().filter(exists) {
+            self.ready.extend(
+                self.estimate(&first, &higher, grid.weight(&higher)).map(|it| (it, higher)),
+            );
+        }
+        if grid.cluster == Cluster::Given && *position == first {
+            let variants = grids.iter().enumerate().filter(|it| it.1.cluster == Cluster::Variant);
+            self.ready.extend(variants.map(|(number, it)| (2 * work, it.first(number))));
         }
     }
 
     /// Assumes that raising a bound multiplies the work as it did one rung lower. `None` unless the rung is ready.
-    fn estimate(&self, first: &Position, position: &Position) -> Option<u64> {
+    fn estimate(&self, first: &Position, position: &Position, weight: u64) -> Option<u64> {
         let bounds = 0..first.numbers.len();
         let raised = bounds.filter(|&it| position.numbers[it] > first.numbers[it]);
         let mut estimate = 0;
         for one in raised.clone() {
             let below = position.moved(one, -1);
             let &(earlier, work) = self.proved.get(&below)?;
+            let work = work.saturating_mul(weight);
             // A third read or crash is cheap, but shows less than a further write or decision.
             let is_dull = first.numbers[one] == 0 && position.numbers[one] > 2;
             let least = earlier.max(work);

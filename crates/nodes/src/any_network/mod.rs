@@ -3,15 +3,19 @@
 //!
 //! A [`table`] has the steps of single nodes, and [`components`] merges those of their states that nobody can tell
 //! apart. [`monitors`] has the states of the checks. [`space`] combines the three, and [`search`] visits the
-//! combinations within one [`budget`]. The [`ladder`] raises the budgets.
+//! combinations within one [`budget`]. A [`proof`] adds the audits, and the [`ladder`] raises the budgets.
 
 mod audit;
 mod budget;
 mod components;
 mod growth;
+mod io_errors;
 mod ladder;
+mod losses;
 mod monitors;
 mod path;
+mod proof;
+mod reach;
 mod rungs;
 mod search;
 mod sets;
@@ -21,37 +25,30 @@ mod subject;
 mod table;
 #[cfg(test)]
 mod tests;
+mod twins;
 mod view;
 mod visited;
 
-use crate::world::Simulator;
-use crate::{Fault, Node, Nodes, step};
+use crate::{Fault, Node, Nodes, checks, step};
 use budget::Classes;
 use highwater_engine::any_network::{End, Ladder, Task};
 use highwater_engine::explore::obstacle;
-use highwater_engine::model::{Class, Kind, Model, Parameter};
+use highwater_engine::model::{Checked, Class, Kind, Model, Parameter};
 use highwater_engine::run::{Phase, Scenario, run};
 use highwater_engine::search::shrink::Case;
-use highwater_invariants::Selection;
-use rungs::{Code, Configuration, Explored};
+use highwater_invariants::{PropertyId, Selection};
+use rungs::{Configuration, Explored};
 use stop::Stop;
-use subject::{Subject, Typed};
+use subject::Code;
 
-const READS_NETWORK: &str = "--any-network: a property reads `Cluster::messages`, but here every message stays in \
-    flight; select the other properties with --invariant";
+const READS_NETWORK: &str = "--any-network: a property sees the messages in flight, by `Cluster::messages`, `operations` \
+    or the cluster's text, but here every message stays in flight; select the other properties with --invariant";
 
 const UNCONFIRMED: &str = "the simulator does not repeat a violation: a step is not deterministic, `Hash` leaves out \
     a field that matters, a view such as `log` panics, or a property counts lost or duplicated messages";
 
-impl<N: Node> Code for Nodes<N> {
-    fn simulator(&self) -> Simulator<'_> {
-        self.simulator()
-    }
-
-    fn subject(&self, selection: Selection) -> Box<dyn Subject + '_> {
-        Box::new(Typed::new(self, selection))
-    }
-}
+const UNDECIDED_LOSS: &str =
+    "a committed entry is on no node, and recovery ends without judging that";
 
 /// Explores the rungs of a task, or says why it cannot.
 pub(crate) fn explore<N: Node>(
@@ -62,7 +59,10 @@ pub(crate) fn explore<N: Node>(
     if task.fixed.contains("copies") {
         return Err("--copies: --any-network allows any number of copies; leave it out".into());
     }
-    let models = models(model, task);
+    let mut models = models(model, task);
+    for model in &mut models {
+        model.setup.counted_situations = checks::situation_bits(model.simulator());
+    }
     let configurations: Vec<_> = models.iter().map(|it| configuration(it, model)).collect();
     let classes = &configurations[0].classes;
     if let Some(operations) = task.operations {
@@ -76,22 +76,41 @@ pub(crate) fn explore<N: Node>(
     if model.subject(task.selection).is_transparent() {
         ladder.left_out.push("cuts and pauses as steps that your properties see".into());
     }
+    ladder.situations =
+        checks::situations_of_proofs(model.simulator()).iter().map(|it| it.1).collect();
+    ladder.only_assertions = has_only_assertions(model, task.selection);
     let Explored { rung, configuration, stop, .. } = all.last_mut().expect("a first rung begins");
+    let is_loss = matches!(stop, Some(Stop::Loss(..)));
     match stop.take() {
         Some(Stop::ReadsNetwork) => return Err(READS_NETWORK.into()),
-        Some(Stop::Violation(start, operations)) => {
+        Some(Stop::Violation(start, operations) | Stop::Loss(start, operations)) => {
             let scenario = Scenario { model: models[*configuration].clone(), start, operations };
             let mut failures = run(&scenario, task.selection).failures.into_iter();
-            let failure = failures.find(|it| it.phase == Phase::Operations);
+            let failure = if is_loss {
+                failures
+                    .min_by_key(|it| it.property().index() != PropertyId::AckedDurability.index())
+            } else {
+                failures.find(|it| it.phase == Phase::Operations)
+            };
             ladder.counterexample = failure.map(|failure| Case { scenario, failure });
             if ladder.counterexample.is_none() {
-                (rung.end, rung.reason) = (End::Flawed, UNCONFIRMED.into());
+                (rung.end, rung.reason) = if is_loss {
+                    (End::CutShort, UNDECIDED_LOSS.into())
+                } else {
+                    (End::Flawed, UNCONFIRMED.into())
+                };
             }
         }
         _ => {}
     }
     ladder.rungs = all.into_iter().map(|it| it.rung).collect();
     Ok(ladder)
+}
+
+fn has_only_assertions<N: Node>(model: &Nodes<N>, selection: Selection) -> bool {
+    // A program without any default has forgotten a claim.
+    let is_meant = model.setup.hosted.is_none() || !selection.is_empty();
+    is_meant && selection == model.usual() && selection.without(PropertyId::Recovery).is_empty()
 }
 
 fn require_fit<N: Node>(model: &Nodes<N>) -> Result<(), String> {
@@ -110,7 +129,7 @@ fn require_fit<N: Node>(model: &Nodes<N>) -> Result<(), String> {
     ))
 }
 
-/// The given model, and for a ladder the smaller clusters that it supports.
+/// The given model, and for a ladder the other clusters up to its size that it supports.
 fn models<N: Node>(given: &Nodes<N>, task: &Task<'_>) -> Vec<Nodes<N>> {
     let mut all = vec![given.clone()];
     if task.operations.is_some() || task.fixed.contains("nodes") {
@@ -124,7 +143,7 @@ fn models<N: Node>(given: &Nodes<N>, task: &Task<'_>) -> Vec<Nodes<N>> {
         });
     for model in sizes.chain(given.configured(&task.fixed)).chain(given.drawn(&task.fixed)) {
         let is_new = all.iter().all(|it| !configuration(&model, it).options.is_empty());
-        if is_new && model.setup.nodes < given.setup.nodes && require_fit(&model).is_ok() {
+        if is_new && model.setup.nodes <= given.setup.nodes && require_fit(&model).is_ok() {
             all.push(model);
         }
     }
@@ -146,5 +165,18 @@ fn configuration<'m, N: Node>(model: &'m Nodes<N>, given: &Nodes<N>) -> Configur
             model.excludes(class).or_else(|| beyond_limits(class))
         }),
         options: options.map(|it| (it.option(), it.as_typed(model))).collect(),
+        settings: settings(model, given),
     }
+}
+
+/// The parameters and rules that differ from the defaults, and that a model has from the given one.
+fn settings<N: Node>(model: &Nodes<N>, given: &Nodes<N>) -> Vec<String> {
+    let (usual, mut all) = (model.at_defaults(), Nodes::parameters());
+    all.retain(|it| it.get(model) == it.get(given) && it.get(model) != it.get(&usual));
+    let parameters = all.iter().map(|it| format!("{} {}", it.option(), it.as_typed(model)));
+    let rules = model.own_rules().into_iter().filter_map(|it| {
+        let is_on = it.is_on(model).filter(|&is_on| is_on == it.is_optional())?;
+        Some(format!("{} {}", if is_on { "with" } else { "without" }, it.name()))
+    });
+    parameters.chain(rules).collect()
 }

@@ -6,14 +6,16 @@ use super::sets::PerHost;
 use super::stop::{Meter, Stop};
 use super::subject::Subject;
 use super::table::{Table, Transition, provide_message};
-use crate::cluster::take_network_read;
+use crate::checks::Missing;
+use crate::cluster::{NetworkRead, take_network_read};
 use crate::world::{Shared, Wire};
 use crate::{Id, Step};
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use highwater_base::panics::caught;
 use highwater_engine::model::{Outcome, Words};
 use highwater_invariants::Findings;
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::hash::Hash;
 
 pub(super) struct Monitor {
@@ -23,6 +25,7 @@ pub(super) struct Monitor {
     ghost: Box<dyn Any>,
     /// The epochs that nodes have had, in ascending order, if their number is bounded.
     pub epochs: Vec<u32>,
+    pub missing: Option<Missing>,
 }
 
 /// What a step does to a monitor.
@@ -42,15 +45,35 @@ pub(super) struct Monitors<'m> {
     pub subject: &'m mut dyn Subject,
     pub findings: Findings,
     pub all: Vec<Monitor>,
+    /// Whether a request has succeeded.
+    pub has_served: bool,
+    /// A bit for each situation that a step seems to have reached. A monitor has the past of only one of its runs.
+    pub situations: u128,
     numbers: HashMap<u128, u32>,
+    /// For each monitor, the result of [`Monitors::without_limits`], once it is known.
+    unlimited: Vec<Option<u32>>,
     verdicts: HashMap<(u32, u32), Verdict>,
+    /// Monitors, each with a set of labels that leave it as it is.
+    ignored: HashSet<(u32, u32)>,
     words: Words,
 }
 
 impl<'m> Monitors<'m> {
     pub fn new(subject: &'m mut dyn Subject) -> Self {
-        let (findings, all, numbers, verdicts, words) = Default::default();
-        Self { subject, findings, all, numbers, verdicts, words }
+        let (findings, all, has_served, situations, numbers, unlimited, verdicts, ignored, words) =
+            Default::default();
+        Self {
+            subject,
+            findings,
+            all,
+            has_served,
+            situations,
+            numbers,
+            unlimited,
+            verdicts,
+            ignored,
+            words,
+        }
     }
 
     /// The number of the subject's monitor. `epochs` are those before its last step. This empties its network.
@@ -64,6 +87,7 @@ impl<'m> Monitors<'m> {
         words.clear();
         subject.checks().set_outdated(None);
         subject.identify_ghost(words);
+        subject.checks().kinds_with_epochs().iter().collect::<BTreeSet<_>>().hash(words);
         let shared = &mut subject.world().shared;
         shared.wire = Wire::default();
         shared.clients.identify(0, words);
@@ -74,9 +98,32 @@ impl<'m> Monitors<'m> {
         }
         *self.numbers.entry(self.words.wide_hash()).or_insert_with(|| {
             let (shared, ghost) = (self.subject.world().shared.clone(), self.subject.ghost());
-            self.all.push(Monitor { nodes, shared, ghost, epochs });
-            self.all.len() as u32 - 1
+            let (number, missing) = (self.all.len() as u32, self.subject.checks().missing());
+            self.unlimited
+                .push((shared.without_power | shared.without_disk).is_empty().then_some(number));
+            self.all.push(Monitor { nodes, shared, ghost, epochs, missing });
+            number
         })
+    }
+
+    /// The same monitor, without the nodes that count against a limit of losses.
+    #[inline]
+    pub fn without_limits(&mut self, table: &Table<'_>, monitor: u32) -> u32 {
+        self.unlimited[monitor as usize].unwrap_or_else(|| {
+            let Monitor { nodes, ref epochs, .. } = self.all[monitor as usize];
+            let epochs = epochs.clone();
+            self.restore(table, monitor, &nodes);
+            let shared = &mut self.subject.world().shared;
+            (shared.without_power, shared.without_disk) = Default::default();
+            let unlimited = self.intern(table, nodes, epochs);
+            *self.unlimited[monitor as usize].insert(unlimited)
+        })
+    }
+
+    /// Makes the checks run again for a new search, which has other sets of labels, and needs its own situations.
+    pub fn forget_verdicts(&mut self) {
+        self.verdicts.clear();
+        self.ignored.clear();
     }
 
     /// Whether a node in this state has an epoch that counts against their bound.
@@ -110,6 +157,26 @@ impl<'m> Monitors<'m> {
         Ok(verdict)
     }
 
+    /// Whether these transitions, whose set of labels has this number, all leave a monitor as it is.
+    #[inline]
+    pub fn ignores(
+        &mut self,
+        table: &mut Table<'_>,
+        key @ (monitor, _): (u32, u32),
+        steps: &[u32],
+    ) -> Result<bool, Stop> {
+        if !self.ignored.contains(&key) {
+            for &step in steps {
+                let verdict = self.step(table, monitor, step)?;
+                if !matches!(verdict, Verdict::Passed { monitor: next, .. } if next == monitor) {
+                    return Ok(false);
+                }
+            }
+            self.ignored.insert(key);
+        }
+        Ok(true)
+    }
+
     #[inline(never)]
     fn run(&mut self, table: &mut Table<'_>, monitor: u32, step: u32) -> Result<Verdict, Stop> {
         table.meter.spend(2 * Meter::REAL_STEP)?;
@@ -118,8 +185,7 @@ impl<'m> Monitors<'m> {
         let (node, mut nodes, epochs) =
             (table.simulator.id(place), before.nodes, before.epochs.clone());
         nodes[place] = transition.from;
-        self.subject.restore(&*before.ghost);
-        self.load(table, monitor, &nodes);
+        self.restore(table, monitor, &nodes);
         provide_message(self.subject.world(), &step);
         if let Step::Deliver { to: Id::CONTROLLER, message, .. } = &step {
             let is_outdated = table.input_of(transition).is_outdated;
@@ -136,6 +202,8 @@ impl<'m> Monitors<'m> {
             // No selected check needs the view that has panicked.
             return Ok(Verdict::Violated);
         }
+        self.has_served |= table.labels[transition.label as usize].serves();
+        self.situations |= self.subject.checks().take_situations();
         let has_lost = self.subject.checks().is_unheard_since_loss(node)
             && !(had_lost && table.view(transition.to).is_up);
         Ok(Verdict::Passed { monitor: self.intern(table, nodes, epochs), has_lost })
@@ -145,6 +213,12 @@ impl<'m> Monitors<'m> {
     pub fn hold(&mut self, table: &Table<'_>, monitor: u32, nodes: &[u32]) -> Result<bool, Stop> {
         self.load(table, monitor, nodes);
         Ok(self.checked(|subject, findings| subject.check_state(findings))?.is_some())
+    }
+
+    /// Puts the subject into a state without messages.
+    pub fn restore(&mut self, table: &Table<'_>, monitor: u32, nodes: &[u32]) {
+        self.subject.restore(&*self.all[monitor as usize].ghost);
+        self.load(table, monitor, nodes);
     }
 
     fn load(&mut self, table: &Table<'_>, monitor: u32, nodes: &[u32]) {
@@ -162,13 +236,14 @@ impl<'m> Monitors<'m> {
     ) -> Result<Option<T>, Stop> {
         take_network_read();
         let result = caught(|| work(self.subject, &mut self.findings));
-        if take_network_read() {
+        let violations = self.findings.violations.drain(..).count();
+        let result = result.ok().filter(|_| violations == 0);
+        if take_network_read().is_some_and(|it| it == NetworkRead::Inspected || result.is_some()) {
             return Err(Stop::ReadsNetwork);
         }
         if !self.findings.undecided.is_empty() {
             return Err(Stop::Limit("a checker has reached its limit"));
         }
-        let violations = self.findings.violations.drain(..).count();
-        Ok(result.ok().filter(|_| violations == 0))
+        Ok(result)
     }
 }

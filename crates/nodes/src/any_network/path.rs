@@ -1,4 +1,4 @@
-//! Turns the path to a violation into steps of the real simulator.
+//! Turns the path to a state into steps of the real simulator.
 
 use super::components::each_network_step;
 use super::monitors::Verdict;
@@ -14,11 +14,13 @@ use highwater_base::panics::caught;
 use highwater_engine::model::Operation;
 use std::collections::VecDeque;
 
-/// What violates a property in the last state.
+/// How a run goes on in its last state.
 #[derive(Clone, Copy)]
 pub(super) enum Finale {
     Step(u32),
     Nodes(PerHost<u32>),
+    /// The same, and then the network loses all messages.
+    Silence(PerHost<u32>),
 }
 
 struct Path<'s, 'm> {
@@ -29,13 +31,13 @@ struct Path<'s, 'm> {
     taken: Vec<(u32, bool)>,
 }
 
-/// The run through the state `last` to its violation.
-pub(super) fn violation(
+/// The initial state and the steps of a run through the state `last`.
+pub(super) fn run_to(
     space: &mut Space<'_>,
     visited: &Visited,
     last: u32,
     finale: Finale,
-) -> Result<Stop, Stop> {
+) -> Result<(usize, Vec<Step>), Stop> {
     // No limit may lose a violation that is found.
     space.table.meter.lift_limits();
     let (mut number, mut edges) = (last, Vec::new());
@@ -50,25 +52,49 @@ pub(super) fn violation(
     };
     let differs = || Stop::Flaw("the initial states differ from one call to the next".into());
     let Next::State(mut first) = space.start(start)? else { return Err(differs()) };
-    let world = World::start(space.table.simulator, start, None).ok_or_else(differs)?;
+    let mut world = World::start(space.table.simulator, start, None).ok_or_else(differs)?;
     let mut path = Path { space, nodes: first.nodes, taken: Vec::new() };
     path.saturating(|space| space.saturate(&mut first, u32::MAX))?;
     for (parent, transition) in edges.into_iter().rev() {
         let state = visited.get(parent);
-        path.take(&state, transition)?;
+        path.take_and_sync(&state, transition)?;
         path.saturating(|space| space.next(&state, transition).map(drop))?;
     }
     let state = visited.get(last);
     match finale {
         Finale::Step(transition) => path.take(&state, transition)?,
-        Finale::Nodes(nodes) => {
+        Finale::Nodes(nodes) | Finale::Silence(nodes) => {
             (0..world.hosts.len()).try_for_each(|it| path.go_to(nodes[it], state.mail[it]))?;
         }
     }
-    Ok(Stop::Violation(start, path.steps(world)))
+    let mut steps = path.steps(&mut world);
+    if let Finale::Silence(_) = finale {
+        let wire = &world.shared.wire;
+        steps.extend(wire.messages().map(|it| Step::Drop {
+            from: it.from,
+            to: it.to,
+            message: wire.name(it),
+        }));
+    }
+    Ok((start, steps))
 }
 
 impl Path<'_, '_> {
+    /// Takes a transition, and follows the nodes whose disks count as synced after it.
+    fn take_and_sync(&mut self, state: &State, step: u32) -> Result<(), Stop> {
+        let transition = self.space.table.transitions[step as usize];
+        let used = self.space.used_after(state, transition).expect("it has been taken");
+        let after = self.space.nodes_after(state, transition, &used);
+        let own = self.space.table.state(transition.to).place;
+        for place in (0..after.len()).filter(|&it| it != own && after[it] != state.nodes[it]) {
+            self.go_to(state.nodes[place], state.mail[place])?;
+            self.nodes[place] = after[place];
+        }
+        self.take(state, step)?;
+        self.nodes[own] = after[own];
+        Ok(())
+    }
+
     fn take(&mut self, state: &State, step: u32) -> Result<(), Stop> {
         let Space { table, monitors, .. } = &mut *self.space;
         let (transition, verdict) =
@@ -124,7 +150,7 @@ impl Path<'_, '_> {
     }
 
     /// Adds the steps of the network: a message that is needed again is duplicated first.
-    fn steps(&self, mut world: World) -> Vec<Step> {
+    fn steps(&self, world: &mut World) -> Vec<Step> {
         let table = &self.space.table;
         let (transition, mut steps) = (|it: u32| table.transitions[it as usize], Vec::new());
         for (index, &(number, has_lost)) in self.taken.iter().enumerate() {

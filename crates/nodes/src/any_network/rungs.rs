@@ -1,29 +1,23 @@
 //! Runs the rungs of a task within its limits, and describes their results.
 
 use super::budget::{Budget, Classes};
-use super::ladder::{self, Position, Sequel, Turn};
-use super::search::Search;
-use super::stop::{Proceed, Stop};
-use super::subject::Subject;
-use super::{audit, growth};
-use crate::world::Simulator;
+use super::ladder::{self, Cluster, Grid, Position, Sequel, Turn};
+use super::proof::Proof;
+use super::stop::Stop;
+use super::subject::Code;
 use highwater_base::memory;
 use highwater_base::panics::caught;
 use highwater_base::parallel::lock;
 use highwater_base::text::counted;
 use highwater_engine::any_network::{End, Rung, Task};
-use highwater_invariants::Selection;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 /// The default ladder has the rungs up to this estimated [work](super::stop::Meter), and ends one that takes far more.
-const USUAL_ESTIMATE: u64 = 170_000_000;
-const USUAL_WORK: u64 = 4 * USUAL_ESTIMATE;
-
-/// The work for which the audit makes one more random run.
-const WORK_PER_RUN: u64 = 4_000_000;
+const USUAL_ESTIMATE: u64 = 500_000_000;
+const USUAL_WORK: u64 = 2 * USUAL_ESTIMATE;
 
 /// The most states that their numbers of 32 bits allow, with room for those between two checks.
 const STATES_MAX: u64 = 4_000_000_000;
@@ -31,18 +25,13 @@ const STATES_MAX: u64 = 4_000_000_000;
 const OUT_OF_TIME: &str = "out of time";
 const OUT_OF_MEMORY: &str = "out of memory";
 
-/// A model, without the type of its nodes.
-pub(super) trait Code: Sync {
-    fn simulator(&self) -> Simulator<'_>;
-
-    fn subject(&self, selection: Selection) -> Box<dyn Subject + '_>;
-}
-
 pub(super) struct Configuration<'m> {
     pub code: &'m dyn Code,
     pub classes: Classes,
     /// The options in which it differs from the given one, with their values.
     pub options: Vec<(String, String)>,
+    /// [`Rung::settings`].
+    pub settings: Vec<String>,
 }
 
 pub(super) struct Explored {
@@ -54,9 +43,15 @@ pub(super) struct Explored {
 
 /// The results of all rungs, cheapest first. The task's own bounds must be valid.
 pub(super) fn explore_all(configurations: &[Configuration<'_>], task: &Task<'_>) -> Vec<Explored> {
-    let first = configurations.iter().enumerate().map(|(configuration, it)| {
+    let nodes = |it: &Configuration<'_>| it.code.simulator().nodes;
+    let grids = configurations.iter().enumerate().map(|(number, it)| {
         let dimensions = it.classes.dimensions().into_iter().filter(|_| task.operations.is_none());
-        Position { configuration, numbers: dimensions.map(|it| it.1).collect() }
+        let cluster = match number {
+            0 => Cluster::Given,
+            _ if nodes(it) < nodes(&configurations[0]) => Cluster::Smaller,
+            _ => Cluster::Variant,
+        };
+        Grid { cluster, ranges: dimensions.map(|it| it.1).collect() }
     });
     let is_usual = !task.climbs_on && task.operations.is_none();
     let done = Mutex::new(BTreeMap::<Turn, Explored>::new());
@@ -85,21 +80,18 @@ pub(super) fn explore_all(configurations: &[Configuration<'_>], task: &Task<'_>)
                 () => return Ok(()),
             }))
         };
-        let code = configuration.code;
-        let result = caught(|| explore(code, (&budget, task.selection), &proceed, &mut rung));
+        let (code, selection) = (configuration.code, task.selection);
+        let proof =
+            Proof { code, budget: &budget, selection, proceed: &proceed, rung: &mut rung, work: 0 };
+        let result = caught(|| proof.run());
         let result =
             result.unwrap_or_else(|why| Err(Stop::Flaw(format!("the model panics: {why}"))));
         let sequel;
         (sequel, rung.end, rung.reason) = match &result {
-            // The given cluster matters more than the smaller ones.
-            Ok(work) => (
-                Sequel::Higher(work << u8::from(turn.1.configuration > 0)),
-                End::Proved,
-                String::new(),
-            ),
+            Ok(work) => (Sequel::Higher(*work), End::Proved, String::new()),
             Err(Stop::Limit(limit)) => (Sequel::Others, End::CutShort, (*limit).into()),
             Err(Stop::Flaw(flaw)) => (Sequel::End, End::Flawed, flaw.clone()),
-            Err(Stop::Violation(..) | Stop::ReadsNetwork) => {
+            Err(Stop::Violation(..) | Stop::Loss(..) | Stop::ReadsNetwork) => {
                 (Sequel::End, End::Violated, String::new())
             }
         };
@@ -108,7 +100,7 @@ pub(super) fn explore_all(configurations: &[Configuration<'_>], task: &Task<'_>)
         sequel
     };
     let estimate_max = if is_usual { USUAL_ESTIMATE } else { u64::MAX };
-    let last = ladder::climb(&first.collect::<Vec<_>>(), estimate_max, &explore);
+    let last = ladder::climb(&grids.collect::<Vec<_>>(), estimate_max, &explore);
     let mut done = std::mem::take(&mut *lock(&done));
     done.retain(|turn, _| last.as_ref().is_none_or(|last| turn <= last));
     let proved = done.iter().filter(|it| it.1.stop.is_none()).map(|(turn, _)| turn.1.clone());
@@ -125,36 +117,11 @@ fn has_memory(task: &Task<'_>, work: u64) -> bool {
     used < task.memory_max && memory::has_room(2)
 }
 
-/// Explores and audits a rung, and returns its work.
-fn explore(
-    code: &dyn Code,
-    (budget, selection): (&Budget, Selection),
-    proceed: Proceed<'_>,
-    rung: &mut Rung,
-) -> Result<u64, Stop> {
-    let mut subject = code.subject(selection);
-    let mut search = Search::new(code.simulator(), &mut *subject, budget, proceed)?;
-    let exhausted = search.exhaust();
-    let (table, tested) = (&mut search.space.table, search.space.monitors.findings.tested);
-    let work = table.meter.work;
-    rung.states = table.meter.states;
-    rung.tested = Selection::from_bits((0..).zip(tested).map(|(bit, it)| it.min(1) << bit).sum());
-    if let Err(Stop::Limit(_)) = exhausted {
-        rung.growth = growth::in_words(table);
-    }
-    exhausted?;
-    audit::repeat_steps(table)?;
-    audit::cover_runs(&mut search, 8 + work / WORK_PER_RUN)?;
-    Ok(work)
-}
-
 impl Configuration<'_> {
     /// A rung before its exploration.
     fn rung(&self, position: &Position, task: &Task<'_>) -> (Rung, Budget) {
-        let bounds = self.classes.dimensions().into_iter().zip(&position.numbers);
-        let bounds = bounds.filter(|it| *it.1 > 0).map(|(it, number)| format!("{}={number}", it.0));
-        let bounds = bounds.reduce(|all, one| format!("{all},{one}"));
-        let operations = task.operations.or(bounds.as_deref()).unwrap_or("deliver");
+        let bounds = self.classes.operations(&position.numbers);
+        let operations = task.operations.unwrap_or(&bounds);
         let budget = self.classes.budget(operations).expect("the bounds are valid");
         let (setup, mut rung) = (self.code.simulator().setup, Rung::default());
         rung.cluster = counted(setup.nodes as u64, setup.controller.map_or("node", |_| "broker"));
@@ -166,6 +133,7 @@ impl Configuration<'_> {
         }
         rung.options.push_str(&format!("--operations {}", operations.replace(' ', "")));
         rung.bounds.clone_from(&budget.words);
+        rung.settings.clone_from(&self.settings);
         (rung, budget)
     }
 }

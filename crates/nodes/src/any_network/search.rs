@@ -2,8 +2,11 @@
 
 use super::budget::Budget;
 use super::components::Components;
+use super::io_errors;
+use super::losses::Losses;
 use super::monitors::Monitors;
-use super::path::{Finale, violation};
+use super::path::{self, Finale};
+use super::reach::Reach;
 use super::space::{Next, Space};
 use super::stop::{Meter, Proceed, Stop};
 use super::subject::Subject;
@@ -23,6 +26,8 @@ pub(super) struct Search<'m> {
     pub visited: Visited,
     /// Number of initial states.
     pub starts: u32,
+    pub reach: Reach,
+    losses: Losses,
     queue: BinaryHeap<Reverse<(u32, u32)>>,
 }
 
@@ -39,24 +44,35 @@ impl<'m> Search<'m> {
         let (is_transparent, world) =
             (monitors.subject.is_transparent(), monitors.subject.world().clone());
         let table = Table::new(simulator, budget, Meter::new(proceed), is_transparent, world);
-        let space = Space { table, components: Components::default(), monitors, saturations: None };
+        let (components, has_properties) =
+            (Components::default(), monitors.subject.has_properties());
+        let space = Space { table, components, monitors, has_properties, saturations: None };
         let visited = Visited::new(simulator.hosts());
-        Ok(Self { space, visited, starts: 0, queue: BinaryHeap::new() })
+        let (starts, reach, losses, queue) = Default::default();
+        Ok(Self { space, visited, starts, reach, losses, queue })
     }
 
     /// Visits all states.
     pub fn exhaust(&mut self) -> Result<(), Stop> {
         loop {
-            let known = self.space.table.disk_operations;
             self.visit_starts()?;
-            self.visit_queue()?;
-            let table = &self.space.table;
-            if table.disk_operations == known || !table.budget.offers(Class(step::IO_ERROR.0)) {
+            match (self.visit_queue(), self.losses.found) {
+                (Ok(()) | Err(Stop::Limit(_)), Some(it)) => {
+                    self.fail(it.state, Finale::Silence(it.nodes))?;
+                }
+                (result, _) => result?,
+            }
+            let table = &mut self.space.table;
+            let has_errors = table.budget.offers(Class(step::IO_ERROR.0));
+            let places = if has_errors { io_errors::places(table)? } else { 0 };
+            if places <= table.error_places {
                 return table.meter.check();
             }
-            // A step has had more writes and syncs than the errors so far could reach.
+            // The errors so far could not reach all writes and syncs.
+            table.error_places = places;
             self.visited = Visited::new(table.simulator.hosts());
-            self.space.components = Components::default();
+            (self.space.components, self.reach) = Default::default();
+            self.space.monitors.forget_verdicts();
         }
     }
 
@@ -83,26 +99,32 @@ impl<'m> Search<'m> {
             }
             let state = self.visited.get(parent);
             if let Some(nodes) = self.space.violating_nodes(&state)? {
-                return Err(violation(
-                    &mut self.space,
-                    &self.visited,
-                    parent,
-                    Finale::Nodes(nodes),
-                )?);
+                return self.fail(parent, Finale::Nodes(nodes));
+            }
+            if self.losses.check(&mut self.space, (parent, &state))? {
+                break;
             }
             self.space.exits(&state, &mut exits)?;
             for transition in exits.drain(..) {
                 match self.space.next(&state, transition)? {
                     Next::Nothing => {}
                     Next::State(next) => self.add(&next, Arrival::Step { parent, transition }),
-                    Next::Violation => {
-                        let last = Finale::Step(transition);
-                        return Err(violation(&mut self.space, &self.visited, parent, last)?);
-                    }
+                    Next::Violation => return self.fail(parent, Finale::Step(transition)),
                 }
+                let situations = std::mem::take(&mut self.space.monitors.situations);
+                self.reach.suggest(situations, parent, transition);
             }
         }
         Ok(())
+    }
+
+    /// Ends with the run through a state.
+    fn fail(&mut self, state: u32, finale: Finale) -> Result<(), Stop> {
+        let (start, steps) = path::run_to(&mut self.space, &self.visited, state, finale)?;
+        Err(match finale {
+            Finale::Step(_) | Finale::Nodes(_) => Stop::Violation(start, steps),
+            Finale::Silence(_) => Stop::Loss(start, steps),
+        })
     }
 
     /// States that cover the most come first: those with few bounded steps, and with many messages. That alone would

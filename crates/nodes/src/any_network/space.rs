@@ -1,15 +1,17 @@
 //! The states of a rung, and the steps between them.
 
-use super::budget::{DECISION, EPOCH};
-use super::components::{Components, NETWORK};
+use super::budget::{DECISION, EPOCH, WEAK};
+use super::components::{Components, Exits, NETWORK};
 use super::monitors::{Monitors, Verdict};
 use super::sets::{Inbox, PerHost};
 use super::stop::{Meter, Stop};
 use super::table::{Origin, Table, Transition};
 use super::visited::State;
+use crate::clients::Clients;
 use crate::{Id, Step, step};
 use highwater_engine::explore::Used;
 use highwater_engine::model::{Class, Kind};
+use smallvec::SmallVec;
 
 /// The classes of the steps that no message and no timer causes.
 const EVENTS: [Kind; 10] = [
@@ -29,12 +31,14 @@ pub(super) struct Space<'m> {
     pub table: Table<'m>,
     pub components: Components,
     pub monitors: Monitors<'m>,
+    /// Whether the user's properties are checked. They could try a fault on a copy of the cluster.
+    pub has_properties: bool,
     /// If this is `Some`, it gets each state in which a component sends something new, with the place of its node.
     pub saturations: Option<Vec<(State, usize)>>,
 }
 
 pub(super) enum Next {
-    /// There is no such step within the bounds, or it changes nothing.
+    /// There is no such step within the bounds.
     Nothing,
     Violation,
     State(State),
@@ -56,22 +60,31 @@ impl Space<'_> {
 
     /// Adds the transitions that may lead out of a state.
     pub fn exits(&mut self, state: &State, exits: &mut Vec<u32>) -> Result<(), Stop> {
+        let syncs = self.syncs(&state.used);
         let Self { table, components, monitors, .. } = self;
-        let (clients, budget) =
-            (&monitors.all[state.monitor as usize].shared.clients, table.budget);
+        let Clients { writes, reads, .. } = monitors.all[state.monitor as usize].shared.clients;
+        let allowed =
+            EVENTS.into_iter().filter(|it| table.budget.spend(Class(it.0), &mut { state.used }));
+        let allowed: SmallVec<[_; EVENTS.len()]> = allowed.collect();
         for place in 0..table.simulator.hosts() {
-            let (node, inbox) = (state.nodes[place], state.mail[place]);
-            let (component, is_up) = (components.of(table, node, inbox)?, table.view(node).is_up);
-            let kinds = EVENTS.into_iter().filter(|&kind| (kind != step::RESTART) == is_up);
-            let events = kinds.map(|kind| match kind {
-                step::WRITE => (Class(kind.0), clients.writes),
-                step::READ => (Class(kind.0), clients.reads),
+            let node = (state.nodes[place], state.mail[place]);
+            let is_up = table.view(node.0).is_up;
+            let kinds = allowed.iter().filter(|&&kind| (kind != step::RESTART) == is_up);
+            let events = kinds.map(|&kind| match kind {
+                step::WRITE => (Class(kind.0), writes),
+                step::READ => (Class(kind.0), reads),
                 _ => (Class(kind.0), 0),
             });
-            let allowed = events.filter(|it| budget.spend(it.0, &mut { state.used }));
-            for class in allowed.chain([(NETWORK, 0)]) {
-                let range = components.exits(table, (component, inbox), class)?;
-                exits.extend(&components.exits[range.start as usize..range.end as usize]);
+            for class in events.chain([(NETWORK, 0)]) {
+                let Exits { outer, inner, inner_labels } =
+                    components.exits(table, node, class, syncs)?;
+                exits.extend(components.steps(outer));
+                let inner = components.steps(inner);
+                if !inner.is_empty()
+                    && !monitors.ignores(table, (state.monitor, inner_labels), inner)?
+                {
+                    exits.extend(inner);
+                }
             }
         }
         table.meter.spend(exits.len() as u64)
@@ -85,8 +98,38 @@ impl Space<'_> {
         let is_allowed = transition.is_quiet
             || budget.spend(transition.class(), &mut used)
                 && (!transition.is_decision || budget.spend_also(DECISION, state.used, &mut used))
+                && (!transition.is_weak() || budget.spend_also(WEAK, state.used, &mut used))
                 && (!is_new_epoch() || budget.spend_also(EPOCH, state.used, &mut used));
         is_allowed.then_some(used)
+    }
+
+    /// Whether disks count as synced and past losses are forgotten, because only a further loss could tell.
+    #[inline]
+    pub fn syncs(&self, used: &Used) -> bool {
+        !self.has_properties && self.table.budget.is_lossless(used)
+    }
+
+    /// The nodes after a transition, which has brought the bounds to `used`.
+    #[inline]
+    pub fn nodes_after(
+        &mut self,
+        state: &State,
+        transition: Transition,
+        used: &Used,
+    ) -> PerHost<u32> {
+        let (mut nodes, place) = (state.nodes, self.table.state(transition.to).place);
+        nodes[place] = transition.to;
+        if self.syncs(used) {
+            let places = if *used == state.used || self.syncs(&state.used) {
+                place..place + 1
+            } else {
+                0..self.table.simulator.hosts()
+            };
+            for node in &mut nodes[places] {
+                *node = self.table.synced(*node);
+            }
+        }
+        nodes
     }
 
     pub fn next(&mut self, state: &State, step: u32) -> Result<Next, Stop> {
@@ -97,19 +140,15 @@ impl Space<'_> {
             Verdict::Violated => return Ok(Next::Violation),
             Verdict::Passed { monitor, has_lost } => (monitor, has_lost),
         };
-        let (table, Transition { from, to, .. }) = (&mut self.table, transition);
-        let place = table.state(to).place;
-        if transition.is_quiet
-            && monitor == state.monitor
-            && (to == from
-                || self.components.of(table, to, state.mail[place])?.first == state.nodes[place])
-        {
-            return Ok(Next::Nothing);
-        }
-        table.meter.spend(Meter::SUCCESSOR)?;
-        let mut next = State { monitor, used, ..*state };
-        next.nodes[place] = transition.to;
+        let place = self.table.state(transition.to).place;
+        self.table.meter.spend(Meter::SUCCESSOR)?;
+        let nodes = self.nodes_after(state, transition, &used);
+        let mut next = State { nodes, monitor, used, ..*state };
         let mut changed = self.send(&mut next, transition.sent) | 1 << place;
+        if used != state.used && self.syncs(&used) && !self.syncs(&state.used) {
+            (next.monitor, changed) =
+                (self.monitors.without_limits(&self.table, monitor), u32::MAX);
+        }
         if has_lost {
             let inbox = &mut next.mail[self.table.simulator.nodes];
             *inbox = self.outdated(*inbox, Id::new(place));
@@ -166,10 +205,21 @@ impl Space<'_> {
 
     /// Members of a state's components that together violate one of the user's properties of single states.
     pub fn violating_nodes(&mut self, state: &State) -> Result<Option<PerHost<u32>>, Stop> {
-        let Self { table, components, monitors, .. } = self;
-        if !monitors.subject.has_state_properties() {
+        if !self.monitors.subject.has_state_properties() {
             return Ok(None);
         }
+        self.find_members(state, |table, monitors, nodes| {
+            Ok(!monitors.hold(table, state.monitor, &nodes)?)
+        })
+    }
+
+    /// The first wanted combination of members of a state's components.
+    pub fn find_members(
+        &mut self,
+        state: &State,
+        mut is_wanted: impl FnMut(&mut Table<'_>, &mut Monitors<'_>, PerHost<u32>) -> Result<bool, Stop>,
+    ) -> Result<Option<PerHost<u32>>, Stop> {
+        let Self { table, components, monitors, .. } = self;
         let mut all = Vec::new();
         for place in 0..table.simulator.hosts() {
             all.push(components.of(table, state.nodes[place], state.mail[place])?);
@@ -187,7 +237,7 @@ impl Space<'_> {
                 break;
             }
             table.meter.spend(Meter::SUCCESSOR)?;
-            if !monitors.hold(table, state.monitor, &nodes)? {
+            if is_wanted(table, monitors, nodes)? {
                 return Ok(Some(nodes));
             }
         }

@@ -6,6 +6,8 @@ use crate::Step;
 pub(super) enum Stop {
     /// These steps from this initial state seem to violate a property.
     Violation(usize, Vec<Step>),
+    /// After these steps from this initial state, an entry is in no log, and recovery does not bring it back.
+    Loss(usize, Vec<Step>),
     /// A limit, as in `out of time`.
     Limit(&'static str),
     /// The model breaks a requirement of every exploration.

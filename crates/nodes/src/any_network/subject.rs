@@ -2,11 +2,28 @@
 
 use crate::checks::Checks;
 use crate::ghost::{Ghost, OwnGhost};
-use crate::world::World;
+use crate::world::{Simulator, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, Outcome, Words};
 use highwater_invariants::{Findings, Selection};
 use std::any::Any;
+
+/// A model, without the type of its nodes.
+pub(super) trait Code: Sync {
+    fn simulator(&self) -> Simulator<'_>;
+
+    fn subject(&self, selection: Selection) -> Box<dyn Subject + '_>;
+}
+
+impl<N: Node> Code for Nodes<N> {
+    fn simulator(&self) -> Simulator<'_> {
+        self.simulator()
+    }
+
+    fn subject(&self, selection: Selection) -> Box<dyn Subject + '_> {
+        Box::new(Typed::new(self, selection))
+    }
+}
 
 pub(super) trait Subject {
     /// Goes to an initial state; false if there is none with this number.
@@ -27,6 +44,11 @@ pub(super) trait Subject {
 
     fn check_state(&mut self, findings: &mut Findings);
 
+    /// Whether any of the user's properties is selected.
+    fn has_properties(&self) -> bool {
+        self.is_transparent() || self.has_state_properties()
+    }
+
     /// A copy of the ghost state, for [`Subject::restore`].
     fn ghost(&mut self) -> Box<dyn Any>;
 
@@ -35,7 +57,7 @@ pub(super) trait Subject {
     fn identify_ghost(&mut self, words: &mut Words);
 }
 
-pub(super) struct Typed<'m, N: Node> {
+struct Typed<'m, N: Node> {
     model: &'m Nodes<N>,
     of_steps: Selection,
     of_states: Selection,
@@ -43,7 +65,7 @@ pub(super) struct Typed<'m, N: Node> {
 }
 
 impl<'m, N: Node> Typed<'m, N> {
-    pub fn new(model: &'m Nodes<N>, selection: Selection) -> Self {
+    fn new(model: &'m Nodes<N>, selection: Selection) -> Self {
         let mut subject =
             Self { model, of_steps: selection, of_states: Selection::NONE, run: None };
         if !subject.is_transparent() {

@@ -1,8 +1,9 @@
 //! The states of single nodes, and their steps. Each step runs once, apart from all other nodes, and is then looked up.
 
-use super::budget::Budget;
+use super::budget::{Budget, WEAK};
 use super::sets::{Inboxes, Interned, Mail, PerHost};
 use super::stop::{Meter, Stop};
+use super::twins::{Identity, Twins};
 use super::view::{Label, View};
 use crate::clients::Clients;
 use crate::setup::Setup;
@@ -29,6 +30,10 @@ pub(super) struct NodeState {
     pub timeouts: Vec<u32>,
     /// The transitions of each input; `UNKNOWN` until it is tried.
     pub row: Vec<Range<u32>>,
+    /// The digest of its `Debug` text.
+    text: u128,
+    /// The most writes and syncs of one of its steps.
+    pub disk_operations: usize,
 }
 
 pub(super) const UNKNOWN: Range<u32> = u32::MAX..u32::MAX;
@@ -60,7 +65,7 @@ pub(super) struct Transition {
     pub sent: u32,
     pub label: u32,
     pub choice: u8,
-    class: u8,
+    kind: u8,
     pub is_decision: bool,
     /// Whether it is unbounded, changes no view and answers nobody.
     pub is_quiet: bool,
@@ -71,7 +76,11 @@ impl Transition {
     pub const PANIC: u32 = u32::MAX;
 
     pub const fn class(self) -> Class {
-        Class(self.class as usize)
+        step::class_of(Kind(self.kind as usize))
+    }
+
+    pub fn is_weak(self) -> bool {
+        step::WEAK.contains(&self.kind.into())
     }
 }
 
@@ -82,7 +91,11 @@ pub(super) struct Table<'m> {
     /// Whether a property sees every step and the whole of each node, so that no step is quiet.
     pub is_transparent: bool,
     pub states: Vec<NodeState>,
-    numbers: HashMap<(u128, u32), u32>,
+    /// The states by their hashes, views, and identities as twins.
+    numbers: HashMap<(u128, u32, u128), u32>,
+    pub twins: Twins,
+    /// For each state, the same with a synced disk, once that is known.
+    pub synced: Vec<Option<u32>>,
     pub views: Interned<View>,
     pub inputs: PerHost<Interned<Input>>,
     pub origins: PerHost<Vec<Origin>>,
@@ -90,8 +103,8 @@ pub(super) struct Table<'m> {
     pub mails: Interned<Mail>,
     pub labels: Interned<Label>,
     pub transitions: Vec<Transition>,
-    /// The most writes and syncs of one step.
-    pub disk_operations: usize,
+    /// An I/O error is offered for each of so many next writes and syncs.
+    pub error_places: u8,
     /// The setup without limits of faults, which depend on other nodes.
     unlimited: Setup,
     /// Where steps run. It has the result of the last one.
@@ -126,7 +139,9 @@ impl<'m> Table<'m> {
             mails: [Mail::default()].into_iter().collect(),
             labels: Interned::default(),
             transitions: Vec::new(),
-            disk_operations: 0,
+            error_places: 0,
+            twins: Twins::default(),
+            synced: Vec::new(),
             unlimited,
             world,
         }
@@ -173,7 +188,15 @@ impl<'m> Table<'m> {
         let (node, place) = (view.node, self.simulator.place(view.node));
         let (host, view) = (&self.world.hosts[place], self.views.insert_full(view).0 as u32);
         let new = self.states.len() as u32;
-        let number = *self.numbers.entry((host.process.digest(&host.timers), view)).or_insert(new);
+        let hash = host.process.digest(&host.timers);
+        let mut number = *self.numbers.entry((hash, view, 0)).or_insert(new);
+        // The hash of a program's node is that of its text.
+        let text = if self.simulator.hosted.is_some() { 0 } else { self.twins.read(host) };
+        if let Some(known) = self.states.get(number as usize).filter(|it| it.text != text)
+            && let Some(own) = self.twins.split((number, &known.host), host)
+        {
+            number = *self.numbers.entry((hash, view, own)).or_insert(new);
+        }
         if number == new {
             let host = host.clone();
             let timeouts = (0..host.timers.set.len()).map(|timer| {
@@ -184,9 +207,37 @@ impl<'m> Table<'m> {
                 )
             });
             let timeouts = timeouts.collect();
-            self.states.push(NodeState { host, place, view, origin, timeouts, row: Vec::new() });
+            self.synced.push((host.process.unsynced() == 0).then_some(new));
+            let (row, disk_operations) = Default::default();
+            self.states.push(NodeState {
+                host,
+                place,
+                view,
+                origin,
+                timeouts,
+                row,
+                text,
+                disk_operations,
+            });
         }
         number
+    }
+
+    /// The same state with a synced disk.
+    #[inline]
+    pub fn synced(&mut self, state: u32) -> u32 {
+        self.synced[state as usize].unwrap_or_else(|| {
+            let synced = self.sync(state, None);
+            *self.synced[state as usize].insert(synced)
+        })
+    }
+
+    /// Syncs the disk of a state, or of its twin.
+    pub fn sync(&mut self, state: u32, twin: Option<&Stamped<Host>>) -> u32 {
+        self.load(state, twin);
+        let NodeState { place, origin, .. } = *self.state(state);
+        self.world.hosts[place].process.sync();
+        self.intern(self.view(state).clone(), origin)
     }
 
     /// The messages in flight in [`Table::world`].
@@ -218,13 +269,15 @@ impl<'m> Table<'m> {
         let (simulator, mut steps) =
             (Simulator { setup: &self.unlimited, ..self.simulator }, Vec::new());
         for kind in (0..step::KINDS).map(Kind).filter(|&it| step::class_of(it) == class) {
-            self.world.offer_kind(simulator, kind, &mut steps);
+            if self.budget.offers(WEAK) || !step::WEAK.contains(&kind.0) {
+                self.world.offer_kind(simulator, kind, &mut steps);
+            }
         }
         steps.retain(|step| step.node() == Some(self.view(state).node));
         if let Some(&Step::IoError { node, .. }) = steps.first() {
-            // The error may come in the restart after a step that has stopped its node.
-            let most = u8::try_from(2 * self.disk_operations).unwrap_or(u8::MAX);
-            steps.extend((steps.len() as u8..most).map(|after| Step::IoError { node, after }));
+            steps.extend(
+                (steps.len() as u8..self.error_places).map(|after| Step::IoError { node, after }),
+            );
         }
         steps.iter().map(|step| self.input(step, false, Origin::default())).collect()
     }
@@ -282,7 +335,7 @@ impl<'m> Table<'m> {
             sent: 0,
             label: Transition::PANIC,
             choice,
-            class: class.0 as u8,
+            kind: step.kind().0 as u8,
             is_decision: false,
             is_quiet: false,
         };
@@ -292,7 +345,8 @@ impl<'m> Table<'m> {
             Ok((Outcome::Halted(limit), _)) => return Err(Stop::Limit(limit)),
             Err(_) => return Ok(Some((transition, outcomes))),
         };
-        self.disk_operations = self.disk_operations.max(effects.disk_operations);
+        let most = &mut self.states[from as usize].disk_operations;
+        *most = effects.disk_operations.max(*most);
         let may_decide = view.node == Id::CONTROLLER && view.is_up && self.view(from).is_up;
         let has_decided = effects.has_saved || view.assignment != self.view(from).assignment;
         let is_free = self.budget.is_free(class);
@@ -309,7 +363,10 @@ impl<'m> Table<'m> {
         transition.sent = self.mails.insert_full(sent).0 as u32;
         let view = self.state(transition.to).view;
         let label = Label::of(self.simulator, (&step, is_outdated), effects, view);
-        let is_seen = self.is_transparent || view != view_before || !label.is_plain();
+        let is_seen = self.is_transparent
+            || matches!(self.twins.identity, Identity::EachText)
+            || view != view_before
+            || !label.is_plain();
         transition.is_quiet = is_free && !is_seen && !transition.is_decision;
         transition.label = self.labels.insert_full(label).0 as u32;
         Ok(Some((transition, outcomes)))

@@ -7,7 +7,7 @@ use highwater_engine::collections::Set;
 use highwater_invariants::PropertyId;
 use std::hash::{Hash, Hasher};
 
-#[derive(PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct View {
     pub node: Id,
     pub is_up: bool,
@@ -63,9 +63,10 @@ pub(super) struct Label {
 
 #[derive(PartialEq, Eq, Hash, Debug)]
 enum Cause {
-    /// A timeout or a delivery. The epoch of a message is for `stale-epoch-rejection`. Its sender, and whether it was
-    /// sent before that node lost entries, is for `electable-has-committed`.
-    Network { epoch: Option<u64>, sender: Option<(Id, bool)> },
+    /// A timeout or a delivery. The epoch of a message, with its kind if epoch 0 is ambiguous, is for
+    /// `stale-epoch-rejection`. Its sender, and whether it was sent before that node lost entries, is for
+    /// `electable-has-committed`.
+    Network { epoch: Option<(u64, Option<u32>)>, sender: Option<(Id, bool)> },
     /// A request, a command or a fault.
     Other(Step),
 }
@@ -79,7 +80,9 @@ impl Label {
     ) -> Self {
         let cause = match *step {
             Step::Deliver { from, to, ref message, .. } => Cause::Network {
-                epoch: simulator.log.and_then(|log| (log.epoch_of)(message)),
+                epoch: simulator.log.and_then(|log| {
+                    Some(((log.epoch_of)(message)?, log.is_zero_ambiguous.then(|| message.kind())))
+                }),
                 sender: (to == Id::CONTROLLER).then_some((from, is_outdated)),
             },
             Step::Timeout { .. } => Cause::Network { epoch: None, sender: None },
@@ -87,6 +90,11 @@ impl Label {
         };
         let Effects { given_answers, checks, has_stopped, .. } = effects;
         Self { cause, view, answers: given_answers.unwrap_or_default(), checks, has_stopped }
+    }
+
+    /// Whether a request succeeds.
+    pub fn serves(&self) -> bool {
+        !self.has_stopped && self.answers.iter().any(|it| it.1.serves())
     }
 
     /// Whether it is a timeout or a delivery that shows nothing but the view.

@@ -43,7 +43,7 @@ pub(super) struct LogWatch {
     /// Those of `leader-writes` and `weak-reads` that are checked and hold so far.
     of_weak: Selection,
     /// The kinds of messages seen with a nonzero epoch. Needed only if a program's epoch 0 may mean "no epoch".
-    kinds_with_epochs: Vec<u32>,
+    pub kinds_with_epochs: Vec<u32>,
     /// The revision of the logs at the last [`LogWatch::check_replicas`].
     compared: Option<u64>,
     /// Whether the voters have changed by a reconfiguration: at a leader, or at a node whose log has advanced.

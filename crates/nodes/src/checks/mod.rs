@@ -12,7 +12,7 @@ mod stated;
 mod weak;
 
 pub(crate) use hints::hint;
-pub(crate) use situations::{SITUATIONS, situation_bits, situations};
+pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
 pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
 
 use crate::recovery::{Recovered, Unjudged};
@@ -24,7 +24,7 @@ use commits::Commits;
 use highwater_engine::model::Words;
 use highwater_engine::recoveries::STORM;
 use highwater_invariants::{
-    Event, Evidence, Findings, Ledger, PropertyId, Renaming, Selection, Stamped, Violation,
+    Event, Evidence, Findings, Ledger, PropertyId, Renaming, Selection, Stamped, View, Violation,
     clone_in_place,
 };
 use linearizability::Linearizability;
@@ -34,6 +34,15 @@ use stated::{COMMITTED_VALUES, LINEARIZABLE, RECOVERY};
 
 /// The kind of a violation that a program has found itself.
 pub(crate) const REPORTED: &str = "reported";
+
+/// An entry that is in no node's log. That is a violation only if it lasts until the end of recovery.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Missing {
+    /// It violates `recovery`.
+    Committed,
+    /// It violates `acked-durability`.
+    Acknowledged,
+}
 
 /// Ghost state of the built-in checks.
 #[derive(Debug)]
@@ -82,6 +91,30 @@ impl Checks {
     #[inline]
     pub fn situations(&self) -> Option<&Situations> {
         self.situations.as_deref()
+    }
+
+    /// [`Situations::take`].
+    pub fn take_situations(&mut self) -> u128 {
+        self.situations.as_mut().map_or(0, |it| it.take())
+    }
+
+    /// The gravest loss that a selected invariant would report, if recovery ended in this state.
+    pub fn missing(&self) -> Option<Missing> {
+        let (ledger, logs) = self.log.as_ref().map(|it| (it.ledger(), it.logs()))?;
+        let is_gone = |&(offset, entry): &_| {
+            logs.nodes().iter().all(|it| logs.entry(it, offset) != Some(entry))
+        };
+        if self.selection.contains(PropertyId::AckedDurability)
+            && ledger.acknowledged().iter().any(is_gone)
+        {
+            return Some(Missing::Acknowledged);
+        }
+        (self.checks_recovery && ledger.has_lost_an_entry(logs)).then_some(Missing::Committed)
+    }
+
+    /// The kinds of messages whose epoch 0 counts, in a program that leaves that open. Fingerprints omit them.
+    pub fn kinds_with_epochs(&self) -> &[u32] {
+        self.log.as_ref().map_or(&[], |it| &it.kinds_with_epochs)
     }
 
     /// [`Electable::is_unheard`](electable::Electable::is_unheard).

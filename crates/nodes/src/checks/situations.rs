@@ -12,6 +12,7 @@ use highwater_engine::collections::Set;
 use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::collections::BTreeMap;
+use std::mem::take;
 use std::sync::{Mutex, PoisonError};
 
 #[derive(Clone, Copy)]
@@ -51,10 +52,18 @@ enum Situation {
     ServedOneWay,
     SmallCore,
     LongTrial,
+    RestartedLeads,
+    RestartedJoins,
 }
 
+/// The situations that need neither clocks nor recovery.
+const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
+    | 1 << Situation::LossAfterRepair as u32
+    | 1 << Situation::RestartedLeads as u32
+    | 1 << Situation::RestartedJoins as u32;
+
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 38] = [
+pub(crate) const SITUATIONS: [&str; 40] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -93,6 +102,8 @@ pub(crate) const SITUATIONS: [&str; 38] = [
     "situations.clients are served despite a one-way fault",
     "not_judged.the success of requests, because the healthy nodes were too few or not electable",
     "not_judged.steady clients that outlast the longest timer",
+    "situations.a restarted node leads",
+    "situations.a restarted node joins the ISR",
 ];
 
 /// The faults that a model has only if it claims them.
@@ -134,6 +145,8 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         (Situation::ServedOneWay, simulator.survives_one_way_faults),
         (Situation::SmallCore, simulator.is_responsive),
         (Situation::LongTrial, simulator.is_responsive),
+        (Situation::RestartedLeads, simulator.log.is_some()),
+        (Situation::RestartedJoins, simulator.log.is_some() && simulator.controller.is_some()),
     ];
     (0..end as usize)
         .chain(sends_snapshots.then_some(Situation::CatchUpBySnapshot as usize))
@@ -146,6 +159,13 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
 /// A bit for each of [`numbers`].
 pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u64 {
     numbers(simulator).map(|number| 1 << number).sum()
+}
+
+/// The situations that a proof can reach, each after its bit in [`Situations::take`].
+pub(crate) fn situations_of_proofs(simulator: Simulator<'_>) -> Vec<(usize, &'static str)> {
+    let built_in = numbers(simulator).filter(|bit| OF_PROOFS >> bit & 1 == 1);
+    let built_in = built_in.filter_map(|bit| Some((bit, SITUATIONS[bit].split_once('.')?.1)));
+    built_in.chain((64..).zip(simulator.declared.situations.iter().map(|it| it.1))).collect()
 }
 
 /// The counters of a model.
@@ -182,6 +202,7 @@ pub(crate) struct Situations {
     sent: u64,
     /// The nodes that have counted against a limit of losses.
     lossy: Set<Id>,
+    has_restarted: Set<Id>,
     /// The HW, and the epoch of the node that has raised it last.
     commit: (u32, LeaderEpoch),
 }
@@ -199,6 +220,11 @@ impl Situations {
         for (bits, count) in counted.map(|bit| reached >> bit).chain(own).zip(counts) {
             *count += bits & 1;
         }
+    }
+
+    /// A bit for each situation since the last call.
+    pub fn take(&mut self) -> u128 {
+        u128::from(take(&mut self.own)) << 64 | u128::from(take(&mut self.reached))
     }
 
     #[inline]
@@ -321,6 +347,7 @@ impl Situations {
             Step::Restart { node, .. } => {
                 self.reach(Situation::ClockReset, world.shared.clocks.is_some());
                 self.restarted[setup.place(node)] = self.sent;
+                self.has_restarted.insert(node);
                 self.reach(Situation::RestartFromSnapshot, before.compacted > 0);
             }
             _ => {}
@@ -345,6 +372,12 @@ impl Situations {
             self.standings.set(node, now);
             if now.epoch > before.epoch {
                 self.advanced[node.index()] = self.sent;
+            }
+            if now.leads {
+                let (restarted, joiners) = (self.has_restarted, now.isr.without(before.isr));
+                let joins = |it: Id| joiners.and(logs.alive).contains(it.into());
+                self.reach(Situation::RestartedLeads, restarted.contains(&node));
+                self.reach(Situation::RestartedJoins, before.leads && restarted.iter().any(joins));
             }
             self.reach(Situation::CatchUpBySnapshot, now.compacted > before.entries);
             if now.committed > self.commit.0 {

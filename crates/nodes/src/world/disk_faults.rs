@@ -68,8 +68,7 @@ impl World {
         }
     }
 
-    /// Offers errors of the later writes and syncs of the longest step that can follow, among `steps[first..]` and a
-    /// restart. Only trying a step shows how many it makes.
+    /// Offers errors of the later writes and syncs of the longest step that can follow, among `steps[first..]`.
     pub(super) fn add_late_io_errors(
         &self,
         simulator: Simulator<'_>,
@@ -79,32 +78,41 @@ impl World {
         let mut late = Vec::new();
         for offered in &steps[first..] {
             let &Step::IoError { node, after: 0 } = offered else { continue };
-            let mut most = 0;
-            // Depth first: a step that takes the node down is followed by each of its restarts.
             let own = steps[first..]
                 .iter()
                 .filter(|it| it.node() == Some(node) && !matches!(it, Step::IoError { .. }));
-            let mut trials: Vec<_> = own.map(|step| (self.clone(), step.clone(), 0)).collect();
-            while let Some((mut world, step, before)) = trials.pop() {
-                let mut effects = Effects::default();
-                let has_ended =
-                    caught(|| world.apply(simulator, &step, &mut effects, None)).is_ok();
-                let made = before + effects.disk_operations;
-                most = most.max(made);
-                if has_ended
-                    && world.shared.down.contains(&node)
-                    && !matches!(step, Step::Restart { .. })
-                {
-                    let mut restarts = vec![Step::Restart { node, choice: 0 }];
-                    world.add_choices(simulator, &mut restarts, 0);
-                    trials
-                        .extend(restarts.into_iter().map(|restart| (world.clone(), restart, made)));
-                }
-            }
+            let most = own.map(|it| self.disk_operations(simulator, node, it)).max().unwrap_or(0);
             let most = u8::try_from(most).unwrap_or(u8::MAX);
             late.extend((SUCCESSES_MAX + 1..most).map(|after| Step::IoError { node, after }));
         }
         steps.append(&mut late);
+    }
+
+    /// The most writes and syncs of a step, and of the restarts that its node needs to be up again. Only trying them
+    /// shows that.
+    fn disk_operations(&self, simulator: Simulator<'_>, node: Id, step: &Step) -> usize {
+        let (mut trials, mut seen) = (vec![(self.clone(), step.clone(), 0)], Vec::new());
+        let mut most = 0;
+        while let Some((mut world, step, before)) = trials.pop() {
+            let mut effects = Effects::default();
+            let has_ended = caught(|| world.apply(simulator, &step, &mut effects, None)).is_ok();
+            let made = before + effects.disk_operations;
+            most = most.max(made);
+            if !has_ended || !world.shared.down.contains(&node) {
+                continue;
+            }
+            let host = &world.hosts[simulator.place(node)];
+            let state = (host.process.digest(&host.timers), world.shared.local(node).nonce);
+            // The digest of real code does not show that its restarts go round in a circle.
+            let starts_max = if simulator.replica.is_replayed { 1 } else { u8::MAX.into() };
+            if !seen.contains(&state) && seen.len() < starts_max {
+                seen.push(state);
+                let mut restarts = vec![Step::Restart { node, choice: 0 }];
+                world.add_choices(simulator, &mut restarts, 0);
+                trials.extend(restarts.into_iter().map(|restart| (world.clone(), restart, made)));
+            }
+        }
+        most
     }
 
     /// Tears a write, or corrupts a disk. `way` is clamped, so that the step stays valid when shrinking shortens the log.

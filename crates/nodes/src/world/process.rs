@@ -18,6 +18,9 @@ pub(crate) trait Process: Any + Debug + Send + Sync {
     /// Number of unsynced writes.
     fn unsynced(&self) -> usize;
 
+    /// Syncs its disk, if it is plain data.
+    fn sync(&mut self) {}
+
     /// Its [`Disk`](crate::Disk).
     fn disk(&self) -> &dyn Any;
 

@@ -131,6 +131,7 @@ forward! {
         fn explore_any_network(&self, task: &Task<'_>) -> Result<Ladder<AnyModel>, String> {
             let (own, mut any) = (Checked::explore_any_network(self, task)?, Ladder::default());
             (any.rungs, any.terms, any.left_out) = (own.rungs, own.terms, own.left_out);
+            (any.situations, any.only_assertions) = (own.situations, own.only_assertions);
             any.counterexample = own.counterexample.map(|Case { scenario, failure }| {
                 let mut scenario = AnyModel::scenario(scenario);
                 scenario.model.1 = task.fixed.clone();

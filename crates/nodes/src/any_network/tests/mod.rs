@@ -1,11 +1,14 @@
-//! Compares the reductions with a plain exploration and with random runs.
+//! Compares the reductions with a plain exploration and with random runs, also with their recoveries.
 
 mod cases;
+mod kinds;
+mod losses;
 mod random;
+mod traps;
 
-use super::rungs::Code;
 use super::search::Search;
 use super::stop::Stop;
+use super::subject::Code;
 use super::{audit, configuration};
 use crate::{Node, Nodes};
 use highwater_base::dice::seeds;
@@ -118,7 +121,7 @@ fn it_finds_each_violation_that_a_plain_exploration_finds() {
         violated(&model, bounds, Selection::of(&built_in(&model))).into_iter().all(|property| {
             let result =
                 searched(&model, &like(&model, bounds), Selection::only(property), |_| Ok(()));
-            let is_found = matches!(result, Err(Stop::Violation(..)));
+            let is_found = matches!(result, Err(Stop::Violation(..) | Stop::Loss(..)));
             assert!(
                 is_found || matches!(result, Err(Stop::Limit(_))),
                 "seed {seed}: {property:?} {result:?}"

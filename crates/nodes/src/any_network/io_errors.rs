@@ -1,0 +1,33 @@
+//! How far ahead an I/O error must be placed. It is injected while its node is up, and may strike several restarts later.
+
+use super::sets::Interned;
+use super::stop::Stop;
+use super::table::{Table, UNKNOWN};
+
+/// An upper bound of the writes and syncs in one step, and in the restarts that its node needs to be up again.
+pub(super) fn places(table: &Table<'_>) -> Result<u8, Stop> {
+    let (mut of_step, mut of_restarts) = (0, 0);
+    // Until an error strikes, its node does the same as without it.
+    for state in (0..table.states.len() as u32).filter(|&it| table.view(it).counters.0 == 0) {
+        if table.view(state).is_up {
+            of_step = table.state(state).disk_operations.max(of_step);
+        } else {
+            of_restarts = in_restarts(table, state).max(of_restarts);
+        }
+    }
+    let limit =
+        "a step and its restarts have more than 255 writes and syncs, so io_error cannot reach all";
+    u8::try_from(of_step + of_restarts).map_err(|_| Stop::Limit(limit))
+}
+
+/// Each state counts once: a start that stops sends nothing, so a cycle of them can be skipped.
+fn in_restarts(table: &Table<'_>, first: u32) -> usize {
+    let (mut down, mut done) = (Interned::from_iter([first]), 0);
+    while let Some(&state) = down.get_index(done) {
+        let steps = table.state(state).row.iter().filter(|it| **it != UNKNOWN).cloned().flatten();
+        let targets = steps.map(|it| table.transitions[it as usize].to);
+        down.extend(targets.filter(|&it| !table.view(it).is_up));
+        done += 1;
+    }
+    down.iter().map(|&it| table.state(it).disk_operations).sum()
+}

@@ -1,0 +1,106 @@
+//! Finds lost entries. An entry that is in no log may be loading, or wait in a sender's buffer. So, as in a search, it
+//! counts as lost only if recovery does not bring it back. The network may first lose all messages in flight.
+
+use super::monitors::Monitors;
+use super::sets::PerHost;
+use super::space::Space;
+use super::stop::{Meter, Stop};
+use super::table::Table;
+use super::visited::State;
+use crate::Step;
+use crate::checks::{Checks, Missing};
+use crate::recovery::{self, Stage};
+use crate::world::{Effects, Simulator, World};
+use foldhash::HashSet;
+use highwater_base::panics::caught;
+use highwater_engine::model::{Operation, Outcome};
+use highwater_engine::watch::watched;
+use highwater_invariants::Findings;
+
+/// A lost acknowledged write says more than another lost entry, so the search for one goes on for so many states.
+const PATIENCE: u64 = 100_000;
+
+#[derive(Default)]
+pub(super) struct Losses {
+    /// The monitors and nodes from which recovery has run.
+    tried: HashSet<(u32, PerHost<u32>)>,
+    /// The gravest loss so far.
+    pub found: Option<Loss>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Loss {
+    pub state: u32,
+    pub nodes: PerHost<u32>,
+    missing: Missing,
+    /// The number of states at which the search ends.
+    deadline: u64,
+}
+
+impl Losses {
+    /// Checks a state. Returns whether the search is over.
+    #[inline]
+    pub fn check(
+        &mut self,
+        space: &mut Space<'_>,
+        (number, state): (u32, &State),
+    ) -> Result<bool, Stop> {
+        let (states, missing) =
+            (space.table.meter.states, space.monitors.all[state.monitor as usize].missing);
+        if let Some(missing) = missing.filter(|_| missing > self.found.map(|it| it.missing))
+            && let Some(nodes) = space.find_members(state, |table, monitors, nodes| {
+                let start = (state.monitor, nodes);
+                Ok(self.tried.insert(start) && !recovers(table, monitors, start)?)
+            })?
+        {
+            let deadline = if missing == Missing::Committed { states + PATIENCE } else { 0 };
+            self.found = Some(Loss { state: number, nodes, missing, deadline });
+        }
+        Ok(self.found.is_some_and(|it| states >= it.deadline))
+    }
+}
+
+/// Whether recovery brings all entries back.
+fn recovers(
+    table: &mut Table<'_>,
+    monitors: &mut Monitors<'_>,
+    (monitor, nodes): (u32, PerHost<u32>),
+) -> Result<bool, Stop> {
+    monitors.restore(table, monitor, &nodes);
+    let (simulator, checks) = (table.simulator, monitors.subject.checks().clone());
+    let mut trial = Trial { simulator, world: monitors.subject.world(), checks, steps: 0 };
+    // The replay reports a panic.
+    let _ = caught(|| {
+        recovery::stop_faults(simulator, &mut trial)
+            .and_then(|()| recovery::recover(simulator, &mut trial))
+    });
+    table.meter.spend(trial.steps * Meter::REAL_STEP)?;
+    Ok(trial.checks.missing().is_none())
+}
+
+/// A recovery that ends once no entry is missing. Its steps may be beyond the bounds, so other findings do not count.
+struct Trial<'t> {
+    simulator: Simulator<'t>,
+    world: &'t mut World,
+    checks: Checks,
+    steps: u64,
+}
+
+impl Stage for Trial<'_> {
+    fn world(&mut self) -> &mut World {
+        self.world
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        self.steps += 1;
+        let shown = step.clone();
+        let outcome = watched(
+            move || format!("the step `{}`", shown.in_words()),
+            || self.world.apply(self.simulator, step, effects, None),
+        );
+        if !outcome.is_refused() {
+            self.checks.check(self.simulator, self.world, step, effects, &mut Findings::default());
+        }
+        if self.checks.missing().is_some() { outcome } else { Outcome::Halted(recovery::KNOWN) }
+    }
+}

@@ -1,0 +1,89 @@
+//! Explores and audits one rung.
+
+use super::budget::Budget;
+use super::search::Search;
+use super::stop::{Proceed, Stop};
+use super::subject::Code;
+use super::twins::{Identity, Twins};
+use super::{audit, growth, reach};
+use crate::step;
+use highwater_engine::any_network::Rung;
+use highwater_invariants::{PropertyId, Selection};
+
+/// The audit makes so many random runs, and one more for each `WORK_PER_RUN`.
+const RUNS_MIN: u64 = 24;
+const WORK_PER_RUN: u64 = 4_000_000;
+
+/// An exploration that keeps twins apart gets twice the work of the rung so far, and this much more.
+const SPLIT_WORK: u64 = 4_000_000;
+
+pub(super) struct Proof<'p> {
+    pub code: &'p dyn Code,
+    pub budget: &'p Budget,
+    pub selection: Selection,
+    pub proceed: Proceed<'p>,
+    /// Gets the results.
+    pub rung: &'p mut Rung,
+    pub work: u64,
+}
+
+impl Proof<'_> {
+    /// Returns its work.
+    pub fn run(mut self) -> Result<u64, Stop> {
+        if let Some(twins) = self.explore()? {
+            let (endless, work_max) = (twins.endless_fields(), 2 * self.work + SPLIT_WORK);
+            let is_exhausted = self.split(Identity::TextWithout(endless.clone()), work_max)?;
+            let unaudited = if is_exhausted { endless } else { twins.fields() };
+            if !unaudited.is_empty() && !self.split(Identity::EachText, work_max)? {
+                self.rung.unaudited = unaudited;
+            }
+        }
+        Ok(self.work)
+    }
+
+    /// Explores with the nodes' own hashes. Returns the twins, unless they are known not to matter.
+    fn explore(&mut self) -> Result<Option<Twins>, Stop> {
+        let (simulator, mut subject) = (self.code.simulator(), self.code.subject(self.selection));
+        let mut search = Search::new(simulator, &mut *subject, self.budget, self.proceed)?;
+        let exhausted = self.exhaust(&mut search);
+        let table = &mut search.space.table;
+        self.rung.states = table.meter.states;
+        if let Err(Stop::Limit(_)) = exhausted {
+            self.rung.growth = growth::in_words(table);
+        }
+        exhausted?;
+        audit::repeat_steps(table)?;
+        let are_alike = audit::compare_twins(table)? && !search.space.has_properties;
+        let twins = std::mem::take(&mut table.twins);
+        audit::cover_runs(&mut search, RUNS_MIN + self.work / WORK_PER_RUN)?;
+        self.rung.reached = reach::situations(&mut search)?;
+        let has_requests =
+            [step::WRITE, step::READ].into_iter().any(|it| self.budget.offers(step::class_of(it)));
+        self.rung.is_idle = has_requests
+            && !simulator.excepts(PropertyId::Recovery)
+            && !search.space.monitors.has_served;
+        Ok(Some(twins).filter(|it| !are_alike && !it.fields().is_empty()))
+    }
+
+    /// Explores again, and keeps twins apart. Returns false if their states are too many.
+    fn split(&mut self, identity: Identity, work_max: u64) -> Result<bool, Stop> {
+        let (proceed, mut subject) = (self.proceed, self.code.subject(self.selection));
+        let within = |work, _| if work > work_max { Err(Stop::Limit("")) } else { proceed(0, 0) };
+        let mut search = Search::new(self.code.simulator(), &mut *subject, self.budget, &within)?;
+        search.space.table.twins.identity = identity;
+        match self.exhaust(&mut search) {
+            // The end of the time cuts the whole rung short.
+            Err(Stop::Limit(_)) => proceed(0, 0).map(|()| false),
+            other => other.map(|()| true),
+        }
+    }
+
+    fn exhaust(&mut self, search: &mut Search<'_>) -> Result<(), Stop> {
+        let exhausted = search.exhaust();
+        let tested =
+            (0..).zip(search.space.monitors.findings.tested).map(|(bit, it)| it.min(1) << bit);
+        self.rung.tested = Selection::from_bits(self.rung.tested.bits() | tested.sum::<u64>());
+        self.work += search.space.table.meter.work;
+        exhausted
+    }
+}

@@ -1,0 +1,88 @@
+//! Every kind of violation of nodes, and how a proof treats it. A new kind must get its place here.
+
+use std::collections::BTreeSet;
+use std::fs::{read_dir, read_to_string};
+use std::path::{Path, PathBuf};
+
+/// The checks report these at a step, from what [`view`](super::super::view) has. A proof runs the same checks.
+const OF_STEPS: &str = "
+    accepted-above-hw accepted-below-min-insync accepted-with-dead-isr-member accepted-without-isr-member
+    accepted-without-quorum acked-not-in-history acked-not-on-leader answered-after-loss answered-before-append
+    appended-below-min-insync applied-hw-decreased applied-prefixes-disagree committed-again committed-beyond-log
+    committed-twice committed-without-quorum committed-write-refused cut-below-own-hw
+    electable-node-lacks-committed-entry epoch-and-offset-name-two-entries epoch-decreased-in-log foreign-leader-obeyed
+    hw-decreased isr-member-lacks-committed-entry isr-members-disagree leader-lacks-committed-entry
+    leader-replaced-committed-entry no-leader read-above-hw read-at-follower read-behind-own-hw read-not-committed
+    read-not-in-log read-not-in-log-order read-not-last-committed read-not-linearizable read-of-unwritten-value
+    readmitted-node-lacks-committed-entry reads-disagree refused-write-changed-log refused-write-committed
+    refused-write-took-effect stale-epoch-obeyed uncommitted-entry-applied uncommitted-entry-compacted
+    unknown-entry-compacted unwritten-value-committed value-read-twice weak-read-not-committed writes-out-of-order
+    wrong-applied-state wrong-entry-compacted";
+
+/// The checks report these after recovery. A proof finds them by [`losses`](super::super::losses), and the verdict of
+/// `--no-second-phase` names them as left out.
+const OF_LOSSES: &str = "acked-on-no-node committed-entry-lost serves-a-shorter-history";
+
+/// These violate `recovery`. Both verdicts name them as left out, as "progress".
+const OF_PROGRESS: &str = "
+    committed-entry-never-applied healthy-replica-lags healthy-replica-leaves-isr healthy-replica-stays-out
+    hw-not-learned isr-shrinks-under-load logs-stay-different no-answer-under-load no-catch-up-without-writes
+    no-hw-without-writes no-live-leader no-read-answered no-write-accepted node-never-recovers
+    not-served-after-follower-dies not-served-after-leader-dies not-served-while-down replica-stays-out
+    request-forgotten request-not-answered retries-never-succeed write-fails-under-load write-hangs-under-load";
+
+fn in_project(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
+}
+
+/// The code of a module and of those inside it, without tests.
+fn code(module: &Path) -> String {
+    let own = read_to_string(module.with_extension("rs")).unwrap_or_default();
+    let own = own.split("mod tests {").next().unwrap().to_owned();
+    own + &modules(module).iter().map(|it| code(it)).collect::<String>()
+}
+
+fn modules(folder: &Path) -> BTreeSet<PathBuf> {
+    let all =
+        read_dir(folder).into_iter().flatten().map(|it| it.unwrap().path().with_extension(""));
+    all.filter(|it| !it.ends_with("tests")).collect()
+}
+
+fn invariant_of(module: &Path) -> String {
+    module.file_name().unwrap().to_str().unwrap().replace('_', "-")
+}
+
+#[test]
+fn every_kind_is_checked_or_named_as_left_out() {
+    let mut all = modules(&in_project("invariants/src/properties"));
+    // Nodes have their own check of linearizability.
+    all.retain(|it| {
+        crate::checks::named(&invariant_of(it)).is_some() && !it.ends_with("client_linearizability")
+    });
+    all.extend(
+        ["crates/nodes/src/checks", "crates/nodes/src/recovery", "invariants/src/distributed"]
+            .map(in_project),
+    );
+    let code: String = all.iter().map(|it| code(it)).collect();
+    let is_word = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_lowercase());
+    let is_kind = |it: &&str| {
+        it.contains('-') && it.split('-').all(is_word) && crate::checks::named(it).is_none()
+    };
+    let found: BTreeSet<_> = code.split('"').filter(is_kind).collect();
+    let listed =
+        [OF_STEPS, OF_LOSSES, OF_PROGRESS].into_iter().flat_map(str::split_whitespace).collect();
+    assert_eq!(found.symmetric_difference(&listed).collect::<Vec<_>>(), [&""; 0]);
+}
+
+/// `Checks::missing` and the report of `explore` rely on this list.
+#[test]
+fn only_three_invariants_wait_for_the_second_phase() {
+    let waits = |module: &&PathBuf| {
+        ["Event::Recovery", "Event::Settled", "served_at_last"]
+            .iter()
+            .any(|it| code(module).contains(it))
+    };
+    let all = modules(&in_project("invariants/src/properties"));
+    let waiting: Vec<_> = all.iter().filter(waits).map(|it| invariant_of(it)).collect();
+    assert_eq!(waiting, ["acked-durability", "quiescence", "recovery"]);
+}

@@ -1,0 +1,94 @@
+//! *Twins* are states of a node with one hash and different `Debug` texts. Every merge of states is tested for them.
+
+use super::sets::Interned;
+use crate::world::Host;
+use foldhash::HashSet;
+use highwater_base::debug_text::differences;
+use highwater_engine::symmetry::digest;
+use highwater_invariants::Stamped;
+use std::collections::{BTreeMap, VecDeque};
+use std::fmt::Write;
+
+/// A field with so many values outside the hash counts as endless.
+const VALUES_MAX: usize = 64;
+
+/// The most twins that wait for their audit.
+const WAITING_MAX: usize = 1 << 16;
+
+/// What tells states of a node apart.
+#[derive(Clone, Default)]
+pub(super) enum Identity {
+    #[default]
+    Hash,
+    /// The hash, and the text except for these fields.
+    TextWithout(Vec<String>),
+    /// The hash and the text. No step is quiet, so that the checks see an endless field before its end.
+    EachText,
+}
+
+#[derive(Default)]
+pub(super) struct Twins {
+    pub identity: Identity,
+    /// The twins without an audit, each after the state that stands for it.
+    pub waiting: VecDeque<(u32, Stamped<Host>)>,
+    /// Whether some were not kept.
+    pub has_overflowed: bool,
+    met: HashSet<(u32, u128)>,
+    /// The first values of each field in which twins differ.
+    values: BTreeMap<String, Interned<String>>,
+    /// The text of the last node.
+    text: String,
+}
+
+impl Twins {
+    /// Takes the text of a node, and returns its digest.
+    pub fn read(&mut self, host: &Host) -> u128 {
+        self.text.clear();
+        let _ = write!(self.text, "{:?}", host.process);
+        digest(&self.text)
+    }
+
+    /// Judges the node that was read last, which is a twin of a state. Returns its own identity, unless it is merged.
+    pub fn split(&mut self, (state, known): (u32, &Host), twin: &Stamped<Host>) -> Option<u128> {
+        let whole = digest(&self.text);
+        match &self.identity {
+            Identity::Hash if self.waiting.len() >= WAITING_MAX => self.has_overflowed = true,
+            Identity::Hash => {
+                if self.met.insert((state, whole)) {
+                    self.waiting.push_back((state, twin.clone()));
+                    for (field, [.., value]) in self.differences(known) {
+                        let values = self.values.entry(field).or_default();
+                        values.extend((values.len() < VALUES_MAX).then_some(value));
+                    }
+                }
+            }
+            Identity::TextWithout(fields) if !fields.is_empty() => {
+                let mut rest = self.differences(known);
+                rest.retain(|it| !fields.contains(&it.0));
+                let is_abridged = rest.iter().any(|it| it.1[2].contains('…'));
+                return (!rest.is_empty()).then(|| if is_abridged { whole } else { digest(&rest) });
+            }
+            Identity::TextWithout(_) | Identity::EachText => return Some(whole),
+        }
+        None
+    }
+
+    /// Each difference from the last node, after the name of its field.
+    fn differences(&self, known: &Host) -> Vec<(String, [String; 3])> {
+        let field = |path: &str| {
+            let path = path.strip_prefix("node.").unwrap_or(path);
+            path.split_once('[').map_or(path, |it| it.0).to_owned()
+        };
+        let all = differences(&format!("{:?}", known.process), &self.text);
+        all.into_iter().map(|it| (field(&it[0]), it)).collect()
+    }
+
+    /// The fields in which twins differ.
+    pub fn fields(&self) -> Vec<String> {
+        self.values.keys().cloned().collect()
+    }
+
+    pub fn endless_fields(&self) -> Vec<String> {
+        self.values.iter().filter(|it| it.1.len() == VALUES_MAX).map(|it| it.0.clone()).collect()
+    }
+}
