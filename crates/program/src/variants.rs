@@ -18,6 +18,9 @@ const REPEATS_PER_STEP: usize = 4;
 /// The most variants of one state.
 const VARIANTS_MAX: usize = 64;
 
+/// The most steps that are kept for later variants.
+const EDGES_MAX: usize = 500_000;
+
 /// A step of a rebuilt node.
 pub(crate) struct Edge {
     /// The digests of the node with its state, before and after. A start has none before, and a stop none after.
@@ -49,9 +52,14 @@ impl Variants {
     /// Notes a step with this key, and makes the comparisons that are due. A difference ends this process.
     pub fn add(&self, key: u128, edge: impl FnOnce() -> Edge) {
         let mut graph = lock(&self.0);
-        if !graph.known.insert(key) {
+        if graph.known.contains(&key) {
             return;
         }
+        if graph.known.len() == EDGES_MAX {
+            graph.is_incomplete |= !graph.variants.is_empty() || edge().hidden.is_some();
+            return;
+        }
+        graph.known.insert(key);
         graph.add_edge(Arc::new(edge()));
         while let Some(path) = graph.due.pop_front() {
             if highwater_base::stop::is_over() {

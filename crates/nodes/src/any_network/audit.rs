@@ -32,14 +32,14 @@ pub(super) fn repeat_steps(table: &mut Table<'_>) -> Result<(), Stop> {
 }
 
 /// Requires that each [twin](super::twins) takes the steps of its state, and so do the twins that it leads to. Returns
-/// false if they are too many.
+/// false if some are left.
 pub(super) fn compare_twins(table: &mut Table<'_>) -> Result<bool, Stop> {
     let (mut left, mut goes_deep) = (4 * REPEATED + table.transitions.len(), false);
     while left > 0 {
         // A counter may matter only after many steps, so the newest twin and the oldest take turns.
         let waiting = &mut table.twins.waiting;
         let next = if goes_deep { waiting.pop_back() } else { waiting.pop_front() };
-        let Some((state, twin)) = next else { return Ok(!table.twins.has_overflowed) };
+        let Some((state, twin)) = next else { return Ok(!table.twins.has_others) };
         goes_deep = !goes_deep;
         if table.synced[state as usize].is_some_and(|it| it != state) {
             table.sync(state, Some(&twin));

@@ -30,6 +30,8 @@ pub(super) struct NodeState {
     pub timeouts: Vec<u32>,
     /// The transitions of each input; `UNKNOWN` until it is tried.
     pub row: Vec<Range<u32>>,
+    /// The first state with its hash and its view.
+    first_twin: u32,
     /// The digest of its `Debug` text.
     text: u128,
     /// The most writes and syncs of one of its steps.
@@ -167,7 +169,7 @@ impl<'m> Table<'m> {
     pub fn input(&mut self, step: &Step, is_outdated: bool, origin: Origin) -> u32 {
         let mut step = with_choice(step, 0);
         let place = self.simulator.place(step.node().expect("an input has a node"));
-        let digest = step.message_mut().map_or(0, |it| it.2.digest(false));
+        let digest = step.message_mut().map_or(0, |it| self.twins.of_message(it.2, is_outdated));
         let (number, is_new) = self.inputs[place].insert_full(Input { step, is_outdated, digest });
         self.origins[place].extend(is_new.then_some(origin));
         number as u32
@@ -189,7 +191,8 @@ impl<'m> Table<'m> {
         let (host, view) = (&self.world.hosts[place], self.views.insert_full(view).0 as u32);
         let new = self.states.len() as u32;
         let hash = host.process.digest(&host.timers);
-        let mut number = *self.numbers.entry((hash, view, 0)).or_insert(new);
+        let first_twin = *self.numbers.entry((hash, view, 0)).or_insert(new);
+        let mut number = first_twin;
         // The hash of a program's node is that of its text.
         let text = if self.simulator.hosted.is_some() { 0 } else { self.twins.read(host) };
         if let Some(known) = self.states.get(number as usize).filter(|it| it.text != text)
@@ -216,6 +219,7 @@ impl<'m> Table<'m> {
                 origin,
                 timeouts,
                 row,
+                first_twin,
                 text,
                 disk_operations,
             });
@@ -357,8 +361,9 @@ impl<'m> Table<'m> {
         };
         transition.to = self.intern(view, after(origin, is_free));
         let is_changed = transition.to != from;
-        transition.is_decision =
-            may_decide && is_changed && (has_decided || self.simulator.assignment.is_none());
+        transition.is_decision = may_decide
+            && self.state(transition.to).first_twin != self.state(from).first_twin
+            && (has_decided || self.simulator.assignment.is_none());
         let sent = self.mail(after(cause, is_free && !is_changed));
         transition.sent = self.mails.insert_full(sent).0 as u32;
         let view = self.state(transition.to).view;

@@ -1,9 +1,10 @@
-//! *Twins* are states of a node with one hash and different `Debug` texts. Every merge of states is tested for them.
+//! *Twins* are states of a node, or messages, with one hash and different `Debug` texts. Every merge is tested for them.
 
 use super::sets::Interned;
+use crate::MessageName;
 use crate::world::Host;
-use foldhash::HashSet;
-use highwater_base::debug_text::differences;
+use foldhash::{HashMap, HashSet};
+use highwater_base::debug_text::{differences, name};
 use highwater_engine::symmetry::digest;
 use highwater_invariants::Stamped;
 use std::collections::{BTreeMap, VecDeque};
@@ -31,10 +32,12 @@ pub(super) struct Twins {
     pub identity: Identity,
     /// The twins without an audit, each after the state that stands for it.
     pub waiting: VecDeque<(u32, Stamped<Host>)>,
-    /// Whether some were not kept.
-    pub has_overflowed: bool,
+    /// Whether others escape that audit: they are messages, or too many.
+    pub has_others: bool,
     met: HashSet<(u32, u128)>,
-    /// The first values of each field in which twins differ.
+    /// For the hash of each message, the digest of its first text.
+    messages: HashMap<u128, u128>,
+    /// The first values of each field or kind of messages in which twins differ.
     values: BTreeMap<String, Interned<String>>,
     /// The text of the last node.
     text: String,
@@ -52,13 +55,12 @@ impl Twins {
     pub fn split(&mut self, (state, known): (u32, &Host), twin: &Stamped<Host>) -> Option<u128> {
         let whole = digest(&self.text);
         match &self.identity {
-            Identity::Hash if self.waiting.len() >= WAITING_MAX => self.has_overflowed = true,
+            Identity::Hash if self.waiting.len() >= WAITING_MAX => self.has_others = true,
             Identity::Hash => {
                 if self.met.insert((state, whole)) {
                     self.waiting.push_back((state, twin.clone()));
                     for (field, [.., value]) in self.differences(known) {
-                        let values = self.values.entry(field).or_default();
-                        values.extend((values.len() < VALUES_MAX).then_some(value));
+                        self.note(field, value);
                     }
                 }
             }
@@ -71,6 +73,31 @@ impl Twins {
             Identity::TextWithout(_) | Identity::EachText => return Some(whole),
         }
         None
+    }
+
+    /// The identity of a message. `is_known` says that it has been here before.
+    pub fn of_message(&mut self, message: &MessageName, is_known: bool) -> u128 {
+        let hash = message.digest(false);
+        if is_known && matches!(self.identity, Identity::Hash) {
+            return hash;
+        }
+        let text = format!("{message:?}");
+        let own = digest(&(hash, &text));
+        match &self.identity {
+            _ if *self.messages.entry(hash).or_insert(own) == own => {}
+            Identity::Hash => {
+                self.has_others = true;
+                self.note(name(&text).into(), text);
+            }
+            Identity::TextWithout(kinds) if kinds.iter().any(|it| it == name(&text)) => {}
+            Identity::TextWithout(_) | Identity::EachText => return own,
+        }
+        hash
+    }
+
+    fn note(&mut self, field: String, value: String) {
+        let values = self.values.entry(field).or_default();
+        values.extend((values.len() < VALUES_MAX).then_some(value));
     }
 
     /// Each difference from the last node, after the name of its field.

@@ -25,6 +25,8 @@ declare_model! {
         obeys_flag: bool,
         /// Each turn counts outside the hash.
         counts: bool,
+        /// The second timer sends a note instead, which is fatal in one position.
+        notes: bool,
     }
 }
 
@@ -41,9 +43,25 @@ impl Hash for Trap {
     }
 }
 
+/// All notes are equal.
+#[derive(Clone, Eq, Debug)]
+struct Note {
+    is_fatal: bool,
+}
+
+impl PartialEq for Note {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Hash for Note {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 impl Node for Trap {
     type Config = Traps;
-    type Message = ();
+    type Message = Note;
     type Disk = u8;
 
     const PROPERTIES: &'static [Property<Nodes<Self>>] = &[
@@ -78,8 +96,8 @@ impl Node for Trap {
         Self::default()
     }
 
-    fn receive(&mut self, _: Id, (): (), _: &mut Io<Self>) {
-        panic!("it arrives");
+    fn receive(&mut self, _: Id, note: Note, _: &mut Io<Self>) {
+        assert!(!note.is_fatal);
     }
 
     fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
@@ -87,11 +105,14 @@ impl Node for Trap {
         let traps = io.config();
         let positions = if traps.obeys_flag { 900 } else { 40 };
         match timer {
-            "retry" => io.send(Id::new(0), ()),
+            "retry" => io.send(Id::new(0), Note { is_fatal: true }),
             "turn" => {
                 assert!(!(self.flag && traps.obeys_flag && io.id().index() == 7));
                 self.dial = (self.dial + 1) % positions;
                 self.turns += u32::from(traps.counts);
+            }
+            _ if traps.notes => {
+                io.send(io.id(), Note { is_fatal: std::mem::take(&mut self.dial) == 33 })
             }
             _ if self.dial == positions - 7 => self.flag = true,
             _ => self.dial = 0,
@@ -170,6 +191,12 @@ fn one_wrong_merge_among_thousands_is_found() {
     let Rung { end, reason, .. } =
         rung(&model(8, &["flags", "obeys-flag"]), "deliver", Selection::NONE);
     assert!(end == End::Flawed && reason.contains("flag: true"), "{reason}");
+}
+
+#[test]
+fn equal_messages_with_different_effects_get_no_proof() {
+    let end = rung(&model(1, &["flags", "notes"]), "deliver", Selection::NONE).end;
+    assert!(matches!(end, End::Violated | End::Flawed), "{end:?}");
 }
 
 #[test]
