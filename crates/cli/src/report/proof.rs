@@ -206,25 +206,25 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         if matches!(self.exit(), Exit::Violated | Exit::Nondeterministic) {
             return text;
         }
-        text.push_str(&self.proofs());
+        let shown = self.shown();
+        text.extend(shown.first().map(|it| format!("\n{}\n", self.sentence(it))));
+        for rung in shown.iter().skip(1) {
+            text.push_str(&format!("  The same holds with {}.\n", bounds_of(rung)));
+        }
+        if let more @ 1.. = self.largest().concat().len() - shown.len() {
+            text.push_str(&format!("  --html and --json list {more} more.\n"));
+        }
         format!("{text}\n{}", self.caveats())
     }
 
     /// The few largest bounds of the first cluster, and those of others that reach further situations.
-    fn proofs(&self) -> String {
+    fn shown(&self) -> Vec<&'r Rung> {
         let clusters = self.largest();
-        let Some((first, others)) = clusters.split_first() else { return String::new() };
+        let Some((first, others)) = clusters.split_first() else { return Vec::new() };
         let mut shown = vec![first[0]];
         add_furthest(&mut shown, first, LISTED_MAX - 1);
         add_furthest(&mut shown, &others.concat(), LISTED_MAX);
-        let mut text = format!("\n{}\n", self.sentence(first[0]));
-        for rung in &shown[1..] {
-            text.push_str(&format!("  The same holds with {}.\n", bounds_of(rung)));
-        }
-        if let more @ 1.. = clusters.concat().len() - shown.len() {
-            text.push_str(&format!("  --html and --json list {more} more.\n"));
-        }
-        text
+        shown
     }
 
     /// What the proofs do not say, a line each.
@@ -315,10 +315,10 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     pub(crate) fn html(&self, pages: &[FindingPage]) -> String {
         let mut survey = Survey::new("Any network", &self.conclusion());
         survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
-        let proved = self.largest().concat().into_iter().map(|it| vec![self.sentence(it).into()]);
+        let proved = self.shown().into_iter().map(|it| vec![self.sentence(it).into()]);
         survey.table("Proved", "", &[], &proved.collect::<Vec<_>>());
         let open: Vec<_> = self.caveats().lines().map(|it| vec![it.to_owned().into()]).collect();
-        survey.table("Left open", "", &[], &open);
+        survey.table("Scope", "", &[], &open);
         let rows = self.ladder.rungs.iter().map(|rung| {
             let (words, is_bad) = (result_of(rung).to_owned(), rung.end != End::Proved);
             let [bounds, states, options] =
