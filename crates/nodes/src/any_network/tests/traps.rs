@@ -112,7 +112,7 @@ impl Node for Trap {
                 self.turns += u32::from(traps.counts);
             }
             _ if traps.notes => {
-                io.send(io.id(), Note { is_fatal: std::mem::take(&mut self.dial) == 33 })
+                io.send(io.id(), Note { is_fatal: std::mem::take(&mut self.dial) == 33 });
             }
             _ if self.dial == positions - 7 => self.flag = true,
             _ => self.dial = 0,
