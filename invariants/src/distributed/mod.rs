@@ -9,6 +9,7 @@ mod unsure;
 mod values;
 pub mod weak_reads;
 
+pub use crate::properties::acked_durability::acknowledged_on_no_node;
 pub use crate::properties::committed_prefix_agreement::distributed::{Snapshot, lacking};
 pub use crate::properties::hw_monotonicity::excuses::Excuses;
 pub use crate::properties::linearizable_read_below_hw::Read;
@@ -23,7 +24,10 @@ use crate::properties::{
 };
 use crate::vocabulary::commit::Demand;
 use crate::vocabulary::{Entry, NodeId, Offset, View};
-use crate::{Checker, Findings};
+use crate::{Checker, Findings, Selection};
+
+/// The invariants that a [`Checker`] checks on nodes.
+pub const OF_NODES: Selection = crate::properties::OF_NODES;
 
 /// How a view comes about. It decides what a node can be blamed for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

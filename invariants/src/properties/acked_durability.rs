@@ -44,14 +44,12 @@ impl Invariant for AckedDurability {
         }
         let acknowledged = ledger.acknowledged();
         // Earlier, a node may still be loading its log, or the last copy may be in flight.
-        if V::IS_DISTRIBUTED && matches!(event, Event::RecoveryEnded { .. }) {
-            let is_gone = |&&(offset, entry): &&(Offset, Entry)| {
-                view.nodes().iter().all(|node| entry_at(view.log(node), offset) != Some(entry))
-            };
-            if let Some(&gone) = acknowledged.iter().find(is_gone) {
-                let sentence = "{entry} was acknowledged at offset {@offset}, but no node has it there after recovery";
-                return Err(lost("acked-on-no-node", sentence, gone, None).into());
-            }
+        if V::IS_DISTRIBUTED
+            && matches!(event, Event::RecoveryEnded { .. })
+            && let Some(gone) = acknowledged_on_no_node(ledger, view)
+        {
+            let sentence = "{entry} was acknowledged at offset {@offset}, but no node has it there after recovery";
+            return Err(lost("acked-on-no-node", sentence, gone, None).into());
         }
         for &(offset, entry) in &acknowledged[ghost.in_history..] {
             *tested += 1;
@@ -168,6 +166,13 @@ fn lost(
         .with("entry", Fact::Entry(Some(entry)))
         .with("offset", Fact::Offset(offset))
         .with("found", Fact::Entry(found))
+}
+
+/// The first acknowledged entry that is in no node's log.
+pub fn acknowledged_on_no_node(ledger: &Ledger, view: &impl View) -> Option<(Offset, Entry)> {
+    ledger.acknowledged().iter().copied().find(|&(offset, entry)| {
+        view.nodes().iter().all(|node| view.entry(node, offset) != Some(entry))
+    })
 }
 
 #[cfg(test)]

@@ -45,8 +45,10 @@ pub type InvariantId = PropertyId;
 /// The models that an invariant applies to.
 #[derive(Clone, Copy)]
 enum Kind {
-    /// Holds for any replicated partition.
+    /// Holds for any replicated partition: `isr`, traces, and all nodes with a log, such as `isr:distributed`.
     General,
+    /// Like `General`, but needs something that nodes do not show, such as their disks or one agreed ISR.
+    NotForNodes,
     /// Belongs to a published specification, and applies only to its models. Has no ledger and no ghost state.
     Specified,
     /// Not guaranteed by replication, and checked only if named.
@@ -56,7 +58,9 @@ enum Kind {
 }
 
 /// All general invariants.
-pub const GENERAL: Selection = of_kind(Kind::General);
+pub const GENERAL: Selection = OF_NODES.or(of_kind(Kind::NotForNodes));
+/// The general invariants that apply to nodes.
+pub(crate) const OF_NODES: Selection = of_kind(Kind::General);
 /// The invariants of published specifications.
 pub const SPECIFIED: Selection = of_kind(Kind::Specified);
 /// The invariants that are checked only if named.
@@ -176,13 +180,13 @@ invariants! {
     min_insync_admission::MinInsyncAdmission: General,
     linearizable_read_below_hw::LinearizableReadBelowHw: General,
     acked_durability::AckedDurability: General,
-    hw_within_isr::HwWithinIsr: General,
-    committed_data_replay::CommittedDataReplay: General,
+    hw_within_isr::HwWithinIsr: NotForNodes,
+    committed_data_replay::CommittedDataReplay: NotForNodes,
     epoch_order::EpochOrder: General,
-    durable_prefix::DurablePrefix: General,
-    committed_on_min_insync::CommittedOnMinInsync: General,
-    client_linearizability::ClientLinearizability: General,
-    quiescence::Quiescence: General,
+    durable_prefix::DurablePrefix: NotForNodes,
+    committed_on_min_insync::CommittedOnMinInsync: NotForNodes,
+    client_linearizability::ClientLinearizability: NotForNodes,
+    quiescence::Quiescence: NotForNodes,
     recovery::Recovery: General,
     weak_isr::WeakIsr: Specified,
     strong_isr::StrongIsr: Specified,

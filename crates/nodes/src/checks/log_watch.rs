@@ -1,12 +1,13 @@
 //! Translates the steps of nodes into the events of a partition, for its invariants.
 
 use crate::checks::commits::Commit;
+use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
 use crate::checks::logs::Logs;
-use crate::checks::snapshots;
-use crate::checks::stated::{
+use crate::checks::own::{
     APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS,
 };
+use crate::checks::snapshots;
 use crate::checks::weak::WeakRequests;
 use crate::log_view::{KEY, entry, epoch_of, value_id, value_in};
 use crate::recovery::Recovered;
@@ -61,12 +62,9 @@ impl LogWatch {
         findings: &mut Findings,
     ) -> Self {
         let logs = Logs::new(simulator.nodes, simulator.checks(Part::CatchUp));
-        // These reuse the indices of unrelated invariants, which the partition's checker must not enable.
-        let own = [APPLIED_STATE, ELECTABLE, LEADER_BEFORE_COMMIT, LEADER_WRITES, WEAK_READS];
-        let of_partition = own.into_iter().fold(selection, Selection::without);
         let mut watch = Self {
             // Snapshots need the history, whatever is checked.
-            checker: Checker::new(of_partition, &logs).keeping_ledger(),
+            checker: Checker::new(COMMON.for_checker(selection), &logs).keeping_ledger(),
             logs,
             awaits_commit: selection.contains(LEADER_BEFORE_COMMIT),
             reported: 0,

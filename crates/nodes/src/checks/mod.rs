@@ -1,19 +1,24 @@
 //! The built-in checks: the invariants of a log, linearizability, and recovery.
 
+mod applicable;
 mod commits;
+mod common;
 mod electable;
 mod hints;
 mod linearizability;
 mod log_watch;
 mod logs;
+mod own;
 mod situations;
 mod snapshots;
-mod stated;
+mod spelling;
 mod weak;
 
+pub(crate) use applicable::{named, not_applicable, properties};
 pub(crate) use hints::hint;
+pub(crate) use own::FREE;
 pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
-pub(crate) use stated::{FREE, Spelling, named, not_applicable, properties};
+pub(crate) use spelling::Spelling;
 
 use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Part;
@@ -21,16 +26,18 @@ use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};
 use commits::Commits;
+use common::{COMMON, RECOVERY};
 use highwater_engine::model::Words;
 use highwater_engine::recoveries::STORM;
+use highwater_invariants::distributed::acknowledged_on_no_node;
 use highwater_invariants::{
-    Event, Evidence, Findings, Ledger, PropertyId, Renaming, Selection, Stamped, View, Violation,
+    Event, Evidence, Findings, Ledger, PropertyId, Renaming, Selection, Stamped, Violation,
     clone_in_place,
 };
 use linearizability::Linearizability;
 use log_watch::LogWatch;
+use own::{COMMITTED_VALUES, LINEARIZABLE};
 use situations::Situations;
-use stated::{COMMITTED_VALUES, LINEARIZABLE, RECOVERY};
 
 /// The kind of a violation that a program has found itself.
 pub(crate) const REPORTED: &str = "reported";
@@ -67,12 +74,10 @@ impl Checks {
         selection: Selection,
         findings: &mut Findings,
     ) -> Self {
-        let selection = selection.and(stated::selection(&simulator));
-        let others = simulator.declared.properties().chain([LINEARIZABLE, COMMITTED_VALUES]);
-        let of_log = others.fold(selection, Selection::without);
+        let selection = selection.and(applicable::selection(&simulator));
         let log = (simulator.log.is_some() && !selection.is_empty()).then(|| {
-            restated(findings, |findings| {
-                Box::new(LogWatch::new(simulator, world, of_log, findings))
+            COMMON.check(findings, |findings| {
+                Box::new(LogWatch::new(simulator, world, selection, findings))
             })
         });
         let clients = selection.contains(LINEARIZABLE).then(Stamped::default);
@@ -101,11 +106,8 @@ impl Checks {
     /// The gravest loss that a selected invariant would report, if recovery ended in this state.
     pub fn missing(&self) -> Option<Missing> {
         let (ledger, logs) = self.log.as_ref().map(|it| (it.ledger(), it.logs()))?;
-        let is_gone = |&(offset, entry): &_| {
-            logs.nodes().iter().all(|it| logs.entry(it, offset) != Some(entry))
-        };
         if self.selection.contains(PropertyId::AckedDurability)
-            && ledger.acknowledged().iter().any(is_gone)
+            && acknowledged_on_no_node(ledger, logs).is_some()
         {
             return Some(Missing::Acknowledged);
         }
@@ -139,7 +141,7 @@ impl Checks {
         findings: &mut Findings,
     ) {
         if let Some(log) = &mut self.log {
-            restated(findings, |findings| log.check(simulator, world, step, effects, findings));
+            COMMON.check(findings, |findings| log.check(simulator, world, step, effects, findings));
         }
         if let Some(situations) = &mut self.situations {
             situations.note(
@@ -208,7 +210,7 @@ impl Checks {
             situations.is_over = true;
         }
         if let Some(log) = &mut self.log {
-            log.observe(Event::RecoveryStarted, findings);
+            COMMON.check(findings, |findings| log.observe(Event::RecoveryStarted, findings));
         }
     }
 
@@ -244,14 +246,14 @@ impl Checks {
         }
         // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
         if let Some(log) = self.log.as_mut().filter(|_| stall.is_none() || is_excused) {
-            restated(findings, |findings| log.end_recovery(recovered, findings));
+            COMMON.check(findings, |findings| log.end_recovery(recovered, findings));
         }
         findings.tested[RECOVERY.index()] = tested + u64::from(self.checks_recovery && !is_excused);
         let violation = findings.violations[before..].iter().position(|it| it.property == RECOVERY);
         if let Some(index) = violation.map(|index| before + index) {
             // Too few intact voters excuse a stall, but no loss.
-            let kind = findings.violations[index].evidence.kind();
-            if is_excused && !["committed-entry-lost", "serves-a-shorter-history"].contains(&kind) {
+            let has_lost = |log: &LogWatch| log.ledger().has_lost_an_entry(log.logs());
+            if is_excused && !self.log.as_deref().is_some_and(has_lost) {
                 findings.violations.remove(index);
             }
             return;
@@ -308,15 +310,4 @@ fn check<G>(
         *ghost = None;
         findings.violations.push(Violation { property, evidence: *evidence });
     }
-}
-
-/// Runs a partition's checks, and replaces the statement of each violated invariant with the one in [`stated`].
-#[inline]
-fn restated<T>(findings: &mut Findings, check: impl FnOnce(&mut Findings) -> T) -> T {
-    let before = findings.violations.len();
-    let result = check(findings);
-    for Violation { property, .. } in &mut findings.violations[before..] {
-        *property = named(PropertyId::name(property)).unwrap_or(*property);
-    }
-    result
 }

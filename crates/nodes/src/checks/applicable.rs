@@ -1,0 +1,69 @@
+//! The built-in invariants that apply to a model.
+
+use crate::checks::common::{COMMON, RECOVERY};
+use crate::checks::own::{self, APPLIED_STATE, ELECTABLE, LEADER_WRITES, LINEARIZABLE, WEAK_READS};
+use crate::setup::{Part, Setup};
+use crate::step;
+use highwater_invariants::{PropertyId, Selection};
+use std::sync::LazyLock;
+
+/// All of them, in the order of reports: first those with a lower number than `recovery`.
+static ALL: LazyLock<Vec<PropertyId>> = LazyLock::new(|| {
+    let mut all: Vec<_> = COMMON.all().chain(own::ALL).collect();
+    all.sort_by_key(|it| it.index().cmp(&RECOVERY.index()));
+    all
+});
+
+/// The built-in invariant with this name.
+pub(crate) fn named(name: &str) -> Option<PropertyId> {
+    ALL.iter().copied().find(|invariant| invariant.name() == name)
+}
+
+/// The invariants that a model has asked for, each with the reason why it cannot apply, if there is one.
+fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static str>)> {
+    let is = |one: &PropertyId, other: PropertyId| one.index() == other.index();
+    let asked = ALL.iter().copied().filter(move |it| {
+        setup.log.is_some()
+            && (setup.state_machine.is_some() || !is(it, APPLIED_STATE))
+            && (setup.electable.is_some() || !is(it, ELECTABLE))
+            && (setup.weak.has(step::LEADER_WRITE) || !is(it, LEADER_WRITES))
+            && (setup.weak.has_reads() || !is(it, WEAK_READS))
+            || setup.is_linearizable && is(it, LINEARIZABLE)
+            || setup.has_writes && is(it, RECOVERY)
+    });
+    asked.map(move |invariant| {
+        let needs_reads =
+            is(&invariant, PropertyId::LinearizableReadBelowHw) || is(&invariant, LINEARIZABLE);
+        let excepted = setup.excepted.iter().find(|(it, _)| is(it, invariant)).map(|&(_, why)| why);
+        (
+            invariant,
+            excepted.or((needs_reads && !setup.has_reads).then_some("the protocol has no reads")),
+        )
+    })
+}
+
+pub(crate) fn properties(setup: &Setup) -> impl Iterator<Item = PropertyId> {
+    asked_for(setup)
+        .filter_map(|(invariant, why_not)| why_not.is_none().then_some(invariant))
+        .chain(setup.declared.properties())
+}
+
+pub(super) fn selection(setup: &Setup) -> Selection {
+    properties(setup).fold(Selection::NONE, Selection::with)
+}
+
+pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)> {
+    let whole =
+        asked_for(setup).filter_map(|(invariant, why_not)| Some((invariant.name(), why_not?)));
+    let parts = Part::NAMES.into_iter().zip(setup.excepted_parts);
+    let hides_assignment = setup.controller.is_some()
+        && setup.assignment.is_none()
+        && selection(setup).contains(PropertyId::StaleEpochRejection);
+    let how = if setup.hosted.is_some() {
+        "not checked: show its epoch, leader and ISR by `Assigning`, or the claim `assignment`"
+    } else {
+        "not checked: show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"
+    };
+    let controller = hides_assignment.then_some(("stale-epoch-rejection at the controller", how));
+    whole.chain(parts.filter_map(|(name, why)| Some((name, why?)))).chain(controller).collect()
+}
