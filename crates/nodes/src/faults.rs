@@ -1,45 +1,84 @@
 //! The faults that a protocol claims to survive.
+//!
+//! To add a fault, append a row to the table here, and its step to [`Step`](crate::Step). The compiler names the rest.
 
 use highwater_base::text::expected;
 use std::fmt;
 
-/// A kind of fault. Messages can always be delayed.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
-pub enum Fault {
+/// A property of a fault. Limits, generators and proofs ask for these.
+#[derive(Clone, Copy)]
+pub(crate) enum Attribute {
+    /// Every model has it by default. A new fault must not be usual: released models have not claimed it.
+    Usual,
+    /// A search says whether it has happened.
+    Reported,
+    /// It hits single nodes, so it takes a [`Limit`].
+    HitsNodes,
+    /// [`Fault::Controller`] extends it to the controller.
+    HitsController,
+    /// It takes its node down.
+    Stops,
+    /// It can lose writes that are not synced.
+    LosesUnsynced,
+    /// It can make synced data unusable.
+    LosesSynced,
+    /// It harms a part of a disk, which a simulation does not expose.
+    InsideDisk,
+}
+
+macro_rules! faults {
+    ($($(#[$about:meta])* $fault:ident $name:literal [$($attribute:ident),*],)*) => {
+        /// A kind of fault. Messages can always be delayed.
+        #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+        #[non_exhaustive]
+        pub enum Fault { $($(#[$about])* $fault,)* }
+
+        const COUNT: usize = [$($name),*].len();
+        const NAMED: [(Fault, &str); COUNT] = [$((Fault::$fault, $name)),*];
+        /// For each fault, a bit for each of its attributes.
+        const ATTRIBUTES: [u16; COUNT] = [$(0 $(| 1 << Attribute::$attribute as u16)*),*];
+
+        /// The help of `--faults`.
+        pub(crate) const HELP: &str =
+            concat!("Faults to survive: ", $($name, ", ",)* "or none; limit one as in crash=1 or lose_disk=minority");
+    };
+}
+
+// Each row has the variant, its name in `--faults`, and its attributes.
+faults! {
     /// A message is lost.
-    Drop,
+    Drop "drop" [Usual],
     /// A message arrives twice.
-    Duplicate,
+    Duplicate "duplicate" [Usual],
     /// A message overtakes an earlier one with the same sender and receiver.
-    Reorder,
+    Reorder "reorder" [Usual],
     /// A link is cut in one direction, or the nodes are partitioned. Messages that are sent over a cut link are lost.
-    Cut,
+    Cut "cut" [Usual],
     /// A node does nothing for a while. The limit counts the nodes that are paused at once.
-    Pause,
+    Pause "pause" [Usual, HitsNodes, HitsController],
     /// A node loses its memory, and keeps what it has written. The limit counts the nodes that are down or
     /// [recovering](crate::Node::is_recovering) at once.
-    Crash,
+    Crash "crash" [Usual, HitsNodes, HitsController, Stops],
     /// A node crashes, and keeps only some prefix of its unsynced writes. The limit counts nodes in the whole run.
-    PowerLoss,
+    PowerLoss "power_loss" [Usual, HitsNodes, HitsController, Stops, LosesUnsynced],
     /// A node crashes, and gets an empty disk. The limit counts nodes in the whole run. Not a default.
-    LoseDisk,
+    LoseDisk "lose_disk" [Reported, HitsNodes, Stops, LosesSynced],
     /// The model's pauses, crashes and power losses hit the controller too, beyond their limits. Not a default.
-    Controller,
+    Controller "controller" [Reported],
     /// A node loses power in the middle of an unsynced write. The limit counts nodes in the whole run. It needs
     /// [`Nodes::with_torn_writes`](crate::Nodes::with_torn_writes). Not a default.
-    TornWrite,
+    TornWrite "torn_write" [Reported, HitsNodes, Stops, LosesUnsynced, LosesSynced, InsideDisk],
     /// A node crashes, and then finds its data damaged. The limit counts nodes in the whole run. It needs
     /// [`Nodes::with_corruption`](crate::Nodes::with_corruption). Not a default.
-    Corruption,
+    Corruption "corruption" [Reported, HitsNodes, Stops, LosesSynced, InsideDisk],
     /// One write or sync fails: see [`Io::try_save`](crate::Io::try_save). The limit counts nodes in the whole run. Not a
     /// default.
-    IoError,
+    IoError "io_error" [Reported, HitsNodes, LosesUnsynced, InsideDisk],
     /// The limits of power losses and lost disks hold at a time, not for the whole run. A node counts until it has the
     /// leader's whole log again, and is in its ISR if there is one. It needs the invariants of a log. Not a default.
-    LossesInTurn,
+    LossesInTurn "losses_in_turn" [],
     /// A node's [clock](crate::Io::now) begins anew at each restart, as a monotonic one does at a reboot. Not a default.
-    ClockReset,
+    ClockReset "clock_reset" [],
 }
 
 /// The number of nodes that a fault may hit.
@@ -65,26 +104,30 @@ impl Limit {
     }
 }
 
-const NAMED: [(Fault, &str); 14] = [
-    (Fault::Drop, "drop"),
-    (Fault::Duplicate, "duplicate"),
-    (Fault::Reorder, "reorder"),
-    (Fault::Cut, "cut"),
-    (Fault::Pause, "pause"),
-    (Fault::Crash, "crash"),
-    (Fault::PowerLoss, "power_loss"),
-    (Fault::LoseDisk, "lose_disk"),
-    (Fault::Controller, "controller"),
-    (Fault::TornWrite, "torn_write"),
-    (Fault::Corruption, "corruption"),
-    (Fault::IoError, "io_error"),
-    (Fault::LossesInTurn, "losses_in_turn"),
-    (Fault::ClockReset, "clock_reset"),
-];
-
 impl Fault {
-    /// The faults that harm a part of a disk.
-    pub(crate) const OF_DISKS: [Self; 3] = [Self::TornWrite, Self::Corruption, Self::IoError];
+    #[inline]
+    pub(crate) const fn is(self, attribute: Attribute) -> bool {
+        ATTRIBUTES[self as usize] >> attribute as u16 & 1 == 1
+    }
+
+    /// The faults with an attribute, in the order of the table.
+    #[inline]
+    pub(crate) fn with(attribute: Attribute) -> impl Iterator<Item = Self> {
+        NAMED.iter().map(|it| it.0).filter(move |it| it.is(attribute))
+    }
+
+    pub(crate) const fn count(attribute: Attribute) -> usize {
+        let (mut index, mut count) = (0, 0);
+        while index < COUNT {
+            count += NAMED[index].0.is(attribute) as usize;
+            index += 1;
+        }
+        count
+    }
+
+    pub(crate) const fn loses_data(self) -> bool {
+        self.is(Attribute::LosesUnsynced) || self.is(Attribute::LosesSynced)
+    }
 
     /// Its name in `--faults`.
     pub(crate) const fn name(self) -> &'static str {
@@ -96,40 +139,39 @@ const NEVER: Limit = Limit::AtMost(0);
 
 /// The limit of each fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Faults([Limit; NAMED.len()]);
+pub(crate) struct Faults {
+    limits: [Limit; COUNT],
+    /// The attributes of the faults that can happen.
+    attributes: u16,
+}
 
 impl Faults {
-    pub const NONE: Self = Self([NEVER; NAMED.len()]);
+    pub const NONE: Self = Self { limits: [NEVER; COUNT], attributes: 0 };
 
-    pub const USUAL: Self = {
-        let mut limits = [Limit::All; NAMED.len()];
-        limits[Fault::LoseDisk as usize] = NEVER;
-        limits[Fault::Controller as usize] = NEVER;
-        limits[Fault::TornWrite as usize] = NEVER;
-        limits[Fault::Corruption as usize] = NEVER;
-        limits[Fault::IoError as usize] = NEVER;
-        limits[Fault::LossesInTurn as usize] = NEVER;
-        limits[Fault::ClockReset as usize] = NEVER;
-        Self(limits)
-    };
+    pub fn usual() -> Self {
+        Self::new(NAMED.map(|it| if it.0.is(Attribute::Usual) { Limit::All } else { NEVER }))
+    }
+
+    fn new(limits: [Limit; COUNT]) -> Self {
+        let possible = ATTRIBUTES.iter().zip(limits).filter(|it| it.1 != NEVER);
+        Self { limits, attributes: possible.fold(0, |all, it| all | it.0) }
+    }
 
     /// # Errors
     /// The fault does not hit nodes, so it can only be on or off.
     pub fn set(&mut self, fault: Fault, limit: Limit) -> Result<(), String> {
-        let counts =
-            matches!(fault, Fault::Pause | Fault::Crash | Fault::PowerLoss | Fault::LoseDisk)
-                || Fault::OF_DISKS.contains(&fault);
-        if !counts && limit != NEVER && limit != Limit::All {
+        if !fault.is(Attribute::HitsNodes) && limit != NEVER && limit != Limit::All {
             let name = fault.name();
             return Err(format!("{name} takes no limit; only faults of nodes and disks do"));
         }
-        self.0[fault as usize] = limit;
+        self.limits[fault as usize] = limit;
+        *self = Self::new(self.limits);
         Ok(())
     }
 
     #[inline]
     pub fn has(&self, fault: Fault) -> bool {
-        self.0[fault as usize] != NEVER
+        self.limits[fault as usize] != NEVER
     }
 
     pub fn has_named(&self, name: &str) -> bool {
@@ -138,24 +180,24 @@ impl Faults {
 
     #[inline]
     pub fn limit(&self, fault: Fault) -> Limit {
-        self.0[fault as usize]
+        self.limits[fault as usize]
     }
 
-    /// Whether a write can be lost before it is synced.
+    /// Whether a fault with this attribute can happen.
     #[inline]
-    pub fn lose_writes(&self) -> bool {
-        self.has(Fault::PowerLoss) || self.has(Fault::TornWrite) || self.has(Fault::IoError)
+    pub const fn any(&self, attribute: Attribute) -> bool {
+        self.attributes >> attribute as u16 & 1 == 1
     }
 
     /// The maximum number of nodes that `fault` may hit, in a cluster of `nodes`.
     #[inline]
     pub fn most(&self, fault: Fault, nodes: usize) -> usize {
-        self.0[fault as usize].among(nodes)
+        self.limits[fault as usize].among(nodes)
     }
 
     /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let (mut faults, mut is_given) = (Self::NONE, [false; NAMED.len()]);
+        let (mut faults, mut is_given) = (Self::NONE, [false; COUNT]);
         for part in text.split(',').map(str::trim).filter(|part| !["", "none"].contains(part)) {
             let (name, limit) = part.split_once('=').unwrap_or((part, "all"));
             let name = name.trim().replace('-', "_");
@@ -179,9 +221,7 @@ impl Faults {
             }
             faults.set(fault, limit)?;
         }
-        if faults.has(Fault::Controller)
-            && ![Fault::Pause, Fault::Crash, Fault::PowerLoss].iter().any(|&it| faults.has(it))
-        {
+        if faults.has(Fault::Controller) && !faults.any(Attribute::HitsController) {
             return Err("controller only extends other faults to the controller; add pause, crash or power_loss".into());
         }
         Ok(faults)
@@ -190,7 +230,7 @@ impl Faults {
 
 impl fmt::Display for Faults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let parts = NAMED.iter().zip(self.0).filter_map(|((_, name), limit)| match limit {
+        let parts = NAMED.iter().zip(self.limits).filter_map(|((_, name), limit)| match limit {
             NEVER => None,
             Limit::AtMost(most) => Some(format!("{name}={most}")),
             Limit::Minority => Some(format!("{name}=minority")),

@@ -1,6 +1,7 @@
 //! The effects of a node's step.
 
 use crate::disk::{Disk, Loss};
+use crate::faults::Attribute;
 use crate::step::OUTCOMES_MAX;
 use crate::world::{Context, Input, tell};
 use crate::{Answer, Id, MessageName, Node, Request};
@@ -180,7 +181,7 @@ impl<'s, N: Node> Io<'s, N> {
             self.disk.write(disk);
             self.context.effects.has_saved = true;
         }
-        if !self.context.setup.faults.lose_writes() {
+        if !self.context.setup.faults.any(Attribute::LosesUnsynced) {
             self.disk.sync();
         }
         Ok(())

@@ -1,6 +1,6 @@
 //! [`Nodes`] as a model: its steps, parameters and pictures.
 
-use crate::faults::Faults;
+use crate::faults::{self, Faults};
 use crate::step::{self, KINDS};
 use crate::stress::{STRESS, Stress};
 use crate::world::Effects;
@@ -56,7 +56,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn weight(kind: Kind) -> u32 {
-        generate::weight(kind)
+        step::weight(kind)
     }
 
     fn usual_length(&self) -> Option<RangeInclusive<u32>> {
@@ -66,8 +66,7 @@ impl<N: Node> Model for Nodes<N> {
     fn parameters() -> Vec<Parameter<Self>> {
         let faults = Parameter::new(
             "faults",
-            "Faults to survive, among drop,duplicate,reorder,cut,pause,crash,power_loss,lose_disk,controller, \
-             torn_write,corruption,io_error,losses_in_turn,clock_reset; limit one as in crash=1 or lose_disk=minority",
+            faults::HELP,
             |it: &Self| it.setup.faults.to_string().into(),
             |it, value| {
                 it.setup.faults =
@@ -132,7 +131,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn classes() -> &'static [&'static str] {
-        step::CLASSES
+        &step::CLASSES
     }
 
     #[inline]
@@ -156,7 +155,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn excludes(&self, class: Class) -> Option<String> {
-        let (setup, kind, name) = (&self.setup, Kind(class.0), Step::NAMES[class.0]);
+        let (setup, kind, name) = (&self.setup, step::kind_of(class), step::CLASSES[class.0]);
         if kind == step::WRITE && !setup.has_writes || kind == step::READ && !setup.has_reads {
             return Some(format!("the clients of {} make no {name}", self.name()));
         }

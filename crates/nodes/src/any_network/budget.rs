@@ -1,10 +1,11 @@
 //! The bounds of a rung: those of `explore`, with decisions and epochs, and none for the network.
 
 use crate::Fault;
+use crate::faults::Attribute;
 use crate::setup::Setup;
 use crate::step::{self, CLASSES};
 use highwater_engine::explore::{Bounds, Used};
-use highwater_engine::model::Class;
+use highwater_engine::model::{Class, Kind};
 use std::ops::RangeInclusive;
 
 pub(super) const DECISION: Class = Class(CLASSES.len());
@@ -22,12 +23,25 @@ pub(super) const SWITCH: RangeInclusive<u8> = 0..=1;
 const OF_NETWORK: [&str; 8] =
     ["deliver", "drop", "duplicate", "cut", "partition", "heal", "pause", "resume"];
 
-const CRASHES: [&str; 5] = ["crash", "power_loss", "lose_disk", "torn_write", "corruption"];
+/// The classes of the faults that the set of messages does not stand for.
+fn failure_classes() -> impl Iterator<Item = (Class, Fault)> {
+    step::fault_classes().filter(|it| !OF_NETWORK.contains(&CLASSES[it.0.0]))
+}
+
+fn crash_classes() -> impl Iterator<Item = (Class, Fault)> {
+    step::fault_classes().filter(|it| it.1.is(Attribute::Stops))
+}
 
 pub(super) struct Budget {
     bounds: Bounds,
     /// Each bound in words.
     pub words: Vec<String>,
+    /// Whether one bound covers all faults that stop a node.
+    has_any_crash: bool,
+    /// The offered classes of the steps that no message and no timer causes.
+    pub events: Vec<Class>,
+    /// The offered faults that lose or damage data, and whether each strikes at once.
+    lossy: Vec<(Class, bool)>,
 }
 
 /// Why a model has no steps of a class, if so.
@@ -45,14 +59,14 @@ impl Classes {
     pub fn new(setup: &Setup, excludes: Excludes<'_>) -> Self {
         let has_controller = setup.controller.is_some();
         let mut all: Vec<_> =
-            (0..).zip(CLASSES).map(|(class, &name)| (name, excludes(Class(class)))).collect();
+            (0..).zip(CLASSES).map(|(class, name)| (name, excludes(Class(class)))).collect();
         let lacks = |has: bool, why| (!has).then(|| format!("{} {why}", setup.name));
         all.push(("decision", lacks(has_controller, "has no controller that makes a decision")));
         all.push(("epoch", lacks(setup.log.is_some(), "has no log that shows an epoch")));
         all.push(("weak", lacks(setup.weak.has_any(), "has no requests at weak levels")));
         // The limits of these faults do not hold for the controller.
-        for (kind, fault) in [(step::CRASH, Fault::Crash), (step::POWER_LOSS, Fault::PowerLoss)] {
-            all[kind.0]
+        for (class, fault) in crash_classes().filter(|it| it.1.is(Attribute::HitsController)) {
+            all[class.0]
                 .1
                 .take_if(|_| setup.faults.has(fault) && setup.faults.has(Fault::Controller));
         }
@@ -64,16 +78,24 @@ impl Classes {
     }
 
     fn crashes(&self) -> Vec<&'static str> {
-        CRASHES.into_iter().filter(|it| self.has(it)).collect()
+        crash_classes().map(|it| CLASSES[it.0.0]).filter(|it| self.has(it)).collect()
+    }
+
+    fn is_any_crash(&self, names: &[&str]) -> bool {
+        let crashes = self.crashes();
+        names.len() == crashes.len() && crashes.iter().all(|it| names.contains(it))
     }
 
     /// The bounds that a ladder raises, each with the range of its numbers.
     pub fn dimensions(&self) -> Vec<(String, RangeInclusive<u8>)> {
         let (crashes, turn) =
             (self.crashes().join("+"), if self.has_controller { "decision" } else { "epoch" });
+        let other_faults = failure_classes()
+            .filter(|it| !it.1.is(Attribute::Stops))
+            .map(|it| (CLASSES[it.0.0], 0));
         let all =
-            [("write", 1), ("read", 0), ("act", 0), (&crashes, 0), ("io_error", 0), (turn, 1)];
-        let all = all.into_iter().map(|(names, first)| (names, first..=NUMBER_MAX));
+            [("write", 1), ("read", 0), ("act", 0), (&crashes, 0)].into_iter().chain(other_faults);
+        let all = all.chain([(turn, 1)]).map(|(names, first)| (names, first..=NUMBER_MAX));
         let own =
             all.chain([("weak", SWITCH)]).filter(|it| it.0.split('+').all(|name| self.has(name)));
         own.map(|(names, numbers)| (names.to_owned(), numbers)).collect()
@@ -95,7 +117,7 @@ impl Classes {
         let known: Vec<_> = self.all.iter().map(|it| it.0).collect();
         let mut free = vec!["deliver", "drop", "duplicate", "timeout", "restart", "weak"];
         free.extend(self.has_controller.then_some("epoch"));
-        let mut words = Vec::new();
+        let (mut words, mut has_any_crash) = (Vec::new(), false);
         for part in text.split(',').map(str::trim).filter(|it| !it.is_empty()) {
             let (names, number) =
                 part.split_once('=').map_or((part, None), |it| (it.0, Some(it.1)));
@@ -110,10 +132,21 @@ impl Classes {
                 number.is_none() && is_free
             };
             words.extend((!is_default).then(|| self.in_words(&names, number)));
+            has_any_crash |= !is_default && self.is_any_crash(&names);
             free.retain(|it| !names.contains(it));
         }
         let bounds = Bounds::parse_of(&known, &format!("{text},{}", free.join(",")));
-        Ok(Budget { bounds: bounds.map_err(|why| why.to_string())?, words })
+        let bounds = bounds.map_err(|why| why.to_string())?;
+        let events = [step::WRITE, step::READ, step::ACT, step::RESTART].map(step::class_of);
+        let events = events
+            .into_iter()
+            .chain(failure_classes().map(|it| it.0))
+            .filter(|&it| bounds.offers(it))
+            .collect();
+        let lossy =
+            failure_classes().filter(|&(class, fault)| fault.loses_data() && bounds.offers(class));
+        let lossy = lossy.map(|(class, fault)| (class, fault.is(Attribute::Stops))).collect();
+        Ok(Budget { bounds, words, has_any_crash, events, lossy })
     }
 
     fn check(&self, name: &str, number: Option<u8>) -> Result<(), String> {
@@ -131,10 +164,7 @@ impl Classes {
     }
 
     fn in_words(&self, names: &[&str], number: Option<u8>) -> String {
-        let crashes = self.crashes();
-        let is_any_crash =
-            names.len() == crashes.len() && crashes.iter().all(|it| names.contains(it));
-        let nouns = if is_any_crash { vec!["crash".into()] } else { self.nouns(names) };
+        let nouns = if self.is_any_crash(names) { vec!["crash".into()] } else { self.nouns(names) };
         let inflected = nouns.iter().map(|noun| match number {
             Some(1) => noun.clone(),
             _ if noun.ends_with('s') || noun.ends_with("sh") => format!("{noun}es"),
@@ -160,8 +190,7 @@ impl Classes {
     /// What the words of these budgets mean.
     pub fn terms(&self, setup: &Setup, budgets: &[&Budget]) -> Vec<String> {
         let mut terms = Vec::new();
-        let nouns = || budgets.iter().flat_map(|it| &it.words).filter_map(|it| it.split_once(' '));
-        if nouns().any(|it| it.1.starts_with("crash")) {
+        if budgets.iter().any(|it| it.has_any_crash) {
             terms.push(format!(
                 "A crash is a {}, within the limits of each cluster.",
                 self.nouns(&self.crashes()).join(" or a ")
@@ -194,6 +223,10 @@ impl Budget {
         self.bounds.offers(class)
     }
 
+    pub fn offers_kind(&self, kind: Kind) -> bool {
+        self.offers(step::class_of(kind)) && (self.offers(WEAK) || !step::is_weak(kind))
+    }
+
     /// Whether steps of a class may happen any number of times.
     pub fn is_free(&self, class: Class) -> bool {
         self.bounds.allow(class, &Used::default().map(|_| u8::MAX))
@@ -202,9 +235,7 @@ impl Budget {
     /// Whether no fault that loses or damages data is left. An I/O error may be counted long before it strikes.
     #[inline]
     pub fn is_lossless(&self, used: &Used) -> bool {
-        let lossy = [step::POWER_LOSS, step::LOSE_DISK, step::TORN_WRITE, step::CORRUPTION];
-        !self.offers(Class(step::IO_ERROR.0))
-            && !lossy.iter().any(|it| self.bounds.allow(Class(it.0), used))
+        self.lossy.iter().all(|&(class, is_at_once)| is_at_once && !self.bounds.allow(class, used))
     }
 
     /// Counts a step; false if it is beyond its bound.

@@ -1,14 +1,16 @@
 //! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
 
 use crate::checks::logs::Logs;
+use crate::faults::Attribute;
 use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Setup;
 use crate::standing::{Standing, Standings};
 use crate::stress::{Stress, Workload};
 use crate::world::{Effects, Simulator, World};
-use crate::{Fault, Id, Step};
+use crate::{Fault, Id, Step, step};
 use highwater_base::text::lasting;
 use highwater_engine::collections::Set;
+use highwater_engine::model::Operation;
 use highwater_engine::sim::MessageId;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::collections::BTreeMap;
@@ -36,9 +38,9 @@ enum Situation {
     UnjudgedCatchUp,
     UnjudgedWhileDown,
     WithoutRecovery,
-    /// The first of [`CLAIMED`].
+    /// The first of the [reported](Attribute::Reported) faults.
     Claimed,
-    LossAfterRepair = Self::Claimed as isize + CLAIMED.len() as isize,
+    LossAfterRepair = Self::Claimed as isize + Fault::count(Attribute::Reported) as isize,
     ClockReset,
     Load,
     LongTimeout,
@@ -63,7 +65,7 @@ const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
     | 1 << Situation::RestartedJoins as u32;
 
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; 40] = [
+pub(crate) const SITUATIONS: [&str; Situation::RestartedJoins as usize + 1] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -106,9 +108,10 @@ pub(crate) const SITUATIONS: [&str; 40] = [
     "situations.a restarted node joins the ISR",
 ];
 
-/// The faults that a model has only if it claims them.
-const CLAIMED: [Fault; 5] =
-    [Fault::LoseDisk, Fault::Controller, Fault::TornWrite, Fault::Corruption, Fault::IoError];
+/// Each reported fault, after its index in [`SITUATIONS`].
+fn reported_faults() -> impl Iterator<Item = (usize, Fault)> {
+    (Situation::Claimed as usize..).zip(Fault::with(Attribute::Reported))
+}
 
 /// The indices into [`SITUATIONS`] that apply to a model.
 fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
@@ -122,9 +125,7 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
     } else {
         Situation::UnjudgedService
     };
-    let claimed = (Situation::Claimed as usize..)
-        .zip(CLAIMED)
-        .filter(move |&(_, fault)| simulator.faults.has(fault));
+    let claimed = reported_faults().filter(move |&(_, fault)| simulator.faults.has(fault));
     let (load, failover) = (simulator.serves_under_load, simulator.fails_over);
     let sends_snapshots = simulator.sends_snapshots && simulator.state_machine.is_none();
     let optional = [
@@ -188,6 +189,8 @@ pub(crate) struct Situations {
     reached: u64,
     /// A bit for each situation that a program has declared.
     own: u32,
+    /// A bit for each fault that has happened.
+    faults: u32,
     /// The current abstract state.
     pub state: u64,
     /// Whether recovery has begun, which is not counted.
@@ -211,10 +214,12 @@ impl Situations {
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
         let own = (0..simulator.declared.situations.len()).map(|bit| u64::from(self.own >> bit));
         let reached = self.reached | u64::from(!self.is_over) << Situation::WithoutRecovery as u32;
-        let reached = simulator.declared.untested_faults.iter().fold(reached, |all, &name| {
-            let is_it = |it: &&str| it.strip_prefix("claimed_faults.") == Some(name);
-            SITUATIONS.iter().position(is_it).map_or(all, |bit| all & !(1 << bit))
-        });
+        let untested = &simulator.declared.untested_faults;
+        let reached = reported_faults()
+            .filter(|&(_, fault)| {
+                self.faults >> fault as u32 & 1 == 1 && !untested.contains(&fault.name())
+            })
+            .fold(reached, |all, (bit, _)| all | 1 << bit);
         let counted =
             (0..SITUATIONS.len()).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
         for (bits, count) in counted.map(|bit| reached >> bit).chain(own).zip(counts) {
@@ -265,17 +270,14 @@ impl Situations {
     }
 
     #[inline]
-    fn note_claimed(&mut self, step: &Step, effects: &Effects) {
-        let happened: [bool; CLAIMED.len()] = [
-            matches!(step, Step::LoseDisk { .. }),
-            (step.is_crash() || matches!(step, Step::Pause { .. }))
-                && step.node() == Some(Id::CONTROLLER),
-            matches!(step, Step::TornWrite { .. }),
-            matches!(step, Step::Corruption { .. }),
-            effects.has_io_error,
-        ];
-        for (bit, has_happened) in (Situation::Claimed as u32..).zip(happened) {
-            self.reached |= u64::from(has_happened) << bit;
+    fn note_faults(&mut self, step: &Step, effects: &Effects) {
+        // The step of an I/O error only arms it.
+        self.faults |= u32::from(effects.has_io_error) << Fault::IoError as u32;
+        if let Some(fault) = step::fault_of(step.kind()).filter(|&it| it != Fault::IoError) {
+            let hits_controller =
+                fault.is(Attribute::HitsController) && step.node() == Some(Id::CONTROLLER);
+            self.faults |=
+                1 << fault as u32 | u32::from(hits_controller) << Fault::Controller as u32;
         }
     }
 
@@ -300,7 +302,7 @@ impl Situations {
         if self.is_over {
             return;
         }
-        self.note_claimed(step, effects);
+        self.note_faults(step, effects);
         for (bit, (feature, _)) in setup.declared.situations.iter().enumerate() {
             let has = |node| setup.declared.features_of(world, setup.place(node)).contains(feature);
             self.own |= u32::from(step.node().is_some_and(has)) << bit;

@@ -15,10 +15,6 @@ use highwater_engine::model::Kind;
 use highwater_engine::search::{SequenceOptions, swarm};
 use highwater_invariants::MAX_NODES;
 
-/// The weights of the kinds of steps, unless a profile has others.
-pub(super) const WEIGHTS: [u32; KINDS] =
-    [160, 16, 64, 8, 6, 3, 4, 2, 1, 2, 1, 1, 1, 1, 6, 6, 12, 2, 2, 8, 1, 2, 8, 4, 2, 2];
-
 /// Maximum weight. Greater weights are reduced to this.
 pub(super) const WEIGHT_MAX: u32 = 1 << 24;
 
@@ -49,7 +45,7 @@ pub(super) struct Steps<'m> {
 
 impl<'m> Steps<'m> {
     pub fn new(simulator: Simulator<'m>, options: &SequenceOptions, mut rng: Dice) -> Self {
-        let mut weights = WEIGHTS;
+        let mut weights = std::array::from_fn(|kind| step::weight(Kind(kind)));
         for (name, weight) in
             options.profile.unwrap_or_else(|| rng.pick(&super::PROFILES[..MIXES])).weights
         {

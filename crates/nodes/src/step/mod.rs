@@ -1,18 +1,21 @@
 //! The operations of a run.
 
+mod kinds;
 mod names;
 mod spelling;
 
+pub(crate) use kinds::*;
 pub use names::{MessageName, TimerName};
 
-use crate::{Fault, Id, Level, Read, Request, Value};
+use crate::faults::Attribute;
+use crate::{Id, Level, Read, Request, Value};
 use highwater_engine::collections::Set;
-use highwater_engine::model::{Class, Kind};
+use highwater_engine::model::Operation;
 use highwater_engine::operations;
 use spelling::{Bare, Choice};
 use std::borrow::Cow;
-use std::ops::Range;
 
+// Fuzz inputs store the position of a step: append new ones at the end.
 operations! {
     /// An operation of [`Nodes`](crate::Nodes). `choice` decides [`Io::choose`](crate::Io::choose).
     #[non_exhaustive]
@@ -72,65 +75,8 @@ operations! {
     }
 }
 
-/// The kind with this name in [`Step::NAMES`], in any case. A constant with another name does not compile.
-const fn kind_named(name: &str) -> Kind {
-    let mut number = 0;
-    while !Step::NAMES[number].eq_ignore_ascii_case(name) {
-        number += 1;
-    }
-    Kind(number)
-}
-
-macro_rules! kinds {
-    ($($name:ident)*) => { $(pub(crate) const $name: Kind = kind_named(stringify!($name));)* };
-}
-
-kinds! {
-    DELIVER TIMEOUT TICK WRITE READ ACT DROP DUPLICATE CUT PARTITION PAUSE CRASH POWER_LOSS LOSE_DISK HEAL RESUME RESTART
-    WAIT DRIFT TORN_WRITE CORRUPTION IO_ERROR UNEVEN_POWER_LOSS LEADER_WRITE LEADER_READ LOCAL_READ
-}
-
 /// Maximum number of outcomes of a step: its choice is a byte.
 pub(crate) const OUTCOMES_MAX: usize = 256;
-
-pub(crate) const KINDS: usize = Step::NAMES.len();
-
-/// The kinds that need a declaration. Without it, they affect neither random runs nor the meaning of fuzz inputs.
-pub(crate) const OPTIONAL: Range<usize> = WAIT.0..KINDS;
-
-/// The kinds of weak requests.
-pub(crate) const WEAK: Range<usize> = LEADER_WRITE.0..KINDS;
-
-/// The names in the bounds of an exploration.
-pub(crate) const CLASSES: &[&str] = Step::NAMES.split_at(UNEVEN_POWER_LOSS.0).0;
-
-/// The budget against which a kind counts. Uneven power losses and weak requests share those of ordinary ones.
-#[inline]
-pub(crate) const fn class_of(kind: Kind) -> Class {
-    Class(match kind {
-        UNEVEN_POWER_LOSS => POWER_LOSS.0,
-        LEADER_WRITE => WRITE.0,
-        LEADER_READ | LOCAL_READ => READ.0,
-        _ => kind.0,
-    })
-}
-
-/// The fault that a model must declare to get steps of this kind.
-pub(crate) const fn fault_of(kind: Kind) -> Option<Fault> {
-    Some(match kind {
-        DROP => Fault::Drop,
-        DUPLICATE => Fault::Duplicate,
-        CUT | PARTITION => Fault::Cut,
-        PAUSE => Fault::Pause,
-        CRASH => Fault::Crash,
-        POWER_LOSS | UNEVEN_POWER_LOSS => Fault::PowerLoss,
-        TORN_WRITE => Fault::TornWrite,
-        CORRUPTION => Fault::Corruption,
-        IO_ERROR => Fault::IoError,
-        LOSE_DISK => Fault::LoseDisk,
-        _ => return None,
-    })
-}
 
 impl Step {
     /// The node at which the step happens: for a message its receiver, for a partition the first node of its side.
@@ -196,16 +142,8 @@ impl Step {
 
     /// Whether it is a fault that takes its node down.
     #[inline]
-    pub(crate) const fn is_crash(&self) -> bool {
-        matches!(
-            self,
-            Self::Crash { .. }
-                | Self::PowerLoss { .. }
-                | Self::UnevenPowerLoss { .. }
-                | Self::LoseDisk { .. }
-                | Self::TornWrite { .. }
-                | Self::Corruption { .. }
-        )
+    pub(crate) fn is_crash(&self) -> bool {
+        is_fault(self.kind(), Attribute::Stops)
     }
 
     /// Swaps two nodes in the step. Messages keep their names, which may become inexact.

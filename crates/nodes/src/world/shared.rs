@@ -1,6 +1,7 @@
 //! The part of the state that belongs to no node.
 
 use crate::clients::Clients;
+use crate::faults::Attribute;
 use crate::world::clocks::Clocks;
 use crate::world::services::Services;
 use crate::world::wire::Wire;
@@ -33,10 +34,9 @@ clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now, 
 /// The faults of disks so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Disks {
-    torn: Set<Id>,
-    corrupt: Set<Id>,
-    /// Empty unless there is a limit to their number.
-    with_errors: Set<Id>,
+    /// For each node, a bit for each fault that has hit it, unless [`Shared`] has a set for that fault.
+    hit: [u32; MAX_NODES + 1],
+    damaged: Set<Id>,
     /// The nodes that are down because they have stopped themselves.
     pub stopped: Set<Id>,
     /// For each node: which of its next writes and syncs fails, from 1; 0 for none.
@@ -53,11 +53,12 @@ impl Disks {
     }
 
     /// One node's disk faults and nonces, packed into a number; 0 if it has had none.
-    pub fn of(&self, node: Id) -> u32 {
-        let sets = [self.torn, self.corrupt, self.with_errors, self.stopped];
-        let counts =
-            u32::from(self.nonces[node.index()]) << 8 | u32::from(self.failing[node.index()]);
-        sets.iter().fold(counts, |bits, set| bits << 1 | u32::from(set.contains(&node)))
+    pub fn of(&self, node: Id) -> u64 {
+        let (Self { hit, stopped, failing, nonces, damaged: _ }, index) = (self, node.index());
+        u64::from(hit[index]) << 32
+            | u64::from(nonces[index]) << 16
+            | u64::from(failing[index]) << 8
+            | u64::from(stopped.contains(&node))
     }
 }
 
@@ -103,7 +104,7 @@ impl Shared {
     /// The nodes whose data has been damaged. They may refuse to start.
     #[inline]
     pub fn damaged(&self) -> Set<Id> {
-        self.hit_by(Fault::TornWrite) | self.hit_by(Fault::Corruption)
+        self.disks.as_ref().map_or(Set::new(), |disks| disks.damaged)
     }
 
     /// The nodes that count against the limit of a fault.
@@ -114,23 +115,26 @@ impl Shared {
             (Fault::Crash, _) => self.down,
             (Fault::PowerLoss, _) => self.without_power,
             (Fault::LoseDisk, _) => self.without_disk,
-            (Fault::TornWrite, Some(disks)) => disks.torn,
-            (Fault::Corruption, Some(disks)) => disks.corrupt,
-            (Fault::IoError, Some(disks)) => disks.with_errors,
-            _ => Set::new(),
+            (_, None) => Set::new(),
+            (_, Some(disks)) => Id::all(MAX_NODES + 1)
+                .filter(|it| disks.hit[it.index()] >> fault as u32 & 1 == 1)
+                .collect(),
         }
     }
 
     /// Records a fault, if a limit or a later check needs it. Otherwise it would only split equal states.
     pub fn note(&mut self, fault: Fault, node: Id, is_limited: bool) {
-        let hit = match fault {
-            Fault::PowerLoss if is_limited => &mut self.without_power,
-            Fault::LoseDisk if is_limited => &mut self.without_disk,
-            Fault::IoError if is_limited => &mut self.disks.get_or_insert_default().with_errors,
-            Fault::TornWrite => &mut self.disks.get_or_insert_default().torn,
-            Fault::Corruption => &mut self.disks.get_or_insert_default().corrupt,
-            _ => return,
-        };
-        hit.insert(node);
+        let damages = fault.is(Attribute::InsideDisk) && fault.is(Attribute::LosesSynced);
+        match fault {
+            _ if !is_limited && !damages => {}
+            Fault::Pause | Fault::Crash => {}
+            Fault::PowerLoss => _ = self.without_power.insert(node),
+            Fault::LoseDisk => _ = self.without_disk.insert(node),
+            _ => {
+                let disks = self.disks.get_or_insert_default();
+                disks.hit[node.index()] |= 1 << fault as u32;
+                disks.damaged.extend(damages.then_some(node));
+            }
+        }
     }
 }

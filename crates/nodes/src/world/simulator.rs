@@ -51,7 +51,7 @@ impl Simulator<'_> {
                 self.faults.has(fault)
                     && (kind != step::UNEVEN_POWER_LOSS || self.storage.files.is_some())
             }
-            None if step::WEAK.contains(&kind.0) => self.weak.has(kind),
+            None if step::is_weak(kind) => self.weak.has(kind),
             None => self.drift().is_some_and(|drift| kind == step::WAIT || drift > 0),
         }
     }

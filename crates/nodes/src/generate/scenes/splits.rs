@@ -2,6 +2,7 @@
 
 use super::{Move, PROGRESS_MAX, Scenes};
 use crate::Id;
+use crate::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
 use crate::standing::Standings;
 use crate::step;
@@ -12,16 +13,6 @@ use smallvec::SmallVec;
 
 /// Number of steps after which a side stops waiting for a new leader.
 const ELECTION_MAX: u32 = 60;
-
-/// The faults that stop a node. A scene restarts it at once.
-pub(super) const STOPS: [Kind; 6] = [
-    step::CRASH,
-    step::POWER_LOSS,
-    step::UNEVEN_POWER_LOSS,
-    step::LOSE_DISK,
-    step::TORN_WRITE,
-    step::CORRUPTION,
-];
 
 impl Scenes<'_> {
     /// Redraws which messages are delayed, and plans a crash, a late message or a timeout at the node of the last step.
@@ -91,7 +82,7 @@ impl Scenes<'_> {
             kind @ (step::WRITE | step::LEADER_WRITE) => {
                 self.moves.push_back(Move::At(kind, leader));
             }
-            kind if STOPS.contains(&kind) => {
+            kind if step::is_fault(kind, Attribute::Stops) => {
                 self.moves.extend([Move::At(kind, node), Move::At(step::RESTART, node)]);
             }
             step::DELIVER => self.plan_late(world, node),
@@ -143,8 +134,9 @@ impl Scenes<'_> {
 
     /// A fault that stops a node, among those of the model.
     pub(super) fn any_stop(&mut self) -> Kind {
-        let stops: SmallVec<[_; STOPS.len()]> =
-            STOPS.into_iter().filter(|&it| self.simulator.declares(it)).collect();
+        let stops = step::all_kinds().filter(|&it| step::is_fault(it, Attribute::Stops));
+        let mut stops: SmallVec<[_; 8]> = stops.filter(|&it| self.simulator.declares(it)).collect();
+        stops.sort_unstable_by_key(|&it| (step::class_of(it).0, it.0));
         pick(&mut self.rng, &stops).copied().unwrap_or(step::CRASH)
     }
 }

@@ -7,6 +7,7 @@
 //! A stale read needs a *coup*: the others elect a leader and commit, and then the old leader gets a read.
 
 use super::{Move, Scenes};
+use crate::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
 use crate::standing::{Standing, Standings, mixed};
 use crate::world::{InFlight, Wire, World};
@@ -142,7 +143,7 @@ impl Scenes<'_> {
             kind @ (step::WRITE | step::LEADER_WRITE | step::READ) => {
                 self.moves.push_back(Move::At(kind, leader));
             }
-            kind if super::splits::STOPS.contains(&kind) => {
+            kind if step::is_fault(kind, Attribute::Stops) => {
                 // Many bugs need a node that fails again before it has recovered.
                 let node = self.stragglers.victim.filter(|_| self.rng.chance(3, 4)).unwrap_or(node);
                 self.stragglers.victim = Some(node).filter(|&it| it != Id::CONTROLLER);
