@@ -87,7 +87,8 @@ impl<N: Node> Stage for Checking<'_, N> {
 impl<N: Node> Checking<'_, N> {
     fn recover(mut self) -> Option<&'static str> {
         let recovered = recovery::recover(self.model.simulator(), &mut self);
-        let ended = recovered.map(|it| self.ghost.checks.end_recovery(it, self.findings));
+        let ended = recovered
+            .map(|it| self.ghost.checks.end_recovery(&self.model.setup, it, self.findings));
         if ended == Err(recovery::NO_STEPS) {
             self.ghost.checks.give_up_recovery(self.findings);
         }
@@ -213,7 +214,7 @@ impl<N: Node> Checked for Nodes<N> {
 
     /// A search for a continuation takes thousands of steps, which is too slow for nodes in another process.
     fn searches_continuations(&self) -> bool {
-        self.setup.hosted.is_none()
+        !self.setup.is_hosted
     }
 
     fn near(&self, start: usize, steps: &[Step], index: u64) -> Vec<Step> {
@@ -259,7 +260,7 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn with_wrong_clocks(&self, steps: &[Step]) -> Vec<Self> {
         // Real code and programs get their time in other ways too.
-        let is_plain = self.setup.hosted.is_none() && !self.setup.replica.is_replayed;
+        let is_plain = !self.setup.is_hosted && !self.setup.replica.is_replayed;
         let is_timed = steps.iter().any(|it| matches!(it, Step::Wait { .. } | Step::Drift { .. }));
         if !is_plain || is_timed || self.simulator().drift().is_none() {
             return Vec::new();
@@ -333,14 +334,11 @@ impl<N: Node> Checked for Nodes<N> {
             words = words.replace("an ALL_ISR ", "a ").replace("ALL_ISR ", "");
             words = picture::with_own_epochs(&self.setup, &words);
         }
-        if evidence.kind() != checks::REPORTED {
-            words = self.setup.reworded(&words);
-        }
         self.advice(evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
     }
 
     fn advice(&self, evidence: &Evidence) -> Option<String> {
-        checks::hint(&self.setup, evidence).map(|it| self.setup.reworded(it))
+        checks::hint(&self.setup, evidence)
     }
 
     fn tell_stall(&self, cluster: &Cluster<N>, story: &mut Story) {

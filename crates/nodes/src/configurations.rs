@@ -1,6 +1,6 @@
 //! The further configurations that a model supports.
 
-use crate::hosted::Draw;
+use crate::declarations::Draw;
 use crate::setup::{COPIES, Setup};
 use crate::{Hosted, Node, Nodes};
 use highwater_engine::model::{Checked, Fixed, Model, rules_off};

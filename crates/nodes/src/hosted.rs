@@ -1,59 +1,12 @@
-//! Support for nodes in another process, which declare at run time what a Rust node declares in constants.
+//! Connects nodes in another process to the simulator.
 
 use crate::checks::FREE;
-use crate::setup::{Role, Wording};
+use crate::declarations::{Draw, Hosted};
+use crate::setup::Role;
 use crate::world::World;
-use crate::{Action, Io, Node, Nodes};
+use crate::{Io, Node, Nodes};
 use highwater_engine::model::Model;
 use highwater_invariants::PropertyId;
-use std::any::Any;
-use std::ops::RangeInclusive;
-
-/// The declarations of nodes in another process.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Hosted {
-    /// [`Node::ACTIONS`] and [`Node::CHOOSES`], of the replicas and of the controller.
-    pub roles: [(&'static [Action], bool); 2],
-    /// Whether equal states have equal hashes.
-    pub reports_state: bool,
-    /// Number of seeds that a search draws from.
-    pub seeds: u32,
-    /// Values of parameters, by their names in files. Each run of a search has one entry, if there are any.
-    pub draws: Vec<Draw>,
-    /// [`Node::LENGTHS`].
-    pub lengths: Option<RangeInclusive<u32>>,
-    /// [`LogNode::EPOCH`](crate::LogNode::EPOCH).
-    pub epoch: Option<&'static str>,
-    /// Whether a message's epoch 0 may mean "no epoch". It is then ignored until that kind of message has had another.
-    pub is_zero_ambiguous: bool,
-    /// Phrases of advice about Rust, each with its replacement.
-    pub wording: Wording,
-    /// Whether a running node ignores a change of its rules.
-    pub keeps_rules: bool,
-    /// The coverage features of a node's last step, as digests.
-    pub features: Option<Features>,
-    /// The features that reports count as situations, each with its name; at most 32.
-    pub situations: Vec<(u64, &'static str)>,
-    /// The invariants that the nodes check themselves: names and statements.
-    pub invariants: Vec<(&'static str, &'static str)>,
-    /// The names of the faults that the nodes cannot simulate, each with the reason.
-    pub refused_faults: Vec<(&'static str, &'static str)>,
-    /// The names of the faults that do not reach the nodes' code, and so never count as tested.
-    pub untested_faults: Vec<&'static str>,
-    /// Whether the nodes ask for their own assertions alone, which makes `no-panic` a default.
-    pub only_assertions: bool,
-    /// Whether reports count offsets from 0.
-    pub counts_from_zero: bool,
-}
-
-pub(crate) type Draw = serde_json::Map<String, serde_json::Value>;
-
-type Features = fn(&dyn Any) -> &[u64];
-
-/// The empty declarations, for nodes in Rust.
-pub(crate) static NOT_HOSTED: std::sync::LazyLock<Hosted> =
-    std::sync::LazyLock::new(Hosted::default);
 
 impl Hosted {
     /// Applies the description to a model that is otherwise complete.
@@ -68,7 +21,7 @@ impl Hosted {
                 (self.epoch.unwrap_or(log.epoch), self.is_zero_ambiguous);
         }
         setup.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
-        (setup.seeds, setup.hosted) = (self.seeds, Some(self.wording));
+        (setup.seeds, setup.is_hosted) = (self.seeds, true);
         // The leak is bounded, because a process runs only one program.
         setup.declared = Box::leak(Box::new(self));
     }

@@ -1,6 +1,7 @@
 //! What a clean result does not show.
 
 use crate::Fault;
+use crate::call::Call;
 use crate::recovery::{Bounds, longest_timeout};
 use crate::stress::Stress;
 use crate::world::{Simulator, World};
@@ -56,19 +57,20 @@ pub(crate) fn left_open(
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;
     open.extend(
-        lacks_progress.then(|| ("progress".into(), simulator.reworded("claim `.responsive()`"))),
+        lacks_progress
+            .then(|| ("progress".into(), format!("claim {}", simulator.call(Call::RESPONSIVE)))),
     );
     let claims = [
-        ("load", "`.serving_under_load()`", lacks_progress && !simulator.serves_under_load),
-        ("failover", "`.failing_over()`", lacks_progress && !simulator.fails_over && nodes > 1),
+        ("load", Call::SERVING_UNDER_LOAD, lacks_progress && !simulator.serves_under_load),
+        ("failover", Call::FAILING_OVER, lacks_progress && !simulator.fails_over && nodes > 1),
         (
             "earlier requests",
-            "`.answering_every_request()`",
+            Call::ANSWERING_EVERY_REQUEST,
             simulator.is_responsive && !simulator.answers_every_request,
         ),
         (
             "one-way faults",
-            "`.surviving_one_way_faults()`",
+            Call::SURVIVING_ONE_WAY_FAULTS,
             simulator.is_responsive
                 && !simulator.survives_one_way_faults
                 && faults.has(Fault::Cut)
@@ -76,19 +78,19 @@ pub(crate) fn left_open(
         ),
         (
             "losses in turn",
-            "`Fault::LossesInTurn`",
+            Call::LOSSES_IN_TURN,
             simulator.log.is_some() && !limits.is_empty() && !faults.has(Fault::LossesInTurn),
         ),
         (
             "clock resets",
-            "`Fault::ClockReset`",
+            Call::CLOCK_RESET,
             simulator.drift().is_some() && !faults.has(Fault::ClockReset),
         ),
     ];
     let (names, calls): (Vec<_>, Vec<_>) =
-        claims.iter().filter(|it| it.2).map(|it| (it.0, it.1)).unzip();
+        claims.iter().filter(|it| it.2).map(|it| (it.0, simulator.call(it.1))).unzip();
     if !names.is_empty() {
-        open.push((names.join(", "), simulator.reworded(&format!("claim {}", calls.join(", ")))));
+        open.push((names.join(", "), format!("claim {}", calls.join(", "))));
     }
     open
 }

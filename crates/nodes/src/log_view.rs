@@ -1,12 +1,11 @@
 //! A node's own description of its log.
 
 use crate::members::Members;
-use crate::setup::Setup;
 use crate::state_machine::Applied;
 use crate::{Id, Value};
 use highwater_engine::collections::Set;
 use highwater_invariants::{
-    Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, PropertyId, ValueId, clone_in_place,
+    Entry, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, ValueId, clone_in_place,
 };
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
@@ -87,17 +86,6 @@ impl LogView {
     /// count for majorities.
     pub fn none() -> Self {
         Self { is_absent: true, ..Self::default() }
-    }
-
-    /// The view for checks. Without `epoch-order`, an entry may have another epoch at each node, so only values count.
-    #[inline]
-    pub(crate) fn comparable(mut self, setup: &Setup) -> Self {
-        if setup.excepts(PropertyId::EpochOrder) {
-            for old in &mut self.entries {
-                *old = entry(LeaderEpoch::default(), value_in(*old));
-            }
-        }
-        self
     }
 
     /// States whether the node acts as the leader of its epoch. A leader must have every committed entry, so a node

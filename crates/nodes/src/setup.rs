@@ -1,6 +1,8 @@
 //! The description of a cluster, without the types of its nodes. So the simulator is compiled once for all protocols.
 
+use crate::call::Call;
 use crate::faults::Faults;
+use crate::log_view::{entry, value_in};
 use crate::state_machine::StateMachine;
 use crate::step::{self, OUTCOMES_MAX};
 use crate::storage::Storage;
@@ -10,7 +12,7 @@ use highwater_base::debug_text::{beginning_of, brief};
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
-use highwater_invariants::PropertyId;
+use highwater_invariants::{LeaderEpoch, PropertyId};
 use std::any::Any;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -94,13 +96,11 @@ pub(crate) struct Setup {
     pub seeds: u32,
     /// The number of steps in a run of `search`.
     pub lengths: RangeInclusive<u32>,
-    /// For nodes in another process: [`Hosted::wording`](crate::Hosted::wording).
-    pub hosted: Option<Wording>,
+    /// Whether the nodes run in another process.
+    pub is_hosted: bool,
     /// The rest of a program's description; empty for nodes in Rust.
     pub declared: &'static crate::Hosted,
 }
-
-pub(crate) type Wording = &'static [(&'static str, &'static str)];
 
 pub(crate) type Electable = fn(&dyn Any) -> Option<Set<Id>>;
 
@@ -180,7 +180,7 @@ impl Setup {
     /// Whether most steps go to another process.
     #[inline]
     pub const fn is_slow(&self) -> bool {
-        self.hosted.is_some() && self.replica.is_replayed
+        self.is_hosted && self.replica.is_replayed
     }
 
     /// Whether requests get answers even from too few replicas. Only a controller can tell them that they are too few.
@@ -188,12 +188,9 @@ impl Setup {
         self.answers_every_request && self.controller.is_some()
     }
 
-    /// Replaces the Rust calls in a hint with those of the program's language.
-    pub fn reworded(&self, advice: &str) -> String {
-        self.hosted
-            .unwrap_or_default()
-            .iter()
-            .fold(advice.to_owned(), |text, (rust, own)| text.replace(rust, own))
+    /// A call in the language of the nodes.
+    pub fn call(&self, Call(in_rust): Call) -> &'static str {
+        self.declared.wording.iter().find(|it| it.0 == in_rust).map_or(in_rust, |it| it.1)
     }
 
     /// Number of nodes, with the controller.
@@ -265,5 +262,18 @@ impl Setup {
     #[inline]
     pub fn excepts(&self, invariant: PropertyId) -> bool {
         self.excepted.iter().any(|(excepted, _)| excepted.index() == invariant.index())
+    }
+}
+
+impl LogView {
+    /// The view for checks. Without `epoch-order`, an entry may have another epoch at each node, so only values count.
+    #[inline]
+    pub(crate) fn comparable(mut self, setup: &Setup) -> Self {
+        if setup.excepts(PropertyId::EpochOrder) {
+            for old in &mut self.entries {
+                *old = entry(LeaderEpoch::default(), value_in(*old));
+            }
+        }
+        self
     }
 }

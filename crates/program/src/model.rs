@@ -11,7 +11,7 @@ use highwater_base::panics::caught;
 use highwater_base::text::lasting;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
-use highwater_nodes::{Action, Fault, Hosted, Level, Limit, Nodes, Value};
+use highwater_nodes::{Action, Fault, HintedCall as Call, Hosted, Level, Limit, Nodes, Value};
 
 /// The faults for which a result says whether they were tested.
 const OPTIONAL_FAULTS: [&str; 5] =
@@ -230,28 +230,26 @@ fn role(role: &Role) -> (&'static [Action], bool) {
 /// Maps each Rust call that hints mention to its equivalent in the program's library, or in the protocol.
 fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
     let or = |call: Option<Text>, field| call.map_or(field, |it| it.0);
-    let mut all = vec![
-        ("call `without_reads`", r#"add the claim "without-reads""#),
-        ("`.serving_under_load()`", r#""serving-under-load""#),
-        ("`.failing_over()`", r#""failing-over""#),
-        ("`.responsive()`", r#""responsive""#),
-        ("`.answering_every_request()`", r#""answering-every-request""#),
-        ("`.surviving_one_way_faults()`", r#""surviving-one-way-faults""#),
-        ("`Fault::LossesInTurn`", r#""losses-in-turn""#),
-        ("`Fault::ClockReset`", r#""clock-resets""#),
-        ("`LogView::leading`", "`leads` in its log"),
-        (
-            "`LogView::with_applied` needs `Nodes::with_state_machine`",
-            r#"`applied` needs the claim "applied-values""#,
-        ),
-        ("LogView::none()", or(calls.no_log, r#""log": null"#)),
-        ("Node::is_recovering", or(calls.recovering, "view.recovering")),
-        ("Nodes::with_torn_writes", or(calls.tear, r#""claims": ["torn-writes"]"#)),
-        ("Nodes::with_corruption", or(calls.corrupt, r#""claims": ["corruption"]"#)),
+    let except =
+        |name| lasting(or(calls.except, r#""except": {"NAME": reason}"#).replace("NAME", name));
+    let all = [
+        (Call::WITHOUT_READS, r#"add the claim "without-reads""#),
+        (Call::SERVING_UNDER_LOAD, r#""serving-under-load""#),
+        (Call::FAILING_OVER, r#""failing-over""#),
+        (Call::RESPONSIVE, r#""responsive""#),
+        (Call::ANSWERING_EVERY_REQUEST, r#""answering-every-request""#),
+        (Call::SURVIVING_ONE_WAY_FAULTS, r#""surviving-one-way-faults""#),
+        (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
+        (Call::CLOCK_RESET, r#""clock-resets""#),
+        (Call::LEADING, "`leads` in its log"),
+        (Call::WITH_STATE_MACHINE, r#"`applied` needs the claim "applied-values""#),
+        (Call::NO_LOG, or(calls.no_log, r#""log": null"#)),
+        (Call::IS_RECOVERING, or(calls.recovering, "view.recovering")),
+        (Call::WITH_TORN_WRITES, or(calls.tear, r#""claims": ["torn-writes"]"#)),
+        (Call::WITH_CORRUPTION, or(calls.corrupt, r#""claims": ["corruption"]"#)),
+        (Call::EXCEPT_EPOCH_ORDER, except("epoch-order")),
+        (Call::EXCEPT_CATCH_UP, except("catch-up")),
+        (Call::EXCEPT_FOLLOWER_HW, except("follower-hw")),
     ];
-    for name in ["epoch-order", "catch-up", "follower-hw"] {
-        let own = or(calls.except, r#""except": {"NAME": reason}"#).replace("NAME", name);
-        all.push((lasting(format!(".except({name:?}, reason)")), lasting(own)));
-    }
-    all
+    all.map(|(call, own)| (call.0, own)).into()
 }

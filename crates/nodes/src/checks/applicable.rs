@@ -59,7 +59,7 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
     let hides_assignment = setup.controller.is_some()
         && setup.assignment.is_none()
         && selection(setup).contains(PropertyId::StaleEpochRejection);
-    let how = if setup.hosted.is_some() {
+    let how = if setup.is_hosted {
         "not checked: show its epoch, leader and ISR by `Assigning`, or the claim `assignment`"
     } else {
         "not checked: show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"

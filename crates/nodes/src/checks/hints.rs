@@ -1,28 +1,17 @@
 //! Hints in reports, for violations that a correct protocol also shows if its model lacks a declaration.
 
+use crate::call::Call;
 use crate::log_view::value_in;
 use crate::setup::{Part, Setup};
 use crate::{Fault, Id};
 use highwater_engine::recoveries::STORM;
 use highwater_invariants::{Evidence, Fact};
 
-const OWN_EPOCHS: &str = "If a new leader stores entries under its own epoch, as in Paxos, declare \
-    `.except(\"epoch-order\", reason)`; entries are then compared by their values.";
-
-const NO_CATCH_UP: &str = "If a node keeps no log, give it `LogView::none()`. If replicas need not catch up, declare \
-    `.except(\"catch-up\", reason)`.";
-
-const RECOVERING: &str = "If a restarted node needs its peers to recover, let `Node::is_recovering` say so; it then \
-    counts against the limit of crashes.";
-
-const FALLING_HW: &str = "If a follower may learn a lower HW from a new leader, as in Kafka, declare \
-    `.except(\"follower-hw\", reason)`.";
-
 const ANY_EPOCH: &str = "If the controller may act on this message in any epoch, as on a registration, give the message \
     no epoch.";
 
 /// The sentence that follows the evidence, if there is one.
-pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
+pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
     let entries = evidence.facts().iter().filter_map(|(_, fact)| match *fact {
         Fact::Entry(entry) => entry,
         _ => None,
@@ -32,25 +21,39 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<&'static str> {
         _ => false,
     };
     let limits_crashes = (1..setup.nodes).contains(&setup.faults.most(Fault::Crash, setup.nodes));
-    match evidence.kind() {
-        STORM if setup.hosted.is_some() => {
-            Some("If so many are correct, raise the model's `recovery_budget`.")
+    Some(match evidence.kind() {
+        STORM if setup.is_hosted => {
+            "If so many are correct, raise the model's `recovery_budget`.".into()
         }
-        STORM => Some("If so many are correct, declare `.with_recovery_budget(steps, messages)`."),
-        "epoch-decreased-in-log" => Some(OWN_EPOCHS),
-        _ if differ_only_in_epoch => Some(OWN_EPOCHS),
+        STORM => "If so many are correct, declare `.with_recovery_budget(steps, messages)`.".into(),
+        kind if kind == "epoch-decreased-in-log" || differ_only_in_epoch => format!(
+            "If a new leader stores entries under its own epoch, as in Paxos, declare `{}`; entries are then compared \
+             by their values.",
+            setup.call(Call::EXCEPT_EPOCH_ORDER)
+        ),
         "applied-hw-decreased" if setup.controller.is_some() && setup.checks(Part::FollowerHw) => {
-            Some(FALLING_HW)
+            format!(
+                "If a follower may learn a lower HW from a new leader, as in Kafka, declare `{}`.",
+                setup.call(Call::EXCEPT_FOLLOWER_HW)
+            )
         }
         "stale-epoch-obeyed"
             if evidence.facts().contains(&("receiver", Fact::Node(Id::CONTROLLER.into()))) =>
         {
-            Some(ANY_EPOCH)
+            ANY_EPOCH.into()
         }
-        "logs-stay-different" | "replica-stays-out" => Some(NO_CATCH_UP),
+        "logs-stay-different" | "replica-stays-out" => format!(
+            "If a node keeps no log, give it `{}`. If replicas need not catch up, declare `{}`.",
+            setup.call(Call::NO_LOG),
+            setup.call(Call::EXCEPT_CATCH_UP)
+        ),
         "no-write-accepted" | "no-live-leader" | "committed-entry-lost" if limits_crashes => {
-            Some(RECOVERING)
+            format!(
+                "If a restarted node needs its peers to recover, let `{}` say so; it then counts against the limit of \
+                 crashes.",
+                setup.call(Call::IS_RECOVERING)
+            )
         }
-        _ => None,
-    }
+        _ => return None,
+    })
 }

@@ -1,5 +1,6 @@
 //! Translates the steps of nodes into the events of a partition, for its invariants.
 
+use crate::call::Call;
 use crate::checks::commits::Commit;
 use crate::checks::common::COMMON;
 use crate::checks::electable::Electable;
@@ -213,7 +214,7 @@ impl LogWatch {
             let Some(applied) = self.logs.of(node.into()).applied() else { continue };
             let machine = simulator.state_machine.as_deref();
             let machine =
-                machine.expect("`LogView::with_applied` needs `Nodes::with_state_machine`");
+                machine.unwrap_or_else(|| panic!("{}", simulator.call(Call::WITH_STATE_MACHINE)));
             if self.checks_applied {
                 findings.tested[APPLIED_STATE.index()] += u64::from(applied.entries > 0);
                 let evidence =
@@ -335,11 +336,14 @@ impl LogWatch {
             self.awaits_commit = false;
             findings.tested[LEADER_BEFORE_COMMIT.index()] += 1;
             if self.logs.epoch.is_none() {
-                let words = "an entry is committed, but no node has led; mark the leader by `LogView::leading`, or \
-                             `except` this invariant if there is none";
+                let words = format!(
+                    "an entry is committed, but no node has led; mark the leader by {}, or `except` this invariant \
+                     if there is none",
+                    simulator.call(Call::LEADING)
+                );
                 findings.violations.push(Violation {
                     property: LEADER_BEFORE_COMMIT,
-                    evidence: Evidence::told("no-leader", words.into()),
+                    evidence: Evidence::told("no-leader", words),
                 });
             }
         }

@@ -20,8 +20,9 @@ pub(crate) use own::FREE;
 pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
 pub(crate) use spelling::Spelling;
 
+use crate::call::Call;
 use crate::recovery::{Recovered, Unjudged};
-use crate::setup::Part;
+use crate::setup::{Part, Setup};
 use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};
@@ -40,7 +41,7 @@ use own::{COMMITTED_VALUES, LINEARIZABLE};
 use situations::Situations;
 
 /// The kind of a violation that a program has found itself.
-pub(crate) const REPORTED: &str = "reported";
+const REPORTED: &str = "reported";
 
 /// An entry that is in no node's log. That is a violation only if it lasts until the end of recovery.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -229,7 +230,7 @@ impl Checks {
         }
     }
 
-    pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
+    pub fn end_recovery(&mut self, setup: &Setup, recovered: Recovered, findings: &mut Findings) {
         let Recovered { is_read, is_written, ticks, stall, stuck, .. } = recovered;
         let is_excused =
             recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
@@ -268,7 +269,8 @@ impl Checks {
             None if !is_read => (
                 "no-read-answered",
                 format!(
-                    "{ticks} ticks after faults stopped no {request}; if the protocol has no reads, call `without_reads`"
+                    "{ticks} ticks after faults stopped no {request}; if the protocol has no reads, {}",
+                    setup.call(Call::WITHOUT_READS)
                 ),
             ),
             None if stuck.is_empty() => return,

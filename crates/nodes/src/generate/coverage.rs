@@ -90,7 +90,7 @@ impl<'m> Coverage<'m> {
     /// A node's shape. For real code and programs, it comes from the words of the summary.
     fn shape(&self, world: &World, node: Id) -> u64 {
         let process = &world.hosts[self.simulator.place(node)].process;
-        let shape = process.shape().filter(|_| self.simulator.hosted.is_none());
+        let shape = process.shape().filter(|_| !self.simulator.is_hosted);
         shape.or_else(|| process.summary().map(|summary| words(&summary))).unwrap_or(0)
     }
 

@@ -28,7 +28,7 @@ impl Bounds {
             Some([settle, answer]) => (settle.into(), settle.into(), answer.into()),
             None => (8 * timeout, (32 + entries) * timeout, 4 * timeout),
         };
-        let is_slow = setup.hosted.is_some() || setup.replica.is_replayed;
+        let is_slow = setup.is_hosted || setup.replica.is_replayed;
         let window = (3 * timeout).min(if is_slow { SLOW_WINDOW_MAX } else { load::TICKS_MAX / 2 });
         Self { timeout, settle, settle_max, answer, window }
     }

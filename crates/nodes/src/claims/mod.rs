@@ -1,5 +1,8 @@
 //! The claims of progress.
 
+mod needs;
+mod parameter;
+
 use crate::{Node, Nodes};
 
 impl<N: Node> Nodes<N> {

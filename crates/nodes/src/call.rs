@@ -1,0 +1,27 @@
+//! The calls that hints recommend. A program in another language has its own words for each.
+
+/// A call, as a hint for Rust spells it.
+#[derive(Clone, Copy, Debug)]
+pub struct Call(pub &'static str);
+
+#[allow(missing_docs, reason = "each is named after its call")]
+impl Call {
+    pub const WITHOUT_READS: Self = Self("call `without_reads`");
+    pub const SERVING_UNDER_LOAD: Self = Self("`.serving_under_load()`");
+    pub const FAILING_OVER: Self = Self("`.failing_over()`");
+    pub const RESPONSIVE: Self = Self("`.responsive()`");
+    pub const ANSWERING_EVERY_REQUEST: Self = Self("`.answering_every_request()`");
+    pub const SURVIVING_ONE_WAY_FAULTS: Self = Self("`.surviving_one_way_faults()`");
+    pub const LOSSES_IN_TURN: Self = Self("`Fault::LossesInTurn`");
+    pub const CLOCK_RESET: Self = Self("`Fault::ClockReset`");
+    pub const LEADING: Self = Self("`LogView::leading`");
+    pub const WITH_STATE_MACHINE: Self =
+        Self("`LogView::with_applied` needs `Nodes::with_state_machine`");
+    pub const NO_LOG: Self = Self("LogView::none()");
+    pub const IS_RECOVERING: Self = Self("Node::is_recovering");
+    pub const WITH_TORN_WRITES: Self = Self("Nodes::with_torn_writes");
+    pub const WITH_CORRUPTION: Self = Self("Nodes::with_corruption");
+    pub const EXCEPT_EPOCH_ORDER: Self = Self(".except(\"epoch-order\", reason)");
+    pub const EXCEPT_CATCH_UP: Self = Self(".except(\"catch-up\", reason)");
+    pub const EXCEPT_FOLLOWER_HW: Self = Self(".except(\"follower-hw\", reason)");
+}

@@ -1,0 +1,40 @@
+//! The option `--stress`.
+
+use crate::setup::Setup;
+use crate::stress::{STRESS, Stress};
+use crate::{Node, Nodes};
+use highwater_engine::model::{Parameter, Scope};
+
+const HELP: &str = "End each run with this test of progress: none, responsive, a case such as leader-down,lone-read, \
+    or load, leader-dies or follower-dies";
+
+impl Stress {
+    /// `None` unless the model has a claim that needs it.
+    pub fn parameter<N: Node>(setup: &Setup) -> Option<Parameter<Nodes<N>>> {
+        let parameter = if setup.is_responsive {
+            Parameter::new(
+                STRESS,
+                HELP,
+                |it: &Nodes<N>| match it.setup.stress {
+                    Self::Case(case) => case.to_string().into(),
+                    stress => stress.name().into(),
+                },
+                |it, value| {
+                    let text = value.as_str().ok_or("give a text, as in leader-down,lone-read")?;
+                    Self::parse(text).map(|stress| it.setup.stress = stress)
+                },
+            )
+        } else if setup.serves_under_load || setup.fails_over {
+            Parameter::choice(
+                STRESS,
+                HELP,
+                &Self::NAMES,
+                |it: &Nodes<N>| it.setup.stress.name(),
+                |it, name| it.setup.stress = Self::parse(name).unwrap_or_default(),
+            )
+        } else {
+            return None;
+        };
+        Some(parameter.of(Scope::Drawn).usually("none").of_second_phase())
+    }
+}

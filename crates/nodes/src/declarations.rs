@@ -1,0 +1,51 @@
+//! Nodes in another process declare at run time what a Rust node declares in constants.
+
+use crate::Action;
+use std::any::Any;
+use std::ops::RangeInclusive;
+
+/// The declarations of nodes in another process.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Hosted {
+    /// [`Node::ACTIONS`](crate::Node::ACTIONS) and [`Node::CHOOSES`](crate::Node::CHOOSES), of the replicas and of the controller.
+    pub roles: [(&'static [Action], bool); 2],
+    /// Whether equal states have equal hashes.
+    pub reports_state: bool,
+    /// Number of seeds that a search draws from.
+    pub seeds: u32,
+    /// Values of parameters, by their names in files. Each run of a search has one entry, if there are any.
+    pub draws: Vec<Draw>,
+    /// [`Node::LENGTHS`](crate::Node::LENGTHS).
+    pub lengths: Option<RangeInclusive<u32>>,
+    /// [`LogNode::EPOCH`](crate::LogNode::EPOCH).
+    pub epoch: Option<&'static str>,
+    /// Whether a message's epoch 0 may mean "no epoch". It is then ignored until that kind of message has had another.
+    pub is_zero_ambiguous: bool,
+    /// The Rust calls in hints, each with its replacement.
+    pub wording: &'static [(&'static str, &'static str)],
+    /// Whether a running node ignores a change of its rules.
+    pub keeps_rules: bool,
+    /// The coverage features of a node's last step, as digests.
+    pub features: Option<Features>,
+    /// The features that reports count as situations, each with its name; at most 32.
+    pub situations: Vec<(u64, &'static str)>,
+    /// The invariants that the nodes check themselves: names and statements.
+    pub invariants: Vec<(&'static str, &'static str)>,
+    /// The names of the faults that the nodes cannot simulate, each with the reason.
+    pub refused_faults: Vec<(&'static str, &'static str)>,
+    /// The names of the faults that do not reach the nodes' code, and so never count as tested.
+    pub untested_faults: Vec<&'static str>,
+    /// Whether the nodes ask for their own assertions alone, which makes `no-panic` a default.
+    pub only_assertions: bool,
+    /// Whether reports count offsets from 0.
+    pub counts_from_zero: bool,
+}
+
+pub(crate) type Draw = serde_json::Map<String, serde_json::Value>;
+
+type Features = fn(&dyn Any) -> &[u64];
+
+/// The empty declarations, for nodes in Rust.
+pub(crate) static NOT_HOSTED: std::sync::LazyLock<Hosted> =
+    std::sync::LazyLock::new(Hosted::default);
