@@ -1,14 +1,14 @@
 //! How far ahead an I/O error must be placed. It is injected while its node is up, and may strike several restarts later.
 
-use super::sets::Interned;
+use super::ids::{Interned, NodeStateId};
 use super::stop::Stop;
-use super::table::{Table, UNKNOWN};
+use super::table::Table;
 
 /// An upper bound of the writes and syncs in one step, and in the restarts that its node needs to be up again.
 pub(super) fn places(table: &Table<'_>) -> Result<u8, Stop> {
     let (mut of_step, mut of_restarts) = (0, 0);
     // Until an error strikes, its node does the same as without it.
-    for state in (0..table.states.len() as u32).filter(|&it| table.view(it).counters.0 == 0) {
+    for state in table.states.ids().filter(|&it| table.view(it).counters.0 == 0) {
         if table.view(state).is_up {
             of_step = table.state(state).disk_operations.max(of_step);
         } else {
@@ -21,11 +21,11 @@ pub(super) fn places(table: &Table<'_>) -> Result<u8, Stop> {
 }
 
 /// Each state counts once: a start that stops sends nothing, so a cycle of them can be skipped.
-fn in_restarts(table: &Table<'_>, first: u32) -> usize {
+fn in_restarts(table: &Table<'_>, first: NodeStateId) -> usize {
     let (mut down, mut done) = (Interned::from_iter([first]), 0);
     while let Some(&state) = down.get_index(done) {
-        let steps = table.state(state).row.iter().filter(|it| **it != UNKNOWN).cloned().flatten();
-        let targets = steps.map(|it| table.transitions[it as usize].to);
+        let steps = table.state(state).transitions().into_iter();
+        let targets = steps.map(|it| table.transitions[it].to);
         down.extend(targets.filter(|&it| !table.view(it).is_up));
         done += 1;
     }

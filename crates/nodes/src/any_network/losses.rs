@@ -1,6 +1,7 @@
 //! Finds lost entries. An entry that is in no log may be loading, or wait in a sender's buffer. So, as in a search, it
 //! counts as lost only if recovery does not bring it back. The network may first lose all messages in flight.
 
+use super::ids::{MonitorId, NodeStateId, StateId};
 use super::monitors::Monitors;
 use super::sets::PerHost;
 use super::space::Space;
@@ -23,15 +24,15 @@ const PATIENCE: u64 = 100_000;
 #[derive(Default)]
 pub(super) struct Losses {
     /// The monitors and nodes from which recovery has run.
-    tried: HashSet<(u32, PerHost<u32>)>,
+    tried: HashSet<(MonitorId, PerHost<NodeStateId>)>,
     /// The gravest loss so far.
     pub found: Option<Loss>,
 }
 
 #[derive(Clone, Copy)]
 pub(super) struct Loss {
-    pub state: u32,
-    pub nodes: PerHost<u32>,
+    pub state: StateId,
+    pub nodes: PerHost<NodeStateId>,
     missing: Missing,
     /// The number of states at which the search ends.
     deadline: u64,
@@ -43,10 +44,10 @@ impl Losses {
     pub fn check(
         &mut self,
         space: &mut Space<'_>,
-        (number, state): (u32, &State),
+        (number, state): (StateId, &State),
     ) -> Result<bool, Stop> {
         let (states, missing) =
-            (space.table.meter.states, space.monitors.all[state.monitor as usize].missing);
+            (space.table.meter.states, space.monitors.all[state.monitor].missing);
         if let Some(missing) = missing.filter(|_| missing > self.found.map(|it| it.missing))
             && let Some(nodes) = space.find_members(state, |table, monitors, nodes| {
                 let start = (state.monitor, nodes);
@@ -64,7 +65,7 @@ impl Losses {
 fn recovers(
     table: &mut Table<'_>,
     monitors: &mut Monitors<'_>,
-    (monitor, nodes): (u32, PerHost<u32>),
+    (monitor, nodes): (MonitorId, PerHost<NodeStateId>),
 ) -> Result<bool, Stop> {
     monitors.restore(table, monitor, &nodes);
     let (simulator, checks) = (table.simulator, monitors.subject.checks().clone());

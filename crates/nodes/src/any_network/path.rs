@@ -1,6 +1,7 @@
 //! Turns the path to a state into steps of the real simulator.
 
 use super::components::each_network_step;
+use super::ids::{NodeStateId, StateId, TransitionId};
 use super::monitors::Verdict;
 use super::sets::{Inbox, PerHost};
 use super::space::{Next, Space};
@@ -17,32 +18,32 @@ use std::collections::VecDeque;
 /// How a run goes on in its last state.
 #[derive(Clone, Copy)]
 pub(super) enum Finale {
-    Step(u32),
-    Nodes(PerHost<u32>),
+    Step(TransitionId),
+    Nodes(PerHost<NodeStateId>),
     /// The same, and then the network loses all messages.
-    Silence(PerHost<u32>),
+    Silence(PerHost<NodeStateId>),
 }
 
 struct Path<'s, 'm> {
     space: &'s mut Space<'m>,
     /// The member of its component at which each node is.
-    nodes: PerHost<u32>,
+    nodes: PerHost<NodeStateId>,
     /// Each transition, and whether its node loses entries in it.
-    taken: Vec<(u32, bool)>,
+    taken: Vec<(TransitionId, bool)>,
 }
 
 /// The initial state and the steps of a run through the state `last`.
 pub(super) fn run_to(
     space: &mut Space<'_>,
     visited: &Visited,
-    last: u32,
+    last: StateId,
     finale: Finale,
 ) -> Result<(usize, Vec<Step>), Stop> {
     // No limit may lose a violation that is found.
     space.table.meter.lift_limits();
     let (mut number, mut edges) = (last, Vec::new());
     let start = loop {
-        match visited.entries[number as usize].arrival {
+        match visited.entries[number].arrival {
             Arrival::Start(start) => break start as usize,
             Arrival::Step { parent, transition } => {
                 edges.push((parent, transition));
@@ -81,8 +82,8 @@ pub(super) fn run_to(
 
 impl Path<'_, '_> {
     /// Takes a transition, and follows the nodes whose disks count as synced after it.
-    fn take_and_sync(&mut self, state: &State, step: u32) -> Result<(), Stop> {
-        let transition = self.space.table.transitions[step as usize];
+    fn take_and_sync(&mut self, state: &State, step: TransitionId) -> Result<(), Stop> {
+        let transition = self.space.table.transitions[step];
         let used = self.space.used_after(state, transition).expect("it has been taken");
         let after = self.space.nodes_after(state, transition, &used);
         let own = self.space.table.state(transition.to).place;
@@ -95,10 +96,10 @@ impl Path<'_, '_> {
         Ok(())
     }
 
-    fn take(&mut self, state: &State, step: u32) -> Result<(), Stop> {
+    fn take(&mut self, state: &State, step: TransitionId) -> Result<(), Stop> {
         let Space { table, monitors, .. } = &mut *self.space;
         let (transition, verdict) =
-            (table.transitions[step as usize], monitors.step(table, state.monitor, step)?);
+            (table.transitions[step], monitors.step(table, state.monitor, step)?);
         let place = table.state(transition.from).place;
         self.go_to(transition.from, state.mail[place])?;
         self.taken.push((step, matches!(verdict, Verdict::Passed { has_lost: true, .. })));
@@ -107,7 +108,7 @@ impl Path<'_, '_> {
     }
 
     /// Takes the fewest quiet steps to another member of a component.
-    fn go_to(&mut self, goal: u32, inbox: Inbox) -> Result<(), Stop> {
+    fn go_to(&mut self, goal: NodeStateId, inbox: Inbox) -> Result<(), Stop> {
         let table = &mut self.space.table;
         let root = std::mem::replace(&mut self.nodes[table.state(goal).place], goal);
         let (messages, mut queue) = (table.inboxes.inputs(inbox), VecDeque::from([root]));
@@ -152,7 +153,7 @@ impl Path<'_, '_> {
     /// Adds the steps of the network: a message that is needed again is duplicated first.
     fn steps(&self, world: &mut World) -> Vec<Step> {
         let table = &self.space.table;
-        let (transition, mut steps) = (|it: u32| table.transitions[it as usize], Vec::new());
+        let (transition, mut steps) = (|it: TransitionId| table.transitions[it], Vec::new());
         for (index, &(number, has_lost)) in self.taken.iter().enumerate() {
             let is_needed = |mut step: Step, must_be_outdated: bool| {
                 let mut later =

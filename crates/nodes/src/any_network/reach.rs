@@ -1,23 +1,25 @@
 //! The situations that the runs of a rung reach. Some depend on a run's past, which no state keeps. So the exploration
 //! only suggests runs, and a situation counts once the simulator has reached it.
 
+use super::ids::{StateId, TransitionId};
 use super::path::{self, Finale};
-use super::search::Search;
+use super::space::Space;
 use super::stop::Stop;
+use super::visited::Visited;
 use crate::checks::situations_of_proofs;
 use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct Reach {
     /// For the bit of each situation: how often it was suggested, and some of the states and transitions.
-    suggested: BTreeMap<usize, (u64, Vec<(u32, u32)>)>,
+    suggested: BTreeMap<usize, (u64, Vec<(StateId, TransitionId)>)>,
     /// A bit for each situation that the simulator has reached.
     pub confirmed: u128,
 }
 
 impl Reach {
     #[inline]
-    pub fn suggest(&mut self, mut situations: u128, state: u32, transition: u32) {
+    pub fn suggest(&mut self, mut situations: u128, state: StateId, transition: TransitionId) {
         while situations != 0 {
             let (count, steps) =
                 self.suggested.entry(situations.trailing_zeros() as usize).or_default();
@@ -29,8 +31,12 @@ impl Reach {
 }
 
 /// The names of the reached situations.
-pub(super) fn situations(search: &mut Search<'_>) -> Result<Vec<&'static str>, Stop> {
-    let Search { space, visited, reach: Reach { suggested, confirmed }, .. } = search;
+pub(super) fn situations(
+    reach: &mut Reach,
+    space: &mut Space<'_>,
+    visited: &Visited,
+) -> Result<Vec<&'static str>, Stop> {
+    let Reach { suggested, confirmed } = reach;
     let all = situations_of_proofs(space.table.simulator);
     for (bit, _) in &all {
         for &(state, transition) in suggested.get(bit).into_iter().flat_map(|it| &it.1) {

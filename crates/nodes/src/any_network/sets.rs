@@ -1,11 +1,9 @@
 //! Interned sets of messages.
 
+use super::ids::{InputId, Interned, Number};
 use foldhash::HashMap;
 use highwater_invariants::MAX_NODES;
 use smallvec::SmallVec;
-
-/// Values, numbered in the order of their insertion. So no result depends on their hashes.
-pub(super) type Interned<T> = indexmap::IndexSet<T, foldhash::fast::RandomState>;
 
 /// Something for each host, by its place.
 pub(super) type PerHost<T> = [T; MAX_NODES + 1];
@@ -30,20 +28,20 @@ impl Inboxes {
         Self { sets: [Bits::new()].into_iter().collect(), unions: HashMap::default() }
     }
 
-    pub fn of(&mut self, inputs: impl IntoIterator<Item = u32>) -> Inbox {
+    pub fn of(&mut self, inputs: impl IntoIterator<Item = InputId>) -> Inbox {
         let mut bits = Bits::new();
-        for input in inputs {
-            bits.resize(bits.len().max(input as usize / 64 + 1), 0);
-            bits[input as usize / 64] |= 1 << (input % 64);
+        for input in inputs.into_iter().map(InputId::index) {
+            bits.resize(bits.len().max(input / 64 + 1), 0);
+            bits[input / 64] |= 1 << (input % 64);
         }
         Inbox(self.sets.insert_full(bits).0 as u32)
     }
 
-    pub fn inputs(&self, inbox: Inbox) -> Vec<u32> {
+    pub fn inputs(&self, inbox: Inbox) -> Vec<InputId> {
         let mut inputs = Vec::with_capacity(self.len(inbox) as usize);
         for (mut word, first) in self.bits(inbox).iter().copied().zip((0..).step_by(64)) {
             while word != 0 {
-                inputs.push(first + word.trailing_zeros());
+                inputs.push(InputId::new(first + word.trailing_zeros() as usize));
                 word &= word - 1;
             }
         }
