@@ -145,10 +145,10 @@ impl Replicas {
 
     /// Whether all have and apply the first `target` entries, and are in the ISR if there is one.
     pub fn have_converged(&self, target: usize) -> bool {
-        let latest = self.logs().filter(|log| log.leads).max_by_key(|log| log.epoch);
-        let has_full_isr = latest.map_or(self.logs().all(|log| log.isr.is_empty()), |it| {
-            it.isr.is_empty() || self.0.iter().all(|&(node, _)| it.isr.contains(node.into()))
-        });
+        let has_full_isr = match self.leader() {
+            Some(_) => self.outside_isr().is_empty(),
+            None => self.logs().all(|log| log.isr.is_empty()),
+        };
         has_full_isr
             && self.lagging(target).is_none()
             && !self.logs().any(|log| log.has_unapplied(target))

@@ -2,10 +2,15 @@
 //!
 //! A derived `Hash` writes the variant of an enum as an `isize`, and a `bool` as a `u8`. That is much faster than `Debug`.
 
-use crate::standing::mixed;
 use highwater_engine::symmetry::digest;
 use std::fmt::{self, Debug, Write};
 use std::hash::{Hash, Hasher};
+
+#[inline]
+pub(crate) const fn mixed(word: u64) -> u64 {
+    let word = word.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    (word ^ word >> 29).wrapping_mul(0xbf58_476d_1ce4_e5b9)
+}
 
 /// A digest of the variants and flags in a value, without its numbers: a node's role and phase, say.
 pub(crate) fn shape(value: &impl Hash) -> u64 {

@@ -1,5 +1,6 @@
 //! Abstract states: a few facts about each node, whatever its name and the numbers of its epochs and offsets.
 
+use crate::shape::mixed;
 use crate::world::{Service, Simulator, World};
 use crate::{Id, LogView};
 use highwater_engine::collections::Set;
@@ -154,10 +155,4 @@ impl Facts {
         let nodes = self.0.into_iter().take_while(|&bits| bits > 0);
         nodes.fold(0, |sum, bits| sum.wrapping_add(mixed(bits.into())))
     }
-}
-
-#[inline]
-pub(crate) const fn mixed(word: u64) -> u64 {
-    let word = word.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    (word ^ word >> 29).wrapping_mul(0xbf58_476d_1ce4_e5b9)
 }

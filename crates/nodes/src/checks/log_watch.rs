@@ -122,7 +122,7 @@ impl LogWatch {
             log.claimed = log.committed;
         }
         if simulator.refuses_below_minimum
-            && let Some(append) = self.logs.append_in(node, &log, &self.weak)
+            && let Some(append) = self.logs.append_in(node, &log, |it| self.weak.has(it))
         {
             self.see(append, findings);
         }

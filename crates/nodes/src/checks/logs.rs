@@ -1,6 +1,5 @@
 //! The logs of all replicas, as the invariants of a partition see them.
 
-use crate::checks::weak::WeakRequests;
 use crate::log_view::{final_members, value_in};
 use crate::members::Members;
 use crate::{Assignment, Id, LogView, Request};
@@ -74,11 +73,16 @@ impl Logs {
 
     /// The first value of a strong write that a leader has appended in the step that leads to `log`.
     #[inline]
-    pub fn append_in(&self, node: NodeId, log: &LogView, weak: &WeakRequests) -> Option<Seen> {
+    pub fn append_in(
+        &self,
+        node: NodeId,
+        log: &LogView,
+        is_weak: impl Fn(Request) -> bool,
+    ) -> Option<Seen> {
         let before = Some(self.of(node)).filter(|before| before.leads && log.leads)?;
         let new = log.entries.get(before.entries.len()..)?;
         let is_strong =
-            |&entry: &Entry| value_in(entry).is_some_and(|it| !weak.has(Request::Write(it)));
+            |&entry: &Entry| value_in(entry).is_some_and(|it| !is_weak(Request::Write(it)));
         let index = before.entries.len() + new.iter().position(is_strong)?;
         let (offset, entry) = (Offset(index as u32 + 1), log.entries[index]);
         Some(Seen::Append { node, offset, entry, demands: [before, log].map(|it| self.demand(it)) })

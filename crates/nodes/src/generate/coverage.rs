@@ -2,8 +2,9 @@
 
 use super::features::{Family, Hits};
 use super::scenes::has_races;
+use crate::shape::mixed;
 use crate::shape::words;
-use crate::standing::{Facts, Standing, Standings, mixed};
+use crate::standing::{Facts, Standing, Standings};
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;

@@ -9,7 +9,8 @@
 use super::{Move, Scenes};
 use crate::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
-use crate::standing::{Standing, Standings, mixed};
+use crate::shape::mixed;
+use crate::standing::{Standing, Standings};
 use crate::world::{InFlight, Wire, World};
 use crate::{Id, Step, step};
 use highwater_engine::model::Kind;

@@ -1,0 +1,35 @@
+//! The state on which a recovery runs.
+
+use crate::Step;
+use crate::world::{Effects, World};
+use highwater_engine::model::{Outcome, Words};
+
+/// A state, and a way to apply steps to it that also checks or reports them.
+pub(crate) trait Stage {
+    fn world(&mut self) -> &mut World;
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome;
+
+    /// Whether the rest of this recovery is known to be clean. `position` writes all that decides it, besides the state.
+    fn knows_rest(&mut self, _position: &dyn Fn(&mut Words)) -> bool {
+        false
+    }
+
+    /// Takes the evidence of a storm, which ends the recovery like a limit.
+    fn storm(&mut self, _evidence: String) {}
+}
+
+/// Ends a recovery like a limit, because of [`Stage::knows_rest`].
+pub(crate) const KNOWN: Halted = "the rest of the recovery is known";
+
+impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Stage for (&mut S, F) {
+    fn world(&mut self) -> &mut World {
+        self.0.as_mut()
+    }
+
+    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
+        self.1(self.0, step, effects)
+    }
+}
+
+/// The limit that has ended the run.
+pub(super) type Halted = &'static str;
