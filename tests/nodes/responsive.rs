@@ -2,7 +2,7 @@
 
 use highwater::model::{Checked, Model};
 use highwater::run::Scenario;
-use highwater::search::SequenceOptions;
+use highwater::search::{Campaign, SequenceOptions, Stop};
 use highwater::{nodes::*, prelude::*};
 use highwater_base::dice::{Dice, seeds};
 use highwater_base::test_size::sized;
@@ -239,5 +239,25 @@ fn a_load_without_any_answer_has_failed() {
     assert_eq!(
         [Debounce, GroupCommit].map(|it| at_start(model(it, "load"))),
         [Some("no-answer-under-load"), None]
+    );
+}
+
+#[test]
+fn a_case_that_a_backlog_ends_is_not_tested() {
+    let model = model(NeedsAll, "heal,follower-paused,lone-write").without_faults([Fault::Drop]);
+    // The heartbeats for the paused node pile up before the write is overdue.
+    let model = model.responsive_within(20, 10_000);
+    let source = &Nodes::usual_sequences().source(&model, &SequenceOptions::default());
+    let (selection, stop) = (model.usual(), Stop::AtEnd);
+    let results =
+        Campaign { source, seed: 0, range: 0..1, selection, stop, check_determinism: false }
+            .run(|| true, |_| ());
+    let count = |name| {
+        let index = model.run_facts().counted.iter().position(|it| it.starts_with(name));
+        results.tally.counted[index.unwrap()]
+    };
+    assert_eq!(
+        ["claims.responsive", "not_judged.service while a node is paused"].map(count),
+        [0, 1]
     );
 }

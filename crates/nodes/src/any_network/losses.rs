@@ -6,7 +6,7 @@ use super::monitors::Monitors;
 use super::sets::PerHost;
 use super::space::Space;
 use super::stop::{Meter, Stop};
-use super::table::Table;
+use super::table::{Table, with_watchdog};
 use super::visited::State;
 use crate::Step;
 use crate::checks::{Checks, Missing};
@@ -14,8 +14,7 @@ use crate::recovery::{self, Stage};
 use crate::world::{Effects, Simulator, World};
 use foldhash::HashSet;
 use highwater_base::panics::caught;
-use highwater_engine::model::{Operation, Outcome};
-use highwater_engine::watch::watched;
+use highwater_engine::model::Outcome;
 use highwater_invariants::Findings;
 
 /// A lost acknowledged write says more than another lost entry, so the search for one goes on for so many states.
@@ -94,11 +93,7 @@ impl Stage for Trial<'_> {
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
         self.steps += 1;
-        let shown = step.clone();
-        let outcome = watched(
-            move || format!("the step `{}`", shown.in_words()),
-            || self.world.apply(self.simulator, step, effects, None),
-        );
+        let outcome = with_watchdog(step, || self.world.apply(self.simulator, step, effects, None));
         if !outcome.is_refused() {
             self.checks.check(self.simulator, self.world, step, effects, &mut Findings::default());
         }

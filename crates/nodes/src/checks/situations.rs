@@ -54,6 +54,7 @@ enum Situation {
     ServedOneWay,
     SmallCore,
     LongTrial,
+    Backlog,
     RestartedLeads,
     RestartedJoins,
 }
@@ -85,6 +86,7 @@ pub(crate) const SITUATIONS: [&str; Situation::RestartedJoins as usize + 1] = [
     "not_judged.the catch-up of a node that stopped over damaged data",
     "not_judged.service while nodes are down, because further nodes became unfit",
     "not_judged.recovery, which most guided runs leave out to save time",
+    // One for each reported fault, in the order of their table.
     "claimed_faults.lose_disk",
     "claimed_faults.controller",
     "claimed_faults.torn_write",
@@ -104,6 +106,7 @@ pub(crate) const SITUATIONS: [&str; Situation::RestartedJoins as usize + 1] = [
     "situations.clients are served despite a one-way fault",
     "not_judged.the success of requests, because the healthy nodes were too few or not electable",
     "not_judged.steady clients that outlast the longest timer",
+    "not_judged.service while a node is paused, because too many messages waited for it",
     "situations.a restarted node leads",
     "situations.a restarted node joins the ISR",
 ];
@@ -146,6 +149,7 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         (Situation::ServedOneWay, simulator.survives_one_way_faults),
         (Situation::SmallCore, simulator.is_responsive),
         (Situation::LongTrial, simulator.is_responsive),
+        (Situation::Backlog, simulator.is_responsive && !simulator.faults.has(Fault::Drop)),
         (Situation::RestartedLeads, simulator.log.is_some()),
         (Situation::RestartedJoins, simulator.log.is_some() && simulator.controller.is_some()),
     ];
@@ -255,6 +259,7 @@ impl Situations {
                 is_served && !recovered.outage.one_way().is_empty(),
             );
             self.reach(Situation::SmallCore, unjudged == Some(Unjudged::SmallCore));
+            self.reach(Situation::Backlog, unjudged == Some(Unjudged::Backlog));
             return self.reach(Situation::LongTrial, unjudged == Some(Unjudged::LongTrial));
         }
         let is_judged = stress != Stress::None

@@ -39,4 +39,6 @@ pub(crate) enum Unjudged {
     IdleTimer,
     SmallCore,
     LongTrial,
+    /// Too many messages wait for a paused node.
+    Backlog,
 }

@@ -12,7 +12,7 @@ use highwater_engine::panel::Story;
 use highwater_engine::sim::MessageId;
 
 /// The most writes and syncs that succeed before a failing one, unless a step makes more.
-const SUCCESSES_MAX: u8 = 3;
+pub(crate) const SUCCESSES_MAX: u8 = 3;
 
 fn damage_of(setup: &Setup, fault: Fault) -> Option<&dyn Damage> {
     let storage = &setup.storage;

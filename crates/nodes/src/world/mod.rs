@@ -22,6 +22,7 @@ mod wire;
 
 pub(crate) use clocks::{Clocks, TICK};
 pub(crate) use context::{Context, Effects};
+pub(crate) use disk_faults::SUCCESSES_MAX;
 pub(crate) use input::Input;
 pub(crate) use process::Process;
 pub(crate) use services::Service;

@@ -187,6 +187,17 @@ fn only_an_endless_field_is_left_unaudited() {
 }
 
 #[test]
+fn the_limit_of_states_also_holds_for_hidden_fields() {
+    let model = model(1, &["flags"]);
+    let mut task = Task::new(Selection::only(property_named(&model, "in-range").unwrap()));
+    let mut rungs = (1..100).map(|states_max| {
+        (task.operations, task.states_max) = (Some("deliver"), states_max);
+        model.explore_any_network(&task).unwrap().rungs.remove(0)
+    });
+    assert_eq!(rungs.find(|it| it.end == End::Proved).unwrap().unaudited, ["flag"]);
+}
+
+#[test]
 fn one_wrong_merge_among_thousands_is_found() {
     let Rung { end, reason, .. } =
         rung(&model(8, &["flags", "obeys-flag"]), "deliver", Selection::NONE);
