@@ -3,7 +3,7 @@
 
 #![cfg(unix)]
 
-use crate::support::command::{BUDGETS, Printed, SHRINK_ALL, command};
+use crate::support::command::{ANY_VERDICT, BUDGETS, NO_VIOLATION, Printed, SHRINK_ALL, command};
 use crate::support::files::project;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
@@ -75,7 +75,11 @@ impl Folder {
         let earlier = std::fs::read(&totals).ok();
         for budget in BUDGETS {
             let mut nightly = self.highwater(&["nightly", "--out", out, "--for", budget]);
-            let run = nightly.args(["--seed", seed, SHRINK_ALL]).args(arguments).assert();
+            let run = nightly
+                .args(["--seed", seed, SHRINK_ALL])
+                .args(arguments)
+                .assert()
+                .code(ANY_VERDICT);
             let result = self.result_in(out);
             let searches = result.stages.iter().filter(|stage| stage.name == "search");
             let sequences = searches.map(|stage| stage.did.split(' ').next()?.parse::<u64>().ok());
@@ -282,8 +286,7 @@ fn fuzz_targets_use_all_threads() {
                echo 'stat::number_of_executed_units: 1' >&2"#,
         );
         let mut nightly = place.nightly(&["--shard", "2/2", "--threads", threads]);
-        // Ignores the exit code: a night this short may not test everything.
-        nightly.env("TRIES", tries).output().unwrap();
+        nightly.env("TRIES", tries).assert().code(NO_VIOLATION);
         ["isr_ops", "differential", "scenario_file"].map(|target| {
             let saw = std::fs::read_to_string(place.path(&format!("saw-{target}"))).unwrap();
             saw.trim().parse::<u32>().unwrap()

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::programs::raw;
-use crate::support::command::{BUDGETS, Folder, Printed, SHRINK_ALL};
+use crate::support::command::{ANY_VERDICT, BUDGETS, Folder, NO_VIOLATION, Printed, SHRINK_ALL};
 use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
 use highwater_base::test_size::sized;
@@ -25,6 +25,7 @@ fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
         folder
             .command(&format!("nightly --out {out} --for {time} {SHRINK_ALL} {options}"))
             .assert()
+            .code(ANY_VERDICT)
             .text()
     });
     let printed = { nights }.find(|it| it.matches('✗').count() >= 2).unwrap();
@@ -85,8 +86,10 @@ fn two_bugs_of_nodes_are_two_findings() {
 #[test]
 fn a_summary_of_an_earlier_release_keeps_its_symptoms() {
     let folder = Folder::new();
-    let printed =
-        folder.command("nightly --out out --for 1ms --seed 0 --shard 2/2 --json").assert();
+    let printed = folder
+        .command("nightly --out out --for 1ms --seed 0 --shard 2/2 --json")
+        .assert()
+        .code(NO_VIOLATION);
     let mut result: NightlyResult = serde_json::from_value(printed.json()).unwrap();
     for (model, first, later, issues) in [
         ("isr", "a", "loss", 1),
@@ -112,7 +115,7 @@ fn a_summary_of_an_earlier_release_keeps_its_symptoms() {
 fn a_night_does_not_disable_workarounds() {
     let folder = Folder::new();
     let mut night = folder.command("nightly --out out --for 1ms --seed 0 --program");
-    let printed = night.arg(raw("states rule-off")).assert().text();
+    let printed = night.arg(raw("states rule-off")).assert().code(NO_VIOLATION).text();
     assert!(
         printed.contains("no rules to disable; workarounds stay on: leader-reads"),
         "{printed}"

@@ -152,18 +152,20 @@ fn loses_nothing(faults: &Faults) {
         // Only a blocked step can have ended it before the signal.
         assert!(result.verdict == NightlyVerdict::Incomplete || faults.blocks_at.is_some());
     }
-    reports_each_once(&folder, &result, faults.gh_fails_at);
+    // The summary of a killed run says `incomplete`, but its report counts the violations.
+    let of_report = code.unwrap_or(if has_violation { 1 } else { 3 });
+    reports_each_once(&folder, &result, faults.gh_fails_at, of_report);
 }
 
 /// A refused call costs at most its own issue, and the next report makes up for it.
-fn reports_each_once(folder: &Folder, result: &NightlyResult, fails_at: u32) {
+fn reports_each_once(folder: &Folder, result: &NightlyResult, fails_at: u32, expected: i32) {
     let mut report = github::report(folder, "out/summary.json");
     let code = report.env("GH_FAILS_AT", fails_at.to_string()).output().unwrap().status.code();
     let calls = fs::read_to_string(folder.path("gh-calls")).unwrap_or_default();
     let (refused, opened) =
         (calls.lines().nth(fails_at as usize - 1), github::issues(folder).len());
-    assert_eq!(code == Some(2), refused.is_some());
-    github::report(folder, "out/summary.json").output().unwrap();
+    assert_eq!(code, Some(if refused.is_some() { 2 } else { expected }));
+    github::report(folder, "out/summary.json").assert().code(expected);
     let issues = github::issues(folder);
     if refused != Some("issue list") {
         assert_eq!(issues.len() - opened, usize::from(refused == Some("issue create")));

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::programs::raw;
-use crate::support::command::{BUDGETS, Folder, Printed, SHRINK_ALL};
+use crate::support::command::{ANY_VERDICT, BUDGETS, Folder, NO_VIOLATION, Printed, SHRINK_ALL};
 use crate::support::files::{files, regression};
 use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
@@ -23,7 +23,11 @@ fn night(folder: &Folder, options: &[&str]) -> NightlyResult {
 
 fn hurried_night(folder: &Folder, options: &[&str]) -> NightlyResult {
     let run = |time| {
-        folder.command(&format!("nightly --out out --for {time} --json")).args(options).assert()
+        folder
+            .command(&format!("nightly --out out --for {time} --json"))
+            .args(options)
+            .assert()
+            .code(ANY_VERDICT)
     };
     let run = BUDGETS.into_iter().map(run).find(|it| it.get_output().status.code() == Some(1));
     serde_json::from_value(run.unwrap().json()).unwrap()
@@ -34,8 +38,10 @@ type Kinds = &'static [&'static str];
 
 /// Writes a summary with findings of `model`, each with its signature and its violations.
 fn summary(folder: &Folder, model: &str, findings: &[(&str, Kinds, Kinds)]) {
-    let printed =
-        folder.command("nightly --out out --for 1ms --seed 0 --shard 2/2 --json").assert();
+    let printed = folder
+        .command("nightly --out out --for 1ms --seed 0 --shard 2/2 --json")
+        .assert()
+        .code(NO_VIOLATION);
     let mut result: NightlyResult = serde_json::from_value(printed.json()).unwrap();
     for &(signature, first, later) in findings {
         result.coverage[0]["symptoms"][signature] = json!({"first": first, "later": later});

@@ -1,6 +1,6 @@
 //! The nightly run in a user's folder, which has no corpus and no fuzz crate.
 
-use crate::support::command::{BUDGETS, Folder, Printed, limited};
+use crate::support::command::{ANY_VERDICT, BUDGETS, Folder, NO_VIOLATION, Printed, limited};
 use crate::support::example;
 use crate::support::files::files;
 use assert_cmd::assert::Assert;
@@ -30,9 +30,8 @@ fn built_in_models_need_no_corpus_and_no_fuzz_crate() {
         let folder = Folder::new();
         // Only the first shard disables rules, which takes long.
         let line = format!("nightly --out out --for 1ms --seed 1 --shard 2/2 --model {model}");
-        let run = folder.command(&line).assert();
+        let run = folder.command(&line).assert().code(NO_VIOLATION);
         assert_eq!(run.errors().lines().count(), 1, "only the seed: {}", run.errors());
-        assert!(matches!(run.get_output().status.code(), Some(0 | 3)), "{}", run.text());
         let stages = result(&folder).stages;
         for name in ["corpus regressions", "fuzz"] {
             let stage = stages.iter().find(|stage| stage.name == name).unwrap();
@@ -47,7 +46,7 @@ fn smaller_bounds_hide_nothing_that_search_finds() {
     let folder = Folder::new();
     let night = |time, options| {
         let line = format!("nightly --out out --seed 1 --model kafka --for {time} {options}");
-        folder.command(&line).assert()
+        folder.command(&line).assert().code(ANY_VERDICT)
     };
     let mut nights = BUDGETS.into_iter().map(|time| night(time, ""));
     let printed = nights.find(|run| run.get_output().status.code() == Some(1)).unwrap().text();
@@ -63,7 +62,7 @@ fn smaller_bounds_hide_nothing_that_search_finds() {
         ("raft", "search calm --append-entries-max 1"),
     ] {
         let line = format!("nightly --out out --for 1ms --seed 1 --shard 2/2 --model {model}");
-        folder.command(&line).output().unwrap();
+        folder.command(&line).assert().code(ANY_VERDICT);
         let names: Vec<_> = result(&folder).stages.into_iter().map(|stage| stage.name).collect();
         for name in [stage, stage.split(" --").next().unwrap()] {
             assert!(names.iter().any(|known| known == name), "{name} is not in {names:?}");
@@ -100,7 +99,10 @@ fn a_stored_finding_fails_until_its_bug_is_fixed() {
 fn the_program_has_a_counterexample_for_each_rule() {
     for model in ["isr", "isr:distributed", "isr:fetch", "raft", "wal", "async"] {
         let folder = Folder::new();
-        folder.command(&format!("nightly --out out --for 1ms --model {model}")).output().unwrap();
+        folder
+            .command(&format!("nightly --out out --for 1ms --model {model}"))
+            .assert()
+            .code(NO_VIOLATION);
         let stage = result(&folder).stages.into_iter().find(|it| it.name == "ablation").unwrap();
         let all = stage.did.split(' ').next().unwrap();
         assert_eq!(

@@ -1,6 +1,6 @@
 //! A liveness check that is interrupted and resumed has the same report as one that is not.
 
-use crate::support::command::{LIMIT, executable, until};
+use crate::support::command::{LIMIT, Printed, executable, until};
 use crate::support::files::copy_of;
 use assert_cmd::Command;
 use highwater::explore::{Bounds, Checkpoint};
@@ -179,9 +179,8 @@ fn repeated_kills_do_not_prevent_the_end() {
         child.kill().unwrap();
         child.wait().unwrap();
     }
-    let whole = live_to_its_end(folder.path(), &[]).output().unwrap();
-    let resumed = live_to_its_end(folder.path(), &["--resume", "states"]).output().unwrap();
-    assert_eq!((resumed.status.code(), resumed.stdout), (whole.status.code(), whole.stdout));
+    let whole = live_to_its_end(folder.path(), &[]).assert().code(3).text();
+    live_to_its_end(folder.path(), &["--resume", "states"]).assert().code(3).stdout(whole);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! `--resume` continues folders of other builds, with their original options.
 
-use crate::support::command::{executable, limited};
+use crate::support::command::{ANY_VERDICT, executable, limited};
 use crate::support::files::{copy_of, project};
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
@@ -34,31 +34,37 @@ fn json(assert: &Assert) -> Value {
     json
 }
 
+/// The number of states in the JSON of `explore`, of `live`, or of a `live` that stopped early.
+fn visited(assert: &Assert) -> u64 {
+    let json = json(assert);
+    ["distinct", "states", "states_found"].iter().find_map(|field| json[field].as_u64()).unwrap()
+}
+
 #[test]
 fn any_build_resumes_with_the_folders_options() {
     let folder = tempfile::tempdir().unwrap();
     let (folder, highwater) = (folder.path(), executable());
     let rebuilt = rebuilt(folder);
-    for (number, options) in [
-        "explore --variant hardened --without epoch-check --nodes 2 --no-second-phase --keep-going \
-         --operations submit=1,controller_elect=1,crash_losing=1,restart,tick",
-        "explore --model kip:320 --log-size 2 --max-records 2 --symmetry --fingerprint-bits 100",
-        "explore --model wal --max-depth 6 --invariant none",
-        "explore --model kraft:kip-966 --fencings 1 --max-depth 5",
-        "live --variant hardened --operations write+submit=2,isolate=1,heal=1,tick --fair tick",
-    ]
+    for (number, (code, options)) in [
+(0, "explore --variant hardened --without epoch-check --nodes 2 --no-second-phase --keep-going \
+             --operations submit=1,controller_elect=1,crash_losing=1,restart,tick"),
+(0, "explore --model kip:320 --log-size 2 --max-records 2 --symmetry --fingerprint-bits 100"),
+(3, "explore --model wal --max-depth 6 --invariant none"),
+(3, "explore --model kraft:kip-966 --fencings 1 --max-depth 7"),
+(3, "live --variant hardened --operations write+submit=2,isolate=1,heal=1,tick --fair tick"),
+]
     .into_iter()
     .enumerate()
     {
-        let whole = run(&highwater, folder, &format!("{options} --json"));
-        let code = whole.get_output().status.code().unwrap();
+        let whole = run(&highwater, folder, &format!("{options} --json")).code(code);
         let states = format!("states-{number}");
         let (command, _) = options.split_once(' ').unwrap();
         let (option, part, limit) = match command {
             "live" => ("--checkpoint", "--max-states 600", ""),
             _ => ("--disk", "--memory 50000 --max-states 600", "--memory 50000"),
         };
-        run(&highwater, folder, &format!("{options} {option} {states} {part}"));
+        let first = run(&highwater, folder, &format!("{options} {option} {states} {part} --json"));
+assert!(visited(&first.code(3)) < visited(&whole), "nothing is left to resume: {options}");
         let depth = options.split_once("--max-depth ").map(|(_, depth)| &depth[..1]);
         let depth = depth.map_or(String::new(), |depth| format!(" --max-depth {depth}"));
         let go_on = format!("{command} --resume {states}{depth} --json {limit}");
@@ -71,7 +77,7 @@ fn any_build_resumes_with_the_folders_options() {
 fn options_that_contradict_a_folder_are_refused() {
     let folder = tempfile::tempdir().unwrap();
     let (folder, highwater) = (folder.path(), executable());
-    run(&highwater, folder, "explore --nodes 2 --max-states 500 --disk states");
+    run(&highwater, folder, "explore --nodes 2 --max-states 500 --disk states").code(1);
     for (options, reason) in [
         ("--nodes 3", "nodes is"),
         ("--model raft", "--model: states belongs to the model isr, not raft"),
@@ -87,7 +93,7 @@ fn options_that_contradict_a_folder_are_refused() {
     }
     // Options that agree with the folder are accepted.
     let again = "explore --resume states --nodes 2 --model isr --max-states 600";
-    assert_ne!(run(&highwater, folder, again).get_output().status.code(), Some(2));
+    run(&highwater, folder, again).code(1).stdout(contains("VIOLATED committed-on-min-insync"));
 }
 
 /// Each folder of `corpus/explorations` has an unfinished exploration by the released or an early version.
@@ -111,7 +117,7 @@ fn folders_of_early_builds_open() {
             whole +=
                 &format!(" --invariant {}", InvariantId::GENERAL.map(|it| it.name()).join(","));
         }
-        let whole = run(&executable(), scratch.path(), &whole);
+        let whole = run(&executable(), scratch.path(), &whole).code(ANY_VERDICT);
         let code = whole.get_output().status.code().unwrap();
         let (name, _) = command.split_once(' ').unwrap();
         let states = exploration.join("states");

@@ -6,7 +6,7 @@ mod recorded;
 use assert_cmd::Command;
 use assert_cmd::cargo::cargo_bin;
 use highwater_base::test_size::{is_full, sized};
-use highwater_tests::command::{Folder, Printed};
+use highwater_tests::command::{ANY_VERDICT, Folder, Printed};
 use highwater_tests::files::{files, project};
 use rayon::prelude::*;
 
@@ -21,7 +21,9 @@ fn is_accepted(words: &str) -> bool {
     let folder = tempfile::tempdir().unwrap();
     let mut highwater = Command::new(cargo_bin!("highwater"));
     highwater.timeout(recorded::LIMIT).args(words.split(' ')).current_dir(&folder);
-    highwater.output().unwrap().status.code().expect(words) != 2
+    let code = highwater.output().unwrap().status.code().expect(words);
+    assert!(code == 2 || ANY_VERDICT.contains(&code), "{words}: exit code {code}");
+    code != 2
 }
 
 #[test]

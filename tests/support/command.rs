@@ -16,6 +16,12 @@ pub const LIMIT: Duration = Duration::from_secs(600);
 /// Time budgets for `nightly`, which has no other limit. A test takes the next one if a run was too short.
 pub const BUDGETS: [&str; 6] = ["250ms", "1s", "4s", "16s", "64s", "256s"];
 
+/// The exit codes for clean, violated and undecided.
+pub const ANY_VERDICT: &[i32] = &[0, 1, 3];
+
+/// The exit codes for clean and undecided: a short nightly run may not test every invariant.
+pub const NO_VIOLATION: &[i32] = &[0, 3];
+
 /// The option of `nightly` for tests whose result needs shrunk findings. The default is too short on a busy machine.
 pub const SHRINK_ALL: &str = "--shrink-for=9h";
 
