@@ -7,6 +7,7 @@ import pytest
 from highwater._set_layout import layout
 
 RACE = """\
+import builtins, math
 from dataclasses import dataclass
 from highwater import *
 @dataclass(frozen=True)
@@ -68,6 +69,18 @@ def race(highwater, tmp_path):
             "assert self.one is not self.other",
         ),
         ("setattr(self, f'x{n}', 0)", "assert list(vars(self))[-1] == 'x8'"),
+        ("setattr(self, f'x{n}', 0)", "assert list(getattr(self, '__dict__'))[-1] == 'x8'"),
+        ("self.one = {TEXT if late else TEXT.lower(): 1}", "assert min(self.one) is not TEXT"),
+        ("self.one = math.inf if late else float('inf')", "assert self.one is not math.inf"),
+        ("self.one = math.nan if late else float('nan')", "assert self.one not in [math.nan]"),
+        (
+            "self.one = FROZEN if late else Frozen()",
+            "from operator import is_ as same; assert not same(self.one, FROZEN)",
+        ),
+        (
+            "self.one = FROZEN if late else Frozen()",
+            "assert builtins.id(self.one) != builtins.id(FROZEN)",
+        ),
     ],
 )
 def test_no_bug_hides_in_what_a_state_omits(race, change, use):
@@ -82,6 +95,10 @@ def test_no_bug_hides_in_what_a_state_omits(race, change, use):
     [
         ("self.one.add(n)", "assert sorted(self.one) == [0, 8]"),
         ("self.one.add(n)", "for n in self.one: self.send(1, 'echo', n=n)"),
+        (
+            "self.one = math.inf if late else float('inf')",
+            "assert self.one is math.inf or self.one > 0",
+        ),
         ("self.one.add((n, None))", "assert (8, None) in self.one"),
         (
             "self.one = FROZEN if late else Frozen()",
