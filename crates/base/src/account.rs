@@ -1,12 +1,14 @@
 //! Counts what became of acknowledged records, and gives the verdict on files of real systems.
 
 use crate::text::printable;
+use crate::verdict::{CLEAN, UNDECIDED, VIOLATED};
 use serde_json::{Value, json};
 
 /// Maximum number of records that an account names.
 const NAMES_MAX: usize = 5;
 
 /// Begins the reason for an invariant that a model leaves out, if it could apply. Reports then say how to check it.
+/// It is a tag in stored results, so it never changes.
 pub const UNCHECKED: &str = "not checked: ";
 
 /// What became of the acknowledged records of a history. Each is seen again, lost, or not checked.
@@ -75,7 +77,7 @@ impl Account {
         let last = text.trim_end().rfind('\n').map_or(0, |end| end + 1);
         text.insert_str(last, &(self.to_text() + "\n"));
         json["records"] = self.to_json();
-        if json["verdict"] == "undecided" {
+        if json["verdict"] == UNDECIDED {
             text.insert_str(last, &self.names_line());
             json["first_not_checked"] = self.names.clone().into();
         }
@@ -149,9 +151,9 @@ impl Evidence {
     /// `clean`, `violated`, `undecided` if something is missing, or `nothing tested`.
     pub const fn verdict(self) -> &'static str {
         match () {
-            () if self.is_clean() => "clean",
-            () if self.is_violated => "violated",
-            () if self.is_incomplete => "undecided",
+            () if self.is_clean() => CLEAN,
+            () if self.is_violated => VIOLATED,
+            () if self.is_incomplete => UNDECIDED,
             () => "nothing tested",
         }
     }

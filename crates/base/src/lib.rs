@@ -16,3 +16,5 @@ pub mod stop;
 #[doc(hidden)]
 pub mod test_size;
 pub mod text;
+#[doc(hidden)]
+pub mod verdict;

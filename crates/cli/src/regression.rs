@@ -15,6 +15,7 @@ use crate::lab::{Exit, Failed, Lab};
 use crate::report::Finding;
 use highwater_base::input;
 use highwater_base::text::{shell_quoted, typed};
+use highwater_base::verdict::CLEAN;
 use highwater_engine::live::Hunt;
 use highwater_engine::model::{Checked, Model, Scope};
 use highwater_engine::run::{NO_PANIC, Scenario};
@@ -88,7 +89,7 @@ impl Regression {
             Some(Expectation::Clean) | None if refuses_all(&picture) => {
                 (0, Outcome::Undecided("all its operations are refused, so it tests nothing"))
             }
-            _ if picture.verdict != "clean" => (0, Outcome::Undecided("checking was incomplete")),
+            _ if picture.verdict != CLEAN => (0, Outcome::Undecided("checking was incomplete")),
             Some(Expectation::Violated { property, .. }) if !selection.contains(property) => {
                 (0, Outcome::Undecided("the invariant that it violated is not checked"))
             }
@@ -199,7 +200,7 @@ fn test_liveness(registered: &AnyRegistration, file: &AnyScenario) -> (u64, Outc
     let hunted = (living.hunt)(&file.scenario.model, &sequences, hunt, &|_| true, &|_| true);
     // A continuation takes turns, so it misses a cycle that needs a certain order.
     let has_cycle = file.cycle_from <= Some(file.scenario.operations.len());
-    let outcome = match hunted.promises.iter().find(|kept| kept.verdict == "broken") {
+    let outcome = match hunted.promises.iter().find(|kept| kept.is_broken()) {
         Some(broken) => Outcome::Endless(broken.promise.to_string()),
         None if has_cycle && file.comes_back() == Some(true) => {
             Outcome::Undecided("the cycle can still repeat; `live` decides whether that does harm")

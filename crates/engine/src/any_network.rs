@@ -71,6 +71,8 @@ pub struct Rung {
     pub end: End,
     /// The limit or the flaw that has ended it.
     pub reason: String,
+    /// Whether it was cut short from outside, as by [`Task::proceed`], and not by its size.
+    pub is_interrupted: bool,
     /// What keeps changing, if its states seem to be endless.
     pub growth: Option<String>,
     /// Whether it is proved, and no other proved rung includes it.
@@ -91,24 +93,21 @@ pub struct Rung {
 
 impl Default for Rung {
     fn default() -> Self {
-        let (cluster, bounds, options, end, reason, growth, is_largest, states) =
-            Default::default();
-        let (tested, (settings, reached, is_idle, unaudited)) =
-            (Selection::NONE, Default::default());
         Self {
-            cluster,
-            bounds,
-            options,
-            end,
-            reason,
-            growth,
-            is_largest,
-            states,
-            tested,
-            settings,
-            reached,
-            is_idle,
-            unaudited,
+            cluster: String::new(),
+            bounds: Vec::new(),
+            options: String::new(),
+            end: End::default(),
+            reason: String::new(),
+            is_interrupted: false,
+            growth: None,
+            is_largest: false,
+            states: 0,
+            tested: Selection::NONE,
+            settings: Vec::new(),
+            reached: Vec::new(),
+            is_idle: false,
+            unaudited: Vec::new(),
         }
     }
 }

@@ -20,6 +20,7 @@ use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::symmetry;
+use highwater_engine::vocabulary::Claim;
 use highwater_invariants::{Evidence, Findings, PropertyId, Renaming, Selection};
 use highwater_sim::losses;
 
@@ -351,6 +352,14 @@ impl<N: Node> Checked for Nodes<N> {
             !["nodes", "min_insync"].contains(&it.name()) && it.get(self) == it.get(&usual)
         });
         all.iter().map(Parameter::heading).collect()
+    }
+
+    fn counts_from_zero(&self) -> bool {
+        self.setup.declared.counts_from_zero
+    }
+
+    fn can_test(&self, claim: Claim, fixed: &Fixed) -> bool {
+        !fixed.contains(STRESS) || self.setup.stress.tests(claim)
     }
 
     fn absent_kinds(&self) -> Vec<&'static str> {

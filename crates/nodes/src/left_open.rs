@@ -5,6 +5,7 @@ use crate::call::Call;
 use crate::recovery::{Bounds, longest_timeout};
 use crate::stress::Stress;
 use crate::world::{Simulator, World};
+use highwater_engine::vocabulary::Claim;
 
 /// The limits of losses that are below the size of the cluster, in words.
 fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
@@ -36,17 +37,19 @@ pub(crate) fn left_open(
     if !is_search {
         let remedy = "`search` tests it; here, give --stress";
         if simulator.serves_under_load && simulator.stress != Stress::Load {
-            open.push(("load".into(), remedy.into()));
+            open.push((Claim::Load.name().into(), remedy.into()));
         }
         let of_failover = match simulator.stress {
             Stress::LeaderDies => "of a follower, and wherever too few nodes would be left",
             Stress::FollowerDies => "of the leader, and wherever too few nodes would be left",
             _ => remedy,
         };
-        open.extend(simulator.fails_over.then(|| ("failover".into(), of_failover.into())));
+        open.extend(
+            simulator.fails_over.then(|| (Claim::Failover.name().into(), of_failover.into())),
+        );
         let of_cases =
             simulator.stress.case().map_or(remedy.into(), |it| format!("in cases other than {it}"));
-        open.extend(simulator.is_responsive.then(|| ("responsive".into(), of_cases)));
+        open.extend(simulator.is_responsive.then(|| (Claim::Responsive.name().into(), of_cases)));
         return open;
     }
     if let Some(world) = simulator.is_responsive.then(start).flatten() {

@@ -7,13 +7,14 @@ use crate::{Id, LogView};
 use highwater_base::debug_text::brief;
 use highwater_engine::collections::Set;
 use highwater_engine::panel::{Actor, Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_engine::vocabulary::{BEFORE_EPOCH, COMPACTED, NO_VALUE};
 use highwater_invariants::{Entry, LeaderEpoch, NodeSet};
 
 const EPOCH: &str = "epoch";
 
 pub(crate) const LEGEND: Legend = Legend { group: "ISR", committed: "", marks: &[COMMITTED] };
 
-/// The legend for logs that count from 0. The renderer recognizes it by the first words of its text.
+/// The legend for logs that count from 0.
 pub(crate) const LEGEND_FROM_ZERO: Legend = Legend {
     marks: &[Mark {
         meaning: "the next offset after those that the node knows to be committed",
@@ -75,9 +76,9 @@ fn draw_log(log: &LogView, access: LogAccess, actor: &mut Actor) {
     actor.marks = vec![Some(log.committed.0.into())];
     let shown = |&entry: &Entry| {
         let (epoch, name) = (entry.leader_epoch(), in_words(entry.leader_epoch()));
-        let mut text = value_in(entry).map_or("–".into(), |value| value.to_string());
+        let mut text = value_in(entry).map_or(NO_VALUE.into(), |value| value.to_string());
         if access.epoch != EPOCH || name != epoch.to_string() {
-            text.push_str(&format!(" · {} {name}", access.epoch));
+            text.push_str(&format!("{BEFORE_EPOCH}{} {name}", access.epoch));
         }
         LogEntry { epoch: epoch.0.into(), text }
     };
@@ -87,7 +88,7 @@ fn draw_log(log: &LogView, access: LogAccess, actor: &mut Actor) {
     let entries = log.entries.iter().enumerate();
     let entries: Vec<_> =
         entries.map(|(index, entry)| (index >= log.compacted()).then_some(entry)).collect();
-    let compacted = || LogEntry { epoch: 0, text: "░".into() };
+    let compacted = || LogEntry { epoch: 0, text: COMPACTED.into() };
     actor.log.show(
         &entries,
         None,

@@ -1,4 +1,4 @@
-//! Texts about a whole run of nodes. A [`Picture`] cannot gain fields, so it keeps each as a kind without events.
+//! Facts about a whole run of nodes. A [`Picture`] cannot gain fields, so it keeps each as a kind without events.
 
 use crate::Picture;
 use highwater_base::text::lasting;
@@ -6,27 +6,47 @@ use highwater_engine::model::Checked;
 use highwater_engine::panel::EventKind;
 use highwater_engine::run::Failure;
 
-/// The configuration without its defaults. Pages know these names too.
-pub(super) const SETTINGS: &str = "settings";
-/// How to declare that the first violation is intended.
-pub(super) const ADVICE: &str = "advice";
+/// A fact about a whole run.
+#[derive(Clone, Copy)]
+pub(super) enum Caption {
+    /// The configuration without its defaults.
+    Settings,
+    /// How to declare that the first violation is intended.
+    Advice,
+    /// Offsets count from 0. It has no text.
+    CountsFromZero,
+}
+
+impl Caption {
+    /// The name of its kind. The prefix keeps it apart from a model's own events.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Settings => "caption_settings",
+            Self::Advice => "caption_advice",
+            Self::CountsFromZero => "caption_counts_from_zero",
+        }
+    }
+}
 
 impl Picture {
     pub(super) fn add_captions<M: Checked>(&mut self, model: &M, first: Option<&Failure>) {
         let defaults = model.headings_at_defaults();
         let settings = self.configuration.iter().filter(|(name, _)| !defaults.contains(name));
         let settings: Vec<_> = settings.map(|(name, value)| format!("{name} {value}")).collect();
-        self.kinds.push(EventKind::new(SETTINGS, lasting(settings.join(", "))));
+        self.kinds.push(EventKind::new(Caption::Settings.name(), lasting(settings.join(", "))));
+        if model.counts_from_zero() {
+            self.kinds.push(EventKind::new(Caption::CountsFromZero.name(), ""));
+        }
         if let Some(advice) = first.and_then(|it| model.advice(&it.violation.evidence)) {
-            self.kinds.push(EventKind::new(ADVICE, lasting(advice)));
+            self.kinds.push(EventKind::new(Caption::Advice.name(), lasting(advice)));
         }
     }
 
-    pub(super) fn caption(&self, name: &str) -> Option<&'static str> {
-        self.kinds.iter().find(|it| it.name == name).map(|it| it.words)
+    pub(super) fn caption(&self, caption: Caption) -> Option<&'static str> {
+        self.kinds.iter().find(|it| it.name == caption.name()).map(|it| it.words)
     }
 
     pub(super) fn has_nodes(&self) -> bool {
-        self.caption(SETTINGS).is_some()
+        self.caption(Caption::Settings).is_some()
     }
 }

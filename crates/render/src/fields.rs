@@ -3,10 +3,11 @@
 
 use crate::Picture;
 use crate::remarks::Remark;
-use highwater_base::debug_text::{changes_of, member, outline};
+use highwater_base::debug_text::{changes_of, outline};
 use highwater_engine::model::Checked;
 use highwater_engine::panel::{EventKind, Look, Story, event_kinds};
 use highwater_engine::run::Scenario;
+use highwater_engine::vocabulary::NodeText;
 
 /// Number of steps whose fields are shown, and of steps that are looked at.
 const CHANGES_MAX: usize = 8;
@@ -16,8 +17,8 @@ const STEPS_MAX: usize = 100;
 const DISK_MAX: usize = 600;
 
 event_kinds! {
-    CHANGED = "fields_changed", "{}";
-    DISK = "disk_used", "{}";
+    pub(super) CHANGED = "fields_changed", "{}";
+    pub(super) DISK = "disk_used", "{}";
 }
 
 impl Picture {
@@ -63,7 +64,7 @@ impl Picture {
                         let is_shown = after.marks.is_empty()
                             && after.cells.iter().any(|it| new.contains(&it.1));
                         changes.extend(
-                            changes_of("node", old, new)
+                            changes_of(NodeText::MEMORY, old, new)
                                 .filter(|_| !is_shown)
                                 .map(|it| remark(&CHANGED, it)),
                         );
@@ -76,14 +77,14 @@ impl Picture {
 }
 
 fn content(actor: &str) -> Option<String> {
-    let disk = member(actor, "disk").filter(|it| it.len() <= DISK_MAX)?;
-    Some(if disk == "None" { "nothing".into() } else { outline(disk) })
+    let disk = NodeText(actor).disk().filter(|it| it.len() <= DISK_MAX)?;
+    Some(if NodeText(actor).has_empty_disk() { "nothing".into() } else { outline(disk) })
 }
 
 fn disk_use(old: &str, new: &str, has_changed: bool) -> Option<&'static str> {
-    let [before, after] = [old, new].map(|it| member(it, "unsynced_writes"));
-    let [had, has] = [old, new].map(|it| member(it, "disk"));
-    match (had != has, after == Some("0")) {
+    let [before, after] = [old, new].map(|it| NodeText(it).unsynced_writes());
+    let [had, has] = [old, new].map(|it| NodeText(it).disk());
+    match (had != has, after == Some(0)) {
         (true, true) => Some("saves and syncs"),
         (false, true) if before != after => Some("syncs"),
         (is_saved, false) if is_saved || before != after => Some("saves, without a sync"),

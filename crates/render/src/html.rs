@@ -1,6 +1,7 @@
 //! HTML pages. Each is a single file without network access, framework or build step.
 
 use crate::Picture;
+use crate::vocabulary::with_vocabulary;
 use highwater_base::page::{STYLE, escaped};
 use serde::Serialize;
 use std::borrow::Cow;
@@ -9,7 +10,7 @@ const REPLAY: &str = include_str!("page/replay.html");
 const INDEX: &str = include_str!("page/index.html");
 
 /// The scripts of a page with one run. Each uses the scripts before it.
-const RUN_SCRIPTS: [&str; 12] = [
+pub(super) const RUN_SCRIPTS: [&str; 12] = [
     include_str!("page/dom.js"),
     include_str!("page/states.js"),
     include_str!("page/model.js"),
@@ -27,7 +28,7 @@ const RUN_SCRIPTS: [&str; 12] = [
 /// The script that shows the run embedded in the page.
 const SINGLE: &str = include_str!("page/single.js");
 /// The scripts that request runs and possible next operations from the server.
-const INTERACTIVE: [&str; 3] = [
+pub(super) const INTERACTIVE: [&str; 3] = [
     include_str!("page/requests.js"),
     include_str!("page/runs.js"),
     include_str!("page/interactive.js"),
@@ -161,6 +162,7 @@ impl Page<'_> {
         // Escaped, because `</script>` in the data would end the enclosing element.
         let data = self.data.replace('<', "\\u003c");
         let script: String = self.scripts.iter().map(|script| without_comments(script)).collect();
+        let script = with_vocabulary(&script);
         let capacity = self.template.len() + STYLE.len() + data.len() + script.len();
         let mut page = String::with_capacity(capacity);
         let mut rest = self.template;

@@ -1,5 +1,6 @@
 //! Summaries of quiescence and recovery. If they fail, they have thousands of events, and most of them repeat.
 
+use crate::captions::Caption;
 use crate::{Event, Picture, State, Step};
 use highwater_base::{debug_text, sort};
 use highwater_engine::panel::{EventKind, event_kinds};
@@ -16,7 +17,7 @@ const PLACES_MAX: usize = 3;
 
 event_kinds! {
     OMITTED = "steps_omitted", "and so on, for {} more events" { is_of_all: true };
-    REPEATED = "events_repeated", "keeps repeating: {}" { is_of_all: true };
+    pub(super) REPEATED = "events_repeated", "keeps repeating: {}" { is_of_all: true };
 }
 
 /// Events that differ only in their numbers and actors.
@@ -151,8 +152,7 @@ impl Picture {
         });
         let entries: Vec<_> = entries.collect();
         // As `shownOffset` does on pages.
-        let is_from_zero =
-            self.legend.marks.iter().any(|it| it.meaning.starts_with("the next offset"));
+        let is_from_zero = self.caption(Caption::CountsFromZero).is_some();
         Some(format!(
             "the logs first differ at offset {}: {}",
             at + usize::from(!is_from_zero),

@@ -21,6 +21,7 @@ mod state;
 mod statistics;
 mod text;
 mod trace;
+mod vocabulary;
 mod wrap;
 
 #[doc(hidden)]

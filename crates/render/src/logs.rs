@@ -1,6 +1,7 @@
 //! Stores all logs of a run as one tree. Logs share their common prefix, so a log costs only its new entries, and
 //! returning to an earlier log costs nothing.
 
+use highwater_engine::vocabulary::{BEFORE_EPOCH, COMPACTED};
 use serde::Serialize;
 
 /// A log, identified by its last entry: 0 is the empty log, and *n* the log that ends with the *n*-th entry of a
@@ -35,7 +36,7 @@ impl LogEntry {
     pub(super) fn in_words(&self) -> String {
         match self
             .text
-            .rsplit_once(" · ")
+            .rsplit_once(BEFORE_EPOCH)
             .and_then(|(text, epoch)| Some((text, epoch.split_once(' ')?)))
         {
             Some((text, (_, epoch))) => format!("{text}@{epoch}"),
@@ -45,7 +46,7 @@ impl LogEntry {
     }
 
     pub(super) fn is_compacted(&self) -> bool {
-        self.text == "░"
+        self.text == COMPACTED
     }
 }
 

@@ -2,6 +2,7 @@
 //! written by hand. Tests check the pictures of all regressions against it.
 
 use crate::{Change, LogEntry};
+use highwater_base::verdict::{CLEAN, VIOLATED};
 use highwater_engine::panel::{
     Arrival, Difference, EventKind, Legend, Message, Value as EventValue,
 };
@@ -174,8 +175,8 @@ impl Picture {
     pub fn is_as_expected(&self) -> Option<bool> {
         match self.verdict.as_str() {
             _ if self.expectation.is_some() => self.expectation_met,
-            "clean" => Some(true),
-            "violated" => Some(false),
+            CLEAN => Some(true),
+            VIOLATED => Some(false),
             _ => None,
         }
     }

@@ -8,6 +8,7 @@ use crate::state::{ActorState, Change, State};
 use highwater_base::account::UNCHECKED;
 use highwater_base::sort;
 use highwater_base::text::typed;
+use highwater_base::verdict::UNDECIDED;
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
 use highwater_engine::run::{
@@ -308,7 +309,7 @@ impl Recorder {
             configuration: configuration_in_words(model),
             legend: model.facts().legend,
             actors: panel.actors.into_iter().map(|actor| actor.name).collect(),
-            verdict: if is_vacuous { "undecided" } else { verdict.in_a_word() }.into(),
+            verdict: if is_vacuous { UNDECIDED } else { verdict.in_a_word() }.into(),
             expectation: file.expectation.map(Expectation::in_words),
             expectation_met: file
                 .expectation

@@ -6,6 +6,7 @@ use highwater_base::debug_text::differences;
 use highwater_engine::model::Checked;
 use highwater_engine::panel::{EventKind, Look, Tone, event_kinds};
 use highwater_engine::run::{Failure, Phase, Remedy, Run, Scenario, caught};
+use highwater_engine::vocabulary::{NodeText, events};
 use highwater_types::Selection;
 use std::collections::{BTreeMap, HashMap};
 
@@ -14,7 +15,7 @@ const FIELDS_MAX: usize = 3;
 
 event_kinds! {
     LATE = "message_late", "{}" { labels: &["{0}", "late"], tone: Tone::Notable };
-    HARM = "harm", "{}" { labels: &["{0}"], tone: Tone::Bad };
+    pub(super) HARM = "harm", "{}" { labels: &["{0}"], tone: Tone::Bad };
 }
 
 /// An event to add to a step.
@@ -43,17 +44,17 @@ pub(super) fn harm<M: Checked>(scenario: &Scenario<M>, remedy: &Remedy<M>) -> Op
     let actor = (0..before.len()).find(|&it| wrong[it] != right[it])?;
     let changes = differences(&before[actor], &wrong[actor]);
     let mut fields = differences(&wrong[actor], &right[actor]);
-    let stopped = fields.iter().find(|it| it[0] == "node" && it.iter().any(|it| it == "None"));
-    if let Some([_, wrong, _]) = stopped {
-        let words = if wrong == "None" { "stops, but should run" } else { "runs, but should stop" };
+    let [runs, should_run] = [&wrong, &right].map(|it| NodeText(&it[actor]).memory().is_some());
+    if runs != should_run {
+        let words = if runs { "runs, but should stop" } else { "stops, but should run" };
         return Some(vec![Remark { step, kind: &HARM, actor, words: words.into() }]);
     }
     // A disk usually repeats a part of the memory.
-    if fields.iter().any(|[name, ..]| name.starts_with("node")) {
-        fields.retain(|[name, ..]| name.starts_with("node") || name == "timers");
+    if fields.iter().any(|[name, ..]| name.starts_with(NodeText::MEMORY)) {
+        fields.retain(|[name, ..]| name.starts_with(NodeText::MEMORY) || name == NodeText::TIMERS);
     }
     let remarks = fields.into_iter().take(FIELDS_MAX).map(|[path, wrong, right]| {
-        let name = path.strip_prefix("node.").unwrap_or(&path);
+        let name = NodeText::relative(NodeText::MEMORY, &path);
         let words = match changes.iter().find(|it| it[0] == path) {
             Some([_, old, _]) if *old == right => {
                 format!("{name}: {old} → {wrong}, but should not change")
@@ -160,7 +161,7 @@ impl Picture {
             for event in all {
                 numbers.push(next + step.events.len());
                 let kind = self.kinds[event.kind];
-                step.events.extend((!omits_times || kind.name != "time").then_some(event));
+                step.events.extend((!omits_times || kind != events::TIME).then_some(event));
                 if kind == EventKind::DELIVERED {
                     step.events.extend(added.extract_if(.., |it| self.kinds[it.kind] == LATE));
                 }

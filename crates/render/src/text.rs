@@ -1,11 +1,13 @@
 //! A picture as text: the violation in a sentence, the run in lanes, and rules that would have prevented the violation.
 
-use crate::captions::{ADVICE, SETTINGS};
+use crate::captions::Caption;
 use crate::wrap::wrap;
 use crate::{Picture, RemedyPicture, ViolationPicture};
 use anstream::adapter::strip_str;
 use highwater_base::text::harmless;
+use highwater_base::verdict::{CLEAN, UNDECIDED};
 use highwater_engine::run::Phase;
+use highwater_engine::vocabulary::PLAIN_VIOLATION;
 
 /// Number of events that a remedy lists.
 const INSTEAD_MAX: usize = 3;
@@ -34,10 +36,8 @@ impl Picture {
             (Some(expectation), None) => {
                 format!("\nundecided whether as expected, which was: {expectation}\n")
             }
-            (None, _) if self.verdict == "clean" => {
-                "\nclean: no invariant is violated\n".to_owned()
-            }
-            (None, _) if self.verdict == "undecided" => {
+            (None, _) if self.verdict == CLEAN => "\nclean: no invariant is violated\n".to_owned(),
+            (None, _) if self.verdict == UNDECIDED => {
                 "\nundecided: no violation was found, and checking was incomplete\n".to_owned()
             }
             (None, _) => String::new(),
@@ -57,7 +57,7 @@ impl Picture {
             text.push('\n');
         }
         for violation in self.violations.iter().skip(1) {
-            let kind = Some(&*violation.kind).filter(|kind| !["", "violated"].contains(kind));
+            let kind = Some(&*violation.kind).filter(|kind| !["", PLAIN_VIOLATION].contains(kind));
             let kind = kind.map_or(String::new(), |kind| format!(" ({kind})"));
             text.push_str(&format!("ALSO {}{kind}\n", headline(violation)));
         }
@@ -109,7 +109,7 @@ impl Picture {
             format!("{} {}", self.model, self.title)
         };
         let all = || configuration.collect::<Vec<_>>().join(", ");
-        let configuration = self.caption(SETTINGS).map_or_else(all, str::to_owned);
+        let configuration = self.caption(Caption::Settings).map_or_else(all, str::to_owned);
         let line =
             if configuration.is_empty() { title } else { format!("{title}: {configuration}") };
         // A list that exceeds a line breaks at its commas.
@@ -145,7 +145,9 @@ impl Picture {
             let instead = instead.iter().take(INSTEAD_MAX);
             instead.for_each(|words| text.push_str(&format!("  {}\n", harmless(words))));
         }
-        text.extend(self.caption(ADVICE).map(|advice| format!("\n{}\n", harmless(advice))));
+        text.extend(
+            self.caption(Caption::Advice).map(|advice| format!("\n{}\n", harmless(advice))),
+        );
         text
     }
 
@@ -171,8 +173,9 @@ impl Picture {
     fn in_words(&self, violation: &ViolationPicture, width: usize) -> String {
         let ViolationPicture { statement, kind, evidence, .. } = violation;
         // The kind is omitted if it is only `violated`.
-        let besides =
-            [kind, statement].into_iter().filter(|it| !["", "violated"].contains(&it.as_str()));
+        let besides = [kind, statement]
+            .into_iter()
+            .filter(|it| !["", PLAIN_VIOLATION].contains(&it.as_str()));
         let besides: Vec<_> = besides.map(String::as_str).collect();
         let room = if self.has_nodes() { width.max(40) - 4 } else { u32::MAX as usize };
         let besides = if besides.is_empty() {
@@ -183,7 +186,7 @@ impl Picture {
         // A property may show its evidence on several lines.
         let evidence: Vec<_> = evidence
             .split('\n')
-            .filter(|&it| Some(it) != self.caption(ADVICE))
+            .filter(|&it| Some(it) != self.caption(Caption::Advice))
             .map(harmless)
             .collect();
         format!("{}\n  {}\n{besides}", headline(violation), evidence.join("\n  "))

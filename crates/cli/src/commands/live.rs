@@ -10,6 +10,7 @@ use crate::report::{UNBOUNDED, fixed_in_words};
 use clap::Args;
 use highwater_base::files::save_beside;
 use highwater_base::text::expected;
+use highwater_base::verdict::{CLEAN, UNDECIDED};
 use highwater_engine::explore::{Origin, obstacle};
 use highwater_engine::live::{Ended, Hunt, Kept};
 use highwater_engine::model::Checked;
@@ -109,7 +110,7 @@ impl Live {
         } else {
             self.visit(registered, living, given, &progress)?
         };
-        if verdict == "clean" {
+        if verdict == CLEAN {
             warn_of_overflow(&registered.model, self.json)?;
         }
         if let Some(out) = &self.out {
@@ -118,12 +119,9 @@ impl Live {
                     .map_err(|error| Failed::from(format!("{}: {error}", out.display())))?;
             }
         }
-        Ok(match verdict {
-            "nondeterministic" => Exit::Nondeterministic,
-            "violated" => Exit::Violated,
-            _ if interrupt::is_requested() => Exit::Interrupted,
-            "clean" => Exit::Clean,
-            _ => Exit::Undecided,
+        Ok(match Exit::of_verdict(verdict) {
+            Exit::Clean | Exit::Undecided if interrupt::is_requested() => Exit::Interrupted,
+            exit => exit,
         })
     }
 
@@ -169,10 +167,10 @@ impl Live {
             Ok(report) => report,
             Err(Ended::Checkpoint(error)) => return Err(unusable(&error)),
             Err(ended @ Ended::Early(states)) => {
-                let json = json!({"verdict": "undecided", "states_found": states});
+                let json = json!({"verdict": UNDECIDED, "states_found": states});
                 let text = format!("{UNBOUNDED}\nundecided: {ended}; {}\n", self.resume_hint());
                 self.say(&text, &json)?;
-                return Ok((Vec::new(), "undecided"));
+                return Ok((Vec::new(), UNDECIDED));
             }
         };
         let mut text = report.to_text();

@@ -16,6 +16,7 @@ use highwater_base::files::replace;
 use highwater_base::input;
 use highwater_base::parallel::lock;
 use highwater_base::text::{counted, shell_quoted, typed};
+use highwater_base::verdict::VIOLATED;
 use highwater_engine::scenario::{Expectation, text_in};
 use highwater_engine::watch::{Unfinished, rescuing};
 use highwater_render::{Picture, trace_json, trace_text};
@@ -237,7 +238,7 @@ impl Replay {
         if !matches!(scenario.expectation, Some(Expectation::Violated { .. })) {
             return String::new();
         }
-        if picture.verdict == "violated" {
+        if picture.verdict == VIOLATED {
             let is_as_saved = !self.rules.are_given();
             return if is_as_saved {
                 next_steps(scenario, picture, file, file)

@@ -1,6 +1,6 @@
 //! `shrink`: shortens a failing scenario.
 
-use crate::lab::certify::CertifyOptions;
+use crate::lab::certify::{CertifyOptions, Minimality};
 use crate::lab::deadline::in_time;
 use crate::lab::options::{InvariantOptions, require_writable};
 use crate::lab::output::{error, print, print_json, width};
@@ -127,7 +127,8 @@ impl Shrink {
         progress.finish_and_clear();
         let (before, runs) = (scenario.scenario.operations.len(), shrinker.runs());
         let certified = self.certify.certify(&mut case)?;
-        let is_certified = certified.as_ref().is_none_or(|one| one.word != "unknown");
+        let is_certified =
+            certified.as_ref().is_none_or(|one| one.minimality != Minimality::Unknown);
         let after = case.scenario.operations.len();
         let finding = Finding::of(
             ScenarioFile { scenario: case.scenario, cycle_from: None, ..scenario },
@@ -142,7 +143,7 @@ impl Shrink {
                 "operations": after,
                 "runs": runs,
                 "cut_short": is_cut_short,
-                "certificate": certified.as_ref().map(|one| one.word),
+                "certificate": certified.as_ref().map(|one| one.minimality),
                 "file": file.display().to_string(),
             }))?;
         } else {

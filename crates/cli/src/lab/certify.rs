@@ -9,6 +9,7 @@ use highwater_engine::model::Checked;
 use highwater_engine::run::{Phase, Scenario};
 use highwater_engine::search::shrink::Case;
 use highwater_engine::watch::trail_all_runs;
+use serde::Serialize;
 
 /// Whether to certify, and with how much effort.
 #[derive(Args, Debug)]
@@ -26,8 +27,17 @@ pub(crate) struct CertifyOptions {
 pub(crate) struct Certified {
     /// The result in one line.
     pub(crate) statement: String,
-    /// `shortest`, `shorter` or `unknown`.
-    pub(crate) word: &'static str,
+    pub(crate) minimality: Minimality,
+}
+
+/// Whether a scenario is the shortest one.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Minimality {
+    Shortest,
+    /// A shorter one has replaced it.
+    Shorter,
+    Unknown,
 }
 
 impl CertifyOptions {
@@ -48,7 +58,7 @@ impl CertifyOptions {
         if let Some(why) = obstacle(&scenario.model) {
             return Ok(Some(Certified {
                 statement: format!("NOT CERTIFIED: {why}"),
-                word: "unknown",
+                minimality: Minimality::Unknown,
             }));
         }
         let limits = Limits {
@@ -75,7 +85,7 @@ impl CertifyOptions {
                      here, violates {invariant} {when} ({} visited)",
                     states(&explored)
                 ),
-                word: "shortest",
+                minimality: Minimality::Shortest,
             },
             Certificate::Shorter(shorter, explored) => {
                 let statement = format!(
@@ -87,7 +97,7 @@ impl CertifyOptions {
                 *scenario = scenario.with(shorter.scenario.operations);
                 scenario.start = shorter.scenario.start;
                 *failure = shorter.failure;
-                Certified { statement, word: "shorter" }
+                Certified { statement, minimality: Minimality::Shorter }
             }
             Certificate::Unknown(explored) => Certified {
                 statement: format!(
@@ -95,7 +105,7 @@ impl CertifyOptions {
                     states(&explored),
                     counted(explored.levels.len() as u64 - 1, "operation")
                 ),
-                word: "unknown",
+                minimality: Minimality::Unknown,
             },
         }))
     }

@@ -1,6 +1,7 @@
 //! Exit codes and fatal errors.
 
 use crate::report::{NightlyVerdict, SearchVerdict};
+use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, VIOLATED};
 use std::fmt;
 use std::process::ExitCode;
 
@@ -27,6 +28,16 @@ impl Exit {
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         if self.gravity() < other.gravity() { other } else { self }
+    }
+
+    /// The exit code for the verdict of a public report.
+    pub(crate) fn of_verdict(verdict: &str) -> Self {
+        match verdict {
+            CLEAN => Self::Clean,
+            VIOLATED => Self::Violated,
+            NONDETERMINISTIC => Self::Nondeterministic,
+            _ => Self::Undecided,
+        }
     }
 
     /// Prints the error of a command, if it has one, and returns the exit code.

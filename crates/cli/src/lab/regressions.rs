@@ -34,8 +34,10 @@ impl Lab {
             assert!(!model.usual().is_empty(), "{title} has no property to check");
             assert!(tally.halted < tally.sequences, "a limit of {title} ended every sequence");
             let coverage = coverage_json(model, &tally, model.usual());
-            let untested: Vec<_> =
-                not_covered(&coverage).into_iter().chain(unmet_claims(&coverage)).collect();
+            let untested: Vec<_> = not_covered(&coverage)
+                .into_iter()
+                .chain(unmet_claims(&coverage, |_| true))
+                .collect();
             assert!(
                 untested.is_empty(),
                 "{title}: NOT TESTED in {sequences} sequences, lengths {min} to {max}: {}",

@@ -113,27 +113,26 @@ impl RuleOptions {
             }
         };
         let model = &mut file.scenario.model;
-        let (mut title, name) = (model.title(), model.name());
+        // The title is that of `base`, followed by the options that `base` lacks.
+        let (mut base, mut options, name) = (model.clone(), String::new(), model.name());
         require_apart(self.with.iter().map(String::as_str), &self.without)?;
         let failed =
             |option: &str, bad: BadParameter| Failed::from(format!("{option}: {}", bad.reason));
         for rule in &self.with {
             *model = with_rule(model, rule).map_err(|bad| failed("--with", bad))?;
-            let off = format!(" without {rule}");
-            let is_off = format!("{title} ").contains(&format!("{off} "));
-            title = if is_off {
-                format!("{title} ").replace(&format!("{off} "), " ").trim_end().into()
-            } else {
-                format!("{title} with {rule}")
-            };
+            match with_rule(&base, rule) {
+                Ok(restored) if restored.title().len() < base.title().len() => base = restored,
+                _ => options.push_str(&format!(" with {rule}")),
+            }
         }
         for rule in &self.without {
             *model = without(model, rule).map_err(|bad| failed("--without", bad))?;
-            title = format!("{title} without {rule}");
+            options.push_str(&format!(" without {rule}"));
         }
         if self.are_given() {
             model.complete().map_err(|bad| failed(self.typed().trim(), bad))?;
         }
+        let title = base.title() + &options;
         // A rule of a later variant makes the model that variant without all its other new rules: a long title.
         let title = if model.name() == name && title.len() < model.title().len() {
             title

@@ -5,6 +5,7 @@ use highwater_base::text::counted;
 use highwater_engine::model::{Checked, Facts, Kind};
 use highwater_engine::run::NO_PANIC;
 use highwater_engine::search::{Answered, Tally};
+use highwater_engine::vocabulary::Claim;
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Map, Value, json};
 
@@ -136,19 +137,22 @@ const CLAIMED_FAULTS: &str = "claimed_faults";
 /// The field in which nodes count the sequences that have tested load and failover.
 pub(super) const CLAIMS: &str = "claims";
 
-/// The faults that a model claims to survive, and that have never happened; and its claims that no run has tried.
-pub(crate) fn unmet_claims(coverage: &Value) -> impl Iterator<Item = String> {
-    let unmet =
-        |part| fields(&coverage[part]).filter(|(_, count)| **count == 0).map(|(name, _)| name);
-    // They are parts of `recovery`. With too few nodes, no longer search could test a failover.
-    let is_due = |name: &&String| {
-        coverage["invariants"]["recovery"]["tested"].as_u64() > Some(0)
-            && !fields(&coverage[NOT_JUDGED])
-                .any(|(why, count)| why.starts_with(&format!("{name},")) && *count != 0)
+/// The faults that a model claims to survive, and that have never happened; and its wanted claims that no run has tried.
+pub(crate) fn unmet_claims(
+    coverage: &Value,
+    is_wanted: impl Fn(Claim) -> bool,
+) -> impl Iterator<Item = String> {
+    let count = move |path: &str| path.split('.').fold(coverage, |it, name| &it[name]).as_u64();
+    // Claims are parts of `recovery`. With too few nodes, no longer search could test a failover.
+    let is_due = move |claim| {
+        coverage["invariants"][PropertyId::Recovery.name()]["tested"].as_u64() > Some(0)
+            && !(claim == Claim::Failover && count(Claim::NO_FAILOVER) > Some(0))
     };
-    unmet(CLAIMED_FAULTS)
-        .map(|name| format!("the fault {name}"))
-        .chain(unmet(CLAIMS).filter(is_due).cloned())
+    let faults = fields(&coverage[CLAIMED_FAULTS]).filter(|(_, count)| **count == 0);
+    let claims = Claim::ALL
+        .into_iter()
+        .filter(move |&it| count(it.counter()) == Some(0) && is_due(it) && is_wanted(it));
+    faults.map(|(name, _)| format!("the fault {name}")).chain(claims.map(|it| it.name().into()))
 }
 
 /// The field in which nodes count the sequences that have reached each situation.

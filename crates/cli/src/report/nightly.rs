@@ -253,7 +253,7 @@ impl NightlyResult {
     /// Invariants that some shard's searches did not test, or gave up on.
     pub fn not_covered(&self) -> Vec<String> {
         let mut open: Vec<_> = self.coverage.iter().flat_map(not_covered).collect();
-        open.extend(self.coverage.iter().flat_map(unmet_claims));
+        open.extend(self.coverage.iter().flat_map(|it| unmet_claims(it, |_| true)));
         if self.coverage.iter().any(has_no_invariants) {
             open.push("everything but panics: the model has no claims or properties".into());
         }

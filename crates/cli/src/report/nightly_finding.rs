@@ -16,7 +16,8 @@ use std::path::Path;
 /// The signature of a step that has not ended.
 const UNFINISHED: &str = "unfinished-step";
 
-/// The end of the explanation of a run that is not shrunk. Stored summaries have no other mark for that.
+/// The end of the explanation of a run that is not shrunk. Stored summaries have no other mark for that, so it
+/// never changes.
 const NOT_SHRUNK: &str = "ended before this run was shrunk; `shrink` does that.";
 
 /// A problem that a nightly run has found.

@@ -11,6 +11,7 @@ use highwater_base::text::{counted, cut, printable};
 use highwater_engine::any_network::{End, Ladder, Rung, Task};
 use highwater_engine::model::Checked;
 use highwater_engine::run::NO_PANIC;
+use highwater_engine::vocabulary::Claim;
 use highwater_render::{Cell, Survey};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
@@ -171,8 +172,8 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     fn not_applicable(&self) -> Value {
         let mut all = not_applicable_json(self.model, false).unwrap_or_else(|| json!({}));
         // Its remedy is for a plain exploration.
-        for claim in ["load", "failover", "responsive"] {
-            all.as_object_mut().and_then(|it| it.shift_remove(claim));
+        for claim in Claim::ALL {
+            all.as_object_mut().and_then(|it| it.shift_remove(claim.name()));
         }
         let fields: BTreeSet<_> = self.ended(End::Proved).flat_map(|it| &it.unaudited).collect();
         if !fields.is_empty() {
@@ -198,7 +199,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
     }
 
     fn reason<'a>(&self, rung: &'a Rung) -> &'a str {
-        if self.was_stopped && rung.reason == "out of time" { "stopped" } else { &rung.reason }
+        if self.was_stopped && rung.is_interrupted { "stopped" } else { &rung.reason }
     }
 
     pub(crate) fn text(&self) -> String {

@@ -30,7 +30,7 @@ pub(super) fn summary(coverage: &Value, asked_for: &Value) -> String {
     let claims: Vec<_> = claims.collect();
     text += &list("service tested", &claims.iter().map(String::as_str).collect::<Vec<_>>(), ",");
     let mut untested = not_covered_of(coverage, asked_for);
-    untested.extend(unmet_claims(coverage));
+    untested.extend(unmet_claims(coverage, |_| true));
     text += &list("NOT TESTED", &untested.iter().map(String::as_str).collect::<Vec<_>>(), ",");
     text += &not_applicable_text(&coverage[NOT_APPLICABLE]);
     for (what, count) in fields(&coverage[NOT_JUDGED]).filter(|(_, count)| **count != 0) {

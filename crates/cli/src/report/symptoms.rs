@@ -13,6 +13,8 @@ pub(crate) const GRAVE: [PropertyId; 2] =
 
 /// The beginning of the signature of a bug that rules prevent.
 const PREVENTED_BY: &str = "prevented-by-";
+/// Joins a later violation to the first one. Summaries and issues store signatures, so neither text ever changes.
+const AFTER: &str = "-after-";
 
 /// The place of an invariant in reports, from 0 for the gravest.
 pub(crate) fn rank(invariant: &str) -> usize {
@@ -54,7 +56,7 @@ impl Symptoms {
         let signature = if Some(shown.step) == step {
             kind_of(shown)
         } else {
-            format!("{}-after-{}", kind_of(shown), kind_of(first[0]))
+            format!("{}{AFTER}{}", kind_of(shown), kind_of(first[0]))
         };
         // Almost any damage makes the recovery fail.
         let later = later.into_iter().filter(|it| it.phase != Phase::Recovery.name());
@@ -81,13 +83,18 @@ impl Symptoms {
         Self::word(&format!("{invariant} {kind}"))
     }
 
+    /// Whether a signature names the rules that prevent its bug.
+    pub(crate) fn names_rules(signature: &str) -> bool {
+        signature.starts_with(PREVENTED_BY)
+    }
+
     /// A signature for readers: the rules in it, or else itself without the name of `invariant`.
     pub(crate) fn in_words(signature: &str, invariant: &str) -> String {
         match signature.strip_prefix(PREVENTED_BY) {
             Some(rules) => format!("prevented by {}", rules.replace('+', " and ")),
-            None => signature
-                .trim_start_matches(&format!("{invariant}-"))
-                .replace("-after-", ", after "),
+            None => {
+                signature.trim_start_matches(&format!("{invariant}-")).replace(AFTER, ", after ")
+            }
         }
     }
 

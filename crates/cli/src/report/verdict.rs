@@ -1,5 +1,6 @@
 //! Verdicts of searches and nightly runs: one word in text, in JSON and for the exit code.
 
+use highwater_base::verdict::{CLEAN, NONDETERMINISTIC, UNDECIDED, VIOLATED};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -22,11 +23,11 @@ pub enum SearchVerdict {
 impl fmt::Display for SearchVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Clean => "clean",
-            Self::Undecided => "undecided",
+            Self::Clean => CLEAN,
+            Self::Undecided => UNDECIDED,
             Self::Interrupted => "interrupted",
-            Self::Violated => "violated",
-            Self::Nondeterministic => "nondeterministic",
+            Self::Violated => VIOLATED,
+            Self::Nondeterministic => NONDETERMINISTIC,
         })
     }
 }
@@ -48,10 +49,10 @@ pub enum NightlyVerdict {
 impl fmt::Display for NightlyVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Clean => "clean",
+            Self::Clean => CLEAN,
             Self::Incomplete => "incomplete",
             Self::Interrupted => "interrupted",
-            Self::Violated => "violated",
+            Self::Violated => VIOLATED,
         })
     }
 }

@@ -6,6 +6,7 @@ use crate::interactive::{Goal, offering_all, run_operations, statements};
 use crate::model::Checked;
 use crate::panel::Panel;
 use crate::run::{Failure, Run, Scenario, caught};
+use crate::vocabulary::THE_GOAL;
 use highwater_base::graph;
 use highwater_types::{PropertyId, Selection};
 use serde::Serialize;
@@ -124,8 +125,6 @@ pub fn look_ahead<M: Checked>(
     }
     Ahead { is_exhausted: true, unheard: detector.unheard(), ..ahead }
 }
-
-const THE_GOAL: &str = "the goal";
 
 /// Recognises the states that the user looks for.
 struct GoalDetector<'g, M: Checked> {

@@ -8,6 +8,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::borrow::Cow;
 
+// The values of `Kept::verdict`. Programs and checkpoints hold them, so they never change.
+pub(super) const KEPT: &str = "kept";
+const BROKEN: &str = "broken";
+pub(super) const NOT_BROKEN: &str = "not broken";
+pub(super) const NOT_TESTED: &str = "not tested";
+pub(super) const NOT_DECIDED: &str = "not decided";
+
 /// The result of one promise.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Kept {
@@ -25,6 +32,12 @@ pub struct Kept {
 }
 
 impl Kept {
+    /// Whether a lasso violates the promise.
+    #[doc(hidden)]
+    pub fn is_broken(&self) -> bool {
+        self.verdict == BROKEN
+    }
+
     /// The result of a promise without a lasso to show.
     pub(super) fn without_lasso(promise: &'static str, verdict: &'static str) -> Self {
         let (stem, cycle, scenario) = (Vec::new(), Vec::new(), String::new());
@@ -51,14 +64,14 @@ impl Kept {
             stem: stem_in_words,
             cycle: cycle_in_words,
             scenario: ScenarioFile { name, cycle_from, ..file }.to_json(),
-            ..Self::without_lasso(promise.name, "broken")
+            ..Self::without_lasso(promise.name, BROKEN)
         }
     }
 
     /// As text. `is_fair` is whether any fairness is assumed.
     fn to_text(&self, is_fair: bool) -> String {
         let Self { promise, verdict, stem, cycle, .. } = self;
-        if *verdict != "broken" {
+        if !self.is_broken() {
             return format!("{verdict}: {promise}\n");
         }
         let mut text = format!("BROKEN {promise}\n");

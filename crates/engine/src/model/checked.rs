@@ -8,6 +8,7 @@ use crate::panel::{Notices, Story};
 use crate::recoveries::Recoveries;
 use crate::search::Sequences;
 use crate::search::shrink::Target;
+use crate::vocabulary::Claim;
 use highwater_base::dice::Dice;
 use highwater_types::{Evidence, Findings, Numbered, PropertyId, Renaming, Selection};
 use std::fmt::Debug;
@@ -350,13 +351,25 @@ pub trait Checked: Model {
         Vec::new()
     }
 
+    /// Whether reports count the offsets of logs from 0.
+    #[doc(hidden)]
+    fn counts_from_zero(&self) -> bool {
+        false
+    }
+
+    /// Whether a search with these fixed parameters can test a claim.
+    #[doc(hidden)]
+    fn can_test(&self, _claim: Claim, _fixed: &Fixed) -> bool {
+        true
+    }
+
     /// The kinds of operations that this model never offers.
     #[doc(hidden)]
     fn absent_kinds(&self) -> Vec<&'static str> {
         Vec::new()
     }
 
-    /// The `Debug` text of each node, with the fields `node`, `disk` and `timers`.
+    /// The `Debug` text of each node, which [`NodeText`](crate::vocabulary::NodeText) reads.
     #[doc(hidden)]
     fn actor_states(&self, _state: &Self::State) -> Vec<String> {
         Vec::new()

@@ -57,8 +57,8 @@ impl Tone {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! event_kinds {
-    ($($constant:ident = $name:literal, $words:literal $({ $($field:ident: $value:expr),* $(,)? })?;)*) => {
-        $(static $constant: EventKind =
+    ($($visibility:vis $constant:ident = $name:literal, $words:literal $({ $($field:ident: $value:expr),* $(,)? })?;)*) => {
+        $($visibility static $constant: EventKind =
             EventKind { $($($field: $value,)*)? ..EventKind::new($name, $words) };)*
     };
 }

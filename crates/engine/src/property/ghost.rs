@@ -3,6 +3,7 @@
 use crate::model::{Checked, Model, Outcome, Places, Words, notable_answer};
 use crate::property::monitor::DynMonitor;
 use crate::property::{Check, Judgement, Past, Properties, Property, Transition};
+use crate::vocabulary::{BEFORE_STATE, ONLY_STATE, PLAIN_VIOLATION};
 use highwater_base::debug_text::beginning_of;
 use highwater_base::text::cut;
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection, Violation};
@@ -58,9 +59,6 @@ impl<M: Model, L> Clone for PropertyGhost<M, L> {
         }
     }
 }
-
-/// The kind of all violations of declared properties.
-const VIOLATED: &str = "violated";
 
 /// Maximum number of characters of a state that an explanation shows completely.
 const WHOLE_STATE_MAX: usize = 400;
@@ -125,7 +123,7 @@ impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
     fn violate(&mut self, number: usize, words: String, findings: &mut Findings) {
         let property = L::LIST[number - L::FIRST].id(number);
         self.active = self.active.without(property);
-        let evidence = Evidence::told(VIOLATED, words);
+        let evidence = Evidence::told(PLAIN_VIOLATION, words);
         findings.violations.push(Violation { property, evidence });
     }
 
@@ -225,15 +223,15 @@ impl<M: Model, L: Listed<M>> PropertyGhost<M, L> {
     }
 }
 
-/// Pages recognize the default texts by `in state ` and ` The state was `, and show the state as a table instead.
+/// Pages recognize the default texts by [`ONLY_STATE`] and [`BEFORE_STATE`], and show the state as a table instead.
 fn in_words<M: Model>(property: &Property<M>, model: &M, state: &M::State) -> String {
     if let Some(words) = property.words {
         return words(model, state);
     }
     match state_in_short(state) {
-        (whole, true) => format!("in state {whole}"),
+        (whole, true) => format!("{ONLY_STATE}{whole}"),
         (beginning, false) => format!(
-            "{} does not hold; to see why, give the property a `.showing(…)`. The state was {beginning}",
+            "{} does not hold; to see why, give the property a `.showing(…)`{BEFORE_STATE}{beginning}",
             property.name
         ),
     }

@@ -1,5 +1,6 @@
 //! The result of a run: violations with their positions, and the checked properties.
 
+use highwater_base::verdict::{CLEAN, UNDECIDED, VIOLATED};
 use highwater_types::{PROPERTIES_MAX, PropertyId, Selection, Violation};
 
 /// A part of a run.
@@ -94,9 +95,9 @@ impl Verdict {
     /// `violated`, `clean` or `undecided`.
     pub fn in_a_word(&self) -> &'static str {
         match self.failures.is_empty() {
-            false => "violated",
-            true if self.is_clean() => "clean",
-            true => "undecided",
+            false => VIOLATED,
+            true if self.is_clean() => CLEAN,
+            true => UNDECIDED,
         }
     }
 

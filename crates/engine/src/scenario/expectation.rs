@@ -1,6 +1,7 @@
 //! The expected result of a scenario.
 
 use crate::run::{Failure, NO_PANIC, Phase, Verdict};
+use highwater_base::verdict::{CLEAN, VIOLATED};
 use highwater_types::{PropertyId, Selection};
 use serde_json::{Value, json};
 
@@ -110,10 +111,10 @@ impl Expectation {
     /// The JSON of an expectation, as in scenario files.
     pub fn to_json(self) -> Value {
         match self {
-            Self::Clean => json!({"verdict": "clean"}),
+            Self::Clean => json!({"verdict": CLEAN}),
             Self::Violated { property, operation, phase } => {
                 let mut json = json!({
-                    "verdict": "violated",
+                    "verdict": VIOLATED,
                     "invariant": property.name(),
                     "operation": operation,
                 });

@@ -8,6 +8,7 @@ use crate::scenario::json::{Unambiguous, parse_json, text_in, text_of};
 use crate::scenario::json_error::in_words_of_json;
 use crate::scenario::location::{Location, Path};
 use crate::scenario::{Expectation, FORMAT, Found, ScenarioFile};
+use highwater_base::verdict::{CLEAN, VIOLATED};
 use highwater_types::PropertyId;
 use serde_json::{Map, Value};
 use std::path;
@@ -240,7 +241,7 @@ fn configure<M: Checked>(model: &mut M, fields: &mut Fields) -> Result<(), Probl
     let inside = fields.path("parameters");
     let mut known = Vec::new();
     let parameters = model.own_parameters();
-    let is_finding = fields.fields.get("expect").is_some_and(|it| it["verdict"] == "violated");
+    let is_finding = fields.fields.get("expect").is_some_and(|it| it["verdict"] == VIOLATED);
     add_former_values(&parameters, &mut given, is_finding);
     for parameter in parameters.iter().filter(|one| one.scope() != Scope::Offers) {
         known.push(parameter.name());
@@ -336,13 +337,13 @@ fn expectation_of(
     let at = |field: &str, reason: String| Err((path.clone().then(field), reason));
     match verdict.as_deref() {
         None => return at("", "missing field \"verdict\"".into()),
-        Some("clean") if name.is_none() && operation.is_none() && phase.is_none() => {
+        Some(CLEAN) if name.is_none() && operation.is_none() && phase.is_none() => {
             return Ok(Expectation::Clean);
         }
-        Some("clean") => {
+        Some(CLEAN) => {
             return at("verdict", "\"clean\" takes no invariant, operation or phase".into());
         }
-        Some("violated") => {}
+        Some(VIOLATED) => {}
         Some(other) => {
             return at("verdict", format!("unknown verdict {other:?}; known are clean, violated"));
         }

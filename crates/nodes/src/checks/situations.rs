@@ -12,6 +12,7 @@ use highwater_base::text::lasting;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Operation;
 use highwater_engine::sim::MessageId;
+use highwater_engine::vocabulary::Claim;
 use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -94,14 +95,14 @@ pub(crate) const SITUATIONS: [&str; Situation::RestartedJoins as usize + 1] = [
     "claimed_faults.io_error",
     "situations.a node loses data after another is repaired",
     "situations.a clock begins anew",
-    "claims.load",
+    Claim::Load.counter(),
     "not_judged.load for longer than 1,024 ticks, although a timer needs that",
-    "claims.failover",
-    "not_judged.failover, because too few nodes would be left, or none may crash",
+    Claim::Failover.counter(),
+    Claim::NO_FAILOVER,
     "not_judged.load or failover, because the cluster did not stay whole",
     "not_judged.load that outlasts a long, idle timer (give --stress load)",
-    "claims.responsive",
-    "claims.earlier requests",
+    Claim::Responsive.counter(),
+    Claim::EarlierRequests.counter(),
     "situations.clients are served while a fault lasts",
     "situations.clients are served despite a one-way fault",
     "not_judged.the success of requests, because the healthy nodes were too few or not electable",

@@ -3,11 +3,18 @@
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use highwater_base::debug_text;
+use highwater_engine::vocabulary::NodeText;
 
 /// Number of answers, and of different messages, that are named.
 const NAMED_MAX: usize = 3;
 
-pub(super) const NO_CHANGE: &str = "no visible change";
+/// The effects of a step.
+#[derive(Default)]
+pub(super) struct Description {
+    pub words: String,
+    /// Whether the step changes nothing visible.
+    pub is_idle: bool,
+}
 
 /// A node before its step.
 pub(super) struct Before {
@@ -27,16 +34,16 @@ impl Before {
         Self { node, fields, timers, view: view(simulator, world, node) }
     }
 
-    pub fn effects_in_words(
+    pub fn describe(
         &self,
         simulator: Simulator<'_>,
         world: &World,
         (step, effects): (&Step, &Effects),
         notes: Vec<String>,
-    ) -> String {
+    ) -> Description {
         let host = &world.hosts[simulator.place(self.node)];
         // Real code shows no fields.
-        let changes = debug_text::changes_of("node", &self.fields, &host.fields())
+        let changes = debug_text::changes_of(NodeText::MEMORY, &self.fields, &host.fields())
             .or_else(|| Some(view(simulator, world, self.node)).filter(|it| *it != self.view));
         let mut parts: Vec<_> = changes.into_iter().collect();
         let fired = if let Step::Timeout { timer, .. } = step { timer.as_str() } else { "" };
@@ -50,8 +57,10 @@ impl Before {
         parts.extend(effects.has_saved.then(|| "saves".into()));
         parts.extend(effects.has_stopped.then(|| "stops".into()));
         let sent = sent(simulator, effects);
-        if parts.is_empty() && effects.answers.is_empty() && (fired.is_empty() || sent.is_none()) {
-            parts.push(NO_CHANGE.into());
+        let is_idle =
+            parts.is_empty() && effects.answers.is_empty() && (fired.is_empty() || sent.is_none());
+        if is_idle {
+            parts.push("no visible change".into());
         }
         parts.extend(notes);
         let answers = effects
@@ -59,7 +68,7 @@ impl Before {
             .iter()
             .map(|(_, request, answer)| format!("{request:?} {}", answer.in_words()));
         parts.extend(listed(answers.collect()).into_iter().chain(sent));
-        parts.join("; ")
+        Description { words: parts.join("; "), is_idle }
     }
 }
 

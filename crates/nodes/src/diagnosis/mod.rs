@@ -12,23 +12,14 @@ use crate::recovery;
 use crate::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
 use crate::{Id, Step};
-use effects::{Before, NO_CHANGE};
+use effects::{Before, Description};
 use highwater_base::debug_text;
 use highwater_engine::model::Outcome;
-use highwater_engine::panel::{EventKind, Story, Tone, event_kinds};
+use highwater_engine::panel::{EventKind, Story};
+use highwater_engine::vocabulary::{NodeText, events};
 use journal::{Entry, Journal};
 use selection::Repeated;
 use std::collections::BTreeMap;
-
-// The renderers know these names.
-event_kinds! {
-    WAITS = "stall_waits", "{}" { tone: Tone::Bad };
-    HEADING = "stall_heading", "{}" { is_of_all: true };
-    CAUSE = "stall_cause", "{}";
-    EFFECT = "stall_effect", "{}" { tone: Tone::Notable };
-    REPEATED = "stall_repeated", "{}";
-    FIELDS = "stall_fields", "{}";
-}
 
 /// Plays the recovery of `world`, and tells what explains its failure.
 pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
@@ -43,27 +34,40 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
     let effects = effects_of(&journal, world.clone(), shown.copied());
 
     for words in waits {
-        story.happen(&WAITS, None, [words.into()]);
+        story.happen(&events::STALL_WAITS, None, [words.into()]);
     }
     let heading =
         if changes.is_empty() { "Nothing changes at first." } else { "The last changes:" };
-    story.happen(&HEADING, None, [heading.into()]);
+    story.happen(&events::STALL_HEADING, None, [heading.into()]);
     for index in changes {
         story.at(journal.entries[index].tick);
-        tell_step(&simulator, &journal.entries[index], (&EFFECT, &effects[&index]), story);
+        tell_step(
+            &simulator,
+            &journal.entries[index],
+            (&events::STALL_EFFECT, &effects[&index].words),
+            story,
+        );
     }
     let heading =
         if period.is_empty() { "Then nothing repeats." } else { "Then this keeps repeating:" };
-    story.happen(&HEADING, None, [heading.into()]);
+    story.happen(&events::STALL_HEADING, None, [heading.into()]);
     for Repeated { index, count, samples } in period {
-        let is_idle = |index: &usize| effects[index].starts_with(NO_CHANGE);
+        let is_idle = |index: &usize| effects[index].is_idle;
         let when = if is_idle(&index) && !samples.iter().all(is_idle) { "at times " } else { "" };
-        let words = format!("{when}{} (×{count})", effects[&index]);
-        tell_step(&simulator, &journal.entries[index], (&REPEATED, &words), story);
+        let words = format!("{when}{} (×{count})", effects[&index].words);
+        tell_step(&simulator, &journal.entries[index], (&events::STALL_REPEATED, &words), story);
     }
-    story.happen(&HEADING, None, [format!("At the end, in tick {}:", journal.clock.ticks).into()]);
+    story.happen(
+        &events::STALL_HEADING,
+        None,
+        [format!("At the end, in tick {}:", journal.clock.ticks).into()],
+    );
     for node in suspects {
-        story.happen(&FIELDS, None, [fields(&simulator, &journal.world, node).into()]);
+        story.happen(
+            &events::STALL_FIELDS,
+            None,
+            [fields(&simulator, &journal.world, node).into()],
+        );
     }
 }
 
@@ -84,17 +88,20 @@ fn effects_of(
     journal: &Journal<'_>,
     mut world: World,
     shown: impl Iterator<Item = usize>,
-) -> BTreeMap<usize, String> {
-    let (simulator, mut all) =
-        (journal.simulator, shown.map(|it| (it, String::new())).collect::<BTreeMap<_, _>>());
+) -> BTreeMap<usize, Description> {
+    let (simulator, mut all) = (
+        journal.simulator,
+        shown.map(|it| (it, Description::default())).collect::<BTreeMap<_, _>>(),
+    );
     for (index, Entry { step, .. }) in journal.entries.iter().enumerate() {
         let shown = all.get_mut(&index).zip(step.node());
-        let shown = shown.map(|(words, node)| (words, Before::of(simulator, &mut world, node)));
+        let shown =
+            shown.map(|(description, node)| (description, Before::of(simulator, &mut world, node)));
         let mut effects =
             Effects { sent: shown.as_ref().map(|_| Vec::new()), ..Effects::default() };
         let (_, notes) = apply(simulator, &mut world, step, &mut effects);
-        if let Some((words, before)) = shown.filter(|_| step.clone().choice_mut().is_some()) {
-            *words = before.effects_in_words(simulator, &world, (step, &effects), notes);
+        if let Some((description, before)) = shown.filter(|_| step.clone().choice_mut().is_some()) {
+            *description = before.describe(simulator, &world, (step, &effects), notes);
         }
     }
     all
@@ -111,7 +118,7 @@ fn tell_step(
         story.send(u64::MAX, setup.place(from), setup.place(to), setup.message_in_words(message));
         story.deliver(u64::MAX);
     } else {
-        story.happen(&CAUSE, actor, [entry.cause(setup).into()]);
+        story.happen(&events::STALL_CAUSE, actor, [entry.cause(setup).into()]);
     }
     if !effects.is_empty() {
         story.happen(kind, actor, [effects.into()]);
@@ -131,8 +138,7 @@ fn fields(setup: &Setup, world: &World, node: Id) -> String {
         format!("the timers {}", timers.join(", "))
     };
     let all = host.fields();
-    let fields =
-        debug_text::member(&all, "node").map(debug_text::outline).filter(|it| it.starts_with('{'));
+    let fields = NodeText(&all).memory().map(debug_text::outline).filter(|it| it.starts_with('{'));
     let fields =
         fields.or_else(|| host.process.summary()).map_or(String::new(), |it| format!(", and {it}"));
     format!("{node} has {timers}{fields}")

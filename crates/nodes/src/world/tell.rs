@@ -10,6 +10,8 @@ use crate::{Answer, Id, MessageName, Request, Step};
 use highwater_base::debug_text;
 use highwater_engine::panel::{EventKind, Look, Story, Tone, event_kinds};
 use highwater_engine::sim::MessageId;
+use highwater_engine::vocabulary::NodeText;
+use highwater_engine::vocabulary::events::TIME;
 use highwater_sim::{CRASHES, RESTARTS};
 use std::time::Duration;
 
@@ -43,7 +45,6 @@ event_kinds! {
     PAUSED = "node_paused", "pauses" { labels: &["‖ pause"], tone: Tone::Notable, turns: &[(Look::Slow, true)] };
     RESUMED = "node_resumed", "continues" { labels: &["▶ resume"], tone: Tone::Good, turns: &[(Look::Slow, false)] };
     IO_ERROR = "io_error", "{} fails" { labels: &["✖ {0} fails"], tone: Tone::Notable };
-    TIME = "time", "{}" { labels: &["{0}"] };
     NOTED = "node_noted", "{}" { labels: &["{0}"], tone: Tone::Notable };
     LOST = "data_lost", "loses {}" { labels: &["loses {0}", "loses data"], tone: Tone::Bad };
     CAUSE = "step_of_recovery", "{}" { labels: &["{0}"] };
@@ -138,16 +139,14 @@ pub(crate) fn lost_data(
     });
     let [before, after] = [spared, hit].map(|it| it.hosts[place].fields());
     let mut fields = debug_text::differences(&before, &after);
-    fields.retain(|[name, ..]| name.starts_with("disk"));
+    fields.retain(|[name, ..]| name.starts_with(NodeText::DISK));
     let words = match (&entries[..], &fields[..]) {
         ([_, ..], _) => format!("{} from its log", debug_text::brief(&format!("{entries:?}"))),
         (_, []) => return,
-        (_, [[name, ..]]) if name == "disk" && after.contains("disk: None,") => {
-            "all that it has saved".into()
-        }
+        _ if NodeText(&after).has_empty_disk() => "all that it has saved".into(),
         _ => {
             let each = fields.iter().take(LOST_MAX).map(|[name, old, new]| {
-                format!("{}: {old} → {new}", name.strip_prefix("disk.").unwrap_or(name))
+                format!("{}: {old} → {new}", NodeText::relative(NodeText::DISK, name))
             });
             format!("writes: {}", each.collect::<Vec<_>>().join(", "))
         }

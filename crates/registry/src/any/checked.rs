@@ -7,6 +7,7 @@ use highwater_engine::explore::{Expand, Exploration};
 use highwater_engine::model::{Checked, Fixed, Outcome, Places, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::search::shrink::{Case, Target};
+use highwater_engine::vocabulary::Claim;
 use highwater_types::{Evidence, Findings, PropertyId, Renaming, Selection};
 
 use crate::any::forward::forward;
@@ -162,6 +163,14 @@ forward! {
 
         fn headings_at_defaults(&self) -> Vec<String> {
             Checked::headings_at_defaults(self)
+        }
+
+        fn counts_from_zero(&self) -> bool {
+            Checked::counts_from_zero(self)
+        }
+
+        fn can_test(&self, claim: Claim, fixed: &Fixed) -> bool {
+            Checked::can_test(self, claim, fixed)
         }
 
         fn absent_kinds(&self) -> Vec<&'static str> {

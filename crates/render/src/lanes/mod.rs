@@ -9,6 +9,7 @@ use crate::{ActorState, Picture, State, Step};
 use highwater_base::debug_text;
 use highwater_engine::model::notable_answer;
 use highwater_engine::panel::{EventKind, Fate, Look, Message, Tone};
+use highwater_engine::vocabulary::events::STALL_HEADING;
 
 /// Minimum width of a readable lane.
 const LANE_MIN: usize = 10;
@@ -148,17 +149,15 @@ impl<'p> Lanes<'p> {
     }
 
     fn effects(&mut self, step: &Step, before: &State, after: &State) {
-        match self.picture.summary_of(step) {
-            _ if step.events.iter().any(|it| self.picture.kind_of(it).name == "stall_heading") => {
-                self.stall(step);
+        if step.events.iter().any(|it| *self.picture.kind_of(it) == STALL_HEADING) {
+            self.stall(step);
+        } else if let Some(repeated) = self.picture.summary_of(step) {
+            for words in &repeated {
+                self.across("", "", words);
             }
-            Some(repeated) => {
-                for words in &repeated {
-                    self.across("", "", words);
-                }
-                self.across("", DIM, &format!("it ends like this ({TRACE}):"));
-            }
-            None => self.events(step, after),
+            self.across("", DIM, &format!("it ends like this ({TRACE}):"));
+        } else {
+            self.events(step, after);
         }
         if step.number.is_some() {
             self.state(step, before, after);

@@ -3,6 +3,9 @@
 use super::{BOLD, Lanes, RED};
 use crate::Step;
 use highwater_engine::panel::EventKind;
+use highwater_engine::vocabulary::events::{
+    STALL_EFFECT, STALL_FIELDS, STALL_HEADING, STALL_REPEATED, STALL_WAITS,
+};
 
 impl Lanes<'_> {
     pub(super) fn stall(&mut self, step: &Step) {
@@ -15,17 +18,19 @@ impl Lanes<'_> {
                 let [from, to] = [message.from, message.to].map(|it| &picture.actors[it]);
                 words = format!("{from} → {to}: {}", message.words);
             }
-            match (kind.name, event.actor) {
+            match event.actor {
                 _ if *kind == EventKind::SENT => {}
-                ("stall_waits", _) => self.across("", RED, &words),
-                ("stall_heading", _) => {
+                _ if *kind == STALL_WAITS => self.across("", RED, &words),
+                _ if *kind == STALL_HEADING => {
                     self.text.push('\n');
                     self.across("", BOLD, &words);
                 }
-                ("stall_fields", _) => self.across("·", "", &words),
+                _ if *kind == STALL_FIELDS => self.across("·", "", &words),
                 // The roles at that time are not those at the end.
-                ("stall_effect", Some(actor)) => self.remark("", actor, ("", words), |_| "│"),
-                _ => match events.next_if(|it| picture.kind_of(it).name == "stall_repeated") {
+                Some(actor) if *kind == STALL_EFFECT => {
+                    self.remark("", actor, ("", words), |_| "│");
+                }
+                _ => match events.next_if(|it| *picture.kind_of(it) == STALL_REPEATED) {
                     Some(effect) => {
                         self.across("∞", "", &format!("{words} ─ {}", picture.words_of(effect)));
                     }

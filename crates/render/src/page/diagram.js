@@ -261,7 +261,7 @@ function drawEvents(picture, row, geometry, from, to) {
 }
 
 /** Whether an event has no shorter text, and so may cross all lanes. */
-const isRemark = ({ kind }) => /^(harm|fields_changed|disk_used|stall_.*)$/.test(kind.name);
+const isRemark = ({ kind }) => VOCABULARY.remarks.includes(kind.name);
 
 /** The room for a label: beside its lane, and up to the next element at its height. */
 function roomOf({ actor, until }, { lane, end, overall, x, width, tick }) {

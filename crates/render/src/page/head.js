@@ -19,7 +19,7 @@ function drawHead(picture, go) {
     picture.expectation_met === false && span('expected', `The file expects: ${picture.expectation}`),
   );
   const headline = main
-    ? sentence(isPrinted(main) ? `“${main.invariant}” no longer holds` : withoutAdvice(picture, main).replace(/ The state was .*$/s, ''))
+    ? sentence(isPrinted(main) ? `“${main.invariant}” no longer holds` : withoutAdvice(picture, main).split(VOCABULARY.beforeState)[0])
     : picture.cycle
       ? `${picture.name && `${picture.name}: `}${cycleInWords(picture.cycle)}.`
       : picture.verdict === 'undecided'
@@ -34,18 +34,18 @@ function drawHead(picture, go) {
   const refused = picture.steps.filter((step) => step.refused).length;
   showTerms('facts', [
     ['model', title.startsWith(model) ? title : `${model} ${title}`],
-    ...(captionOf(picture, 'settings') ? [['settings', withBreaks(captionOf(picture, 'settings'))]] : picture.configuration),
+    ...(captionOf(picture, VOCABULARY.settings) ? [['settings', withBreaks(captionOf(picture, VOCABULARY.settings))]] : picture.configuration),
     ...RESERVATIONS.map(([term, list]) => picture[list].length > 0 && [term, picture[list].join(', ')]),
     main && picture.cycle && ['for ever', cycleInWords(picture.cycle)],
     !main && refused > 0 && ['refused', plural(refused, 'step')],
     picture.halted && ['run', `ended early: ${picture.halted}`],
-    captionOf(picture, 'advice') && ['if intended', captionOf(picture, 'advice')],
+    captionOf(picture, VOCABULARY.advice) && ['if intended', captionOf(picture, VOCABULARY.advice)],
   ]);
 }
 
 const captionOf = ({ kinds }, name) => kinds.find((kind) => kind.name === name)?.words;
 
-const withoutAdvice = (picture, { evidence }) => evidence.replace(`\n${captionOf(picture, 'advice')}`, '');
+const withoutAdvice = (picture, { evidence }) => evidence.replace(`\n${captionOf(picture, VOCABULARY.advice)}`, '');
 
 /** Lets a list break after its commas, and not inside its words. */
 const withBreaks = (text) =>
@@ -56,12 +56,12 @@ function drawEnding(picture) {
   const step = picture.steps[picture.violations[0]?.step];
   const isShown = step?.number === null;
   const terms = [
-    ['Who waits', isShown ? textsIn(step, 'stall_waits').map((text) => text.replace(/\.$/, '')) : []],
+    ['Who waits', isShown ? textsIn(step, VOCABULARY.stallWaits).map((text) => text.replace(/\.$/, '')) : []],
     ['At the end', isShown && picture.hasLogs ? endOf(picture, step) : []],
-    ['Keeps repeating', isShown ? textsIn(step, 'events_repeated') : []],
+    ['Keeps repeating', isShown ? textsIn(step, VOCABULARY.repeated) : []],
   ];
   const line = ([term, parts]) => html('p', {}, html('b', {}, `${term}: `), withNames(picture, `${parts.join('; ')}.`));
-  const fields = (isShown ? textsIn(step, 'stall_fields') : []).map((text) => html('p', {}, text));
+  const fields = (isShown ? textsIn(step, VOCABULARY.stallFields) : []).map((text) => html('p', {}, text));
   fill(
     'ending',
     terms.filter(([, parts]) => parts.length > 0).map(line),

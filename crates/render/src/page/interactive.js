@@ -193,7 +193,7 @@ async function lookAhead(goal, states) {
 }
 
 function foundInWords({ take: places, words, what, is_at_the_end: isAtTheEnd }, step) {
-  const isGoal = what === 'the goal';
+  const isGoal = what === VOCABULARY.goal;
   if (places.length === 0) return [span('found', 'This state already matches.')];
   const end = isAtTheEnd ? ', after running until idle' : '';
   const where = `${isGoal ? 'There' : `✗ ${what}`}: in ${plural(places.length, 'more step')}${end}`;

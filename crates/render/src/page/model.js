@@ -1,7 +1,7 @@
 // Interprets a picture: the differences between steps, and the story of a violation.
 
 /** Whether a snapshot has replaced the entry. */
-const isCompacted = (entry) => entry.text === '░';
+const isCompacted = (entry) => entry.text === VOCABULARY.compacted;
 
 const sameEntry = (one, other) =>
   one !== undefined &&
@@ -16,7 +16,7 @@ function entryChange(before, after) {
 }
 
 const inEpoch = (picture, { text, epoch }) =>
-  isCompacted({ text }) ? 'a snapshot' : `${text === '–' ? 'an entry' : text} of ${longEpoch(picture, epoch)}`;
+  isCompacted({ text }) ? 'a snapshot' : `${text === VOCABULARY.noValue ? 'an entry' : text} of ${longEpoch(picture, epoch)}`;
 
 /** Whether an actor is cut off from others that are up, while it is up itself. */
 const isCutOff = (step, actor) =>
@@ -243,9 +243,9 @@ function memberChanges(picture, before, after, say) {
   }
 }
 
-/** An offset as the model counts it. A mark that means the next offset implies that offsets begin at 0. */
-function shownOffset({ legend }, offset) {
-  return offset - Number(legend.marks.some(({ meaning }) => meaning.startsWith('the next offset')));
+/** An offset as the model counts it. */
+function shownOffset({ kinds }, offset) {
+  return offset - Number(kinds.some(({ name }) => name === VOCABULARY.countsFromZero));
 }
 
 function commitChange({ legend: { committed: name } }, { committed: old }, { committed: now }, say) {
@@ -408,7 +408,7 @@ function stepName(picture, index) {
 }
 
 /** Whether the evidence is only the printed state. */
-const isPrinted = ({ evidence }) => evidence.startsWith('in state ');
+const isPrinted = ({ evidence }) => evidence.startsWith(VOCABULARY.onlyState);
 
 /** What shows a violation. If the whole state is shown as a table, it is not repeated. */
 const evidenceOf = ({ actors }, violation) =>

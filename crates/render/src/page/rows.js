@@ -190,7 +190,7 @@ function stepRow(picture, index, open) {
   };
   const moments = momentsAt(picture, index);
   const key = `events ${index}`;
-  const isLong = moments.length > LONGEST_STEP && !picture.steps[index].events.some(isOf('stall_heading'));
+  const isLong = moments.length > LONGEST_STEP && !picture.steps[index].events.some(isOf(VOCABULARY.stallHeading));
   const isCut = isLong && !open.has(key);
   let y = ROW.first;
   const placed = moments.map((moment, place) => {

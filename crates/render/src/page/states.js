@@ -1,6 +1,9 @@
 // Prepares the data of a run: computes the state after every step from the changes. States share unchanged parts, so
 // the same object means no change.
 
+/** The texts and names that the program writes into pictures. `vocabulary.rs` fills them in. */
+const VOCABULARY = {};
+
 const NOBODY = { looks: [], cells: [], marks: [], log: 0 };
 
 function developed(picture) {
@@ -79,8 +82,9 @@ const thoseWho = ({ actors }, look) => [...actors.keys()].filter((place) => has(
 /** Takes the protocol's own names of epochs from the ends of entries, as in `v1 · term 2`. */
 function readEpochs(picture) {
   Object.assign(picture, { epoch_word: 'epoch', epochNames: new Map() });
+  const pattern = new RegExp(`^(.*)${VOCABULARY.beforeEpoch}(\\S+) (.*)$`);
   picture.entries = picture.entries.map((entry) => {
-    const [, text, word, name] = /^(.*) · (\S+) (.*)$/.exec(entry.text) ?? [];
+    const [, text, word, name] = pattern.exec(entry.text) ?? [];
     if (text === undefined) return entry;
     picture.epoch_word = word;
     picture.epochNames.set(entry.epoch, name);

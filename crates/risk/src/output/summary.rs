@@ -8,6 +8,9 @@ use crate::requirement::{Answer, Answers, are_met};
 use highwater_base::text::counted;
 use std::collections::BTreeSet;
 
+/// The key in JSON for the harm that needs no failure.
+const NOW: &str = "now";
+
 /// The answers to `--stop` and `--require`, each with whether it is good.
 pub(super) fn verdicts(cluster: &Cluster, answers: &Answers<'_>) -> Vec<(bool, String)> {
     let mut verdicts = Vec::new();
@@ -102,13 +105,13 @@ pub(super) fn counts<'c>(
 ) -> Vec<(&'static str, &'static str, Vec<&'c Partition>)> {
     let all: &[(_, _, &[Failure])] = match harm {
         Harm::Loss => &[
-            ("now", "without a failure", &[]),
+            (NOW, "without a failure", &[]),
             ("one", "by one failure of a broker", &[Any]),
             ("two", "by two", &[Any, Any]),
             ("rack", "by a rack's power loss", &[RackPowerLoss]),
         ],
         Harm::Outage => &[
-            ("now", "without a failure", &[]),
+            (NOW, "without a failure", &[]),
             ("one", "if one broker goes down", &[DiskLoss]),
             ("two", "if two do", &[DiskLoss, DiskLoss]),
             ("rack", "if a rack does", &[RackPowerLoss]),
@@ -151,7 +154,7 @@ pub(super) fn lines(report: &Report<'_>) -> Vec<String> {
     };
     for (harm, verb) in [(Harm::Loss, "can lose records"), (Harm::Outage, "refuse writes")] {
         let mut counts = counts(report, harm);
-        counts.retain(|(name, _, harmed)| *name != "now" || !harmed.is_empty());
+        counts.retain(|(name, _, harmed)| *name != NOW || !harmed.is_empty());
         // Only the mildest harmful failures name their topics, so that the line stays short.
         let mildest = counts.iter().position(|(.., harmed)| !harmed.is_empty());
         let words = |(at, (_, words, harmed)): (usize, &(_, _, Vec<&Partition>))| {

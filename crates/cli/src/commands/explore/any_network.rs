@@ -11,6 +11,7 @@ use highwater_engine::any_network::Task;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Case, Shrinker, Target};
 use highwater_render::{Picture, TEXT_WIDTH};
+use highwater_types::PropertyId;
 use std::time::{Duration, Instant};
 
 /// Ends the default ladder on a slow machine, or with slow nodes.
@@ -22,7 +23,7 @@ impl Explore {
     pub(super) fn prove<M: Checked>(&self, model: &M) -> Result<Exit, Failed> {
         require_no_second_phase(model)?;
         let selection = self.invariants.selection(model, model.usual_of_states())?;
-        if self.invariants.names().iter().any(|it| it == "recovery") {
+        if self.invariants.names().iter().any(|it| it == PropertyId::Recovery.name()) {
             return Err(
                 "--invariant: --any-network does not check recovery; use `search` for it".into()
             );

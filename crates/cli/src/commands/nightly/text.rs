@@ -1,7 +1,7 @@
 //! The result of a nightly run for the terminal: the verdict, a finding for each cause, the stages, and the next step.
 
 use super::configuration;
-use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict};
+use crate::report::{Ending, NightlyFinding, NightlyResult, NightlyVerdict, Symptoms};
 use highwater_base::text::{counted, cut, printable};
 use std::path::Path;
 
@@ -56,7 +56,7 @@ impl Text<'_> {
                 cause[0];
             if let Some((invariant, cause)) = invariant.as_ref().zip(cause[0].cause_in_words()) {
                 let length = counted(operations.len() as u64, "operation");
-                let cause = if cause.starts_with("prevented by ") {
+                let cause = if Symptoms::names_rules(signature) {
                     format!(", {cause}")
                 } else {
                     format!(" ({cause})")

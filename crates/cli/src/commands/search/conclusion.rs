@@ -191,15 +191,8 @@ impl<M: Checked> SearchRun<'_, M> {
         let mut open = not_covered(&result.coverage);
         open.retain(|name| checked.iter().any(|property| property.name() == name));
         // Like `--invariant`, `--stress` selects what must be tested.
-        let deselected: &[&str] = match result.options["fixed"]["stress"].as_str() {
-            None => &[],
-            Some("none") => &["load", "failover", "responsive", "earlier requests"],
-            Some("load") => &["failover", "responsive", "earlier requests"],
-            Some("leader-dies" | "follower-dies") => &["load", "responsive", "earlier requests"],
-            Some(case) if case.ends_with("no-clients") => &["load", "failover", "responsive"],
-            Some(_) => &["load", "failover"],
-        };
-        open.extend(unmet_claims(&result.coverage).filter(|it| !deselected.contains(&&**it)));
+        let fixed = self.model.fixed_parameters();
+        open.extend(unmet_claims(&result.coverage, |claim| self.model.can_test(claim, &fixed)));
         if result.verdict == SearchVerdict::Clean {
             warn_of_overflow(&self.model, self.search.json)?;
         }

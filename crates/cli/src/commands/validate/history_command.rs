@@ -7,6 +7,7 @@ use crate::commands::validate::history::{
 use crate::lab::{Exit, Failed, Pages, interrupt, print, print_json, thread_pool};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
+use highwater_base::verdict::{CLEAN, UNDECIDED, VIOLATED};
 use serde_json::Value;
 use std::path::PathBuf;
 use std::time::Instant;
@@ -145,8 +146,8 @@ impl History {
             print(&text)?;
         }
         Ok(match verdict {
-            "violated" => Exit::Violated,
-            "clean" => Exit::Clean,
+            VIOLATED => Exit::Violated,
+            CLEAN => Exit::Clean,
             _ if interrupt::is_requested() => Exit::Interrupted,
             _ => Exit::Undecided,
         })
@@ -213,7 +214,7 @@ impl History {
         }
         let why = "not enough memory";
         let mut json = Logs::default().to_json();
-        (json["verdict"], json["why"]) = ("undecided".into(), why.into());
-        Ok((format!("undecided: {why}\n"), json, "undecided"))
+        (json["verdict"], json["why"]) = (UNDECIDED.into(), why.into());
+        Ok((format!("undecided: {why}\n"), json, UNDECIDED))
     }
 }

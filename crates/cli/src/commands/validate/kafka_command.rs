@@ -70,9 +70,5 @@ impl Kafka {
 }
 
 fn exit_of(report: &Report) -> Exit {
-    match report.verdict() {
-        "violated" => Exit::Violated,
-        "clean" => Exit::Clean,
-        _ => Exit::Undecided,
-    }
+    Exit::of_verdict(report.verdict())
 }

@@ -1,0 +1,26 @@
+//! The events of nodes that renderers treat specially. Those of a *stall* explain a failed recovery.
+
+use crate::panel::{EventKind, Tone};
+
+/// Time has passed, or a node reads its clock.
+pub static TIME: EventKind = EventKind { labels: &["{0}"], ..EventKind::new("time", "{}") };
+
+/// A request or a node that waits.
+pub static STALL_WAITS: EventKind =
+    EventKind { tone: Tone::Bad, ..EventKind::new("stall_waits", "{}") };
+/// Begins a section of the explanation.
+pub static STALL_HEADING: EventKind =
+    EventKind { is_of_all: true, ..EventKind::new("stall_heading", "{}") };
+/// A step that is no delivery.
+pub static STALL_CAUSE: EventKind = EventKind::new("stall_cause", "{}");
+/// The effects of a single step.
+pub static STALL_EFFECT: EventKind =
+    EventKind { tone: Tone::Notable, ..EventKind::new("stall_effect", "{}") };
+/// The effects of a step that keeps repeating.
+pub static STALL_REPEATED: EventKind = EventKind::new("stall_repeated", "{}");
+/// The final fields and timers of a node that is stuck.
+pub static STALL_FIELDS: EventKind = EventKind::new("stall_fields", "{}");
+
+/// All events of a stall.
+pub static STALL: [&EventKind; 6] =
+    [&STALL_WAITS, &STALL_HEADING, &STALL_CAUSE, &STALL_EFFECT, &STALL_REPEATED, &STALL_FIELDS];

@@ -1,0 +1,29 @@
+//! The values that one crate writes into a report and another recognizes.
+//!
+//! Pictures and results are public types that cannot gain fields, so some facts travel as texts. Writers and readers,
+//! also the scripts of pages, take these texts from here.
+
+mod claim;
+pub mod events;
+mod node_text;
+
+pub use claim::Claim;
+pub use node_text::NodeText;
+
+/// The kind of a violation of a property that has only one kind.
+pub const PLAIN_VIOLATION: &str = "violated";
+
+/// Begins evidence that is only a printed state.
+pub const ONLY_STATE: &str = "in state ";
+/// Separates other evidence from the printed state at its end. Stored findings of panics hold it, so it never changes.
+pub const BEFORE_STATE: &str = ". The state was ";
+
+/// The text of a log entry that a snapshot has replaced.
+pub const COMPACTED: &str = "░";
+/// The text of a log entry without a client's value.
+pub const NO_VALUE: &str = "–";
+/// Separates the text of a log entry from the protocol's own name for its epoch, as in `v1 · term 2`.
+pub const BEFORE_EPOCH: &str = " · ";
+
+/// The result of a look-ahead that has reached the user's goal, and no violation.
+pub const THE_GOAL: &str = "the goal";
