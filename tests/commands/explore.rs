@@ -34,7 +34,7 @@ fn short_fingerprints_are_inconclusive() {
     let undecided =
         "undecided: a fingerprint collision may have hidden a state, kip:320; use longer";
     let warning = "warning: beyond about 1 million states, collisions of 48-bit fingerprints make a clean \
-        result inconclusive; if you expect so many, start again with --fingerprint-bits 64\n";
+        result undecided; if you expect so many, start again with --fingerprint-bits 64\n";
     highwater(folder.path(), &arguments).assert().code(3).stdout(contains(undecided));
     // It comes once, at a tenth of those states.
     for (limit, said) in [("50000", ""), ("300000", warning)] {

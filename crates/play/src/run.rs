@@ -37,7 +37,7 @@ pub struct Request<'r> {
 ///
 /// # Errors
 /// If the driver cannot be started, or the user stops the run. A driver that fails later makes the verdict
-/// inconclusive.
+/// undecided.
 pub fn play(request: Request<'_>) -> Result<Played, DriverError> {
     play_in(&PlayOptions::default(), request)
 }

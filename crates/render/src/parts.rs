@@ -228,7 +228,7 @@ impl Picture {
         Some((message, arrival))
     }
 
-    /// Unchecked and inconclusive properties: headings and names.
+    /// Unchecked and undecided properties: headings and names.
     pub(super) fn reservations(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let all = [
             ("UNDECIDED (a limit of the checker was reached)", &self.undecided[..]),

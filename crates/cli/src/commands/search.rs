@@ -44,7 +44,7 @@ Stops once it has met a violation. It shrinks the gravest one, shows it, and wri
 states within bounds. An invariant that no sequence exercised is reported as NOT TESTED.
 
 Exit code 0 if nothing was found, 1 if an invariant is violated, 2 for bad input, 3 if the search was
-inconclusive (no invariant is checked, every operation was refused, a limit of the checker, or --require-coverage is not
+undecided (no invariant is checked, every operation was refused, a limit of the checker, or --require-coverage is not
 met), 4 if the model is not deterministic, 130 if interrupted before anything was found.
 
 Examples:

@@ -31,7 +31,7 @@ Exit codes:
   0    clean, or as expected
   1    violated, or not as expected
   2    bad option or input
-  3    inconclusive: no violation, but checking was incomplete
+  3    undecided: no violation, but checking was incomplete
   4    the model is faulty, such as not deterministic; search --check-determinism shows where
   130  interrupted by Ctrl-C or SIGTERM before anything was found
 

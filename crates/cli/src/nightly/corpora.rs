@@ -163,7 +163,7 @@ impl Counts {
         self.undecided += u64::from(!is_decided);
     }
 
-    /// The end of the stage; it is incomplete if a file was damaged or inconclusive.
+    /// The end of the stage; it is incomplete if a file was damaged or undecided.
     fn ended<M: Checked>(&self, journal: &Journal<'_, M>, mut did: String) -> (Ending, String) {
         if self.undecided > 0 {
             did.push_str(&format!(", {} of them undecided", self.undecided));

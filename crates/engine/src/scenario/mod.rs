@@ -130,7 +130,7 @@ impl<M: Checked> ScenarioFile<M> {
     }
 
     /// Runs the scenario. Returns whether the result is the expected one (clean by default); `None` if the run is
-    /// inconclusive, as when the file expects a clean run and all operations are refused.
+    /// undecided, as when the file expects a clean run and all operations are refused.
     pub fn judge(&self) -> Option<bool> {
         let verdict = run(&self.scenario, self.usual());
         let is_met = self.expectation.unwrap_or(Expectation::Clean).judge(&verdict)?;

@@ -20,7 +20,7 @@ pub struct Ablation<M: Checked> {
     pub shortest: BTreeMap<PropertyId, Shrunk<M>>,
     /// Whether it was interrupted.
     pub is_interrupted: bool,
-    /// Number of inconclusive checks. If there are any, the rule may be needed although no violation was found.
+    /// Number of undecided checks. If there are any, the rule may be needed although no violation was found.
     pub undecided: u64,
 }
 

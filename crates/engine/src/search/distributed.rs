@@ -23,7 +23,7 @@ struct WireRound {
     sequences: u64,
     operations: u64,
     halted: u64,
-    /// Per property: tested, violated, inconclusive. Then per branch, and per statistic of the model.
+    /// Per property: tested, violated, undecided. Then per branch, and per statistic of the model.
     counts: [Vec<u64>; 5],
     /// For each answer: whether the operation was applied, the text, and the counts by kind of operation.
     answers: Vec<(bool, String, Vec<u64>)>,

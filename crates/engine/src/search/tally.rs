@@ -20,7 +20,7 @@ pub struct Tally {
     pub tested: [u64; PROPERTIES_MAX],
     /// Sequences that violate each property.
     pub violated: [u64; PROPERTIES_MAX],
-    /// Sequences in which the check of each property was inconclusive.
+    /// Sequences in which the check of each property was undecided.
     pub undecided: [u64; PROPERTIES_MAX],
     /// Sequences that reached each branch of the protocol.
     pub branches: [u64; BRANCHES_MAX],

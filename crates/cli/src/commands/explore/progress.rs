@@ -84,7 +84,7 @@ fn too_short(done: Progress, bits: u32) -> String {
     let longer = (bits + 16).min(*Fingerprint::BITS.end());
     format!(
         "warning: beyond about {millions:.0} million states, collisions of {bits}-bit fingerprints make a clean result \
-         inconclusive; if you expect so many, start again with --fingerprint-bits {longer}"
+         undecided; if you expect so many, start again with --fingerprint-bits {longer}"
     )
 }
 
