@@ -1,19 +1,13 @@
 //! Shows a state as a table with a row for each part, derived from its `{:#?}` output.
 
-use std::iter::Peekable;
-use std::str;
+use highwater_base::debug_text::syntax::{Group, Layout, entry};
 
 /// Maximum length of a part that is shown in one row, in characters.
 const ROW: usize = 48;
 
 /// The parts of a `{:#?}` output. Usually there is one; a handwritten `Debug` can print several.
 pub(super) fn parts(printed: &str) -> Vec<Part> {
-    let mut lines = printed.lines().peekable();
-    let mut parts = Vec::new();
-    while let Some(line) = lines.next() {
-        parts.push(Part::read(None, line, &mut lines));
-    }
-    parts
+    Layout::Pretty.parts(printed).into_iter().map(|it| Part::read(None, it)).collect()
 }
 
 /// The rows for these parts: the path of each, such as `managers[1]`, and its value.
@@ -25,10 +19,7 @@ pub(super) fn rows(parts: &[Part]) -> Vec<(String, String)> {
     rows
 }
 
-type Lines<'p> = Peekable<str::Lines<'p>>;
-
-/// A part of a value. The indentation shows its structure: nested lines are indented further than the first and last
-/// line of their part.
+/// A part of a value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Part {
     /// The field name or key, which can itself consist of parts.
@@ -40,27 +31,25 @@ pub struct Part {
 }
 
 impl Part {
-    /// Reads the part that begins with `line`, without its name.
-    fn read(name: Option<String>, line: &str, lines: &mut Lines<'_>) -> Self {
-        let text = line.trim_start();
-        let end = match text.chars().last() {
-            Some('{') => '}',
-            Some('[') => ']',
-            Some('(') => ')',
-            _ => return Self { name, head: text.trim_end_matches(',').to_owned(), inside: None },
+    /// Reads the text of a part, without its name.
+    fn read(name: Option<String>, text: &str) -> Self {
+        let Some(Group { open, inside, tail, .. }) = Layout::Pretty.group(text) else {
+            return Self { name, head: text.to_owned(), inside: None };
         };
-        let mut part = Self { name, head: text.to_owned(), inside: None };
-        let margin = lines.peek().map_or(0, |line| indentation(line));
-        let mut inside = Vec::new();
-        while let Some(line) = lines.next_if(|line| indentation(line) >= margin) {
-            let (name, value) = if end == '}' { named(line.trim_start()) } else { (None, line) };
-            inside.push(Self::read(name.map(str::to_owned), value, lines));
-        }
-        part.inside = Some((inside, end));
-        // If the part was a key, its last line also begins the value.
-        let last = lines.next().unwrap_or_default().trim_start();
-        match last.strip_prefix(end).and_then(|rest| rest.strip_prefix(": ")) {
-            Some(value) => Self::read(Some(part.in_short()), value, lines),
+        let end = match open {
+            '{' => '}',
+            '[' => ']',
+            _ => ')',
+        };
+        let inside = Layout::Pretty.parts(inside).into_iter().map(|it| match entry(it) {
+            Some((name, value)) if open == '{' => Self::read(Some(name.to_owned()), value),
+            _ => Self::read(None, it),
+        });
+        let head = text.lines().next().unwrap_or_default().to_owned();
+        let part = Self { name, head, inside: Some((inside.collect(), end)) };
+        // If the part was a key, its value follows.
+        match tail.strip_prefix(": ") {
+            Some(value) => Self::read(Some(part.in_short()), value),
             None => part,
         }
     }
@@ -154,30 +143,6 @@ impl Part {
     }
 }
 
-fn indentation(line: &str) -> usize {
-    line.len() - line.trim_start().len()
-}
-
-/// Splits a line into a field name or simple key, and the rest.
-fn named(text: &str) -> (Option<&str>, &str) {
-    // A colon in quotes does not end a name.
-    let mut is_escaped = false;
-    let ends = |letter: char| {
-        let ends = letter == '"' && !is_escaped;
-        is_escaped = letter == '\\' && !is_escaped;
-        ends
-    };
-    let text_end = text.strip_prefix('"').and_then(|text| text.find(ends)).map(|end| end + 2);
-    let name_end = text_end.or_else(|| text.find([':', ' ', '(', '[', '{']));
-    match name_end.map(|end| text.split_at(end)) {
-        Some((name, rest)) if !name.is_empty() => match rest.strip_prefix(": ") {
-            Some(value) => (Some(name), value),
-            None => (None, text),
-        },
-        Some(_) | None => (None, text),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -238,6 +203,12 @@ mod tests {
         let texts = BTreeMap::from([("a: \"b\"", "c: d")]);
         assert_eq!(told(&texts), "\"a: \\\"b\\\"\" = \"c: d\"\n");
         assert_eq!(told(&BTreeSet::from(["a: b"])), " = \"a: b\"\n");
+    }
+
+    #[test]
+    fn handwritten_values_need_no_balanced_brackets() {
+        let rows = told(&(format_args!("(0, 5"), format_args!("3\" :-]"), '{'));
+        assert_eq!(rows, "[0] = (0, 5\n[1] = 3\" :-]\n[2] = '{'\n");
     }
 
     #[test]
