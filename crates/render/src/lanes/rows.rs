@@ -61,7 +61,8 @@ impl Lanes<'_> {
     ) {
         let words = format!("{}: {words}", harmless(&self.picture.actors[place]));
         let lines = wrap(&words, self.width - GUTTER - 2);
-        let indent = if lines.len() > 1 { 2 } else { self.width - GUTTER - columns(&words) };
+        // Wrapping drops blanks at the end, so even a text that is too long may become one line.
+        let indent = (self.width - GUTTER).saturating_sub(columns(&words)).max(2);
         for (line, words) in lines.iter().enumerate() {
             let start = self.begin(if line == 0 { left } else { "" });
             let kept = (indent - 2) / self.lane;
