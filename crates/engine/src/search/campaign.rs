@@ -166,6 +166,20 @@ impl<S> Campaign<'_, S> {
         workers: &mut dyn Team,
         properties: &[PropertyId],
         proceed: impl Fn() -> bool + Sync,
+        on_progress: impl FnMut(&Results),
+    ) -> Result<Results, Lost>
+    where
+        S: Source<M>,
+    {
+        self.run_together_with(None, workers, properties, proceed, on_progress)
+    }
+
+    pub(crate) fn run_together_with<M: Checked>(
+        &self,
+        sightings: Option<&Sightings>,
+        workers: &mut dyn Team,
+        properties: &[PropertyId],
+        proceed: impl Fn() -> bool + Sync,
         mut on_progress: impl FnMut(&Results),
     ) -> Result<Results, Lost>
     where
@@ -181,7 +195,7 @@ impl<S> Campaign<'_, S> {
                 end = self.next_round::<M>(end).end;
             }
             let own = rounds[share_of(workers, rounds.len())].iter();
-            let own: Vec<_> = self.watched::<M, _>(None, |progress| {
+            let own: Vec<_> = self.watched::<M, _>(sightings, |progress| {
                 own.map(|round| self.round::<M>(round.clone(), &proceed, progress)).collect()
             });
             for round in all_rounds::<M>(workers, &own, properties)? {

@@ -4,7 +4,8 @@ use crate::model::Checked;
 use crate::run::panics::PanicWords;
 use crate::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics};
 use crate::search::shrink::{ByRunning, Judge, Target};
-use crate::search::{Campaign, Results, Source};
+use crate::search::{Campaign, Ended, Results, Source};
+use crate::workers::{Lost, Team, hear_all};
 use highwater_base::parallel::lock;
 use highwater_types::{Numbered, PropertyId, Selection};
 use std::collections::BTreeMap;
@@ -81,9 +82,13 @@ pub struct Sighting {
     pub failure: Failure,
 }
 
-/// For each symptom, the sequence that shows it soonest; and the run that was [cut off](Self::cut_off). Clones share them.
+/// The violations and the unfinished runs of a search, as soon as they happen. Clones share them.
 #[derive(Clone, Default, Debug)]
-pub struct Sightings(Arc<Mutex<BTreeMap<Symptom, Sighting>>>, Arc<Mutex<Option<(Duration, u64)>>>);
+pub struct Sightings {
+    /// For each symptom, the sequence that shows it soonest.
+    soonest: Arc<Mutex<BTreeMap<Symptom, Sighting>>>,
+    cut_off: Arc<Mutex<Option<(Duration, u64)>>>,
+}
 
 impl Sightings {
     /// As [`Campaign::run`], and collects its violations.
@@ -96,18 +101,42 @@ impl Sightings {
         campaign.run_with(Some(self), proceed, on_progress)
     }
 
+    /// As [`Campaign::run_together`], and learns of the runs that were cut off at any worker.
+    ///
+    /// # Errors
+    /// If another worker has failed.
+    pub fn run_together<M: Checked, S: Source<M>>(
+        &self,
+        campaign: &Campaign<'_, S>,
+        workers: &mut dyn Team,
+        properties: &[PropertyId],
+        proceed: impl Fn() -> bool + Sync,
+        on_progress: impl FnMut(&Results),
+    ) -> Result<Results, Lost> {
+        // A worker's own violations may lie beyond the end of the search.
+        let own = Self::default();
+        let results =
+            campaign.run_together_with(Some(&own), workers, properties, proceed, on_progress)?;
+        if results.ended == Ended::Interrupted {
+            for (time, sequence) in hear_all(workers, &own.cut_off())?.into_iter().flatten() {
+                self.note_cut_off(sequence, time);
+            }
+        }
+        Ok(results)
+    }
+
     pub(super) fn note_cut_off(&self, sequence: u64, time: Duration) {
-        let mut longest = lock(&self.1);
+        let mut longest = lock(&self.cut_off);
         *longest = longest.max(Some((time, sequence)));
     }
 
     /// The longest batch that time has cut off: how long it had taken, and its last sequence.
     pub fn cut_off(&self) -> Option<(Duration, u64)> {
-        *lock(&self.1)
+        *lock(&self.cut_off)
     }
 
     pub(super) fn add(&self, sequence: u64, failures: &[Failure]) {
-        let mut all = lock(&self.0);
+        let mut all = lock(&self.soonest);
         for failure in failures {
             let symptom = Symptom::of(failure, &failures[0]);
             let is_better = match all.get(&symptom) {
@@ -123,7 +152,7 @@ impl Sightings {
 
     /// The sightings of the symptoms that meet a condition, first violations before later ones.
     pub fn filtered(&self, condition: &dyn Fn(&Symptom) -> bool) -> Vec<(Symptom, Sighting)> {
-        let all = lock(&self.0);
+        let all = lock(&self.soonest);
         all.iter().filter(|(it, _)| condition(it)).map(|(a, b)| (a.clone(), b.clone())).collect()
     }
 }

@@ -85,6 +85,7 @@ impl<M: Checked> SearchRun<'_, M> {
             "options": self.options(),
             "checks_determinism": check_determinism,
         });
+        let sightings = self.sighted.sightings.clone();
         let results = run_on(workers, move |team| {
             if let Some(different) = who_differs(team, &work)? {
                 return Err(Trouble::Different(different));
@@ -98,7 +99,8 @@ impl<M: Checked> SearchRun<'_, M> {
             let bar = progress::of_search(campaign.range.end - campaign.range.start, duration);
             let is_in_time = || duration.is_none_or(|limit| started.elapsed() < limit);
             let results = stop::within(duration, || {
-                campaign.run_together::<M>(
+                sightings.run_together::<M, _>(
+                    &campaign,
                     team,
                     &properties,
                     || !interrupt::is_requested() && is_in_time(),
