@@ -1,10 +1,10 @@
 //! A finding as a regression test: it fails while its bug exists, and passes after the fix.
 //!
-//! A fix changes which operations are possible, so the saved run alone shows little. `hunt` looks further.
+//! A fix changes which operations are possible, so the saved run alone shows little. `search` looks further.
 
 mod folder;
-mod hunt;
 mod output;
+mod search;
 
 pub(crate) use folder::{scenarios_below, scenarios_in};
 
@@ -95,18 +95,19 @@ impl Regression {
             }
             Some(expected @ Expectation::Violated { property, .. }) => {
                 let as_saved = AnyScenario::parse(&registered.model, path, text.as_bytes()).ok();
-                let hunted = hunt::hunt(registered, file, as_saved.as_ref(), expected, selection);
-                searched = hunted.searched;
-                let outcome = match &hunted.violating {
+                let result =
+                    search::search(registered, file, as_saved.as_ref(), expected, selection);
+                searched = result.searched;
+                let outcome = match &result.violating {
                     Some(run) => save_moved(run, file.found, path)?,
-                    None if hunted.is_conclusive => Outcome::Passed,
+                    None if result.is_conclusive => Outcome::Passed,
                     None => Outcome::Outdated(renewal(
                         as_saved.as_ref().unwrap_or(file),
                         property,
                         path,
                     )),
                 };
-                (hunted.similar, outcome)
+                (result.similar, outcome)
             }
             Some(Expectation::Clean) | None => (0, Outcome::Passed),
         };
@@ -197,15 +198,15 @@ fn test_liveness(registered: &AnyRegistration, file: &AnyScenario) -> (u64, Outc
     let similar = Similar(file.scenario.clone());
     let sequences = Sequences::through(&[], move |_, _| Box::new(similar.clone()));
     let hunt = Hunt { seed: 0, sequences: ENDLESS_RUNS };
-    let hunted = (living.hunt)(&file.scenario.model, &sequences, hunt, &|_| true, &|_| true);
+    let result = (living.hunt)(&file.scenario.model, &sequences, hunt, &|_| true, &|_| true);
     // A continuation takes turns, so it misses a cycle that needs a certain order.
     let has_cycle = file.cycle_from <= Some(file.scenario.operations.len());
-    let outcome = match hunted.promises.iter().find(|kept| kept.is_broken()) {
+    let outcome = match result.promises.iter().find(|kept| kept.is_broken()) {
         Some(broken) => Outcome::Endless(broken.promise.to_string()),
         None if has_cycle && file.comes_back() == Some(true) => {
             Outcome::Undecided("the cycle can still repeat; `live` decides whether that does harm")
         }
         None => Outcome::Passed,
     };
-    (hunted.sequences.saturating_sub(1), outcome)
+    (result.sequences.saturating_sub(1), outcome)
 }

@@ -300,9 +300,9 @@ impl Explore {
         let mut progress = progress::Bar::new(started, exploration.fingerprint_bits);
         let checkpoint = checkpoint_in(self.disk.as_ref(), self.resume.as_ref());
         let explored = pool.install(|| {
-            let go_on = || !interrupt::is_requested() && is_in_time();
+            let proceed = || !interrupt::is_requested() && is_in_time();
             stop::within(self.duration, || {
-                exploration.run_with(checkpoint.as_ref(), go_on, |done| progress.show(done))
+                exploration.run_with(checkpoint.as_ref(), proceed, |done| progress.show(done))
             })
         });
         progress.finish();

@@ -165,7 +165,7 @@ impl Search {
             search: self,
             source: Arc::new(source),
             lengths,
-            sighted: sighted::Sighted::default(),
+            sighted: sighted::UnshrunkRuns::default(),
             selection: self.invariants.selection(&model, model.usual())?,
             model,
         }

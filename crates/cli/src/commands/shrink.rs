@@ -109,11 +109,11 @@ impl Shrink {
         };
         interrupt::listen()?;
         let progress = ProgressBar::new_spinner().with_message("scenarios tried");
-        let go_on = || {
+        let proceed = || {
             progress.inc(1);
             !interrupt::is_requested()
         };
-        let mut shrinker = Shrinker::new(Target::of(failure), go_on).keep_names();
+        let mut shrinker = Shrinker::new(Target::of(failure), proceed).keep_names();
         let (case, is_cut_short) = stop::within(self.shrink_for, || {
             let case = stop::attempt_with_overtime(|| shrinker.shrink(&scenario.scenario));
             (case, interrupt::is_requested() || stop::is_over())

@@ -68,9 +68,9 @@ impl CertifyOptions {
         };
         let model = scenario.model.offering_like(&scenario.operations);
         let offering = Scenario { model, ..scenario.clone() };
-        let go_on = || !interrupt::is_requested();
+        let proceed = || !interrupt::is_requested();
         let were_trailed = trail_all_runs(false);
-        let certificate = certify(&offering, failure, limits, go_on, |_| ());
+        let certificate = certify(&offering, failure, limits, proceed, |_| ());
         trail_all_runs(were_trailed);
         let (invariant, length) = (failure.property().name(), scenario.operations.len());
         let when = match failure.phase {

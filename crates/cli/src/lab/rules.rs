@@ -42,7 +42,7 @@ pub(crate) enum Rules {
 }
 
 /// A scenario under the chosen rules.
-pub(crate) struct Ruled {
+pub(crate) struct ScenarioWithRules {
     pub(crate) file: AnyScenario,
     /// The name of these rules.
     pub(crate) title: String,
@@ -97,7 +97,7 @@ impl RuleOptions {
         path: &Path,
         bytes: &[u8],
         rules: Rules,
-    ) -> Result<Ruled, Failed> {
+    ) -> Result<ScenarioWithRules, Failed> {
         let registered = &lab.author(path, bytes)?.model;
         let mut file = match (&self.variant, rules) {
             (None, Rules::OfFile) => ScenarioFile::parse(registered, path, bytes)?,
@@ -145,7 +145,7 @@ impl RuleOptions {
                 path.display()
             )));
         }
-        Ok(Ruled { file, title })
+        Ok(ScenarioWithRules { file, title })
     }
 }
 
@@ -199,7 +199,7 @@ fn in_variant(model: &AnyModel, variant: &str) -> Result<AnyModel, Failed> {
     }))
 }
 
-impl Ruled {
+impl ScenarioWithRules {
     /// The picture of the run. What the file expects is about other rules, so it is left out.
     pub(crate) fn picture(&self, path: &Path, selection: Selection) -> Picture {
         let mut picture = Picture::checking(&self.file, selection);

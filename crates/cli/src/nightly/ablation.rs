@@ -40,7 +40,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     if rules.is_empty() {
         return (Ending::LeftOut, format!("the model has no rules to disable{workarounds}"));
     }
-    let (stored, mut hunts) = ((journal.project.stored)(), Vec::new());
+    let (stored, mut searches) = ((journal.project.stored)(), Vec::new());
     for rule in &rules {
         let without = match ablated(&plan.model, rule) {
             Ok(without) => without,
@@ -53,12 +53,12 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
         if !stored.iter().any(|it| shows_need(it, rule, &plan.model)) {
             let (source, _) =
                 plan.sequences.source_of_usual_length(&without, &SequenceOptions::default());
-            hunts.push(Hunt { rule, source, sequences: 0, has_given_up: false });
+            searches.push(RuleSearch { rule, source, sequences: 0, has_given_up: false });
         }
     }
-    let replayed = rules.len() - hunts.len();
-    let caught = replayed + take_turns(journal, &mut hunts);
-    if !hunts.is_empty() && !(journal.go_on)() {
+    let replayed = rules.len() - searches.len();
+    let caught = replayed + take_turns(journal, &mut searches);
+    if !searches.is_empty() && !(journal.proceed)() {
         return (Ending::Interrupted, format!("{caught} rules caught so far"));
     }
     let mut did = format!("{caught} of {} rules caught", rules.len());
@@ -67,14 +67,15 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     }
     did += &workarounds;
     let (mut ending, mut out_of_time) = (Ending::Ran, Vec::new());
-    for hunt in hunts {
-        if hunt.sequences < SEQUENCES_MIN {
-            out_of_time.push(hunt.rule.name());
-        } else if hunt.has_given_up {
-            did += &format!("; without {} the checker gave up in some sequences", hunt.rule.name());
+    for search in searches {
+        if search.sequences < SEQUENCES_MIN {
+            out_of_time.push(search.rule.name());
+        } else if search.has_given_up {
+            did +=
+                &format!("; without {} the checker gave up in some sequences", search.rule.name());
             ending = Ending::NotRun;
         } else {
-            journal.note(hunt.not_caught(journal));
+            journal.note(search.not_caught(journal));
         }
     }
     if out_of_time.is_empty() {
@@ -98,13 +99,17 @@ fn shows_need<M: Checked>(scenario: &Scenario<M>, rule: &Rule<M>, model: &M) -> 
 }
 
 /// Searches in turns, so that a hard rule starves no other. Returns the number of caught rules, and leaves the others.
-fn take_turns<M: Checked>(journal: &Journal<'_, M>, hunts: &mut Vec<Hunt<'_, M>>) -> usize {
+fn take_turns<M: Checked>(
+    journal: &Journal<'_, M>,
+    searches: &mut Vec<RuleSearch<'_, M>>,
+) -> usize {
     let (started, limit) = (Instant::now(), journal.plan.duration.max(TIME_MIN));
-    let go_on = || (journal.go_on)() && started.elapsed() < limit;
+    let proceed = || (journal.proceed)() && started.elapsed() < limit;
     let mut caught = 0;
-    while go_on() && hunts.iter().any(|it| it.sequences < SEQUENCES_MAX) {
-        hunts.retain_mut(|hunt| {
-            let Some(repeats) = hunt.turn(journal, &go_on, limit.saturating_sub(started.elapsed()))
+    while proceed() && searches.iter().any(|it| it.sequences < SEQUENCES_MAX) {
+        searches.retain_mut(|search| {
+            let Some(repeats) =
+                search.turn(journal, &proceed, limit.saturating_sub(started.elapsed()))
             else {
                 return true;
             };
@@ -116,19 +121,19 @@ fn take_turns<M: Checked>(journal: &Journal<'_, M>, hunts: &mut Vec<Hunt<'_, M>>
 }
 
 /// The search without one rule.
-struct Hunt<'r, M: Checked> {
+struct RuleSearch<'r, M: Checked> {
     rule: &'r Rule<M>,
     source: Box<dyn Source<M> + Send>,
     sequences: u64,
     has_given_up: bool,
 }
 
-impl<M: Checked> Hunt<'_, M> {
+impl<M: Checked> RuleSearch<'_, M> {
     /// Searches about as many sequences again, up to a round. After a violation, returns whether it repeats.
     fn turn(
         &mut self,
         journal: &Journal<'_, M>,
-        go_on: &(dyn Fn() -> bool + Sync),
+        proceed: &(dyn Fn() -> bool + Sync),
         left: Duration,
     ) -> Option<bool> {
         let (plan, start) = (journal.plan, self.sequences);
@@ -141,7 +146,7 @@ impl<M: Checked> Hunt<'_, M> {
             check_determinism: false,
         };
         let end = (2 * start).max(16).min(next_stop(start + 1)).min(SEQUENCES_MAX);
-        let results = stop::within(Some(left), || campaign(start..end).run::<M>(go_on, |_| ()));
+        let results = stop::within(Some(left), || campaign(start..end).run::<M>(proceed, |_| ()));
         self.sequences = results.range.end;
         self.has_given_up |= results.tally.undecided.iter().any(|&count| count > 0);
         if let Ended::Unsound(unsound) = &results.ended {

@@ -20,7 +20,7 @@ pub(super) struct CargoFuzz<'p> {
 }
 
 /// How a command has ended, and its standard error. It has no status if it was stopped.
-pub(super) type Ended = (Option<ExitStatus>, String);
+pub(super) type CommandResult = (Option<ExitStatus>, String);
 
 impl<'p> CargoFuzz<'p> {
     /// Builds these targets, and no others. A crate that needs nightly Rust gets it, if that is installed.
@@ -28,7 +28,7 @@ impl<'p> CargoFuzz<'p> {
         project: &'p Path,
         targets: &[FuzzTarget],
         has_nodes: bool,
-        go_on: &dyn Fn() -> bool,
+        proceed: &dyn Fn() -> bool,
     ) -> Result<Self, String> {
         if !project.join("Cargo.toml").is_file() {
             return Err(format!(
@@ -38,9 +38,10 @@ impl<'p> CargoFuzz<'p> {
         }
         let hint = "it needs a C++ compiler and cargo-fuzz (cargo install cargo-fuzz --locked)";
         let build_one = |fuzz: Self, target: &FuzzTarget| {
-            let (status, said) = run(fuzz.command("build").arg(target.name), go_on)
+            let (status, stderr) = run(fuzz.command("build").arg(target.name), proceed)
                 .map_err(|error| format!("cargo cannot be run: {error}; {hint}"))?;
-            let why = said.lines().find(|line| line.starts_with("error")).unwrap_or(said.trim());
+            let why =
+                stderr.lines().find(|line| line.starts_with("error")).unwrap_or(stderr.trim());
             let failed = || format!("cargo fuzz build fails: {why}; {hint}");
             status.filter(ExitStatus::success).map(|_| fuzz).ok_or_else(failed)
         };
@@ -91,12 +92,15 @@ fn has_own_wrapper() -> bool {
         || files.any(|it| std::fs::read_to_string(it).is_ok_and(|it| it.contains("rustc-wrapper")))
 }
 
-/// Runs a command for as long as `go_on` returns true. None of its processes outlives this one.
-pub(super) fn run(command: &mut Command, go_on: &dyn Fn() -> bool) -> std::io::Result<Ended> {
+/// Runs a command for as long as `proceed` returns true. None of its processes outlives this one.
+pub(super) fn run(
+    command: &mut Command,
+    proceed: &dyn Fn() -> bool,
+) -> std::io::Result<CommandResult> {
     let mut log = tempfile::tempfile()?;
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log.try_clone()?);
     let (mut group, mut status) = (Group::start(command, None)?, None);
-    while status.is_none() && go_on() {
+    while status.is_none() && proceed() {
         std::thread::sleep(Duration::from_millis(10));
         status = group.program().try_wait()?;
     }

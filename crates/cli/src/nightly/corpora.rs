@@ -2,7 +2,7 @@
 
 use super::journal::Journal;
 use super::plan::NightlyError;
-use super::saved::Violating;
+use super::saved::FailingRun;
 use crate::regression::scenarios_below;
 use crate::report::{Ending, NightlyFinding, Symptoms};
 use highwater_base::files::{files_in, name_of};
@@ -55,7 +55,7 @@ fn regressions<M: Checked>(
         return empty(journal, format!("no scenarios to replay in {}", folder.display()));
     }
     let (mut counts, mut changed) = (Counts::default(), Vec::new());
-    for file in files.iter().take_while(|_| (journal.go_on)()) {
+    for file in files.iter().take_while(|_| (journal.proceed)()) {
         match (journal.plan.replay)(file) {
             Ok(replayed) => {
                 counts.add(replayed.is_as_expected.is_some());
@@ -124,7 +124,7 @@ fn inputs<M: Checked>(
         return empty(journal, format!("no inputs in {}", folder.display()));
     }
     let mut counts = Counts::default();
-    for file in files.iter().take_while(|_| (journal.go_on)()) {
+    for file in files.iter().take_while(|_| (journal.proceed)()) {
         let decode = |bytes: Vec<u8>| {
             journal
                 .plan
@@ -188,7 +188,7 @@ pub(super) fn note_if_violating<M: Checked>(
 ) -> Verdict {
     let input = Scenario { model: input.model.under_rules_of(&journal.plan.model), ..input };
     let verdict = input.verdict();
-    let runs = Violating::all((&input, &verdict.failures), None, stage);
+    let runs = FailingRun::all((&input, &verdict.failures), None, stage);
     journal.save_new(runs.clone());
     journal.shrink_saved(&|_| None);
     journal.state().backlog.further.extend(runs);

@@ -82,6 +82,6 @@ fn gh(arguments: &[&str], input: &str) -> Result<String, String> {
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
-    let said = String::from_utf8_lossy(&output.stderr);
-    Err(format!("{} ends with {}: {}", asked(), output.status, said.trim()))
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    Err(format!("{} ends with {}: {}", asked(), output.status, stderr.trim()))
 }

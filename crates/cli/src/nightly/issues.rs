@@ -17,13 +17,13 @@ const NOT_SHRUNK: &str = "not-shrunk";
 /// # Errors
 /// If `gh` cannot be run, or fails: its arguments and its output. The other issues are opened all the same.
 pub fn open_issues(result: &NightlyResult) -> Result<Vec<String>, String> {
-    let Told { opened, errors, .. } = tell(result);
+    let IssueUpdates { opened, errors, .. } = update_issues(result);
     if errors.is_empty() { Ok(opened) } else { Err(errors.join("\n")) }
 }
 
 /// The signatures of new issues, the issues with new comments, and the failures of `gh`.
 #[derive(Default)]
-pub(crate) struct Told {
+pub(crate) struct IssueUpdates {
     pub(crate) opened: Vec<String>,
     pub(crate) commented: Vec<String>,
     pub(crate) errors: Vec<String>,
@@ -107,18 +107,18 @@ impl Record {
 }
 
 /// As [`open_issues`].
-pub(crate) fn tell(result: &NightlyResult) -> Told {
-    let mut told = Told::default();
+pub(crate) fn update_issues(result: &NightlyResult) -> IssueUpdates {
+    let mut updates = IssueUpdates::default();
     if result.findings.is_empty() {
-        return told;
+        return updates;
     }
-    told.errors.extend(github::create_label().err());
+    updates.errors.extend(github::create_label().err());
     let issues = match github::issues() {
         Ok(issues) => issues,
         // Without the list, every night would open its issues again.
         Err(why) => {
-            told.errors.push(why);
-            return told;
+            updates.errors.push(why);
+            return updates;
         }
     };
     let mut known: Vec<_> = issues.iter().map(Record::of_issue).collect();
@@ -126,9 +126,10 @@ pub(crate) fn tell(result: &NightlyResult) -> Told {
     let mut tonight = None;
     for cause in result.causes() {
         let mut records: Vec<_> = cause.iter().map(|it| Record::of(result, it)).collect();
-        let home = home_of(&cause, &mut records, &mut known).map(|it| issues[it].id.clone());
+        let known_issue =
+            issue_of(&cause, &mut records, &mut known).map(|it| issues[it].id.clone());
         let is_unshrunk = cause.iter().all(|it| it.is_unshrunk());
-        let home = tonight.clone().filter(|_| is_unshrunk).or(home);
+        let known_issue = tonight.clone().filter(|_| is_unshrunk).or(known_issue);
         let name = if is_unshrunk { NOT_SHRUNK } else { &cause[0].signature };
         let new = cause
             .iter()
@@ -139,50 +140,50 @@ pub(crate) fn tell(result: &NightlyResult) -> Told {
         let open = || {
             let title = format!("{TITLE}{}", Symptoms::word(name));
             let opened = github::open(&title, &texts.next().unwrap_or_default());
-            opened.inspect(|_| told.opened.push(name.into()))
+            opened.inspect(|_| updates.opened.push(name.into()))
         };
-        let issue = home.map_or_else(open, Ok);
-        let Ok(issue) = issue.map_err(|why| told.errors.push(why)) else { continue };
+        let issue = known_issue.map_or_else(open, Ok);
+        let Ok(issue) = issue.map_err(|why| updates.errors.push(why)) else { continue };
         tonight = tonight.or(cause[0].invariant.as_ref().map(|_| issue.clone()));
         for text in texts {
             match github::comment(&issue, &text) {
-                Ok(()) => told.commented.push(issue.clone()),
-                Err(why) => told.errors.push(why),
+                Ok(()) => updates.commented.push(issue.clone()),
+                Err(why) => updates.errors.push(why),
             }
         }
     }
-    told.commented.dedup();
-    told
+    updates.commented.dedup();
+    updates
 }
 
 /// The issue that a cause belongs to.
-fn home_of(
+fn issue_of(
     cause: &[&NightlyFinding],
     records: &mut [Record],
     known: &mut [Record],
 ) -> Option<usize> {
     let is_unshrunk = cause.iter().all(|it| it.is_unshrunk());
     let home_by = |fits: &dyn Fn(&Record, &Record) -> bool| {
-        let mut telling = records.iter().filter(|it| is_unshrunk || it.unshrunk.is_empty());
-        telling.find_map(|record| known.iter().position(|it| fits(it, record)))
+        let mut relevant = records.iter().filter(|it| is_unshrunk || it.unshrunk.is_empty());
+        relevant.find_map(|record| known.iter().position(|it| fits(it, record)))
     };
     if is_unshrunk {
         return home_by(&Record::awaits_cause).or_else(|| home_by(&Record::shows));
     }
-    if let Some(home) = home_by(&Record::shows).or_else(|| home_by(&Record::resembles)) {
+    if let Some(known_issue) = home_by(&Record::shows).or_else(|| home_by(&Record::resembles)) {
         // An issue that took on the symptoms of its comments would in the end resemble every bug.
         for record in records {
             record.symptoms = Symptoms::default();
         }
-        return Some(home);
+        return Some(known_issue);
     }
     // A later nightly run shows what an earlier one could not shrink. Only one cause takes that issue over.
-    let home = home_by(&|issue, finding| {
+    let known_issue = home_by(&|issue, finding| {
         let mut kinds = finding.symptoms.kinds.iter().chain(&finding.signatures);
         issue.awaits_cause(finding) && kinds.any(|it| issue.unshrunk.contains(it))
     })?;
-    known[home].has_cause = true;
-    Some(home)
+    known[known_issue].has_cause = true;
+    Some(known_issue)
 }
 
 /// The findings as few texts that GitHub accepts. Each begins with `origin`.

@@ -2,7 +2,7 @@
 
 use super::backlog::Backlog;
 use super::plan::{Plan, Project};
-use super::saved::Saved;
+use super::saved::SavedRuns;
 use super::sighted::Search;
 use crate::report::{
     Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
@@ -22,7 +22,7 @@ use std::time::Instant;
 pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
     pub(super) project: &'p Project<'p, M>,
-    pub(super) go_on: &'p (dyn Fn() -> bool + Sync),
+    pub(super) proceed: &'p (dyn Fn() -> bool + Sync),
     /// No step of the model runs under this lock, because a step may never end.
     state: Mutex<State<M>>,
 }
@@ -33,7 +33,7 @@ pub(super) struct State<M: Checked> {
     pub(super) running: (String, Instant),
     /// The findings that are not violations in saved scenarios.
     pub(super) others: Vec<(NightlyFinding, Symptoms)>,
-    pub(super) saved: Saved<M>,
+    pub(super) saved: SavedRuns<M>,
     pub(super) backlog: Backlog<M>,
     /// The search in progress.
     pub(super) search: Option<Arc<Search<M>>>,
@@ -48,20 +48,20 @@ impl<'p, M: Checked> Journal<'p, M> {
     pub(crate) fn new(
         plan: &'p Plan<'p, M>,
         project: &'p Project<'p, M>,
-        go_on: &'p (dyn Fn() -> bool + Sync),
+        proceed: &'p (dyn Fn() -> bool + Sync),
     ) -> Self {
         let state = State {
             stages: project.configuration.iter().cloned().collect(),
             running: ("start".into(), Instant::now()),
             others: Vec::new(),
-            saved: Saved::default(),
+            saved: SavedRuns::default(),
             backlog: Backlog::new(project.shrink_for),
             search: None,
             tally: Tally::new::<M>(),
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
-        let journal = Self { plan, project, go_on, state: Mutex::new(state) };
+        let journal = Self { plan, project, proceed, state: Mutex::new(state) };
         journal.change(|_| ());
         journal
     }
@@ -102,7 +102,7 @@ impl<'p, M: Checked> Journal<'p, M> {
     pub(super) fn stage(&self, name: &str, run: impl FnOnce() -> (Ending, String)) {
         self.begin(name);
         let started = Instant::now();
-        let (ending, did) = if (self.go_on)() {
+        let (ending, did) = if (self.proceed)() {
             let cut_off = || (Ending::Interrupted, "stopped in the middle of a run".into());
             stop::attempt_with_overtime(run).unwrap_or_else(cut_off)
         } else {
@@ -114,7 +114,7 @@ impl<'p, M: Checked> Journal<'p, M> {
 
     /// The ending of a stage that runs until it is stopped: by its time limit (`Ran`) or by the user (`Interrupted`).
     pub(super) fn ending(&self) -> Ending {
-        if (self.go_on)() { Ending::Ran } else { Ending::Interrupted }
+        if (self.proceed)() { Ending::Ran } else { Ending::Interrupted }
     }
 
     /// The model with the widest bounds.

@@ -27,7 +27,7 @@ mod targets;
 pub(crate) use budget::quarter_of;
 pub use highwater_fuzzing::FuzzTarget;
 pub use issues::open_issues;
-pub(crate) use issues::tell;
+pub(crate) use issues::update_issues;
 pub(crate) use journal::Journal;
 pub(crate) use plan::Project;
 pub use plan::{FuzzPlan, NightlyError, Plan, Replayed};
@@ -35,16 +35,16 @@ pub use plan::{FuzzPlan, NightlyError, Plan, Replayed};
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage};
 use highwater_engine::model::Checked;
 use highwater_engine::watch::Unfinished;
-use saved::Violating;
+use saved::FailingRun;
 
-/// Runs all planned stages on the current rayon pool. `go_on` can end it early; `on_stage` is called at the start of
+/// Runs all planned stages on the current rayon pool. `proceed` can end it early; `on_stage` is called at the start of
 /// each stage. A file that cannot be read or written makes the result incomplete.
 ///
 /// # Errors
 /// If a folder of the corpus cannot be read.
 pub fn run<M: Checked>(
     plan: &Plan<'_, M>,
-    go_on: impl Fn() -> bool + Sync,
+    proceed: impl Fn() -> bool + Sync,
     mut on_stage: impl FnMut(&str),
 ) -> Result<NightlyResult, NightlyError> {
     let project = Project {
@@ -59,7 +59,7 @@ pub fn run<M: Checked>(
         publish: None,
         on_saved: &|_, _| (),
     };
-    let journal = Journal::new(plan, &project, &go_on);
+    let journal = Journal::new(plan, &project, &proceed);
     journal.run(&mut on_stage)?;
     Ok(journal.end())
 }
@@ -114,7 +114,7 @@ impl<M: Checked> Journal<'_, M> {
         self.save_sighted(&search);
         if let Some((scenario, failures)) = step.violations(&search.model, search.model.usual()) {
             let found = step.sequence.map(|sequence| search.found(sequence));
-            self.save_new(Violating::all((&scenario, &failures), found, &search.stage));
+            self.save_new(FailingRun::all((&scenario, &failures), found, &search.stage));
         }
         self.state().backlog.budget.share = budget::Share::All;
         self.shrink_saved(&|it| search.soonest(it));

@@ -1,7 +1,7 @@
 //! The ladder of `explore --any-network`, for the models that ask for it.
 
 use super::journal::Journal;
-use super::saved::Violating;
+use super::saved::FailingRun;
 use crate::lab::{Exit, memory};
 use crate::report::{Ending, NightlyFinding, ProofReport};
 use highwater_base::stop;
@@ -24,7 +24,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
         return (Ending::LeftOut, "the given options are not those of an exploration".into());
     }
     model.fix_parameters(fixed.clone());
-    let proceed = || (journal.go_on)() && started.elapsed() < time;
+    let proceed = || (journal.proceed)() && started.elapsed() < time;
     let mut task = Task::new(model.usual_of_states());
     (task.fixed, task.climbs_on, task.proceed) = (fixed, true, &proceed);
     task.memory_max = memory::budget(None).map_or(u64::MAX, |it| it as u64);
@@ -34,7 +34,7 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
     };
     if let Some(case) = &ladder.counterexample {
         let run = (&case.scenario, std::slice::from_ref(&case.failure));
-        journal.save_new(Violating::all(run, None, STAGE));
+        journal.save_new(FailingRun::all(run, None, STAGE));
         journal.shrink_saved(&|_| None);
     }
     let report = ProofReport::of(&model, &task, &ladder, false);

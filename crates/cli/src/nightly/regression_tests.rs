@@ -22,7 +22,7 @@ pub(super) fn run<M: Checked>(
         return (Ending::LeftOut, "the folder has no scenario file".into());
     }
     let (mut tests, mut errors) = (Vec::new(), Vec::new());
-    for file in files.iter().take_while(|_| (journal.go_on)()) {
+    for file in files.iter().take_while(|_| (journal.proceed)()) {
         match test(file) {
             Ok(test) => {
                 if test.exit() == Exit::Violated {

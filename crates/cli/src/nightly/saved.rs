@@ -14,37 +14,37 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 /// The saved scenarios of a nightly run.
-pub(super) struct Saved<M: Checked> {
-    pub(super) all: Vec<One<M>>,
+pub(super) struct SavedRuns<M: Checked> {
+    pub(super) all: Vec<SavedRun<M>>,
     /// The symptoms whose scenario is saved, or being saved.
     claimed: BTreeSet<Symptom>,
     pub(super) announced: BTreeSet<PropertyId>,
     /// The runs that were saved since the last shrinking, each with its index in `all`.
-    pub(super) unshrunk: Vec<(usize, Violating<M>)>,
+    pub(super) unshrunk: Vec<(usize, FailingRun<M>)>,
 }
 
 /// The first violation of a run, and the one that its file expects.
-pub(super) type Way = [Symptom; 2];
+pub(super) type FailureMode = [Symptom; 2];
 
-pub(super) struct One<M: Checked> {
+pub(super) struct SavedRun<M: Checked> {
     pub(super) listed: NightlyFinding,
     pub(super) symptoms: Symptoms,
     pub(super) file: Option<PathBuf>,
     /// The kind of violation that its file expects.
     pub(super) kind: String,
-    pub(super) shrunk: Option<(Way, Arc<Example<M>>)>,
+    pub(super) shrunk: Option<(FailureMode, Arc<Example<M>>)>,
 }
 
 /// A run with a violation.
 #[derive(Clone)]
-pub(super) struct Violating<M: Checked> {
+pub(super) struct FailingRun<M: Checked> {
     pub(super) symptom: Symptom,
     pub(super) case: Case<M>,
     pub(super) found: Option<Found>,
     pub(super) stage: String,
 }
 
-impl<M: Checked> Violating<M> {
+impl<M: Checked> FailingRun<M> {
     /// A run for each of the `failures` of a scenario.
     pub(super) fn all(
         (scenario, failures): (&Scenario<M>, &[Failure]),
@@ -66,14 +66,14 @@ impl<M: Checked> Violating<M> {
     }
 }
 
-impl<M: Checked> Default for Saved<M> {
+impl<M: Checked> Default for SavedRuns<M> {
     fn default() -> Self {
         let (all, claimed, announced, unshrunk) = Default::default();
         Self { all, claimed, announced, unshrunk }
     }
 }
 
-impl<M: Checked> Saved<M> {
+impl<M: Checked> SavedRuns<M> {
     pub(super) fn is_empty(&self) -> bool {
         self.all.is_empty()
     }
@@ -128,7 +128,7 @@ pub(super) fn length<M: Checked>(finding: &Finding<M>) -> usize {
 }
 
 /// `None` if the violation does not recur.
-pub(super) fn way_of<M: Checked>(finding: &Finding<M>) -> Option<Way> {
+pub(super) fn failure_mode_of<M: Checked>(finding: &Finding<M>) -> Option<FailureMode> {
     let verdict = finding.file.scenario.verdict();
     let (first, own) = (verdict.failures.first()?, verdict.failure_of(finding.property)?);
     let own = Symptom::of(own, first);

@@ -1,7 +1,7 @@
 //! Saves each violation as soon as it is seen, and replaces it once it is shrunk.
 
 use super::journal::{Journal, State};
-use super::saved::{One, Violating, Way, length};
+use super::saved::{FailingRun, FailureMode, SavedRun, length};
 use super::sighted::Search;
 use crate::report::{Example, Finding, NightlyFinding, Symptoms, corrected};
 use highwater_base::files::{replace, save_beside};
@@ -26,7 +26,7 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Saves those of the runs that show something new, as they are. Announces the first file of each invariant.
-    pub(super) fn save_new(&self, mut runs: Vec<Violating<M>>) {
+    pub(super) fn save_new(&self, mut runs: Vec<FailingRun<M>>) {
         runs.retain(|run| self.state().saved.claim(&run.symptom));
         // A replay may never end, so all are saved before any is replayed.
         let saved: Vec<_> = runs.into_iter().filter_map(|run| self.save_unshrunk(run)).collect();
@@ -39,7 +39,7 @@ impl<M: Checked> Journal<'_, M> {
         }
     }
 
-    fn save_unshrunk(&self, run: Violating<M>) -> Option<(Finding<M>, PathBuf)> {
+    fn save_unshrunk(&self, run: FailingRun<M>) -> Option<(Finding<M>, PathBuf)> {
         let finding = Finding::new(&run.case, run.found);
         let (kind, key) = (kind_of(&finding), format!("{:?}", run.symptom));
         let file = self.write(Ok(finding.file.to_json()), None, (&kind, &key));
@@ -47,13 +47,13 @@ impl<M: Checked> Journal<'_, M> {
             NightlyFinding::unshrunk(&finding, &run.case.failure, file.as_deref(), &run.stage);
         self.change(|State { saved, .. }| {
             saved.unshrunk.push((saved.all.len(), run));
-            saved.all.push(One { listed, symptoms, file: file.clone(), kind, shrunk: None });
+            saved.all.push(SavedRun { listed, symptoms, file: file.clone(), kind, shrunk: None });
         });
         Some((finding, file?))
     }
 
     /// Saves a shorter run in place of the one with this index, if no time is left to explain it.
-    pub(super) fn put_unexplained(&self, index: usize, run: &Violating<M>) {
+    pub(super) fn put_unexplained(&self, index: usize, run: &FailingRun<M>) {
         let (finding, earlier) =
             (Finding::new(&run.case, run.found), self.state().saved.all[index].file.clone());
         let Some(file) =
@@ -81,15 +81,15 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Saves an example with a new signature, or puts it in place of a longer one that fails in the same way.
-    pub(super) fn keep(&self, way: Way, example: &Arc<Example<M>>, stage: &str) {
+    pub(super) fn keep(&self, mode: FailureMode, example: &Arc<Example<M>>, stage: &str) {
         // A mixed run may count for another cause, so it cannot stand for a plain one.
         let is_alike = |it: &Example<M>| {
             it.signature == example.signature && (example.is_mixed() || !it.is_mixed())
         };
-        let is_longer = |one: &One<M>| {
-            one.shrunk.as_ref().is_some_and(|(its_way, it)| {
-                (its_way, &it.signature, it.is_mixed())
-                    == (&way, &example.signature, example.is_mixed())
+        let is_longer = |one: &SavedRun<M>| {
+            one.shrunk.as_ref().is_some_and(|(its_mode, it)| {
+                (its_mode, &it.signature, it.is_mixed())
+                    == (&mode, &example.signature, example.is_mixed())
                     && length(&it.finding) > length(&example.finding)
             })
         };
@@ -98,7 +98,7 @@ impl<M: Checked> Journal<'_, M> {
             !known.iter().any(|it| is_alike(it)) && example.explained_by(known).is_none()
         };
         if longer.is_some() || self.with_examples(is_new) {
-            self.put(longer, way, example, stage);
+            self.put(longer, mode, example, stage);
         }
     }
 
@@ -106,7 +106,7 @@ impl<M: Checked> Journal<'_, M> {
     pub(super) fn put(
         &self,
         index: Option<usize>,
-        way: Way,
+        mode: FailureMode,
         example: &Arc<Example<M>>,
         stage: &str,
     ) {
@@ -114,12 +114,12 @@ impl<M: Checked> Journal<'_, M> {
         // If the shrunk run cannot be written, the file keeps the longer one.
         let (json, kind) = (example.finding.replayable_json(), kind_of(&example.finding));
         let file = self.write(json, earlier.clone(), (&kind, &example.signature)).or(earlier);
-        let mut one = One {
+        let mut one = SavedRun {
             listed: NightlyFinding::of_example(example, file.as_deref(), stage),
             symptoms: example.symptoms.clone(),
             file,
             kind,
-            shrunk: Some((way, Arc::clone(example))),
+            shrunk: Some((mode, Arc::clone(example))),
         };
         self.change(|state| match index {
             Some(index) => {

@@ -51,7 +51,7 @@ pub(super) fn run<M: Checked>(
                 let search = Search::new(journal.plan, model, profile, &name);
                 let sightings = search.sightings.clone();
                 let (ending, did) = stage(journal, search, share);
-                let Some((time, sequence)) = sightings.cut_off().filter(|_| (journal.go_on)())
+                let Some((time, sequence)) = sightings.cut_off().filter(|_| (journal.proceed)())
                 else {
                     return (ending, did);
                 };
@@ -90,7 +90,7 @@ fn stage<M: Checked>(
     if let Ended::Unsound(unsound) = &results.ended {
         let explanation = format!("sequence {} of seed {seed}: {}", unsound.sequence, unsound.flaw);
         journal.note(NightlyFinding::other("unsound".into(), &name, explanation));
-    } else if tally.sequences == 0 && (journal.go_on)() {
+    } else if tally.sequences == 0 && (journal.proceed)() {
         return (Ending::NotRun, "time ran out before the first sequence".into());
     }
     let did = format!(
@@ -119,7 +119,7 @@ pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Endi
     while let Some(corrected) = journal.corrected(model)
         && corrected.title() != searched
         && let Some(left) = limit.checked_sub(started.elapsed())
-        && (journal.go_on)()
+        && (journal.proceed)()
     {
         searched = corrected.title();
         let search = Search::new(journal.plan, &corrected, None, stage);
@@ -155,7 +155,7 @@ fn search_for<M: Checked>(
     let proceed = || {
         pause(&|| journal.save_sighted(&search));
         let paused = Duration::from_micros(paused_micros.load(Relaxed));
-        (journal.go_on)() && started.elapsed().saturating_sub(paused) < time
+        (journal.proceed)() && started.elapsed().saturating_sub(paused) < time
     };
     let mut postponed_micros = 0;
     let on_round = |_: &Results| {

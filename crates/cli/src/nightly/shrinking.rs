@@ -3,7 +3,7 @@
 use super::backlog::Backlog;
 use super::budget::Share;
 use super::journal::Journal;
-use super::saved::{Violating, Way, length, way_of};
+use super::saved::{FailingRun, FailureMode, failure_mode_of, length};
 use crate::report::{Ending, Example, Finding, NightlyFinding};
 use highwater_base::text::counted;
 use highwater_base::{parallel, sort, stop};
@@ -17,7 +17,7 @@ use std::time::Instant;
 
 impl<M: Checked> Journal<'_, M> {
     /// Shrinks the runs that were saved as they were, while the budget lasts. `sooner` may have a shorter one.
-    pub(super) fn shrink_saved(&self, sooner: &dyn Fn(&Symptom) -> Option<Violating<M>>) {
+    pub(super) fn shrink_saved(&self, sooner: &dyn Fn(&Symptom) -> Option<FailingRun<M>>) {
         let mut runs = take(&mut self.state().saved.unshrunk);
         for (_, run) in &mut runs {
             if let Some(sooner) = (!stop::is_overdue()).then(|| sooner(&run.symptom)).flatten() {
@@ -26,7 +26,7 @@ impl<M: Checked> Journal<'_, M> {
         }
         runs.append(&mut self.state().backlog.new);
         // The first violation of a run is nearest to its bug.
-        sort::by_key(&mut runs, |(_, Violating { symptom, case, .. })| {
+        sort::by_key(&mut runs, |(_, FailingRun { symptom, case, .. })| {
             (symptom.is_later, case.scenario.operations.len(), symptom.clone())
         });
         self.state().backlog.budget.begin();
@@ -43,7 +43,7 @@ impl<M: Checked> Journal<'_, M> {
         self.state().backlog.budget.end();
     }
 
-    fn shrink_new(&self, (index, run): &(usize, Violating<M>)) -> Option<Arc<Example<M>>> {
+    fn shrink_new(&self, (index, run): &(usize, FailingRun<M>)) -> Option<Arc<Example<M>>> {
         if !self.may_shrink() {
             self.state().backlog.new.push((*index, run.clone()));
             return None;
@@ -53,15 +53,15 @@ impl<M: Checked> Journal<'_, M> {
             return None;
         };
         let finding = Finding::new(&case, run.found);
-        let explained =
-            self.within_budget(|| Some((way_of(&finding)?, Arc::new(Example::of(finding)))));
+        let explained = self
+            .within_budget(|| Some((failure_mode_of(&finding)?, Arc::new(Example::of(finding)))));
         self.state().backlog.cut_short += u64::from(is_cut_short || explained.is_none());
         if explained.is_none() {
-            self.put_unexplained(*index, &Violating { case, ..run.clone() });
+            self.put_unexplained(*index, &FailingRun { case, ..run.clone() });
         }
-        let (way, example) = explained??;
-        self.is_shortest(&example.finding, &way);
-        self.put(Some(*index), way, &example, &run.stage);
+        let (mode, example) = explained??;
+        self.is_shortest(&example.finding, &mode);
+        self.put(Some(*index), mode, &example, &run.stage);
         Some(example)
     }
 
@@ -89,27 +89,27 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Shrinks further runs, and keeps those that have a new signature or are shorter.
-    pub(super) fn shrink_further(&self, runs: &[Violating<M>]) {
+    pub(super) fn shrink_further(&self, runs: &[FailingRun<M>]) {
         self.state().backlog.budget.begin();
         let shrunk = parallel::map(runs.len(), |number| {
             let (case, _) = self.may_shrink().then(|| self.shrunk(&runs[number]))??;
             let finding = Finding::new(&case, runs[number].found);
-            Some((self.within_budget(|| way_of(&finding))??, finding, &runs[number].stage))
+            Some((self.within_budget(|| failure_mode_of(&finding))??, finding, &runs[number].stage))
         });
         let mut shrunk: Vec<_> = shrunk.into_iter().flatten().collect();
         sort::by_key(&mut shrunk, |(_, finding, _)| length(finding));
         // Explaining a run takes much longer than shrinking it.
-        shrunk.retain(|(way, finding, _)| self.is_shortest(finding, way));
+        shrunk.retain(|(mode, finding, _)| self.is_shortest(finding, mode));
         let examples = parallel::map(shrunk.len(), |number| {
-            let (way, finding, stage) = &shrunk[number];
-            let explain = || (way.clone(), Arc::new(Example::of(finding.clone())), *stage);
+            let (mode, finding, stage) = &shrunk[number];
+            let explain = || (mode.clone(), Arc::new(Example::of(finding.clone())), *stage);
             self.may_shrink().then(|| self.within_budget(explain))?
         });
         let mut examples: Vec<_> = examples.into_iter().flatten().collect();
         sort::by_key(&mut examples, |(_, example, _)| example.is_mixed());
-        for (way, example, stage) in examples {
+        for (mode, example, stage) in examples {
             self.keep_parts(&example, stage);
-            self.keep(way, &example, stage);
+            self.keep(mode, &example, stage);
         }
         self.state().backlog.budget.end();
     }
@@ -128,7 +128,7 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// The shrunk run, and whether time ran out. `None` if the violation does not recur.
-    fn shrunk(&self, run: &Violating<M>) -> Option<(Case<M>, bool)> {
+    fn shrunk(&self, run: &FailingRun<M>) -> Option<(Case<M>, bool)> {
         let mut shrinker =
             Shrinker::judged_by(&run.symptom, Target::of(&run.case.failure), || true);
         let mut result = Some((run.case.clone(), true));
@@ -140,8 +140,8 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Whether no run that fails in this way was as short. Notes its length.
-    fn is_shortest(&self, finding: &Finding<M>, way: &Way) -> bool {
-        let (key, mut state) = ((finding.file.scenario.model.title(), way.clone()), self.state());
+    fn is_shortest(&self, finding: &Finding<M>, mode: &FailureMode) -> bool {
+        let (key, mut state) = ((finding.file.scenario.model.title(), mode.clone()), self.state());
         let shortest = state.backlog.shortest.entry(key).or_insert(usize::MAX);
         length(finding) < std::mem::replace(shortest, length(finding).min(*shortest))
     }
@@ -154,8 +154,8 @@ impl<M: Checked> Journal<'_, M> {
         let parts =
             || self.with_examples(|known| example.parts(known, &|| started.elapsed() < time));
         for part in self.within_budget(parts).unwrap_or_default() {
-            if let Some(way) = way_of(&part.finding) {
-                self.keep(way, &Arc::new(part), stage);
+            if let Some(mode) = failure_mode_of(&part.finding) {
+                self.keep(mode, &Arc::new(part), stage);
             }
         }
     }

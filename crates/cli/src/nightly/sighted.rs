@@ -1,7 +1,7 @@
 //! A search in progress, and the violating runs that it has seen. It draws them again from their numbers.
 
 use super::plan::Plan;
-use super::saved::Violating;
+use super::saved::FailingRun;
 use crate::report::unshrunk;
 use highwater_base::parallel;
 use highwater_engine::model::Checked;
@@ -40,13 +40,13 @@ impl<M: Checked> Search<M> {
     }
 
     /// The soonest run with a symptom. Unlike the one that was seen first, it does not depend on threads.
-    pub(super) fn soonest(&self, symptom: &Symptom) -> Option<Violating<M>> {
+    pub(super) fn soonest(&self, symptom: &Symptom) -> Option<FailingRun<M>> {
         let (_, sighting) = self.sightings.filtered(&|it| it == symptom).pop()?;
         self.violating(symptom, &sighting)
     }
 
     /// The candidates of `groups`. Shrinking may change what else they violate.
-    pub(super) fn candidates(&self, groups: &Groups) -> Vec<Violating<M>> {
+    pub(super) fn candidates(&self, groups: &Groups) -> Vec<FailingRun<M>> {
         let all = groups.iter().flat_map(|(target, group)| {
             group.candidates.iter().map(move |it| (target, it.sequence))
         });
@@ -57,7 +57,7 @@ impl<M: Checked> Search<M> {
             let verdict = scenario.verdict();
             let failure = verdict.failure_of(target.property)?;
             let symptom = Symptom { is_later: true, ..Symptom::of(failure, failure) };
-            Some(Violating::new(
+            Some(FailingRun::new(
                 symptom,
                 (&scenario, failure),
                 Some(self.found(sequence)),
@@ -67,10 +67,14 @@ impl<M: Checked> Search<M> {
         runs.into_iter().flatten().collect()
     }
 
-    pub(super) fn violating(&self, symptom: &Symptom, sighting: &Sighting) -> Option<Violating<M>> {
+    pub(super) fn violating(
+        &self,
+        symptom: &Symptom,
+        sighting: &Sighting,
+    ) -> Option<FailingRun<M>> {
         let case = unshrunk::drawn(&*self.source, self.seed, sighting)?;
         let (found, stage) = (Some(self.found(sighting.sequence)), self.stage.clone());
-        Some(Violating { symptom: symptom.clone(), case, found, stage })
+        Some(FailingRun { symptom: symptom.clone(), case, found, stage })
     }
 
     fn draw(&self, sequence: u64) -> Option<Scenario<M>> {

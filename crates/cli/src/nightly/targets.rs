@@ -46,13 +46,13 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, on_stage: &mut dyn FnMut
     on_stage("building the fuzz targets");
     let mut cargo = None;
     let has_nodes = journal.plan.model.has_nodes();
-    let build = || CargoFuzz::build(&plan.project, targets, has_nodes, journal.go_on);
+    let build = || CargoFuzz::build(&plan.project, targets, has_nodes, journal.proceed);
     journal.stage("fuzz build", || match build() {
         Ok(built) => {
             cargo = Some(built);
             (Ending::Ran, "built the fuzz targets".into())
         }
-        Err(_) if !(journal.go_on)() => (Ending::Interrupted, "stopped while building".into()),
+        Err(_) if !(journal.proceed)() => (Ending::Interrupted, "stopped while building".into()),
         Err(reason) => (Ending::NotRun, reason),
     });
     on_stage("fuzz targets");
@@ -95,11 +95,11 @@ struct Stats {
 impl<M: Checked> Fuzzing<'_, M> {
     /// Runs the targets, as many at a time as this pool has threads. A target that never starts gets no stage.
     fn fuzz_all(&self, stages: &[OnceLock<Stage>]) {
-        let (Journal { plan: night, go_on, .. }, next) = (self.journal, AtomicUsize::new(0));
+        let (Journal { plan: night, proceed, .. }, next) = (self.journal, AtomicUsize::new(0));
         let workers = parallel::threads().min(night.targets.len());
         let work = || {
             while let index = next.fetch_add(1, Ordering::Relaxed)
-                && let Some(&target) = night.targets.get(index).filter(|_| go_on())
+                && let Some(&target) = night.targets.get(index).filter(|_| proceed())
             {
                 let started = Instant::now();
                 let fuzzed =
@@ -121,7 +121,7 @@ impl<M: Checked> Fuzzing<'_, M> {
         let (mut stats, mut known) = (Stats::default(), Vec::<PathBuf>::new());
         for start in 1..=STARTS_MAX {
             let time = share.saturating_sub(started.elapsed());
-            if start > 1 && (time < Duration::from_secs(1) || !(journal.go_on)()) {
+            if start > 1 && (time < Duration::from_secs(1) || !(journal.proceed)()) {
                 break;
             }
             let (status, log) = self.start(target, time, &artifacts)?;
@@ -147,7 +147,7 @@ impl<M: Checked> Fuzzing<'_, M> {
             }
         }
         let found = known.len();
-        let is_idle = stats.executions == 0 && found == 0 && (journal.go_on)();
+        let is_idle = stats.executions == 0 && found == 0 && (journal.proceed)();
         let ending = if is_idle { Ending::NotRun } else { journal.ending() };
         Ok((ending, stats.in_words(started.elapsed(), found)))
     }
@@ -158,7 +158,7 @@ impl<M: Checked> Fuzzing<'_, M> {
         target: FuzzTarget,
         time: Duration,
         artifacts: &Path,
-    ) -> Result<cargo_fuzz::Ended, NightlyError> {
+    ) -> Result<cargo_fuzz::CommandResult, NightlyError> {
         let night = self.journal.plan;
         let corpus = absolute(&self.plan.corpora.join(target.name))?;
         let seeds = night.corpus.join(target.seeds);
@@ -175,7 +175,7 @@ impl<M: Checked> Fuzzing<'_, M> {
         // The nightly run shrinks the artifacts itself.
         cargo.env(OUT_VARIABLE, "");
         cargo.env(MODEL_VARIABLE, night.model.title());
-        cargo_fuzz::run(&mut cargo, self.journal.go_on)
+        cargo_fuzz::run(&mut cargo, self.journal.proceed)
             .map_err(|error| NightlyError::new("cargo", error))
     }
 
@@ -231,8 +231,8 @@ fn crash_in<'l>(log: &'l str, target: FuzzTarget, artifact: &Path) -> (&'l str, 
 
 /// Whether this line is libFuzzer's message about a saved input.
 fn is_of_an_artifact(line: &str) -> bool {
-    let [begins, goes_on] = ARTIFACT_WRITTEN;
-    line.strip_prefix(begins).is_some_and(|rest| rest.contains(goes_on))
+    let [begins, proceed] = ARTIFACT_WRITTEN;
+    line.strip_prefix(begins).is_some_and(|rest| rest.contains(proceed))
 }
 
 /// Whether libFuzzer says in this log that it has saved `file`.
@@ -324,9 +324,9 @@ mod tests {
     /// The first line is libFuzzer's own (LLVM 20, `Fuzzer::WriteUnitToFileWithPrefix`).
     #[test]
     fn quoted_messages_are_not_taken_for_libfuzzers_own() {
-        let said = "artifact_prefix='/out/artifacts/counter_ops/'; Test unit written to \
+        let stderr = "artifact_prefix='/out/artifacts/counter_ops/'; Test unit written to \
                     /out/artifacts/counter_ops/crash-d5d736846b55992f257a0eaf7ddc4fea91a7fe0b";
-        assert!(is_of_an_artifact(said));
+        assert!(is_of_an_artifact(stderr));
         for other in ["Test unit written to ARTIFACT", "artifact_prefix='./'", "", "k0=v1"] {
             assert!(!is_of_an_artifact(other), "{other}");
         }

@@ -32,7 +32,7 @@ fn counts_json(
     let operations = facts.kinds.iter().enumerate().map(|(kind, name)| {
         let answers = tally.answers.of(Kind(kind));
         let sum = |is_refused| {
-            let counts = answers.iter().filter(|(way, _)| way.is_refused() == is_refused);
+            let counts = answers.iter().filter(|(answer, _)| answer.is_refused() == is_refused);
             counts.map(|(_, count)| count).sum::<u64>()
         };
         let sorted = |answers: &mut dyn Iterator<Item = (String, u64)>| {
@@ -41,8 +41,8 @@ fn counts_json(
             counts.sort_keys();
             counts
         };
-        let mut all = answers.iter().map(|(way, count)| (way.to_string(), *count));
-        let mut refusals = answers.iter().filter_map(|(way, count)| match way {
+        let mut all = answers.iter().map(|(answer, count)| (answer.to_string(), *count));
+        let mut refusals = answers.iter().filter_map(|(answer, count)| match answer {
             Answered::Refused(why) => Some(((*why).to_owned(), *count)),
             Answered::Applied(_) => None,
         });
@@ -77,8 +77,8 @@ fn counts_json(
     }
     for (number, path) in counted.iter().enumerate() {
         let count = tally.counted.get(number).copied().unwrap_or_default();
-        let place = path.split('.').fold(&mut coverage, |place, name| &mut place[name]);
-        *place = count.into();
+        let field = path.split('.').fold(&mut coverage, |field, name| &mut field[name]);
+        *field = count.into();
     }
     coverage
 }

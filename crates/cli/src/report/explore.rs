@@ -201,6 +201,6 @@ impl<'e, M: Checked> ExploreReport<'e, M> {
 /// The parameters of a model in words, without the `omitted` ones.
 pub(super) fn configuration_of<M: Checked>(model: &M, omitted: &[&str]) -> String {
     let is_told = |one: &Parameter<M>| one.is_told(model) && !omitted.contains(&one.name());
-    let told = |one: Parameter<M>| format!("{} {}", one.heading(), one.in_words(model));
-    model.own_parameters().into_iter().filter(is_told).map(told).collect::<Vec<_>>().join(", ")
+    let words = |one: Parameter<M>| format!("{} {}", one.heading(), one.in_words(model));
+    model.own_parameters().into_iter().filter(is_told).map(words).collect::<Vec<_>>().join(", ")
 }

@@ -25,8 +25,8 @@ pub fn merge(
     is_scenario: impl Fn(&Path, &Value) -> Result<(), ScenarioError>,
 ) -> Result<SearchResult, String> {
     for (file, shard) in &shards {
-        if let Some((place, reason)) = shard.nonsense(&is_scenario) {
-            return Err(format!("{file}: at {place}: {reason}"));
+        if let Some((json_path, reason)) = shard.nonsense(&is_scenario) {
+            return Err(format!("{file}: at {json_path}: {reason}"));
         }
     }
     sort::by_key(&mut shards, |(_, shard)| shard.ranges.first().copied());
@@ -106,7 +106,9 @@ fn add(
     whole.groups = merge_groups(&whole.coverage, std::mem::take(&mut whole.groups), shard.groups);
     add_numbers(&mut whole.coverage, &shard.coverage, "coverage")
         .and_then(|()| add_numbers(&mut whole.timing, &shard.timing, "timing"))
-        .map_err(|place| format!("{file}: at {place}: not the kind of value that {before} has"))?;
+        .map_err(|json_path| {
+            format!("{file}: at {json_path}: not the kind of value that {before} has")
+        })?;
     if let (Some(seconds), operations) = (whole.timing["seconds"].as_f64(), whole.operations) {
         whole.timing["operations_per_second"] = json!(operations as f64 / seconds);
     }
@@ -120,13 +122,13 @@ fn merge_groups(
     other: Vec<GroupResult>,
 ) -> Vec<GroupResult> {
     let invariants = coverage["invariants"].as_object();
-    let place_of = |name: &str| {
-        let place = invariants.and_then(|all| all.keys().position(|known| known == name));
-        place.unwrap_or(usize::MAX)
+    let index_of = |name: &str| {
+        let index = invariants.and_then(|all| all.keys().position(|known| known == name));
+        index.unwrap_or(usize::MAX)
     };
     let mut merged: BTreeMap<_, GroupResult> = BTreeMap::new();
     for group in one.into_iter().chain(other) {
-        let key = (place_of(&group.invariant), group.kind.clone(), Phase::from_name(&group.phase));
+        let key = (index_of(&group.invariant), group.kind.clone(), Phase::from_name(&group.phase));
         match merged.get_mut(&key) {
             None => {
                 merged.insert(key, group);
@@ -144,12 +146,12 @@ fn merge_groups(
 }
 
 /// Adds numbers field by field; fields that are only in `other` are copied. If the structures differ, returns the path
-/// of the difference, which begins with `place`.
-fn add_numbers(sum: &mut Value, other: &Value, place: &str) -> Result<(), String> {
+/// of the difference, which begins with `json_path`.
+fn add_numbers(sum: &mut Value, other: &Value, json_path: &str) -> Result<(), String> {
     if let (Value::Object(sum), Value::Object(other)) = (&mut *sum, other) {
         for (name, value) in other {
             if let Some(part) = sum.get_mut(name) {
-                add_numbers(part, value, &format!("{place}.{name}"))?;
+                add_numbers(part, value, &format!("{json_path}.{name}"))?;
             } else {
                 sum.insert(name.clone(), value.clone());
                 sum.sort_keys();
@@ -161,10 +163,10 @@ fn add_numbers(sum: &mut Value, other: &Value, place: &str) -> Result<(), String
         json!(one.saturating_add(two))
     } else if let (Some(one), Some(two)) = (sum.as_f64(), other.as_f64()) {
         json!(one + two)
-    } else if (place.contains(NOT_APPLICABLE) || sum.is_boolean()) && sum == other {
+    } else if (json_path.contains(NOT_APPLICABLE) || sum.is_boolean()) && sum == other {
         return Ok(());
     } else {
-        return Err(place.to_owned());
+        return Err(json_path.to_owned());
     };
     Ok(())
 }

@@ -121,8 +121,8 @@ impl NightlyResult {
         let (unknown, mut causes): (Vec<Vec<_>>, Vec<_>) = causes
             .partition(|cause: &Vec<&NightlyFinding>| cause.iter().all(|it| it.is_unshrunk()));
         if !unknown.is_empty() {
-            let place = causes.iter().take_while(|it| it[0].invariant.is_some()).count();
-            causes.insert(place, unknown.concat());
+            let index = causes.iter().take_while(|it| it[0].invariant.is_some()).count();
+            causes.insert(index, unknown.concat());
         }
         causes
     }
@@ -233,20 +233,21 @@ impl NightlyResult {
 
     /// Returns the field and description of a value that no run can produce, if there is one.
     pub fn nonsense(&self) -> Option<(String, String)> {
-        let said = |place: &str, reason: &str| Some((place.to_owned(), reason.to_owned()));
+        let invalid =
+            |json_path: &str, reason: &str| Some((json_path.to_owned(), reason.to_owned()));
         let is_shard = |&[shard, of]: &[u64; 2]| 1 <= shard && shard <= of && of <= SHARDS_MAX;
         if self.shards.is_empty() || !self.shards.iter().all(is_shard) {
-            return said("shards", "shards are [I, N] with I from 1 to N, at most 1,000");
+            return invalid("shards", "shards are [I, N] with I from 1 to N, at most 1,000");
         }
         if self.stages.is_empty() {
-            return said("stages", "is empty; expected at least one stage");
+            return invalid("stages", "is empty; expected at least one stage");
         }
         if self.coverage.is_empty() {
-            return said("coverage", "is empty; expected the coverage of each shard");
+            return invalid("coverage", "is empty; expected the coverage of each shard");
         }
         self.coverage.iter().enumerate().find_map(|(index, coverage)| {
-            let (place, reason) = coverage_nonsense(coverage)?;
-            Some((format!("coverage[{index}]{place}"), reason))
+            let (json_path, reason) = coverage_nonsense(coverage)?;
+            Some((format!("coverage[{index}]{json_path}"), reason))
         })
     }
 

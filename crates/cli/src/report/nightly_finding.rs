@@ -102,12 +102,12 @@ impl NightlyFinding {
 
     /// The finding for a violation that did not recur when its run was repeated.
     pub(crate) fn nondeterminism(property: PropertyId, found: Option<Found>, stage: &str) -> Self {
-        let (invariant, place) = (property.name(), |it: Found| {
+        let (invariant, origin) = (property.name(), |it: Found| {
             format!(" in sequence {} of seed {}", it.sequence, it.seed)
         });
         let explanation = format!(
             "the violation of {invariant}{} did not reproduce",
-            found.map_or(String::new(), place)
+            found.map_or(String::new(), origin)
         );
         Self::other(format!("nondeterminism-{invariant}"), stage, explanation)
     }
@@ -141,7 +141,7 @@ impl NightlyFinding {
     }
 
     /// How the other findings of its group are related, if it is the first.
-    pub(crate) fn kinship(&self, of_one_bug: &'static str) -> &'static str {
+    pub(crate) fn relation_in_words(&self, of_one_bug: &'static str) -> &'static str {
         if self.is_unshrunk() { "not shrunk either" } else { of_one_bug }
     }
 

@@ -26,7 +26,7 @@ impl NightlyResult {
                 let more = counted(cause.len() as u64 - 1, "more finding");
                 let sections = cause[1..].iter().map(|it| it.section("####") + "\n");
                 text.push_str(&folded(
-                    &format!("{more}, {}", cause[0].kinship("probably of the same bug")),
+                    &format!("{more}, {}", cause[0].relation_in_words("probably of the same bug")),
                     &sections.collect::<String>(),
                 ));
             }

@@ -18,7 +18,7 @@ impl NightlyResult {
             cause
                 .into_iter()
                 .enumerate()
-                .map(move |(place, it)| row((place == 0).then_some(number), it))
+                .map(move |(index, it)| row((index == 0).then_some(number), it))
         });
         survey.table(
             "Findings",

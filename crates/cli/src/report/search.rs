@@ -343,8 +343,8 @@ impl SearchResult {
             }
             for (candidate, number) in group.candidates.iter().zip(0..) {
                 if let Err(error) = is_scenario(Path::new(&candidate.file), &candidate.scenario) {
-                    let place = format!("groups[{index}].candidates[{number}].scenario");
-                    return Some((place, error.to_string()));
+                    let json_path = format!("groups[{index}].candidates[{number}].scenario");
+                    return Some((json_path, error.to_string()));
                 }
                 let violated = &candidate.scenario["expect"]["invariant"];
                 if *violated != group.invariant.as_str() {
@@ -355,7 +355,7 @@ impl SearchResult {
             }
         }
         let of_coverage = coverage_nonsense(&self.coverage);
-        of_coverage.map(|(place, reason)| (format!("coverage{place}"), reason))
+        of_coverage.map(|(json_path, reason)| (format!("coverage{json_path}"), reason))
     }
 }
 

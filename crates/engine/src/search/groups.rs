@@ -120,10 +120,10 @@ impl Group {
 
     /// Keeps a candidate if it is one of the shortest.
     fn offer(&mut self, candidate: Candidate) {
-        let place = self.candidates.partition_point(|&other| other < candidate);
-        if place < CANDIDATES_MAX {
+        let index = self.candidates.partition_point(|&other| other < candidate);
+        if index < CANDIDATES_MAX {
             self.candidates.truncate(CANDIDATES_MAX - 1);
-            self.candidates.insert(place, candidate);
+            self.candidates.insert(index, candidate);
         }
     }
 }

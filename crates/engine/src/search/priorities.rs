@@ -56,7 +56,7 @@ pub(super) struct Priorities {
 struct Priority {
     weight: u32,
     /// The number of the last list of offered operations that contained this operation.
-    met: u64,
+    last_offered: u64,
     /// Its waiting time: the lowest comes first.
     wait: u64,
 }
@@ -113,9 +113,9 @@ impl Priorities {
             self.index_all(offered, known, weight);
         } else if !is_new && !self.has_duplicates {
             // Only an operation with a new priority moves in the queue.
-            if let Some(place) = forgotten {
-                let weight = self.known_at(place).weight;
-                self.set_wait(place, wait(weight, dice));
+            if let Some(index) = forgotten {
+                let weight = self.known_at(index).weight;
+                self.set_wait(index, wait(weight, dice));
             }
             return self.queue.begin();
         }
@@ -125,13 +125,13 @@ impl Priorities {
     /// Queues all offered operations, and draws the priorities that are missing.
     fn fill_queue(&mut self, dice: &mut Dice) {
         self.queue.clear(self.offered.len());
-        for (place, &known) in self.offered.iter().enumerate() {
+        for (index, &known) in self.offered.iter().enumerate() {
             if known != WITHOUT_WEIGHT {
                 let one = &mut self.known[known as usize];
                 if one.wait == FORGOTTEN {
                     one.wait = wait(one.weight, dice);
                 }
-                self.queue.push(one.wait, place);
+                self.queue.push(one.wait, index);
             }
         }
         self.queue.begin();
@@ -156,11 +156,15 @@ impl Priorities {
             }
             let known = numbers.number(operation, next);
             if known == self.known.len() {
-                self.known.push(Priority { weight: weight(operation), met: 0, wait: FORGOTTEN });
+                self.known.push(Priority {
+                    weight: weight(operation),
+                    last_offered: 0,
+                    wait: FORGOTTEN,
+                });
             }
             let one = &mut self.known[known];
-            self.has_duplicates |= one.met == self.lists;
-            one.met = self.lists;
+            self.has_duplicates |= one.last_offered == self.lists;
+            one.last_offered = self.lists;
             self.offered.push(known as u32);
             next = known + 1;
         }
@@ -198,26 +202,26 @@ impl Priorities {
     }
 
     /// Ends a step with the offered operation at this index, and discards its priority by chance.
-    pub(super) fn note_taken(&mut self, place: usize, dice: &mut Dice) {
+    pub(super) fn note_taken(&mut self, index: usize, dice: &mut Dice) {
         if self.changes.is_some() && dice.chance(1, FORGOTTEN_ONE_IN) {
-            self.known_at(place).wait = FORGOTTEN;
-            self.forgotten = Some(place);
+            self.known_at(index).wait = FORGOTTEN;
+            self.forgotten = Some(index);
         }
     }
 
     /// The entry of the operation that is offered at an index.
-    fn known_at(&mut self, place: usize) -> &mut Priority {
-        &mut self.known[self.offered[place] as usize]
+    fn known_at(&mut self, index: usize) -> &mut Priority {
+        &mut self.known[self.offered[index] as usize]
     }
 
     /// Sets the waiting time of an offered operation, at every index at which it is offered.
-    fn set_wait(&mut self, place: usize, wait: u64) {
-        self.known_at(place).wait = wait;
+    fn set_wait(&mut self, index: usize, wait: u64) {
+        self.known_at(index).wait = wait;
         let Self { offered, queue, .. } = self;
-        let places = if self.has_duplicates { 0..offered.len() } else { place..place + 1 };
-        for place in places.filter(|&other| offered[other] == offered[place]) {
-            queue.remove(place);
-            queue.push(wait, place);
+        let indices = if self.has_duplicates { 0..offered.len() } else { index..index + 1 };
+        for index in indices.filter(|&other| offered[other] == offered[index]) {
+            queue.remove(index);
+            queue.push(wait, index);
         }
         queue.begin();
     }

@@ -21,7 +21,7 @@ pub(super) struct Queue {
     /// The first index of each filled bucket.
     first: Vec<u32>,
     /// By index: the waiting time, and the next index in the bucket.
-    places: Vec<(u64, u32)>,
+    links: Vec<(u64, u32)>,
     /// The next index in the current bucket.
     next: u32,
     /// The word of the current bucket in `filled`, and the bits of the later buckets in this word.
@@ -38,7 +38,7 @@ impl Default for Queue {
             filled: Vec::new(),
             lowest: 0,
             first: Vec::new(),
-            places: Vec::new(),
+            links: Vec::new(),
             next: END,
             turn: (0, 0),
         };
@@ -68,49 +68,49 @@ impl Queue {
         // Earlier words are empty.
         self.filled[self.lowest..].fill(0);
         self.lowest = self.filled.len();
-        if self.places.len() < count {
-            self.places.resize(count, (0, END));
+        if self.links.len() < count {
+            self.links.resize(count, (0, END));
         }
     }
 
     /// Adds an index, which must not be in the queue.
     #[expect(clippy::inline_always, reason = "a call takes as long as the work")]
     #[inline(always)]
-    pub(super) fn push(&mut self, wait: u64, place: usize) {
+    pub(super) fn push(&mut self, wait: u64, index: usize) {
         let bucket = bucket(wait, self.fine_bits);
         let (filled, first) = (&mut self.filled[bucket / 64], &mut self.first[bucket]);
         let is_filled = *filled >> (bucket % 64) & 1 == 1;
         *filled |= 1 << (bucket % 64);
         self.lowest = self.lowest.min(bucket / 64);
         let (mut before, mut next) = (END, if is_filled { *first } else { END });
-        while next != END && (self.places[next as usize].0, next) < (wait, place as u32) {
-            (before, next) = (next, self.places[next as usize].1);
+        while next != END && (self.links[next as usize].0, next) < (wait, index as u32) {
+            (before, next) = (next, self.links[next as usize].1);
         }
-        self.places[place] = (wait, next);
+        self.links[index] = (wait, next);
         if before == END {
-            *first = place as u32;
+            *first = index as u32;
         } else {
-            self.places[before as usize].1 = place as u32;
+            self.links[before as usize].1 = index as u32;
         }
     }
 
     /// Removes an index, which must be in the queue.
     #[expect(clippy::inline_always, reason = "a call takes as long as the work")]
     #[inline(always)]
-    pub(super) fn remove(&mut self, place: usize) {
-        let (wait, next) = self.places[place];
+    pub(super) fn remove(&mut self, index: usize) {
+        let (wait, next) = self.links[index];
         let bucket = bucket(wait, self.fine_bits);
         let first = &mut self.first[bucket];
-        if *first == place as u32 {
+        if *first == index as u32 {
             *first = next;
             self.filled[bucket / 64] &= !(u64::from(next == END) << (bucket % 64));
             return;
         }
         let mut before = *first as usize;
-        while self.places[before].1 != place as u32 {
-            before = self.places[before].1 as usize;
+        while self.links[before].1 != index as u32 {
+            before = self.links[before].1 as usize;
         }
-        self.places[before].1 = next;
+        self.links[before].1 = next;
     }
 
     /// Moves to the first index. Must be called after changes, before [`Self::next`].
@@ -134,7 +134,7 @@ impl Queue {
         let (mut next, (mut word, mut buckets)) = (self.next, self.turn);
         loop {
             // `END` is beyond all places.
-            while let Some(&(_, after)) = self.places.get(next as usize) {
+            while let Some(&(_, after)) = self.links.get(next as usize) {
                 if let Some(found) = attempt(next as usize) {
                     (self.next, self.turn) = (after, (word, buckets));
                     return Some(found);
@@ -175,15 +175,15 @@ mod tests {
             queue.clear(count);
             let scale = dice.below(31);
             let mut wait = || u64::from(dice.below(u32::MAX) >> scale);
-            let mut expected: Vec<_> = (0..count).map(|place| (wait(), place)).collect();
-            for &(wait, place) in &expected {
-                queue.push(wait, place);
+            let mut expected: Vec<_> = (0..count).map(|index| (wait(), index)).collect();
+            for &(wait, index) in &expected {
+                queue.push(wait, index);
             }
             for again in 0..5 {
                 expected.sort_unstable();
                 queue.begin();
                 let turns: Vec<_> = (0..count / 2).map_while(|_| queue.next()).collect();
-                assert!(turns.iter().eq(expected[..turns.len()].iter().map(|(_, place)| place)));
+                assert!(turns.iter().eq(expected[..turns.len()].iter().map(|(_, index)| index)));
                 for one in expected[..turns.len()].iter_mut().skip(again % 2).step_by(2) {
                     one.0 = wait();
                     queue.remove(one.1);
@@ -193,7 +193,7 @@ mod tests {
             expected.sort_unstable();
             queue.begin();
             let all = std::iter::from_fn(|| queue.next());
-            assert!(all.eq(expected.iter().map(|(_, place)| *place)));
+            assert!(all.eq(expected.iter().map(|(_, index)| *index)));
             assert_eq!(queue.next(), None);
         }
     }

@@ -70,9 +70,9 @@ impl<M: Model> Walk<M> {
         move |possible| {
             let weight = |operation: &M::Operation| self.weights[operation.kind().0];
             priorities.begin(steps.next()?, possible, &mut known, false, weight, &mut dice);
-            let place = priorities.find(&mut dice, Some)?;
-            priorities.note_taken(place, &mut dice);
-            Some(possible[place].clone())
+            let index = priorities.find(&mut dice, Some)?;
+            priorities.note_taken(index, &mut dice);
+            Some(possible[index].clone())
         }
     }
 }
@@ -134,11 +134,11 @@ impl<'w, M: Model> Walker<'w, M> {
         let Buffers { offered, priorities, .. } = self.buffers;
         let before = M::REFUSAL_CHANGES_STATE.then(|| state.clone());
         let (offered, skips_refusals) = (offered.as_slice(), *has_refused);
-        let outcome = priorities.find(dice, |place| {
-            *tried = place;
+        let outcome = priorities.find(dice, |index| {
+            *tried = index;
             let outcome = match trail {
-                None => model.apply(state, &offered[place]),
-                Some(trail) => apply_with_trail(model, state, &offered[place], trail),
+                None => model.apply(state, &offered[index]),
+                Some(trail) => apply_with_trail(model, state, &offered[index], trail),
             };
             if let (true, Some(before)) = (outcome.is_refused(), &before) {
                 state.clone_from(before);
@@ -177,8 +177,8 @@ fn are_equal<O: PartialEq>(one: &[O], other: &[O]) -> bool {
     let ((parts, rest), (others, other_rest)) = (one.as_chunks::<32>(), other.as_chunks::<32>());
     let are_equal = |(one, other): (&[O; 32], &[O; 32])| {
         let mut are_equal = true;
-        for (place, operation) in one.iter().enumerate() {
-            are_equal &= *operation == other[place];
+        for (index, operation) in one.iter().enumerate() {
+            are_equal &= *operation == other[index];
         }
         are_equal
     };

@@ -74,13 +74,13 @@ impl Answers {
         if self.distinct.get(index).is_some_and(|known| known.is_same_allocation(answered)) {
             return index;
         }
-        let index = self.place_of(answered, kinds);
+        let index = self.find_or_add(answered, kinds);
         self.hints[hint] = index as u8;
         index
     }
 
     #[cold]
-    fn place_of(&mut self, answered: Answered, kinds: usize) -> usize {
+    fn find_or_add(&mut self, answered: Answered, kinds: usize) -> usize {
         let known = self.distinct.iter().position(|&known| known == answered);
         known.unwrap_or_else(|| {
             self.distinct.push(answered);

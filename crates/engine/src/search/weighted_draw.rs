@@ -90,13 +90,13 @@ mod tests {
         let mut drawn = Vec::new();
         loop {
             let mut rest = dice.below(left.iter().map(|(_, weight)| weight).sum());
-            let place = left.iter().position(|&(_, weight)| {
+            let index = left.iter().position(|&(_, weight)| {
                 let is_here = rest < weight;
                 rest = rest.saturating_sub(weight);
                 is_here
             });
-            let Some(place) = place else { return drawn };
-            drawn.push(left.remove(place).0);
+            let Some(index) = index else { return drawn };
+            drawn.push(left.remove(index).0);
         }
     }
 

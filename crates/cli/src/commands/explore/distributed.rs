@@ -68,9 +68,9 @@ impl Explore {
             let mut progress =
                 (number == 0).then(|| Bar::new(started, exploration.fingerprint_bits));
             let is_in_time = || duration.is_none_or(|limit| started.elapsed() < limit);
-            let go_on = || !interrupt::is_requested() && is_in_time();
+            let proceed = || !interrupt::is_requested() && is_in_time();
             let explored = stop::within(duration, || {
-                exploration.run_together(team, checkpoint.as_ref(), go_on, |done| {
+                exploration.run_together(team, checkpoint.as_ref(), proceed, |done| {
                     if let Some(bar) = &mut progress {
                         bar.show(done);
                     }

@@ -43,15 +43,15 @@ impl<M: Checked> Configuration<M> {
     /// Names the configuration, and the defaults in which `search` differs.
     pub(super) fn stage(&self, registered: &Registration<M>, given: &ModelArguments) -> Stage {
         let model = self.wider.as_ref().map_or(&self.strict, |(wider, _)| wider);
-        let mut told = model.own_parameters();
-        told.retain(|one| match one.scope() {
+        let mut shown = model.own_parameters();
+        shown.retain(|one| match one.scope() {
             Scope::Model => one.is_told(model),
             _ => given.parameters.iter().any(|(option, _)| *option == one.option()),
         });
-        let told = told.iter().map(|one| format!(", {} {}", one.heading(), one.in_words(model)));
+        let shown = shown.iter().map(|one| format!(", {} {}", one.heading(), one.in_words(model)));
         let (name, title) = (model.name(), model.title());
         let mut did = if title.contains(name) { title } else { format!("{name} {title}") };
-        did.extend(told);
+        did.extend(shown);
         let varied = model.varied(&model.fixed_parameters()).join(", ").replace('_', " ");
         did.extend((!varied.is_empty()).then(|| format!("; some runs vary {varied}")));
         let (usual, strict) = (&registered.model, &registered.strict);

@@ -80,7 +80,7 @@ impl Text<'_> {
                 let more = counted(cause.len() as u64 - 1, "more finding");
                 text.push_str(&line(&format!(
                     "    {more}, {}: {}",
-                    cause[0].kinship("probably of this bug"),
+                    cause[0].relation_in_words("probably of this bug"),
                     others.join(", ")
                 )));
             }

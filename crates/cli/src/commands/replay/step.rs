@@ -19,45 +19,45 @@ pub(super) fn walk(picture: &Picture) -> Result<(), &'static str> {
             "--step needs a terminal to read keys from; without --step, everything is printed at once",
         );
     }
-    let mut place = picture.violations.first().map_or(0, |violation| violation.step);
-    while show(&term, picture, place).is_ok() {
-        let Some(next) = term.read_key().ok().and_then(|key| after(picture, place, &key)) else {
+    let mut index = picture.violations.first().map_or(0, |violation| violation.step);
+    while show(&term, picture, index).is_ok() {
+        let Some(next) = term.read_key().ok().and_then(|key| after(picture, index, &key)) else {
             break;
         };
-        place = next;
+        index = next;
     }
     Ok(())
 }
 
-fn show(term: &Term, picture: &Picture, place: usize) -> io::Result<()> {
+fn show(term: &Term, picture: &Picture, index: usize) -> io::Result<()> {
     term.clear_screen()?;
     let last = picture.steps.len() - 1;
-    let mut moment = picture.moment_in_lanes(place, width());
+    let mut moment = picture.moment_in_lanes(index, width());
     if !console::colors_enabled() {
         moment = strip_str(&moment).to_string();
     }
-    term.write_str(&format!("{moment}\nstep {place} of {last} · {KEYS}\n"))
+    term.write_str(&format!("{moment}\nstep {index} of {last} · {KEYS}\n"))
 }
 
 /// The step to show after a key press; `None` to quit.
-fn after(picture: &Picture, place: usize, key: &Key) -> Option<usize> {
+fn after(picture: &Picture, index: usize, key: &Key) -> Option<usize> {
     let last = picture.steps.len() - 1;
     Some(match key {
         Key::ArrowRight | Key::ArrowDown | Key::Enter | Key::Char(' ' | 'l' | 'j' | 'n') => {
-            last.min(place + 1)
+            last.min(index + 1)
         }
         Key::ArrowLeft | Key::ArrowUp | Key::Backspace | Key::Char('h' | 'k' | 'p') => {
-            place.saturating_sub(1)
+            index.saturating_sub(1)
         }
         Key::Home | Key::Char('g') => 0,
         Key::End | Key::Char('G') => last,
         Key::Char('v') => {
             // The next violation, wrapping around after the last one.
             let steps = || picture.violations.iter().map(|violation| violation.step);
-            steps().filter(|&step| step > place).min().or_else(|| steps().min()).unwrap_or(place)
+            steps().filter(|&step| step > index).min().or_else(|| steps().min()).unwrap_or(index)
         }
         Key::Char('q') | Key::Escape | Key::CtrlC => return None,
-        _ => place,
+        _ => index,
     })
 }
 
@@ -99,16 +99,16 @@ mod tests {
     fn keys_go_through_the_whole_run_and_no_further() {
         let scenario = Scenario::new(Counter, vec![1; 5]);
         let picture = Picture::of(&ScenarioFile::new(scenario));
-        let press = |place, key| after(&picture, place, &key);
+        let press = |index, key| after(&picture, index, &key);
         assert_eq!((press(0, Key::ArrowLeft), press(0, Key::ArrowRight)), (Some(0), Some(1)));
         assert_eq!((press(5, Key::ArrowRight), press(5, Key::ArrowLeft)), (Some(5), Some(4)));
         assert_eq!((press(2, Key::Home), press(2, Key::End)), (Some(0), Some(5)));
         assert_eq!((press(0, Key::Char('v')), press(4, Key::Char('v'))), (Some(3), Some(3)));
         assert_eq!(press(1, Key::Char('q')), None);
-        for place in 0..=5 {
-            let words = picture.moment_in_lanes(place, 80);
-            assert_eq!(words.contains("VIOLATED small"), place == 3, "{words}");
-            assert!(words.contains(&place.to_string()), "{words}");
+        for index in 0..=5 {
+            let words = picture.moment_in_lanes(index, 80);
+            assert_eq!(words.contains("VIOLATED small"), index == 3, "{words}");
+            assert!(words.contains(&index.to_string()), "{words}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::lab::output::{error, print, print_json};
 use crate::lab::{Exit, Failed};
-use crate::nightly::tell;
+use crate::nightly::update_issues;
 use crate::report::{NIGHTLY_FORMAT, NightlyResult};
 use clap::Args;
 use highwater_engine::scenario::ScenarioError;
@@ -46,13 +46,14 @@ impl Nightly {
             print(&whole.markdown())?;
         }
         if self.open_issues {
-            let told = tell(&whole);
-            told.opened.iter().for_each(|it| error(&format!("opened an issue: {it}")));
-            told.commented
+            let updates = update_issues(&whole);
+            updates.opened.iter().for_each(|it| error(&format!("opened an issue: {it}")));
+            updates
+                .commented
                 .iter()
                 .for_each(|it| error(&format!("added new findings to issue {it}")));
-            if !told.errors.is_empty() {
-                return Err(Failed::from(told.errors.join("\n")));
+            if !updates.errors.is_empty() {
+                return Err(Failed::from(updates.errors.join("\n")));
             }
         }
         Ok(whole.verdict.into())
@@ -61,10 +62,10 @@ impl Nightly {
 
 fn read(file: &Path) -> Result<NightlyResult, ScenarioError> {
     let result: NightlyResult = super::read(file)?;
-    let refused = |place: &str, reason: String| {
+    let refused = |json_path: &str, reason: String| {
         Err(ScenarioError::new(
             file,
-            highwater_engine::scenario::Location { path: place.into(), ..Default::default() },
+            highwater_engine::scenario::Location { path: json_path.into(), ..Default::default() },
             reason,
         ))
     };
@@ -72,8 +73,8 @@ fn read(file: &Path) -> Result<NightlyResult, ScenarioError> {
         let format = &result.format;
         return refused("format", format!("unknown format {format:?}; expected {NIGHTLY_FORMAT}"));
     }
-    if let Some((place, reason)) = result.nonsense() {
-        return refused(&place, reason);
+    if let Some((json_path, reason)) = result.nonsense() {
+        return refused(&json_path, reason);
     }
     Ok(result)
 }

@@ -2,7 +2,7 @@
 
 use super::findings::Findings;
 use super::progress;
-use super::rescue::SoFar;
+use super::rescue::PartialResults;
 use super::run::SearchRun;
 use crate::lab::deadline::print_deadline;
 use crate::lab::options::{require_writable, thread_pool};
@@ -34,11 +34,11 @@ impl<M: Checked> SearchRun<'_, M> {
         let started = Instant::now();
         print_deadline(search.duration);
         watch::trail_all_runs(true);
-        let so_far = SoFar::new::<M>(started, campaign.range.start);
+        let partial = PartialResults::new::<M>(started, campaign.range.start);
         let whole = || {
             let mut found = Findings::new(self);
             let results = match workers {
-                None => pool.install(|| self.search(&campaign, &so_far, &mut found))?,
+                None => pool.install(|| self.search(&campaign, &partial, &mut found))?,
                 #[cfg(feature = "cluster")]
                 Some(workers) => self.search_distributed(&campaign, workers, started)?,
             };
@@ -46,7 +46,7 @@ impl<M: Checked> SearchRun<'_, M> {
             pool.install(|| self.conclude(&results, searched, found))
         };
         let ended = watch::rescuing(whole, &|step, may_run| {
-            Exit::code_of(self.rescue(&so_far, step, may_run))
+            Exit::code_of(self.rescue(&partial, step, may_run))
         });
         if let Err(Failed(_, Exit::Nondeterministic)) = ended {
             // They would not replay.
@@ -58,10 +58,10 @@ impl<M: Checked> SearchRun<'_, M> {
     fn search<S: Source<M>>(
         &self,
         campaign: &Campaign<'_, S>,
-        so_far: &SoFar,
+        partial: &PartialResults,
         found: &mut Findings<'_, M>,
     ) -> Result<Results, Failed> {
-        let (number, started) = (campaign.range.end - campaign.range.start, so_far.started);
+        let (number, started) = (campaign.range.end - campaign.range.start, partial.started);
         let progress = progress::of_search(number, self.search.duration);
         let failed = OnceLock::new();
         let save = || self.sighted.save(self.search, campaign.source, &progress);
@@ -71,7 +71,7 @@ impl<M: Checked> SearchRun<'_, M> {
         };
         let on_round = |results: &Results| {
             save();
-            so_far.set(results);
+            partial.set(results);
             progress::show(&progress, results, started);
             if let Err(why) = stop::exempt(|| found.print_new(results, &progress)) {
                 let _ = failed.set(why);

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Findings with their files.
-type Saved<M> = Vec<(PathBuf, Finding<M>)>;
+type SavedFindings<M> = Vec<(PathBuf, Finding<M>)>;
 
 impl<M: Checked> SearchRun<'_, M> {
     /// Shrinks, saves and prints the results.
@@ -33,10 +33,10 @@ impl<M: Checked> SearchRun<'_, M> {
     ) -> Result<Exit, Failed> {
         let Self { search, source, .. } = self;
         let cut_off = self.sighted.sightings.cut_off();
-        let is_told = cut_off.is_some()
+        let has_result = cut_off.is_some()
             || !results.groups.is_empty()
             || matches!(results.ended, Ended::Unsound(_));
-        if results.tally.operations == 0 && !is_told && !interrupt::is_requested() {
+        if results.tally.operations == 0 && !has_result && !interrupt::is_requested() {
             let seed = search.seed;
             return Err(Failed::from(format!(
                 "seed {seed}: no operation was run: --for is too short, or no operation with a weight can be applied"
@@ -117,7 +117,7 @@ impl<M: Checked> SearchRun<'_, M> {
         &self,
         groups: &Groups,
         shrunk: &[Shrunk<M>],
-    ) -> (Vec<GroupResult>, Saved<M>, Option<Failed>) {
+    ) -> (Vec<GroupResult>, SavedFindings<M>, Option<Failed>) {
         let (mut results, mut saved, mut unsaved) = (Vec::new(), Vec::new(), None);
         for (target, group) in groups.iter() {
             let mut result = group_result(target, group);
@@ -231,7 +231,7 @@ impl<M: Checked> SearchRun<'_, M> {
 /// The findings that a result shows: the shortest of each signature.
 fn shown<'f, M: Checked>(
     result: &SearchResult,
-    saved: &'f Saved<M>,
+    saved: &'f SavedFindings<M>,
 ) -> Vec<(&'f Path, &'f Finding<M>)> {
     let saved_as =
         |file: &String| saved.iter().find(|(saved, _)| saved.display().to_string() == *file);

@@ -19,22 +19,22 @@ use xxhash_rust::xxh3::xxh3_64;
 const SEQUENCES_COMPARED: u64 = 256;
 
 /// Why there are no results.
-enum Trouble {
+enum WorkerError {
     Different(Different),
     Lost(Lost),
 }
 
-impl From<Lost> for Trouble {
+impl From<Lost> for WorkerError {
     fn from(lost: Lost) -> Self {
         Self::Lost(lost)
     }
 }
 
-impl From<Trouble> for Failed {
-    fn from(trouble: Trouble) -> Self {
+impl From<WorkerError> for Failed {
+    fn from(trouble: WorkerError) -> Self {
         match trouble {
-            Trouble::Different(different) => Self::from(different.to_string()),
-            Trouble::Lost(lost) => {
+            WorkerError::Different(different) => Self::from(different.to_string()),
+            WorkerError::Lost(lost) => {
                 Self(format!("{lost}. There is no verdict; start again"), Exit::Undecided)
             }
         }
@@ -55,14 +55,14 @@ fn first_results<M: Checked, S: Source<M>>(
     let found = groups.iter().map(|(target, group)| {
         (target.property.name(), target.kind, group.count, group.first_sequence)
     });
-    let said = json!([
+    let summary = json!([
         [tally.operations, tally.halted],
         tally.tested.as_slice(),
         tally.branches.as_slice(),
         tally.counted,
         found.collect::<Vec<_>>(),
     ]);
-    format!("{:016x}", xxh3_64(said.to_string().as_bytes()))
+    format!("{:016x}", xxh3_64(summary.to_string().as_bytes()))
 }
 
 impl<M: Checked> SearchRun<'_, M> {
@@ -88,12 +88,12 @@ impl<M: Checked> SearchRun<'_, M> {
         let sightings = self.sighted.sightings.clone();
         let results = run_on(workers, move |team| {
             if let Some(different) = who_differs(team, &work)? {
-                return Err(Trouble::Different(different));
+                return Err(WorkerError::Different(different));
             }
             let (source, range) = (&*source, range.clone());
             let results = || first_results::<M, _>(source, seed, &range, selection);
             if let Some(different) = who_has_changed(team, results)? {
-                return Err(Trouble::Different(different));
+                return Err(WorkerError::Different(different));
             }
             let campaign = Campaign { source, seed, range, selection, stop, check_determinism };
             let bar = progress::of_search(campaign.range.end - campaign.range.start, duration);

@@ -52,7 +52,7 @@ impl<'r, M: Checked> Findings<'r, M> {
 
     /// The shrunk candidates of `groups`, in their order. None is shrunk twice.
     pub(super) fn shrunk(&mut self, groups: &Groups) -> Result<Vec<Shrunk<M>>, Failed> {
-        let place = |shrunk: &[Shrunk<M>], target, candidate| {
+        let index_of = |shrunk: &[Shrunk<M>], target, candidate| {
             shrunk.iter().position(|it| (it.target, it.candidate) == (target, candidate))
         };
         let known: Vec<_> = self.shrunk.iter().map(|it| (it.target, it.candidate)).collect();
@@ -67,9 +67,9 @@ impl<'r, M: Checked> Findings<'r, M> {
         let wanted = groups.iter().flat_map(|(target, group)| {
             group.candidates.iter().map(move |&candidate| (target, candidate))
         });
-        let places =
-            wanted.filter_map(|(target, candidate)| place(&self.shrunk, target, candidate));
-        Ok(places.map(|place| self.shrunk[place].clone()).collect())
+        let indices =
+            wanted.filter_map(|(target, candidate)| index_of(&self.shrunk, target, candidate));
+        Ok(indices.map(|index| self.shrunk[index].clone()).collect())
     }
 
     /// While the search goes on: shrinks, saves and prints a run for each new kind of violation.
@@ -198,13 +198,13 @@ impl<'r, M: Checked> Findings<'r, M> {
                 check_determinism: false,
             };
             let time = self.time_left().into_iter().chain(search.duration.map(|it| it / 4)).min();
-            let hunt = || {
+            let find_and_shrink = || {
                 let groups = worth_shrinking(&campaign.run::<M>(proceed, |_| ()).groups, true);
                 // The verdict stands, so a run that does not repeat can be left to a search after the fixes.
                 shrink_all(campaign.source, search.seed, &groups, proceed, || ())
                     .unwrap_or_default()
             };
-            let shrunk = explaining(|| in_time(time, hunt)).unwrap_or_default();
+            let shrunk = explaining(|| in_time(time, find_and_shrink)).unwrap_or_default();
             self.explain(shrunk.iter().map(|it| self.run.finding(it)).collect());
         }
     }

@@ -13,13 +13,13 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 /// What a search shows to other threads.
-pub(super) struct SoFar {
+pub(super) struct PartialResults {
     pub(super) started: Instant,
     /// The results of its complete rounds.
     results: Mutex<Results>,
 }
 
-impl SoFar {
+impl PartialResults {
     pub(super) fn new<M: Checked>(started: Instant, first: u64) -> Self {
         let (tally, groups) = (Tally::new::<M>(), Groups::default());
         let results = Results { range: first..first, tally, groups, ended: Ended::Complete };
@@ -35,11 +35,11 @@ impl<M: Checked> SearchRun<'_, M> {
     /// Concludes with the violations that were seen, also in the run that leads to `step`.
     pub(super) fn rescue(
         &self,
-        so_far: &SoFar,
+        partial: &PartialResults,
         step: &Unfinished,
         may_run: bool,
     ) -> Result<Exit, Failed> {
-        let mut results = lock(&so_far.results).clone();
+        let mut results = lock(&partial.results).clone();
         let is_new =
             |groups: &Groups, failure| groups.iter().all(|(it, _)| it != Target::of(failure));
         self.sighted.add_to(&mut results.groups);
@@ -78,6 +78,6 @@ impl<M: Checked> SearchRun<'_, M> {
         }
         error("the search ends here; its counts leave out the round of that step");
         results.ended = Ended::Stopped;
-        self.conclude(&results, so_far.started.elapsed(), found)
+        self.conclude(&results, partial.started.elapsed(), found)
     }
 }

@@ -1,6 +1,6 @@
 //! A search of one model: what its sequences depend on, and how a violating one is shrunk.
 
-use super::sighted::Sighted;
+use super::sighted::UnshrunkRuns;
 use super::{Search, progress};
 use crate::lab::{Exit, Failed};
 use crate::report::{Finding, unshrunk};
@@ -30,7 +30,7 @@ pub(super) struct SearchRun<'s, M: Checked> {
     pub(super) lengths: RangeInclusive<u32>,
     /// The checked properties.
     pub(super) selection: Selection,
-    pub(super) sighted: Sighted,
+    pub(super) sighted: UnshrunkRuns,
 }
 
 /// The error for a violation that did not recur when its sequence was repeated for shrinking.

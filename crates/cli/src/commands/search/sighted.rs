@@ -16,14 +16,14 @@ use std::path::PathBuf;
 use std::sync::Mutex;
 
 #[derive(Default)]
-pub(super) struct Sighted {
+pub(super) struct UnshrunkRuns {
     pub(super) sightings: Sightings,
     /// The kinds of violations whose run is saved, or being saved.
     claimed: Mutex<BTreeSet<(PropertyId, &'static str)>>,
     files: Mutex<Vec<PathBuf>>,
 }
 
-impl Sighted {
+impl UnshrunkRuns {
     /// Saves a run of each new kind of violation, and announces the very first.
     pub(super) fn save<M: Checked>(
         &self,

@@ -20,7 +20,7 @@ impl<M: Checked> ExploreReport<'_, M> {
         let explored = self.explored;
         let mut text = String::new();
         for finding in &self.findings {
-            let told = Picture::of(&finding.file).coloured_text_of_the_expected(TEXT_WIDTH);
+            let words = Picture::of(&finding.file).coloured_text_of_the_expected(TEXT_WIDTH);
             let (operations, name) =
                 (finding.file.scenario.operations.len(), finding.property.name());
             let shorter = if explored.is_shortest() && self.overlooks().is_none() {
@@ -31,7 +31,7 @@ impl<M: Checked> ExploreReport<'_, M> {
                 "There may be a shorter sequence: the exploration ended too early to tell."
                     .to_string()
             };
-            text.push_str(&format!("{told}\n{shorter}\n\n"));
+            text.push_str(&format!("{words}\n{shorter}\n\n"));
         }
         text.push_str(&format!(
             "{} visited, {} generated, depth {} (1 for the initial state)\n",

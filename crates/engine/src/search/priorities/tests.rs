@@ -22,9 +22,9 @@ fn taken(priorities: &mut Priorities, steps: u32, weights: [u32; 4]) -> Vec<usiz
             weight,
             &mut dice,
         );
-        let place = priorities.find(&mut dice, Some).unwrap();
-        priorities.note_taken(place, &mut dice);
-        place
+        let index = priorities.find(&mut dice, Some).unwrap();
+        priorities.note_taken(index, &mut dice);
+        index
     };
     (0..steps).map(&mut take).collect()
 }
@@ -33,7 +33,8 @@ fn taken(priorities: &mut Priorities, steps: u32, weights: [u32; 4]) -> Vec<usiz
 fn a_demoted_operation_comes_last() {
     let take = |changes| {
         let mut priorities = changing(Some(changes));
-        priorities.known = [4, 1, 2, 3].map(|wait| Priority { weight: 1, met: 0, wait }).into();
+        priorities.known =
+            [4, 1, 2, 3].map(|wait| Priority { weight: 1, last_offered: 0, wait }).into();
         taken(&mut priorities, 1, [1; 4])
     };
     assert_eq!(take(vec![]), [1]);
@@ -71,22 +72,22 @@ fn weights_decide_the_order() {
 }
 
 /// A literal implementation of the same rules, which searches the list for each choice.
-struct Literally {
+struct LinearScan {
     known: Vec<(u8, u64)>,
     changes: Vec<u32>,
 }
 
-impl Literally {
+impl LinearScan {
     fn first(&mut self, offered: &[(usize, u8)], dice: &mut Dice) -> Option<(usize, u8)> {
-        let waits = offered.iter().filter(|(_, one)| weight(one) > 0).map(|&(place, one)| {
+        let waits = offered.iter().filter(|(_, one)| weight(one) > 0).map(|&(index, one)| {
             let known = self.known.iter().find(|(known, _)| *known == one);
             let wait = known.map_or_else(|| wait(weight(&one), dice), |&(_, wait)| wait);
             if known.is_none() {
                 self.known.push((one, wait));
             }
-            (wait, place, one)
+            (wait, index, one)
         });
-        waits.min().map(|(_, place, one)| (place, one))
+        waits.min().map(|(_, index, one)| (index, one))
     }
 
     fn next(
@@ -120,7 +121,7 @@ fn choices_agree_with_a_linear_scan() {
     for seed in 0..1_000 {
         let mut dice = Dice::new(seed, 1);
         let changes: Vec<_> = (0..dice.below(4)).map(|_| dice.below(12)).collect();
-        let mut literally = Literally { known: Vec::new(), changes: changes.clone() };
+        let mut linear_scan = LinearScan { known: Vec::new(), changes: changes.clone() };
         priorities.renew(Some(changes));
         let (mut offers, mut dice_there) = (dice.clone(), Dice::new(seed, 2));
         let mut dice_here = dice_there.clone();
@@ -133,16 +134,16 @@ fn choices_agree_with_a_linear_scan() {
             repetitions += u32::from(offered == before);
             priorities.begin(step, &offered, &mut known, offered == before, weight, &mut dice_here);
             let mut left: Vec<_> = offered.iter().copied().enumerate().collect();
-            let mut is_change = literally.changes.contains(&step);
+            let mut is_change = linear_scan.changes.contains(&step);
             for refusals_left in (0..=offers.below(9)).rev() {
-                let there = literally.next(&mut left, is_change, &mut dice_there);
+                let there = linear_scan.next(&mut left, is_change, &mut dice_there);
                 let here = priorities.find(&mut dice_here, Some);
                 assert_eq!(here, there, "step {step} of {seed}: {offered:?}");
-                let Some(place) = there else { break };
+                let Some(index) = there else { break };
                 if refusals_left == 0 {
-                    priorities.note_taken(place, &mut dice_here);
+                    priorities.note_taken(index, &mut dice_here);
                     if dice_there.chance(1, FORGOTTEN_ONE_IN) {
-                        literally.known.retain(|(known, _)| *known != offered[place]);
+                        linear_scan.known.retain(|(known, _)| *known != offered[index]);
                     }
                 }
                 (is_change, turns) = (false, turns + 1);

@@ -143,7 +143,7 @@ impl<'g, J> Shrinker<'g, J> {
         Some(exact.unwrap_or(case))
     }
 
-    fn goes_on(&mut self) -> bool {
+    fn may_proceed(&mut self) -> bool {
         (self.proceed)() && !stop::is_over()
     }
 
@@ -153,7 +153,7 @@ impl<'g, J> Shrinker<'g, J> {
         J: Judge<M>,
     {
         let (before, mut has_changed) = (case.size(), true);
-        while has_changed && self.goes_on() {
+        while has_changed && self.may_proceed() {
             has_changed = delete::run(self, case);
             has_changed |= merge::run(self, case);
             has_changed |= parts::run(self, case);
@@ -211,7 +211,7 @@ impl<'g, J> Shrinker<'g, J> {
     where
         J: Judge<M>,
     {
-        if !self.goes_on() {
+        if !self.may_proceed() {
             return false;
         }
         match stop::attempt(|| self.try_case(scenario)).flatten() {

@@ -85,7 +85,7 @@ impl Seen {
         let is_match = |one: &(u64, Sighting)| one.0 == behaviour;
         match self.behaviours.entry(hash(behaviour), is_match, |one| hash(one.0)) {
             Entry::Occupied(mut known) => known.get_mut().1.add(sighting),
-            Entry::Vacant(place) => drop(place.insert((behaviour, sighting))),
+            Entry::Vacant(entry) => drop(entry.insert((behaviour, sighting))),
         }
     }
 

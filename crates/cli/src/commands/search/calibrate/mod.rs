@@ -15,7 +15,7 @@ use highwater_types::Selection;
 use serde::Serialize;
 use serde_json::json;
 use std::ops::RangeInclusive;
-use truth::{Sample, Truth};
+use truth::{GroundTruth, Sample};
 
 /// Default number of sequences in a calibrated search.
 const SEQUENCES: u64 = 100;
@@ -121,7 +121,8 @@ impl Search {
     ) -> Option<Calibration> {
         let sequences = self.sequences.unwrap_or(SEQUENCES);
         let sample = |seed| Sample { source, selection, seed };
-        let truth = Truth::of::<M, _>(&sample(self.seed), sequences.saturating_mul(TRUTH_TIMES))?;
+        let truth =
+            GroundTruth::of::<M, _>(&sample(self.seed), sequences.saturating_mul(TRUTH_TIMES))?;
         let compare = |number: u64| {
             let sample = sample(self.seed.wrapping_add(1 + number));
             compare::<M, _>(&sample, &truth, sequences, number < CONTINUED)
@@ -129,8 +130,8 @@ impl Search {
         let compared = map(searches as usize, |number| {
             (!interrupt::is_requested()).then(|| compare(number as u64))
         });
-        let compared: Vec<Compared> = compared.into_iter().collect::<Option<_>>()?;
-        let mean = |of: &dyn Fn(&Compared) -> f64| {
+        let compared: Vec<Comparison> = compared.into_iter().collect::<Option<_>>()?;
+        let mean = |of: &dyn Fn(&Comparison) -> f64| {
             compared.iter().map(of).sum::<f64>() / compared.len() as f64
         };
         let unseen = mean(&|one| one.unseen);
@@ -158,7 +159,7 @@ impl Search {
 }
 
 /// A search's estimate of its unseen share, and the true share according to the large sample.
-struct Compared {
+struct Comparison {
     /// `None` if the search has seen too many behaviours.
     estimate: Option<Unseen>,
     unseen: f64,
@@ -166,7 +167,7 @@ struct Compared {
     later: Option<f64>,
 }
 
-impl Compared {
+impl Comparison {
     /// Without an estimate, any share is possible.
     fn interval(&self) -> RangeInclusive<f64> {
         self.estimate.as_ref().map_or(0.0..=1.0, |estimate| estimate.at_least..=estimate.at_most)
@@ -180,19 +181,19 @@ impl Compared {
 
 fn compare<M: Checked, S: Source<M>>(
     sample: &Sample<'_, S>,
-    truth: &Truth,
+    truth: &GroundTruth,
     sequences: u64,
-    goes_on: bool,
-) -> Compared {
+    proceed: bool,
+) -> Comparison {
     let mut seen = sample.seen::<M>(0..sequences);
     let estimate = seen.unseen(sequences);
     let unseen = truth.unseen_by(&seen);
-    let later = estimate.as_ref().filter(|_| goes_on).map(|estimate| {
+    let later = estimate.as_ref().filter(|_| proceed).map(|estimate| {
         let more = estimate.halved_by.min(sequences * CONTINUED_TIMES);
         seen.add(&sample.seen::<M>(sequences..sequences + more));
         truth.unseen_by(&seen)
     });
-    Compared { estimate, unseen, later }
+    Comparison { estimate, unseen, later }
 }
 
 /// A table with a line for each model.
@@ -236,7 +237,7 @@ mod tests {
 
     #[test]
     fn a_missing_estimate_bounds_nothing_and_counts_as_wrong() {
-        let compared = Compared { estimate: None, unseen: 0.5, later: None };
+        let compared = Comparison { estimate: None, unseen: 0.5, later: None };
         assert_eq!((compared.interval(), compared.holds()), (0.0..=1.0, false));
     }
 }

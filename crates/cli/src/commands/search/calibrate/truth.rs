@@ -32,14 +32,14 @@ impl<S> Sample<'_, S> {
 }
 
 /// The behaviours in a large sample.
-pub(super) struct Truth {
+pub(super) struct GroundTruth {
     sequences: u64,
     pub(super) seen: Seen,
     /// The sequences that show each behaviour.
     shown_by: BTreeMap<u64, Vec<u32>>,
 }
 
-impl Truth {
+impl GroundTruth {
     /// Runs the large sample. `None` if interrupted.
     pub(super) fn of<M: Checked, S: Source<M>>(
         sample: &Sample<'_, S>,

@@ -22,11 +22,11 @@ const EFFORT_FACTOR: u64 = 8;
 const SEARCHED_MIN: u64 = 4096;
 const SEARCHED_MAX: u64 = 1 << 20;
 
-type Violating = (Scenario<AnyModel>, Target);
+type FailingRun = (Scenario<AnyModel>, Target);
 
 #[derive(Default)]
-pub(super) struct Hunted {
-    pub violating: Option<Violating>,
+pub(super) struct SearchResult {
+    pub violating: Option<FailingRun>,
     /// The numbers of similar runs, and of new ones.
     pub similar: u64,
     pub searched: u64,
@@ -35,13 +35,13 @@ pub(super) struct Hunted {
 }
 
 /// Looks for the `expected` violation under the rules of `file`. `as_saved` has the rules with which it was found.
-pub(super) fn hunt(
+pub(super) fn search(
     registered: &AnyRegistration,
     file: &AnyScenario,
     as_saved: Option<&AnyScenario>,
     expected: Expectation,
     checked: Selection,
-) -> Hunted {
+) -> SearchResult {
     let (saved, possible) = (&file.scenario, expected.shown_by(checked));
     let Scenario { model, start, operations } = saved;
     // If the run still fails under its own rules, it fits the code, and only the rules make the difference.
@@ -62,7 +62,9 @@ pub(super) fn hunt(
         .flatten()
         .min_by_key(|(found, missed, all)| (found.is_none(), *missed, all.len()));
     let (missed, closest) = match best {
-        Some((violating @ Some(_), ..)) => return Hunted { violating, ..Hunted::default() },
+        Some((violating @ Some(_), ..)) => {
+            return SearchResult { violating, ..SearchResult::default() };
+        }
         Some((None, missed, operations)) => (Some(missed), operations),
         None => (None, operations.clone()),
     };
@@ -73,12 +75,12 @@ pub(super) fn hunt(
         if let Some((violating, similar)) =
             round.into_iter().zip(first..).find(|(it, _)| it.is_some())
         {
-            return Hunted { violating, similar, ..Hunted::default() };
+            return SearchResult { violating, similar, ..SearchResult::default() };
         }
     }
-    let hunted = Hunted { similar: SIMILAR, is_conclusive: true, ..Hunted::default() };
+    let result = SearchResult { similar: SIMILAR, is_conclusive: true, ..SearchResult::default() };
     if fits || !has_refusal(saved) {
-        return hunted;
+        return result;
     }
     // A fix makes the last few operations impossible. A state machine cannot be followed, so there any number may be.
     let is_near_end = missed.is_none_or(|missed| missed <= (operations.len() / 4).max(3));
@@ -108,11 +110,11 @@ pub(super) fn hunt(
         first.map(|(target, group)| (source.draw(seed, group.first_sequence, Vec::new()), target));
     let has_searched =
         effort.is_some() && results.tally.sequences == searched && results.tally.halted < searched;
-    Hunted {
+    SearchResult {
         violating,
         searched: results.tally.sequences,
         is_conclusive: is_near_end || has_searched,
-        ..hunted
+        ..result
     }
 }
 
