@@ -13,7 +13,7 @@ const KEPT_MAX: usize = 240;
 /// Number of repeating events that a summary names.
 const REPEATED_MAX: usize = 6;
 /// Number of links or actors that it names for each.
-const PLACES_MAX: usize = 3;
+const LOCATIONS_MAX: usize = 3;
 
 event_kinds! {
     OMITTED = "steps_omitted", "and so on, for {} more events" { is_of_all: true };
@@ -21,20 +21,20 @@ event_kinds! {
 }
 
 /// Events that differ only in their numbers and actors.
-struct Alike {
+struct EventGroup {
     /// Their text without digits.
     pattern: String,
     /// The text of the last one.
     words: String,
-    places: Vec<String>,
+    locations: Vec<String>,
     count: usize,
     is_message: bool,
 }
 
-impl Alike {
-    /// How often it happens at each of its places.
+impl EventGroup {
+    /// How often it happens at each of its locations.
     fn rate(&self) -> usize {
-        self.count / self.places.len().max(1)
+        self.count / self.locations.len().max(1)
     }
 }
 
@@ -81,40 +81,40 @@ impl Picture {
 
     /// What happens again and again in the second half of a step, when the system has had time to settle.
     fn repeated_in(&self, step: &Step) -> Vec<String> {
-        let mut all: Vec<Alike> = Vec::new();
+        let mut all: Vec<EventGroup> = Vec::new();
         for event in &step.events[step.events.len() / 2..] {
-            let Some((words, place)) = self.words_and_place(event) else { continue };
+            let Some((words, location)) = self.words_and_location(event) else { continue };
             let pattern: String = words.chars().filter(|it| !it.is_ascii_digit()).collect();
             let known =
                 all.iter().position(|known| known.pattern == pattern).unwrap_or_else(|| {
-                    let (words, places) = Default::default();
+                    let (words, locations) = Default::default();
                     let is_message = event.message.is_some();
-                    all.push(Alike { pattern, words, places, count: 0, is_message });
+                    all.push(EventGroup { pattern, words, locations, count: 0, is_message });
                     all.len() - 1
                 });
             let known = &mut all[known];
             (known.words, known.count) = (words, known.count + 1);
-            known.places.extend(place.filter(|place| !known.places.contains(place)));
+            known.locations.extend(location.filter(|location| !known.locations.contains(location)));
         }
-        all.retain(|alike| alike.count > 2);
+        all.retain(|group| group.count > 2);
         // Messages that outrun every timer and client answer each other in a loop, and come first. Rare events follow:
         // they tell more than heartbeats do.
-        let paced = all.iter().filter(|it| !it.is_message).map(Alike::rate).max().unwrap_or(0);
+        let paced = all.iter().filter(|it| !it.is_message).map(EventGroup::rate).max().unwrap_or(0);
         sort::by_key(&mut all, |it| (it.rate() <= 2 * paced, it.count));
-        let line = |Alike { words, mut places, count, .. }| {
-            sort::by_key(&mut places, String::clone);
-            let places = match places.len() {
+        let line = |EventGroup { words, mut locations, count, .. }| {
+            sort::by_key(&mut locations, String::clone);
+            let locations = match locations.len() {
                 0 => String::new(),
-                1..=PLACES_MAX => format!(" ({})", places.join(", ")),
-                _ => format!(" ({}, …)", places[..PLACES_MAX - 1].join(", ")),
+                1..=LOCATIONS_MAX => format!(" ({})", locations.join(", ")),
+                _ => format!(" ({}, …)", locations[..LOCATIONS_MAX - 1].join(", ")),
             };
-            format!("{words}{places}, {count} times")
+            format!("{words}{locations}, {count} times")
         };
         all.into_iter().take(REPEATED_MAX).map(line).collect()
     }
 
     /// The text of an event, and its link or its actor. A message counts where it arrives.
-    fn words_and_place(&self, event: &Event) -> Option<(String, Option<String>)> {
+    fn words_and_location(&self, event: &Event) -> Option<(String, Option<String>)> {
         let kind = self.kind_of(event);
         match event.message.map(|message| &self.messages[message]) {
             Some(message) if *kind == EventKind::DELIVERED => {

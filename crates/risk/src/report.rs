@@ -1,6 +1,6 @@
 //! The partitions in groups that behave alike.
 
-use crate::analysis::{Analysis, Failures, Harm, Remedy, SUMMARIZED, Situation, Way};
+use crate::analysis::{Analysis, CutSet, Failures, Harm, Remedy, SUMMARIZED, Situation};
 use crate::cluster::{Cluster, Partition};
 use crate::progress::Progress;
 use highwater_base::{parallel, sort};
@@ -24,7 +24,7 @@ pub(crate) struct Group<'c> {
     pub(crate) analysis: Analysis,
     /// Whether it is at least as safe as [`Report::usual`].
     pub(crate) is_usual: bool,
-    /// By harm, and for each of its ways: the remedies for the first partition. Only shown groups have them.
+    /// By harm, and for each of its cut sets: the remedies for the first partition. Only shown groups have them.
     remedies: [Vec<Vec<Remedy>>; 2],
 }
 
@@ -40,7 +40,7 @@ const fn usual_bound(settings: Settings) -> u8 {
 /// The number of distinct situations with four or more replicas. Each takes a few tenths of a second in full.
 pub(crate) fn effort<'c>(partitions: impl Iterator<Item = &'c Partition>) -> usize {
     let large = partitions.filter(|it| it.replicas() > 3);
-    large.map(|it| (&it.situation, it.room)).collect::<BTreeSet<_>>().len()
+    large.map(|it| (&it.situation, it.spare)).collect::<BTreeSet<_>>().len()
 }
 
 impl<'c> Report<'c> {
@@ -85,7 +85,7 @@ impl<'c> Report<'c> {
         let mut alike: BTreeMap<_, Vec<&Partition>> = BTreeMap::new();
         for partition in partitions {
             alike
-                .entry((&partition.situation, partition.has_racks, partition.room))
+                .entry((&partition.situation, partition.has_racks, partition.spare))
                 .or_default()
                 .push(partition);
         }
@@ -132,10 +132,10 @@ impl<'c> Report<'c> {
         progress.expect(count);
         let found = parallel::map(count, |number| {
             let group = &self.groups[number];
-            let Partition { situation, room, .. } = group.example();
+            let Partition { situation, spare, .. } = group.example();
             let remedies = [Harm::Loss, Harm::Outage].map(|harm| {
-                let ways = group.analysis.ways(harm).iter();
-                ways.map(|way| Remedy::smallest(situation, *room, harm, way)).collect()
+                let cut_sets = group.analysis.cut_sets(harm).iter();
+                cut_sets.map(|cut_set| Remedy::smallest(situation, *spare, harm, cut_set)).collect()
             });
             progress.advance();
             remedies
@@ -178,15 +178,19 @@ impl<'c> Group<'c> {
         self.example().ids(replicas)
     }
 
-    /// The ways to a harm with their remedies; none unless the group is shown.
-    pub(crate) fn remedied(&self, harm: Harm) -> impl Iterator<Item = (&Way, &[Remedy])> {
-        self.analysis.ways(harm).iter().zip(self.remedies[harm as usize].iter().map(Vec::as_slice))
+    /// The cut sets of a harm with their remedies; none unless the group is shown.
+    pub(crate) fn remedied(&self, harm: Harm) -> impl Iterator<Item = (&CutSet, &[Remedy])> {
+        self.analysis
+            .cut_sets(harm)
+            .iter()
+            .zip(self.remedies[harm as usize].iter().map(Vec::as_slice))
     }
 
     fn behaviour(&self) -> impl Ord + use<> {
-        let sets =
-            |harm| self.analysis.ways(harm).iter().map(|way| way.failures).collect::<Vec<_>>();
-        let Partition { situation, has_racks, room, .. } = self.example();
+        let sets = |harm| {
+            self.analysis.cut_sets(harm).iter().map(|cut_set| cut_set.failures).collect::<Vec<_>>()
+        };
+        let Partition { situation, has_racks, spare, .. } = self.example();
         let Situation { settings, for_writes, observed, stopping, .. } = *situation;
         // A remedy can depend on the racks, even where the failures do not.
         let shape =
@@ -195,7 +199,7 @@ impl<'c> Group<'c> {
         sort::ascending(&mut racks);
         (
             (settings, for_writes, observed.leader.is_some(), shape(settings.replicas()), racks),
-            (*has_racks, *room, self.example().loses_member()),
+            (*has_racks, *spare, self.example().loses_member()),
             [Harm::Loss, Harm::Outage].map(sets),
         )
     }
@@ -205,7 +209,7 @@ impl<'c> Group<'c> {
         let analysis = &self.analysis;
         let losses: Vec<_> = analysis.losses.iter().map(|loss| loss.failures).collect();
         let loss = losses.first().copied();
-        let outage = analysis.outages.first().map(|way| way.failures);
+        let outage = analysis.outages.first().map(|cut_set| cut_set.failures);
         let is_harmed = [loss, outage].contains(&Some(Failures::NONE));
         (
             self.is_usual,

@@ -29,7 +29,9 @@ impl Cluster {
         self.requirements.all.iter().enumerate().any(|(number, &Requirement { failures, harm })| {
             let mut is_met = |situation| {
                 *known.entry((number, situation)).or_insert_with_key(|(_, it)| {
-                    Remedy::default().leaves(it, harm, failures).is_some_and(|ways| ways.is_empty())
+                    Remedy::default()
+                        .leaves(it, harm, failures)
+                        .is_some_and(|cut_sets| cut_sets.is_empty())
                 })
             };
             let mut remedy = remedy.clone();
@@ -89,7 +91,7 @@ fn stalled<'c>(report: &Report<'c>, failures: Failures) -> Vec<&'c Partition> {
         situation.for_writes.acks == Acks::Leader
             && situation.holds_high_watermark()
             && !group.analysis.suffers(Harm::Outage, failures)
-            && refusals().is_none_or(|ways| !ways.is_empty())
+            && refusals().is_none_or(|cut_sets| !cut_sets.is_empty())
     });
     stalls.flat_map(|group| &group.partitions).copied().collect()
 }
@@ -139,15 +141,16 @@ fn nearest(report: &Report<'_>, Requirement { failures, harm }: Requirement) -> 
             .max(partition.replicas())
             .clamp(USUAL_REPLICAS, REPLICAS_MAX);
         let remedy =
-            Remedy::strongest(&partition.situation, (partition.room, count), harm, failures);
+            Remedy::strongest(&partition.situation, (partition.spare, count), harm, failures);
         Remedy::default().leaves(
             &cluster.changed(partition, &remedy, cluster.brokers.keys()),
             harm,
             failures,
         )
     });
-    let can_be_met =
-        |&set: &Failures| !left.iter().flatten().flatten().any(|way| way.failures.is_within(set));
+    let can_be_met = |&set: &Failures| {
+        !left.iter().flatten().flatten().any(|cut_set| cut_set.failures.is_within(set))
+    };
     // A lost quorum is no matter of settings, and the verdict names it.
     let keeps_quorum =
         |&set: &Failures| harm == Harm::Loss || report.cluster.loses_quorum(set) != Ok(true);

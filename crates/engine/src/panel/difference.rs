@@ -149,11 +149,11 @@ fn compare_named(
         })
     };
     for (number, part) in old.iter().enumerate().filter(|(_, part)| find(part, new).is_none()) {
-        let place = before.place_inside(place, number);
+        let place = before.path_inside(place, number);
         all.push(Difference::Gone { place, before: part.in_brief() });
     }
     for (number, part) in new.iter().enumerate() {
-        let place = after.place_inside(place, number);
+        let place = after.path_inside(place, number);
         match find(part, old) {
             Some(known) => compare(&old[known], part, Some(&place), all),
             None => all.push(Difference::New { place, after: part.in_brief() }),
@@ -174,17 +174,17 @@ fn compare_listed(
     let (gone, fresh) = (first..old.len() - last, first..new.len() - last);
     if gone.len() == fresh.len() {
         for number in gone {
-            let place = after.place_inside(place, number);
+            let place = after.path_inside(place, number);
             compare(&old[number], &new[number], Some(&place), all);
         }
         return;
     }
     all.extend(gone.map(|number| Difference::Gone {
-        place: before.place_inside(place, number),
+        place: before.path_inside(place, number),
         before: old[number].in_brief(),
     }));
     all.extend(fresh.map(|number| Difference::New {
-        place: after.place_inside(place, number),
+        place: after.path_inside(place, number),
         after: new[number].in_brief(),
     }));
 }

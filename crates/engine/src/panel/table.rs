@@ -14,7 +14,7 @@ pub(super) fn parts(printed: &str) -> Vec<Part> {
 pub(super) fn rows(parts: &[Part]) -> Vec<(String, String)> {
     let mut rows = Vec::new();
     for part in parts {
-        part.tell(None, &mut rows);
+        part.add_rows(None, &mut rows);
     }
     rows
 }
@@ -110,35 +110,35 @@ impl Part {
         self.in_short().chars().count() <= ROW
     }
 
-    /// The path of the nested part with this index, in a part that is at `place`.
-    pub(super) fn place_inside(&self, place: &str, number: usize) -> String {
-        let Some((inside, end)) = &self.inside else { return place.to_owned() };
+    /// The path of the nested part with this index, in a part that is at `path`.
+    pub(super) fn path_inside(&self, path: &str, number: usize) -> String {
+        let Some((inside, end)) = &self.inside else { return path.to_owned() };
         match &inside[number].name {
-            Some(name) if place.is_empty() => name.clone(),
-            Some(name) => format!("{place}.{name}"),
+            Some(name) if path.is_empty() => name.clone(),
+            Some(name) => format!("{path}.{name}"),
             // Elements of a set have no index, and `Some` has only one element.
-            None if *end == '}' || self.head == "Some(" => place.to_owned(),
-            None => format!("{place}[{number}]"),
+            None if *end == '}' || self.head == "Some(" => path.to_owned(),
+            None => format!("{path}[{number}]"),
         }
     }
 
-    /// Adds one row for a short part. For a long part or the whole state, adds the rows of each nested part. `place` is
+    /// Adds one row for a short part. For a long part or the whole state, adds the rows of each nested part. `path` is
     /// `None` for the whole state.
-    fn tell(&self, place: Option<&str>, rows: &mut Vec<(String, String)>) {
-        let is_short = place.is_some() && self.is_short();
-        let place = place.unwrap_or_default();
+    fn add_rows(&self, path: Option<&str>, rows: &mut Vec<(String, String)>) {
+        let is_short = path.is_some() && self.is_short();
+        let path = path.unwrap_or_default();
         match &self.inside {
             Some((inside, end)) if !inside.is_empty() && !is_short => {
                 for (number, part) in inside.iter().enumerate() {
-                    let place = self.place_inside(place, number);
+                    let path = self.path_inside(path, number);
                     if part.name.is_none() && *end == '}' {
-                        rows.push((place, part.in_short()));
+                        rows.push((path, part.in_short()));
                     } else {
-                        part.tell(Some(&place), rows);
+                        part.add_rows(Some(&path), rows);
                     }
                 }
             }
-            _ => rows.push((place.to_owned(), self.in_short())),
+            _ => rows.push((path.to_owned(), self.in_short())),
         }
     }
 }
@@ -164,9 +164,9 @@ mod tests {
         seen: BTreeSet<String>,
     }
 
-    fn told(state: &impl std::fmt::Debug) -> String {
+    fn table_of(state: &impl std::fmt::Debug) -> String {
         let rows = rows(&parts(&format!("{state:#?}")));
-        rows.iter().map(|(place, value)| format!("{place} = {value}\n")).collect()
+        rows.iter().map(|(path, value)| format!("{path} = {value}\n")).collect()
     }
 
     #[test]
@@ -180,7 +180,7 @@ mod tests {
                 .into(),
         };
         assert_eq!(
-            told(&state),
+            table_of(&state),
             "clock = 3\n\
              managers = [\"working\", \"working\"]\n\
              messages = { 1: Prepared(1), 2: Commit }\n\
@@ -192,29 +192,29 @@ mod tests {
     #[test]
     fn keys_of_any_type_stand_before_their_values() {
         let edges = BTreeMap::from([((0, 1), BTreeSet::from([0, 1])), ((1, 2), BTreeSet::new())]);
-        assert_eq!(told(&edges), "(0, 1) = { 0, 1 }\n(1, 2) = {}\n");
+        assert_eq!(table_of(&edges), "(0, 1) = { 0, 1 }\n(1, 2) = {}\n");
         let long = BTreeMap::from([(Some((0, "a: {")), [1_000_000_000_u64; 5])]);
         assert_eq!(
-            told(&[&long]),
+            table_of(&[&long]),
             "[0].Some((0, \"a: {\"))[0] = 1000000000\n".to_owned()
                 + "[0].Some((0, \"a: {\"))[1] = 1000000000\n[0].Some((0, \"a: {\"))[2] = 1000000000\n"
                 + "[0].Some((0, \"a: {\"))[3] = 1000000000\n[0].Some((0, \"a: {\"))[4] = 1000000000\n"
         );
         let texts = BTreeMap::from([("a: \"b\"", "c: d")]);
-        assert_eq!(told(&texts), "\"a: \\\"b\\\"\" = \"c: d\"\n");
-        assert_eq!(told(&BTreeSet::from(["a: b"])), " = \"a: b\"\n");
+        assert_eq!(table_of(&texts), "\"a: \\\"b\\\"\" = \"c: d\"\n");
+        assert_eq!(table_of(&BTreeSet::from(["a: b"])), " = \"a: b\"\n");
     }
 
     #[test]
     fn handwritten_values_need_no_balanced_brackets() {
-        let rows = told(&(format_args!("(0, 5"), format_args!("3\" :-]"), '{'));
+        let rows = table_of(&(format_args!("(0, 5"), format_args!("3\" :-]"), '{'));
         assert_eq!(rows, "[0] = (0, 5\n[1] = 3\" :-]\n[2] = '{'\n");
     }
 
     #[test]
     fn a_value_without_parts_is_a_row_without_a_place() {
-        assert_eq!(told(&7), " = 7\n");
-        assert_eq!(told(&Message::Commit), " = Commit\n");
-        assert_eq!(told(&vec![vec![1, 2], vec![]]), "[0] = [1, 2]\n[1] = []\n");
+        assert_eq!(table_of(&7), " = 7\n");
+        assert_eq!(table_of(&Message::Commit), " = Commit\n");
+        assert_eq!(table_of(&vec![vec![1, 2], vec![]]), "[0] = [1, 2]\n[1] = []\n");
     }
 }

@@ -18,15 +18,15 @@ pub fn difference_of_runs<M: Checked>(scenario: &Scenario<M>, tries: usize) -> O
 fn compare<M: Checked>(scenario: &Scenario<M>) -> Option<String> {
     let (model, new) = (&scenario.model, || caught(|| Run::of(scenario, scenario.model.usual())));
     let mut runs = [new().ok()?, new().ok()?];
-    let mut place = "at the start".to_owned();
+    let mut location = "at the start".to_owned();
     for (number, operation) in (1..).zip(scenario.operations.iter().map(Some).chain([None])) {
         if let Some(parts) = differing(&runs) {
-            return Some(format!("{place}: {parts}"));
+            return Some(format!("{location}: {parts}"));
         }
         let words = |operation| {
             format!("after operation {number}, `{}`", model.operation_in_words(operation))
         };
-        place = operation.map_or("after the last operation".into(), words);
+        location = operation.map_or("after the last operation".into(), words);
         let ends = runs.each_mut().map(|run| {
             caught(|| {
                 let Some(operation) = operation else {
@@ -38,14 +38,14 @@ fn compare<M: Checked>(scenario: &Scenario<M>) -> Option<String> {
         });
         match ends {
             [Err(why), Ok(_)] | [Ok(_), Err(why)] => {
-                return Some(format!("{place}: only one panics: {why}"));
+                return Some(format!("{location}: only one panics: {why}"));
             }
             [Err(_), Err(_)] => return None,
             [Ok(one), Ok(other)] if one || other => break,
             _ => {}
         }
     }
-    differing(&runs).map(|parts| format!("{place}: {parts}"))
+    differing(&runs).map(|parts| format!("{location}: {parts}"))
 }
 
 fn differing<M: Checked>([one, other]: &[Run<'_, M>; 2]) -> Option<String> {

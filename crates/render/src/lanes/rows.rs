@@ -20,14 +20,14 @@ impl Lanes<'_> {
         let (mut inner, mut shown) = (self.lane - 3, cells.len());
         // A text that is alone in its row, and would take many lines, covers the lanes at its right.
         let mut filled = texts.iter().enumerate().filter(|(_, words)| !words.is_empty());
-        if let (Some((place, words)), None) = (filled.next(), filled.next())
+        if let (Some((index, words)), None) = (filled.next(), filled.next())
             && words.len() > inner
             && (self.has_nodes || inner < ROOMY || wrap(words, inner).len() > 2)
         {
-            let needed = (columns(words) + 3).div_ceil(self.lane).min(cells.len() - place);
-            (inner, shown) = (needed * self.lane - 3, place + 1);
-            if self.has_nodes && place > 0 && columns(words) > inner {
-                return self.wide_row(left, (place, cells[place].0, words), mark);
+            let needed = (columns(words) + 3).div_ceil(self.lane).min(cells.len() - index);
+            (inner, shown) = (needed * self.lane - 3, index + 1);
+            if self.has_nodes && index > 0 && columns(words) > inner {
+                return self.wide_row(left, (index, cells[index].0, words), mark);
             }
         }
         // Most cells are empty, so they skip `wrap`.
@@ -56,10 +56,10 @@ impl Lanes<'_> {
     fn wide_row<'m>(
         &mut self,
         left: &str,
-        (place, style, words): (usize, &str, &str),
+        (index, style, words): (usize, &str, &str),
         mark: impl Fn(usize) -> &'m str,
     ) {
-        let words = format!("{}: {words}", harmless(&self.picture.actors[place]));
+        let words = format!("{}: {words}", harmless(&self.picture.actors[index]));
         let lines = wrap(&words, self.width - GUTTER - 2);
         // Wrapping drops blanks at the end, so even a text that is too long may become one line.
         let indent = (self.width - GUTTER).saturating_sub(columns(&words)).max(2);

@@ -249,7 +249,7 @@ impl<'p> Plan<'p, '_> {
 
     fn spread(&mut self) {
         let is_crowded = |it: &Partition| {
-            it.replicas() >= USUAL_REPLICAS && it.room.spread(&it.situation).is_some()
+            it.replicas() >= USUAL_REPLICAS && it.spare.spread(&it.situation).is_some()
         };
         self.add(
             &[Change::Spread(1)],

@@ -158,7 +158,8 @@ impl Obstacle {
             Change::AddReplica(_) | Change::Spread(_) => {
                 let count = if let Change::AddReplica(count) = change { count } else { 0 };
                 let is_unsettled = |it: &&Partition| it.situation.staying() < it.replicas();
-                let lacks_room = |it: &&Partition| it.replicas() + (it.room.brokers as u8) < count;
+                let lacks_brokers =
+                    |it: &&Partition| it.replicas() + (it.spare.brokers as u8) < count;
                 let is_capped = |it: &&Partition| {
                     it.replicas() < highest
                         && (it.situation.for_writes.caps_min_isr() || cluster.is_version_guessed)
@@ -170,7 +171,7 @@ impl Obstacle {
                     ),
                     (cluster.is_moving, Self::Moving),
                     (cluster.may_hide_move || chosen.iter().any(is_unsettled), Self::OutOfSync),
-                    (chosen.iter().any(lacks_room), Self::TooFewBrokers),
+                    (chosen.iter().any(lacks_brokers), Self::TooFewBrokers),
                     (
                         !first.has_minimum && chosen.iter().any(|it| it.replicas() < count),
                         Self::UnknownMinimum,

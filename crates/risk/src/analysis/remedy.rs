@@ -1,14 +1,14 @@
 //! The smallest changes after which a set of failures does no harm.
 
 use crate::analysis::failures::{Failure, Failures, Harm};
-use crate::analysis::search::{Way, smallest_ways};
+use crate::analysis::search::{CutSet, minimal_cut_sets};
 use crate::analysis::situation::{Observed, Situation, replayed};
 use highwater_base::sort;
 use highwater_kafka::apache::{Acks, REPLICAS_MAX, Settings, Version};
 
 /// What the cluster has to spare for a partition.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Room {
+pub(crate) struct SpareCapacity {
     /// Number of brokers that can take a new replica, up to 2.
     pub(crate) brokers: usize,
     /// Number of racks with a broker that can take replicas.
@@ -17,7 +17,7 @@ pub(crate) struct Room {
     pub(crate) per_rack: u8,
 }
 
-impl Room {
+impl SpareCapacity {
     /// The change that spreads the replicas, if some rack has more than it must.
     pub(crate) fn spread(self, situation: &Situation) -> Option<Change> {
         let is_crowded = situation.racks.iter().any(|rack| rack.len() > self.per_rack);
@@ -137,14 +137,14 @@ impl Remedy {
         situation: &Situation,
         harm: Harm,
         failures: Failures,
-    ) -> Option<Vec<Way>> {
-        smallest_ways(&self.applied_to(situation), harm, &|set| set.is_within(failures))
+    ) -> Option<Vec<CutSet>> {
+        minimal_cut_sets(&self.applied_to(situation), harm, &|set| set.is_within(failures))
     }
 
     /// All changes that help against a harm, but for `min.insync.replicas=1`. The partition gets `count` replicas.
     pub(crate) fn strongest(
         situation: &Situation,
-        (room, count): (Room, u8),
+        (spare, count): (SpareCapacity, u8),
         harm: Harm,
         failures: Failures,
     ) -> Self {
@@ -153,17 +153,22 @@ impl Remedy {
         let mut changes = Vec::from_iter(situation.is_degraded().then_some(Change::Restore));
         changes.push(Change::AddReplica(count));
         let grown = Self(changes.clone()).applied_to(situation);
-        changes.extend(choices(&grown, room, harm, failures).into_iter().filter_map(last));
+        changes.extend(choices(&grown, spare, harm, failures).into_iter().filter_map(last));
         Self(changes)
     }
 
     /// All remedies with the fewest changes. Against a loss, another replica is tried only if nothing else helps.
-    pub(crate) fn smallest(situation: &Situation, room: Room, harm: Harm, way: &Way) -> Vec<Self> {
+    pub(crate) fn smallest(
+        situation: &Situation,
+        spare: SpareCapacity,
+        harm: Harm,
+        cut_set: &CutSet,
+    ) -> Vec<Self> {
         let extended = |all: &[Self], change| {
             all.iter().map(|it| Self([&it.0[..], &[change]].concat())).collect::<Vec<_>>()
         };
         let mut candidates = vec![Self::default()];
-        for changes in choices(situation, room, harm, way.failures) {
+        for changes in choices(situation, spare, harm, cut_set.failures) {
             let without = candidates.clone();
             candidates.extend(changes.into_iter().flat_map(|change| extended(&without, change)));
         }
@@ -171,9 +176,10 @@ impl Remedy {
         let Settings { replication_factor, min_insync_replicas, .. } = situation.for_writes;
         let added = 1 + u8::from(replication_factor < min_insync_replicas);
         let count = replication_factor + added;
-        let has_rack = room.racks >= count.into() || !way.failures.iter().any(Failure::is_of_rack);
+        let has_rack =
+            spare.racks >= count.into() || !cut_set.failures.iter().any(Failure::is_of_rack);
         if count <= REPLICAS_MAX
-            && room.brokers >= added.into()
+            && spare.brokers >= added.into()
             && has_rack
             && situation.observed.leader.is_some()
         {
@@ -188,7 +194,7 @@ impl Remedy {
             let mut found: Vec<Self> = Vec::new();
             for remedy in equals {
                 if !found.iter().any(|known| known.is_like(remedy))
-                    && remedy.prevents(situation, harm, way)
+                    && remedy.prevents(situation, harm, cut_set)
                 {
                     found.push(remedy.clone());
                 }
@@ -207,18 +213,25 @@ impl Remedy {
         self.0.iter().zip(&other.0).all(|(one, two)| is_same_kind(one, two))
     }
 
-    fn prevents(&self, situation: &Situation, harm: Harm, way: &Way) -> bool {
+    fn prevents(&self, situation: &Situation, harm: Harm, cut_set: &CutSet) -> bool {
         // Mostly the same run still loses the record. After other changes, its steps would count as more failures.
         let still_loses = harm == Harm::Loss
             && self.0.iter().all(|change| change.is_setting())
-            && replayed(self.applied_to(situation).settings, &way.steps).has_lost_record();
+            && replayed(self.applied_to(situation).settings, &cut_set.steps).has_lost_record();
         !still_loses
-            && self.leaves(situation, harm, way.failures).is_some_and(|ways| ways.is_empty())
+            && self
+                .leaves(situation, harm, cut_set.failures)
+                .is_some_and(|cut_sets| cut_sets.is_empty())
     }
 }
 
 /// For each thing that can be changed against a harm: its changes, the mildest first.
-fn choices(situation: &Situation, room: Room, harm: Harm, failures: Failures) -> Vec<Vec<Change>> {
+fn choices(
+    situation: &Situation,
+    spare: SpareCapacity,
+    harm: Harm,
+    failures: Failures,
+) -> Vec<Vec<Change>> {
     let settings = situation.for_harm(harm).settings;
     let Settings { replication_factor, acks, version, .. } = settings;
     let when = |applies: bool, change| Vec::from_iter(applies.then_some(change));
@@ -238,6 +251,6 @@ fn choices(situation: &Situation, room: Room, harm: Harm, failures: Failures) ->
         choices.push(lower.map(Change::LowerMinInsyncReplicas).collect());
     }
     let is_of_rack = failures.iter().any(Failure::is_of_rack);
-    choices.push(Vec::from_iter(room.spread(situation).filter(|_| is_of_rack)));
+    choices.push(Vec::from_iter(spare.spread(situation).filter(|_| is_of_rack)));
     choices
 }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 /// A set of failures that does harm, and a run that shows it.
 #[derive(Clone, Debug)]
-pub(crate) struct Way {
+pub(crate) struct CutSet {
     pub(crate) failures: Failures,
     /// The failures in the order of the run, each with its brokers.
     pub(crate) events: Vec<(Failure, Replicas)>,
@@ -63,16 +63,16 @@ struct Search<'s> {
     open: BTreeMap<Cost, VecDeque<Node>>,
     /// The sets with which each state was expanded. A worse one can lead to no smaller set.
     expanded: HashMap<u128, SmallVec<[Failures; 1]>>,
-    ways: Vec<Way>,
+    cut_sets: Vec<CutSet>,
 }
 
-/// A way for each allowed set of failures that does the harm, unless fewer or milder failures do it too. `None` if the
+/// Each allowed set of failures that does the harm, unless fewer or milder failures do it too. `None` if the
 /// model cannot be in the observed state.
-pub(super) fn smallest_ways(
+pub(super) fn minimal_cut_sets(
     situation: &Situation,
     harm: Harm,
     is_allowed: &dyn Fn(Failures) -> bool,
-) -> Option<Vec<Way>> {
+) -> Option<Vec<CutSet>> {
     let situation = &situation.for_harm(harm);
     let states = situation.states().into_iter();
     let first: VecDeque<_> = states
@@ -82,19 +82,20 @@ pub(super) fn smallest_ways(
         return None;
     }
     let open = [(Cost::default(), first)].into();
-    let (nodes, expanded, ways) = Default::default();
-    let mut search = Search { situation, is_allowed, nodes, open, expanded, ways };
+    let (nodes, expanded, cut_sets) = Default::default();
+    let mut search = Search { situation, is_allowed, nodes, open, expanded, cut_sets };
     while let Some((cost, nodes)) = search.open.pop_first() {
         if search.is_wanted(cost.failures) {
             search.visit(harm, cost, nodes);
         }
     }
-    Some(search.ways)
+    Some(search.cut_sets)
 }
 
 impl Search<'_> {
     fn is_wanted(&self, failures: Failures) -> bool {
-        (self.is_allowed)(failures) && !self.ways.iter().any(|way| way.failures.is_within(failures))
+        (self.is_allowed)(failures)
+            && !self.cut_sets.iter().any(|cut_set| cut_set.failures.is_within(failures))
     }
 
     fn is_new(&self, state: &Partition, failures: Failures) -> bool {
@@ -129,7 +130,7 @@ impl Search<'_> {
                 Harm::Outage => !state.accepts_writes(settings),
             };
             if is_harmed {
-                return self.ways.push(self.way_to_last_node(failures));
+                return self.cut_sets.push(self.cut_set_of_last_node(failures));
             }
             for &step in &free {
                 if let Ok(state) = state.after(settings, step)
@@ -238,11 +239,11 @@ impl Search<'_> {
         }
     }
 
-    fn way_to_last_node(&self, failures: Failures) -> Way {
+    fn cut_set_of_last_node(&self, failures: Failures) -> CutSet {
         let back = std::iter::successors(self.nodes.last(), |node| Some(&self.nodes[node.parent?]));
         let back: Vec<_> = back.collect();
         let events = back.iter().rev().filter_map(|node| node.event).collect();
         let steps = back.iter().rev().flat_map(|node| node.steps.iter().copied()).collect();
-        Way { failures, events, steps }
+        CutSet { failures, events, steps }
     }
 }

@@ -12,7 +12,7 @@ mod topics;
 pub(crate) use given::Given;
 pub(crate) use notes::{brokers_in_words, list, some_of};
 
-use crate::analysis::{Observed, Room, Situation};
+use crate::analysis::{Observed, Situation, SpareCapacity};
 use crate::input::{Facts, PartitionLine};
 use crate::requirement::Requirements;
 use highwater_kafka::apache::{REPLICAS_MAX, Replicas, Settings, Version};
@@ -82,7 +82,7 @@ pub(crate) struct Partition {
     /// The eligible leader replicas that are no longer replicas, and so have deleted their logs.
     pub(crate) removed_eligible: Vec<u32>,
     pub(crate) situation: Situation,
-    pub(crate) room: Room,
+    pub(crate) spare: SpareCapacity,
 }
 
 /// A value that neither a file nor an option gives.
@@ -175,8 +175,8 @@ impl Cluster {
         let topics = cluster.settings_of(&replicas, (facts, given), acks);
         let racks = cluster.targets_by_rack();
         for (name, number, line) in lines {
-            let room = cluster.room(&line.replicas, &racks);
-            cluster.add((name, number), line, &topics[name], room);
+            let spare = cluster.spare(&line.replicas, &racks);
+            cluster.add((name, number), line, &topics[name], spare);
         }
         if cluster.partitions.iter().any(|it| it.situation.is_degraded()) {
             cluster.assume(
@@ -253,7 +253,7 @@ impl Cluster {
         (topic, number): (&str, u32),
         line: &PartitionLine,
         &topics::Topic { settings, has_minimum, minimum_depends_on_place, features }: &topics::Topic,
-        room: Room,
+        spare: SpareCapacity,
     ) {
         if line.replicas.len() > REPLICAS_MAX.into() {
             self.unknown =
@@ -305,7 +305,7 @@ impl Cluster {
                 .filter(|id| !line.replicas.contains(id))
                 .collect(),
             situation,
-            room,
+            spare,
         });
     }
 }

@@ -1,6 +1,6 @@
 //! Where new replicas can go.
 
-use crate::analysis::{Change, Remedy, Room, Situation};
+use crate::analysis::{Change, Remedy, Situation, SpareCapacity};
 use crate::cluster::{Cluster, Partition};
 use highwater_base::sort;
 use highwater_kafka::apache::Replicas;
@@ -16,15 +16,15 @@ impl Cluster {
         racks.into_values().collect()
     }
 
-    pub(super) fn room(&self, replicas: &[u32], racks: &[usize]) -> Room {
+    pub(super) fn spare(&self, replicas: &[u32], racks: &[usize]) -> SpareCapacity {
         if self.is_imagined {
-            return Room { brokers: 2, racks: usize::MAX, per_rack: 1 };
+            return SpareCapacity { brokers: 2, racks: usize::MAX, per_rack: 1 };
         }
-        let spare = self.targets.iter().filter(|id| !replicas.contains(id));
+        let unused = self.targets.iter().filter(|id| !replicas.contains(id));
         let fits =
             |&most: &usize| racks.iter().map(|&it| it.min(most)).sum::<usize>() >= replicas.len();
         let per_rack = (1..replicas.len()).find(fits).unwrap_or(replicas.len()) as u8;
-        Room { brokers: spare.take(2).count(), racks: racks.len(), per_rack }
+        SpareCapacity { brokers: unused.take(2).count(), racks: racks.len(), per_rack }
     }
 
     /// The racks that have several of these brokers, as positions in their list.

@@ -53,14 +53,14 @@ fn with_script(words: &str, commands: &[String]) -> String {
 fn of_group(cluster: &Cluster, details: &Details<'_>) -> String {
     let Details { group, saved, remedies } = details;
     let (mut rows, class) = (String::new(), if group.is_usual { "" } else { " class=\"bad\"" });
-    for (((failures, remedies), way), saved) in
-        words::ways(cluster, details, Harm::Loss).iter().zip(&group.analysis.losses).zip(saved)
+    for (((failures, remedies), cut_set), saved) in
+        words::cut_sets(cluster, details, Harm::Loss).iter().zip(&group.analysis.losses).zip(saved)
     {
         rows += &format!(
             "<tr><td{class}>loses data</td><td><details><summary>{}</summary><ol>{}</ol><p class=\"note\">{}</p>\
              </details></td><td>{}</td></tr>",
             escaped(failures),
-            items(steps(group, Harm::Loss, way)),
+            items(steps(group, Harm::Loss, cut_set)),
             escaped(&saved.loss.to_string_lossy()),
             escaped(remedies),
         );
@@ -73,9 +73,9 @@ fn of_group(cluster: &Cluster, details: &Details<'_>) -> String {
         )
     };
     rows.extend(
-        words::ways(cluster, details, Harm::Outage)
+        words::cut_sets(cluster, details, Harm::Outage)
             .iter()
-            .map(|(way, it)| row("no writes", way, it)),
+            .map(|(cut_set, it)| row("no writes", cut_set, it)),
     );
     rows.extend(words::survives(group).map(|failures| row("survives", &failures, "")));
     let scripted = remedies.values().filter(|it| !it.commands.is_empty());

@@ -1,7 +1,7 @@
 //! The report for programs.
 
 use crate::actions::Obstacle;
-use crate::analysis::{Change, Failure, Failures, Harm, Remedy, Way};
+use crate::analysis::{Change, CutSet, Failure, Failures, Harm, Remedy};
 use crate::cluster::Partition;
 use crate::output::scenarios::{Saved, steps};
 use crate::output::{Details, Output, summary, words};
@@ -84,22 +84,22 @@ fn of_group(report: &Report<'_>, Details { group, saved, remedies }: &Details<'_
             "commands": remedies[remedy].commands,
         })
     };
-    let way = |harm, (way, remedies): (&Way, &[Remedy])| {
-        let events = way.events.iter().map(|&(failure, replicas)| {
+    let cut_set = |harm, (cut_set, remedies): (&CutSet, &[Remedy])| {
+        let events = cut_set.events.iter().map(|&(failure, replicas)| {
             let rack =
                 words::rack(report.cluster, group, replicas).filter(|_| failure.is_of_rack());
             json!({"failure": failure.name(), "brokers": group.ids(replicas), "rack": rack})
         });
         json!({
-            "failures": names(way.failures),
+            "failures": names(cut_set.failures),
             "events": events.collect::<Vec<_>>(),
-            "words": words::way(report.cluster, group, way),
-            "steps": steps(group, harm, way),
+            "words": words::cut_set(report.cluster, group, cut_set),
+            "steps": steps(group, harm, cut_set),
             "remedies": remedies.iter().map(remedy).collect::<Vec<_>>(),
         })
     };
     let loss = |(loss, saved): (_, &Saved)| {
-        let mut json = way(Harm::Loss, loss);
+        let mut json = cut_set(Harm::Loss, loss);
         json["scenario"] = saved.loss.to_string_lossy().into();
         for (number, file) in saved.remedies.iter().enumerate() {
             json["remedies"][number]["scenario"] =
@@ -125,6 +125,6 @@ fn of_group(report: &Report<'_>, Details { group, saved, remedies }: &Details<'_
         "failures_explored": analysis.bound,
         "survives_failures": analysis.survives(),
         "losses": group.remedied(Harm::Loss).zip(saved).map(loss).collect::<Vec<_>>(),
-        "outages": group.remedied(Harm::Outage).map(|it| way(Harm::Outage, it)).collect::<Vec<_>>(),
+        "outages": group.remedied(Harm::Outage).map(|it| cut_set(Harm::Outage, it)).collect::<Vec<_>>(),
     })
 }

@@ -65,9 +65,9 @@ impl<'r> Output<'r> {
                 .remedied(Harm::Loss)
                 .map(|loss| scenarios::save(report, group, loss, &mut folder));
             let saved = saved.collect::<io::Result<_>>()?;
-            let ways = group.remedied(Harm::Loss).chain(group.remedied(Harm::Outage));
+            let cut_sets = group.remedied(Harm::Loss).chain(group.remedied(Harm::Outage));
             let mut remedies = BTreeMap::new();
-            for remedy in ways.flat_map(|(_, remedies)| remedies) {
+            for remedy in cut_sets.flat_map(|(_, remedies)| remedies) {
                 remedies.entry(remedy).or_insert_with(|| {
                     let obstacle = Obstacle::of(report.cluster, remedy, &group.partitions);
                     let script = (is_whole && obstacle.is_none())

@@ -1,6 +1,6 @@
 //! A scenario file for each loss, and for the same steps under each of its remedies.
 
-use crate::analysis::{Change, Harm, Remedy, Way, replayed};
+use crate::analysis::{Change, CutSet, Harm, Remedy, replayed};
 use crate::output::folder::Folder;
 use crate::output::words;
 use crate::report::{Group, Report};
@@ -19,21 +19,21 @@ pub(super) struct Saved {
 /// The part of a topic's name in the name of a file.
 const TOPIC_MAX: usize = 80;
 
-/// The steps of a way, with the ids of the example's brokers.
+/// The steps of a cut set, with the ids of the example's brokers.
 fn operations(group: &Group<'_>, steps: &[Step]) -> Vec<Step> {
     let brokers = &group.example().brokers;
     steps.iter().map(|step| step.renumbered(|at| brokers[at as usize])).collect()
 }
 
-pub(super) fn steps(group: &Group<'_>, harm: Harm, way: &Way) -> Vec<String> {
+pub(super) fn steps(group: &Group<'_>, harm: Harm, cut_set: &CutSet) -> Vec<String> {
     let settings = group.example().situation.for_harm(harm).settings;
     let words = |(number, step): (usize, &Step)| {
-        let leader = replayed(settings, &way.steps[..number]).leader();
+        let leader = replayed(settings, &cut_set.steps[..number]).leader();
         let is_of_leader =
-            leader.is_some_and(|it| way.steps[number] == Step::Lag { broker: it.into() });
+            leader.is_some_and(|it| cut_set.steps[number] == Step::Lag { broker: it.into() });
         step.in_words() + if is_of_leader { ": its followers cannot reach it" } else { "" }
     };
-    operations(group, &way.steps).iter().enumerate().map(words).collect()
+    operations(group, &cut_set.steps).iter().enumerate().map(words).collect()
 }
 
 /// A remedy can make the write fail. Then the brokers are repaired and the producer tries again, so that the scenario has
@@ -54,21 +54,21 @@ fn with_retry(settings: Settings, steps: &[Step]) -> Vec<Step> {
 pub(super) fn save(
     report: &Report<'_>,
     group: &Group<'_>,
-    (way, remedies): (&Way, &[Remedy]),
+    (cut_set, remedies): (&CutSet, &[Remedy]),
     folder: &mut Folder<'_>,
 ) -> std::io::Result<Saved> {
     let example = group.example();
     let situation = example.situation.for_harm(Harm::Loss);
     let topic = &example.topic[..example.topic.len().min(TOPIC_MAX)];
-    let stem = format!("{topic}-{}.{}", example.number, way.failures);
-    let name = format!("{}: {}", example.name(), words::way(report.cluster, group, way));
+    let stem = format!("{topic}-{}.{}", example.number, cut_set.failures);
+    let name = format!("{}: {}", example.name(), words::cut_set(report.cluster, group, cut_set));
     let mut write = |stem: &str, name: String, settings: Settings| {
-        let steps = with_retry(settings, &way.steps);
+        let steps = with_retry(settings, &cut_set.steps);
         let mut brokers = example.brokers.clone();
         let is_free = |id: &u32| !report.cluster.brokers.contains_key(id);
         let added = usize::from(settings.replication_factor) - brokers.len();
         brokers.extend((1..u32::MAX).filter(is_free).take(added));
-        let failures = way.steps.iter().filter(|step| step.is_failure()).count() as u8;
+        let failures = cut_set.steps.iter().filter(|step| step.is_failure()).count() as u8;
         let scenario =
             Scenario::new(Kafka::new(settings, brokers, failures), operations(group, &steps));
         let expected =

@@ -88,17 +88,19 @@ fn of_group(cluster: &Cluster, details: &Details<'_>, all: bool) -> String {
     let Details { group, remedies, .. } = details;
     let mut lines = Vec::new();
     let harms = [("LOSES DATA", Harm::Loss), ("no writes ", Harm::Outage)];
-    let harms = harms.map(|(name, harm)| (name, words::ways(cluster, details, harm)));
-    let lengths = harms.iter().flat_map(|(_, ways)| ways).map(|(way, _)| way.len());
+    let harms = harms.map(|(name, harm)| (name, words::cut_sets(cluster, details, harm)));
+    let lengths = harms.iter().flat_map(|(_, cut_sets)| cut_sets).map(|(cut_set, _)| cut_set.len());
     let aligned = lengths.filter(|&it| it <= ALIGNED_MAX).max().unwrap_or(0);
-    for (name, ways) in harms {
-        for (way, remedies) in ways {
-            let line = format!("  {name}  {way:<aligned$}  -> {remedies}");
+    for (name, cut_sets) in harms {
+        for (cut_set, remedies) in cut_sets {
+            let line = format!("  {name}  {cut_set:<aligned$}  -> {remedies}");
             if line.len() <= width() {
                 lines.push(line);
             } else {
-                lines
-                    .extend([format!("  {name}  {way}"), format!("                -> {remedies}")]);
+                lines.extend([
+                    format!("  {name}  {cut_set}"),
+                    format!("                -> {remedies}"),
+                ]);
             }
         }
     }

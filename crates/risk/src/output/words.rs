@@ -1,7 +1,7 @@
 //! The sentences that the text and the page share.
 
 use crate::actions::Obstacle;
-use crate::analysis::{Change, Failure, Failures, Harm, Remedy, Way};
+use crate::analysis::{Change, CutSet, Failure, Failures, Harm, Remedy};
 use crate::cluster::{Cluster, Partition, brokers_in_words, list, some_of, topics_of};
 use crate::output::Details;
 use crate::report::{Group, Report};
@@ -90,8 +90,8 @@ pub(super) fn rack<'c>(
     cluster.brokers[group.ids(replicas).first()?].as_deref()
 }
 
-/// The failures of a way, in their order.
-pub(super) fn way(cluster: &Cluster, group: &Group<'_>, way: &Way) -> String {
+/// The failures of a cut set, in their order.
+pub(super) fn cut_set(cluster: &Cluster, group: &Group<'_>, cut_set: &CutSet) -> String {
     let event = |(&(failure, replicas), number): (&(Failure, Replicas), usize)| {
         let ids = list(group.ids(replicas));
         let broker = if number == 0 { format!("broker {ids}") } else { ids.clone() };
@@ -110,15 +110,15 @@ pub(super) fn way(cluster: &Cluster, group: &Group<'_>, way: &Way) -> String {
             Failure::AllPowerLoss => "all brokers lose power".into(),
         }
     };
-    let mut words = way.events.iter().zip(0..).map(event).collect::<Vec<_>>().join(", ");
-    if way.events.is_empty() {
+    let mut words = cut_set.events.iter().zip(0..).map(event).collect::<Vec<_>>().join(", ");
+    if cut_set.events.is_empty() {
         words += if group.example().loses_member() {
             "by the stop alone"
         } else {
             "without further failure"
         };
     }
-    let behind = way.steps.iter().filter(|step| matches!(step, Step::StartBehind { .. }));
+    let behind = cut_set.steps.iter().filter(|step| matches!(step, Step::StartBehind { .. }));
     let behind: Replicas = behind.filter_map(|step| step.broker()).map(|at| at as u8).collect();
     if !behind.is_empty() {
         words += &format!(", with {} not caught up", list(group.ids(behind)));
@@ -126,10 +126,10 @@ pub(super) fn way(cluster: &Cluster, group: &Group<'_>, way: &Way) -> String {
     let is_joining = |step: &Step| {
         matches!(step, Step::LosePowerWhileJoining { .. } | Step::ReplaceDiskWhileJoining { .. })
     };
-    if way.steps.iter().any(is_joining) {
+    if cut_set.steps.iter().any(is_joining) {
         words += " (by the race KAFKA-14139)";
     } else if group.example().situation.settings.acks == Acks::Leader
-        && way.steps.contains(&Step::WriteInFlight)
+        && cut_set.steps.contains(&Step::WriteInFlight)
     {
         words += ", just after a write";
     }
@@ -137,18 +137,25 @@ pub(super) fn way(cluster: &Cluster, group: &Group<'_>, way: &Way) -> String {
 }
 
 /// The smallest sets of failures that do a harm, each with its remedies. A power loss of all always stops writes.
-pub(super) fn ways(cluster: &Cluster, details: &Details<'_>, harm: Harm) -> Vec<(String, String)> {
+pub(super) fn cut_sets(
+    cluster: &Cluster,
+    details: &Details<'_>,
+    harm: Harm,
+) -> Vec<(String, String)> {
     let group = details.group;
-    let is_obvious = |way: &Way| {
-        harm == Harm::Outage && way.failures.iter().any(|it| it == Failure::AllPowerLoss)
+    let is_obvious = |cut_set: &CutSet| {
+        harm == Harm::Outage && cut_set.failures.iter().any(|it| it == Failure::AllPowerLoss)
     };
-    let is_now = |way: &Way| {
-        harm == Harm::Outage && way.events.is_empty() && !group.example().loses_member()
+    let is_now = |cut_set: &CutSet| {
+        harm == Harm::Outage && cut_set.events.is_empty() && !group.example().loses_member()
     };
     let words = |(it, all)| {
-        (if is_now(it) { "now".into() } else { way(cluster, group, it) }, remedies(details, all))
+        (
+            if is_now(it) { "now".into() } else { cut_set(cluster, group, it) },
+            remedies(details, all),
+        )
     };
-    group.remedied(harm).filter(|(way, _)| !is_obvious(way)).map(words).collect()
+    group.remedied(harm).filter(|(cut_set, _)| !is_obvious(cut_set)).map(words).collect()
 }
 
 pub(super) fn remedy(remedy: &Remedy) -> String {
@@ -210,10 +217,10 @@ pub(super) fn script(commands: &[String]) -> String {
 
 /// The price of each kind of change in these groups' remedies.
 pub(super) fn prices<'g>(groups: impl Iterator<Item = &'g Group<'g>>) -> Vec<String> {
-    let ways =
+    let cut_sets =
         groups.flat_map(|group| group.remedied(Harm::Loss).chain(group.remedied(Harm::Outage)));
     let changes: BTreeSet<_> =
-        ways.flat_map(|(_, all)| all).flat_map(|it| it.0.iter().copied()).collect();
+        cut_sets.flat_map(|(_, all)| all).flat_map(|it| it.0.iter().copied()).collect();
     let price = |change: Change| match change {
         Change::Restore | Change::LowerMinInsyncReplicas(_) => None,
         Change::MinInsyncReplicas(_) => {
