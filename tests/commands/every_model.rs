@@ -1,6 +1,6 @@
 //! Every command, with every kind of model, in an empty folder: each works, or refuses with the reason.
 
-use crate::support::command::{BUDGETS, executable, limited};
+use crate::support::command::{executable, limited, night_of};
 use crate::support::example;
 use std::path::PathBuf;
 use tempfile::TempDir;
@@ -173,13 +173,9 @@ impl Session {
             let code = if is_rust || !line.ends_with("--rust-test") { 0 } else { 2 };
             self.run(&line.replace("FILE", &file), &[code]);
         }
-        let nightly = |budget| {
-            self.output(&format!(
-                "nightly --out out --regression findings --for {budget} {model} {}",
-                self.kind.broken
-            ))
-        };
-        let (code, text) = BUDGETS.into_iter().map(nightly).find(|(code, _)| *code != 3).unwrap();
+        let (limits, broken) = (night_of(300), self.kind.broken);
+        let (code, text) = self
+            .output(&format!("nightly --out out --regression findings {limits} {model} {broken}"));
         assert!(code <= 1 && text.lines().count() <= LINES_MAX, "nightly: {code}, {text}");
     }
 

@@ -2,7 +2,7 @@
 
 #![cfg(unix)]
 
-use crate::support::command::{BUDGETS, executable, limited};
+use crate::support::command::{executable, limited, night_of};
 use crate::support::example;
 use crate::support::files::{files, project, regression};
 use assert_cmd::Command;
@@ -206,17 +206,11 @@ fn the_workflow_of_the_guide_runs_a_users_program() {
     install.env("CRATE", "nowhere").assert().code(2);
     install.env("CRATE", input("crate: ")).assert().code(0);
 
-    let night = |time| {
-        let arguments =
-            input("arguments: ").replace("30m", time) + " --seed 1 --without sync-before-send";
-        let mut run = step(&job, "action-run");
-        run.env("CRATE", input("crate: "))
-            .env("ARGUMENTS", arguments)
-            .env("ACCEPT_UNDECIDED", "false");
-        ended(&job, &mut run)
-    };
-    let (code, outputs, summary) =
-        BUDGETS.into_iter().map(night).find(|it| !matches!(it.0, 0 | 3)).unwrap();
+    let arguments = input("arguments: ").replace("--for 30m", &night_of(500))
+        + " --seed 1 --without sync-before-send";
+    let mut run = step(&job, "action-run");
+    run.env("CRATE", input("crate: ")).env("ARGUMENTS", arguments).env("ACCEPT_UNDECIDED", "false");
+    let (code, outputs, summary) = ended(&job, &mut run);
     assert!(code == 1 && summary.starts_with("## Highwater: violated\n"), "{code} {summary}");
     assert!(summary.contains("\nsequenceDiagram\n"), "{summary}");
     for name in ["summary.md", "index.html", "findings"] {

@@ -3,7 +3,7 @@
 
 #![cfg(unix)]
 
-use crate::support::command::{ANY_VERDICT, BUDGETS, NO_VIOLATION, Printed, SHRINK_ALL, command};
+use crate::support::command::{NO_VIOLATION, Printed, SHRINK_ALL, command, night_of};
 use crate::support::files::project;
 use assert_cmd::Command;
 use assert_cmd::assert::Assert;
@@ -69,32 +69,14 @@ impl Folder {
         command
     }
 
-    /// Runs `nightly` with the first time budget in which the usual search runs 2,500 sequences and the result is complete.
+    /// Runs `nightly` for enough sequences to test every invariant.
     fn complete_nightly(&self, out: &str, seed: &str, arguments: &[&str]) -> Assert {
-        let totals = self.path("fuzz/corpus/searched-isr-hardened.json");
-        let earlier = std::fs::read(&totals).ok();
-        for budget in BUDGETS {
-            let mut nightly = self.highwater(&["nightly", "--out", out, "--for", budget]);
-            let run = nightly
-                .args(["--seed", seed, SHRINK_ALL])
-                .args(arguments)
-                .assert()
-                .code(ANY_VERDICT);
-            let result = self.result_in(out);
-            let searches = result.stages.iter().filter(|stage| stage.name == "search");
-            let sequences = searches.map(|stage| stage.did.split(' ').next()?.parse::<u64>().ok());
-            if sequences.min().flatten() >= Some(2500)
-                && result.verdict != NightlyVerdict::Incomplete
-            {
-                return run;
-            }
-            // The short run must not count as a night.
-            match &earlier {
-                Some(earlier) => std::fs::write(&totals, earlier).unwrap(),
-                None => drop(std::fs::remove_file(&totals)),
-            }
-        }
-        panic!("no budget is enough for {arguments:?}");
+        let mut nightly = self.highwater(&["nightly", "--out", out, "--seed", seed]);
+        let run = nightly.args(night_of(2500).split(' ')).args(arguments).assert();
+        let stages = self.result_in(out).stages;
+        let search = stages.iter().find(|stage| stage.name == "search").unwrap();
+        assert!(search.did.starts_with("2500 sequences"), "{}", search.did);
+        run
     }
 
     fn markdown(&self) -> String {

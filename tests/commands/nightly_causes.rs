@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::programs::raw;
-use crate::support::command::{ANY_VERDICT, BUDGETS, Folder, NO_VIOLATION, Printed, SHRINK_ALL};
+use crate::support::command::{Folder, NO_VIOLATION, Printed, night_of};
 use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
 use highwater_base::test_size::sized;
@@ -18,17 +18,11 @@ fn block<'t>(markdown: &'t str, language: &str) -> &'t str {
     markdown.split(&format!("```{language}\n")).nth(1).unwrap().split("\n```").next().unwrap()
 }
 
-/// Runs a night with the first budget that is enough for two findings, and checks that each output has two.
+/// Runs a night, and checks that each output has two findings.
 fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
-    let nights = BUDGETS.into_iter().map(|time| {
-        let _ = std::fs::remove_dir_all(folder.path(out));
-        folder
-            .command(&format!("nightly --out {out} --for {time} {SHRINK_ALL} {options}"))
-            .assert()
-            .code(ANY_VERDICT)
-            .text()
-    });
-    let printed = { nights }.find(|it| it.matches('✗').count() >= 2).unwrap();
+    let _ = std::fs::remove_dir_all(folder.path(out));
+    let printed =
+        folder.run(&format!("nightly --out {out} {} {options}", night_of(5000)), 1).text();
     assert_eq!(printed.matches('✗').count(), 2, "{options}: {printed}");
     let markdown = folder.read(&format!("{out}/summary.md"));
     assert_eq!(markdown.split("## Stages").next().unwrap().matches("\n### ").count(), 2);

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::programs::raw;
-use crate::support::command::{ANY_VERDICT, BUDGETS, Folder, NO_VIOLATION, Printed, SHRINK_ALL};
+use crate::support::command::{Folder, NO_VIOLATION, Printed, night_of};
 use crate::support::files::{files, regression};
 use crate::support::github;
 use highwater::report::{NightlyFinding, NightlyResult};
@@ -16,21 +16,11 @@ fn issues_after(folder: &Folder) -> Vec<String> {
     github::issues(folder)
 }
 
-/// Runs a night with the first budget that is enough for a finding.
+/// Runs a night that has a finding.
 fn night(folder: &Folder, options: &[&str]) -> NightlyResult {
-    hurried_night(folder, &[options, &[SHRINK_ALL]].concat())
-}
-
-fn hurried_night(folder: &Folder, options: &[&str]) -> NightlyResult {
-    let run = |time| {
-        folder
-            .command(&format!("nightly --out out --for {time} --json"))
-            .args(options)
-            .assert()
-            .code(ANY_VERDICT)
-    };
-    let run = BUDGETS.into_iter().map(run).find(|it| it.get_output().status.code() == Some(1));
-    serde_json::from_value(run.unwrap().json()).unwrap()
+    let sequences = if options.contains(&"--program") { 30 } else { 2500 };
+    let mut nightly = folder.command(&format!("nightly --out out {} --json", night_of(sequences)));
+    serde_json::from_value(nightly.args(options).assert().code(1).json()).unwrap()
 }
 
 /// The first or later violations of a finding.
@@ -170,7 +160,7 @@ fn each_distinct_violation_is_saved_and_reported() {
 fn unshrunk_findings_share_an_issue_that_their_cause_takes_over() {
     let folder = Folder::new();
     let without = |rule, seed, time| {
-        hurried_night(&folder, &["--without", rule, "--seed", seed, "--shrink-for", time])
+        night(&folder, &["--without", rule, "--seed", seed, "--shrink-for", time])
     };
     for seed in ["1", "2"] {
         let result = without("elect-from-isr", seed, "1ns");

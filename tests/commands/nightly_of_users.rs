@@ -1,6 +1,6 @@
 //! The nightly run in a user's folder, which has no corpus and no fuzz crate.
 
-use crate::support::command::{ANY_VERDICT, BUDGETS, Folder, NO_VIOLATION, Printed, limited};
+use crate::support::command::{ANY_VERDICT, Folder, NO_VIOLATION, Printed, limited, night_of};
 use crate::support::example;
 use crate::support::files::files;
 use assert_cmd::assert::Assert;
@@ -17,11 +17,9 @@ fn fixed_leader(folder: &Folder, line: &str) -> Assert {
     command.current_dir(folder.path(".")).args(line.split_whitespace()).assert()
 }
 
-/// Its nightly run, with the first time budget that gives a verdict.
+/// Its nightly run.
 fn night(folder: &Folder, options: &str) -> Assert {
-    let run =
-        |time| fixed_leader(folder, &format!("nightly --out out --seed 1 --for {time} {options}"));
-    BUDGETS.into_iter().map(run).find(|run| run.get_output().status.code() != Some(3)).unwrap()
+    fixed_leader(folder, &format!("nightly --out out --seed 1 {} {options}", night_of(500)))
 }
 
 #[test]
@@ -44,17 +42,20 @@ fn built_in_models_need_no_corpus_and_no_fuzz_crate() {
 #[test]
 fn smaller_bounds_hide_nothing_that_search_finds() {
     let folder = Folder::new();
-    let night = |time, options| {
-        let line = format!("nightly --out out --seed 1 --model kafka --for {time} {options}");
-        folder.command(&line).assert().code(ANY_VERDICT)
+    let night = |options, code| {
+        folder
+            .run(
+                &format!("nightly --out out --seed 1 --model kafka {} {options}", night_of(2500)),
+                code,
+            )
+            .text()
     };
-    let mut nights = BUDGETS.into_iter().map(|time| night(time, ""));
-    let printed = nights.find(|run| run.get_output().status.code() == Some(1)).unwrap().text();
+    let printed = night("", 1);
     assert!(
         printed.contains("failures 3\n") && printed.contains("search --failures 1 "),
         "{printed}"
     );
-    let printed = night("250ms", "--failures 1").text();
+    let printed = night("--failures 1", 0);
     assert!(printed.contains(" no findings\n") && printed.contains("failures 1"), "{printed}");
     assert!(!printed.contains("search --failures"), "{printed}");
     for (model, stage) in [

@@ -2,7 +2,7 @@
 //!
 //! Each page has a table of all its commands, in order. A new command needs a new line here.
 
-use crate::support::command::{BUDGETS, SHRINK_ALL, command, executable, limited};
+use crate::support::command::{command, executable, limited, night_of};
 use crate::support::files::project;
 use crate::support::page::Ends::{self, AsShown, Elsewhere, Excerpt, Slow, With};
 use crate::support::{example, page};
@@ -242,11 +242,9 @@ fn run(command: &str, folder: &Path) -> (String, i32) {
     if !command.starts_with("highwater nightly ") {
         return run_in_shell(&command.replace("--for 10m", "--sequences 20000"), folder);
     }
-    let mut runs = BUDGETS.iter().map(|budget| {
-        let command = command.replace("--for 10m", &format!("--for {budget} {SHRINK_ALL}"));
-        run_in_shell(&command.replace("--for 40m", &format!("--for {budget} --no-fuzz")), folder)
-    });
-    runs.find(|&(_, code)| code != 3).unwrap_or_else(|| panic!("{command}: always incomplete"))
+    let limits = night_of(2500);
+    let command = command.replace("--for 10m", &limits);
+    run_in_shell(&command.replace("--for 40m", &format!("{limits} --no-fuzz")), folder)
 }
 
 fn run_in_shell(command: &str, folder: &Path) -> (String, i32) {

@@ -13,8 +13,10 @@ use tempfile::TempDir;
 /// Time limit of a command. On a busy machine the commands of tests take a tenth of it.
 pub const LIMIT: Duration = Duration::from_secs(600);
 
-/// Time budgets for `nightly`, which has no other limit. A test takes the next one if a run was too short.
-pub const BUDGETS: [&str; 6] = ["250ms", "1s", "4s", "16s", "64s", "256s"];
+/// The options of a `nightly` that this number of sequences ends. Its deadline is beyond [`LIMIT`].
+pub fn night_of(sequences: u64) -> String {
+    format!("--for 9h --sequences {sequences}")
+}
 
 /// The exit codes for clean, violated and undecided.
 pub const ANY_VERDICT: &[i32] = &[0, 1, 3];

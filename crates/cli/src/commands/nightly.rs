@@ -58,6 +58,11 @@ pub(crate) struct Nightly {
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Duration,
 
+    /// End the searches early: the usual one after N sequences, the profiles after a third of that, and each proof after
+    /// N states
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    sequences: Option<u64>,
+
     /// Shrink findings for at most this time in all, new ones first [default: a quarter of --for, at least 5s]
     #[arg(long, value_name = "TIME", value_parser = crate::lab::duration)]
     shrink_for: Option<Duration>,
@@ -121,6 +126,7 @@ impl Nightly {
             wider: configuration.wider.clone(),
             configuration: Some(configuration.stage(registered, given)),
             regression_tests: self.regression_files(lab)?.map(|files| (files, &test as _)),
+            sequences_max: self.sequences.unwrap_or(u64::MAX),
             shrink_for: self.shrink_for.unwrap_or(quarter_of(self.duration)),
             stored: &|| {
                 let pinned = self.corpus().join("regressions");

@@ -53,6 +53,7 @@ pub fn run<M: Checked>(
         wider: None,
         configuration: None,
         regression_tests: None,
+        sequences_max: u64::MAX,
         shrink_for: quarter_of(plan.duration),
         stored: &Vec::new,
         picture: &|_| None,

@@ -52,6 +52,8 @@ pub(crate) struct Project<'p, M: Checked> {
     pub(crate) configuration: Option<Stage>,
     /// The files of the regression tests, if a folder of them is named, and the function that runs one.
     pub(crate) regression_tests: Option<(Vec<PathBuf>, &'p Test<'p>)>,
+    /// The most sequences of a search, and the most states of a proof.
+    pub(crate) sequences_max: u64,
     /// The time for shrinking, in all stages together.
     pub(crate) shrink_for: Duration,
     /// Reads the stored scenarios of the model, which may show that a rule is needed.

@@ -43,7 +43,13 @@ pub(super) fn run<M: Checked>(
             let name = profile.map_or(String::new(), |profile| format!(" {}", profile.name));
             let name = format!("search{name}{options}");
             on_stage(&name);
-            let share = if profile.is_some() { of_profile } else { of_mix };
+            let most = journal.project.sequences_max;
+            let share = match profile {
+                Some(_) => {
+                    (of_profile, most.div_ceil(u64::from(PARTS - 1) * profiles.len() as u64))
+                }
+                None => (of_mix, most),
+            };
             journal.stage(&name, || {
                 if overrun > plan.duration {
                     return (Ending::NotRun, "a run that was cut off has taken its time".into());
@@ -79,10 +85,12 @@ const fn range((shard, shards): (u64, u64)) -> Range<u64> {
 fn stage<M: Checked>(
     journal: &Journal<'_, M>,
     search: Search<M>,
-    share: Duration,
+    (time, sequences): (Duration, u64),
 ) -> (Ending, String) {
     let (seed, name) = (search.seed, search.stage.clone());
-    let results = search_for(journal, search, (range(journal.plan.shard), Stop::AtEnd), share);
+    let Range { start, end } = range(journal.plan.shard);
+    let range = start..end.min(start.saturating_add(sequences));
+    let results = search_for(journal, search, (range, Stop::AtEnd), time);
     // All stages use the same sequence numbers, so this digest tells their sequences apart.
     let search = xxh3_64(format!("{} {name}", journal.plan.seed).as_bytes());
     let tally = Tally { seen: results.tally.seen.of_search(search), ..results.tally.clone() };
@@ -113,7 +121,8 @@ pub(super) fn hidden<M: Checked>(journal: &Journal<'_, M>, stage: &str) -> (Endi
     journal.shrink_backlog(Share::ThreeQuarters);
     journal.state().backlog.budget.share = Share::All;
     let (model, started) = (journal.widest(), Instant::now());
-    let number = journal.state().tally.sequences.max(HIDDEN_SEQUENCES);
+    let number =
+        journal.state().tally.sequences.max(HIDDEN_SEQUENCES).min(journal.project.sequences_max);
     let (start, limit) = (range(journal.plan.shard).start, quarter_of(journal.plan.duration));
     let (mut searched, mut sequences) = (model.title(), 0);
     while let Some(corrected) = journal.corrected(model)
