@@ -1,9 +1,9 @@
 //! Connects the checks of [`Nodes`] to the engines.
 
-use crate::checks::{self, Checks, Spelling};
+use crate::checks::{self, Checks, NodeNames};
 use crate::fuzz::StepBytes;
 use crate::ghost::{Ghost, OwnGhost};
-use crate::recovery::Stage;
+use crate::recovery::Executor;
 use crate::setup::Setup;
 use crate::stress::STRESS;
 use crate::world::{Effects, World, tell};
@@ -52,7 +52,7 @@ impl<N: Node> Nodes<N> {
     }
 }
 
-/// A [`Stage`] that checks each step of recovery.
+/// An [`Executor`] that checks each step of recovery.
 struct Checking<'p, N: Node> {
     model: &'p Nodes<N>,
     cluster: &'p mut Cluster<N>,
@@ -61,7 +61,7 @@ struct Checking<'p, N: Node> {
     known: Option<&'p mut Recoveries>,
 }
 
-impl<N: Node> Stage for Checking<'_, N> {
+impl<N: Node> Executor for Checking<'_, N> {
     fn world(&mut self) -> &mut World {
         &mut self.cluster.world
     }
@@ -170,8 +170,8 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
-        let mut stage = Checking { model: self, cluster, ghost, findings, known: None };
-        recovery::stop_faults(self.simulator(), &mut stage).err()
+        let mut executor = Checking { model: self, cluster, ghost, findings, known: None };
+        recovery::stop_faults(self.simulator(), &mut executor).err()
     }
 
     fn recover(
@@ -328,7 +328,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        let mut words = evidence.in_words(&Spelling::of_evidence(&self.setup));
+        let mut words = evidence.in_words(&NodeNames::of_evidence(&self.setup));
         // Only our own sentences have facts. A user's text stays as it is.
         if !evidence.facts().is_empty() {
             // Clients of nodes have only one level of acknowledgement.
@@ -374,7 +374,7 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {
         if let Some(ledger) = ghost.checks.ledger() {
-            losses::report(ledger, &Spelling::of_notices(&self.setup), notices);
+            losses::report(ledger, &NodeNames::of_notices(&self.setup), notices);
         }
     }
 

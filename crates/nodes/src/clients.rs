@@ -162,8 +162,8 @@ impl Clients {
 
     /// Closes a request; false if it is not open.
     pub fn close(&mut self, request: Request) -> bool {
-        let place = self.open.iter().rposition(|&(open, _)| open == request);
-        place.map(|place| self.open.remove(place)).is_some()
+        let position = self.open.iter().rposition(|&(open, _)| open == request);
+        position.map(|position| self.open.remove(position)).is_some()
     }
 
     /// Takes back an answer that has never left its node.

@@ -72,8 +72,9 @@ fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dic
         (generate::continuation(model.simulator(), &options, last, dice), Vec::new());
     while input.records.len() < STEPS_MAX {
         let mut step = next(&world)?;
-        let (kind, place) = (step.kind(), step.node().map_or(0, |node| model.setup.place(node)));
-        candidates(model.simulator(), &world, kind, place, &mut steps);
+        let (kind, host_index) =
+            (step.kind(), step.node().map_or(0, |node| model.setup.host_index(node)));
+        candidates(model.simulator(), &world, kind, host_index, &mut steps);
         // A search draws any byte as a choice, and longer waits than an input has.
         let choice = step.choice_mut().map_or(0, std::mem::take);
         let is_alike = |&index: &usize| {
@@ -85,7 +86,7 @@ fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dic
         let index = alike.get(usize::from(choice) % alike.len().max(1)).copied();
         let Some(index) = index.or(steps.len().checked_sub(1)) else { continue };
         let [low, high] = u16::try_from(index).ok()?.to_le_bytes();
-        input.records.push([kind.0 as u8, place as u8, low, high]);
+        input.records.push([kind.0 as u8, host_index as u8, low, high]);
         world.apply(model.simulator(), &steps[index], &mut Effects::default(), None);
     }
     Some(())
@@ -101,19 +102,20 @@ fn store(input: &Records<1>, data: &mut [u8], max_size: usize) -> usize {
 
 pub(crate) struct StepBytes;
 
-/// The possible steps of a kind at the node with index `place` or, if it has none, at the next node that has some.
+/// The possible steps of a kind at the node with index `host_index` or, if it has none, at the next node that has some.
 fn candidates(
     simulator: Simulator<'_>,
     world: &World,
     kind: Kind,
-    place: usize,
+    host_index: usize,
     steps: &mut Vec<Step>,
 ) {
     let (setup, hosts) = (simulator.setup, simulator.hosts());
     steps.clear();
     world.offer_kind(simulator, kind, steps);
-    let distance =
-        |step: &Step| step.node().map(|node| (setup.place(node) + hosts - place % hosts) % hosts);
+    let distance = |step: &Step| {
+        step.node().map(|node| (setup.host_index(node) + hosts - host_index % hosts) % hosts)
+    };
     let nearest = steps.iter().map(distance).min();
     steps.retain(|step| Some(distance(step)) == nearest);
     world.add_choices(simulator, steps, 0);
@@ -162,8 +164,8 @@ impl<N: Node> Codec<Nodes<N>> for StepBytes {
         }
         let mut steps = Vec::new();
         for (step, number) in operations.iter().zip(1..) {
-            let place = step.node().map_or(0, |node| model.setup.place(node));
-            candidates(model.simulator(), &world, step.kind(), place, &mut steps);
+            let host_index = step.node().map_or(0, |node| model.setup.host_index(node));
+            candidates(model.simulator(), &world, step.kind(), host_index, &mut steps);
             let mut effects = Effects::default();
             let outcome = caught(|| world.apply(model.simulator(), step, &mut effects, None));
             if outcome.as_ref().is_ok_and(Outcome::is_refused) {
@@ -176,7 +178,9 @@ impl<N: Node> Codec<Nodes<N>> for StepBytes {
                 .and_then(|it| u16::try_from(it).ok());
             let index = index
                 .ok_or_else(|| format!("operation {number} is not offered: {}", step.in_words()))?;
-            bytes.extend([step.kind().0 as u8, place as u8].into_iter().chain(index.to_le_bytes()));
+            bytes.extend(
+                [step.kind().0 as u8, host_index as u8].into_iter().chain(index.to_le_bytes()),
+            );
             if outcome.is_err() {
                 break;
             }

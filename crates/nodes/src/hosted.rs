@@ -41,8 +41,10 @@ impl Hosted {
     }
 
     #[inline]
-    pub(crate) fn features_of<'w>(&self, world: &'w World, place: usize) -> &'w [u64] {
-        self.features.and_then(|of| world.hosts[place].process.node().map(of)).unwrap_or_default()
+    pub(crate) fn features_of<'w>(&self, world: &'w World, host_index: usize) -> &'w [u64] {
+        self.features
+            .and_then(|of| world.hosts[host_index].process.node().map(of))
+            .unwrap_or_default()
     }
 
     pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {

@@ -142,7 +142,7 @@ impl<'s, N: Node> Io<'s, N> {
     /// there, so `io.note(format_args!("{joiner} is fenced"))` does not slow a search down.
     pub fn note(&mut self, words: impl fmt::Display) {
         if let Some(story) = &mut self.context.story {
-            tell::note(self.context.setup.place(self.context.id), words.to_string(), story);
+            tell::note(self.context.setup.host_index(self.context.id), words.to_string(), story);
         }
     }
 

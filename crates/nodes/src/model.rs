@@ -319,13 +319,13 @@ impl<N: Node> Model for Nodes<N> {
             for step in steps {
                 self.apply(&mut cluster, step);
             }
-            let mut stage =
+            let mut executor =
                 (&mut cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
                     written.push(step.clone());
                     cluster.apply(self, step, effects, None)
                 });
-            recovery::stop_faults(simulator, &mut stage).ok()?;
-            recovery::recover(simulator, &mut stage).ok()
+            recovery::stop_faults(simulator, &mut executor).ok()?;
+            recovery::recover(simulator, &mut executor).ok()
         });
         written
     }

@@ -35,13 +35,15 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
     let leader = logs.iter().filter(|log| log.leads).max_by_key(|log| log.epoch);
     let isr = leader.map_or(NodeSet::EMPTY, |leader| leader.isr);
     panel.cut_links.clear();
-    for (place, id) in setup.ids().enumerate() {
-        panel.cut_links.extend(shared.wire.cut_from(id).map(|to| (place, setup.place(to))));
+    for (host_index, id) in setup.ids().enumerate() {
+        panel
+            .cut_links
+            .extend(shared.wire.cut_from(id).map(|to| (host_index, setup.host_index(to))));
         let is_cut = |other| shared.wire.is_cut(id, other) && shared.wire.is_cut(other, id);
-        let actor = panel.actor(place);
+        let actor = panel.actor(host_index);
         actor.name = id.to_string();
         actor.looks = Looks::of([
-            (Look::Leads, logs.get(place).is_some_and(|log| log.leads)),
+            (Look::Leads, logs.get(host_index).is_some_and(|log| log.leads)),
             (Look::Member, isr.contains(id.into())),
             (Look::Down, shared.down.contains(&id)),
             (
@@ -50,8 +52,10 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
             ),
             (Look::Slow, shared.paused.contains(&id)),
         ]);
-        let process = &world.hosts[place].process;
-        if let Some((log, access)) = logs.get(place).filter(|log| !log.is_absent).zip(setup.log) {
+        let process = &world.hosts[host_index].process;
+        if let Some((log, access)) =
+            logs.get(host_index).filter(|log| !log.is_absent).zip(setup.log)
+        {
             draw_log(log, access, actor);
             draw_extras(log, setup, actor);
             actor.cells.extend(process.summary().map(|words| ("", words)));
@@ -60,7 +64,8 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
             (actor.epoch, actor.marks) = Default::default();
             actor.log.write(Vec::new());
             // The disk of a program with real code has whole files.
-            let hides_disk = setup.is_slow() && place < logs.len() && shared.down.contains(&id);
+            let hides_disk =
+                setup.is_slow() && host_index < logs.len() && shared.down.contains(&id);
             actor.cells = vec![("", if hides_disk { "no log".into() } else { process.in_words() })];
         }
     }

@@ -22,13 +22,13 @@ pub(crate) struct Replayed<N: Node> {
 struct Recorded<N: Node> {
     cause: Cause<N::Disk>,
     config: Arc<N::Config>,
-    surroundings: Arc<Surroundings>,
+    surroundings: Arc<Environment>,
     choice: u8,
     local: Local,
 }
 
 /// The inputs that stay constant from a node's start to its crash.
-struct Surroundings {
+struct Environment {
     setup: Setup,
     id: Id,
     seed: u64,
@@ -73,7 +73,7 @@ impl<N: Node> Recorded<N> {
         disk: &mut Disk<N::Disk>,
         context: Context<'_>,
     ) -> Output {
-        let Surroundings { setup, seed, .. } = &*step.surroundings;
+        let Environment { setup, seed, .. } = &*step.surroundings;
         context.effects.sent = Some(Vec::new());
         let io = &mut Io {
             config: &*step.config,
@@ -101,7 +101,7 @@ impl<N: Node> Recorded<N> {
             choice: step.choice,
             setup: &step.surroundings.setup,
             timers: &mut Timers::default(),
-            shared: &mut Shared::aside(step.surroundings.id, step.local),
+            shared: &mut Shared::isolated(step.surroundings.id, step.local),
             effects: &mut Effects::default(),
             story: None,
         };
@@ -137,7 +137,7 @@ impl<N: Node> Process for Replayed<N> {
             self.starts += 1;
             let seed = digest(&(context.setup.seed, context.id, self.starts)) as u64;
             self.history = History::seeded(seed);
-            Arc::new(Surroundings { setup: context.setup.clone(), id: context.id, seed })
+            Arc::new(Environment { setup: context.setup.clone(), id: context.id, seed })
         });
         let (choice, local) = (context.choice, context.shared.local(context.id));
         let step = Recorded { cause, config: Arc::clone(config), surroundings, choice, local };

@@ -201,20 +201,20 @@ impl Setup {
 
     /// The index of a node among the hosts and in pictures.
     #[inline]
-    pub fn place(&self, id: Id) -> usize {
+    pub fn host_index(&self, id: Id) -> usize {
         id.index().min(self.nodes)
     }
 
     /// The node with this index among the hosts.
     #[inline]
-    pub fn id(&self, place: usize) -> Id {
-        if place < self.nodes { Id::new(place) } else { Id::CONTROLLER }
+    pub fn id(&self, host_index: usize) -> Id {
+        if host_index < self.nodes { Id::new(host_index) } else { Id::CONTROLLER }
     }
 
     /// All nodes, with the controller.
     #[inline]
     pub fn ids(&self) -> impl Iterator<Item = Id> + Clone {
-        (0..self.hosts()).map(|place| self.id(place))
+        (0..self.hosts()).map(|host_index| self.id(host_index))
     }
 
     pub fn all(&self) -> Set<Id> {

@@ -121,7 +121,7 @@ pub(crate) fn renumbered(simulator: Simulator<'_>, steps: &[Step]) -> Option<Vec
         if let Some((from, to, message)) = same.message_mut() {
             // Both runs send corresponding messages in the same order.
             let taken = before.find(from, to, message, false)?;
-            let index = before.between(from, to).position(|it| it.place == taken.place)?;
+            let index = before.between(from, to).position(|it| it.position == taken.position)?;
             *message = new.shared.wire.name(new.shared.wire.between(from, to).nth(index)?);
         }
         let _ = caught(|| new.apply(simulator, &same, &mut Effects::default(), None));

@@ -31,12 +31,12 @@ pub(crate) trait Damage: Send + Sync + RefUnwindSafe {
     fn apply(&self, disk: &mut dyn Any, keep: usize, way: usize, words: Option<&mut String>);
 }
 
-pub(crate) enum Ways<D> {
+pub(crate) enum DamageFunction<D> {
     Torn(fn(Option<&D>, &D) -> Vec<D>),
     Corrupt(fn(&D) -> Vec<D>),
 }
 
-impl<D> Ways<D> {
+impl<D> DamageFunction<D> {
     /// The intact content, and the damaged ones.
     fn of<'d>(&self, disk: &'d Disk<D>, keep: usize) -> Option<(&'d D, Vec<D>)> {
         match self {
@@ -46,7 +46,7 @@ impl<D> Ways<D> {
     }
 }
 
-impl<D: Debug + 'static> Damage for Ways<D> {
+impl<D: Debug + 'static> Damage for DamageFunction<D> {
     fn ways(&self, disk: &dyn Any, keep: usize) -> usize {
         self.of(disk.downcast_ref().expect(OF_REPLICA), keep).map_or(0, |(_, all)| all.len())
     }

@@ -61,9 +61,9 @@ impl Promises {
         for (index, &(offset, entry)) in (0..).zip(made.iter()) {
             if offset.entries() > kept
                 && !is_held(view, offset, entry)
-                && let Err(place) = gone.binary_search(&index)
+                && let Err(position) = gone.binary_search(&index)
             {
-                gone.insert(place, index);
+                gone.insert(position, index);
                 *changes += 1;
             }
         }

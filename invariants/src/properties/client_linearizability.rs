@@ -58,15 +58,18 @@ struct Register {
     candidates: SmallVec<[Candidate; 2]>,
     /// Writes with unknown outcome that no read needs, by value. Their outcome will never be known, so writes with
     /// equal values are interchangeable.
-    spare: SmallVec<[Spare; 8]>,
+    indeterminate: SmallVec<[Indeterminate; 8]>,
 }
 
 impl Clone for Register {
     /// Copies the lists as blocks; a derived `clone` would copy item by item.
     #[inline]
     fn clone(&self) -> Self {
-        let Self { candidates, spare } = self;
-        Self { candidates: SmallVec::from_slice(candidates), spare: SmallVec::from_slice(spare) }
+        let Self { candidates, indeterminate } = self;
+        Self {
+            candidates: SmallVec::from_slice(candidates),
+            indeterminate: SmallVec::from_slice(indeterminate),
+        }
     }
 }
 
@@ -80,7 +83,7 @@ struct Candidate {
 
 /// Writes of one value with unknown outcome.
 #[derive(Clone, Copy, Debug)]
-struct Spare {
+struct Indeterminate {
     value: ValueId,
     /// Their number, at least one.
     writes: u32,
@@ -136,7 +139,7 @@ impl Linearizations {
         if let Some((unresolved, is_spare)) = self.waiting.unresolve(write)
             && is_spare
         {
-            self.register(unresolved.key).add_spare(unresolved.value);
+            self.register(unresolved.key).add_indeterminate(unresolved.value);
         }
     }
 
@@ -146,7 +149,7 @@ impl Linearizations {
         let register = self.register(accepted.key);
         match outcome {
             waiting::Accepted::WasRead { frees_unresolved: true } => {
-                register.add_spare(accepted.value);
+                register.add_indeterminate(accepted.value);
             }
             waiting::Accepted::WasRead { frees_unresolved: false } => {}
             waiting::Accepted::WasNotRead => {
@@ -166,8 +169,8 @@ impl Linearizations {
         let found = match (known, value) {
             (Some(&known), _) => known,
             (None, Some(wanted)) => {
-                let has_spare = register.take_spare(wanted);
-                if !self.waiting.charge(key, wanted, has_spare) {
+                let has_indeterminate = register.take_indeterminate(wanted);
+                if !self.waiting.assign_write(key, wanted, has_indeterminate) {
                     return Err(self.not_linearizable(key, value).into());
                 }
                 Candidate { value, since }
@@ -202,30 +205,32 @@ impl Linearizations {
 
 impl Default for Register {
     fn default() -> Self {
-        Self { candidates: smallvec![ABSENT], spare: SmallVec::new() }
+        Self { candidates: smallvec![ABSENT], indeterminate: SmallVec::new() }
     }
 }
 
 impl Register {
     fn is_untouched(&self) -> bool {
-        self.candidates.as_slice() == [ABSENT] && self.spare.is_empty()
+        self.candidates.as_slice() == [ABSENT] && self.indeterminate.is_empty()
     }
 
-    fn add_spare(&mut self, value: ValueId) {
-        match self.spare.binary_search_by_key(&value, |spare| spare.value) {
-            Ok(index) => self.spare[index].writes += 1,
-            Err(index) => self.spare.insert(index, Spare { value, writes: 1 }),
+    fn add_indeterminate(&mut self, value: ValueId) {
+        match self.indeterminate.binary_search_by_key(&value, |indeterminate| indeterminate.value) {
+            Ok(index) => self.indeterminate[index].writes += 1,
+            Err(index) => self.indeterminate.insert(index, Indeterminate { value, writes: 1 }),
         }
     }
 
-    /// Removes one spare write of `value`; false if there is none.
-    fn take_spare(&mut self, value: ValueId) -> bool {
-        let Ok(index) = self.spare.binary_search_by_key(&value, |spare| spare.value) else {
+    /// Removes one indeterminate write of `value`; false if there is none.
+    fn take_indeterminate(&mut self, value: ValueId) -> bool {
+        let Ok(index) =
+            self.indeterminate.binary_search_by_key(&value, |indeterminate| indeterminate.value)
+        else {
             return false;
         };
-        self.spare[index].writes -= 1;
-        if self.spare[index].writes == 0 {
-            self.spare.remove(index);
+        self.indeterminate[index].writes -= 1;
+        if self.indeterminate[index].writes == 0 {
+            self.indeterminate.remove(index);
         }
         true
     }
@@ -250,8 +255,9 @@ impl Canonical for Linearizations {
             if register.is_untouched() {
                 continue;
             }
-            let (candidates, spare) = (register.candidates.len(), register.spare.len());
-            sink.word((candidates as u64) << 32 | (spare as u64) << 16 | key as u64);
+            let (candidates, indeterminate) =
+                (register.candidates.len(), register.indeterminate.len());
+            sink.word((candidates as u64) << 32 | (indeterminate as u64) << 16 | key as u64);
             let words = register.candidates.iter().map(|one| {
                 let value = one.value.map_or(0, |value| value.index() as u64 + 1);
                 let before = self.waiting.submitted_before(KeyId(key as u16), one.since);
@@ -262,8 +268,10 @@ impl Canonical for Linearizations {
             for word in words {
                 sink.word(word);
             }
-            for spare in &register.spare {
-                sink.word(u64::from(spare.writes) << 16 | spare.value.index() as u64);
+            for indeterminate in &register.indeterminate {
+                sink.word(
+                    u64::from(indeterminate.writes) << 16 | indeterminate.value.index() as u64,
+                );
             }
         }
         // Marks the end: no key's encoding starts like this.

@@ -90,8 +90,8 @@ impl NamedEntries {
     }
 
     fn name_other(&mut self, offset: Offset, entry: Entry) -> Option<Entry> {
-        let place = |&(at, other): &(Offset, Entry)| (at, other.leader_epoch());
-        match self.others.binary_search_by_key(&(offset, entry.leader_epoch()), place) {
+        let key = |&(at, other): &(Offset, Entry)| (at, other.leader_epoch());
+        match self.others.binary_search_by_key(&(offset, entry.leader_epoch()), key) {
             Ok(found) => Some(self.others[found].1).filter(|&other| other != entry),
             Err(gap) => {
                 self.others.insert(gap, (offset, entry));

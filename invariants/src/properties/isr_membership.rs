@@ -32,9 +32,9 @@ impl Canonical for Members {
     /// Encodes ages, up to the limit, and leaves out those that are 0. The ISR equals that of the view.
     fn encode(&self, sink: &mut impl Sink) {
         let caught_up = (0..).zip(&self.caught_up_at[..self.nodes]);
-        for (place, &at) in caught_up.chain((MAX_NODES as u64..).zip(&self.appended_at)) {
+        for (slot, &at) in caught_up.chain((MAX_NODES as u64..).zip(&self.appended_at)) {
             if at < self.now {
-                sink.word(place << 40 | (self.now - at).min(self.lag_limit));
+                sink.word(slot << 40 | (self.now - at).min(self.lag_limit));
             }
         }
         sink.word(0);

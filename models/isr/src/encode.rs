@@ -149,11 +149,11 @@ fn encode_replica(prefix: CommonPrefix, replica: &Replica, sink: &mut impl Sink)
 
 fn encode_messages(prefix: CommonPrefix, state: &Partition, sink: &mut impl Sink) {
     sink.word(state.network.in_flight() as u64);
-    let place = |node: NodeId| node.index() as u64;
+    let index_of = |node: NodeId| node.index() as u64;
     for (due, message) in state.network.messages() {
         let payload = message.payload;
-        let route = place(message.source) << 8 | place(message.destination);
-        sink.word(due.since(state.now()) << 24 | route << 8 | place(payload.source_leader));
+        let route = index_of(message.source) << 8 | index_of(message.destination);
+        sink.word(due.since(state.now()) << 24 | route << 8 | index_of(payload.source_leader));
         let epoch = u64::from(payload.leader_epoch.0) << 32;
         match payload.content {
             Content::Append { offset, entry, after } => {

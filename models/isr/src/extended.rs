@@ -219,7 +219,7 @@ impl<P: IsrProperties> Checked for Extended<P> {
 
     fn usual_sequences() -> Sequences<Self> {
         Sequences::drawn_with_fixed(PROFILES, |model: &Self, options, fixed| {
-            Box::new(Extending(generator(&model.isr, options, fixed)))
+            Box::new(ExtendedGenerator(generator(&model.isr, options, fixed)))
         })
         .ignoring(IGNORED)
     }
@@ -276,9 +276,9 @@ impl<P: IsrProperties> Checked for Extended<P> {
 }
 
 /// Draws the sequences of `isr`. A second impl for [`WithFixed`] itself would make calls of its `draw` ambiguous.
-struct Extending(WithFixed);
+struct ExtendedGenerator(WithFixed);
 
-impl<P: IsrProperties> Source<Extended<P>> for Extending {
+impl<P: IsrProperties> Source<Extended<P>> for ExtendedGenerator {
     fn draw(&self, seed: u64, index: u64, buffer: Vec<Operation>) -> Scenario<Extended<P>> {
         let Scenario { model, start, operations } = self.0.draw(seed, index, buffer);
         Scenario { model: model.with_properties(), start, operations }

@@ -32,9 +32,9 @@ pub const TARGETS: &[FuzzTarget] = &[
 
 /// The generator for the options of a search.
 pub(super) fn generator(model: &IsrModel, options: &SequenceOptions, fixed: &Fixed) -> WithFixed {
-    let place = PROFILES.iter().position(|&profile| Some(profile) == options.profile);
+    let position = PROFILES.iter().position(|&profile| Some(profile) == options.profile);
     let generator = Generator {
-        profile: place.map(|place| generate::Profile::ALL[place]),
+        profile: position.map(|position| generate::Profile::ALL[position]),
         overrides: options.weights.clone(),
         rules: model.settings.rules,
         operations: options.operations.clone(),

@@ -5,7 +5,7 @@ use super::stop::Stop;
 use super::table::Table;
 
 /// An upper bound of the writes and syncs in one step, and in the restarts that its node needs to be up again.
-pub(super) fn places(table: &Table<'_>) -> Result<u8, Stop> {
+pub(super) fn depth(table: &Table<'_>) -> Result<u8, Stop> {
     let (mut of_step, mut of_restarts) = (0, 0);
     // Until an error strikes, its node does the same as without it.
     for state in table.states.ids().filter(|&it| table.view(it).counters.0 == 0) {

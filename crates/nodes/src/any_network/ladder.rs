@@ -52,10 +52,10 @@ pub(super) struct Position {
 }
 
 /// The estimated work of a rung, and its position. Rungs begin in this order.
-pub(super) type Turn = (u64, Position);
+pub(super) type Priority = (u64, Position);
 
 /// What follows from a rung.
-pub(super) enum Sequel {
+pub(super) enum NextRungs {
     /// It is proved, with this much work.
     Higher(u64),
     /// The rungs above it are out of reach.
@@ -65,20 +65,20 @@ pub(super) enum Sequel {
 }
 
 /// Explores a rung. Its second argument tells whether the result is still wanted.
-pub(super) type Explore<'e> = &'e (dyn Fn(&Turn, &dyn Fn() -> bool) -> Sequel + Sync);
+pub(super) type Explore<'e> = &'e (dyn Fn(&Priority, &dyn Fn() -> bool) -> NextRungs + Sync);
 
 #[derive(Default)]
 struct Schedule {
-    ready: BTreeSet<Turn>,
+    ready: BTreeSet<Priority>,
     running: usize,
     /// The estimated and the real work of each proved rung.
     proved: BTreeMap<Position, (u64, u64)>,
-    last: Option<Turn>,
+    last: Option<Priority>,
 }
 
 /// Explores the first rung of each configuration, and those above up to an estimate. Returns the rung that has ended
 /// the ladder, if one has.
-pub(super) fn climb(grids: &[Grid], estimate_max: u64, explore: Explore<'_>) -> Option<Turn> {
+pub(super) fn climb(grids: &[Grid], estimate_max: u64, explore: Explore<'_>) -> Option<Priority> {
     let first = grids.iter().enumerate().filter(|it| it.1.cluster != Cluster::Variant);
     let ready = first.map(|(number, it)| (0, it.first(number))).collect();
     let (schedule, changed) =
@@ -88,18 +88,18 @@ pub(super) fn climb(grids: &[Grid], estimate_max: u64, explore: Explore<'_>) -> 
             let waited =
                 changed.wait_while(lock(&schedule), |it| it.ready.is_empty() && it.running > 0);
             let mut all = waited.unwrap_or_else(PoisonError::into_inner);
-            let Some(turn) = all.ready.pop_first() else { return };
-            if turn.0 > estimate_max || !all.wants(&turn) {
+            let Some(priority) = all.ready.pop_first() else { return };
+            if priority.0 > estimate_max || !all.wants(&priority) {
                 continue;
             }
             all.running += 1;
             drop(all);
-            let sequel = explore(&turn, &|| lock(&schedule).wants(&turn));
+            let next_rungs = explore(&priority, &|| lock(&schedule).wants(&priority));
             let mut all = lock(&schedule);
-            match sequel {
-                Sequel::Higher(work) => all.prove(grids, &turn, work),
-                Sequel::End if all.wants(&turn) => all.last = Some(turn),
-                Sequel::End | Sequel::Others => {}
+            match next_rungs {
+                NextRungs::Higher(work) => all.prove(grids, &priority, work),
+                NextRungs::End if all.wants(&priority) => all.last = Some(priority),
+                NextRungs::End | NextRungs::Others => {}
             }
             all.running -= 1;
             changed.notify_all();
@@ -122,11 +122,11 @@ impl Position {
 }
 
 impl Schedule {
-    fn wants(&self, turn: &Turn) -> bool {
-        self.last.as_ref().is_none_or(|last| turn < last)
+    fn wants(&self, priority: &Priority) -> bool {
+        self.last.as_ref().is_none_or(|last| priority < last)
     }
 
-    fn prove(&mut self, grids: &[Grid], (estimate, position): &Turn, work: u64) {
+    fn prove(&mut self, grids: &[Grid], (estimate, position): &Priority, work: u64) {
         let (grid, work) = (&grids[position.configuration], work.max(1));
         let first = grid.first(position.configuration);
         self.proved.insert(position.clone(), (*estimate, work));

@@ -10,7 +10,7 @@ use super::table::{Table, with_watchdog};
 use super::visited::State;
 use crate::Step;
 use crate::checks::{Checks, Missing};
-use crate::recovery::{self, Stage};
+use crate::recovery::{self, Executor};
 use crate::world::{Effects, Simulator, World};
 use foldhash::HashSet;
 use highwater_base::panics::caught;
@@ -18,7 +18,7 @@ use highwater_engine::model::Outcome;
 use highwater_invariants::Findings;
 
 /// A lost acknowledged write says more than another lost entry, so the search for one goes on for so many states.
-const PATIENCE: u64 = 100_000;
+const EXTRA_STATES: u64 = 100_000;
 
 #[derive(Default)]
 pub(super) struct Losses {
@@ -53,7 +53,7 @@ impl Losses {
                 Ok(self.tried.insert(start) && !recovers(table, monitors, start)?)
             })?
         {
-            let deadline = if missing == Missing::Committed { states + PATIENCE } else { 0 };
+            let deadline = if missing == Missing::Committed { states + EXTRA_STATES } else { 0 };
             self.found = Some(Loss { state: number, nodes, missing, deadline });
         }
         Ok(self.found.is_some_and(|it| states >= it.deadline))
@@ -86,7 +86,7 @@ struct Trial<'t> {
     steps: u64,
 }
 
-impl Stage for Trial<'_> {
+impl Executor for Trial<'_> {
     fn world(&mut self) -> &mut World {
         self.world
     }

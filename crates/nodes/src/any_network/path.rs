@@ -6,7 +6,7 @@ use super::monitors::Verdict;
 use super::sets::{Inbox, PerHost};
 use super::space::{Next, Space};
 use super::stop::Stop;
-use super::visited::{Arrival, State, Visited};
+use super::visited::{Predecessor, State, Visited};
 use crate::world::{Effects, World};
 use crate::{Id, Step};
 use foldhash::HashMap;
@@ -17,11 +17,11 @@ use std::collections::VecDeque;
 
 /// How a run goes on in its last state.
 #[derive(Clone, Copy)]
-pub(super) enum Finale {
+pub(super) enum Suffix {
     Step(TransitionId),
     Nodes(PerHost<NodeStateId>),
     /// The same, and then the network loses all messages.
-    Silence(PerHost<NodeStateId>),
+    DropAll(PerHost<NodeStateId>),
 }
 
 struct Path<'s, 'm> {
@@ -37,15 +37,15 @@ pub(super) fn run_to(
     space: &mut Space<'_>,
     visited: &Visited,
     last: StateId,
-    finale: Finale,
+    suffix: Suffix,
 ) -> Result<(usize, Vec<Step>), Stop> {
     // No limit may lose a violation that is found.
     space.table.meter.lift_limits();
     let (mut number, mut edges) = (last, Vec::new());
     let start = loop {
-        match visited.entries[number].arrival {
-            Arrival::Start(start) => break start as usize,
-            Arrival::Step { parent, transition } => {
+        match visited.entries[number].predecessor {
+            Predecessor::Start(start) => break start as usize,
+            Predecessor::Step { parent, transition } => {
                 edges.push((parent, transition));
                 number = parent;
             }
@@ -62,14 +62,14 @@ pub(super) fn run_to(
         path.saturating(|space| space.next(&state, transition).map(drop))?;
     }
     let state = visited.get(last);
-    match finale {
-        Finale::Step(transition) => path.take(&state, transition)?,
-        Finale::Nodes(nodes) | Finale::Silence(nodes) => {
-            (0..world.hosts.len()).try_for_each(|it| path.go_to(nodes[it], state.mail[it]))?;
+    match suffix {
+        Suffix::Step(transition) => path.take(&state, transition)?,
+        Suffix::Nodes(nodes) | Suffix::DropAll(nodes) => {
+            (0..world.hosts.len()).try_for_each(|it| path.go_to(nodes[it], state.inboxes[it]))?;
         }
     }
     let mut steps = path.steps(&mut world);
-    if let Finale::Silence(_) = finale {
+    if let Suffix::DropAll(_) = suffix {
         let wire = &world.shared.wire;
         steps.extend(wire.messages().map(|it| Step::Drop {
             from: it.from,
@@ -86,10 +86,10 @@ impl Path<'_, '_> {
         let transition = self.space.table.transitions[step];
         let used = self.space.used_after(state, transition).expect("it has been taken");
         let after = self.space.nodes_after(state, transition, &used);
-        let own = self.space.table.state(transition.to).place;
-        for place in (0..after.len()).filter(|&it| it != own && after[it] != state.nodes[it]) {
-            self.go_to(state.nodes[place], state.mail[place])?;
-            self.nodes[place] = after[place];
+        let own = self.space.table.state(transition.to).host_index;
+        for host_index in (0..after.len()).filter(|&it| it != own && after[it] != state.nodes[it]) {
+            self.go_to(state.nodes[host_index], state.inboxes[host_index])?;
+            self.nodes[host_index] = after[host_index];
         }
         self.take(state, step)?;
         self.nodes[own] = after[own];
@@ -100,22 +100,22 @@ impl Path<'_, '_> {
         let Space { table, monitors, .. } = &mut *self.space;
         let (transition, verdict) =
             (table.transitions[step], monitors.step(table, state.monitor, step)?);
-        let place = table.state(transition.from).place;
-        self.go_to(transition.from, state.mail[place])?;
+        let host_index = table.state(transition.from).host_index;
+        self.go_to(transition.from, state.inboxes[host_index])?;
         self.taken.push((step, matches!(verdict, Verdict::Passed { has_lost: true, .. })));
-        self.nodes[place] = transition.to;
+        self.nodes[host_index] = transition.to;
         Ok(())
     }
 
-    /// Takes the fewest quiet steps to another member of a component.
+    /// Takes the fewest invisible steps to another member of a component.
     fn go_to(&mut self, goal: NodeStateId, inbox: Inbox) -> Result<(), Stop> {
         let table = &mut self.space.table;
-        let root = std::mem::replace(&mut self.nodes[table.state(goal).place], goal);
+        let root = std::mem::replace(&mut self.nodes[table.state(goal).host_index], goal);
         let (messages, mut queue) = (table.inboxes.inputs(inbox), VecDeque::from([root]));
         let mut parents = HashMap::default();
         while let Some(state) = queue.pop_front().filter(|&it| it != goal) {
             each_network_step(table, state, &messages, |number, it| {
-                if it.is_quiet && it.to != root && !parents.contains_key(&it.to) {
+                if it.is_invisible && it.to != root && !parents.contains_key(&it.to) {
                     parents.insert(it.to, (state, (number, false)));
                     queue.push_back(it.to);
                 }
@@ -132,19 +132,20 @@ impl Path<'_, '_> {
     ) -> Result<(), Stop> {
         self.space.saturations = Some(Vec::new());
         work(self.space)?;
-        for (state, place) in self.space.saturations.take().unwrap_or_default() {
+        for (state, host_index) in self.space.saturations.take().unwrap_or_default() {
             let Space { table, components, .. } = &mut *self.space;
-            let component = components.of(table, state.nodes[place], state.mail[place])?;
+            let component =
+                components.of(table, state.nodes[host_index], state.inboxes[host_index])?;
             let (members, messages) =
-                (components.members(component), table.inboxes.inputs(state.mail[place]));
+                (components.members(component), table.inboxes.inputs(state.inboxes[host_index]));
             let (mut inner, mut sent) = (Vec::new(), state);
             for &member in members {
                 each_network_step(table, member, &messages, |number, it| {
-                    let is_inner = it.is_quiet && members.binary_search(&it.to).is_ok();
+                    let is_inner = it.is_invisible && members.binary_search(&it.to).is_ok();
                     inner.extend(is_inner.then_some((number, it.sent)));
                 })?;
             }
-            inner.retain(|&(_, mail)| self.space.send(&mut sent, mail) != 0);
+            inner.retain(|&(_, outbox)| self.space.send(&mut sent, outbox) != 0);
             inner.into_iter().try_for_each(|(number, _)| self.take(&state, number))?;
         }
         Ok(())

@@ -2,7 +2,7 @@
 //! only suggests runs, and a situation counts once the simulator has reached it.
 
 use super::ids::{StateId, TransitionId};
-use super::path::{self, Finale};
+use super::path::{self, Suffix};
 use super::space::Space;
 use super::stop::Stop;
 use super::visited::Visited;
@@ -43,7 +43,7 @@ pub(super) fn situations(
             if *confirmed >> bit & 1 == 1 {
                 break;
             }
-            let (start, steps) = path::run_to(space, visited, state, Finale::Step(transition))?;
+            let (start, steps) = path::run_to(space, visited, state, Suffix::Step(transition))?;
             let reached = space.monitors.checked(|subject, findings| {
                 subject.start(start, findings);
                 for step in &steps {

@@ -5,7 +5,7 @@ use foldhash::HashMap;
 use highwater_invariants::MAX_NODES;
 use smallvec::SmallVec;
 
-/// Something for each host, by its place.
+/// Something for each host, by its index.
 pub(super) type PerHost<T> = [T; MAX_NODES + 1];
 
 /// A set of one node's inputs. The default is the empty one.
@@ -13,7 +13,7 @@ pub(super) type PerHost<T> = [T; MAX_NODES + 1];
 pub(super) struct Inbox(u32);
 
 /// Messages, by their receivers.
-pub(super) type Mail = PerHost<Inbox>;
+pub(super) type Outbox = PerHost<Inbox>;
 
 type Bits = SmallVec<[u64; 3]>;
 
@@ -74,8 +74,8 @@ impl Inboxes {
         union
     }
 
-    pub fn merge(&mut self, mail: &mut Mail, more: &Mail) {
-        mail.iter_mut().zip(more).for_each(|(inbox, &more)| *inbox = self.union(*inbox, more));
+    pub fn merge(&mut self, outbox: &mut Outbox, more: &Outbox) {
+        outbox.iter_mut().zip(more).for_each(|(inbox, &more)| *inbox = self.union(*inbox, more));
     }
 
     #[inline]

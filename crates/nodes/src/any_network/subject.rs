@@ -9,19 +9,19 @@ use highwater_invariants::{Findings, Selection};
 use std::any::Any;
 
 /// A model, without the type of its nodes.
-pub(super) trait Code: Sync {
+pub(super) trait ErasedModel: Sync {
     fn simulator(&self) -> Simulator<'_>;
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_>;
 }
 
-impl<N: Node> Code for Nodes<N> {
+impl<N: Node> ErasedModel for Nodes<N> {
     fn simulator(&self) -> Simulator<'_> {
         self.simulator()
     }
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_> {
-        Box::new(Typed::new(self, selection))
+        Box::new(TypedSubject::new(self, selection))
     }
 }
 
@@ -37,7 +37,7 @@ pub(super) trait Subject {
     fn apply(&mut self, step: &Step, findings: &mut Findings) -> Outcome;
 
     /// Whether the user's properties see steps, or remember states. [`Subject::apply`] then checks them all.
-    fn is_transparent(&self) -> bool;
+    fn sees_every_step(&self) -> bool;
 
     /// Whether some properties are left to [`Subject::check_state`].
     fn has_state_properties(&self) -> bool;
@@ -46,7 +46,7 @@ pub(super) trait Subject {
 
     /// Whether any of the user's properties is selected.
     fn has_properties(&self) -> bool {
-        self.is_transparent() || self.has_state_properties()
+        self.sees_every_step() || self.has_state_properties()
     }
 
     /// A copy of the ghost state, for [`Subject::restore`].
@@ -57,18 +57,18 @@ pub(super) trait Subject {
     fn identify_ghost(&mut self, words: &mut Words);
 }
 
-struct Typed<'m, N: Node> {
+struct TypedSubject<'m, N: Node> {
     model: &'m Nodes<N>,
     of_steps: Selection,
     of_states: Selection,
     run: Option<(Cluster<N>, Ghost<N>)>,
 }
 
-impl<'m, N: Node> Typed<'m, N> {
+impl<'m, N: Node> TypedSubject<'m, N> {
     fn new(model: &'m Nodes<N>, selection: Selection) -> Self {
         let mut subject =
             Self { model, of_steps: selection, of_states: Selection::NONE, run: None };
-        if !subject.is_transparent() {
+        if !subject.sees_every_step() {
             let own = OwnGhost::<N>::properties();
             subject.of_states = selection.and(Selection::of(&own));
             subject.of_steps = own.into_iter().fold(selection, Selection::without);
@@ -81,7 +81,7 @@ impl<'m, N: Node> Typed<'m, N> {
     }
 }
 
-impl<N: Node> Subject for Typed<'_, N> {
+impl<N: Node> Subject for TypedSubject<'_, N> {
     fn start(&mut self, start: usize, findings: &mut Findings) -> bool {
         let Some(cluster) = Cluster::start(self.model, start, None) else { return false };
         let ghost = self.model.watch(&cluster, self.of_steps, findings);
@@ -102,7 +102,7 @@ impl<N: Node> Subject for Typed<'_, N> {
         model.apply_watched(cluster, step, ghost, findings)
     }
 
-    fn is_transparent(&self) -> bool {
+    fn sees_every_step(&self) -> bool {
         !self.of_steps.and(OwnGhost::<N>::of_runs()).is_empty()
     }
 

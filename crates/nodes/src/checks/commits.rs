@@ -64,8 +64,8 @@ impl Commits {
     }
 
     fn take(&mut self, value: Value) -> bool {
-        let place = self.pending.iter().rposition(|&pending| pending == value);
-        place.map(|place| self.pending.remove(place)).is_some()
+        let position = self.pending.iter().rposition(|&pending| pending == value);
+        position.map(|position| self.pending.remove(position)).is_some()
     }
 
     /// Adds this ghost state to a fingerprint, under the current symmetry renaming.

@@ -28,11 +28,11 @@ pub(super) struct Electable {
     /// Whether the controller is up. While it is down, it elects nobody.
     is_up: bool,
     /// The nodes that have lost entries in a crash, and have not fetched them again.
-    losers: Vec<Loser>,
+    lossy_nodes: Vec<LossyNode>,
 }
 
 #[derive(Clone, Debug)]
-struct Loser {
+struct LossyNode {
     node: Id,
     /// Its messages to the controller that were in flight at its crash; `None` once a newer message has arrived.
     earlier: Option<Vec<MessageName>>,
@@ -51,35 +51,36 @@ impl Electable {
     #[inline]
     pub fn note(&mut self, world: &World, (step, effects): (&Step, &Effects), logs: &Logs) {
         if logs.commits.lost().len() == 0 {
-            return self.losers.clear();
+            return self.lossy_nodes.clear();
         }
         let has_lost = |id: Id| logs.commits.lost().any(|(node, ..)| node == id.into());
         let crashed = step.node().filter(|_| step.is_crash() || effects.has_stopped);
-        self.losers.retain(|it| has_lost(it.node) && Some(it.node) != crashed);
-        if let Some(node) =
-            step.node().filter(|&id| has_lost(id) && self.losers.iter().all(|it| it.node != id))
+        self.lossy_nodes.retain(|it| has_lost(it.node) && Some(it.node) != crashed);
+        if let Some(node) = step
+            .node()
+            .filter(|&id| has_lost(id) && self.lossy_nodes.iter().all(|it| it.node != id))
         {
             let wire = &world.shared.wire;
             let earlier = wire.messages().filter(|it| (it.from, it.to) == (node, Id::CONTROLLER));
             let earlier = Some(earlier.map(|it| wire.content(it).clone()).collect());
-            self.losers.push(Loser { node, earlier, is_readmitted: false });
+            self.lossy_nodes.push(LossyNode { node, earlier, is_readmitted: false });
         }
         if let (&Step::Deliver { from, to: Id::CONTROLLER, .. }, Some(message)) =
             (step, &effects.message)
-            && let Some(loser) = self.losers.iter_mut().find(|it| it.node == from)
+            && let Some(lossy_node) = self.lossy_nodes.iter_mut().find(|it| it.node == from)
         {
-            loser.earlier.take_if(|all| !all.iter().any(|it| it.is_message(message)));
+            lossy_node.earlier.take_if(|all| !all.iter().any(|it| it.is_message(message)));
         }
     }
 
     /// Whether a node has lost entries, and the controller has had no newer message from it.
     pub fn is_unheard(&self, node: Id) -> bool {
-        self.losers.iter().any(|it| it.node == node && it.earlier.is_some())
+        self.lossy_nodes.iter().any(|it| it.node == node && it.earlier.is_some())
     }
 
     /// Replaces the messages that were in flight at the crashes, for a caller that keeps track of them itself.
     pub fn set_earlier(&mut self, message: Option<&MessageName>) {
-        for earlier in self.losers.iter_mut().filter_map(|it| it.earlier.as_mut()) {
+        for earlier in self.lossy_nodes.iter_mut().filter_map(|it| it.earlier.as_mut()) {
             *earlier = message.into_iter().cloned().collect();
         }
     }
@@ -92,9 +93,9 @@ impl Electable {
             let nodes = ask(controller).expect("`with_electable` needs the type of the controller");
             (self.named, self.is_up) = (nodes & Id::all(simulator.nodes).collect(), true);
         });
-        for loser in &mut self.losers {
-            loser.is_readmitted |=
-                loser.earlier.is_none() && (self.named - before.0).contains(&loser.node);
+        for lossy_node in &mut self.lossy_nodes {
+            lossy_node.is_readmitted |=
+                lossy_node.earlier.is_none() && (self.named - before.0).contains(&lossy_node.node);
         }
         before != (self.named, self.is_up)
     }
@@ -102,7 +103,7 @@ impl Electable {
     /// The first electable node that lacks a committed entry without an excuse.
     #[inline]
     pub fn lacking(&self, logs: &Logs, history: &[Entry]) -> Option<Evidence> {
-        let readmitted = self.losers.iter().filter(|it| it.is_readmitted);
+        let readmitted = self.lossy_nodes.iter().filter(|it| it.is_readmitted);
         let readmitted: NodeSet = readmitted.map(|it| NodeId::from(it.node)).collect();
         let (nodes, has) =
             (self.nodes(), |node, offset, entry| logs.entry(node, offset) == Some(entry));
@@ -113,7 +114,7 @@ impl Electable {
 
     /// A digest for the fingerprint, under the current symmetry renaming; `None` if no node has lost entries.
     pub fn digest(&self, is_renamed: bool) -> Option<u128> {
-        let each = self.losers.iter().map(|Loser { node, earlier, is_readmitted }| {
+        let each = self.lossy_nodes.iter().map(|LossyNode { node, earlier, is_readmitted }| {
             let earlier = earlier
                 .as_ref()
                 .map(|all| all.iter().map(|it| it.digest(is_renamed)).fold(0, u128::wrapping_add));

@@ -63,19 +63,19 @@ impl Default for Linearizability {
     }
 }
 
-fn place(value: Option<Value>) -> usize {
+fn slot(value: Option<Value>) -> usize {
     value.map_or(0, |value| value.index() + 1)
 }
 
-fn name(place: usize) -> String {
-    place.checked_sub(1).map_or("nothing".into(), |index| Value::new(index).to_string())
+fn name(slot: usize) -> String {
+    slot.checked_sub(1).map_or("nothing".into(), |index| Value::new(index).to_string())
 }
 
 impl Linearizability {
     pub fn ask(&mut self, request: Request) {
         match request {
             Request::Write(value) => {
-                self.writes.resize(place(Some(value)), UNWRITTEN);
+                self.writes.resize(slot(Some(value)), UNWRITTEN);
                 self.writes.push(Write { began: self.now, last_began: self.now, ..UNWRITTEN });
             }
             Request::Read(read) => self.reads.push((read, self.now)),
@@ -86,7 +86,7 @@ impl Linearizability {
     pub fn ask_weak(&mut self, request: Request) {
         if let Request::Write(value) = request {
             self.ask(request);
-            self.writes[place(Some(value))].is_weak = true;
+            self.writes[slot(Some(value))].is_weak = true;
         }
     }
 
@@ -105,8 +105,8 @@ impl Linearizability {
         let checked = match (request, answer) {
             (Request::Write(value), Answer::Refused) => self.refuse(value),
             (Request::Write(value), _) => {
-                if answer.serves() && !self.writes[place(Some(value))].is_weak {
-                    self.finish(place(Some(value)));
+                if answer.serves() && !self.writes[slot(Some(value))].is_weak {
+                    self.finish(slot(Some(value)));
                 }
                 Ok(())
             }
@@ -116,7 +116,7 @@ impl Linearizability {
                 };
                 let (_, began) = self.reads.remove(open);
                 match answer {
-                    Answer::Value(value) => self.read_register(place(*value), began),
+                    Answer::Value(value) => self.read_register(slot(*value), began),
                     Answer::Log(values) => self.read_log(values, began),
                     Answer::Done | Answer::Refused | Answer::Failed => Ok(()),
                 }
@@ -130,7 +130,7 @@ impl Linearizability {
 
     /// Checks the next value of the committed log. `committed-values` reports duplicates and unknown values.
     pub fn commit(&mut self, value: Value) -> Result<(), Box<Evidence>> {
-        let write = place(Some(value));
+        let write = slot(Some(value));
         if self.require_written(write).is_err()
             || usize::from(self.writes[write].position) <= self.committed
         {
@@ -148,7 +148,7 @@ impl Linearizability {
     }
 
     fn refuse(&mut self, value: Value) -> Result<(), (&'static str, String)> {
-        let write = &mut self.writes[place(Some(value))];
+        let write = &mut self.writes[slot(Some(value))];
         if write.finished != NEVER {
             return Err(("refused-write-took-effect", "a read has returned it".into()));
         }
@@ -202,18 +202,18 @@ impl Linearizability {
                 ("reads-disagree", format!("an earlier read returned {:?}", self.longest))
             });
         }
-        values.iter().try_for_each(|&value| self.require_written(place(Some(value))))?;
+        values.iter().try_for_each(|&value| self.require_written(slot(Some(value))))?;
         values.iter().skip(self.longest.len()).try_for_each(|&value| self.append(value))?;
         self.read_prefix(values.len() as u16, began)?;
         for &value in values {
-            self.finish(place(Some(value)));
+            self.finish(slot(Some(value)));
         }
         Ok(())
     }
 
     /// Extends the known beginning of the order.
     fn append(&mut self, value: Value) -> Result<(), (&'static str, String)> {
-        let own = &mut self.writes[place(Some(value))];
+        let own = &mut self.writes[slot(Some(value))];
         if own.position != NEVER {
             return Err(("value-read-twice", format!("{value} was written only once")));
         }
@@ -243,9 +243,9 @@ impl Linearizability {
 
     /// Adds this ghost state to a fingerprint, under the current symmetry renaming.
     pub fn identify(&self, words: &mut Words) {
-        let writes = self.writes.iter().enumerate().map(|(place, write)| {
+        let writes = self.writes.iter().enumerate().map(|(slot, write)| {
             let renamed =
-                place.checked_sub(1).map_or(0, |index| Value::new(index).renamed().index() + 1);
+                slot.checked_sub(1).map_or(0, |index| Value::new(index).renamed().index() + 1);
             let fields = [renamed as u16, write.began, write.last_began, write.finished];
             fields.into_iter().fold(0, |word, field| word << 16 | u64::from(field))
         });

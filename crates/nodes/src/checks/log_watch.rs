@@ -79,10 +79,10 @@ impl LogWatch {
             has_reconfigured: false,
         };
         for node in Id::all(simulator.nodes) {
-            watch.look(simulator, world, node, findings);
+            watch.read_view(simulator, world, node, findings);
             watch.end_step(simulator, findings);
         }
-        watch.look_at_controller(simulator, world);
+        watch.read_controller(simulator, world);
         watch.check_replicas(findings);
         watch
     }
@@ -102,19 +102,25 @@ impl LogWatch {
     }
 
     #[inline]
-    fn see(&mut self, seen: Seen, findings: &mut Findings) {
+    fn check_seen(&mut self, seen: Seen, findings: &mut Findings) {
         seen.check(&mut self.checker, &self.logs, findings);
     }
 
     /// Reads a node's view after a step, and updates the logs.
-    fn look(&mut self, simulator: Simulator<'_>, world: &World, id: Id, findings: &mut Findings) {
+    fn read_view(
+        &mut self,
+        simulator: Simulator<'_>,
+        world: &World,
+        id: Id,
+        findings: &mut Findings,
+    ) {
         let (node, mut log, is_up) =
             (id.into(), log_of(simulator, world, id), !world.shared.down.contains(&id));
         if log.extras.is_some()
             && let Some(snapshot) =
                 snapshots::restore(id, &mut log, self.logs.of(node), self.ledger().history())
         {
-            self.see(Seen::Snapshot(snapshot), findings);
+            self.check_seen(Seen::Snapshot(snapshot), findings);
         }
         if !is_up {
             // The view of a node that is down comes from a trial restart, which must not commit anything.
@@ -124,10 +130,10 @@ impl LogWatch {
         if simulator.refuses_below_minimum
             && let Some(append) = self.logs.append_in(node, &log, |it| self.weak.has(it))
         {
-            self.see(append, findings);
+            self.check_seen(append, findings);
         }
         if simulator.weak.has_any() {
-            self.weak.look(id, &log, self.logs.of(node).leads);
+            self.weak.read_view(id, &log, self.logs.of(node).leads);
         }
         self.logs.note_hw(node, &log, is_up, !simulator.checks(Part::FollowerHw));
         if log.extras.is_none() && !self.logs.has_voters {
@@ -158,13 +164,13 @@ impl LogWatch {
             // An ISR takes the place of majorities.
             if logs.of(node).isr.is_empty() {
                 let voters = logs.voters(node, logs.of(node).members());
-                self.see(Seen::Votes { node, from, voters }, findings);
+                self.check_seen(Seen::Votes { node, from, voters }, findings);
             }
         }
         self.has_reconfigured |= has_reconfigured;
     }
 
-    fn look_at_controller(&mut self, simulator: Simulator<'_>, world: &World) {
+    fn read_controller(&mut self, simulator: Simulator<'_>, world: &World) {
         if self.electable.as_mut().is_some_and(|it| it.ask(simulator, world)) {
             self.compared = None;
         }
@@ -195,7 +201,7 @@ impl LogWatch {
         if std::mem::replace(&mut self.compared, self.logs.revision()) == self.logs.revision() {
             return;
         }
-        self.see(Seen::Isr, findings);
+        self.check_seen(Seen::Isr, findings);
         let Self { logs, checker, electable, .. } = self;
         let (Some(known), history) = (&*electable, checker.ledger().history()) else { return };
         findings.tested[ELECTABLE.index()] +=
@@ -270,7 +276,7 @@ impl LogWatch {
         log.iter().position(|&entry| value_in(entry) == Some(value)).map(|index| index + 1)
     }
 
-    /// Checks a step that has been applied. Until `look`, the logs are those before the step.
+    /// Checks a step that has been applied. Until `read_view`, the logs are those before the step.
     pub fn check(
         &mut self,
         simulator: Simulator<'_>,
@@ -299,21 +305,21 @@ impl LogWatch {
                     (self.logs.log(id.into()), log_of(simulator, world, id).entries);
                 if after != before && after.iter().any(|&entry| value_in(entry) == Some(value)) {
                     let lengths = [before.len(), after.len()];
-                    self.see(Seen::RefusedEntry { node: id.into(), lengths }, findings);
+                    self.check_seen(Seen::RefusedEntry { node: id.into(), lengths }, findings);
                 }
             }
             _ => {}
         }
         if world.simulation.is_some() {
-            Id::all(simulator.nodes).for_each(|id| self.look(simulator, world, id, findings));
+            Id::all(simulator.nodes).for_each(|id| self.read_view(simulator, world, id, findings));
         } else if let Some(id) = id {
-            self.look(simulator, world, id, findings);
+            self.read_view(simulator, world, id, findings);
         }
         if let Some(electable) = &mut self.electable {
             electable.note(world, (step, effects), &self.logs);
         }
         if step.node() == Some(Id::CONTROLLER) {
-            self.look_at_controller(simulator, world);
+            self.read_controller(simulator, world);
         }
         if let Some(packet) = stale {
             self.observe(Event::PacketHandled(packet), findings);
@@ -452,8 +458,10 @@ impl LogWatch {
             digest(&(Id::new(node.index()), offset, entry.leader_epoch(), value_in(entry)))
         });
         lost.reduce(u128::wrapping_add).into_iter().for_each(|sum| words.write_u128(sum));
-        if let Some(losers) = self.electable.as_ref().and_then(|it| it.digest(renaming.is_some())) {
-            words.write_u128(losers);
+        if let Some(lossy_nodes) =
+            self.electable.as_ref().and_then(|it| it.digest(renaming.is_some()))
+        {
+            words.write_u128(lossy_nodes);
         }
         self.weak.digest().into_iter().for_each(|sum| words.write_u128(sum));
         commits.weak().0.keys().for_each(|offset| words.word(!u64::from(offset.0)));

@@ -8,17 +8,17 @@ mod hints;
 mod linearizability;
 mod log_watch;
 mod logs;
+mod names;
 mod own;
 mod situations;
 mod snapshots;
-mod spelling;
 mod weak;
 
 pub(crate) use applicable::{named, not_applicable, properties};
 pub(crate) use hints::hint;
+pub(crate) use names::NodeNames;
 pub(crate) use own::FREE;
 pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
-pub(crate) use spelling::Spelling;
 
 use crate::call::Call;
 use crate::recovery::{Recovered, Unjudged};
@@ -194,9 +194,9 @@ impl Checks {
         while let Some(commit) = log.take_commit() {
             findings.tested[COMMITTED_VALUES.index()] += u64::from(commits.is_some());
             check(commits, COMMITTED_VALUES, findings, |it| {
-                let place = |offset| offset - usize::from(simulator.declared.counts_from_zero);
-                it.commit(commits::Commit { offset: place(commit.offset), ..commit }, || {
-                    log.earlier(commit).map(place)
+                let shown = |offset| offset - usize::from(simulator.declared.counts_from_zero);
+                it.commit(commits::Commit { offset: shown(commit.offset), ..commit }, || {
+                    log.earlier(commit).map(shown)
                 })
             });
             // Without `committed-values`, the log may repeat or invent values, so it does not define their order.

@@ -4,8 +4,8 @@ use crate::checks::logs::Logs;
 use crate::faults::Attribute;
 use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Setup;
-use crate::standing::{Standing, Standings};
 use crate::stress::{Stress, Workload};
+use crate::summary::{NodeSummary, Summaries};
 use crate::world::{Effects, Simulator, World};
 use crate::{Fault, Id, Step, step};
 use highwater_base::text::lasting;
@@ -200,8 +200,8 @@ pub(crate) struct Situations {
     pub state: u64,
     /// Whether recovery has begun, which is not counted.
     pub is_over: bool,
-    standings: Standings,
-    /// The revision of the logs from which `standings` was computed.
+    summaries: Summaries,
+    /// The revision of the logs from which `summaries` was computed.
     revision: Option<u64>,
     /// For each host, the id of the first message after its last restart, and of the first in its current epoch.
     restarted: [u64; MAX_NODES + 1],
@@ -310,18 +310,19 @@ impl Situations {
         }
         self.note_faults(step, effects);
         for (bit, (feature, _)) in setup.declared.situations.iter().enumerate() {
-            let has = |node| setup.declared.features_of(world, setup.place(node)).contains(feature);
+            let has =
+                |node| setup.declared.features_of(world, setup.host_index(node)).contains(feature);
             self.own |= u32::from(step.node().is_some_and(has)) << bit;
         }
         self.reach(
             Situation::MinutePasses,
             world.shared.clocks.as_ref().is_some_and(|it| it.elapsed_ticks() >= 60_000),
         );
-        let before = step.node().map(|node| self.standings.of(node)).unwrap_or_default();
+        let before = step.node().map(|node| self.summaries.of(node)).unwrap_or_default();
         match *step {
             Step::Deliver { from, to, .. } => {
                 let (MessageId(number), from, to) =
-                    (effects.delivered, setup.place(from), setup.place(to));
+                    (effects.delivered, setup.host_index(from), setup.host_index(to));
                 self.reach(
                     Situation::MessageBeforeRestart,
                     number < self.restarted[from].max(self.restarted[to]),
@@ -337,7 +338,7 @@ impl Situations {
             _ if step.is_crash() => {
                 self.note_loss(world);
                 let latest =
-                    self.standings.all().iter().map(|it| it.epoch).max().filter(|it| it.0 > 0);
+                    self.summaries.all().iter().map(|it| it.epoch).max().filter(|it| it.0 > 0);
                 self.reach(
                     Situation::CrashInElection,
                     logs.is_some_and(|logs| latest > logs.epoch),
@@ -354,7 +355,7 @@ impl Situations {
             }
             Step::Restart { node, .. } => {
                 self.reach(Situation::ClockReset, world.shared.clocks.is_some());
-                self.restarted[setup.place(node)] = self.sent;
+                self.restarted[setup.host_index(node)] = self.sent;
                 self.has_restarted.insert(node);
                 self.reach(Situation::RestartFromSnapshot, before.compacted > 0);
             }
@@ -364,9 +365,9 @@ impl Situations {
             match logs {
                 Some(logs) => self.compare(setup, logs),
                 None => Id::all(setup.nodes)
-                    .for_each(|it| self.standings.set(it, Standing::without_log(world, it))),
+                    .for_each(|it| self.summaries.set(it, NodeSummary::without_log(world, it))),
             }
-            self.state = self.standings.facts().state();
+            self.state = self.summaries.facts().state();
         }
         self.sent = world.shared.wire.next_id().0;
     }
@@ -375,9 +376,9 @@ impl Situations {
     fn compare(&mut self, setup: &Setup, logs: &Logs) {
         self.revision = logs.revision();
         for node in Id::all(setup.nodes) {
-            let now = Standing::of(logs.of(node.into()), !logs.alive.contains(node.into()));
-            let before = self.standings.of(node);
-            self.standings.set(node, now);
+            let now = NodeSummary::of(logs.of(node.into()), !logs.alive.contains(node.into()));
+            let before = self.summaries.of(node);
+            self.summaries.set(node, now);
             if now.epoch > before.epoch {
                 self.advanced[node.index()] = self.sent;
             }
@@ -389,10 +390,10 @@ impl Situations {
             }
             self.reach(Situation::CatchUpBySnapshot, now.compacted > before.entries);
             if now.committed > self.commit.0 {
-                let differs = |it: &Standing| !it.voters.is_empty() && it.voters != now.voters;
+                let differs = |it: &NodeSummary| !it.voters.is_empty() && it.voters != now.voters;
                 self.reach(
                     Situation::CommitWhileVotersDiffer,
-                    self.standings.all().iter().any(differs),
+                    self.summaries.all().iter().any(differs),
                 );
                 self.reach(
                     Situation::CommitInLaterEpoch,
@@ -404,7 +405,7 @@ impl Situations {
         self.reach(Situation::Truncation, logs.has_truncated);
         self.reach(
             Situation::TwoLeaders,
-            self.standings.all().iter().filter(|it| it.leads).count() > 1,
+            self.summaries.all().iter().filter(|it| it.leads).count() > 1,
         );
     }
 }

@@ -51,7 +51,7 @@ impl WeakRequests {
     }
 
     /// Notes which open writes a node has after a step. `has_led` tells whether it led before that step.
-    pub fn look(&mut self, node: Id, log: &LogView, has_led: bool) {
+    pub fn read_view(&mut self, node: Id, log: &LogView, has_led: bool) {
         for weak in self.all.iter_mut().filter(|it| it.is_open && (log.leads || has_led)) {
             if weak.request.value().is_some_and(|value| position(&log.entries, value).is_some()) {
                 weak.leaders.insert(node);

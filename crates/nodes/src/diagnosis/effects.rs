@@ -28,7 +28,7 @@ impl Before {
     pub fn of(simulator: Simulator<'_>, world: &mut World, node: Id) -> Self {
         // That marks the timers which the step leaves alone. No step depends on these times.
         world.shared.now = 1;
-        let host = &mut *world.hosts[simulator.place(node)];
+        let host = &mut *world.hosts[simulator.host_index(node)];
         host.timers.set.iter_mut().for_each(|it| it.due = 0);
         let (fields, timers) = (host.fields(), host.timers.set.iter().map(|it| it.name).collect());
         Self { node, fields, timers, view: view(simulator, world, node) }
@@ -41,7 +41,7 @@ impl Before {
         (step, effects): (&Step, &Effects),
         notes: Vec<String>,
     ) -> Description {
-        let host = &world.hosts[simulator.place(self.node)];
+        let host = &world.hosts[simulator.host_index(self.node)];
         // Real code shows no fields.
         let changes = debug_text::changes_of(NodeText::MEMORY, &self.fields, &host.fields())
             .or_else(|| Some(view(simulator, world, self.node)).filter(|it| *it != self.view));
@@ -88,7 +88,7 @@ fn view(simulator: Simulator<'_>, world: &World, node: Id) -> String {
         )
     });
     log.into_iter()
-        .chain(world.hosts[simulator.place(node)].process.summary())
+        .chain(world.hosts[simulator.host_index(node)].process.summary())
         .collect::<Vec<_>>()
         .join(", ")
 }

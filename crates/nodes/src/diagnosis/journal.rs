@@ -1,8 +1,8 @@
 //! The steps of a recovery, with what is cheap to note about each.
 
-use crate::recovery::Stage;
+use crate::recovery::Executor;
 use crate::setup::Setup;
-use crate::standing::Standing;
+use crate::summary::NodeSummary;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_engine::model::{Operation, Outcome};
@@ -77,12 +77,12 @@ impl<'s> Journal<'s> {
         let decided =
             is_controller.then(|| (world.assignment(*simulator), world.electable(*simulator)));
         let log = node.filter(|_| !is_controller).and_then(|it| world.log(*simulator, it));
-        let it = log.map(|log| Standing::of(&log, false)).unwrap_or_default();
+        let it = log.map(|log| NodeSummary::of(&log, false)).unwrap_or_default();
         ((decided, it.epoch, it.leads, it.isr, it.voters), (it.entries, it.last, it.committed))
     }
 }
 
-impl Stage for Journal<'_> {
+impl Executor for Journal<'_> {
     fn world(&mut self) -> &mut World {
         &mut self.world
     }

@@ -113,9 +113,14 @@ fn tell_step(
     (kind, effects): (&'static EventKind, &str),
     story: &mut Story,
 ) {
-    let actor = entry.step.node().map(|it| setup.place(it));
+    let actor = entry.step.node().map(|it| setup.host_index(it));
     if let Step::Deliver { from, to, ref message, .. } = entry.step {
-        story.send(u64::MAX, setup.place(from), setup.place(to), setup.message_in_words(message));
+        story.send(
+            u64::MAX,
+            setup.host_index(from),
+            setup.host_index(to),
+            setup.message_in_words(message),
+        );
         story.deliver(u64::MAX);
     } else {
         story.happen(&events::STALL_CAUSE, actor, [entry.cause(setup).into()]);
@@ -126,7 +131,7 @@ fn tell_step(
 }
 
 fn fields(setup: &Setup, world: &World, node: Id) -> String {
-    let host = &world.hosts[setup.place(node)];
+    let host = &world.hosts[setup.host_index(node)];
     if world.shared.down.contains(&node) {
         return format!("{node} is down");
     }

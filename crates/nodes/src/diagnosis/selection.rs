@@ -1,7 +1,7 @@
 //! Chooses the few steps of a failed recovery that a report shows.
 
 use super::journal::{Change, Entry, Journal};
-use crate::standing::Standing;
+use crate::summary::NodeSummary;
 use crate::{Id, Request, Step};
 use highwater_base::sort;
 use highwater_engine::model::Operation;
@@ -58,7 +58,7 @@ pub(super) fn period(journal: &Journal<'_>, suspects: &[Id]) -> Vec<Repeated> {
     let (mut steps, mut caused) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
     let pattern = |index: usize| Pattern::of(journal, &entries[index], &|it| alike[&it]);
     for (index, entry) in entries.iter().enumerate().skip(half) {
-        if let Some(pattern) = pattern(index).filter(|_| !is_aside(journal, entry)) {
+        if let Some(pattern) = pattern(index).filter(|_| !is_irrelevant(journal, entry)) {
             steps.entry(pattern).or_default().push(index);
             caused.entry(entry.sender).or_default().push(index);
         }
@@ -90,7 +90,7 @@ pub(super) fn period(journal: &Journal<'_>, suspects: &[Id]) -> Vec<Repeated> {
 }
 
 /// Whether it is a weak request that is served, or the refusal of a follower while there is a leader.
-fn is_aside(journal: &Journal<'_>, entry: &Entry) -> bool {
+fn is_irrelevant(journal: &Journal<'_>, entry: &Entry) -> bool {
     entry.step.request().is_some_and(|(_, level)| {
         let leader = || journal.world.leader(journal.simulator);
         level.is_some() && !entry.refuses
@@ -103,7 +103,7 @@ fn alike(journal: &Journal<'_>, suspects: &[Id]) -> BTreeMap<Id, Id> {
     let Journal { simulator, world, .. } = journal;
     let isr = world.leader(*simulator).map(|(_, log)| log.in_sync()).unwrap_or_default();
     let look = |node: Id| {
-        let it = (node != Id::CONTROLLER).then(|| Standing::of_node(*simulator, world, node))?;
+        let it = (node != Id::CONTROLLER).then(|| NodeSummary::of_node(*simulator, world, node))?;
         let wire = &world.shared.wire;
         let is_linked = suspects.iter().all(|&it| !wire.is_cut(node, it) && !wire.is_cut(it, node));
         Some((

@@ -4,7 +4,7 @@ use super::features::{Family, Hits};
 use super::scenes::has_races;
 use crate::shape::mixed;
 use crate::shape::words;
-use crate::standing::{Facts, Standing, Standings};
+use crate::summary::{Facts, NodeSummary, Summaries};
 use crate::world::{Effects, InFlight, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_base::panics::caught;
@@ -15,10 +15,10 @@ use highwater_invariants::{LeaderEpoch, MAX_NODES};
 /// Watches all steps of a run. Only new ones, after the prefix, have features.
 pub(super) struct Coverage<'m> {
     simulator: Simulator<'m>,
-    standings: Standings,
-    /// The nodes whose standing may be out of date.
+    summaries: Summaries,
+    /// The nodes whose summary may be out of date.
     changed: Set<Id>,
-    /// The next message id at the last update of `standings`.
+    /// The next message id at the last update of `summaries`.
     looked: u32,
     nodes: [Watched; MAX_NODES + 1],
     /// For each link, the next message id at its last delivery.
@@ -54,35 +54,35 @@ struct Input {
 
 impl<'m> Coverage<'m> {
     pub fn new(simulator: Simulator<'m>) -> Self {
-        let (standings, nodes, arrived, input) = Default::default();
-        Self { simulator, standings, changed: simulator.all(), looked: 0, nodes, arrived, input }
+        let (summaries, nodes, arrived, input) = Default::default();
+        Self { simulator, summaries, changed: simulator.all(), looked: 0, nodes, arrived, input }
     }
 
-    /// Brings the standings up to date, and returns them.
-    pub fn standings(&mut self, world: &World) -> &Standings {
+    /// Brings the summaries up to date, and returns them.
+    pub fn summaries(&mut self, world: &World) -> &Summaries {
         for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
-            let standing = Standing::of_node(self.simulator, world, node);
-            let (before, watched) = (self.standings.of(node), &mut self.nodes[node.index()]);
+            let summary = NodeSummary::of_node(self.simulator, world, node);
+            let (before, watched) = (self.summaries.of(node), &mut self.nodes[node.index()]);
             // A damaged disk may forget anything.
-            if standing.epoch < before.epoch && !world.shared.damaged().contains(&node) {
+            if summary.epoch < before.epoch && !world.shared.damaged().contains(&node) {
                 watched.forgotten = (before.epoch, watched.settled, watched.sent);
-            } else if standing.epoch > before.epoch {
+            } else if summary.epoch > before.epoch {
                 watched.settled = self.looked;
             }
-            if standing.epoch != before.epoch {
+            if summary.epoch != before.epoch {
                 watched.advanced = watched.sent;
             }
-            if (standing.leads, standing.isr) != (before.leads, before.isr) {
+            if (summary.leads, summary.isr) != (before.leads, before.isr) {
                 watched.regrouped = watched.sent;
             }
-            self.standings.set(node, standing);
+            self.summaries.set(node, summary);
         }
         self.looked = world.shared.wire.next_id().0 as u32;
-        &self.standings
+        &self.summaries
     }
 
     pub fn end_prefix(&mut self, world: &World) {
-        self.standings(world);
+        self.summaries(world);
         for node in self.simulator.all() {
             self.nodes[node.index()].shape = self.shape(world, node);
         }
@@ -90,7 +90,7 @@ impl<'m> Coverage<'m> {
 
     /// A node's shape. For real code and programs, it comes from the words of the summary.
     fn shape(&self, world: &World, node: Id) -> u64 {
-        let process = &world.hosts[self.simulator.place(node)].process;
+        let process = &world.hosts[self.simulator.host_index(node)].process;
         let shape = process.shape().filter(|_| !self.simulator.is_hosted);
         shape.or_else(|| process.summary().map(|summary| words(&summary))).unwrap_or(0)
     }
@@ -99,9 +99,9 @@ impl<'m> Coverage<'m> {
         let (simulator, wire) = (self.simulator, &world.shared.wire);
         // An ISR can change and change back within one scene of the prefix.
         if simulator.is_slow() {
-            self.standings(world);
+            self.summaries(world);
         }
-        // Without logs, a node's standing depends on the answers of others.
+        // Without logs, a node's summary depends on the answers of others.
         if simulator.log.is_none() || world.simulation.is_some() {
             self.changed = simulator.all();
         }
@@ -133,7 +133,7 @@ impl<'m> Coverage<'m> {
         let Some(Input { node, kind: input, staleness, outdated }) = self.input.take() else {
             return;
         };
-        let (before, after) = (self.standings.of(node), self.standings(world).of(node));
+        let (before, after) = (self.summaries.of(node), self.summaries(world).of(node));
         let (wire, shape) = (&world.shared.wire, self.shape(world, node));
         let watched = &mut self.nodes[node.index()];
         let reshaped = shape.wrapping_sub(std::mem::replace(&mut watched.shape, shape));
@@ -141,10 +141,11 @@ impl<'m> Coverage<'m> {
         let kind = |it| u64::from(wire.content(it).kind());
         let sent = wire.newest().take_while(|it| it.id.0 >= first_sent);
         let sent = sent.fold(0, |kinds, it| kinds | 1 << (mixed(kind(it)) >> 58));
-        for &feature in self.simulator.declared.features_of(world, self.simulator.place(node)) {
+        for &feature in self.simulator.declared.features_of(world, self.simulator.host_index(node))
+        {
             hits.add(Family::Reported, &[input, feature]);
             if self.simulator.declared.situations.iter().any(|&(it, _)| it == feature) {
-                let all = self.standings.all();
+                let all = self.summaries.all();
                 let committed = all.iter().map(|it| it.committed).max().unwrap_or(0);
                 let state = bits([committed > 0, all.iter().any(|it| it.entries > committed)]);
                 hits.add(Family::Situation, &[feature, state, self.simulator.nodes as u64]);
@@ -160,10 +161,10 @@ impl<'m> Coverage<'m> {
 
     /// Adds the features of the state after a scene.
     pub fn after_scene(&mut self, world: &World, hits: &mut Hits) {
-        let (facts, wire) = (self.standings(world).facts().coarse(), &world.shared.wire);
-        let Self { simulator, standings, .. } = &*self;
-        if standings.all().iter().any(|it| !it.voters.is_empty()) {
-            add_voters(standings, facts, hits);
+        let (facts, wire) = (self.summaries(world).facts().coarse(), &world.shared.wire);
+        let Self { simulator, summaries, .. } = &*self;
+        if summaries.all().iter().any(|it| !it.voters.is_empty()) {
+            add_voters(summaries, facts, hits);
         }
         // Real code would have to be replayed for each trial.
         if world.shared.clocks.is_some() && !simulator.replica.is_replayed {
@@ -175,7 +176,7 @@ impl<'m> Coverage<'m> {
             hits.add(Family::Message, &[state, kind, self.staleness(message)]);
             let (epoch, first, end) = self.nodes[message.from.index()].forgotten;
             if (first..end).contains(&(message.id.0 as u32))
-                && standings.all().iter().all(|it| it.epoch < epoch)
+                && summaries.all().iter().all(|it| it.epoch < epoch)
             {
                 let recovering = world.recovering(simulator).len() as u64;
                 hits.add(Family::Forgotten, &[state, kind, recovering]);
@@ -208,7 +209,7 @@ fn bits<const N: usize>(facts: [bool; N]) -> u64 {
 }
 
 /// A bit for each kind of change that a step has made to a node's log.
-fn change(before: &Standing, after: &Standing) -> u64 {
+fn change(before: &NodeSummary, after: &NodeSummary) -> u64 {
     bits([
         after.epoch != before.epoch,
         after.leads != before.leads,
@@ -224,9 +225,9 @@ fn change(before: &Standing, after: &Standing) -> u64 {
     ])
 }
 
-fn add_voters(standings: &Standings, facts: Facts, hits: &mut Hits) {
+fn add_voters(summaries: &Summaries, facts: Facts, hits: &mut Hits) {
     let nodes =
-        || Id::all(standings.all().len()).map(|node| (facts.of(node) as usize, standings.of(node)));
+        || Id::all(summaries.all().len()).map(|node| (facts.of(node) as usize, summaries.of(node)));
     // A node whose last entry is committed has no change under way.
     for (of_one, one) in
         nodes().filter(|(_, it)| it.entries > it.committed && !it.voters.is_empty())
@@ -244,12 +245,12 @@ fn add_voters(standings: &Standings, facts: Facts, hits: &mut Hits) {
 }
 
 fn add_leases(coverage: &Coverage<'_>, world: &World, hits: &mut Hits) {
-    let Coverage { simulator, ref standings, ref nodes, ref arrived, .. } = *coverage;
+    let Coverage { simulator, ref summaries, ref nodes, ref arrived, .. } = *coverage;
     let Some(read) = world.shared.clients.next_read() else { return };
-    for node in Id::all(simulator.nodes).filter(|&node| standings.of(node).leads) {
-        let leader = standings.of(node);
-        let later = |holds: &dyn Fn(&Standing) -> bool| {
-            standings.all().iter().filter(|it| it.epoch > leader.epoch && holds(it)).count()
+    for node in Id::all(simulator.nodes).filter(|&node| summaries.of(node).leads) {
+        let leader = summaries.of(node);
+        let later = |holds: &dyn Fn(&NodeSummary) -> bool| {
+            summaries.all().iter().filter(|it| it.epoch > leader.epoch && holds(it)).count()
         };
         let (step, mut effects) = (Step::Read { node, read, choice: 0 }, Effects::default());
         if later(&|_| true) > 0 {
@@ -259,7 +260,7 @@ fn add_leases(coverage: &Coverage<'_>, world: &World, hits: &mut Hits) {
             // Such a follower may have forgotten its promise.
             let has_restarted = |it: &Id| {
                 *it != node
-                    && standings.of(*it).epoch == leader.epoch
+                    && summaries.of(*it).epoch == leader.epoch
                     && nodes[it.index()].restarted >= arrived[node.index()][it.index()].max(1)
             };
             let numbers = [

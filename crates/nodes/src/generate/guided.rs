@@ -88,7 +88,7 @@ impl Strategy for GuidedRun<'_> {
                 break;
             }
             self.begun += 1;
-            self.scenes.plan(world, self.coverage.standings(world));
+            self.scenes.plan(world, self.coverage.summaries(world));
         }
         self.report.take()?(self.take_hits());
         None

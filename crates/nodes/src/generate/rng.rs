@@ -50,7 +50,7 @@ pub(super) fn next_timer(
 ) -> Option<Step> {
     let mut next = None;
     for node in nodes.iter().filter(|&node| world.runs(node)) {
-        for (index, timer) in world.hosts[setup.place(node)].timers.set.iter().enumerate() {
+        for (index, timer) in world.hosts[setup.host_index(node)].timers.set.iter().enumerate() {
             if !world.can_fire(setup, node, timer) {
                 continue;
             }

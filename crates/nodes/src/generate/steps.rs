@@ -127,10 +127,11 @@ impl<'m> Steps<'m> {
         let setup = self.simulator.setup;
         // Timers of 0 ticks are work in progress, and as urgent as messages.
         self.working.clear();
-        for (place, host) in world.hosts.iter().enumerate() {
+        for (host_index, host) in world.hosts.iter().enumerate() {
             let work = host.timers.set.iter().position(|timer| timer.ticks == 0);
             self.working.extend(
-                work.map(|index| (setup.id(place), index)).filter(|&(node, _)| world.runs(node)),
+                work.map(|index| (setup.id(host_index), index))
+                    .filter(|&(node, _)| world.runs(node)),
             );
         }
         let index = self.rng.below((self.ready.len() + self.working.len()) as u32) as usize;

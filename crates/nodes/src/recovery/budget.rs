@@ -43,7 +43,7 @@ impl Recovery<'_> {
     /// Counts the step that was just taken.
     #[inline]
     pub(super) fn spend(&mut self) -> Result<(), Halted> {
-        let (budget, in_flight) = (&mut self.budget, self.stage.world().shared.wire.len());
+        let (budget, in_flight) = (&mut self.budget, self.executor.world().shared.wire.len());
         budget.steps = budget.steps.checked_sub(1).ok_or(NO_STEPS)?;
         let before = std::mem::replace(&mut budget.in_flight, in_flight);
         if in_flight > before + self.simulator.recovery_messages as usize / BURST_PART {
@@ -56,11 +56,11 @@ impl Recovery<'_> {
     #[cold]
     fn judge_messages(&mut self, in_flight: usize) -> Result<(), Halted> {
         self.budget.messages = 2 * in_flight;
-        let goes_on = self.rehearse(&mut |it| {
+        let goes_on = self.dry_run(&mut |it| {
             it.budget.messages = usize::MAX;
             for _ in 0..DELIVERIES_EACH {
                 if it.deliver(in_flight).is_err() {
-                    return Ok(it.stage.world().is_flooded(&it.simulator));
+                    return Ok(it.executor.world().is_flooded(&it.simulator));
                 }
                 if it.deliverable() < in_flight / 4 {
                     return Ok(false);
@@ -71,8 +71,8 @@ impl Recovery<'_> {
         if !goes_on {
             return Ok(());
         }
-        let kinds = commonest(&self.simulator, self.stage.world());
-        self.stage.storm(format!(
+        let kinds = commonest(&self.simulator, self.executor.world());
+        self.executor.storm(format!(
             "without any fault, messages multiply: {in_flight} are in flight, and they go on without timers or clients:{kinds}"
         ));
         Err(STORM)
@@ -86,7 +86,7 @@ fn commonest(setup: &Setup, world: &World) -> String {
         kinds.entry(wire.content(message).kind()).or_insert((0, message)).0 += 1;
     }
     let mut kinds: Vec<_> = kinds.into_values().collect();
-    sort::by_key(&mut kinds, |&(count, it)| (Reverse(count), it.place));
+    sort::by_key(&mut kinds, |&(count, it)| (Reverse(count), it.position));
     let lines = kinds.into_iter().take(KINDS_MAX).map(|(count, it)| {
         let text = setup.message_in_words(wire.content(it));
         format!("\n{count} like `{}` from {} to {}", cut(&text, 60), it.from, it.to)

@@ -1,6 +1,6 @@
 //! Ends the faults of a run.
 
-use super::stage::{Halted, Stage};
+use super::executor::{Executor, Halted};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Limit, Step};
 use highwater_engine::collections::Set;
@@ -8,28 +8,31 @@ use highwater_engine::model::Outcome;
 
 /// Heals all links, and restarts all nodes except those that stay down to test `serving_while_down`. A case of
 /// `responsive` decides by itself which faults last.
-pub(crate) fn stop_faults(simulator: Simulator<'_>, stage: &mut dyn Stage) -> Result<(), Halted> {
+pub(crate) fn stop_faults(
+    simulator: Simulator<'_>,
+    executor: &mut dyn Executor,
+) -> Result<(), Halted> {
     if simulator.stress.keeps_faults() {
         return Ok(());
     }
     // Only its start shows whether a node has to recover. If it does, another one must come up.
     loop {
-        let down = to_spare(simulator, stage.world());
-        bring_up(stage, down)?;
-        if down.is_empty() || to_spare(simulator, stage.world()) == down {
+        let down = to_keep_down(simulator, executor.world());
+        bring_up(executor, down)?;
+        if down.is_empty() || to_keep_down(simulator, executor.world()) == down {
             return Ok(());
         }
     }
 }
 
 /// The nodes that stay down: as many as `serving_while_down` allows.
-fn to_spare(simulator: Simulator<'_>, world: &World) -> Set<Id> {
+fn to_keep_down(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     let (limit, mut chosen) = (simulator.serves_without, Set::new());
-    let down = spared(world) - [Id::CONTROLLER].into();
+    let down = kept_down(world) - [Id::CONTROLLER].into();
     if simulator.has_writes && limit != Limit::AtMost(0) && !down.is_empty() {
-        let unfit = unfit(simulator, world);
+        let impaired = impaired(simulator, world);
         for node in down {
-            let out = unfit | chosen | [node].into();
+            let out = impaired | chosen | [node].into();
             if out.len() < simulator.nodes && world.is_within(simulator, limit, out) {
                 chosen.insert(node);
             }
@@ -39,17 +42,17 @@ fn to_spare(simulator: Simulator<'_>, world: &World) -> Set<Id> {
 }
 
 /// The replicas that are damaged or recovering, and so may not help to serve clients.
-pub(super) fn unfit(simulator: Simulator<'_>, world: &World) -> Set<Id> {
+pub(super) fn impaired(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     (world.shared.damaged() | world.recovering(&simulator)) - [Id::CONTROLLER].into()
 }
 
-pub(super) fn bring_up(stage: &mut dyn Stage, except: Set<Id>) -> Result<(), Halted> {
-    let world = stage.world();
+pub(super) fn bring_up(executor: &mut dyn Executor, except: Set<Id>) -> Result<(), Halted> {
+    let world = executor.world();
     let resumed = (world.shared.paused - except).into_iter().map(|node| Step::Resume { node });
     let restarted =
         (world.shared.down - except).into_iter().map(|node| Step::Restart { node, choice: 0 });
     for step in [Step::Heal].into_iter().chain(resumed).chain(restarted) {
-        if let Outcome::Halted(limit) = stage.apply(&step, &mut Effects::default()) {
+        if let Outcome::Halted(limit) = executor.apply(&step, &mut Effects::default()) {
             return Err(limit);
         }
     }
@@ -57,6 +60,6 @@ pub(super) fn bring_up(stage: &mut dyn Stage, except: Set<Id>) -> Result<(), Hal
 }
 
 /// The nodes that recovery leaves down at first.
-pub(super) fn spared(world: &World) -> Set<Id> {
+pub(super) fn kept_down(world: &World) -> Set<Id> {
     world.shared.down - world.shared.stopped()
 }

@@ -18,8 +18,8 @@ impl Recovery<'_> {
         self.simulator.skips_idle_timers
             && ticks.is_power_of_two()
             && (TICKS_MIN.max(3 * stated)..length / 3).contains(&ticks)
-            && self.rehearse(&mut |it| it.are_idle_beyond(ticks / 3))
-            && self.rehearse(&mut |it| it.ends_well(ticks))
+            && self.dry_run(&mut |it| it.are_idle_beyond(ticks / 3))
+            && self.dry_run(&mut |it| it.drains_and_serves(ticks))
     }
 
     /// Whether all longer timers can fire, more often than in a load, without an effect on others. Meanwhile clients
@@ -27,7 +27,7 @@ impl Recovery<'_> {
     fn are_idle_beyond(&mut self, ticks: u64) -> Result<bool, Halted> {
         let simulator = self.simulator;
         let shown = |it: &mut Self| {
-            let world = &*it.stage.world();
+            let world = &*it.executor.world();
             let timers = world.hosts.iter().flat_map(|host| &host.timers.set);
             let short = timers.filter(|timer| u64::from(timer.ticks) <= ticks).count();
             (
@@ -42,13 +42,13 @@ impl Recovery<'_> {
             self.write()?;
             let before = shown(self);
             for node in simulator.ids() {
-                let world = &*self.stage.world();
-                let timers = world.hosts[simulator.place(node)].timers.set.iter().enumerate();
+                let world = &*self.executor.world();
+                let timers = world.hosts[simulator.host_index(node)].timers.set.iter().enumerate();
                 let long = timers.filter(|(_, it)| u64::from(it.ticks) > ticks);
                 let steps: Vec<_> =
                     long.map(|(index, _)| world.timeout(&simulator, node, index)).collect();
                 for step in steps {
-                    if self.stage.apply(&step, &mut Effects::default()) != Outcome::Applied(()) {
+                    if self.executor.apply(&step, &mut Effects::default()) != Outcome::Applied(()) {
                         return Ok(false);
                     }
                 }
@@ -61,7 +61,7 @@ impl Recovery<'_> {
     }
 
     /// Whether the open writes succeed within these ticks, and the cluster serves afterwards.
-    fn ends_well(&mut self, ticks: u64) -> Result<bool, Halted> {
+    fn drains_and_serves(&mut self, ticks: u64) -> Result<bool, Halted> {
         (0..ticks).try_for_each(|_| self.timely_tick(false))?;
         if !self.requests.open.is_empty() || self.requests.failed.is_some() {
             return Ok(false);

@@ -14,11 +14,15 @@ impl Recovery<'_> {
         let (simulator, needed) = (self.simulator, 3 * self.longest_timeout());
         self.unjudged = (needed > TICKS_MAX).then_some(Unjudged::LongTimeout);
         let length = needed.min(TICKS_MAX);
-        let patience = u64::from(simulator.recovery_ticks).max(needed);
-        let whole =
-            self.stage.world().leader(simulator).map(|(_, log)| log.in_sync()).unwrap_or_default();
+        let client_timeout = u64::from(simulator.recovery_ticks).max(needed);
+        let whole = self
+            .executor
+            .world()
+            .leader(simulator)
+            .map(|(_, log)| log.in_sync())
+            .unwrap_or_default();
         // Another node may have taken over since the last write, and a former leader need not answer.
-        let leader = self.stage.world().leader(simulator);
+        let leader = self.executor.world().leader(simulator);
         self.requests.writer = leader.map_or(self.requests.writer, |(leader, _)| leader);
         self.requests.open.clear();
         (self.requests.failed, self.requests.served_at) = (None, None);
@@ -36,7 +40,7 @@ impl Recovery<'_> {
             ticks += 1;
             is_served |= ticks <= length && self.requests.served_at.is_some();
             last_answer = if self.requests.open.len() < open { ticks } else { last_answer };
-            let world = &*self.stage.world();
+            let world = &*self.executor.world();
             let leader = (!whole.is_empty()).then(|| world.leader(simulator)).flatten();
             let left = leader.map(|(leader, log)| (whole - log.in_sync(), leader));
             self.result.stall = match (left, self.requests.failed, self.requests.open.first()) {
@@ -48,7 +52,7 @@ impl Recovery<'_> {
                 }
                 (_, Some((value, node)), _) => Some(Stall::FailedWrite(value, node)),
                 (.., Some(&Sent { request: Request::Write(value), .. }))
-                    if ticks > last_answer.max(length) + patience =>
+                    if ticks > last_answer.max(length) + client_timeout =>
                 {
                     Some(Stall::OpenWrite(value, Wait::of(simulator, world, Set::new())))
                 }
@@ -68,7 +72,8 @@ impl Recovery<'_> {
         let (nodes, first) = (self.simulator.nodes, self.requests.writer.index());
         let mut refused = None;
         for node in (first..first + nodes).map(|index| Id::new(index % nodes)) {
-            let value = self.stage.world().shared.clients.next_value().ok_or(super::NO_NUMBERS)?;
+            let value =
+                self.executor.world().shared.clients.next_value().ok_or(super::NO_NUMBERS)?;
             let effects = self.send(RequestKind::WRITE, node, None)?;
             if !effects.answers.contains(&(node, Request::Write(value), Answer::Refused)) {
                 return Ok(());

@@ -106,7 +106,7 @@ impl Recovery<'_> {
         node: Id,
         client: Option<usize>,
     ) -> Result<Effects, Halted> {
-        let (clients, choice) = (&self.stage.world().shared.clients, 0);
+        let (clients, choice) = (&self.executor.world().shared.clients, 0);
         let step = if kind.is_read {
             clients.next_read().map(|read| match kind.level {
                 None => Step::Read { node, read, choice },

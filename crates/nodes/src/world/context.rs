@@ -106,7 +106,7 @@ impl Context<'_> {
             return Ok(());
         }
         if let Some(story) = &mut self.story {
-            tell::io_error(self.setup.place(self.id), operation, story);
+            tell::io_error(self.setup.host_index(self.id), operation, story);
         }
         self.effects.has_io_error = true;
         Err(io::Error::other("simulated I/O error"))
@@ -157,7 +157,7 @@ impl Context<'_> {
         }
         if !self.effects.has_stopped && self.shared.clients.close(request) {
             if let Some(story) = &mut self.story {
-                tell::answer(self.setup.place(self.id), request, &answer, story);
+                tell::answer(self.setup.host_index(self.id), request, &answer, story);
             }
             self.shared.services.note(id, &answer);
             self.effects.answers.push((id, request, answer));

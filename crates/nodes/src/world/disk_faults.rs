@@ -37,7 +37,7 @@ impl World {
         node: Id,
         steps: &mut Vec<Step>,
     ) {
-        let process = &self.hosts[setup.place(node)].process;
+        let process = &self.hosts[setup.host_index(node)].process;
         match kind {
             step::TORN_WRITE => {
                 for keep in 0..process.unsynced() as u16 {
@@ -101,7 +101,7 @@ impl World {
             if !has_ended || !world.shared.down.contains(&node) {
                 continue;
             }
-            let host = &world.hosts[simulator.place(node)];
+            let host = &world.hosts[simulator.host_index(node)];
             let state = (host.process.digest(&host.timers), world.shared.local(node).nonce);
             // The digest of real code does not show that its restarts go round in a circle.
             let starts_max = if simulator.replica.is_replayed { 1 } else { u8::MAX.into() };
@@ -178,7 +178,7 @@ impl World {
             }
         }
         if let Some(story) = story {
-            tell::stop(setup.place(node), !effects.answers.is_empty(), story);
+            tell::stop(setup.host_index(node), !effects.answers.is_empty(), story);
         }
         effects.answers.drain(..).for_each(|(_, request, _)| self.shared.clients.reopen(request));
         self.take_down(setup, node, Loss::Nothing);

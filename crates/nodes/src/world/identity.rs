@@ -61,12 +61,12 @@ impl World {
         let (shared, is_renamed) = (&self.shared, purpose == Purpose::Renamed);
         let digest = |host: &Host| host.process.digest(&host.timers);
         let mut digests = [0; MAX_NODES + 1];
-        for (place, host) in self.hosts.iter().enumerate() {
+        for (host_index, host) in self.hosts.iter().enumerate() {
             if is_renamed {
-                // The controller comes after all nodes that are renamed, so its place stays.
-                digests[Id::new(place).renamed().index()] = digest(host);
+                // The controller comes after all nodes that are renamed, so its index stays.
+                digests[Id::new(host_index).renamed().index()] = digest(host);
             } else {
-                digests[place] = host.digest(digest);
+                digests[host_index] = host.digest(digest);
             }
             if purpose == Purpose::Liveness {
                 host.timers.set.iter().for_each(|timer| timer.name.hash(words));
@@ -84,8 +84,9 @@ impl World {
             |from: Id, to: Id| from.renamed().index() * (MAX_NODES + 1) + to.renamed().index();
         // A sum ignores the order of its terms, which are the digests of cut links and of messages.
         let mut sum = 0_u128;
-        for place in 0..self.hosts.len() {
-            let from = if place < self.replicas { Id::new(place) } else { Id::CONTROLLER };
+        for host_index in 0..self.hosts.len() {
+            let from =
+                if host_index < self.replicas { Id::new(host_index) } else { Id::CONTROLLER };
             shared
                 .wire
                 .cut_from(from)
@@ -101,9 +102,9 @@ impl World {
             let (link, digest) =
                 (link(message.from, message.to), shared.wire.content(message).digest(is_renamed));
             let is_copy = shared.wire.content(message).is_copy;
-            // The place of a duplicate in its link is the number of messages that it waits for.
-            let place = || (digest, shared.wire.ahead_of(message));
-            let digest = if is_copy { symmetry::digest(&place()) } else { digest };
+            // The position of a duplicate in its link is the number of messages that it waits for.
+            let positioned = || (digest, shared.wire.ahead_of(message));
+            let digest = if is_copy { symmetry::digest(&positioned()) } else { digest };
             if reorders || is_copy && purpose != Purpose::Liveness {
                 sum = sum.wrapping_add(digest.wrapping_mul(FACTORS[link]));
             } else {

@@ -110,15 +110,15 @@ impl World {
     }
 
     /// Runs the code of a copy of a node, and returns that copy. Its messages, timers and answers are discarded.
-    fn handle_aside(
+    fn handle_in_isolation(
         &self,
         Simulator { setup, config, .. }: Simulator<'_>,
         (id, local): (Id, Local),
         (input, choice): (Input<'_>, u8),
         effects: &mut Effects,
     ) -> Box<dyn Process> {
-        let mut process = self.hosts[setup.place(id)].process.clone();
-        let (timers, shared) = (&mut Timers::default(), &mut Shared::aside(id, local));
+        let mut process = self.hosts[setup.host_index(id)].process.clone();
+        let (timers, shared) = (&mut Timers::default(), &mut Shared::isolated(id, local));
         process.handle(
             input,
             config,
@@ -145,7 +145,7 @@ impl World {
         mut story: Option<&mut Story>,
     ) {
         let first = self.shared.wire.next_id();
-        let Host { process, timers, .. } = &mut *self.hosts[simulator.place(id)];
+        let Host { process, timers, .. } = &mut *self.hosts[simulator.host_index(id)];
         let (setup, shared) = (simulator.setup, &mut self.shared);
         let context =
             Context { id, choice, setup, timers, shared, effects, story: story.as_deref_mut() };
@@ -202,7 +202,8 @@ impl World {
                 (Local { clock, failing: 0, ..self.shared.local(id) }, Effects::default());
             // A start that panics is reported when the node really starts.
             let started = caught(|| {
-                self.handle_aside(simulator, (id, local), (Input::Start, 0), &mut effects).log(view)
+                self.handle_in_isolation(simulator, (id, local), (Input::Start, 0), &mut effects)
+                    .log(view)
             });
             started
                 .ok()

@@ -72,7 +72,7 @@ pub(crate) struct Local {
 
 impl Shared {
     /// A throwaway [`Shared`], for a step whose effects are discarded.
-    pub fn aside(node: Id, Local { clock, failing, nonce }: Local) -> Self {
+    pub fn isolated(node: Id, Local { clock, failing, nonce }: Local) -> Self {
         let mut shared = Self { clients: Clients::all_served(), ..Self::default() };
         if let Some(clock) = clock {
             shared.clocks.insert(Box::new(Clocks::new(0))).now[node.index()] = clock;

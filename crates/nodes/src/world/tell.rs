@@ -63,7 +63,7 @@ pub(crate) fn send(
 ) {
     let words = in_words(setup, message, story);
     let name = lost.map(|why| (debug_text::name(&words).to_owned(), why));
-    story.send(id.0, setup.place(from), setup.place(to), words);
+    story.send(id.0, setup.host_index(from), setup.host_index(to), words);
     if let Some((name, why)) = name {
         story.lose(id.0, name.into(), to.to_string(), why);
     }
@@ -74,7 +74,7 @@ pub(crate) fn delivery(setup: &Setup, it: InFlight, message: &MessageName, story
         story.deliver(it.id.0);
     } else {
         let words = format!("receives {} from {}", in_words(setup, message, story), it.from);
-        story.happen(&CAUSE, Some(setup.place(it.to)), [words.into()]);
+        story.happen(&CAUSE, Some(setup.host_index(it.to)), [words.into()]);
     }
 }
 
@@ -130,14 +130,14 @@ pub(crate) fn lost_data(
     worlds @ [spared, hit]: [&World; 2],
     story: &mut Story,
 ) {
-    let place = simulator.place(node);
+    let host_index = simulator.host_index(node);
     let [had, has] =
         worlds.map(|it| (node != Id::CONTROLLER).then(|| it.log(simulator, node)).flatten());
     let entries = had.zip(has).map_or(Vec::new(), |(had, has)| {
         let lost = had.entries.iter().skip(has.compacted()).filter(|it| !has.entries.contains(it));
         lost.filter_map(|&it| value_in(it)).collect()
     });
-    let [before, after] = [spared, hit].map(|it| it.hosts[place].fields());
+    let [before, after] = [spared, hit].map(|it| it.hosts[host_index].fields());
     let mut fields = debug_text::differences(&before, &after);
     fields.retain(|[name, ..]| name.starts_with(NodeText::DISK));
     let words = match (&entries[..], &fields[..]) {
@@ -151,7 +151,7 @@ pub(crate) fn lost_data(
             format!("writes: {}", each.collect::<Vec<_>>().join(", "))
         }
     };
-    story.happen(&LOST, Some(place), [words.into()]);
+    story.happen(&LOST, Some(host_index), [words.into()]);
 }
 
 pub(crate) fn io_error(actor: usize, operation: &'static str, story: &mut Story) {
@@ -192,7 +192,7 @@ pub(crate) fn fault(
                 .duplicate_of(it.id.0, debug_text::name(&setup.message_in_words(message)).into()),
         };
     }
-    let actor = step.node().map(|node| setup.place(node));
+    let actor = step.node().map(|node| setup.host_index(node));
     let kind = match step {
         Step::Pause { .. } => &PAUSED,
         Step::Resume { .. } => &RESUMED,
@@ -215,5 +215,5 @@ pub(crate) fn cause(setup: &Setup, step: &Step, story: &mut Story) {
         Step::LocalRead { read, .. } => format!("LOCAL read {read:?}"),
         _ => return,
     };
-    story.happen(&CAUSE, step.node().map(|node| setup.place(node)), [words.into()]);
+    story.happen(&CAUSE, step.node().map(|node| setup.host_index(node)), [words.into()]);
 }

@@ -18,7 +18,7 @@ impl World {
         let is_punctual = setup.faults.limit(Fault::Pause) != Limit::All;
         let running = setup.ids().filter(|&node| is_punctual && self.runs(node));
         let waits = running.flat_map(|node| {
-            let timers = self.hosts[setup.place(node)].timers.set.iter();
+            let timers = self.hosts[setup.host_index(node)].timers.set.iter();
             timers.filter(|timer| timer.ticks > 0).map(move |timer| self.until(node, timer))
         });
         waits.min().unwrap_or(u64::MAX)
@@ -53,7 +53,7 @@ impl World {
     pub fn due_timers(&self, setup: &Setup, time: u64) -> Vec<(Id, &'static str)> {
         let mut due = Vec::new();
         for node in setup.ids().filter(|&node| self.runs(node)) {
-            let timers = self.hosts[setup.place(node)].timers.set.iter();
+            let timers = self.hosts[setup.host_index(node)].timers.set.iter();
             due.extend(timers.filter_map(|it| Some((self.due_within(node, it, time)?, node, it))));
         }
         highwater_base::sort::by_key(&mut due, |&(until, ..)| until);
@@ -70,7 +70,7 @@ impl World {
         story: Option<&mut Story>,
     ) -> Possible {
         let timer =
-            self.hosts[setup.place(node)].timers.get(timer).ok_or("the timer is not set")?;
+            self.hosts[setup.host_index(node)].timers.get(timer).ok_or("the timer is not set")?;
         match self.until(node, timer) {
             0 => Ok(()),
             time => self.pass(setup, time, Some(node), story),
@@ -100,7 +100,7 @@ impl World {
         let clocks = self.shared.clocks.as_mut().ok_or(NO_CLOCKS)?;
         clocks.pass(time);
         if let Some(story) = story {
-            tell::time(node.map(|node| setup.place(node)), clocks, time, story);
+            tell::time(node.map(|node| setup.host_index(node)), clocks, time, story);
         }
         Ok(())
     }

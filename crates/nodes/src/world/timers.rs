@@ -39,8 +39,8 @@ impl Timers {
     }
 
     pub fn take(&mut self, name: &str) -> Option<Timer> {
-        let place = self.set.iter().position(|timer| timer.name == name)?;
-        Some(self.set.remove(place))
+        let position = self.set.iter().position(|timer| timer.name == name)?;
+        Some(self.set.remove(position))
     }
 }
 

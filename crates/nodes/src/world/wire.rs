@@ -32,7 +32,7 @@ impl fmt::Debug for Wire {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct InFlight {
     /// Its index among all messages in flight.
-    pub place: usize,
+    pub position: usize,
     pub id: MessageId,
     pub from: Id,
     pub to: Id,
@@ -41,10 +41,10 @@ pub(crate) struct InFlight {
 
 impl InFlight {
     #[inline]
-    fn new((place, (_, message)): (usize, (Tick, &Message<Slot>))) -> Self {
+    fn new((position, (_, message)): (usize, (Tick, &Message<Slot>))) -> Self {
         let &Message { id, source, destination, payload } = message;
         let (from, to) = (Id::new(source.index()), Id::new(destination.index()));
-        Self { place, id, from, to, slot: payload }
+        Self { position, id, from, to, slot: payload }
     }
 }
 
@@ -90,7 +90,7 @@ impl Wire {
     pub fn is_oldest(&self, message: InFlight) -> bool {
         self.between(message.from, message.to)
             .next()
-            .is_some_and(|first| first.place == message.place)
+            .is_some_and(|first| first.position == message.position)
     }
 
     /// The number of messages that must arrive before this one, on a FIFO link. A duplicate arrives at any time after
@@ -107,13 +107,14 @@ impl Wire {
     pub fn is_next(&self, message: InFlight) -> bool {
         let mut link = self.between(message.from, message.to);
         link.find(|&it| !self.content(it).is_copy).is_none_or(|first| {
-            first.place == message.place || self.content(message).is_copy && message.id < first.id
+            first.position == message.position
+                || self.content(message).is_copy && message.id < first.id
         })
     }
 
     /// Adds a copy of a message.
     pub fn duplicate(&mut self, message: InFlight, is_fifo: bool) {
-        self.inject(NetworkFault::Duplicate(message.place));
+        self.inject(NetworkFault::Duplicate(message.position));
         let copy = self.messages().last().expect("the copy is in flight");
         self.contents.get_mut(copy.slot).iter_mut().for_each(|name| name.is_copy = is_fifo);
     }
@@ -143,9 +144,10 @@ impl Wire {
         candidates().find(|&it| is_in_order && self.content(it).is_message(name)).or_else(|| {
             candidates().next()?;
             let text = format!("{name:?}");
-            let alike = candidates().filter_map(|it| Some((self.content(it).likeness(&text)?, it)));
-            let best = alike.max_by_key(|&(likeness @ (is_equal, ..), it)| {
-                (likeness, if is_equal { usize::MAX - it.place } else { it.place })
+            let alike =
+                candidates().filter_map(|it| Some((self.content(it).similarity(&text)?, it)));
+            let best = alike.max_by_key(|&(similarity @ (is_equal, ..), it)| {
+                (similarity, if is_equal { usize::MAX - it.position } else { it.position })
             });
             best.map(|(_, message)| message)
         })
@@ -174,7 +176,7 @@ impl Wire {
     }
 
     pub fn take(&mut self, message: InFlight) -> MessageName {
-        self.inject(NetworkFault::Drop(message.place));
+        self.inject(NetworkFault::Drop(message.position));
         self.contents.release(message.slot);
         self.contents.get_mut(message.slot).take().expect("a slot in use has a message")
     }

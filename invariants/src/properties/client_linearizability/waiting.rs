@@ -61,12 +61,19 @@ impl WaitingWrites {
         self.writes.push(WaitingWrite { write, number, key, value, dispensable, taken });
     }
 
-    /// Records a read that needs an open write of this key and value. If `has_spare`, a write with unknown outcome is
+    /// Records a read that needs an open write of this key and value. If `has_indeterminate`, a write with unknown outcome is
     /// available for it. Otherwise, it needs a waiting write; returns false if none is left.
-    pub(super) fn charge(&mut self, key: KeyId, value: ValueId, has_spare: bool) -> bool {
+    pub(super) fn assign_write(
+        &mut self,
+        key: KeyId,
+        value: ValueId,
+        has_indeterminate: bool,
+    ) -> bool {
         let end = self.writes.len();
-        // All waiting writes were submitted before the read. Without a spare write, one fewer of them can be refused.
-        if !has_spare && !self.move_last(end, key, value, |write| &mut write.dispensable, false) {
+        // All waiting writes were submitted before the read. Without an indeterminate write, one fewer of them can be refused.
+        if !has_indeterminate
+            && !self.move_last(end, key, value, |write| &mut write.dispensable, false)
+        {
             return false;
         }
         // Now one more of them can have been used, unless this was already possible for all.

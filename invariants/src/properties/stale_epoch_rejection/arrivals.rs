@@ -78,8 +78,8 @@ impl ReceiverBefore {
 
     /// Forgets what has arrived at the receiver of a packet. Returns it if it is this packet.
     pub(super) fn take(&mut self, packet: Packet) -> Option<Arrival> {
-        let place = self.arrivals.iter().position(|it| it.packet.receiver == packet.receiver)?;
-        Some(self.arrivals.swap_remove(place)).filter(|it| it.packet == packet)
+        let position = self.arrivals.iter().position(|it| it.packet.receiver == packet.receiver)?;
+        Some(self.arrivals.swap_remove(position)).filter(|it| it.packet == packet)
     }
 }
 

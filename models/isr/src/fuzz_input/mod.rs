@@ -192,7 +192,7 @@ fn fields(
     keys: &mut Vec<KeyId>,
     values: &mut Vec<ValueId>,
 ) -> Result<[u8; RECORD - 1], String> {
-    let place = |node: NodeId| node.index() as u8;
+    let index_of = |node: NodeId| node.index() as u8;
     let mut key = |key| match number_of(key, keys) as u8 {
         KEYS.. => Err(format!("key: more than {KEYS} keys, the most that a fuzz input can encode")),
         number => Ok(number),
@@ -201,20 +201,20 @@ fn fields(
         Operation::Write { ack, key: of, value } | Operation::Submit { ack, key: of, value } => {
             // An input has at most 256 operations, so the distance fits a byte.
             let (before, number) = (values.len(), number_of(value, values));
-            [place_in(&ACK_LEVELS, &ack), key(of)?, before.saturating_sub(number) as u8]
+            [position_in(&ACK_LEVELS, &ack), key(of)?, before.saturating_sub(number) as u8]
         }
         Operation::Read { level, key: of, node } => {
-            [place_in(&READ_LEVELS, &level), key(of)?, node.map_or(0, |node| place(node) + 1)]
+            [position_in(&READ_LEVELS, &level), key(of)?, node.map_or(0, |node| index_of(node) + 1)]
         }
-        Operation::LeaseRead { node, key: of } => [place(node), key(of)?, 0],
+        Operation::LeaseRead { node, key: of } => [index_of(node), key(of)?, 0],
         Operation::Tick | Operation::RunUntilIdle => [0; 3],
         Operation::SetReplicaSlow { node, slow: yes }
-        | Operation::Crash { node, lose_unfsynced: yes } => [place(node), yes.into(), 0],
+        | Operation::Crash { node, lose_unfsynced: yes } => [index_of(node), yes.into(), 0],
         Operation::Fsync { node }
         | Operation::Restart { node }
         | Operation::Isolate { node }
         | Operation::Heal { node }
-        | Operation::ControllerElect { node } => [place(node), 0, 0],
+        | Operation::ControllerElect { node } => [index_of(node), 0, 0],
         Operation::DropMessage { message }
         | Operation::DuplicateMessage { message }
         | Operation::ReorderMessage { message } => {
@@ -224,13 +224,13 @@ fn fields(
             [small("message", message as u64, NUMBER_MAX)?, small("ticks", ticks, NUMBER_MAX)?, 0]
         }
         Operation::CutLink { node, peer } | Operation::HealLink { node, peer } => {
-            [place(node), place(peer), 0]
+            [index_of(node), index_of(peer), 0]
         }
     })
 }
 
 /// The index of `value` in `all`, which contains it.
-fn place_in<T: PartialEq>(all: &[T], value: &T) -> u8 {
+fn position_in<T: PartialEq>(all: &[T], value: &T) -> u8 {
     all.iter().position(|one| one == value).unwrap_or_default() as u8
 }
 

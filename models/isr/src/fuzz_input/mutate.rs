@@ -11,22 +11,23 @@ type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
 /// without operations.
 pub fn mutant(bytes: &[u8], max_size: usize, rules: Rules, dice: &mut Dice) -> Vec<u8> {
     let input = split(bytes);
-    let grafted = dice.chance(1, 4).then(|| grafted(&input, dice)).flatten();
-    canonical(grafted.unwrap_or_else(|| input.mutated(dice)), max_size, rules)
+    let with_arbitrary_parts =
+        dice.chance(1, 4).then(|| with_arbitrary_parts(&input, dice)).flatten();
+    canonical(with_arbitrary_parts.unwrap_or_else(|| input.mutated(dice)), max_size, rules)
 }
 
 /// Inserts a few arbitrary operations, or replaces the whole configuration. They reach the large numbers that changes
 /// of single fields do not. `None` if the result does not fit into an input.
-fn grafted(input: &Input, dice: &mut Dice) -> Option<Input> {
+fn with_arbitrary_parts(input: &Input, dice: &mut Dice) -> Option<Input> {
     let random: [u8; 32] = std::array::from_fn(|_| dice.below(256) as u8);
     let mut random = Unstructured::new(&random);
     let mut scenario = scenario(super::settings(input.settings, Rules::default()), &input.records);
     if dice.chance(1, 8) {
         scenario.model.settings = random.arbitrary().ok()?;
     } else {
-        let place = dice.below(scenario.operations.len() as u32 + 1) as usize;
+        let position = dice.below(scenario.operations.len() as u32 + 1) as usize;
         for _ in 0..=dice.below(4) {
-            scenario.operations.insert(place, random.arbitrary().ok()?);
+            scenario.operations.insert(position, random.arbitrary().ok()?);
         }
     }
     // Decoding fits the nodes of the operations to the configuration.

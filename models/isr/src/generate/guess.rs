@@ -22,7 +22,7 @@ pub(super) fn draw(
     let (nodes, none) = (NodeSet::first(settings.nodes), NodeSet::EMPTY);
     let (leader, keys) = (settings.leader, dice.pick(&[1, 1, 2, 3]));
     let (alive, cut, slow) = (nodes, none, none);
-    let mut guess = Guess { dice, nodes, alive, cut, slow, leader, keys, values: 0 };
+    let mut guess = EstimatedState { dice, nodes, alive, cut, slow, leader, keys, values: 0 };
     // `ends` holds the cumulative weights, which divide the numbers below `total` among the kinds.
     let (mut ends, mut total) = (*weights, 0);
     for end in &mut ends {
@@ -39,7 +39,7 @@ pub(super) fn draw(
 }
 
 /// A function for each kind of operation, which draws one.
-const DRAWN: [fn(&mut Guess<'_>) -> Operation; Operation::NAMES.len()] = [
+const DRAWN: [fn(&mut EstimatedState<'_>) -> Operation; Operation::NAMES.len()] = [
     |it| Operation::Write { ack: it.ack(), key: it.key(), value: it.value() },
     |it| Operation::Submit { ack: it.ack(), key: it.key(), value: it.value() },
     |it| {
@@ -98,7 +98,7 @@ const DRAWN: [fn(&mut Guess<'_>) -> Operation; Operation::NAMES.len()] = [
     },
 ];
 
-struct Guess<'d> {
+struct EstimatedState<'d> {
     dice: &'d mut Dice,
     nodes: NodeSet,
     alive: NodeSet,
@@ -109,7 +109,7 @@ struct Guess<'d> {
     values: usize,
 }
 
-impl Guess<'_> {
+impl EstimatedState<'_> {
     fn followers(&self) -> NodeSet {
         self.alive.except(self.leader)
     }
@@ -118,8 +118,8 @@ impl Guess<'_> {
     fn biased_node(&mut self, likely: NodeSet) -> NodeId {
         let blind = self.dice.chance(1, BLIND_ONE_IN);
         let from = if blind || likely.is_empty() { self.nodes } else { likely };
-        let place = self.dice.below(from.len() as u32) as usize;
-        from.iter().nth(place).unwrap_or(self.leader)
+        let position = self.dice.below(from.len() as u32) as usize;
+        from.iter().nth(position).unwrap_or(self.leader)
     }
 
     fn likely_leader(&mut self) -> NodeId {

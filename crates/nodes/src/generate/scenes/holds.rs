@@ -25,7 +25,7 @@ impl Stream {
 
 /// A condition that selects the next message to hold.
 #[derive(Clone, Copy)]
-pub(super) enum Ambush {
+pub(super) enum HoldCondition {
     /// One of this kind, from or to this node. `None` stands for a kind that the run has not had yet.
     Kind(Option<u32>, Id),
     /// Any from the first node to the second.
@@ -37,7 +37,7 @@ pub(super) struct Holds {
     held: Vec<Stream>,
     /// The kinds of messages so far. Drawing from these gives a rare kind the same chance as a frequent one.
     kinds: Vec<u32>,
-    pub ambush: Option<Ambush>,
+    pub hold_condition: Option<HoldCondition>,
 }
 
 impl Holds {
@@ -55,18 +55,18 @@ impl Holds {
     }
 
     /// Whether a message that is about to arrive is the one to hold.
-    pub fn is_ambushed(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
+    pub fn meets_hold_condition(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
         let kind = wire.content(message).kind();
         let is_new = !self.kinds.contains(&kind);
         self.kinds.extend(is_new.then_some(kind));
-        let is_meant = |ambush: &mut Ambush| match *ambush {
-            Ambush::Kind(wanted, node) => {
+        let is_meant = |hold_condition: &mut HoldCondition| match *hold_condition {
+            HoldCondition::Kind(wanted, node) => {
                 [message.from, message.to].contains(&node)
                     && wanted.map_or(is_new && rng.chance(1, 3), |it| it == kind)
             }
-            Ambush::Link(from, to) => (from, to) == (message.from, message.to),
+            HoldCondition::Link(from, to) => (from, to) == (message.from, message.to),
         };
-        self.ambush.take_if(is_meant).is_some()
+        self.hold_condition.take_if(is_meant).is_some()
     }
 
     /// Holds a message: alone, with later ones of its kind, or with its whole link.
@@ -92,7 +92,7 @@ impl Holds {
     /// Lets new messages flow again. The held ones become `late`.
     #[inline]
     pub fn end(&mut self, wire: &Wire, late: &mut Vec<MessageId>) {
-        self.ambush = None;
+        self.hold_condition = None;
         if !self.is_empty() {
             late.extend(wire.messages().filter(|&it| self.has(wire, it)).map(|it| it.id));
             self.held.clear();

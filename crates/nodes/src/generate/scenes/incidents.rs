@@ -4,7 +4,7 @@
 use super::races::TALK;
 use super::{Move, Scenes};
 use crate::generate::rng::{pick, weighted};
-use crate::standing::Standings;
+use crate::summary::Summaries;
 use crate::world::World;
 use crate::{Id, step};
 use highwater_engine::collections::Set;
@@ -13,22 +13,22 @@ use highwater_invariants::NodeSet;
 
 impl Scenes<'_> {
     /// Draws the next scene of an incident.
-    pub(super) fn plan_incident(&mut self, world: &World, standings: &Standings) {
+    pub(super) fn plan_incident(&mut self, world: &World, summaries: &Summaries) {
         self.is_interrupted = false;
         self.holds.end(&world.shared.wire, &mut self.late);
         self.late.clear();
         self.first_fresh = MessageId(0);
         let any = Id::new(self.rng.below(self.simulator.nodes as u32) as usize);
-        let leader = self.leaders(standings).last().copied().unwrap_or(any);
+        let leader = self.leaders(summaries).last().copied().unwrap_or(any);
         // A node may stop because of a command, such as its removal.
         for node in world.shared.stopped() {
             if self.rng.chance(2, 3) {
                 self.plan_return(node);
             }
         }
-        let has_commit = standings.all().iter().any(|it| it.committed > 0);
+        let has_commit = summaries.all().iter().any(|it| it.committed > 0);
         // An incident is at its worst while the leader is alone.
-        let of_leaving = if standings.of(leader).isr.len() > 1 { 8 } else { 2 };
+        let of_leaving = if summaries.of(leader).isr.len() > 1 { 8 } else { 2 };
         match weighted(
             &mut self.rng,
             &[if has_commit { 2 } else { 24 }, 10, 2, of_leaving, 2, 1, 2],
@@ -42,7 +42,7 @@ impl Scenes<'_> {
                 }
             }
             Some(2) => self.moves.push_back(Move::Command(self.rng.pick(&[leader, leader, any]))),
-            Some(3) => self.plan_absence(standings.of(leader).isr, leader),
+            Some(3) => self.plan_absence(summaries.of(leader).isr, leader),
             // The controller gives up on some node, which may be the leader, with a write that only it has.
             Some(4) => {
                 self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::WRITE, leader)));

@@ -19,7 +19,7 @@ mod style;
 pub(super) use style::{Plot, has_races};
 
 use super::Strategy;
-use crate::standing::Standings;
+use crate::summary::Summaries;
 use crate::world::{Simulator, World};
 use crate::{Action, Id, Request, Step, step};
 use highwater_base::dice::Dice;
@@ -108,7 +108,7 @@ pub(super) struct Scenes<'m> {
 impl<'m> Scenes<'m> {
     pub fn new(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
         let mut scenes = Self::idle(simulator, options);
-        scenes.restyle(rng);
+        scenes.redraw_style(rng);
         // Scenes need many steps, so the length comes from the upper half of the range.
         let (min, max) = (*options.operations.start(), *options.operations.end());
         scenes.length = scenes.rng.within(&(min.midpoint(max)..=max));
@@ -173,14 +173,14 @@ impl<'m> Scenes<'m> {
     }
 
     /// Draws a new style for the following scenes.
-    fn restyle(&mut self, mut rng: Dice) {
+    fn redraw_style(&mut self, mut rng: Dice) {
         self.style = Style::draw(self.simulator, self.options, &mut rng);
         self.rng = rng;
     }
 
     /// Ends the scene, and switches to another RNG. The next scene usually targets the node of the last step.
     pub fn interrupt(&mut self, rng: Dice) {
-        self.restyle(rng);
+        self.redraw_style(rng);
         self.moves.clear();
         self.is_interrupted = self.steps > 0 && self.rng.chance(3, 4);
     }
@@ -190,17 +190,17 @@ impl<'m> Scenes<'m> {
     }
 
     /// Draws the next scene.
-    pub fn plan(&mut self, world: &World, standings: &Standings) {
+    pub fn plan(&mut self, world: &World, summaries: &Summaries) {
         self.empty += 1;
         // This style has nothing left to do, but another may.
         if self.empty >= EMPTY_MAX - RESTYLES {
-            self.restyle(self.rng.clone());
+            self.redraw_style(self.rng.clone());
         }
         match self.plot() {
-            Plot::Splits => self.plan_split(world, standings),
-            Plot::Stragglers => self.plan_straggling(world, standings),
-            Plot::Races => self.plan_race(world, standings),
-            Plot::Incidents => self.plan_incident(world, standings),
+            Plot::Splits => self.plan_split(world, summaries),
+            Plot::Stragglers => self.plan_straggling(world, summaries),
+            Plot::Races => self.plan_race(world, summaries),
+            Plot::Incidents => self.plan_incident(world, summaries),
         }
     }
 
@@ -210,10 +210,10 @@ impl<'m> Scenes<'m> {
     }
 
     /// The nodes that consider themselves leaders, by ascending epoch.
-    fn leaders(&self, standings: &Standings) -> SmallVec<[Id; MAX_NODES]> {
+    fn leaders(&self, summaries: &Summaries) -> SmallVec<[Id; MAX_NODES]> {
         let nodes = Id::all(self.simulator.nodes);
-        let mut leaders: SmallVec<_> = nodes.filter(|&node| standings.of(node).leads).collect();
-        leaders.sort_unstable_by_key(|&node| (standings.of(node).epoch, node));
+        let mut leaders: SmallVec<_> = nodes.filter(|&node| summaries.of(node).leads).collect();
+        leaders.sort_unstable_by_key(|&node| (summaries.of(node).epoch, node));
         leaders
     }
 }
@@ -224,7 +224,7 @@ impl Strategy for Scenes<'_> {
             if let Some(step) = self.play(world) {
                 return Some(step);
             }
-            self.plan(world, &Standings::new(self.simulator, world));
+            self.plan(world, &Summaries::new(self.simulator, world));
         }
         None
     }

@@ -2,7 +2,7 @@
 
 use super::{Move, PROGRESS_MAX, Plot, Scenes};
 use crate::generate::rng::{next_timer, pick, vary, weighted};
-use crate::standing::Standings;
+use crate::summary::Summaries;
 use crate::world::{InFlight, World};
 use crate::{Action, Id, Request, Step, step};
 use highwater_engine::model::{Kind, Operation};
@@ -84,7 +84,7 @@ impl Scenes<'_> {
                 if log.is_some_and(|log| log.leads && Some(log.epoch) > epoch) {
                     return None;
                 }
-                self.talk(world).inspect(|_| self.moves.push_front(rest))
+                self.exchange_within_side(world).inspect(|_| self.moves.push_front(rest))
             }
             Move::Late(id) => {
                 let is_meant =
@@ -93,16 +93,18 @@ impl Scenes<'_> {
             }
             Move::Talk(steps) => {
                 let rest = Move::Talk(steps.checked_sub(1)?);
-                self.talk(world).inspect(|_| self.moves.push_front(rest))
+                self.exchange_within_side(world).inspect(|_| self.moves.push_front(rest))
             }
             Move::Flow(steps) => {
                 let (rest, planned) = (Move::Flow(steps.checked_sub(1)?), self.moves.len());
-                let step = self.pending_work(world).or_else(|| self.flow(world));
+                let step = self.pending_work(world).or_else(|| self.deliver_oldest(world));
                 step.inspect(|_| self.moves.insert(self.moves.len() - planned, rest))
             }
             Move::Progress { steps, mut write } => {
                 let steps = steps.checked_sub(1)?;
-                let step = self.talk(world).or_else(|| self.push_on(world, steps, &mut write))?;
+                let step = self
+                    .exchange_within_side(world)
+                    .or_else(|| self.make_progress(world, steps, &mut write))?;
                 self.moves.push_front(Move::Progress { steps, write });
                 Some(step)
             }
@@ -112,14 +114,14 @@ impl Scenes<'_> {
     /// The length of each timer of a node; `None` for one that cannot fire.
     fn timers(&self, world: &World, node: Id) -> impl Iterator<Item = Option<u32>> {
         let setup = self.simulator.setup;
-        let timers = world.hosts[setup.place(node)].timers.set.iter();
+        let timers = world.hosts[setup.host_index(node)].timers.set.iter();
         timers.map(move |it| {
             (world.runs(node) && world.can_fire(setup, node, it)).then_some(it.ticks.into())
         })
     }
 
     /// When the side is quiet: a write at its leader, or its next timer. `None` once the write is answered.
-    fn push_on(
+    fn make_progress(
         &mut self,
         world: &World,
         steps: u32,
@@ -135,7 +137,7 @@ impl Scenes<'_> {
             return None;
         }
         let leader = self
-            .leaders(&Standings::new(self.simulator, world))
+            .leaders(&Summaries::new(self.simulator, world))
             .into_iter()
             .rfind(|it| self.side.contains(it));
         // The protocol may have no leader.
@@ -174,7 +176,7 @@ impl Scenes<'_> {
         let action = actions[weighted(&mut self.rng, &weights)?];
         self.last_action = Some(action);
         let any = Id::new(self.rng.below(self.simulator.nodes as u32) as usize);
-        let leader = self.leaders(&Standings::new(self.simulator, world)).pop().unwrap_or(any);
+        let leader = self.leaders(&Summaries::new(self.simulator, world)).pop().unwrap_or(any);
         let peer =
             matches!(action, Action::WithPeer(_)).then(|| self.rng.pick(&[leader, any, any]));
         Some(Step::Act { node, action: action.name().into(), peer, choice: 0 })
@@ -186,13 +188,13 @@ impl Scenes<'_> {
             return self.rng.chance(7, 8).then_some(Step::Tick);
         }
         self.side.iter().filter(|&node| world.runs(node)).find_map(|node| {
-            let timers = &world.hosts[self.simulator.place(node)].timers.set;
+            let timers = &world.hosts[self.simulator.host_index(node)].timers.set;
             Some(world.timeout(&self.simulator, node, timers.iter().position(|it| it.ticks == 0)?))
         })
     }
 
     /// Pending work, or a fresh message, within the side.
-    fn talk(&mut self, world: &World) -> Option<Step> {
+    fn exchange_within_side(&mut self, world: &World) -> Option<Step> {
         if let Some(step) = self.pending_work(world) {
             return Some(step);
         }
@@ -212,12 +214,12 @@ impl Scenes<'_> {
             }
         }
         let &one = pick(rng, &ready)?;
-        if self.style.plot == Plot::Races && holds.is_ambushed(wire, one, rng) {
+        if self.style.plot == Plot::Races && holds.meets_hold_condition(wire, one, rng) {
             holds.add(wire, one, late, rng);
-            return self.talk(world);
+            return self.exchange_within_side(world);
         }
         // A delivery takes the oldest equal message. If that one was delayed, delay this one instead.
-        let mut older = wire.between(one.from, one.to).take_while(|it| it.place < one.place);
+        let mut older = wire.between(one.from, one.to).take_while(|it| it.position < one.position);
         let is_equal = |it| wire.content(it).is_message(wire.content(one));
         if !simulator.is_fifo() && older.any(|it| is_late(&it) && is_equal(it)) {
             late.push(one.id);

@@ -3,10 +3,10 @@
 //!
 //! Apart from the held messages the cluster works well, so a run goes through many such changes.
 
-use super::holds::{Ambush, Stream};
+use super::holds::{HoldCondition, Stream};
 use super::{Move, Scenes};
 use crate::generate::rng::{pick, weighted};
-use crate::standing::Standings;
+use crate::summary::Summaries;
 use crate::world::{InFlight, World};
 use crate::{Id, step};
 use highwater_engine::sim::MessageId;
@@ -40,28 +40,28 @@ enum Phase {
 
 /// The nodes of a scene.
 #[derive(Clone, Copy)]
-struct Cast {
+struct Participants {
     leader: Id,
     victim: Id,
 }
 
 impl Scenes<'_> {
     /// Draws the next scene of a race.
-    pub(super) fn plan_race(&mut self, world: &World, standings: &Standings) {
+    pub(super) fn plan_race(&mut self, world: &World, summaries: &Summaries) {
         if std::mem::take(&mut self.is_interrupted) {
             self.use_window(world);
         }
-        let cast = self.cast(world, standings);
-        self.holds.ambush = None;
-        self.plan_stale_reads(standings);
+        let participants = self.participants(world, summaries);
+        self.holds.hold_condition = None;
+        self.plan_stale_reads(summaries);
         self.moves.extend(world.shared.down.into_iter().map(|node| Move::At(step::RESTART, node)));
         self.race.phase = match self.race.phase {
             Phase::Leave => {
-                self.plan_hold(cast, 3);
-                self.plan_action(cast);
-                let isr = standings.of(cast.leader).isr;
-                if isr.is_empty() || isr.contains(cast.victim.into()) {
-                    self.plan_leaving(cast);
+                self.plan_hold(participants, 3);
+                self.plan_action(participants);
+                let isr = summaries.of(participants.leader).isr;
+                if isr.is_empty() || isr.contains(participants.victim.into()) {
+                    self.plan_leaving(participants);
                 }
                 self.rng.pick(&[
                     Phase::Return,
@@ -72,30 +72,30 @@ impl Scenes<'_> {
                 ])
             }
             Phase::Return => {
-                self.plan_hold(cast, if self.holds.is_empty() { 6 } else { 4 });
+                self.plan_hold(participants, if self.holds.is_empty() { 6 } else { 4 });
                 if self.rng.chance(1, 4) {
-                    self.plan_stop(world, cast.victim);
+                    self.plan_stop(world, participants.victim);
                 }
                 let everyone = self.simulator.all();
                 self.moves.extend([
                     Move::Side(everyone),
                     TALK,
-                    Move::ShortTimer(cast.victim),
+                    Move::ShortTimer(participants.victim),
                     TALK,
                 ]);
                 Phase::Disturb
             }
             Phase::Disturb => {
-                self.plan_disturbance(world, cast);
+                self.plan_disturbance(world, participants);
                 if self.rng.chance(1, 4) { Phase::Disturb } else { Phase::Probe }
             }
             Phase::Probe => {
                 self.moves.extend(self.rng.chance(5, 6).then_some(Move::Arrival));
-                self.plan_commit(cast);
+                self.plan_commit(participants);
                 self.rng.pick(&[Phase::Probe, Phase::Heal, Phase::Heal])
             }
             Phase::Heal => {
-                self.plan_healing(world, cast);
+                self.plan_healing(world, participants);
                 Phase::Leave
             }
         };
@@ -119,10 +119,10 @@ impl Scenes<'_> {
     }
 
     /// Chooses the leader and the victim. It prefers a victim that is outside the ISR, or has unsynced writes.
-    fn cast(&mut self, world: &World, standings: &Standings) -> Cast {
+    fn participants(&mut self, world: &World, summaries: &Summaries) -> Participants {
         let any = Id::new(self.rng.below(self.simulator.nodes as u32) as usize);
-        let leader = self.leaders(standings).last().copied().unwrap_or(any);
-        let weight = |node: Id| match standings.of(leader).isr.contains(node.into()) {
+        let leader = self.leaders(summaries).last().copied().unwrap_or(any);
+        let weight = |node: Id| match summaries.of(leader).isr.contains(node.into()) {
             _ if node == leader => 1,
             false => 12,
             true if self.can_lose(world, node) => 8,
@@ -130,28 +130,29 @@ impl Scenes<'_> {
         };
         let weights: Vec<_> = Id::all(self.simulator.nodes).map(weight).collect();
         let drawn = weighted(&mut self.rng, &weights).map_or(any, Id::new);
-        Cast { leader, victim: *self.race.victim.get_or_insert(drawn) }
+        Participants { leader, victim: *self.race.victim.get_or_insert(drawn) }
     }
 
     /// With probability `sixths` / 6, holds one kind of message, or a link between the leader and the controller.
-    fn plan_hold(&mut self, Cast { leader, victim }: Cast, sixths: u32) {
+    fn plan_hold(&mut self, Participants { leader, victim }: Participants, sixths: u32) {
         if !self.rng.chance(sixths, 6) {
             return;
         }
         let (up, down) = ((leader, Id::CONTROLLER), (Id::CONTROLLER, leader));
         if self.rng.chance(2, 5) {
             let node = self.rng.pick(&[leader, leader, leader, victim]);
-            self.holds.ambush = Some(Ambush::Kind(self.holds.any_kind(&mut self.rng), node));
+            self.holds.hold_condition =
+                Some(HoldCondition::Kind(self.holds.any_kind(&mut self.rng), node));
         } else if self.race.phase == Phase::Leave || self.rng.chance(1, 4) {
             // If a whole link were held from the start, the ISR would never change.
             let (from, to) = self.rng.pick(&[up, down, down]);
-            self.holds.ambush = Some(Ambush::Link(from, to));
+            self.holds.hold_condition = Some(HoldCondition::Link(from, to));
         } else {
             self.holds.add_link(self.rng.pick(&[up, down]));
         }
     }
 
-    fn plan_action(&mut self, Cast { leader, victim }: Cast) {
+    fn plan_action(&mut self, Participants { leader, victim }: Participants) {
         if self.rng.chance(self.style.weights[step::ACT.0], 48) {
             let node = self.rng.pick(&[
                 leader,
@@ -165,7 +166,7 @@ impl Scenes<'_> {
         }
     }
 
-    fn plan_leaving(&mut self, Cast { leader, victim }: Cast) {
+    fn plan_leaving(&mut self, Participants { leader, victim }: Participants) {
         let others = self.simulator.all() - [victim].into();
         self.moves.extend([Move::Side(others), Move::At(step::WRITE, leader), TALK]);
         if victim != leader && self.rng.chance(4, 5) {
@@ -177,8 +178,8 @@ impl Scenes<'_> {
         self.moves.push_back(TALK);
     }
 
-    fn plan_disturbance(&mut self, world: &World, cast: Cast) {
-        let Cast { leader, victim } = cast;
+    fn plan_disturbance(&mut self, world: &World, participants: Participants) {
+        let Participants { leader, victim } = participants;
         let alone = |node| Move::Side([node, Id::CONTROLLER].into());
         let of_restart = if self.can_lose(world, victim) { 6 } else { 1 };
         match weighted(&mut self.rng, &[4, 2, of_restart, 1, 3]) {
@@ -193,12 +194,12 @@ impl Scenes<'_> {
                 self.plan_stop(world, victim);
                 self.moves.extend([alone(victim), Move::ShortTimer(victim), TALK]);
             }
-            Some(3) => self.plan_leaving(cast),
-            _ => self.plan_action(cast),
+            Some(3) => self.plan_leaving(participants),
+            _ => self.plan_action(participants),
         }
     }
 
-    fn plan_healing(&mut self, world: &World, Cast { leader, .. }: Cast) {
+    fn plan_healing(&mut self, world: &World, Participants { leader, .. }: Participants) {
         self.holds.end(&world.shared.wire, &mut self.late);
         self.late.clear();
         (self.first_fresh, self.side, self.race.victim) =
@@ -209,7 +210,7 @@ impl Scenes<'_> {
     }
 
     /// A write without the victim, and without a controller that could correct the leader.
-    fn plan_commit(&mut self, Cast { leader, victim }: Cast) {
+    fn plan_commit(&mut self, Participants { leader, victim }: Participants) {
         let replicas = Id::all(self.simulator.nodes);
         self.moves
             .push_back(Move::Side(replicas.filter(|&it| it != victim || it == leader).collect()));
@@ -231,7 +232,7 @@ impl Scenes<'_> {
     }
 
     fn can_lose(&self, world: &World, node: Id) -> bool {
-        world.hosts[self.simulator.place(node)].process.unsynced() > 0
+        world.hosts[self.simulator.host_index(node)].process.unsynced() > 0
     }
 
     fn is_waiting(&self, world: &World, message: InFlight) -> bool {

@@ -4,8 +4,8 @@ use super::{Move, PROGRESS_MAX, Scenes};
 use crate::Id;
 use crate::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
-use crate::standing::Standings;
 use crate::step;
+use crate::summary::Summaries;
 use crate::world::World;
 use highwater_engine::model::Kind;
 use highwater_engine::sim::MessageId;
@@ -41,9 +41,9 @@ impl Scenes<'_> {
     }
 
     /// Draws the next scene.
-    pub(super) fn plan_split(&mut self, world: &World, standings: &Standings) {
+    pub(super) fn plan_split(&mut self, world: &World, summaries: &Summaries) {
         let (setup, wire) = (self.simulator.setup, &world.shared.wire);
-        let leaders = self.leaders(standings);
+        let leaders = self.leaders(summaries);
         self.holds.end(wire, &mut self.late);
         if self.is_interrupted || self.rng.chance(1, self.style.splits_one_in) {
             self.split(leaders.last().copied());
@@ -64,11 +64,11 @@ impl Scenes<'_> {
             weighted(&mut self.rng, &self.style.weights).unwrap_or(step::UNEVEN_POWER_LOSS.0);
         let stopped = world.shared.stopped().into_iter().filter(|_| self.rng.chance(1, 2));
         self.moves.extend(stopped.map(|node| Move::At(step::RESTART, node)));
-        self.plan_stale_reads(standings);
+        self.plan_stale_reads(summaries);
         match Kind(kind) {
             // The next scene meets a leader that has not done anything yet.
             step::TIMEOUT if setup.log.is_some() && self.rng.chance(1, 3) => {
-                let epoch = leaders.last().map(|&leader| standings.of(leader).epoch);
+                let epoch = leaders.last().map(|&leader| summaries.of(leader).epoch);
                 return self.moves.extend([
                     Move::At(step::TIMEOUT, node),
                     Move::Election { steps: ELECTION_MAX, epoch },
@@ -95,10 +95,10 @@ impl Scenes<'_> {
     }
 
     /// Plans reads at leaders whose HW lags, because only they can expose a stale read.
-    pub(super) fn plan_stale_reads(&mut self, standings: &Standings) {
-        let leaders = self.leaders(standings);
-        let committed = standings.all().iter().map(|it| it.committed).max();
-        for &leader in leaders.iter().filter(|&&it| Some(standings.of(it).committed) < committed) {
+    pub(super) fn plan_stale_reads(&mut self, summaries: &Summaries) {
+        let leaders = self.leaders(summaries);
+        let committed = summaries.all().iter().map(|it| it.committed).max();
+        for &leader in leaders.iter().filter(|&&it| Some(summaries.of(it).committed) < committed) {
             self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::READ, leader)));
         }
     }

@@ -4,22 +4,22 @@
 //! another epoch, role or ISR. Such a message then arrives directly after a newer one of its link, or directly after a
 //! change of its receiver. Faults often strike directly after a change.
 //!
-//! A stale read needs a *coup*: the others elect a leader and commit, and then the old leader gets a read.
+//! A stale read needs a *forced election*: the others elect a leader and commit, and then the old leader gets a read.
 
 use super::{Move, Scenes};
 use crate::faults::Attribute;
 use crate::generate::rng::{pick, weighted};
 use crate::shape::mixed;
-use crate::standing::{Standing, Standings};
+use crate::summary::{NodeSummary, Summaries};
 use crate::world::{InFlight, Wire, World};
 use crate::{Id, Step, step};
 use highwater_engine::model::Kind;
 use highwater_engine::sim::MessageId;
 use smallvec::SmallVec;
 
-/// The steps that a coup may take, and those that a run keeps for its last one.
-const COUP_MAX: u32 = 80;
-const LAST_COUP: u32 = 40;
+/// The steps that a forced election may take, and those that a run keeps for its last one.
+const ELECTION_STEPS_MAX: u32 = 80;
+const LAST_ELECTION_STEPS: u32 = 40;
 
 /// Nodes that poll each other never fall silent, so a scene has at most this many deliveries.
 const FLOW: Move = Move::Flow(24);
@@ -27,15 +27,15 @@ const FLOW: Move = Move::Flow(24);
 #[derive(Default)]
 pub(super) struct Stragglers {
     held: Vec<Held>,
-    /// The standings before the last step.
-    standings: Standings,
+    /// The summaries before the last step.
+    summaries: Summaries,
     /// The last step, until it is looked at.
     last: Option<Taken>,
-    /// The number of steps of the run at which the coup is given up; 0 if there is none.
-    coup_until: u32,
+    /// The number of steps of the run at which the forced election is given up; 0 if there is none.
+    election_deadline: u32,
     /// The replica that has stopped last.
     victim: Option<Id>,
-    has_had_last_coup: bool,
+    has_forced_last_election: bool,
 }
 
 struct Held {
@@ -70,8 +70,8 @@ impl Stragglers {
 
 impl Scenes<'_> {
     /// Draws the next scene: an event, and then the messages that are not held.
-    pub(super) fn plan_straggling(&mut self, world: &World, standings: &Standings) {
-        self.stragglers.standings.clone_from(standings);
+    pub(super) fn plan_straggling(&mut self, world: &World, summaries: &Summaries) {
+        self.stragglers.summaries.clone_from(summaries);
         let mut node = self.any_node();
         if std::mem::take(&mut self.is_interrupted) {
             (node, self.side) = (self.active, self.simulator.all());
@@ -83,37 +83,37 @@ impl Scenes<'_> {
             }
         }
         self.moves.extend(world.shared.down.iter().map(|it| Move::At(step::RESTART, it)));
-        if self.stragglers.coup_until > 0 {
-            self.plan_coup();
+        if self.stragglers.election_deadline > 0 {
+            self.plan_forced_election();
         } else if self.steps > 0 || self.empty > 1 {
             self.plan_event(world, node);
         }
         self.moves.push_back(FLOW);
     }
 
-    fn plan_coup(&mut self) {
-        let leaders = self.leaders(&self.stragglers.standings);
+    fn plan_forced_election(&mut self) {
+        let leaders = self.leaders(&self.stragglers.summaries);
         let successor = leaders.into_iter().rfind(|it| self.side.contains(it));
         self.moves.extend(successor.map(|it| Move::At(step::WRITE, it)));
         let is_impatient = successor.is_none() && self.rng.chance(1, 3);
-        let timer = if is_impatient { Move::LongTimer(self.elector()) } else { Move::Timer };
+        let timer = if is_impatient { Move::LongTimer(self.candidate_node()) } else { Move::Timer };
         self.moves.push_back(timer);
         if self.empty > 8 {
-            self.end_coup();
+            self.end_forced_election();
         }
     }
 
-    fn end_coup(&mut self) {
-        (self.stragglers.coup_until, self.side) = (0, self.simulator.all());
+    fn end_forced_election(&mut self) {
+        (self.stragglers.election_deadline, self.side) = (0, self.simulator.all());
     }
 
     /// A node whose timer may begin an election.
-    fn elector(&mut self) -> Id {
+    fn candidate_node(&mut self) -> Id {
         if self.simulator.controller.is_some() { Id::CONTROLLER } else { self.any_node() }
     }
 
     fn plan_event(&mut self, world: &World, node: Id) {
-        let (leaders, wire) = (self.leaders(&self.stragglers.standings), &world.shared.wire);
+        let (leaders, wire) = (self.leaders(&self.stragglers.summaries), &world.shared.wire);
         let leader = pick(&mut self.rng, &leaders).copied().unwrap_or(node);
         // The cluster must go on working and changing, whatever else the style omits.
         let mut weights = self.style.weights;
@@ -132,8 +132,8 @@ impl Scenes<'_> {
         match weighted(&mut self.rng, &weights).map_or(step::TICK, Kind) {
             step::TICK => self.moves.extend((0..=self.rng.below(3)).map(|_| Move::Timer)),
             step::TIMEOUT => {
-                let elector = self.elector();
-                self.moves.push_back(Move::LongTimer(self.rng.pick(&[leader, elector])));
+                let candidate_node = self.candidate_node();
+                self.moves.push_back(Move::LongTimer(self.rng.pick(&[leader, candidate_node])));
             }
             step::DELIVER if self.rng.chance(1, 2) => self.release(|_| true),
             step::DELIVER => {
@@ -166,10 +166,10 @@ impl Scenes<'_> {
         };
         let (wire, planned) = (&world.shared.wire, self.moves.len());
         let sent = wire.newest().take_while(|it| it.id >= first_sent).count();
-        let (before, mut after) = (self.stragglers.standings.of(node), Standing::default());
+        let (before, mut after) = (self.stragglers.summaries.of(node), NodeSummary::default());
         if node != Id::CONTROLLER {
-            after = Standing::of_node(self.simulator, world, node);
-            self.stragglers.standings.set(node, after);
+            after = NodeSummary::of_node(self.simulator, world, node);
+            self.stragglers.summaries.set(node, after);
         }
         // A controller tells several nodes of a decision.
         let has_decided = node == Id::CONTROLLER && sent >= self.simulator.nodes.min(3);
@@ -179,12 +179,12 @@ impl Scenes<'_> {
         let is_window = has_changed || (before.entries, before.last) != (after.entries, after.last);
         if after.leads && after.committed > before.committed {
             let others =
-                self.leaders(&self.stragglers.standings).into_iter().filter(|&it| it != node);
+                self.leaders(&self.stragglers.summaries).into_iter().filter(|&it| it != node);
             self.moves.extend(others.map(|it| Move::At(step::READ, it)));
         }
-        if self.stragglers.coup_until > 0 {
-            if self.moves.len() > planned || self.steps >= self.stragglers.coup_until {
-                self.end_coup();
+        if self.stragglers.election_deadline > 0 {
+            if self.moves.len() > planned || self.steps >= self.stragglers.election_deadline {
+                self.end_forced_election();
             }
         } else {
             for held in self.stragglers.held.iter_mut().filter(|it| it.link.contains(&node)) {
@@ -201,20 +201,22 @@ impl Scenes<'_> {
             if is_window && world.runs(node) && self.rng.chance(1, 2 * self.style.splits_one_in) {
                 self.plan_event(world, node);
             }
-            self.consider_coup(has_decided || self.simulator.controller.is_none() && has_changed);
+            self.consider_forced_election(
+                has_decided || self.simulator.controller.is_none() && has_changed,
+            );
         }
         self.moves.rotate_left(planned);
     }
 
-    /// Begins a coup near the end of the run, and sometimes after a decision.
-    fn consider_coup(&mut self, has_decided: bool) {
-        let is_last = self.steps + LAST_COUP >= self.length.max(2 * LAST_COUP)
-            && !std::mem::replace(&mut self.stragglers.has_had_last_coup, true);
+    /// Begins a forced election near the end of the run, and sometimes after a decision.
+    fn consider_forced_election(&mut self, has_decided: bool) {
+        let is_last = self.steps + LAST_ELECTION_STEPS >= self.length.max(2 * LAST_ELECTION_STEPS)
+            && !std::mem::replace(&mut self.stragglers.has_forced_last_election, true);
         if (is_last || has_decided && self.rng.chance(1, 24))
-            && let Some(leader) = self.leaders(&self.stragglers.standings).pop()
+            && let Some(leader) = self.leaders(&self.stragglers.summaries).pop()
         {
             self.side = self.simulator.all() - [leader].into();
-            self.stragglers.coup_until = self.steps + COUP_MAX;
+            self.stragglers.election_deadline = self.steps + ELECTION_STEPS_MAX;
         }
     }
 
@@ -245,7 +247,7 @@ impl Scenes<'_> {
     }
 
     /// Delivers the oldest message within the side that is not held. Sometimes a copy of it straggles.
-    pub(super) fn flow(&mut self, world: &World) -> Option<Step> {
+    pub(super) fn deliver_oldest(&mut self, world: &World) -> Option<Step> {
         let (wire, Self { simulator, side, stragglers, .. }) = (&world.shared.wire, &mut *self);
         let one = wire.messages().find(|&it| {
             side.contains(&it.from)

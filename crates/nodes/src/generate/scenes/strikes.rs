@@ -2,7 +2,7 @@
 //! back on.
 
 use super::{Move, Scenes};
-use crate::standing::{Standing, Standings};
+use crate::summary::{NodeSummary, Summaries};
 use crate::world::World;
 use crate::{Fault, Id, Step, step};
 use highwater_base::dice::Dice;
@@ -12,7 +12,7 @@ pub(super) struct Strikes {
     /// From this step on, a strike loses the step's messages instead of restarting its node. Nothing repairs that
     /// before the recovery.
     silent_from: u32,
-    standings: Standings,
+    summaries: Summaries,
     /// The node of the last step, whether that was a delivery, and the first message that it could send.
     last: Option<(Id, bool, MessageId)>,
 }
@@ -42,7 +42,7 @@ impl Scenes<'_> {
             let silent_from = if is_lossy { self.length - self.length / 4 } else { u32::MAX };
             self.strikes = Some(Box::new(Strikes {
                 silent_from,
-                standings: Standings::default(),
+                summaries: Summaries::default(),
                 last: None,
             }));
         }
@@ -56,8 +56,8 @@ impl Scenes<'_> {
         let (mut before, mut after) = Default::default();
         if node != Id::CONTROLLER {
             (before, after) =
-                (strikes.standings.of(node), Standing::of_node(self.simulator, world, node));
-            strikes.standings.set(node, after);
+                (strikes.summaries.of(node), NodeSummary::of_node(self.simulator, world, node));
+            strikes.summaries.set(node, after);
         }
         let (has_saved, wire) = (world.shared.has_saved, &world.shared.wire);
         if self.steps >= strikes.silent_from {

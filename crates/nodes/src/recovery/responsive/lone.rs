@@ -1,6 +1,6 @@
 //! One client with one request at a time, so that no other request helps it along.
 
-use super::{End, Lapse, Retries, Trial};
+use super::{End, Failure, Retries, Trial};
 use crate::recovery::requests::RequestKind;
 use crate::stress::Workload;
 use std::mem::discriminant;
@@ -13,16 +13,16 @@ impl Trial<'_, '_> {
         if self.is_settled() {
             return self.ask_when_settled(workload);
         }
-        let stage = &mut self.recovery.copy_of_stage();
-        let (fork, core) = (self.recovery.fork(stage), self.core.clone());
+        let executor = &mut self.recovery.copy_of_executor();
+        let (fork, core) = (self.recovery.fork(executor), self.core.clone());
         let early = match self.ask_alone(workload) {
-            Err(End::Lapse(lapse)) => lapse,
+            Err(End::Failure(failure)) => failure,
             ended => return ended,
         };
         // It may have come too early. A second try could profit from the first, so a copy of the cluster decides.
         let is_confirmed = fork.passes(&mut |recovery| {
             let late = Trial { recovery, core: core.clone() }.ask_when_settled(workload);
-            Ok(matches!(late, Err(End::Lapse(it)) if discriminant(&it) == discriminant(&early)))
+            Ok(matches!(late, Err(End::Failure(it)) if discriminant(&it) == discriminant(&early)))
         });
         if is_confirmed { Err(early.into()) } else { self.ask_when_settled(workload) }
     }
@@ -43,7 +43,7 @@ impl Trial<'_, '_> {
         // A core that never gets calm may drop its replicas again and again.
         for _ in 0..if self.must_serve()? { self.core.bounds.window } else { 0 } {
             self.tick()?;
-            self.outside_isr().first().map_or(Ok(()), |it| Err(Lapse::LeavesIsr(it)))?;
+            self.outside_isr().first().map_or(Ok(()), |it| Err(Failure::LeavesIsr(it)))?;
         }
         Ok(())
     }

@@ -6,13 +6,13 @@ use crate::setup::Setup;
 use crate::{Id, Value};
 use highwater_invariants::{Entry, KeyId, Names, NodeId, Offset, PropertyId, ValueId};
 
-pub(crate) struct Spelling<'s> {
+pub(crate) struct NodeNames<'s> {
     setup: &'s Setup,
     /// Whether to write epochs in the protocol's notation. Off for evidence, whose whole sentence is converted later.
     has_own_epochs: bool,
 }
 
-impl<'s> Spelling<'s> {
+impl<'s> NodeNames<'s> {
     pub const fn of_evidence(setup: &'s Setup) -> Self {
         Self { setup, has_own_epochs: false }
     }
@@ -22,7 +22,7 @@ impl<'s> Spelling<'s> {
     }
 }
 
-impl Names for Spelling<'_> {
+impl Names for NodeNames<'_> {
     fn node(&self, node: NodeId) -> String {
         Id::new(node.index()).to_string()
     }

@@ -5,7 +5,7 @@ use crate::world::{Effects, World};
 use highwater_engine::model::{Outcome, Words};
 
 /// A state, and a way to apply steps to it that also checks or reports them.
-pub(crate) trait Stage {
+pub(crate) trait Executor {
     fn world(&mut self) -> &mut World;
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome;
 
@@ -18,10 +18,10 @@ pub(crate) trait Stage {
     fn storm(&mut self, _evidence: String) {}
 }
 
-/// Ends a recovery like a limit, because of [`Stage::knows_rest`].
+/// Ends a recovery like a limit, because of [`Executor::knows_rest`].
 pub(crate) const KNOWN: Halted = "the rest of the recovery is known";
 
-impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Stage for (&mut S, F) {
+impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Executor for (&mut S, F) {
     fn world(&mut self) -> &mut World {
         self.0.as_mut()
     }

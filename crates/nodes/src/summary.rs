@@ -8,7 +8,7 @@ use highwater_invariants::{LeaderEpoch, MAX_NODES, NodeSet};
 
 /// A summary of one node's log and role, from which abstract states are computed.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Standing {
+pub(crate) struct NodeSummary {
     pub epoch: LeaderEpoch,
     pub leads: bool,
     pub entries: u32,
@@ -22,7 +22,7 @@ pub(crate) struct Standing {
     is_down: bool,
 }
 
-impl Standing {
+impl NodeSummary {
     #[inline]
     pub fn of(log: &LogView, is_down: bool) -> Self {
         let LogView { entries, epoch, leads, committed, .. } = log;
@@ -42,11 +42,11 @@ impl Standing {
 
     pub fn of_node(simulator: Simulator<'_>, world: &World, node: Id) -> Self {
         let log = world.log(simulator, node);
-        let standing = log.map(|log| Self::of(&log, world.shared.down.contains(&node)));
-        standing.unwrap_or_else(|| Self::without_log(world, node))
+        let summary = log.map(|log| Self::of(&log, world.shared.down.contains(&node)));
+        summary.unwrap_or_else(|| Self::without_log(world, node))
     }
 
-    /// Infers the standing of a node without a log from its answers to clients.
+    /// Infers the summary of a node without a log from its answers to clients.
     pub fn without_log(world: &World, node: Id) -> Self {
         let shared = &world.shared;
         let Service { serves, turn, writes } = shared.services.of(node);
@@ -63,41 +63,41 @@ impl Standing {
     }
 }
 
-/// The standings of the replicas.
+/// The summaries of the replicas.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Standings {
-    all: [Standing; MAX_NODES],
+pub(crate) struct Summaries {
+    all: [NodeSummary; MAX_NODES],
     nodes: usize,
 }
 
-impl Standings {
+impl Summaries {
     pub fn new(simulator: Simulator<'_>, world: &World) -> Self {
-        let mut standings = Self::default();
+        let mut summaries = Self::default();
         for node in Id::all(simulator.nodes) {
-            standings.set(node, Standing::of_node(simulator, world, node));
+            summaries.set(node, NodeSummary::of_node(simulator, world, node));
         }
-        standings
+        summaries
     }
 
     #[inline]
-    pub fn set(&mut self, node: Id, standing: Standing) {
-        (self.all[node.index()], self.nodes) = (standing, self.nodes.max(node.index() + 1));
+    pub fn set(&mut self, node: Id, summary: NodeSummary) {
+        (self.all[node.index()], self.nodes) = (summary, self.nodes.max(node.index() + 1));
     }
 
-    /// A node's standing. The controller counts as having an empty log.
+    /// A node's summary. The controller counts as having an empty log.
     #[inline]
-    pub fn of(&self, node: Id) -> Standing {
+    pub fn of(&self, node: Id) -> NodeSummary {
         self.all().get(node.index()).copied().unwrap_or_default()
     }
 
     #[inline]
-    pub fn all(&self) -> &[Standing] {
+    pub fn all(&self) -> &[NodeSummary] {
         &self.all[..self.nodes]
     }
 
     /// Compares each node with the others.
     pub fn facts(&self) -> Facts {
-        let (mut most, mut outside_isr) = (Standing::default(), 0);
+        let (mut most, mut outside_isr) = (NodeSummary::default(), 0);
         for it in self.all() {
             (most.epoch, most.last) = (most.epoch.max(it.epoch), most.last.max(it.last));
             (most.entries, most.committed) =
