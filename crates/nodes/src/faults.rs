@@ -33,7 +33,7 @@ macro_rules! faults {
         #[non_exhaustive]
         pub enum Fault { $($(#[$about])* $fault,)* }
 
-        const COUNT: usize = [$($name),*].len();
+        pub(crate) const COUNT: usize = [$($name),*].len();
         const NAMED: [(Fault, &str); COUNT] = [$((Fault::$fault, $name)),*];
         /// For each fault, a bit for each of its attributes.
         const ATTRIBUTES: [u16; COUNT] = [$(0 $(| 1 << Attribute::$attribute as u16)*),*];

@@ -4,6 +4,8 @@ use crate::checks::common::{COMMON, RECOVERY};
 use crate::checks::own::{self, APPLIED_STATE, ELECTABLE, LEADER_WRITES, LINEARIZABLE, WEAK_READS};
 use crate::setup::{Part, Setup};
 use crate::step;
+use highwater_base::account::UNCHECKED;
+use highwater_base::text::lasting;
 use highwater_invariants::{PropertyId, Selection};
 use std::sync::LazyLock;
 
@@ -60,10 +62,11 @@ pub(crate) fn not_applicable(setup: &Setup) -> Vec<(&'static str, &'static str)>
         && setup.assignment.is_none()
         && selection(setup).contains(PropertyId::StaleEpochRejection);
     let how = if setup.is_hosted {
-        "not checked: show its epoch, leader and ISR by `Assigning`, or the claim `assignment`"
+        "show its epoch, leader and ISR by `Assigning`, or the claim `assignment`"
     } else {
-        "not checked: show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"
+        "show its epoch, leader and ISR by `impl Assigning` and `.with_assignment`"
     };
-    let controller = hides_assignment.then_some(("stale-epoch-rejection at the controller", how));
+    let controller = hides_assignment
+        .then(|| ("stale-epoch-rejection at the controller", lasting(format!("{UNCHECKED}{how}"))));
     whole.chain(parts.filter_map(|(name, why)| Some((name, why?)))).chain(controller).collect()
 }

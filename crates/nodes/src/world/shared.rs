@@ -1,7 +1,7 @@
 //! The part of the state that belongs to no node.
 
 use crate::clients::Clients;
-use crate::faults::Attribute;
+use crate::faults::{self, Attribute};
 use crate::world::clocks::Clocks;
 use crate::world::services::Services;
 use crate::world::wire::Wire;
@@ -36,6 +36,7 @@ clone_in_place!(Shared: plain { down, paused, without_power, without_disk, now, 
 pub(crate) struct Disks {
     /// For each node, a bit for each fault that has hit it, unless [`Shared`] has a set for that fault.
     hit: [u32; MAX_NODES + 1],
+    /// [`Shared::damaged`], which follows from `hit`.
     damaged: Set<Id>,
     /// The nodes that are down because they have stopped themselves.
     pub stopped: Set<Id>,
@@ -52,13 +53,16 @@ impl Disks {
         std::mem::replace(failing, failing.saturating_sub(1)) == 1
     }
 
-    /// One node's disk faults and nonces, packed into a number; 0 if it has had none.
-    pub fn of(&self, node: Id) -> u64 {
+    /// One node's disk faults and nonces, packed into a number; 0 if it has had none. Checkpoints store fingerprints of
+    /// this number, so new faults take its four highest bits.
+    pub fn of(&self, node: Id) -> u32 {
+        const FIRST_NEW: usize = Fault::ClockReset as usize + 1;
+        const { assert!(faults::COUNT <= FIRST_NEW + 4) };
         let (Self { hit, stopped, failing, nonces, damaged: _ }, index) = (self, node.index());
-        u64::from(hit[index]) << 32
-            | u64::from(nonces[index]) << 16
-            | u64::from(failing[index]) << 8
-            | u64::from(stopped.contains(&node))
+        let counts = u32::from(nonces[index]) << 8 | u32::from(failing[index]);
+        let of_disk = [Fault::TornWrite, Fault::Corruption, Fault::IoError];
+        let bits = of_disk.iter().fold(counts, |bits, &it| bits << 1 | hit[index] >> it as u32 & 1);
+        hit[index] >> FIRST_NEW << 28 | bits << 1 | u32::from(stopped.contains(&node))
     }
 }
 

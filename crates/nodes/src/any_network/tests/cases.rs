@@ -232,7 +232,8 @@ fn a_stale_message_differs_from_a_current_one_with_its_effect() {
 #[test]
 fn the_audit_notices_missing_states() {
     let result = searched(&model(&["counts"]), "timeout=2", Selection::NONE, |search| {
-        search.visited.entries[1..].iter_mut().for_each(|it| it.is_covered = true);
+        let entries = &mut search.visited.entries;
+        entries.ids().skip(1).for_each(|it| entries[it].is_covered = true);
         audit::cover_runs(search, 10)
     });
     assert!(
