@@ -8,6 +8,7 @@ mod trace_excuses;
 mod trace_files;
 mod trace_format;
 mod trace_gaps;
+mod trace_loggers;
 mod trace_recording;
 mod trace_refinement;
 mod trace_verdicts;

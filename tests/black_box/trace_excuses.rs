@@ -149,8 +149,13 @@ fn unknown_and_contradictory_names_are_refused() {
 fn a_report_names_no_key_if_the_trace_has_none() {
     let second = format!("{FIRST} write v2; append 1 1 1 v2; append 2 1 1 v2; append 3 1 1 v2;");
     let early = format!("{second} read 1 2 v2");
-    require("", &early, 1, "a linearizable read at 1 returned 2,");
-    require("", &format!("{second} hw 1 2; ack v2; read 2 1 v1"), 1, "all that clients saw;");
+    require("", &early, 1, "a linearizable read of the log at 1 returned 2,");
+    require(
+        "",
+        &format!("{second} hw 1 2; ack v2; read 2 1 v1"),
+        1,
+        "all that clients saw of the log;",
+    );
     let mut keyed = lines(&early);
     for line in keyed.iter_mut().filter(|it| it.get("value").is_some()) {
         line["key"] = "k".into();

@@ -311,3 +311,88 @@ fn the_manuals_sample_tests_all_five_invariants() {
         .text();
     assert!(!printed.contains("NOT"), "{printed}");
 }
+
+#[test]
+fn a_late_isr_is_not_charged_to_the_successor() {
+    let check = |before: &str, mut late: Value, copy: &str, code, words| {
+        (late["event"], late["isr"]) = ("isr".into(), json!([1, 2]));
+        let before = lines(&format!("{IN_ONE} elect 2 2; {before}"));
+        let after = lines(&format!("write v2; append 2 1 2 v2; {copy}; hw 2 2; ack v2"));
+        require_with("", &[trace(json!({}), &[before, vec![late], after].concat())], code, words);
+    };
+    let copy = "append 3 1 2 v2";
+    for origin in [json!({"node": 1}), json!({"epoch": 1}), json!({"node": 1, "epoch": 1})] {
+        check("isr 2 3", origin.clone(), copy, 0, "clean");
+        check("isr 2 3", origin, "append 1 1 2 v2", 1, "hw-within-isr");
+    }
+    check("isr 2 3", json!({}), copy, 3, "give those lines `node` and `epoch`");
+    check("isr 2 3", json!({"node": 2}), copy, 1, "hw-within-isr");
+    check("isr 2 3", json!({"epoch": 2}), copy, 1, "hw-within-isr");
+    // Neither ISR has the record.
+    check("isr 2 3", json!({}), "", 1, "hw-within-isr");
+    // Node 1 cannot have logged these.
+    for before in ["", "isr 2 3; fetch 1 2 2", "isr 2 3; restart 1"] {
+        check(before, json!({}), copy, 1, "hw-within-isr");
+    }
+}
+
+#[test]
+fn an_epoch_has_one_winner() {
+    in_both_forms(&["", "elect 2 2", "elect 3 2"], 1, "is elected in epoch 2");
+    in_both_forms(&["", "elect 2 2; elect 2 3", "elect 3 2"], 1, "is elected in epoch 2");
+    in_both_forms(&["", "elect 2 1"], 1, "whose leader is 1");
+    in_both_forms(&["elect 1 1", "elect 2 2", "", "elect 2 2"], 0, "clean");
+    require_with("--except epoch-order", &[file(&format!("{IN_ONE} elect 2 1"))], 0, "clean");
+}
+
+#[test]
+fn a_record_has_its_writes_value_or_a_digest() {
+    for (field, requested, stored, code) in [
+        ("value", ["x", "y"], ["x", "q"], 1),
+        ("value", ["x", "y"], ["y", "x"], 1),
+        ("value", ["9dd4e461", "41529076"], ["9dd4e461", "7694f4a6"], 1),
+        ("key", ["k", "l"], ["k", "k"], 1),
+        ("value", ["x", "y"], ["9dd4", "4152"], 0),
+        ("value", ["0", "1"], ["0", "31"], 0),
+        ("value", ["x", "y"], ["x", "md5:41529076"], 0),
+        ("value", ["x", "a value that is too long"], ["x", "a val..."], 0),
+    ] {
+        let with = |text: &str, texts: [&str; 2]| {
+            let mut all = lines(text);
+            all.iter_mut().zip(texts).for_each(|(line, text)| line[field] = text.into());
+            trace(json!({"nodes": [1], "min_insync_replicas": 1}), &all)
+        };
+        let client = with("write v1; write v2", requested);
+        let files =
+            [client, with("append 1 0 1 v1; append 1 1 1 v2; hw 1 2; ack v1; ack v2", stored)];
+        let words = if code == 0 { "taken for a digest" } else { "but its write has" };
+        require_with("", &files, code, words);
+        require_with("", &[files.concat()], code, words);
+    }
+}
+
+#[test]
+fn each_member_has_had_each_committed_record() {
+    let (second, lacks) = ("append 2 1 1 v2", "the file of 3, a member of the ISR");
+    let joins = "isr 1 2; append 1 1 1 v2; hw 1 2; isr 1 2 3";
+    by_node(&[joins, second], 3, lacks);
+    by_node(&[&format!("{joins}; isr 1 2"), second, "restart 3"], 3, lacks);
+    by_node(&[joins, &format!("{second}; elect 2 2; isr 1 2; hw 2 2")], 3, lacks);
+    by_node(&["append 1 1 1 v2; hw 1 2", second], 3, lacks);
+    by_node(&["append 1 1 1 v2; hw 1 2; isr 1 2", second], 0, "clean");
+    by_node(&[joins, second, "append 3 1 1 v2; restart 3; truncate 3 1"], 0, "clean");
+    // It has got a snapshot.
+    by_node(&[&format!("{joins}; append 1 2 1 v3"), second, "append 3 2 1 v3"], 0, "clean");
+}
+
+#[test]
+fn a_read_sees_the_answers_in_its_own_file() {
+    let check = |rest: &str, client, code, words| {
+        let leader = format!("write v2; append 1 1 1 v2; hw 1 2; {rest}");
+        by_node(&[&leader, "append 2 1 1 v2", "append 3 1 1 v2", client], code, words);
+    };
+    check("ack v2; read 1 1 v1", "", 1, "--except fresh-reads");
+    check("ack v2; restart 1; hw 1 1; elect 1 2; read 1 1 v1", "", 1, "acknowledged before");
+    check("read 1 1 v1; ack v2; read 1 2 v2; local_read 1 1 v1", "", 0, "clean");
+    check("", "ack v2; read 1 1 v1", 0, "clean");
+}

@@ -42,6 +42,9 @@ pub(super) fn lines(text: &str) -> Vec<Value> {
                 let level = event.trim_end_matches("_read").to_uppercase();
                 return json!({"event": "read", "level": level, "node": node, "end": end, "value": value});
             }
+            ("timeout", &[value]) => {
+                return json!({"event": "ack", "write": value, "accepted": false});
+            }
             ("refuse", &[value]) => json!({"write": value}),
             ("hw" | "truncate", &[node, end]) => json!({"node": node, "end": end}),
             ("down" | "crash" | "restart", &[node]) => json!({"node": node}),

@@ -2,8 +2,8 @@
 
 use super::logs::{CLIENT, CONTROLLER, File, HARNESS, Logs, is};
 use super::protocol::Run;
-use super::untidy::{Noise, Omission, answer_first};
-use super::{for_each_seed, plain_and_changed};
+use super::untidy::{Noise, Omission, answer_first, digest_records};
+use super::{for_each_traced_seed, plain_and_changed, with_late_shrinks};
 use highwater::model::Checked;
 use highwater::raft::{self, RaftModel, RaftSettings, RaftVariant};
 use highwater::search::{SequenceOptions, Sequences, Source};
@@ -30,7 +30,7 @@ fn any_form(run: &Run, dice: &mut Dice) -> Logs {
 
 #[test]
 fn the_order_of_files_changes_nothing() {
-    for_each_seed(sized(30, 500), |seed, runs| {
+    for_each_traced_seed(sized(30, 500), |seed, runs| {
         let mut dice = Dice::new(seed, 3);
         for run in runs {
             let mut logs = scattered(run, &mut dice);
@@ -90,7 +90,7 @@ fn is_exception(
         first.is_some_and(|it| it["end"] == 0)
             && changes.next().is_none_or(|it| is(it, &["truncate"]))
     };
-    let appends = || whole.lines().filter(|it| is(it, &["append"]) && it["write"].is_number());
+    let appends = || whole.lines().filter(|it| is(it, &["append"]) && !it["write"].is_null());
     let is_lost_retry = |retry: &Json| {
         let has_value = |it: &&Json| it["value"] == retry["value"];
         appends().filter(has_value).any(|it| it["epoch"].as_u64() < retry["epoch"].as_u64())
@@ -121,7 +121,8 @@ fn is_exception(
 fn less_evidence_never_accuses_a_correct_run() {
     for seed in seeds(sized(100, 2000)) {
         let mut dice = Dice::new(seed, 4);
-        for run in &plain_and_changed(seed).map(|it| Run::new(seed, None, it)) {
+        let [plain, changed] = plain_and_changed(seed);
+        for run in &[plain, changed, with_late_shrinks(seed)].map(|it| Run::new(seed, None, it)) {
             let mut logs = any_form(run, &mut dice);
             if dice.chance(1, 3) {
                 dice.pick(&Noise::ALL).apply(&mut logs, &mut dice);
@@ -130,6 +131,18 @@ fn less_evidence_never_accuses_a_correct_run() {
             }
             require_no_accusation(seed, &logs, &mut dice, run.changes.relay > 0);
         }
+    }
+}
+
+#[test]
+fn digests_of_records_change_nothing_in_a_correct_run() {
+    for seed in seeds(sized(30, 500)) {
+        let mut logs =
+            any_form(&Run::new(seed, None, with_late_shrinks(seed)), &mut Dice::new(seed, 7));
+        logs.omit(&["read"]);
+        let before = logs.result();
+        digest_records(&mut logs);
+        assert_eq!(logs.result(), before, "seed {seed}: {logs}");
     }
 }
 
@@ -153,7 +166,7 @@ fn less_evidence_never_accuses_raft() {
 
 #[test]
 fn more_evidence_never_acquits() {
-    for_each_seed(sized(30, 500), |seed, runs| {
+    for_each_traced_seed(sized(30, 500), |seed, runs| {
         let mut dice = Dice::new(seed, 5);
         for run in runs {
             let mut logs = Logs::by_node(run, dice.chance(1, 2));
@@ -186,7 +199,7 @@ fn more_evidence_never_acquits() {
 
 #[test]
 fn noise_changes_nothing() {
-    for_each_seed(sized(30, 500), |seed, runs| {
+    for_each_traced_seed(sized(30, 500), |seed, runs| {
         let mut dice = Dice::new(seed, 6);
         for run in runs {
             let (mut logs, noise) = (any_form(run, &mut dice), dice.pick(&Noise::ALL));

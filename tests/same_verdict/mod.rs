@@ -31,6 +31,19 @@ const BUGS: [(Bug, &str); 8] = [
     (Bug::ReadsUnwritten, "weak-reads"),
 ];
 
+/// The bugs that are planted only in traces.
+const TRACE_BUGS: [(Bug, &str); 5] = [
+    (Bug::TwoWinners, "epoch-order"),
+    (Bug::AltersValue, "acked-durability"),
+    (Bug::JoinsEarly, "hw-within-isr"),
+    (Bug::SkipsMember, "hw-within-isr"),
+    (Bug::ReadsBelowAnswer, "client-linearizability"),
+];
+
+fn with_late_shrinks(seed: u64) -> Changes {
+    Changes { late_shrinks: Some(1 + seed as u32 % 3), ..plain_and_changed(seed)[1] }
+}
+
 fn plain_and_changed(seed: u64) -> [Changes; 2] {
     let mut dice = Dice::new(seed, 1);
     let changes = Changes {
@@ -41,12 +54,13 @@ fn plain_and_changed(seed: u64) -> [Changes; 2] {
         followers_show_isr: dice.chance(1, 2),
         rotation: dice.pick(&[0, 1, 2]),
         has_weak_requests: dice.chance(1, 2),
+        late_shrinks: None,
     };
     [Changes { first_epoch: 1, ..Changes::default() }, changes]
 }
 
 /// Calls `check` for each seed's runs: with each bug and with none, plain and changed.
-fn for_each_seed(number: u64, check: impl Fn(u64, &[Run])) {
+fn for_each_seed(number: u64, mut check: impl FnMut(u64, &[Run])) {
     let mut seen = BTreeSet::new();
     for seed in seeds(number) {
         let both = plain_and_changed(seed);
@@ -61,9 +75,25 @@ fn for_each_seed(number: u64, check: impl Fn(u64, &[Run])) {
     assert_eq!(seen.len(), BUGS.len() + 1, "some bug had no occasion: {seen:?}");
 }
 
+/// Like [`for_each_seed`], and also with the runs that only traces have.
+fn for_each_traced_seed(number: u64, check: impl Fn(u64, &[Run])) {
+    let mut seen = BTreeSet::new();
+    for_each_seed(number, |seed, runs| {
+        check(seed, runs);
+        let bugs = TRACE_BUGS.map(|(bug, _)| Some(bug)).into_iter().chain([None]);
+        let runs = bugs.filter_map(|bug| {
+            Some(Run::new(seed, bug, with_late_shrinks(seed))).filter(|it| it.bug == bug)
+        });
+        let runs: Vec<_> = runs.collect();
+        seen.extend(runs.iter().map(|run| run.bug));
+        check(seed, &runs);
+    });
+    assert_eq!(seen.len(), TRACE_BUGS.len() + 1, "some bug had no occasion: {seen:?}");
+}
+
 #[track_caller]
 fn require_verdict(seed: u64, run: &Run, violated: &[&str], details: &str) {
-    let is_right = match BUGS.iter().find(|(bug, _)| Some(*bug) == run.bug) {
+    let is_right = match BUGS.iter().chain(&TRACE_BUGS).find(|(bug, _)| Some(*bug) == run.bug) {
         None => violated.is_empty(),
         Some((_, invariant)) => violated.contains(invariant),
     };
@@ -127,7 +157,7 @@ fn through_the_node_protocol() {
 
 #[test]
 fn as_one_trace() {
-    for_each_seed(sized(200, 1000), |seed, runs| {
+    for_each_traced_seed(sized(200, 1000), |seed, runs| {
         for run in runs {
             let report = Logs::in_one_file(run, seed % 2 == 0).report();
             assert_eq!(report.misfits, [], "seed {seed}");
@@ -138,9 +168,14 @@ fn as_one_trace() {
 
 #[test]
 fn as_a_trace_for_each_node() {
-    for_each_seed(sized(200, 1000), |seed, runs| {
+    for_each_traced_seed(sized(200, 1000), |seed, runs| {
         for run in runs {
             let report = Logs::by_node(run, seed % 2 == 0).report();
+            // The member's file may just end too early.
+            if matches!(run.bug, Some(Bug::JoinsEarly | Bug::SkipsMember)) {
+                assert!(report.to_text().contains("UNDECIDED hw-within-isr"), "seed {seed}");
+                continue;
+            }
             require_verdict(seed, run, &violated(&report), &report.to_text());
             assert!(run.bug.is_some() || !report.to_text().contains("UNDECIDED"), "seed {seed}");
         }
@@ -151,7 +186,7 @@ fn as_a_trace_for_each_node() {
 fn a_correct_run_is_not_violated_for_missing_lines() {
     const OMITTED: [&[&str]; 5] =
         [&["hw"], &["fetch"], &["write", "refuse", "ack"], &["hw", "fetch"], &["read", "ack"]];
-    for_each_seed(sized(100, 1000), |seed, runs| {
+    for_each_traced_seed(sized(100, 1000), |seed, runs| {
         let mut dice = Dice::new(seed, 2);
         for run in runs.iter().filter(|run| run.bug.is_none()) {
             let (omitted, tells_steps) = (dice.pick(&OMITTED), dice.chance(1, 2));

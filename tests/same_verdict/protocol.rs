@@ -18,6 +18,11 @@ pub enum Bug {
     AnswersAtAppend,
     ReadsToEnd,
     ReadsUnwritten,
+    TwoWinners,
+    AltersValue,
+    JoinsEarly,
+    SkipsMember,
+    ReadsBelowAnswer,
 }
 
 /// Changes that must not alter a verdict.
@@ -34,6 +39,8 @@ pub struct Changes {
     pub has_weak_requests: bool,
     /// Each node has the name of the one so many places after it.
     pub rotation: usize,
+    /// In every so many epochs, the leader learns of an approved shrink of its ISR only after it was deposed.
+    pub late_shrinks: Option<u32>,
 }
 
 /// A node's view, with the fields of the node protocol. Nodes and values count from 1.
@@ -68,6 +75,8 @@ struct Replica {
     leads: bool,
     is_down: bool,
     isr: BTreeSet<usize>,
+    /// The member whose removal is approved, although this deposed leader has not heard of it.
+    removed: Option<usize>,
 }
 
 pub struct Run {
@@ -152,7 +161,8 @@ impl Run {
             28..31 if leads => self.write(node, bug),
             31 if is_weak => self.local_read(node, bug),
             31 if node == self.leader => self.read(node, bug),
-            32..37 if node != self.leader => self.change_isr(node, choice == 32),
+            32..37 if leads && self.replicas[node].removed.is_some() => self.shrink_late(node),
+            32..37 if node != self.leader => self.change_isr(node, choice == 32, bug),
             37 if node != self.leader => self.elect(node, bug),
             38 if node != self.leader && peer == node => self.switch(node, "crash"),
             39 if node == self.leader && self.changes.retries => self.retry(node),
@@ -242,7 +252,7 @@ impl Run {
             json!({"event": "fetch", "node": self.name(to), "from": self.name(from), "leader": self.name(from), "epoch": epoch, "handled": handled})
         });
         let operation = json!({"op": "deliver", "from": self.id(from), "to": self.id(to), "message": format!("Sync {number}")});
-        let isr = has_taken_isr.then(|| json!({"event": "isr", "isr": self.isr_of(to)}));
+        let isr = has_taken_isr.then(|| self.isr_line(to));
         self.record(to, operation, vec![], [arrived].into_iter().chain(isr).collect());
         self.steps.last_mut().unwrap().lines.push(handled);
     }
@@ -252,12 +262,22 @@ impl Run {
         if node == leader { Some(log.len()) } else { self.confirmed.get(&(node, *epoch)).copied() }
     }
 
+    /// Whether a node runs, and its log ends before `end`.
+    const fn lacks(&self, node: usize, end: usize) -> bool {
+        !self.replicas[node].is_down && self.replicas[node].log.len() < end
+    }
+
     /// A deposed leader may commit too, by confirmations of its own epoch.
     fn commit(&mut self, node: usize, bug: Option<Bug>) {
         let Replica { isr, log, hw, .. } = self.replicas[node].clone();
         let end = isr.iter().map(|&it| self.confirmed_to(node, it)).min().flatten().unwrap_or(0);
         let done: Vec<_> =
             log[..end].iter().map(|it| it.1).filter(|it| self.waiting.contains(it)).collect();
+        let is_early = node == self.leader && isr.iter().any(|&it| self.lacks(it, log.len()));
+        if is_early && self.breaks(bug, Bug::SkipsMember) {
+            self.replicas[node].hw = log.len();
+            return self.act(node, vec![], vec![]);
+        }
         let can_break = node == self.leader && !done.is_empty();
         if end > hw
             && (isr.len() >= self.minimum || can_break && self.breaks(bug, Bug::IgnoresMinimum))
@@ -328,6 +348,11 @@ impl Run {
             self.acknowledge(node, value);
             // A file that ends with the answer may only lack the line of its commit.
             self.act(node, vec![], vec![self.hw_line(node)]);
+        } else if can_break
+            && self.replicas[node].log.len() > 1
+            && self.breaks(bug, Bug::AltersValue)
+        {
+            self.steps.last_mut().unwrap().lines.last_mut().unwrap()["value"] = "altered".into();
         }
     }
 
@@ -344,6 +369,12 @@ impl Run {
     fn read(&mut self, node: usize, bug: Option<Bug>) {
         let Replica { log, hw, .. } = self.replicas[node].clone();
         let Some(&(_, value)) = log.last() else { return };
+        if bug == Some(Bug::ReadsBelowAnswer) && self.has_answered(node, value) {
+            self.bug = bug;
+            let older = &log[..log.len() - 1];
+            let line = json!({"event": "read", "level": "LINEARIZABLE", "node": self.name(node), "end": older.len(), "value": older.last().map(|it| it.1)});
+            return self.act(node, vec![], vec![line]);
+        }
         let can_break = self.waiting.contains(&value);
         if hw == log.len() || can_break && self.breaks(bug, Bug::ReadsToEnd) {
             self.requests += 1;
@@ -358,12 +389,38 @@ impl Run {
         }
     }
 
-    fn change_isr(&mut self, node: usize, shrinks: bool) {
+    /// Whether a node has both got this `ALL_ISR` write and acknowledged it.
+    fn has_answered(&self, node: usize, value: usize) -> bool {
+        let mut lines =
+            self.steps.iter().filter(|it| it.node == self.name(node)).flat_map(|it| &it.lines);
+        let request = request(value);
+        lines.any(|it| *it == request)
+            && lines.any(|it| it["event"] == "ack" && it["write"] == value)
+    }
+
+    fn isr_line(&self, node: usize) -> Json {
+        let mut line = json!({"event": "isr", "isr": self.isr_of(node)});
+        if self.changes.late_shrinks.is_some() {
+            (line["node"], line["epoch"]) =
+                (self.name(node).into(), self.replicas[node].epoch.into());
+        }
+        line
+    }
+
+    fn shrink_late(&mut self, node: usize) {
+        let replica = &mut self.replicas[node];
+        replica.isr.remove(&replica.removed.take().unwrap());
+        self.act(node, vec![], vec![self.isr_line(node)]);
+    }
+
+    fn change_isr(&mut self, node: usize, shrinks: bool, bug: Option<Bug>) {
         let leader = self.leader;
         let has_all = self.confirmed_to(leader, node) == self.confirmed_to(leader, leader);
+        let is_early = !shrinks && self.lacks(node, self.replicas[leader].hw);
+        let may_join = has_all || is_early && self.breaks(bug, Bug::JoinsEarly);
         let isr = &mut self.replicas[leader].isr;
-        if if shrinks { isr.remove(&node) } else { has_all && isr.insert(node) } {
-            self.act(leader, vec![], vec![json!({"event": "isr", "isr": self.isr_of(leader)})]);
+        if if shrinks { isr.remove(&node) } else { may_join && isr.insert(node) } {
+            self.act(leader, vec![], vec![self.isr_line(leader)]);
         }
     }
 
@@ -373,14 +430,15 @@ impl Run {
         if isr.contains(&node) || lacks && self.breaks(bug, Bug::UncleanElection) {
             isr.remove(&self.leader);
             isr.insert(node);
-            let own = &mut self.replicas[node];
-            (own.epoch, own.leads, own.isr, self.leader) = (epoch + 1, true, isr, node);
-            let elected = json!({"event": "elect", "node": self.name(node), "epoch": epoch + 1});
-            self.act(
-                node,
-                vec![],
-                vec![json!({"event": "isr", "isr": self.isr_of(node)}), elected],
-            );
+            let is_late = self.changes.late_shrinks.is_some_and(|it| epoch % it == 0);
+            let removed = isr.iter().copied().find(|&it| is_late && it != node);
+            isr.retain(|&it| Some(it) != removed);
+            (self.replicas[self.leader].removed, self.replicas[node].removed) = (removed, None);
+            let is_second = self.bug.is_none() && self.breaks(bug, Bug::TwoWinners);
+            let (own, epoch) = (&mut self.replicas[node], epoch + u32::from(!is_second));
+            (own.epoch, own.leads, own.isr, self.leader) = (epoch, true, isr, node);
+            let elected = json!({"event": "elect", "node": self.name(node), "epoch": epoch});
+            self.act(node, vec![], vec![self.isr_line(node), elected]);
         }
     }
 }

@@ -9,16 +9,18 @@ pub enum Omission {
     File,
     WriteOfAppend,
     ValueOfRead,
+    OriginOfIsr,
     Crashes,
     End,
     Beginning,
 }
 
 impl Omission {
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::File,
         Self::WriteOfAppend,
         Self::ValueOfRead,
+        Self::OriginOfIsr,
         Self::Crashes,
         Self::End,
         Self::Beginning,
@@ -45,6 +47,10 @@ impl Omission {
                 Self::File => {}
                 Self::WriteOfAppend => remove("append", "write"),
                 Self::ValueOfRead => remove("read", "value"),
+                Self::OriginOfIsr => {
+                    remove("isr", "node");
+                    remove("isr", "epoch");
+                }
                 Self::Crashes => kill(file),
                 Self::End => {
                     file.torn = file
@@ -78,10 +84,20 @@ pub enum Noise {
     Blanks,
     OtherKeys,
     RepeatedState,
+    LoggerFields,
+    TextIds,
+    BothSides,
 }
 
 impl Noise {
-    pub const ALL: [Self; 3] = [Self::Blanks, Self::OtherKeys, Self::RepeatedState];
+    pub const ALL: [Self; 6] = [
+        Self::Blanks,
+        Self::OtherKeys,
+        Self::RepeatedState,
+        Self::LoggerFields,
+        Self::TextIds,
+        Self::BothSides,
+    ];
 
     pub fn apply(self, logs: &mut Logs, dice: &mut Dice) {
         for file in &mut logs.files {
@@ -92,8 +108,40 @@ impl Noise {
                     padded(lines, |it| json!({"key": "other", "value": it["offset"]}))
                 }
                 Self::RepeatedState => repeated(lines, dice),
+                Self::LoggerFields => lines.into_iter().map(with_logger_fields).collect(),
+                Self::TextIds => lines.into_iter().map(with_text_id).collect(),
+                Self::BothSides => lines.into_iter().flat_map(by_both_sides).collect(),
             };
         }
+    }
+}
+
+fn with_logger_fields(mut line: Json) -> Json {
+    for field in ["level", "pid", "env", "msg"] {
+        line.as_object_mut().unwrap().entry(field).or_insert("info".into());
+    }
+    line
+}
+
+/// Some ids stay numbers.
+fn with_text_id(mut line: Json) -> Json {
+    if let Some(number) = line["write"].as_u64().filter(|it| it % 3 > 0) {
+        line["write"] = format!("request-{number}").into();
+    }
+    line
+}
+
+/// The client and the node both log a request and its answer.
+fn by_both_sides(line: Json) -> Vec<Json> {
+    let times = if is(&line, &["write", "refuse", "ack"]) { 2 } else { 1 };
+    vec![line; times]
+}
+
+/// The nodes log digests, and the clients log values.
+pub fn digest_records(logs: &mut Logs) {
+    for line in logs.files.iter_mut().flat_map(|it| &mut it.lines).filter(|it| is(it, &["append"]))
+    {
+        line["value"] = (line["value"].as_u64().unwrap() * 31).into();
     }
 }
 
@@ -131,6 +179,8 @@ fn repeated(lines: Vec<Json>, dice: &mut Dice) -> Vec<Json> {
             state.retain(|it| it["event"] != line["event"]);
             state.push(line.clone());
         }
+        // A deposed leader stops repeating its ISR when it hears of its successor.
+        state.retain(|it| it["epoch"].is_null() || !is(&line, &["fetch"]));
         all.push(line);
     }
     all

@@ -102,7 +102,7 @@ impl TraceModel {
         let properties = self.properties();
         let tested =
             selection.among(&properties).map(|it| (it.name(), verdicts.tested[it.index()]));
-        let tested = tested.filter(|&(_, times)| times > 0).collect();
+        let mut tested: BTreeMap<_, _> = tested.filter(|&(_, times)| times > 0).collect();
         let (mut contradictions, mut doubts) = (Vec::new(), Vec::new());
         for remark in verdicts.remarks.into_iter().filter(|it| selection.contains(it.property)) {
             let (property, [place, other]) = (
@@ -115,6 +115,13 @@ impl TraceModel {
                 doubts.push(Contradiction { property, place, other, words });
             } else {
                 contradictions.push(Contradiction { property, place, other, words });
+            }
+        }
+        for conflict in gaps.conflicts.iter().filter(|it| selection.contains(it.property)) {
+            if contradictions.iter().all(|it| it.property != conflict.property) {
+                *tested.entry(conflict.property.name()).or_default() += 1;
+                doubts.retain(|it| it.property != conflict.property);
+                contradictions.push(conflict.clone());
             }
         }
         Ok((Across { contradictions, tested }, doubts))

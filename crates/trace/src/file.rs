@@ -1,14 +1,17 @@
 //! Reads and writes trace files.
 
+use crate::fields::UnknownFields;
 use crate::line::{Header, Line};
 use crate::mirror::Mirror;
 use crate::model::TraceModel;
 use crate::names::TraceNames;
-use crate::text::{self, Objects};
+use crate::text::{self, Fields, Objects, Origin};
+use crate::write_ids;
 use highwater_base::input;
 use highwater_engine::run::Scenario;
+use highwater_sim::read_level_named;
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -41,16 +44,29 @@ pub struct Trace {
 /// A file as a process has left it: its trace, and what a [`Trace`] cannot express.
 #[derive(Clone, Debug)]
 pub struct TraceFile {
-    /// The whole lines.
+    /// The whole lines. Ids of writes that are texts have numbers here, which hold only within this file.
     pub trace: Trace,
     /// The numbers of the lines that are cut off.
     pub(super) torn: Vec<usize>,
     /// The numbers of the lines with `"value": null`, if the text is known.
     pub(super) nulls: Option<BTreeSet<usize>>,
+    pub(super) extras: Extras,
+}
+
+/// The fields for which a [`Line`] has no room.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Extras {
+    /// The logger's own fields, each with the number of its first line.
+    pub ignored: BTreeMap<String, usize>,
+    /// The ids of writes that are texts, by the index of their line.
+    pub write_ids: BTreeMap<usize, String>,
+    /// One for each `isr` line.
+    pub isr_origins: Vec<Origin>,
 }
 
 impl TraceFile {
-    /// Like [`Trace::read`], but drops a line that is cut off at the end of the file, or before a restart.
+    /// Like [`Trace::read`], but drops a line that is cut off at the end of the file, or before a restart. It also
+    /// reads ids of writes that are texts, and keeps the `node` and `epoch` of `isr` lines.
     ///
     /// # Errors
     /// If the file is not a trace. The error has the line and the reason.
@@ -68,27 +84,85 @@ impl TraceFile {
             ))
         })?;
         let (number, first) = first.map_err(error)?;
-        let header = text::header(first.clone()).map_err(|reason| error((number, reason)))?;
+        let mut unknown = UnknownFields::default();
+        let mut first = unknown.unnest(first, number);
+        if first.contains_key("format") {
+            unknown.strip_header(&mut first, number);
+        }
+        // A misspelling explains a missing field.
+        let in_line = |unknown: &UnknownFields, number, reason| {
+            error(unknown.misspelling(number).unwrap_or((number, reason)))
+        };
+        let header =
+            text::header(first.clone()).map_err(|reason| in_line(&unknown, number, reason))?;
         let called = TraceNames::new(&header).map_err(|reason| error((number, reason)))?;
-        let (mut lines, mut nulls) = (Vec::new(), BTreeSet::new());
+        let mut file =
+            Self::from(Trace { header, lines: Vec::new(), files: vec![name.to_owned()] });
         for object in &mut objects {
             let (number, fields) = object.map_err(error)?;
+            let mut fields = unknown.unnest(fields, number);
             // A new process, or a new part of a rotated file, repeats the first line.
-            if fields == first {
-                continue;
+            if text::is_header(&fields) {
+                unknown.strip_header(&mut fields, number);
+                if fields != first {
+                    let reason =
+                        "this first line differs from the one before; a file may only repeat it";
+                    return Err(error((number, reason.into())));
+                }
+            } else {
+                unknown.strip_event(&mut fields, number);
+                file.push(fields, number, &called)
+                    .map_err(|reason| in_line(&unknown, number, reason))?;
             }
-            nulls.extend(fields.get("value").is_some_and(Value::is_null).then_some(number));
-            let line = text::line(fields).and_then(|line| called.check(&line).map(|()| line));
-            lines.push(((0, number), line.map_err(|reason| error((number, reason)))?));
         }
-        let trace = Trace { header, lines, files: vec![name.to_owned()] };
-        Ok(Self { trace, torn: objects.torn, nulls: Some(nulls) })
+        if let Some(misspelling) = unknown.misspelling(0) {
+            return Err(error(misspelling));
+        }
+        if let Some(number) =
+            file.unknown_read_level().filter(|_| unknown.ignored.contains_key("level"))
+        {
+            let reason = "`level`: expected LOCAL, LEADER or LINEARIZABLE; if the logger overwrites it, log `read_level`";
+            return Err(error((number, reason.into())));
+        }
+        (file.torn, file.extras.ignored) = (objects.torn, unknown.ignored);
+        write_ids::assign(std::slice::from_mut(&mut file));
+        Ok(file)
+    }
+
+    fn push(
+        &mut self,
+        mut fields: Fields,
+        number: usize,
+        called: &TraceNames,
+    ) -> Result<(), String> {
+        let Self { trace, nulls, extras, .. } = self;
+        nulls
+            .get_or_insert_default()
+            .extend(fields.get("value").is_some_and(Value::is_null).then_some(number));
+        extras.write_ids.extend(text::take_write_id(&mut fields).map(|it| (trace.lines.len(), it)));
+        if fields.get("event").is_some_and(|it| it == "isr") {
+            let origin = text::take_origin(&mut fields)?;
+            if let Some(node) = &origin.node {
+                called.node_of(node).map_err(|why| format!("`node`: {why}"))?;
+            }
+            extras.isr_origins.push(origin);
+        }
+        let line = text::line(fields)?;
+        called.check(&line)?;
+        trace.lines.push(((0, number), line));
+        Ok(())
+    }
+
+    /// The number of the first `read` line with an unknown level.
+    pub(super) fn unknown_read_level(&self) -> Option<usize> {
+        let is_unknown = |line: &Line| matches!(line, Line::Read { level, .. } if read_level_named(level).is_none());
+        self.trace.lines.iter().find(|it| is_unknown(&it.1)).map(|it| it.0.1)
     }
 }
 
 impl From<Trace> for TraceFile {
     fn from(trace: Trace) -> Self {
-        Self { trace, torn: Vec::new(), nulls: None }
+        Self { trace, torn: Vec::new(), nulls: None, extras: Extras::default() }
     }
 }
 
@@ -102,12 +176,19 @@ impl Trace {
     /// # Errors
     /// If the file is not a trace. The error has the line and the reason.
     pub fn read(file: &Path) -> Result<Self, TraceError> {
-        let TraceFile { trace, torn, .. } = TraceFile::read(file)?;
-        let Some(&line) = torn.first() else { return Ok(trace) };
-        let reason =
-            "the line is truncated: use `TraceFile::read` if its writer was stopped mid-line"
-                .into();
-        Err(TraceError { file: input::name(file).to_owned(), line, reason })
+        let TraceFile { trace, torn, extras, .. } = TraceFile::read(file)?;
+        let (line, reason) = match (torn.first(), extras.write_ids.keys().next()) {
+            (Some(&line), _) => (
+                line,
+                "the line is truncated: use `TraceFile::read` if its writer was stopped mid-line",
+            ),
+            (_, Some(&index)) => (
+                trace.place(index).1,
+                "`write` is not a 32-bit number: use `TraceFile::read` for such ids",
+            ),
+            (None, None) => return Ok(trace),
+        };
+        Err(TraceError { file: input::name(file).to_owned(), line, reason: reason.into() })
     }
 
     /// The origin of the line at index `place`: the file, and the line number in it.

@@ -8,7 +8,9 @@ mod across;
 mod by_pictures;
 mod comparable;
 mod concurrent;
+mod conflicts;
 mod ending;
+mod fields;
 mod file;
 mod furthest;
 mod gaps;
@@ -27,6 +29,7 @@ mod search;
 mod terms;
 mod text;
 mod traced;
+mod write_ids;
 
 pub use across::{Across, Contradiction, across, across_with_doubt};
 pub use by_pictures::ByPictures;

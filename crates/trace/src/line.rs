@@ -67,6 +67,11 @@ impl Header {
         }
     }
 
+    /// Whether the lines show the states of a model, which has its own rules for epochs and values.
+    pub(crate) const fn is_of_model(&self) -> bool {
+        self.tells_steps && self.model.is_some()
+    }
+
     /// Whether a model has recorded the trace, which then lacks nothing.
     pub(crate) const fn is_simulated(&self) -> bool {
         self.tells_commits && self.tells_steps && self.model.is_some()

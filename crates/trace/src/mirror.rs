@@ -8,10 +8,11 @@ use crate::line::{Header, Line};
 use crate::names::TraceNames;
 use crate::terms::CATCH_UP;
 use arrayvec::ArrayVec;
-use clients::Write;
+use clients::{Answer, Write};
 use highwater_invariants::distributed::{Commits, MAY_NOT_HAVE_HEARD, Receiver, Values};
 use highwater_invariants::{
-    Belief, Entry, Event, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View, WriteId,
+    Belief, Entry, Event, KeyId, LeaderEpoch, NodeId, NodeSet, Offset, Packet, Settled, View,
+    WriteId,
 };
 use std::collections::BTreeMap;
 
@@ -34,6 +35,12 @@ pub struct Mirror {
     is_simulated: bool,
     commits: Commits,
     writes: BTreeMap<WriteId, Write>,
+    /// The writes that have an answer, which both the client and the leader may log.
+    answered: BTreeMap<WriteId, (Write, Answer)>,
+    /// For each key, the last entry whose `ALL_ISR` write is acknowledged.
+    acknowledged: BTreeMap<KeyId, (Offset, Entry)>,
+    /// The number of `isr` lines so far.
+    isr_lines: usize,
     /// Why the last line may or may not be a violation.
     doubt: Option<&'static str>,
     /// An append below `min.insync.replicas`, whose step may yet report that the ISR has grown.
@@ -130,6 +137,9 @@ impl Mirror {
             commits: Commits::default(),
             doubt: None,
             writes: BTreeMap::new(),
+            answered: BTreeMap::new(),
+            acknowledged: BTreeMap::new(),
+            isr_lines: 0,
             deferred_append: None,
             revision: 0,
         })
@@ -153,13 +163,7 @@ impl Mirror {
                 events.extend(self.take_high_watermark(node_of(node)?, Offset(*end), called));
             }
             Line::Commit { end } => events.extend(self.take_commit(Offset(*end))),
-            Line::Isr { isr } => {
-                self.isr = nodes_of(isr)?;
-                if let Some(leader) = self.leader {
-                    self.replicas[leader.index()].isr = self.isr;
-                }
-                self.review(..);
-            }
+            Line::Isr { isr } => self.take_isr(nodes_of(isr)?, called),
             Line::Elect { node, epoch } => {
                 let node = node_of(node)?;
                 self.learn(node, LeaderEpoch(*epoch));
@@ -211,6 +215,23 @@ impl Mirror {
         self.note_demand(line);
         self.revision += 1;
         Ok(events)
+    }
+
+    fn take_isr(&mut self, isr: NodeSet, called: &TraceNames) {
+        let deposed = called.terms.gaps.late_isrs.certain.get(&self.isr_lines);
+        self.isr_lines += 1;
+        if let Some(deposed) = deposed {
+            for node in deposed.iter() {
+                let led_with = &mut self.replicas[node.index()].led_with;
+                *led_with = led_with.and(Some(isr));
+            }
+            return;
+        }
+        self.isr = isr;
+        if let Some(leader) = self.leader {
+            self.replicas[leader.index()].isr = isr;
+        }
+        self.review(..);
     }
 
     /// Handles a change of a log.

@@ -3,7 +3,7 @@
 use crate::line::Line;
 use crate::mirror::{Mirror, Misfit};
 use crate::names::TraceNames;
-use highwater_invariants::{Offset, View};
+use highwater_invariants::{Names, Offset, View, WriteId};
 
 /// Explains why `line` contradicts `mirror`. `misfit` is the general reason.
 pub(super) fn in_words(
@@ -22,17 +22,20 @@ pub(super) fn in_words(
             format!("`end` is {end}, but the log of {node} ends at {}", end_of(node))
         }
         Line::Write { write, .. } if mirror.waits_for(*write) => {
+            let write = called.write(WriteId(*write));
             format!("`write` is {write}, but a pending write already has this number")
         }
         Line::Write { ack, .. } => {
             format!("`ack` is {ack:?}; expected LEADER (or 1) or ALL_ISR (or all)")
         }
         Line::Refuse { write } | Line::Ack { write, .. } if !mirror.waits_for(*write) => {
+            let write = called.write(WriteId(*write));
             format!(
-                "`write` is {write}, but no `write` line asks for it, or it was answered before"
+                "`write` is {write}, but no `write` line asks for it, or it was answered otherwise before"
             )
         }
         Line::Ack { write, .. } => {
+            let write = called.write(WriteId(*write));
             format!(
                 "`accepted` is true, but no leader has appended write {write}: its `append` must name it in `write`"
             )

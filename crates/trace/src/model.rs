@@ -9,10 +9,11 @@ use crate::terms::PARTS;
 use highwater_base::text::expected;
 use highwater_engine::model::{Checked, Class, Facts, Identity, Model, Outcome, Words};
 use highwater_engine::panel::{Legend, LogEntry, Look, Looks, Mark, Panel};
+use highwater_engine::run::{Run, Scenario};
 use highwater_invariants::distributed::{Seen, weak_reads};
 use highwater_invariants::{
     Canonical, Checker, Entry, Event, Evidence, Fact, Findings, GENERAL, INVARIANTS, InvariantId,
-    Names, NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch,
+    Names, NodeSet, Observer, PropertyId, SPECIFIED, Selection, View, Watch, WriteId,
 };
 use std::sync::Arc;
 
@@ -53,6 +54,36 @@ impl TraceModel {
     #[doc(hidden)]
     pub fn lacks_hw(&self) -> bool {
         self.called.terms.lacks_hw
+    }
+
+    /// The doubt about a violation at the line with this index, if `isr` lines of a deposed leader can explain it.
+    #[doc(hidden)]
+    pub fn late_isr_doubt(
+        &self,
+        lines: &[Line],
+        index: usize,
+        property: PropertyId,
+    ) -> Option<&'static str> {
+        let gaps = &self.called.terms.gaps;
+        let lines = &lines[..gaps.late_isrs.next_possible(index).unwrap_or(lines.len())];
+        let is_explained = gaps.late_isrs.alternatives(index).any(|late| {
+            let mut scenario = Scenario::new(self.clone(), Vec::new());
+            Arc::make_mut(&mut scenario.model.called).terms.gaps.late_isrs.certain = late;
+            let mut run = Run::of(&scenario, Selection::of(&[property]));
+            for (at, line) in lines.iter().enumerate() {
+                // A violation after a skipped line would prove nothing.
+                if matches!(run.apply(line), Outcome::Refused(_)) && at > index {
+                    break;
+                }
+                if let Some(failure) = run.failures().first() {
+                    return gaps.doubt(at, &failure.violation).is_some();
+                }
+            }
+            true
+        });
+        is_explained.then_some(
+            "That is a violation unless a deposed leader has logged an `isr` line late; give those lines `node` and `epoch`",
+        )
     }
 
     /// Explains why a line contradicts earlier ones. `misfit` is the general reason.
@@ -129,7 +160,11 @@ impl Model for TraceModel {
     }
 
     fn operation_in_words(&self, line: &Line) -> String {
-        in_words(line)
+        let mut json = serde_json::to_value(line).unwrap_or_default();
+        if let Some(write) = json["write"].as_u64() {
+            json["write"] = self.called.write(WriteId(write as u32)).into();
+        }
+        fields_in_words(&json)
     }
 
     fn legend() -> Legend {
@@ -175,7 +210,10 @@ impl Model for TraceModel {
 
 /// A trace line as text, without quotation marks.
 pub(super) fn in_words(line: &Line) -> String {
-    let json = serde_json::to_value(line).unwrap_or_default();
+    fields_in_words(&serde_json::to_value(line).unwrap_or_default())
+}
+
+fn fields_in_words(json: &serde_json::Value) -> String {
     let mut fields = json.as_object().cloned().unwrap_or_default();
     let kind = fields.shift_remove("event");
     let node = fields.shift_remove("node");
@@ -242,6 +280,10 @@ impl Checked for TraceModel {
         let mut watch = Watch { checker, findings };
         for event in events {
             watch.observe(event, mirror);
+            if let Some(evidence) = mirror.stale_read(event).filter(|_| !self.header.is_of_model())
+            {
+                watch.checker.report(InvariantId::ClientLinearizability, evidence, watch.findings);
+            }
             match mirror.check_weak_read(event) {
                 Some(Ok(())) => watch.findings.tested[weak_reads::OF_TRACES.index()] += 1,
                 Some(Err(evidence)) => {
@@ -258,11 +300,12 @@ impl Checked for TraceModel {
 
     fn explain(&self, evidence: &Evidence) -> String {
         let mut words = evidence.in_words(&*self.called);
-        // A trace need not have keys.
-        let is_empty =
-            |fact: &Fact| matches!(*fact, Fact::Key(key) if self.called.key_of("") == Some(key));
-        if evidence.facts().iter().any(|(_, fact)| is_empty(fact)) {
-            words = words.replace(" of \"\"", "").replace(" \"\"=", " ");
+        for fact in evidence.facts() {
+            if let ("write", Fact::Count(number)) = *fact
+                && let Some(id) = self.called.terms.gaps.write_ids.get(&(number as u32))
+            {
+                words.push_str(&format!(" ({number} stands for {id:?})"));
+            }
         }
         self.called.terms.hint(evidence).map_or(words.clone(), |hint| format!("{words}. {hint}"))
     }

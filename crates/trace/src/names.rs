@@ -258,6 +258,8 @@ impl Names for TraceNames {
 
     fn key(&self, key: KeyId) -> String {
         match &self.written {
+            // A trace need not have keys.
+            Written::Apart(_) if self.key_of("") == Some(key) => "the log".into(),
             Written::Apart(interner) => Bytes::to_text(interner.key_bytes(key).unwrap_or_default()),
             Written::Together(_) => String::new(),
         }
@@ -278,7 +280,8 @@ impl Names for TraceNames {
     }
 
     fn write(&self, write: WriteId) -> String {
-        write.0.to_string()
+        let id = self.terms.gaps.write_ids.get(&write.0);
+        id.map_or_else(|| write.0.to_string(), |it| Bytes::to_text(it.as_bytes()))
     }
 
     fn entry(&self, entry: Entry) -> String {

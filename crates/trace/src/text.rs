@@ -1,10 +1,11 @@
 //! Parses the text of a trace: JSON objects, one a line or in an array, each with its line number.
 
 use crate::line::{FORMAT, Header, Line};
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-type Fields = Map<String, Value>;
+pub(super) type Fields = Map<String, Value>;
 
 /// The part of a text that is still to be read.
 pub(super) struct Objects<'t> {
@@ -29,7 +30,8 @@ impl<'t> Objects<'t> {
         let first = |text| serde_json::Deserializer::from_str(text).into_iter::<Fields>().next();
         let begins_process = |&start: &usize| {
             let fields = first(&self.rest[start..]).and_then(Result::ok).unwrap_or_default();
-            fields.contains_key("format")
+            let fields = fields.get("fields").and_then(Value::as_object).unwrap_or(&fields);
+            is_header(fields)
                 || fields.get("event").is_some_and(|it| it == "restart" || it == "crash")
         };
         let mut starts = self.rest.match_indices('{').map(|it| it.0).skip(1).take(BRACES_MAX);
@@ -100,6 +102,39 @@ pub(super) fn whole_letters(mut bytes: Vec<u8>) -> Vec<u8> {
     bytes
 }
 
+/// Whether this is a first line. Some loggers put an `event` or a `format` of their own into each line.
+pub(super) fn is_header(fields: &Fields) -> bool {
+    fields.contains_key("format") && (fields.contains_key("nodes") || !fields.contains_key("event"))
+}
+
+/// The optional fields of an `isr` line: the leader that has logged it, and its epoch.
+#[derive(Clone, Debug, Deserialize)]
+pub(super) struct Origin {
+    pub node: Option<String>,
+    pub epoch: Option<u32>,
+}
+
+/// Removes the origin from an `isr` line.
+pub(super) fn take_origin(fields: &mut Fields) -> Result<Origin, String> {
+    let mut origin =
+        ["node", "epoch"].into_iter().filter_map(|it| fields.shift_remove_entry(it)).collect();
+    name_by_numbers(&mut origin, &["node"]);
+    count_by_numbers(&mut origin, &["epoch"]);
+    typed(origin)
+}
+
+/// Returns the id of a write if a [`Line`] cannot hold it, and leaves 0 in its place.
+pub(super) fn take_write_id(fields: &mut Fields) -> Option<String> {
+    let write = fields.get_mut("write")?;
+    let id = match &*write {
+        Value::String(text) if !text.is_empty() && text.parse::<u32>().is_err() => text.clone(),
+        Value::Number(number) if number.as_u64() > Some(u32::MAX.into()) => number.to_string(),
+        _ => return None,
+    };
+    *write = 0.into();
+    Some(id)
+}
+
 /// The first line.
 pub(super) fn header(mut fields: Fields) -> Result<Header, String> {
     match fields.get("format").and_then(Value::as_str) {
@@ -113,6 +148,7 @@ pub(super) fn header(mut fields: Fields) -> Result<Header, String> {
             ));
         }
     }
+    parse_lists(&mut fields, &["nodes", "isr"]);
     name_by_numbers(&mut fields, &["nodes", "leader", "isr"]);
     count_by_numbers(&mut fields, &["min_insync_replicas", "epoch"]);
     typed(fields)
@@ -120,17 +156,10 @@ pub(super) fn header(mut fields: Fields) -> Result<Header, String> {
 
 /// Reads any line but the first.
 pub(super) fn line(mut fields: Fields) -> Result<Line, String> {
-    // Timestamps are allowed but ignored, because clocks disagree.
-    fields.shift_remove("time");
     match fields.get("event") {
         Some(Value::String(_)) => {}
         Some(other) => {
             return Err(format!("`event`: {other} is not an event name such as \"append\""));
-        }
-        None if fields.contains_key("format") => {
-            return Err(
-                "this first line differs from the one before; a file may only repeat it".into()
-            );
         }
         None => {
             return Err(
@@ -139,9 +168,24 @@ pub(super) fn line(mut fields: Fields) -> Result<Line, String> {
             );
         }
     }
-    name_by_numbers(&mut fields, &["node", "isr", "from", "leader", "key", "value", "ack"]);
+    parse_lists(&mut fields, &["isr"]);
+    name_by_numbers(
+        &mut fields,
+        &["level", "node", "isr", "from", "leader", "key", "value", "ack"],
+    );
     count_by_numbers(&mut fields, &["offset", "epoch", "end", "write"]);
     typed(fields)
+}
+
+/// Accepts a list within a text, as loggers without lists write it.
+fn parse_lists(fields: &mut Fields, names: &[&str]) {
+    for field in names {
+        if let Some(value) = fields.get_mut(*field)
+            && let Some(Ok(list)) = value.as_str().map(serde_json::from_str)
+        {
+            *value = Value::Array(list);
+        }
+    }
 }
 
 /// Accepts whole numbers as text or with a decimal point, as spreadsheets save them.

@@ -19,6 +19,7 @@
 //! So there is no search and no limit: an event costs one pass over the waiting writes, and writes with unknown outcome
 //! are only counted.
 
+pub(crate) mod files;
 mod waiting;
 
 use crate::InvariantId;
@@ -240,7 +241,7 @@ impl Register {
 fn refused_but_seen(refused: WaitingWrite) -> Evidence {
     Evidence::new(
         "refused-write-took-effect",
-        "the write {key}={value} was refused at admission, but a read had already returned it",
+        "the write of {value} to {key} was refused at admission, but a read had already returned it",
     )
     .with("key", Fact::Key(refused.key))
     .with("value", Fact::Value(Some(refused.value)))

@@ -1,5 +1,7 @@
 //! `hw-within-isr`: every in-sync replica has all committed entries.
 
+pub(crate) mod files;
+
 use crate::InvariantId;
 use crate::invariant::{Finding, Invariant};
 use crate::ledger::Ledger;

@@ -6,7 +6,7 @@
 // The macro below cannot declare these: rustfmt and cargo-mutants would not find their files.
 mod acked_by_leader;
 pub(crate) mod acked_durability;
-mod client_linearizability;
+pub(crate) mod client_linearizability;
 mod committed_data_replay;
 mod committed_on_min_insync;
 pub(crate) mod committed_prefix_agreement;
@@ -14,7 +14,7 @@ mod durable_prefix;
 pub(crate) mod epoch_order;
 mod follower_catch_up;
 pub(crate) mod hw_monotonicity;
-mod hw_within_isr;
+pub(crate) mod hw_within_isr;
 mod isr_membership;
 mod leader_election;
 mod leader_in_isr;

@@ -3,6 +3,7 @@
 use super::{Mirror, Misfit, UNKNOWN};
 use crate::line::{Line, ack_level};
 use crate::names::TraceNames;
+use highwater_invariants::distributed::files::read_below_answer;
 use highwater_invariants::distributed::{Read, weak_reads};
 use highwater_invariants::{
     AckLevel, Entry, Event, Evidence, KeyId, NodeId, Offset, ReadLevel, ValueId, View, WriteId,
@@ -17,6 +18,16 @@ pub(super) struct Write {
     /// The first append: offset and entry.
     appended: Option<(Offset, Entry)>,
 }
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Answer {
+    Accepted,
+    /// As after a timeout: the record may exist.
+    Failed,
+    Refused,
+}
+
+const UNASKED: Misfit = "nobody asked for this write";
 
 impl Mirror {
     /// Handles a client's request or answer.
@@ -39,33 +50,9 @@ impl Mirror {
                 self.writes.insert(write, Write { record: (key, value), ack, appended: None });
                 Event::WriteSubmitted { write, key, value, ack }
             }
-            Line::Refuse { write } => {
-                let write = WriteId(*write);
-                self.writes.remove(&write).ok_or("nobody asked for this write")?;
-                self.commits.refuse(write);
-                Event::WriteRefused { write }
-            }
+            Line::Refuse { write } => return self.take_refusal(WriteId(*write)),
             Line::Ack { write, accepted } => {
-                let (write, accepted) = (WriteId(*write), *accepted);
-                let &Write { ack, appended, .. } =
-                    self.writes.get(&write).ok_or("nobody asked for this write")?;
-                let commits = accepted && ack == AckLevel::AllIsr && called.terms.lacks_hw;
-                // After a retry, the answer is about the copy that was committed.
-                let copy = self.commits.entry_of(write);
-                let copy = copy.or_else(|| commits.then(|| self.uncommitted(write))?);
-                let Some((offset, entry)) = copy.or(appended) else {
-                    // A failed write may be appended later.
-                    let misfit = "it was accepted, and no leader appended it";
-                    return if accepted { Err(misfit) } else { Ok(None) };
-                };
-                self.writes.remove(&write);
-                if commits {
-                    self.commit_answered(offset, entry);
-                }
-                if accepted {
-                    self.commits.accept(write);
-                }
-                Event::WriteAnswered { write, ack, accepted, offset, entry }
+                return self.take_ack(WriteId(*write), *accepted, called);
             }
             Line::Read { level, node, key, value, end } => {
                 let level =
@@ -84,10 +71,87 @@ impl Mirror {
         }))
     }
 
+    fn take_refusal(&mut self, write: WriteId) -> Result<Option<Event>, Misfit> {
+        let request = match (self.writes.remove(&write), self.answered.get(&write)) {
+            (Some(request), _) | (None, Some(&(request, Answer::Failed))) => request,
+            (None, Some((_, Answer::Refused))) => return Ok(None),
+            (None, Some((_, Answer::Accepted)) | None) => return Err(UNASKED),
+        };
+        self.answered.insert(write, (request, Answer::Refused));
+        self.commits.refuse(write);
+        Ok(Some(Event::WriteRefused { write }))
+    }
+
+    fn take_ack(
+        &mut self,
+        write: WriteId,
+        accepted: bool,
+        called: &TraceNames,
+    ) -> Result<Option<Event>, Misfit> {
+        let earlier = self.answered.get(&write).copied();
+        let request @ Write { record, ack, appended } = match (self.writes.get(&write), earlier) {
+            // A client may time out, before or after the leader answers.
+            (None, Some((_, answer))) if !accepted || answer == Answer::Accepted => {
+                return Ok(None);
+            }
+            (Some(&request), _) | (None, Some((request, Answer::Failed))) => request,
+            (None, _) => return Err(UNASKED),
+        };
+        let commits = accepted && ack == AckLevel::AllIsr && called.terms.lacks_hw;
+        // After a retry, the answer is about the copy that was committed.
+        let copy = self.commits.entry_of(write);
+        let copy = copy.or_else(|| commits.then(|| self.uncommitted(write))?);
+        let Some((offset, entry)) = copy.or(appended) else {
+            if earlier.is_some_and(|(it, answer)| {
+                (it.record, it.ack, answer) == (record, ack, Answer::Accepted)
+            }) {
+                self.writes.remove(&write);
+                return Ok(None);
+            }
+            // A failed write may be appended later.
+            return if accepted {
+                Err("it was accepted, and no leader appended it")
+            } else {
+                Ok(None)
+            };
+        };
+        self.writes.remove(&write);
+        self.answered
+            .insert(write, (request, if accepted { Answer::Accepted } else { Answer::Failed }));
+        if commits {
+            self.commit_answered(offset, entry);
+        }
+        if accepted {
+            self.commits.accept(write);
+        }
+        let is_last = self.acknowledged.get(&entry.key()).is_none_or(|it| it.0 < offset);
+        if accepted && ack == AckLevel::AllIsr && is_last {
+            self.acknowledged.insert(entry.key(), (offset, entry));
+        }
+        Ok(Some(Event::WriteAnswered { write, ack, accepted, offset, entry }))
+    }
+
     /// The last value of a key up to `end`, in the log of `node`, or else in one that reaches the HW.
     fn value_at(&self, node: NodeId, key: KeyId, end: Offset) -> Option<ValueId> {
         let node = self.witness().filter(|_| self.log_end_offset(node) < end).unwrap_or(node);
         Some(self.replicas[node.index()].values.as_ref()?.last(key, end)?.1)
+    }
+
+    /// The evidence, if the event is a read that misses an acknowledged write. The values alone do not show that if the
+    /// writes were concurrent, but the log has ordered them.
+    pub(crate) fn stale_read(&self, event: Event) -> Option<Evidence> {
+        let Event::ReadServed { level: ReadLevel::Linearizable, node, key, value, offset: end } =
+            event
+        else {
+            return None;
+        };
+        let &(offset, entry) = self.acknowledged.get(&key).filter(|it| end < it.0)?;
+        let logs = self.replicas.iter().filter_map(|it| it.log.get(offset.entries()..));
+        let is_fresh = [&entry]
+            .into_iter()
+            .chain(logs.flatten())
+            .any(|it| (it.key(), Some(it.value())) == (key, value));
+        (!is_fresh).then(|| read_below_answer(Read { node, key, value, end }, offset, entry))
     }
 
     /// If the event is a `LOCAL` or `LEADER` read: its verdict.

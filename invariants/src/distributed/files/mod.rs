@@ -13,13 +13,15 @@ mod writers;
 pub use crate::distributed::Place;
 use crate::distributed::{Read, Unsure};
 use crate::properties::{
-    acked_durability, committed_prefix_agreement, epoch_order, linearizable_read_below_hw,
-    min_insync_admission,
+    acked_durability, client_linearizability, committed_prefix_agreement, epoch_order,
+    hw_within_isr, linearizable_read_below_hw, min_insync_admission,
 };
 use crate::vocabulary::{
     AckLevel, Entry, Evidence, LeaderEpoch, NodeId, NodeSet, Offset, Packet, ReadLevel, WriteId,
 };
 use crate::{INVARIANT_COUNT, InvariantId};
+#[doc(hidden)]
+pub use client_linearizability::files::read_below_answer;
 pub(crate) use overview::Overview;
 pub use released::{Told, check};
 use smallvec::SmallVec;
@@ -139,6 +141,8 @@ pub fn check_logs(cluster: Cluster, files: &[Vec<Logged>], unsure: Unsure) -> Ve
     linearizable_read_below_hw::files::check(&files, &mut tally);
     acked_durability::check_files(&files, &mut tally);
     epoch_order::check_files(&files, &mut tally);
+    hw_within_isr::files::check(&files, &mut tally);
+    client_linearizability::files::check(&files, &mut tally);
     tally.remarks.sort_by_key(|it| it.places[0]);
     Verdicts { tested: tally.tested, remarks: tally.remarks }
 }
@@ -168,6 +172,10 @@ pub(crate) struct Files {
     pub cuts: BTreeMap<(Offset, u64, NodeId), (usize, Act)>,
     /// The appends by which leaders have admitted `ALL_ISR` writes with a small ISR.
     pub admissions: Vec<(usize, Act)>,
+    /// Each change of a leader's HW or ISR, with the last record below that HW.
+    pub isr_claims: Vec<(usize, Act)>,
+    /// The nodes that are down at the end of a file.
+    pub down_at_end: NodeSet,
     /// The acknowledgements of `ALL_ISR` writes.
     pub answers: Vec<Answer>,
     pub attempts: BTreeMap<WriteId, Attempts>,

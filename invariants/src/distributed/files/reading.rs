@@ -111,11 +111,20 @@ impl<'r> Reading<'r> {
             let next = lines.get(index + 1);
             if !tells_steps || matches!(told, Logged::Step) || next.is_none() {
                 self.end_step();
+                // Without marks, a smaller ISR may follow the HW that it allows.
+                let isr = self.isr.unwrap_or(self.files.overview.cluster.isr);
+                let shrinks = matches!(next, Some(&Logged::Isr(it)) if !isr.without(it).is_empty());
+                if tells_steps || !shrinks || !matches!(told, Logged::Hw { .. }) {
+                    self.note_isr_claims();
+                }
                 // Without marks, the appends that follow may belong to the same step.
                 if tells_steps || !matches!(next, Some(Logged::Append { .. })) {
                     self.check_log_ends(next.is_none() && !tells_steps);
                 }
             }
+        }
+        for (index, _) in self.replicas.iter().enumerate().filter(|it| it.1.life == Life::Down) {
+            self.files.down_at_end.insert(NodeId::new(index));
         }
     }
 

@@ -64,8 +64,10 @@ fn assert_unexplained(run: &Run, returned: &str, possible: &str) {
 
 #[track_caller]
 fn assert_refused_but_read(run: &Run, write: &str) {
-    let words =
-        format!("the write {write} was refused at admission, but a read had already returned it");
+    let (key, value) = write.split_once('=').unwrap();
+    let words = format!(
+        "the write of {value} to {key} was refused at admission, but a read had already returned it"
+    );
     run.assert_violated("refused-write-took-effect", &words);
 }
 

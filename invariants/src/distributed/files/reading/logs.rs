@@ -28,6 +28,20 @@ impl Reading<'_> {
         }
     }
 
+    pub(super) fn note_isr_claims(&mut self) {
+        for node in self.owners.iter() {
+            let replica = &self.replicas[node.index()];
+            let Some(act) = self.act_of(node) else { continue };
+            let Some(&append) = replica.log.get(&replica.high_watermark) else { continue };
+            let (record, claims) = (self.files.appends[append].0, &mut self.files.isr_claims);
+            if claims.last().is_none_or(|(last, it)| {
+                (*last, it.epoch, it.members) != (record, act.epoch, act.members)
+            }) {
+                claims.push((record, act));
+            }
+        }
+    }
+
     pub(super) fn take_cut(&mut self, node: NodeId, end: Offset) {
         let replica = &mut self.replicas[node.index()];
         if replica.life == Life::Running && !self.excuses.has_crashed(node) {

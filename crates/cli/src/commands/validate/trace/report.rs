@@ -34,6 +34,16 @@ pub struct Remark {
     pub words: String,
 }
 
+impl Remark {
+    fn of(contradiction: Contradiction, is_violation: bool, files: &[PathBuf]) -> Self {
+        let Contradiction { property, place, other, words } = contradiction;
+        let other =
+            (other != place).then(|| format!(" ({}:{})", files[other.0].display(), other.1));
+        let (file, words) = (files[place.0].clone(), words + &other.unwrap_or_default());
+        Self { file, line: place.1, property: is_violation.then(|| property.name()), words }
+    }
+}
+
 /// The result of checking a trace.
 #[derive(Clone, Debug)]
 pub struct TraceReport {
@@ -105,11 +115,9 @@ impl TraceReport {
         let mut scenario = trace.into_scenario()?;
         scenario.model.set_gaps(gaps.clone());
         adjust(&mut scenario.model)?;
-        let notes = gaps.notes().iter().map(|&((file, line), words)| Remark {
-            file: files[file].clone(),
-            line,
-            property: None,
-            words: words.into(),
+        let notes = gaps.notes().iter().map(|&(place, words)| (place, words.to_owned()));
+        let notes = gaps.ignored_fields().into_iter().chain(notes).map(|((file, line), words)| {
+            Remark { file: files[file].clone(), line, property: None, words }
         });
         let (notes, is_of_several) = (notes.collect(), several.is_some());
         let (violations, misfits, doubts, tested) = Default::default();
@@ -145,12 +153,7 @@ impl TraceReport {
         for expected in model.usual().among(&model.properties()).filter(is_expected) {
             tested.entry(expected.name()).or_default();
         }
-        let remark = |Contradiction { property, place, other, words }, is_violation: bool| {
-            let other =
-                (other != place).then(|| format!(" ({}:{})", files[other.0].display(), other.1));
-            let (file, words) = (files[place.0].clone(), words + &other.unwrap_or_default());
-            Remark { file, line: place.1, property: is_violation.then(|| property.name()), words }
-        };
+        let remark = |it, is_violation| Remark::of(it, is_violation, files);
         self.violations = contradictions.into_iter().map(|it| remark(it, true)).collect();
         self.doubts = doubts.into_iter().map(|it| remark(it, false)).collect();
         self.tested = tested.into_iter().collect();
@@ -195,7 +198,10 @@ impl TraceReport {
             for failure in &run.failures()[known..] {
                 let (name, words) =
                     (failure.property().name(), model.explain(&failure.violation.evidence));
-                match caveat.or(gaps.doubt(index.min(places.len() - 1), &failure.violation)) {
+                let index = index.min(places.len() - 1);
+                let late_isr =
+                    || model.late_isr_doubt(&scenario.operations, index, failure.property());
+                match caveat.or(gaps.doubt(index, &failure.violation)).or_else(late_isr) {
                     None => violations.push(remark(Some(name), words)),
                     Some(caveat) => {
                         doubts.push(remark(None, format!("{name}: {words}. {caveat}")));
@@ -206,6 +212,16 @@ impl TraceReport {
         let verdict = run.verdict();
         let checked = model.properties().into_iter().filter(|&one| selection.contains(one));
         *tested = checked.map(|one| (one.name(), verdict.tested[one.index()])).collect();
+        for conflict in gaps.conflicts() {
+            let name = conflict.property.name();
+            if let Some((_, times)) = tested.iter_mut().find(|it| it.0 == name)
+                && violations.iter().all(|it| it.property != Some(name))
+            {
+                *times += 1;
+                let index = violations.partition_point(|it| it.line <= conflict.place.1);
+                violations.insert(index, Remark::of(conflict.clone(), true, files));
+            }
+        }
     }
 
     /// `violated`, `clean`, or `undecided` if none of the main invariants was tested or some lines do not fit or cannot be judged.
