@@ -165,15 +165,15 @@ pub(crate) struct Files {
     pub highest: Option<(NodeId, Place)>,
     pub elections: Vec<Election>,
     /// The last offset that the appends of a node have skipped, as after a snapshot.
-    pub skipped: BTreeMap<NodeId, Offset>,
+    pub snapshot_ends: BTreeMap<NodeId, Offset>,
     /// The elections that others than their winners have logged.
     pub foreign_elections: Vec<(NodeId, LeaderEpoch, Place)>,
     /// The records that a leader has cut from its log, and not got again, by offset, content and node.
-    pub cuts: BTreeMap<(Offset, u64, NodeId), (usize, Act)>,
+    pub cuts: BTreeMap<(Offset, u64, NodeId), (usize, LeaderAction)>,
     /// The appends by which leaders have admitted `ALL_ISR` writes with a small ISR.
-    pub admissions: Vec<(usize, Act)>,
+    pub admissions: Vec<(usize, LeaderAction)>,
     /// Each change of a leader's HW or ISR, with the last record below that HW.
-    pub isr_claims: Vec<(usize, Act)>,
+    pub isr_claims: Vec<(usize, LeaderAction)>,
     /// The nodes that are down at the end of a file.
     pub down_at_end: NodeSet,
     /// The acknowledgements of `ALL_ISR` writes.
@@ -225,12 +225,12 @@ pub(crate) struct Record {
     pub keepers: NodeSet,
     pub losers: NodeSet,
     /// The leaders that have advanced their HW over it.
-    pub commits: SmallVec<[Act; 1]>,
+    pub commits: SmallVec<[LeaderAction; 1]>,
 }
 
 /// A line of a node that believes that it leads.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Act {
+pub(crate) struct LeaderAction {
     pub node: NodeId,
     pub epoch: LeaderEpoch,
     pub place: Place,
@@ -239,7 +239,7 @@ pub(crate) struct Act {
     /// The nodes that are in that ISR during the whole step.
     pub members: NodeSet,
     /// For a commit with a small ISR: the line at which the ISR became large enough.
-    pub mended: Option<Place>,
+    pub isr_restored_at: Option<Place>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -255,7 +255,7 @@ pub(crate) struct Answer {
     pub write: WriteId,
     pub place: Place,
     /// If the line is in the file of a leader: that leader, and its HW.
-    pub leader: Option<(Act, Offset)>,
+    pub leader: Option<(LeaderAction, Offset)>,
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -3,10 +3,10 @@
 mod clients;
 mod logs;
 
-use crate::distributed::files::replica::{Life, Replica};
+use crate::distributed::files::replica::{Replica, Status};
 use crate::distributed::files::writers::UNKNOWN_END;
 use crate::distributed::files::{
-    Act, Election, Files, Logged, Overview, Place, Tally, UNLESS_CRASHED,
+    Election, Files, LeaderAction, Logged, Overview, Place, Tally, UNLESS_CRASHED,
 };
 use crate::distributed::{Excuses, Receiver, Values};
 use crate::properties::hw_monotonicity;
@@ -15,7 +15,7 @@ use crate::{LeaderEpoch, NodeId, NodeSet, Offset, Packet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The state of reading one file.
-struct Reading<'r> {
+struct FileReader<'r> {
     files: &'r mut Files,
     tally: &'r mut Tally,
     replicas: Vec<Replica>,
@@ -29,7 +29,7 @@ struct Reading<'r> {
     admitted: usize,
     /// The nodes with `hw` lines in the present step: the least HW that each may have at its end, and the line of its
     /// last fall.
-    floors: BTreeMap<NodeId, (Offset, Place)>,
+    hw_floors: BTreeMap<NodeId, (Offset, Place)>,
     /// An ISR that may be meant for the next election: no replication has followed it.
     previous_isr: Option<NodeSet>,
     /// The ISR and the committed end that the file has last told.
@@ -52,7 +52,7 @@ pub(super) fn read(overview: Overview, lines: &[Vec<Logged>], tally: &mut Tally)
     order.sort_by_key(|&it| (overview.owners[it].is_empty(), overview.owners[it].bits()));
     let (mut files, mut isrs) = (Files { overview, ..Files::default() }, Isrs::default());
     for file in order {
-        Reading::new(file, &mut files, &mut isrs, tally).read(&lines[file]);
+        FileReader::new(file, &mut files, &mut isrs, tally).read(&lines[file]);
     }
     files.has_foreign_isr = !isrs.all.is_subset(&isrs.of_leaders);
     let is_removed =
@@ -65,18 +65,18 @@ pub(super) fn read(overview: Overview, lines: &[Vec<Logged>], tally: &mut Tally)
     files
 }
 
-impl<'r> Reading<'r> {
+impl<'r> FileReader<'r> {
     fn new(file: usize, files: &'r mut Files, isrs: &'r mut Isrs, tally: &'r mut Tally) -> Self {
         let (overview, cluster) = (&files.overview, files.overview.cluster);
         let replicas = NodeSet::first(cluster.nodes).iter().map(|node| {
-            let hidden = overview.first_end(node);
+            let unlogged_end = overview.initial_log_end(node);
             // After a rotation, the first line may have an old ISR.
             let is_plausible =
-                overview.seem_whole.contains(node) && cluster.isr.len() >= cluster.minimum;
-            let isr = (hidden == Offset::ZERO || is_plausible || cluster.isr.is_empty())
+                overview.unrotated.contains(node) && cluster.isr.len() >= cluster.minimum;
+            let isr = (unlogged_end == Offset::ZERO || is_plausible || cluster.isr.is_empty())
                 .then_some(cluster.isr);
             Replica {
-                hidden,
+                unlogged_end,
                 values: overview.with_weak_reads.contains(node).then(Values::default),
                 unseen_crashes: overview.unseen_crashes(file, node),
                 epoch: cluster.epoch,
@@ -93,7 +93,7 @@ impl<'r> Reading<'r> {
             epoch: cluster.epoch,
             place: (file, 0),
             admitted: files.admissions.len(),
-            floors: BTreeMap::new(),
+            hw_floors: BTreeMap::new(),
             previous_isr: None,
             isr: None,
             commit: Offset::ZERO,
@@ -105,16 +105,16 @@ impl<'r> Reading<'r> {
 
     fn read(mut self, lines: &[Logged]) {
         let tells_steps = self.files.overview.cluster.tells_steps;
-        for (index, &told) in lines.iter().enumerate() {
+        for (index, &line) in lines.iter().enumerate() {
             self.place.1 = index;
-            self.take(told);
+            self.take(line);
             let next = lines.get(index + 1);
-            if !tells_steps || matches!(told, Logged::Step) || next.is_none() {
+            if !tells_steps || matches!(line, Logged::Step) || next.is_none() {
                 self.end_step();
                 // Without marks, a smaller ISR may follow the HW that it allows.
                 let isr = self.isr.unwrap_or(self.files.overview.cluster.isr);
                 let shrinks = matches!(next, Some(&Logged::Isr(it)) if !isr.without(it).is_empty());
-                if tells_steps || !shrinks || !matches!(told, Logged::Hw { .. }) {
+                if tells_steps || !shrinks || !matches!(line, Logged::Hw { .. }) {
                     self.note_isr_claims();
                 }
                 // Without marks, the appends that follow may belong to the same step.
@@ -123,24 +123,25 @@ impl<'r> Reading<'r> {
                 }
             }
         }
-        for (index, _) in self.replicas.iter().enumerate().filter(|it| it.1.life == Life::Down) {
+        for (index, _) in self.replicas.iter().enumerate().filter(|it| it.1.status == Status::Down)
+        {
             self.files.down_at_end.insert(NodeId::new(index));
         }
     }
 
-    fn take(&mut self, told: Logged) {
+    fn take(&mut self, line: Logged) {
         let (place, previous_isr) = (self.place, self.previous_isr);
         if matches!(
-            told,
+            line,
             Logged::Append { .. } | Logged::Fetch { .. } | Logged::Elect { .. } | Logged::Crash(_)
         ) {
             self.previous_isr = None;
         }
-        match told {
+        match line {
             Logged::Append { node, offset, entry, epoch } => {
                 self.append(node, offset, entry, epoch);
             }
-            Logged::Truncate { node, end } => self.take_cut(node, end),
+            Logged::Truncate { node, end } => self.take_truncate(node, end),
             Logged::Commit(end) => {
                 let before = std::mem::replace(&mut self.commit, end);
                 hw_monotonicity::files::check_commit([before, end], place, self.tally);
@@ -148,14 +149,14 @@ impl<'r> Reading<'r> {
             Logged::Hw { node, end } => self.take_high_watermark(node, end),
             Logged::Crash(node) => {
                 let replica = &mut self.replicas[node.index()];
-                (replica.life, replica.has_resigned) = (Life::Down, true);
+                (replica.status, replica.has_resigned) = (Status::Down, true);
                 (replica.cut, replica.advance) = (None, None);
                 if self.owners.contains(node) {
                     self.commit = Offset::ZERO;
                 }
                 self.excuses.crash(node);
             }
-            Logged::Restart(node) => self.replicas[node.index()].life = Life::Recovering,
+            Logged::Restart(node) => self.replicas[node.index()].status = Status::Recovering,
             Logged::Elect { node, epoch } => {
                 self.announce(Some(node), epoch);
                 self.elect(node, epoch, previous_isr);
@@ -180,13 +181,14 @@ impl<'r> Reading<'r> {
     }
 
     /// The present line as an act of a leader, if it is in the node's own file, which shows it to lead.
-    fn act_of(&self, node: NodeId) -> Option<Act> {
+    fn leader_action(&self, node: NodeId) -> Option<LeaderAction> {
         let &Replica { epoch, has_resigned, isr, earlier_isr, .. } = &self.replicas[node.index()];
         let leads = !has_resigned && self.files.overview.leaders.get(&epoch) == Some(&node);
         let members = isr.unwrap_or_default().and(earlier_isr.unwrap_or_default());
         let isr = isr.zip(earlier_isr).map(|(now, before)| larger(now, before));
-        let act = Act { node, epoch, place: self.place, isr, members, mended: None };
-        (leads && self.owners.contains(node)).then_some(act)
+        let action =
+            LeaderAction { node, epoch, place: self.place, isr, members, isr_restored_at: None };
+        (leads && self.owners.contains(node)).then_some(action)
     }
 
     fn learn(&mut self, node: NodeId, epoch: LeaderEpoch) {
@@ -195,8 +197,8 @@ impl<'r> Reading<'r> {
         replica.resume();
         if epoch > replica.epoch {
             (replica.epoch, replica.has_resigned) = (epoch, false);
-            replica.weak.clear();
-            if overview.tells_isr {
+            replica.weak_commits.clear();
+            if overview.has_isr_lines {
                 (replica.isr, replica.earlier_isr) = (None, None);
             }
             if overview.cluster.waives_follower_hw {
@@ -230,7 +232,7 @@ impl<'r> Reading<'r> {
         let last = replica.log.last_key_value().map(|(_, &append)| append);
         let is_guess = (self.owners.is_empty() || replica.end() == UNKNOWN_END)
             && (replica.greatest_hw <= Some(Offset::ZERO)
-                || self.files.overview.seem_whole.contains(node));
+                || self.files.overview.unrotated.contains(node));
         let end = if is_guess { Offset::ZERO } else { replica.end() };
         if !self.owners.is_empty()
             || is_guess && !self.files.overview.is_of_controller(self.place.0)
@@ -257,18 +259,20 @@ impl<'r> Reading<'r> {
         for node in self.owners.iter() {
             let replica = &mut self.replicas[node.index()];
             (replica.isr, replica.earlier_isr) = (Some(isr), replica.earlier_isr.or(Some(isr)));
-            let Some(act) = self.act_of(node) else { continue };
+            let Some(action) = self.leader_action(node) else { continue };
             self.isrs.of_leaders.insert(isr.bits());
-            for &record in &self.replicas[node.index()].fresh {
+            for &record in &self.replicas[node.index()].new_commits {
                 let commits = self.files.records[record].commits.iter_mut();
                 commits
                     .filter(|it| it.node == node)
                     .for_each(|it| it.members = it.members.and(isr));
             }
-            if self.files.overview.small_isr(Act { isr: Some(isr), ..act }).is_none() {
-                for record in self.replicas[node.index()].weak.drain(..) {
+            if self.files.overview.small_isr(LeaderAction { isr: Some(isr), ..action }).is_none() {
+                for record in self.replicas[node.index()].weak_commits.drain(..) {
                     let commits = self.files.records[record].commits.iter_mut();
-                    commits.filter(|it| it.node == node).for_each(|it| it.mended = Some(act.place));
+                    commits
+                        .filter(|it| it.node == node)
+                        .for_each(|it| it.isr_restored_at = Some(action.place));
                 }
                 // The lines of one step are in no certain order.
                 self.files.admissions.truncate(self.admitted);
@@ -278,7 +282,7 @@ impl<'r> Reading<'r> {
 
     fn end_step(&mut self) {
         // Within a step, a HW may fall and rise again.
-        while let Some((node, (floor, place))) = self.floors.pop_first() {
+        while let Some((node, (floor, place))) = self.hw_floors.pop_first() {
             let replica = &mut self.replicas[node.index()];
             let (now, crashes) = (replica.high_watermark, &mut replica.unseen_crashes);
             let doubt = (*crashes > 0).then_some(UNLESS_CRASHED);
@@ -289,7 +293,7 @@ impl<'r> Reading<'r> {
         for node in self.owners.iter() {
             let replica = &mut self.replicas[node.index()];
             replica.earlier_isr = replica.isr;
-            replica.fresh.clear();
+            replica.new_commits.clear();
         }
     }
 
@@ -314,7 +318,7 @@ impl<'r> Reading<'r> {
         };
         if is_handled {
             let is_first_state =
-                shown != replica.shown_at_packet && overview.first_end(node) > Offset::ZERO;
+                shown != replica.shown_at_packet && overview.initial_log_end(node) > Offset::ZERO;
             self.receivers.check_line(packet, receiver, is_first_state, self.place, self.tally);
         } else {
             replica.shown_at_packet = shown;

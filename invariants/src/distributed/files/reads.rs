@@ -13,7 +13,7 @@ const IF_ELECTIONS: &str = "That is a violation if the files show each election"
 pub(super) fn check_own(line: ReadLine, replica: &Replica, overview: &Overview, tally: &mut Tally) {
     let (ReadLine { read, level, place, .. }, Some(log)) = (line, &replica.values) else { return };
     let last = log.last(read.key, read.end);
-    let is_shown = line.has_value && last.map_or(Offset::ZERO, |it| it.0) >= replica.hidden;
+    let is_shown = line.has_value && last.map_or(Offset::ZERO, |it| it.0) >= replica.unlogged_end;
     let read = if is_shown { read } else { Read { value: last.map(|it| it.1), ..read } };
     match check_line(read, level, overview.may_lead(read.node, replica.epoch, place), log) {
         Some(evidence) => {
@@ -32,7 +32,7 @@ pub(super) fn check_foreign(files: &Files, tally: &mut Tally) {
     for &ReadLine { read, level, place, has_value, .. } in &files.reads {
         if level == ReadLevel::Linearizable
             || overview.likely_hiding(Offset(1)).contains(read.node)
-            || files.skipped.contains_key(&read.node)
+            || files.snapshot_ends.contains_key(&read.node)
         {
             continue;
         }

@@ -10,7 +10,7 @@ pub(super) struct Replica {
     /// The index of the append at each offset.
     pub log: BTreeMap<Offset, usize>,
     /// Up to this offset, the log may have records that the file does not show.
-    pub hidden: Offset,
+    pub unlogged_end: Offset,
     /// The log by keys and values, if there are weak reads.
     pub values: Option<Values>,
     /// The number of changes of the log.
@@ -28,7 +28,7 @@ pub(super) struct Replica {
     pub advance: Option<Place>,
     /// Whether its file had shown a HW, and an ISR, when its last packet arrived.
     pub shown_at_packet: [bool; 2],
-    pub life: Life,
+    pub status: Status,
     /// The number of its crashes that only other files show, less the falls of its HW that they may explain.
     pub unseen_crashes: usize,
     /// The latest epoch of its own lines.
@@ -39,13 +39,13 @@ pub(super) struct Replica {
     pub isr: Option<NodeSet>,
     pub earlier_isr: Option<NodeSet>,
     /// The records that it has committed with a small ISR, which has not grown since.
-    pub weak: Vec<usize>,
+    pub weak_commits: Vec<usize>,
     /// The records that it has committed in this step.
-    pub fresh: Vec<usize>,
+    pub new_commits: Vec<usize>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(super) enum Life {
+pub(super) enum Status {
     #[default]
     Running,
     Down,
@@ -56,13 +56,15 @@ pub(super) enum Life {
 impl Replica {
     /// The greatest end that its log can have.
     pub fn end(&self) -> Offset {
-        self.log.last_key_value().map_or(self.hidden, |(&offset, _)| offset.max(self.hidden))
+        self.log
+            .last_key_value()
+            .map_or(self.unlogged_end, |(&offset, _)| offset.max(self.unlogged_end))
     }
 
     /// It takes part in the protocol again, so a later cut of its log is no loss in a crash.
     pub fn resume(&mut self) {
-        if self.life == Life::Recovering {
-            self.life = Life::Running;
+        if self.status == Status::Recovering {
+            self.status = Status::Running;
         }
     }
 }

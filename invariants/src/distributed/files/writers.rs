@@ -9,7 +9,7 @@ use crate::{NodeId, NodeSet, Offset};
 /// with what only that node can know. The files of clients, controllers and harnesses have no node.
 pub(super) fn owners(files: &[Vec<Logged>]) -> Vec<NodeSet> {
     let appending =
-        |told: &Logged| if let Logged::Append { node, .. } = *told { Some(node) } else { None };
+        |line: &Logged| if let Logged::Append { node, .. } = *line { Some(node) } else { None };
     let mut owners: Vec<NodeSet> =
         files.iter().map(|it| it.iter().filter_map(appending).collect()).collect();
     let taken = owners.iter().flat_map(|it| it.iter()).collect();
@@ -25,8 +25,8 @@ pub(super) fn owners(files: &[Vec<Logged>]) -> Vec<NodeSet> {
 /// The nodes whose state a file shows while they run. What a node has lost in a crash, a harness can know too.
 fn running_nodes(lines: &[Logged]) -> NodeSet {
     let [mut nodes, mut down] = [NodeSet::EMPTY; 2];
-    for &told in lines {
-        match told {
+    for &line in lines {
+        match line {
             Logged::Crash(node) => down.insert(node),
             Logged::Restart(node) => down.remove(node),
             Logged::Hw { node, .. } | Logged::Truncate { node, .. } if !down.contains(node) => {
@@ -43,11 +43,11 @@ fn running_nodes(lines: &[Logged]) -> NodeSet {
 pub(crate) const UNKNOWN_END: Offset = Offset(u32::MAX);
 
 /// The end of a node's log before the first line of its file. After a rotation it is not 0.
-pub(super) fn first_end(lines: &[Logged], owner: NodeId) -> Offset {
+pub(super) fn initial_log_end(lines: &[Logged], owner: NodeId) -> Offset {
     // Without an append, only a HW that is 0 from the start shows an empty log. After a crash, any node may have that.
     let (mut starts_at_zero, mut has_records) = (None, false);
-    for &told in lines {
-        match told {
+    for &line in lines {
+        match line {
             Logged::Append { node, offset, .. } if node == owner => return Offset(offset.0 - 1),
             Logged::Truncate { node, end } if node == owner => {
                 has_records |= end > Offset::ZERO;
@@ -67,12 +67,12 @@ pub(super) fn first_end(lines: &[Logged], owner: NodeId) -> Offset {
 }
 
 /// The nodes with a file in which nothing shows a rotation. A file with only the crashes of one node may be its own.
-pub(super) fn seemingly_whole(files: &[Vec<Logged>], owners: &[NodeSet]) -> NodeSet {
+pub(super) fn unrotated_nodes(files: &[Vec<Logged>], owners: &[NodeSet]) -> NodeSet {
     let [mut shown, mut begun, mut rotated] = [NodeSet::EMPTY; 3];
     for (lines, owners) in files.iter().zip(owners) {
         let mut crashed = NodeSet::EMPTY;
-        for &told in lines {
-            let (node, end) = match told {
+        for &line in lines {
+            let (node, end) = match line {
                 Logged::Append { node, offset, .. } => (node, Offset(offset.0 - 1)),
                 Logged::Truncate { node, end }
                 | Logged::Read { read: Read { node, end, .. }, .. } => (node, end),
@@ -85,7 +85,7 @@ pub(super) fn seemingly_whole(files: &[Vec<Logged>], owners: &[NodeSet]) -> Node
             if end > Offset::ZERO && owners.without(begun).contains(node) {
                 rotated.insert(node);
             }
-            if matches!(told, Logged::Append { .. }) {
+            if matches!(line, Logged::Append { .. }) {
                 begun.insert(node);
             }
         }

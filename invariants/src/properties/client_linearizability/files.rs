@@ -29,7 +29,7 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
             continue;
         }
         // After a retry, the answer may be for a copy before the beginning of the file.
-        let is_meant = files.overview.first_end(read.node) == Offset::ZERO
+        let is_meant = files.overview.initial_log_end(read.node) == Offset::ZERO
             || answer.leader.is_some_and(|(_, hw)| hw >= record.offset);
         let doubt = if has_value {
             (!is_meant).then_some(IF_COMPLETE)

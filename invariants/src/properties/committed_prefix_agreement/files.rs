@@ -60,18 +60,18 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
             fail([place, other], evidence, committed, doubt.or(of_commit));
         }
     }
-    for &(record, act) in files.cuts.values() {
+    for &(record, action) in files.cuts.values() {
         let record = &files.records[record];
         if let Some(other) = files.commit_of(record) {
             let sentence = "{node}, the leader of epoch {epoch}, cuts {committed} from its log, which is committed at offset {@offset}";
             let evidence = Evidence::new("leader-lacks-committed-entry", sentence)
-                .with("node", Fact::Node(act.node))
-                .with("epoch", Fact::LeaderEpoch(act.epoch));
-            let may_have_crashed = files.overview.unseen_crashes(act.place.0, act.node) > 0;
-            let doubt = (!files.overview.is_last(act))
+                .with("node", Fact::Node(action.node))
+                .with("epoch", Fact::LeaderEpoch(action.epoch));
+            let may_have_crashed = files.overview.unseen_crashes(action.place.0, action.node) > 0;
+            let doubt = (!files.overview.is_last_leader(action))
                 .then_some(IF_LEADING)
                 .or(may_have_crashed.then_some(UNLESS_CRASHED));
-            fail([act.place, other], evidence, record, doubt);
+            fail([action.place, other], evidence, record, doubt);
         }
     }
     tally.tested[CommittedPrefixAgreement::ID.index()] += agreeing;
@@ -103,7 +103,7 @@ fn suspects(files: &Files) -> impl Iterator<Item = Suspect> {
         let offset = *never_had.entry(node).or_insert_with(|| {
             let has =
                 |claim: &Claim| files.possible_copies(&files.records[claim.record]).contains(node);
-            let skipped = files.skipped.get(&node).map_or(Unbounded, Excluded);
+            let skipped = files.snapshot_ends.get(&node).map_or(Unbounded, Excluded);
             files
                 .claims
                 .range((skipped, Unbounded))
@@ -154,8 +154,10 @@ fn committed_before(
             let was_reelected = overview.last_term(node) >= Some(epoch);
             known < epoch && overview.leaders.get(&known) == Some(&node) && !was_reelected
         });
-    let is_by_sure_leader =
-        record.commits.iter().any(|&act| act.epoch < epoch && overview.is_sure(act));
+    let is_by_sure_leader = record
+        .commits
+        .iter()
+        .any(|&action| action.epoch < epoch && overview.is_surely_leader(action));
     let is_last = epoch == overview.last_epoch && overview.is_complete();
     if is_last || is_by_earlier_leader || is_by_sure_leader {
         return Some((record, place, None));

@@ -16,27 +16,27 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
         *nodes = nodes.iter().chain(files.possible_copies(record).iter()).collect();
     }
     let mut previous = None;
-    for &(record, act) in &files.isr_claims {
-        let claim = Some((record, act.node, act.epoch));
+    for &(record, action) in &files.isr_claims {
+        let claim = Some((record, action.node, action.epoch));
         let is_new_isr = std::mem::replace(&mut previous, claim) == claim;
         let record = &files.records[record];
-        let is_isr_known = overview.tells_isr || act.epoch == overview.cluster.epoch;
+        let is_isr_known = overview.has_isr_lines || action.epoch == overview.cluster.epoch;
         // A deposed leader may have its HW from a successor, which has another ISR. But then it changes no ISR.
         let is_own_hw = is_new_isr
-            || overview.is_sure(act)
-            || overview.last_term(act.node) <= Some(act.epoch)
-                && !record.is_committed_after(act.epoch);
-        let members = act.members.without(files.removed_by_others).without(files.down_at_end);
+            || overview.is_surely_leader(action)
+            || overview.last_term(action.node) <= Some(action.epoch)
+                && !record.is_committed_after(action.epoch);
+        let members = action.members.without(files.removed_by_others).without(files.down_at_end);
         let lacking = members.without(copies[&(record.offset, record.entry.content())]);
-        let member = lacking.iter().find(|it| files.skipped.get(it) < Some(&record.offset));
+        let member = lacking.iter().find(|it| files.snapshot_ends.get(it) < Some(&record.offset));
         if let Some(member) = member.filter(|_| is_isr_known && is_own_hw) {
             let sentence = "{entry} is committed at offset {@offset}, but the file of {member}, a member of the ISR {isr}, never has it";
             let evidence = Evidence::new("isr-member-behind-hw", sentence)
                 .with("entry", Fact::Entry(Some(record.entry)))
                 .with("offset", Fact::Offset(record.offset))
                 .with("member", Fact::Node(member))
-                .with("isr", Fact::Nodes(act.members));
-            return tally.fail(HwWithinIsr::ID, [act.place; 2], evidence, Some(IF_COMPLETE));
+                .with("isr", Fact::Nodes(action.members));
+            return tally.fail(HwWithinIsr::ID, [action.place; 2], evidence, Some(IF_COMPLETE));
         }
     }
 }

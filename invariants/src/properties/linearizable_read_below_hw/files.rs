@@ -33,7 +33,7 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
             tally.pass(LinearizableReadBelowHw::ID);
             continue;
         } else if own_hw.is_none()
-            && (is_below(files.high_watermark) || is_below(overview.first_end(node)))
+            && (is_below(files.high_watermark) || is_below(overview.initial_log_end(node)))
         {
             continue;
         } else if needed.is_some() && overview.tells_commits {

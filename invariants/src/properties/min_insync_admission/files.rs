@@ -3,7 +3,7 @@
 use super::words::{ABOVE_HW, appended_below_minimum, refused_but_committed, weakly_committed};
 use super::{MinInsyncAdmission, Shortfall, is_committed, shortfall};
 use crate::distributed::files::{
-    Act, Answer, Files, IF_COMPLETE, IF_LEADING, Record, Tally, UNLESS_OTHERS_KNEW,
+    Answer, Files, IF_COMPLETE, IF_LEADING, LeaderAction, Record, Tally, UNLESS_OTHERS_KNEW,
 };
 use crate::vocabulary::commit::Commit;
 use crate::{Evidence, Fact, NodeSet, Offset};
@@ -13,11 +13,11 @@ const IF_ISR_IS_LOGGED: &str = "That is a violation if the leader logs each chan
 /// The ISR is the one in the file of the leader.
 pub(crate) fn check(files: &Files, tally: &mut Tally) {
     let if_logged = files.has_foreign_isr.then_some(IF_ISR_IS_LOGGED);
-    for &(record, act) in &files.admissions {
+    for &(record, action) in &files.admissions {
         let Record { offset, entry, .. } = files.records[record];
-        let Some(demand) = files.overview.small_isr(act) else { continue };
-        let evidence = appended_below_minimum(act.node, offset, entry, demand);
-        tally.fail(MinInsyncAdmission::ID, [act.place; 2], evidence, if_logged);
+        let Some(demand) = files.overview.small_isr(action) else { continue };
+        let evidence = appended_below_minimum(action.node, offset, entry, demand);
+        tally.fail(MinInsyncAdmission::ID, [action.place; 2], evidence, if_logged);
     }
     for answer in &files.answers {
         check_own_hw(files, answer, tally);
@@ -45,29 +45,30 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
 /// another leader.
 fn check_own_hw(files: &Files, answer: &Answer, tally: &mut Tally) {
     let (overview, records) = (&files.overview, files.records_of(answer.write));
-    let Some((act, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
+    let Some((action, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
     // The commit of a record may lie before a rotation, if its append does.
-    let mut shown = records
-        .clone()
-        .filter(|it| it.copies.contains(act.node) || it.offset > overview.first_end(act.node));
-    let Some(own) = shown.find(|it| it.epoch == act.epoch && !is_committed(it.offset, hw)) else {
+    let mut shown = records.clone().filter(|it| {
+        it.copies.contains(action.node) || it.offset > overview.initial_log_end(action.node)
+    });
+    let Some(own) = shown.find(|it| it.epoch == action.epoch && !is_committed(it.offset, hw))
+    else {
         return;
     };
     let is_committed_by_others = records.clone().any(|it| {
-        it.commits.iter().any(|commit| commit.epoch != act.epoch)
+        it.commits.iter().any(|commit| commit.epoch != action.epoch)
             || files.commit_of(it).is_some()
-                && (it.epoch != act.epoch || !overview.with_hw.contains(act.node))
+                && (it.epoch != action.epoch || !overview.with_hw.contains(action.node))
     });
     if !is_committed_by_others {
         // A successor that has learned of the commit as a follower was elected after the answer.
-        let successor = overview.leaders.iter().find(|(epoch, _)| **epoch > act.epoch);
+        let successor = overview.leaders.iter().find(|(epoch, _)| **epoch > action.epoch);
         // A missing file may have an election in between.
         let successor =
-            successor.filter(|(epoch, _)| epoch.0 - 1 == act.epoch.0 || overview.is_complete());
+            successor.filter(|(epoch, _)| epoch.0 - 1 == action.epoch.0 || overview.is_complete());
         let mut claims = files.claims.get(&own.offset).into_iter().flatten();
-        let is_sure = overview.is_last(act)
+        let is_sure = overview.is_last_leader(action)
             || successor
-                .is_some_and(|(_, &it)| claims.any(|claim| claim.by == Some((it, act.epoch))));
+                .is_some_and(|(_, &it)| claims.any(|claim| claim.by == Some((it, action.epoch))));
         let evidence = above_hw(own, hw);
         let doubt = (!is_sure)
             .then_some(IF_LEADING)
@@ -112,29 +113,32 @@ fn check_commit(
     let Some(record) = files.records_of(answer.write).find(|it| !it.commits.is_empty()) else {
         return;
     };
-    let is_sound = |act: Act| overview.small_isr(act).is_none() || act.mended.is_some();
+    let is_sound = |action: LeaderAction| {
+        overview.small_isr(action).is_none() || action.isr_restored_at.is_some()
+    };
     let mut commits = record.commits.iter().copied();
     let own = answer.leader.and_then(|(leader, _)| {
         commits.clone().find(|it| it.epoch == leader.epoch && it.place < answer.place)
     });
     let (weak, is_sure) = if let Some(own) = own {
         // In the leader's file, the order is known.
-        let is_excused = own.mended.is_some_and(|it| it < answer.place)
+        let is_excused = own.isr_restored_at.is_some_and(|it| it < answer.place)
             || commits.any(|it| it.epoch < own.epoch && is_sound(it));
-        ((!is_excused).then_some(own), overview.is_sure(own))
+        ((!is_excused).then_some(own), overview.is_surely_leader(own))
     } else {
         let last = commits.clone().max_by_key(|it| it.epoch).filter(|_| !commits.any(is_sound));
-        (last, last.is_some_and(|it| overview.is_last(it)))
+        (last, last.is_some_and(|it| overview.is_last_leader(it)))
     };
-    if let Some((act, demand)) = weak.and_then(|it| Some((it, overview.small_isr(it)?))) {
-        let commit = Commit { node: act.node, entry: record.entry, demand, copies: record.copies };
+    if let Some((action, demand)) = weak.and_then(|it| Some((it, overview.small_isr(it)?))) {
+        let commit =
+            Commit { node: action.node, entry: record.entry, demand, copies: record.copies };
         let may_be_inherited =
-            record.epoch < act.epoch && !overview.hiding(record.offset).is_empty();
+            record.epoch < action.epoch && !overview.hiding(record.offset).is_empty();
         let doubt = if_logged
             .or((!is_sure).then_some(IF_LEADING))
             .or(may_be_inherited.then_some(IF_COMPLETE));
         let evidence = weakly_committed(record.offset, commit);
-        tally.fail(MinInsyncAdmission::ID, [answer.place, act.place], evidence, doubt);
+        tally.fail(MinInsyncAdmission::ID, [answer.place, action.place], evidence, doubt);
     } else if if_logged.is_none()
         && record.commits.iter().any(|&it| it.isr.is_some() && overview.small_isr(it).is_none())
     {
@@ -168,18 +172,19 @@ fn check_members(files: &Files, answer: &Answer, tally: &mut Tally) {
         let sure = record
             .commits
             .iter()
-            .filter(|&&it| files.overview.is_sure(it))
+            .filter(|&&it| files.overview.is_surely_leader(it))
             .map(|it| it.epoch)
             .min();
-        for act in record.commits.iter().filter(|it| sure.is_none_or(|epoch| it.epoch <= epoch)) {
-            let own = answer.leader.filter(|(it, _)| it.epoch == act.epoch);
-            let members = own.map_or(act.members, |(it, _)| it.members.and(act.members));
+        for action in record.commits.iter().filter(|it| sure.is_none_or(|epoch| it.epoch <= epoch))
+        {
+            let own = answer.leader.filter(|(it, _)| it.epoch == action.epoch);
+            let members = own.map_or(action.members, |(it, _)| it.members.and(action.members));
             let Some(Shortfall::MissingAt(member)) =
                 shortfall(members, 0, files.possible_copies(record))
             else {
                 return;
             };
-            lacking = Some((record, member, members, act.place));
+            lacking = Some((record, member, members, action.place));
         }
     }
     let Some((record, member, members, commit)) = lacking else { return };

@@ -1,17 +1,17 @@
 //! Reads the answers to clients.
 
-use super::Reading;
+use super::FileReader;
 use crate::distributed::Read;
 use crate::distributed::files::{Answer, Claim, Files, ReadLine, reads};
 use crate::{Offset, ReadLevel, WriteId};
 use smallvec::SmallVec;
 
-impl Reading<'_> {
+impl FileReader<'_> {
     pub(super) fn accept(&mut self, write: WriteId) {
         self.files.attempts.entry(write).or_default().is_accepted = true;
-        if self.files.overview.waits_for_all.contains(&write) {
-            let acts = self.owners.iter().filter_map(|node| self.act_of(node));
-            let leader = acts.max_by_key(|it| it.epoch);
+        if self.files.overview.all_isr_writes.contains(&write) {
+            let actions = self.owners.iter().filter_map(|node| self.leader_action(node));
+            let leader = actions.max_by_key(|it| it.epoch);
             let leader = leader
                 .map(|it| (it, self.replicas[it.node.index()].greatest_hw.unwrap_or_default()));
             self.files.answers.push(Answer { write, place: self.place, leader });
@@ -23,10 +23,10 @@ impl Reading<'_> {
         let is_own = self.owners.contains(read.node);
         let has_hw = is_own && overview.with_hw.contains(read.node);
         // The `hw` line for the first reads of a rotated file is in the file before.
-        let before =
-            (read.end > replica.hidden || replica.hidden == Offset::ZERO).then_some(replica.hidden);
+        let before = (read.end > replica.unlogged_end || replica.unlogged_end == Offset::ZERO)
+            .then_some(replica.unlogged_end);
         let own_hw = replica.greatest_hw.or(before).filter(|_| has_hw);
-        let leads_in = self.act_of(read.node).map(|it| it.epoch);
+        let leads_in = self.leader_action(read.node).map(|it| it.epoch);
         let line = ReadLine { read, level, has_value, place: self.place, own_hw, leads_in };
         if is_own && level != ReadLevel::Linearizable {
             reads::check_own(line, replica, overview, self.tally);

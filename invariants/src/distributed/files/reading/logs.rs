@@ -1,14 +1,14 @@
 //! Reads the changes of logs and HWs.
 
-use super::Reading;
-use crate::distributed::files::replica::Life;
+use super::FileReader;
+use crate::distributed::files::replica::Status;
 use crate::distributed::files::{Claim, Files, Place, Record};
 use crate::properties::{committed_prefix_agreement, hw_monotonicity};
 use crate::{Entry, LeaderEpoch, NodeId, NodeSet, Offset};
 use smallvec::SmallVec;
 use std::ops::Bound::{Excluded, Included};
 
-impl Reading<'_> {
+impl FileReader<'_> {
     /// Checks that the logs reach the HWs, if this step has cut a log, or advanced the HW of a leader.
     pub(super) fn check_log_ends(&mut self, is_cut_off: bool) {
         for node in self.owners.iter() {
@@ -31,20 +31,20 @@ impl Reading<'_> {
     pub(super) fn note_isr_claims(&mut self) {
         for node in self.owners.iter() {
             let replica = &self.replicas[node.index()];
-            let Some(act) = self.act_of(node) else { continue };
+            let Some(action) = self.leader_action(node) else { continue };
             let Some(&append) = replica.log.get(&replica.high_watermark) else { continue };
             let (record, claims) = (self.files.appends[append].0, &mut self.files.isr_claims);
             if claims.last().is_none_or(|(last, it)| {
-                (*last, it.epoch, it.members) != (record, act.epoch, act.members)
+                (*last, it.epoch, it.members) != (record, action.epoch, action.members)
             }) {
-                claims.push((record, act));
+                claims.push((record, action));
             }
         }
     }
 
-    pub(super) fn take_cut(&mut self, node: NodeId, end: Offset) {
+    pub(super) fn take_truncate(&mut self, node: NodeId, end: Offset) {
         let replica = &mut self.replicas[node.index()];
-        if replica.life == Life::Running && !self.excuses.has_crashed(node) {
+        if replica.status == Status::Running && !self.excuses.has_crashed(node) {
             replica.cut =
                 replica.cut.or(Some((self.place, replica.end().min(replica.high_watermark))));
         }
@@ -59,7 +59,7 @@ impl Reading<'_> {
         epoch: LeaderEpoch,
     ) {
         let previous = Offset(offset.0 - 1);
-        if self.replicas[node.index()].life == Life::Recovering {
+        if self.replicas[node.index()].status == Status::Recovering {
             self.truncate(node, previous);
         }
         self.learn(node, epoch);
@@ -71,8 +71,8 @@ impl Reading<'_> {
         let replica = &mut self.replicas[node.index()];
         // It may have got the records between as a snapshot.
         if replica.end() < previous {
-            self.files.skipped.insert(node, previous);
-            replica.hidden = previous;
+            self.files.snapshot_ends.insert(node, previous);
+            replica.unlogged_end = previous;
         }
         if let Some(values) = &mut replica.values {
             values.insert(offset, entry);
@@ -88,18 +88,19 @@ impl Reading<'_> {
         }
         let overview = &self.files.overview;
         if is_author
-            && entry.write().is_some_and(|write| overview.waits_for_all.contains(&write))
-            && let Some(act) = self.act_of(node).filter(|&it| overview.small_isr(it).is_some())
+            && entry.write().is_some_and(|write| overview.all_isr_writes.contains(&write))
+            && let Some(action) =
+                self.leader_action(node).filter(|&it| overview.small_isr(it).is_some())
         {
-            self.files.admissions.push((record, act));
+            self.files.admissions.push((record, action));
         }
     }
 
     fn truncate(&mut self, node: NodeId, end: Offset) {
-        let act = self.act_of(node);
+        let action = self.leader_action(node);
         let replica = &mut self.replicas[node.index()];
         replica.claimed = replica.claimed.min(end);
-        replica.hidden = replica.hidden.min(end);
+        replica.unlogged_end = replica.unlogged_end.min(end);
         while let Some(last) = replica.log.last_entry().filter(|it| *it.key() > end) {
             let (index, _) = self.files.appends[last.remove()];
             let record = &mut self.files.records[index];
@@ -107,11 +108,11 @@ impl Reading<'_> {
             if let Some(values) = &mut replica.values {
                 values.remove(record.offset, record.entry);
             }
-            if replica.life != Life::Running {
+            if replica.status != Status::Running {
                 record.losers.insert(node);
             }
             let key = (record.offset, record.entry.content(), node);
-            self.files.cuts.extend(act.map(|act| (key, (index, act))));
+            self.files.cuts.extend(action.map(|action| (key, (index, action))));
             replica.changes += 1;
             replica.has_cut_committed |= record.offset <= replica.high_watermark;
             // It may be following a leader that its file has not shown.
@@ -120,7 +121,7 @@ impl Reading<'_> {
     }
 
     pub(super) fn take_high_watermark(&mut self, node: NodeId, end: Offset) {
-        let (act, overview) = (self.act_of(node), &self.files.overview);
+        let (action, overview) = (self.leader_action(node), &self.files.overview);
         let replica = &mut self.replicas[node.index()];
         let may_be_behind = (replica.epoch < overview.last_epoch || !overview.is_complete())
             && !overview.with_fetches.contains(node);
@@ -128,9 +129,11 @@ impl Reading<'_> {
             self.excuses.enter_epoch(node);
         }
         let before = std::mem::replace(&mut replica.high_watermark, end);
-        let follows = || act.is_none_or(|it| !overview.is_sure(it)) && !replica.has_cut_committed;
-        let may_move = self.excuses.allow(node, [before, end], replica.life != Life::Down, follows);
-        let (floor, place) = self.floors.entry(node).or_insert((before, self.place));
+        let follows =
+            || action.is_none_or(|it| !overview.is_surely_leader(it)) && !replica.has_cut_committed;
+        let may_move =
+            self.excuses.allow(node, [before, end], replica.status != Status::Down, follows);
+        let (floor, place) = self.hw_floors.entry(node).or_insert((before, self.place));
         if end < before {
             *place = self.place;
             if may_move {
@@ -139,27 +142,30 @@ impl Reading<'_> {
         }
         replica.has_cut_committed &= before == end;
 
-        let fresh = replica.log.range((Excluded(replica.claimed.min(end)), Included(end)));
-        let fresh: Vec<_> = fresh.map(|(_, &append)| self.files.appends[append].0).collect();
+        let new_commits = replica.log.range((Excluded(replica.claimed.min(end)), Included(end)));
+        let new_commits: Vec<_> =
+            new_commits.map(|(_, &append)| self.files.appends[append].0).collect();
         let known = replica.greatest_hw.unwrap_or_default();
         replica.greatest_hw = Some(known.max(end));
         // Without an ISR, the followers alone may be a quorum.
-        if end > known && act.is_some_and(|it| overview.is_sure(it) && it.members.contains(node)) {
+        if end > known
+            && action.is_some_and(|it| overview.is_surely_leader(it) && it.members.contains(node))
+        {
             replica.advance = Some(self.place);
         }
         if end > self.files.high_watermark {
             (self.files.high_watermark, self.files.highest) = (end, Some((node, self.place)));
         }
-        for record in fresh {
+        for record in new_commits {
             let offset = self.files.records[record].offset;
             self.replicas[node.index()].claimed = offset;
             self.claim(node, record);
-            if let Some(act) = act.filter(|_| offset > known) {
-                self.files.records[record].commits.push(act);
-                self.replicas[node.index()].fresh.push(record);
+            if let Some(action) = action.filter(|_| offset > known) {
+                self.files.records[record].commits.push(action);
+                self.replicas[node.index()].new_commits.push(record);
                 self.replicas[node.index()]
-                    .weak
-                    .extend(self.files.overview.small_isr(act).map(|_| record));
+                    .weak_commits
+                    .extend(self.files.overview.small_isr(action).map(|_| record));
             }
         }
     }
