@@ -8,8 +8,7 @@ use crate::setup::Setup;
 use crate::stress::STRESS;
 use crate::world::{Effects, World, tell};
 use crate::{
-    Cluster, Fault, Node, Nodes, Step, diagnosis, follow, generate, picture, recovery, reschedule,
-    step,
+    Cluster, Fault, Node, Nodes, Step, diagnosis, follow, generate, recovery, reschedule, step,
 };
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
@@ -328,13 +327,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        let mut words = evidence.in_words(&NodeNames::of_evidence(&self.setup));
-        // Only our own sentences have facts. A user's text stays as it is.
-        if !evidence.facts().is_empty() {
-            // Clients of nodes have only one level of acknowledgement.
-            words = words.replace("an ALL_ISR ", "a ").replace("ALL_ISR ", "");
-            words = picture::with_own_epochs(&self.setup, &words);
-        }
+        let words = evidence.in_words(&NodeNames(&self.setup));
         self.advice(evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
     }
 
@@ -374,7 +367,7 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn take_notice(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, notices: &mut Notices) {
         if let Some(ledger) = ghost.checks.ledger() {
-            losses::report(ledger, &NodeNames::of_notices(&self.setup), notices);
+            losses::report(ledger, &NodeNames(&self.setup), notices);
         }
     }
 

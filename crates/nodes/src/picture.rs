@@ -122,19 +122,3 @@ fn draw_extras(log: &LogView, setup: &Setup, actor: &mut Actor) {
         actor.cells.push(("learners", numbers(members.learners)));
     }
 }
-
-/// A sentence with the protocol's names for epochs: `epoch 32` may become `term 3.2`.
-pub(crate) fn with_own_epochs(setup: &Setup, sentence: &str) -> String {
-    let Some(access) = setup.log else { return sentence.to_owned() };
-    let mut pieces = sentence.split("epoch ");
-    let first = pieces.next().unwrap_or_default().to_owned();
-    pieces.fold(first, |before, piece| {
-        let rest = piece.trim_start_matches(|letter: char| letter.is_ascii_digit());
-        match piece[..piece.len() - rest.len()].parse() {
-            Ok(epoch) => {
-                format!("{before}{} {}{rest}", access.epoch, (access.epoch_in_words)(epoch))
-            }
-            Err(_) => format!("{before}{EPOCH} {piece}"),
-        }
-    })
-}

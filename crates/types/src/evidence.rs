@@ -48,6 +48,18 @@ pub trait Names {
         offset.to_string()
     }
 
+    /// An epoch with its noun, as in `epoch 3`.
+    #[doc(hidden)]
+    fn epoch_with_noun(&self, epoch: LeaderEpoch) -> String {
+        format!("epoch {epoch}")
+    }
+
+    /// The noun for a write that waits for its commit. It replaces `{strong_write}` in a sentence.
+    #[doc(hidden)]
+    fn strong_write(&self) -> &'static str {
+        "ALL_ISR write"
+    }
+
     /// The number of `write`.
     fn write(&self, write: WriteId) -> String {
         (u64::from(write.0) + 1).to_string()
@@ -78,9 +90,13 @@ impl Names for Numbered {
     }
 }
 
+/// The label that stands for [`Names::strong_write`].
+const STRONG_WRITE: &str = "strong_write";
+
 impl Evidence {
     /// Creates evidence. `kind` is a short stable name, part of a finding's signature. In `sentence`, `{label}` stands
-    /// for the fact with that label, and `{@label}` for an offset that means an entry, not a log end.
+    /// for the fact with that label, and `{@label}` for an offset that means an entry, not a log end, or for an epoch
+    /// with its noun.
     #[cold]
     pub fn new(kind: &'static str, sentence: &'static str) -> Self {
         Self { kind, sentence, facts: ArrayVec::new(), told: None }
@@ -128,7 +144,8 @@ impl Evidence {
     pub fn labels_without_fact(&self) -> Vec<&'static str> {
         let labels =
             self.sentence.split('{').skip(1).map(|rest| rest.split('}').next().unwrap_or(rest));
-        let labels = labels.map(|label| label.trim_start_matches('@'));
+        let labels =
+            labels.map(|label| label.trim_start_matches('@')).filter(|&it| it != STRONG_WRITE);
         labels.filter(|label| self.facts.iter().all(|(name, _)| name != label)).collect()
     }
 
@@ -154,6 +171,10 @@ impl Evidence {
                 Some((_, Fact::Offset(offset))) if place.is_some() => {
                     words.push_str(&names.place(*offset));
                 }
+                Some((_, Fact::LeaderEpoch(epoch))) if place.is_some() => {
+                    words.push_str(&names.epoch_with_noun(*epoch));
+                }
+                None if label == STRONG_WRITE => words.push_str(names.strong_write()),
                 Some((_, fact)) => fact.write(&mut words, names, shows_writes),
                 None => words.push_str(label),
             }

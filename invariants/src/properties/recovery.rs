@@ -145,7 +145,7 @@ fn recovered<V: View>(
     if !write_accepted {
         return Err(Evidence::new(
             "no-write-accepted",
-            "{ticks} ticks after faults stopped no ALL_ISR write has been accepted; the ISR is {isr}",
+            "{ticks} ticks after faults stopped no {strong_write} has been accepted; the ISR is {isr}",
         )
         .with("ticks", Fact::Count(ticks))
         .with("isr", Fact::Nodes(view.isr()))

@@ -1,26 +1,11 @@
 //! The names of nodes, values and entries in evidence and notices.
 
 use crate::log_view::value_in;
-use crate::picture::with_own_epochs;
 use crate::setup::Setup;
 use crate::{Id, Value};
-use highwater_invariants::{Entry, KeyId, Names, NodeId, Offset, PropertyId, ValueId};
+use highwater_invariants::{Entry, KeyId, LeaderEpoch, Names, NodeId, Offset, PropertyId, ValueId};
 
-pub(crate) struct NodeNames<'s> {
-    setup: &'s Setup,
-    /// Whether to write epochs in the protocol's notation. Off for evidence, whose whole sentence is converted later.
-    has_own_epochs: bool,
-}
-
-impl<'s> NodeNames<'s> {
-    pub const fn of_evidence(setup: &'s Setup) -> Self {
-        Self { setup, has_own_epochs: false }
-    }
-
-    pub const fn of_notices(setup: &'s Setup) -> Self {
-        Self { setup, has_own_epochs: true }
-    }
-}
+pub(crate) struct NodeNames<'s>(pub &'s Setup);
 
 impl Names for NodeNames<'_> {
     fn node(&self, node: NodeId) -> String {
@@ -36,15 +21,25 @@ impl Names for NodeNames<'_> {
     }
 
     fn place(&self, offset: Offset) -> String {
-        offset.0.saturating_sub(self.setup.declared.counts_from_zero.into()).to_string()
+        offset.0.saturating_sub(self.0.declared.counts_from_zero.into()).to_string()
     }
 
     fn entry(&self, entry: Entry) -> String {
         let value = value_in(entry).map_or("a blank entry".into(), |value| value.to_string());
-        if self.setup.excepts(PropertyId::EpochOrder) {
+        if self.0.excepts(PropertyId::EpochOrder) {
             return value;
         }
-        let words = format!("{value} of epoch {}", entry.leader_epoch());
-        if self.has_own_epochs { with_own_epochs(self.setup, &words) } else { words }
+        format!("{value} of {}", self.epoch_with_noun(entry.leader_epoch()))
+    }
+
+    fn epoch_with_noun(&self, epoch: LeaderEpoch) -> String {
+        match self.0.log {
+            Some(log) => format!("{} {}", log.epoch, (log.epoch_in_words)(epoch.0.into())),
+            None => format!("epoch {epoch}"),
+        }
+    }
+
+    fn strong_write(&self) -> &'static str {
+        "write"
     }
 }

@@ -122,9 +122,9 @@ fn wrongly_compacted(snapshot: Snapshot, history: &[Entry]) -> Option<Evidence> 
              appends, commits and compacts an entry, compact in a later step",
         ),
         Some(known) if known.leader_epoch() != epoch => {
-            let sentence = "the snapshot of {node} ends with epoch {epoch} at offset {@offset}, but {committed} was committed there";
+            let sentence = "the snapshot of {node} ends with {@epoch} at offset {@offset}, but {committed} was committed there";
             Evidence::new("wrong-entry-compacted", sentence)
-                .with("epoch", Fact::Count(epoch.0.into()))
+                .with("epoch", Fact::LeaderEpoch(epoch))
                 .with("committed", Fact::Entry(Some(known)))
         }
         Some(_) => return None,

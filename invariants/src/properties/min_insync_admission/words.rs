@@ -7,11 +7,11 @@ use crate::vocabulary::entry_at;
 use crate::{Entry, Evidence, Fact, NodeId, Offset, View};
 
 pub(super) const ABOVE_HW: &str =
-    "the ALL_ISR write {entry} at offset {@offset} was accepted, but HW is {hw}";
+    "the {strong_write} {entry} at offset {@offset} was accepted, but HW is {hw}";
 
 #[cold]
 pub(super) fn appended<V: View>(offset: Offset, entry: Entry, view: &V) -> Evidence {
-    let sentence = "the ALL_ISR write {entry} was appended at offset {@offset} with the ISR {isr}, fewer than min.insync.replicas = {min}";
+    let sentence = "the {strong_write} {entry} was appended at offset {@offset} with the ISR {isr}, fewer than min.insync.replicas = {min}";
     evidence("appended-below-min-insync", sentence, offset, entry, view)
 }
 
@@ -38,15 +38,15 @@ pub(super) fn accepted<V: View>(
                 .with("holders", Fact::Nodes(copies(view, offset, entry)))
         }
         (Shortfall::NoQuorum | Shortfall::SmallIsr, _) => {
-            let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}";
+            let sentence = "the {strong_write} {entry} at offset {@offset} was accepted with the ISR {isr}, fewer than min.insync.replicas = {min}";
             accepted("accepted-below-min-insync", sentence)
         }
         (Shortfall::MissingAt(_), Some(dead)) => {
-            let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted while {member}, a member of the ISR {isr}, is down";
+            let sentence = "the {strong_write} {entry} at offset {@offset} was accepted while {member}, a member of the ISR {isr}, is down";
             on_member("accepted-with-dead-isr-member", sentence, dead)
         }
         (Shortfall::MissingAt(member), None) => {
-            let sentence = "the ALL_ISR write {entry} at offset {@offset} was accepted, but {member}, a member of the ISR {isr}, has {found} there";
+            let sentence = "the {strong_write} {entry} at offset {@offset} was accepted, but {member}, a member of the ISR {isr}, has {found} there";
             on_member("accepted-without-isr-member", sentence, member)
         }
     }

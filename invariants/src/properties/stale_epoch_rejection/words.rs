@@ -17,7 +17,7 @@ pub(super) fn obeyed_in<V: View>(view: &V, mut arrival: Arrival, after: Receiver
 pub(super) fn obeyed(Arrival { packet, flaw, before }: Arrival, after: Receiver) -> Evidence {
     macro_rules! changed {
         ($what:literal) => {
-            concat!("{receiver} knew of a later epoch, yet let a message of epoch {epoch} from {source} change ", $what)
+            concat!("{receiver} knew of a later epoch, yet let a message of {@epoch} from {source} change ", $what)
         };
     }
     let sentence = match flaw {
@@ -25,7 +25,7 @@ pub(super) fn obeyed(Arrival { packet, flaw, before }: Arrival, after: Receiver)
             "{receiver} let a packet of leader epoch {epoch} from {source} change it, though the leader epoch is {current}"
         }
         Flaw::OtherLeader => {
-            "{receiver} let a packet from {source} in the name of {leader} change it, though both had to be the leader of epoch {current}"
+            "{receiver} let a packet from {source} in the name of {leader} change it, though both had to be the leader of {@current}"
         }
         Flaw::PerhapsEarlierThanKnown => {
             "{receiver} obeys {source} in epoch {epoch}, after a line of a later epoch"

@@ -85,12 +85,12 @@ impl TraceCommand {
             let fit = fit.as_ref().map_or("", |(text, ..)| text);
             print(&format!("{lanes}{}{fit}", report.to_text()))?;
         }
-        let exit = exit_of(report.verdict());
+        let exit = Exit::of_verdict(report.verdict());
         Ok(match fit.map(|(.., ending)| ending) {
             None => exit,
             // If no general invariant applies, the model's own verdict counts.
-            Some(Ending::Fits(found)) if report.tests_nothing() => exit_of(found.verdict),
-            Some(Ending::Fits(found)) => exit.and(exit_of(found.verdict)),
+            Some(Ending::Fits(found)) if report.tests_nothing() => Exit::of_verdict(found.verdict),
+            Some(Ending::Fits(found)) => exit.and(Exit::of_verdict(found.verdict)),
             Some(Ending::Stops { .. }) => Exit::Violated,
             Some(Ending::TooMany) => exit.and(Exit::Undecided),
         })
@@ -163,14 +163,6 @@ const IN_ORDER: &str = "all lines, in their order";
 /// Describes how lines are compared if the trace does not mark its steps.
 const SIDE_BY_SIDE: &str = "the lines of each node in their order, and elections and crashes in the order of the whole \
                             trace; log changes of different nodes were allowed in any order";
-
-fn exit_of(verdict: &str) -> Exit {
-    match verdict {
-        "violated" => Exit::Violated,
-        "clean" => Exit::Clean,
-        _ => Exit::Undecided,
-    }
-}
 
 /// Describes the result of a model; `place` returns the number of a line in its file.
 fn to_text(
