@@ -174,8 +174,9 @@ impl Session {
             self.run(&line.replace("FILE", &file), &[code]);
         }
         let (limits, broken) = (night_of(300), self.kind.broken);
-        let (code, text) = self
-            .output(&format!("nightly --out out --regression findings {limits} {model} {broken}"));
+        let (code, text) = self.output(&format!(
+            "nightly --out out --regression findings {limits} --shrink-for 1s {model} {broken}"
+        ));
         assert!(code <= 1 && text.lines().count() <= LINES_MAX, "nightly: {code}, {text}");
     }
 

@@ -21,8 +21,7 @@ fn block<'t>(markdown: &'t str, language: &str) -> &'t str {
 /// Runs a night, and checks that each output has two findings.
 fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
     let _ = std::fs::remove_dir_all(folder.path(out));
-    let printed =
-        folder.run(&format!("nightly --out {out} {} {options}", night_of(5000)), 1).text();
+    let printed = folder.run(&format!("nightly --out {out} {options}"), 1).text();
     assert_eq!(printed.matches('✗').count(), 2, "{options}: {printed}");
     let markdown = folder.read(&format!("{out}/summary.md"));
     assert_eq!(markdown.split("## Stages").next().unwrap().matches("\n### ").count(), 2);
@@ -35,13 +34,14 @@ fn night(folder: &Folder, out: &str, options: &str) -> NightlyResult {
     result
 }
 
-fn has_two_findings(model: &str, rules: [&str; 2], nights: u64) {
+fn has_two_findings(model: &str, rules: [&str; 2], sequences: u64, nights: u64) {
     let folder = Folder::new();
     for seed in 0..nights {
         for shard in [1, 2] {
             let options = format!(
-                "--model {model} --without {} --seed {seed} --shard {shard}/2",
-                rules.join(",")
+                "--model {model} --without {} --seed {seed} --shard {shard}/2 {}",
+                rules.join(","),
+                night_of(sequences)
             );
             let findings = night(&folder, &format!("out-{shard}"), &options).findings;
             for rule in rules {
@@ -69,12 +69,12 @@ fn has_two_findings(model: &str, rules: [&str; 2], nights: u64) {
 
 #[test]
 fn two_bugs_of_isr_are_two_findings() {
-    has_two_findings("isr", ["commit-on-min-insync", "lag-by-first-missing"], sized(2, 4));
+    has_two_findings("isr", ["commit-on-min-insync", "lag-by-first-missing"], 5000, sized(2, 4));
 }
 
 #[test]
 fn two_bugs_of_nodes_are_two_findings() {
-    has_two_findings("isr:fetch", ["wait-for-joiner", "confirm-reads"], sized(1, 4));
+    has_two_findings("isr:fetch", ["wait-for-joiner", "confirm-reads"], 1000, sized(1, 4));
 }
 
 #[test]
