@@ -133,8 +133,11 @@ fn model(nodes: usize, traps: &[&str]) -> Nodes<Trap> {
     traps.iter().fold(model, |model, trap| with_rule(&model, trap).unwrap())
 }
 
+/// Has no limit of states, which would end the explorations of hidden fields early.
 fn checked(model: &Nodes<Trap>, property: &str) -> Rung {
-    rung(model, "deliver", Selection::only(property_named(model, property).unwrap()))
+    let mut task = Task::new(Selection::only(property_named(model, property).unwrap()));
+    task.operations = Some("deliver");
+    model.explore_any_network(&task).unwrap().rungs.remove(0)
 }
 
 /// Requires that the exploration itself finds a panic, and that the simulator confirms it.
