@@ -23,7 +23,12 @@ use storage::{Machine, Storage, Stored};
 
 openraft::declare_raft_types!(pub Types: D = Value, R = (), Node = openraft::EmptyNode);
 
-model! { pub struct Openraft; }
+model! {
+    pub struct Openraft {
+        /// The storage delays a purge until the snapshot that replaces the entries is written.
+        purge_after_snapshot: bool,
+    }
+}
 
 pub struct Replica {
     raft: Raft<Types>,
@@ -59,7 +64,7 @@ impl Service for Replica {
         &[Action::Alone("snapshot"), Action::WithPeer("demote"), Action::WithPeer("promote")];
 
     async fn start(
-        Host { id, nodes, seed, disk, .. }: Host<Openraft, Stored>,
+        Host { id, nodes, seed, disk, config: rules, .. }: Host<Openraft, Stored>,
         links: Links<Self>,
     ) -> Self {
         // Openraft draws its timeout from a range by `rand`, so it gets a range of one, drawn from the seed.
@@ -82,7 +87,7 @@ impl Service for Replica {
             number(id),
             Arc::new(config),
             Network(links, id),
-            Storage(disk),
+            Storage { disk, delays_purge: rules.purge_after_snapshot },
             machine.clone(),
         );
         let raft = raft.await.expect("the storage never fails");
@@ -173,7 +178,7 @@ impl LogService for Replica {
 }
 
 fn main() -> ExitCode {
-    let nodes = Nodes::<Tokio<Replica>>::replayed(7, Openraft)
+    let nodes = Nodes::<Tokio<Replica>>::replayed(7, Openraft { purge_after_snapshot: false })
         .with_sizes_from(3)
         .with_state_machine(<[Value]>::to_vec)
         .catching_up_without_writes()

@@ -13,6 +13,7 @@ use std::fmt::Debug;
 use std::io::Cursor;
 use std::ops::RangeBounds;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 type Entry = openraft::Entry<Types>;
 type Meta = SnapshotMeta<u64, EmptyNode>;
@@ -55,12 +56,15 @@ pub const fn value(entry: &Entry) -> Option<Value> {
 }
 
 #[derive(Clone)]
-pub struct Storage(pub Disk<Stored>);
+pub struct Storage {
+    pub disk: Disk<Stored>,
+    pub delays_purge: bool,
+}
 
 impl Storage {
     async fn write(&self, change: impl FnOnce(&mut Stored)) -> Result<()> {
-        self.0.write(change);
-        self.0.sync().await;
+        self.disk.write(change);
+        self.disk.sync().await;
         Ok(())
     }
 }
@@ -70,7 +74,7 @@ impl RaftLogReader<Types> for Storage {
         &mut self,
         range: R,
     ) -> Result<Vec<Entry>> {
-        Ok(self.0.read(|it| {
+        Ok(self.disk.read(|it| {
             it.log.iter().filter(|entry| range.contains(&entry.log_id.index)).cloned().collect()
         }))
     }
@@ -81,7 +85,7 @@ impl RaftLogStorage<Types> for Storage {
 
     async fn get_log_state(&mut self) -> Result<LogState<Types>> {
         let last = |it: &Stored| it.log.last().map(|entry| entry.log_id).or(it.purged);
-        Ok(self.0.read(|it| LogState { last_purged_log_id: it.purged, last_log_id: last(it) }))
+        Ok(self.disk.read(|it| LogState { last_purged_log_id: it.purged, last_log_id: last(it) }))
     }
 
     async fn get_log_reader(&mut self) -> Self {
@@ -93,7 +97,7 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote<u64>>> {
-        Ok(self.0.read(|it| it.vote))
+        Ok(self.disk.read(|it| it.vote))
     }
 
     /// Without this, a leader that restarts serves stale reads, as openraft's documentation warns.
@@ -102,7 +106,7 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId<u64>>> {
-        Ok(self.0.read(|it| it.committed))
+        Ok(self.disk.read(|it| it.committed))
     }
 
     async fn append<I: IntoIterator<Item = Entry> + Send>(
@@ -110,7 +114,7 @@ impl RaftLogStorage<Types> for Storage {
         entries: I,
         flushed: LogFlushed<Types>,
     ) -> Result<()> {
-        let disk = self.0.clone();
+        let disk = self.disk.clone();
         disk.write(|it| it.log.extend(entries));
         tokio::spawn(async move {
             disk.sync().await;
@@ -124,6 +128,9 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn purge(&mut self, through: LogId<u64>) -> Result<()> {
+        while self.delays_purge && self.disk.read(|it| it.snapshot.last < Some(through)) {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
         self.write(|it| {
             it.log.retain(|entry| entry.log_id.index > through.index);
             it.purged = Some(through);
@@ -142,7 +149,7 @@ impl Machine {
     pub fn on(disk: Disk<Stored>) -> Self {
         Self {
             applied: Arc::new(Mutex::new(disk.read(|it| it.snapshot.clone()))),
-            storage: Storage(disk),
+            storage: Storage { disk, delays_purge: false },
         }
     }
 
@@ -218,6 +225,6 @@ impl RaftStateMachine<Types> for Machine {
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Types>>> {
-        Ok(self.storage.0.read(|it| it.snapshot.last.map(|_| snapshot_of(&it.snapshot))))
+        Ok(self.storage.disk.read(|it| it.snapshot.last.map(|_| snapshot_of(&it.snapshot))))
     }
 }
