@@ -356,6 +356,10 @@ fn a_record_has_its_writes_value_or_a_digest() {
         ("value", ["0", "1"], ["0", "31"], 0),
         ("value", ["x", "y"], ["x", "md5:41529076"], 0),
         ("value", ["x", "a value that is too long"], ["x", "a val..."], 0),
+        ("value", ["x", "a short text"], ["x", "a sho..."], 0),
+        ("value", ["x", "a sho…"], ["x", "a short text"], 0),
+        ("value", ["x", "a short text"], ["x", "other..."], 1),
+        ("value", ["x", "a short text"], ["x", "a sho"], 1),
     ] {
         let with = |text: &str, texts: [&str; 2]| {
             let mut all = lines(text);

@@ -145,8 +145,17 @@ impl<'t> Form<'t> {
             return false;
         }
         // Some programs abbreviate only long values.
+        let is_abbreviation = |short: &str, long: &str| {
+            ["...", "…"].iter().any(|dots| {
+                short
+                    .split_once(dots)
+                    .is_some_and(|it| long.starts_with(it.0) && !long.contains(dots))
+            })
+        };
         self.longest_verbatim.is_none_or(|longest| {
-            requested.len() > longest.max(2 * DIGITS) && requested.len() != stored.len()
+            is_abbreviation(stored, requested)
+                || is_abbreviation(requested, stored)
+                || requested.len() > longest.max(2 * DIGITS) && requested.len() != stored.len()
                 || has_hash(requested) != has_hash(stored)
         })
     }
