@@ -12,12 +12,16 @@ use highwater::live::{self, LiveReport};
 use highwater::model::Checked;
 use highwater::run::run;
 use highwater::search::{Campaign, Dice, Stop, Walk};
+use highwater::team::{Workers, run_on};
 use highwater_base::dice::seeds;
+use highwater_base::stop;
 use highwater_base::test_size::sized;
+use highwater_engine::watch::Sightings;
 use model::{Flaw, Table};
 use options::Options;
 use reference::Truth;
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 /// Runs `case` for each seed. It returns what it has covered, and all of `expected` must occur.
 fn for_each_seed(usual: u64, expected: &[&str], case: impl Fn(&mut Dice) -> Vec<&'static str>) {
@@ -210,4 +214,22 @@ fn liveness_checks_agree_with_the_reference() {
         verdicts.extend(was_resumed.then_some("resumed"));
         verdicts
     });
+}
+
+#[test]
+fn all_workers_learn_of_a_run_that_is_cut_off() {
+    let table = Table { bound: None, flaw: Flaw::None, ..Table::random(&mut Dice::new(0, 0)) };
+    let sequences = run_on(Workers::threads(2), move |worker| {
+        let (source, sightings) = (Walk::new(table.clone(), 1..=30), Sightings::default());
+        let campaign = crate::campaign::campaign(&source, 4096, Selection::NONE);
+        let time = (worker.index() == 1).then_some(Duration::ZERO);
+        let search = || sightings.run_together::<Table, _>(&campaign, worker, &[], || true, |_| ());
+        // An outer attempt leaves no overtime.
+        let results = stop::within(time, || stop::attempt(search)).unwrap();
+        results.map(|_| sightings.cut_off().map(|(_, sequence)| sequence))
+    });
+    assert!(
+        matches!(sequences.as_deref(), Ok([Some(one), Some(other)]) if one == other),
+        "{sequences:?}"
+    );
 }

@@ -1,6 +1,6 @@
 //! Bugs that a reduction or a shortcut could hide.
 
-use super::{Stop, rung, searched};
+use super::{STATES_MAX, Stop, rung, rung_within, searched};
 use crate::{Answer, Cluster, Fault, Id, Io, Limit, Node, Nodes, Request, Step};
 use highwater_engine::any_network::{End, Rung, Task};
 use highwater_engine::declare_model;
@@ -133,11 +133,17 @@ fn model(nodes: usize, traps: &[&str]) -> Nodes<Trap> {
     traps.iter().fold(model, |model, trap| with_rule(&model, trap).unwrap())
 }
 
-/// Has no limit of states, which would end the explorations of hidden fields early.
 fn checked(model: &Nodes<Trap>, property: &str) -> Rung {
-    let mut task = Task::new(Selection::only(property_named(model, property).unwrap()));
-    task.operations = Some("deliver");
-    model.explore_any_network(&task).unwrap().rungs.remove(0)
+    checked_within(STATES_MAX, model, property)
+}
+
+fn checked_within(states_max: u64, model: &Nodes<Trap>, property: &str) -> Rung {
+    rung_within(
+        states_max,
+        model,
+        "deliver",
+        Selection::only(property_named(model, property).unwrap()),
+    )
 }
 
 /// Requires that the exploration itself finds a panic, and that the simulator confirms it.
@@ -178,7 +184,9 @@ fn properties_see_the_fields_outside_the_hash() {
         assert_eq!(checked(&model(2, traps), "not-all-flags").end, End::Violated, "{traps:?}");
         assert_eq!(checked(&model(1, traps), "no-flag-before").end, End::Violated, "{traps:?}");
     }
-    assert_eq!(checked(&model(1, &["flags", "counts"]), "few-turns").end, End::Violated);
+    // Each count is a state of its own.
+    let counted = checked_within(u64::MAX, &model(1, &["flags", "counts"]), "few-turns");
+    assert_eq!(counted.end, End::Violated);
 }
 
 #[test]
@@ -192,11 +200,7 @@ fn only_an_endless_field_is_left_unaudited() {
 #[test]
 fn the_limit_of_states_also_holds_for_hidden_fields() {
     let model = model(1, &["flags"]);
-    let mut task = Task::new(Selection::only(property_named(&model, "in-range").unwrap()));
-    let mut rungs = (1..100).map(|states_max| {
-        (task.operations, task.states_max) = (Some("deliver"), states_max);
-        model.explore_any_network(&task).unwrap().rungs.remove(0)
-    });
+    let mut rungs = (1..100).map(|states_max| checked_within(states_max, &model, "in-range"));
     assert_eq!(rungs.find(|it| it.end == End::Proved).unwrap().unaudited, ["flag"]);
 }
 
