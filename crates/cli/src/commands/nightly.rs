@@ -58,8 +58,8 @@ pub(crate) struct Nightly {
     #[arg(long = "for", value_name = "TIME", value_parser = crate::lab::duration)]
     duration: Duration,
 
-    /// End the searches early: the usual one after N sequences, the profiles after a third of that, and each proof after
-    /// N states
+    /// End the searches early: the usual one and each search for further causes after N sequences, the profiles after a
+    /// third of that, and each proof after N states
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     sequences: Option<u64>,
 
