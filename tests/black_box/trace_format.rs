@@ -47,7 +47,7 @@ fn bad_traces_are_refused_with_the_line_and_the_reason() {
         let place = format!("trace.jsonl:{line}: ");
         validate(text, "", 2).stderr(contains(place).and(contains(reason)));
     }
-    // A trace with a line that does not fit is inconclusive.
+    // A trace with a line that does not fit is undecided.
     let gap =
         "{\"event\": \"append\", \"node\": \"a\", \"offset\": 3, \"epoch\": 0, \"value\": \"v\"}";
     let misfit = "trace.jsonl:2: DOES NOT FIT: `offset` is 3, but the log of a ends at 0";

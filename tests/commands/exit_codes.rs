@@ -26,7 +26,7 @@ fn scenarios() -> Folder {
 }
 
 #[test]
-fn a_run_ended_by_a_limit_is_inconclusive() {
+fn a_run_ended_by_a_limit_is_undecided() {
     let folder = scenarios();
     let replay = |options: &str, code| folder.run(&format!("replay storm.json {options}"), code);
     replay("--invariant epoch-order", 3)
@@ -39,7 +39,7 @@ fn a_run_ended_by_a_limit_is_inconclusive() {
 }
 
 #[test]
-fn unchecked_properties_are_inconclusive() {
+fn unchecked_properties_are_undecided() {
     let replay = |scenario: &str, options: &str, code| {
         let folder = Folder::new();
         folder.write("run.json", scenario);
@@ -77,7 +77,7 @@ fn the_worst_verdict_sets_the_exit_code() {
 }
 
 #[test]
-fn a_search_without_checks_is_inconclusive() {
+fn a_search_without_checks_is_undecided() {
     let folder = Folder::new();
     let search = "search --invariant none --keep-going --sequences 400";
     let undecided = || predicates::str::starts_with("undecided (nothing was checked): published");
@@ -106,7 +106,7 @@ fn shards_with_an_impossible_verdict_are_refused() {
 }
 
 #[test]
-fn shrink_distinguishes_bad_input_from_inconclusive_runs() {
+fn shrink_distinguishes_bad_input_from_undecided_runs() {
     let folder = scenarios();
     folder.run("shrink clean.json", 2).stderr(contains("no invariant is violated"));
     folder.run("shrink storm.json --invariant epoch-order", 3).stderr(contains("undecided"));

@@ -24,7 +24,7 @@ fn json(command: &mut Command) -> Value {
 
 /// With four million states and 48 bits, the probability of a collision is one in ten.
 #[test]
-fn short_fingerprints_are_inconclusive() {
+fn short_fingerprints_are_undecided() {
     let folder = tempfile::tempdir().unwrap();
     let model = format!(
         "explore --model kip:320 --log-size {} --max-records 3 --max-leader-epoch 2",

@@ -324,7 +324,7 @@ fn fingerprints_of_any_length_visit_the_same_states() {
 }
 
 #[test]
-fn an_exhausted_budget_is_inconclusive() {
+fn an_exhausted_budget_is_undecided() {
     let model = small(HARDENED);
     let whole = exploration(&model, "submit=1,write=1,controller_elect=1,crash_losing=1,tick");
     let limited = |limits| {

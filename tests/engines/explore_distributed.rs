@@ -156,7 +156,7 @@ fn twice_the_workers_need_half_the_memory_each() {
 
 const SMALL: &str = "--model kip:320 --log-size 2 --max-records 2 --max-leader-epoch 1";
 
-/// In each round but the last, one worker is killed after it has saved something, and the others report an inconclusive
+/// In each round but the last, one worker is killed after it has saved something, and the others report an undecided
 /// result. Another number of workers resumes.
 #[test]
 fn a_killed_worker_is_reported_and_any_number_resumes() {

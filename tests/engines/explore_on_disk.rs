@@ -317,7 +317,7 @@ fn a_folder_is_locked_by_its_exploration() {
 /// Simulates a full disk by a limit of about 16 kB per file.
 #[cfg(unix)]
 #[test]
-fn a_full_disk_is_inconclusive_and_can_be_resumed() {
+fn a_full_disk_is_undecided_and_can_be_resumed() {
     let folder = tempfile::tempdir().unwrap();
     let arguments = "--model kip:320 --log-size 2 --max-records 2";
     let highwater = executable();

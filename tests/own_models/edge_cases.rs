@@ -73,7 +73,7 @@ fn explored(road: &Road) -> (&'static str, u64) {
 }
 
 #[test]
-fn unreached_goals_are_inconclusive_within_bounds() {
+fn unreached_goals_are_undecided_within_bounds() {
     assert_eq!(explored(&ROAD), ("exhausted", 10));
     assert_eq!(explored(&Road { border: 5, ..ROAD }), ("undecided", 5));
     assert_eq!(explored(&Road { limit: 5, ..ROAD }), ("undecided", 6));
@@ -87,7 +87,7 @@ fn without_a_state_nothing_is_clean() {
 }
 
 #[test]
-fn too_many_initial_states_are_inconclusive() {
+fn too_many_initial_states_are_undecided() {
     let many = Road { starts: 20_000, end: 19_999, ..ROAD };
     assert_eq!(explored(&many), ("exhausted", 20_000));
     assert_eq!(explored(&Road { hole: 19_998, ..many }).0, "violated");

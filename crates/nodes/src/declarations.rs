@@ -8,7 +8,8 @@ use std::ops::RangeInclusive;
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Hosted {
-    /// [`Node::ACTIONS`](crate::Node::ACTIONS) and [`Node::CHOOSES`](crate::Node::CHOOSES), of the replicas and of the controller.
+    /// [`Node::ACTIONS`](crate::Node::ACTIONS) and [`Node::CHOOSES`](crate::Node::CHOOSES), of the replicas and of
+    /// the controller.
     pub roles: [(&'static [Action], bool); 2],
     /// Whether equal states have equal hashes.
     pub reports_state: bool,

@@ -14,7 +14,7 @@ pub enum Verdict {
     Violated,
     /// Every guarantee to clients holds.
     Protected,
-    /// Inconclusive.
+    /// The run shows neither.
     #[default]
     Undecided,
 }

@@ -231,8 +231,8 @@ fn crash_in<'l>(log: &'l str, target: FuzzTarget, artifact: &Path) -> (&'l str, 
 
 /// Whether this line is libFuzzer's message about a saved input.
 fn is_of_an_artifact(line: &str) -> bool {
-    let [begins, proceed] = ARTIFACT_WRITTEN;
-    line.strip_prefix(begins).is_some_and(|rest| rest.contains(proceed))
+    let [prefix, middle] = ARTIFACT_WRITTEN;
+    line.strip_prefix(prefix).is_some_and(|rest| rest.contains(middle))
 }
 
 /// Whether libFuzzer says in this log that it has saved `file`.

@@ -61,8 +61,8 @@ impl WaitingWrites {
         self.writes.push(WaitingWrite { write, number, key, value, dispensable, taken });
     }
 
-    /// Records a read that needs an open write of this key and value. If `has_indeterminate`, a write with unknown outcome is
-    /// available for it. Otherwise, it needs a waiting write; returns false if none is left.
+    /// Records a read that needs an open write of this key and value. If `has_indeterminate`, a write with unknown
+    /// outcome is available for it. Otherwise, it needs a waiting write; returns false if none is left.
     pub(super) fn assign_write(
         &mut self,
         key: KeyId,
@@ -70,7 +70,8 @@ impl WaitingWrites {
         has_indeterminate: bool,
     ) -> bool {
         let end = self.writes.len();
-        // All waiting writes were submitted before the read. Without an indeterminate write, one fewer of them can be refused.
+        // All waiting writes were submitted before the read. Without an indeterminate write, one fewer of them can
+        // be refused.
         if !has_indeterminate
             && !self.move_last(end, key, value, |write| &mut write.dispensable, false)
         {

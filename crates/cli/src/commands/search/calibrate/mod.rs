@@ -183,12 +183,12 @@ fn compare<M: Checked, S: Source<M>>(
     sample: &Sample<'_, S>,
     truth: &GroundTruth,
     sequences: u64,
-    proceed: bool,
+    is_continued: bool,
 ) -> Comparison {
     let mut seen = sample.seen::<M>(0..sequences);
     let estimate = seen.unseen(sequences);
     let unseen = truth.unseen_by(&seen);
-    let later = estimate.as_ref().filter(|_| proceed).map(|estimate| {
+    let later = estimate.as_ref().filter(|_| is_continued).map(|estimate| {
         let more = estimate.halved_by.min(sequences * CONTINUED_TIMES);
         seen.add(&sample.seen::<M>(sequences..sequences + more));
         truth.unseen_by(&seen)
