@@ -247,6 +247,15 @@ fn the_suggested_declaration_makes_a_correct_store_clean() {
     );
 }
 
+#[test]
+fn a_host_can_replace_any_phrase_of_a_hint() {
+    let (mut model, mut hosted) = (model(2, Quirk::HasAnUndeclaredProxy), Hosted::default());
+    (hosted.roles, hosted.reports_state) = ([(Store::ACTIONS, Store::CHOOSES); 2], true);
+    hosted.wording = &[("LogView::none()", "nil"), ("declare `.except", "call `waive")];
+    hosted.describe(&mut model);
+    assert_found(&model, "give it `nil`. If replicas need not catch up, call `waive(");
+}
+
 fn steps(steps: &[Json]) -> Vec<Step> {
     steps.iter().map(|step| Step::from_json(step).unwrap()).collect()
 }

@@ -1,10 +1,12 @@
 //! The calls that hints recommend. A program in another language has its own words for each.
 
+use std::fmt;
+
 /// A call, as a hint for Rust spells it.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct Call(pub &'static str);
 
-#[allow(missing_docs, reason = "each is named after its call")]
 impl Call {
     pub const WITHOUT_READS: Self = Self("call `without_reads`");
     pub const SERVING_UNDER_LOAD: Self = Self("`.serving_under_load()`");
@@ -24,4 +26,10 @@ impl Call {
     pub const EXCEPT_EPOCH_ORDER: Self = Self(".except(\"epoch-order\", reason)");
     pub const EXCEPT_CATCH_UP: Self = Self(".except(\"catch-up\", reason)");
     pub const EXCEPT_FOLLOWER_HW: Self = Self(".except(\"follower-hw\", reason)");
+}
+
+impl fmt::Display for Call {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.0)
+    }
 }

@@ -87,8 +87,7 @@ impl<N: Node> Executor for Checking<'_, N> {
 impl<N: Node> Checking<'_, N> {
     fn recover(mut self) -> Option<&'static str> {
         let recovered = recovery::recover(self.model.simulator(), &mut self);
-        let ended = recovered
-            .map(|it| self.ghost.checks.end_recovery(&self.model.setup, it, self.findings));
+        let ended = recovered.map(|it| self.ghost.checks.end_recovery(it, self.findings));
         if ended == Err(recovery::NO_STEPS) {
             self.ghost.checks.give_up_recovery(self.findings);
         }
@@ -327,12 +326,15 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn explain(&self, evidence: &Evidence) -> String {
-        let words = evidence.in_words(&NodeNames(&self.setup));
+        let mut words = evidence.in_words(&NodeNames(&self.setup));
+        if evidence.kind() != checks::REPORTED {
+            words = self.setup.translated(words);
+        }
         self.advice(evidence).map_or(words.clone(), |advice| format!("{words}.\n{advice}"))
     }
 
     fn advice(&self, evidence: &Evidence) -> Option<String> {
-        checks::hint(&self.setup, evidence)
+        checks::hint(&self.setup, evidence).map(|it| self.setup.translated(it))
     }
 
     fn tell_stall(&self, cluster: &Cluster<N>, story: &mut Story) {

@@ -2,9 +2,10 @@
 
 use crate::checks::FREE;
 use crate::declarations::{Draw, Hosted};
+use crate::faults::Attribute;
 use crate::setup::Role;
 use crate::world::World;
-use crate::{Io, Node, Nodes};
+use crate::{Fault, Io, Node, Nodes};
 use highwater_engine::model::Model;
 use highwater_invariants::PropertyId;
 
@@ -78,6 +79,11 @@ impl Hosted {
     /// Whether a report shows this step.
     pub fn is_told<N: Node>(io: &Io<'_, N>) -> bool {
         io.context.story.is_some()
+    }
+
+    /// The names that [`Hosted::untested_faults`] can have.
+    pub fn reported_faults() -> Vec<&'static str> {
+        Fault::with(Attribute::Reported).map(Fault::name).collect()
     }
 
     /// Makes the present faults the model's defaults.

@@ -60,8 +60,9 @@ pub(crate) fn left_open(
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;
     open.extend(
-        lacks_progress
-            .then(|| ("progress".into(), format!("claim {}", simulator.call(Call::RESPONSIVE)))),
+        lacks_progress.then(|| {
+            ("progress".into(), simulator.translated(format!("claim {}", Call::RESPONSIVE)))
+        }),
     );
     let claims = [
         ("load", Call::SERVING_UNDER_LOAD, lacks_progress && !simulator.serves_under_load),
@@ -91,9 +92,9 @@ pub(crate) fn left_open(
         ),
     ];
     let (names, calls): (Vec<_>, Vec<_>) =
-        claims.iter().filter(|it| it.2).map(|it| (it.0, simulator.call(it.1))).unzip();
+        claims.iter().filter(|it| it.2).map(|it| (it.0, it.1.to_string())).unzip();
     if !names.is_empty() {
-        open.push((names.join(", "), format!("claim {}", calls.join(", "))));
+        open.push((names.join(", "), simulator.translated(format!("claim {}", calls.join(", ")))));
     }
     open
 }

@@ -104,7 +104,7 @@ impl<N: Node> Model for Nodes<N> {
     fn complete(&mut self) -> Result<(), BadParameter> {
         check_parameters(self)?;
         if let Some(claim) = self.setup.stress.lacks(&self.setup) {
-            let why = format!("that needs {}", claim.in_words(&self.setup));
+            let why = self.setup.translated(format!("that needs {}", claim.in_words()));
             return Err(BadParameter::new(STRESS, why));
         }
         if self.setup.faults.has(Fault::LossesInTurn) && self.setup.log.is_none() {
@@ -217,7 +217,8 @@ impl<N: Node> Model for Nodes<N> {
     fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         let setup = &self.setup;
         if !setup.renames_nodes && setup.renamed_values == 0 {
-            let why = "does not declare a symmetry; call `Nodes::symmetric`";
+            let why =
+                setup.translated("does not declare a symmetry; call `Nodes::symmetric`".into());
             return Err(format!("{} {why}", self.name()));
         }
         let symmetry = Symmetry::nodes(setup.nodes).and_values(setup.renamed_values);

@@ -1,6 +1,5 @@
 //! The description of a cluster, without the types of its nodes. So the simulator is compiled once for all protocols.
 
-use crate::call::Call;
 use crate::faults::Faults;
 use crate::log_view::{entry, value_in};
 use crate::state_machine::StateMachine;
@@ -188,9 +187,9 @@ impl Setup {
         self.answers_every_request && self.controller.is_some()
     }
 
-    /// A call in the language of the nodes.
-    pub fn call(&self, Call(in_rust): Call) -> &'static str {
-        self.declared.wording.iter().find(|it| it.0 == in_rust).map_or(in_rust, |it| it.1)
+    /// A finished hint, with its [calls](crate::call::Call) in the language of the nodes.
+    pub fn translated(&self, hint: String) -> String {
+        self.declared.wording.iter().fold(hint, |text, (rust, own)| text.replace(rust, own))
     }
 
     /// Number of nodes, with the controller.

@@ -13,10 +13,6 @@ use highwater_engine::model::{Checked, Model};
 use highwater_engine::symmetry::digest;
 use highwater_nodes::{Action, Fault, HintedCall as Call, Hosted, Level, Limit, Nodes, Value};
 
-/// The faults for which a result says whether they were tested.
-const OPTIONAL_FAULTS: [&str; 5] =
-    ["lose_disk", "controller", "torn_write", "corruption", "io_error"];
-
 pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     check(hello)?;
     let mut model = Nodes::new(hello.nodes, Config::usual());
@@ -101,6 +97,7 @@ fn check(hello: &Hello) -> Result<(), String> {
     let claims = |claim| hello.claims().contains(&claim);
     let actions = hello.controller.iter().chain([&hello.replica]).flat_map(|role| &role.actions);
     let is_option = |name| hello.options.iter().any(|it| it.name == name);
+    let reported = Hosted::reported_faults();
     let demands = [
         (hello.invariants.len() <= 32, "invariants: give at most 32"),
         (
@@ -108,8 +105,8 @@ fn check(hello: &Hello) -> Result<(), String> {
             "situations: give at most 32, without a dot in their names",
         ),
         (
-            hello.untested_faults.iter().all(|it| OPTIONAL_FAULTS.contains(&it.0)),
-            "untested_faults: give lose_disk, controller, torn_write, corruption or io_error",
+            hello.untested_faults.iter().all(|it| reported.contains(&it.0)),
+            &format!("untested_faults: give any of {}", reported.join(", ")),
         ),
         ((1..=8).contains(&hello.nodes), "nodes: give 1 to 8"),
         (

@@ -29,12 +29,12 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
         kind if kind == "epoch-decreased-in-log" || differ_only_in_epoch => format!(
             "If a new leader stores entries under its own epoch, as in Paxos, declare `{}`; entries are then compared \
              by their values.",
-            setup.call(Call::EXCEPT_EPOCH_ORDER)
+            Call::EXCEPT_EPOCH_ORDER
         ),
         "applied-hw-decreased" if setup.controller.is_some() && setup.checks(Part::FollowerHw) => {
             format!(
                 "If a follower may learn a lower HW from a new leader, as in Kafka, declare `{}`.",
-                setup.call(Call::EXCEPT_FOLLOWER_HW)
+                Call::EXCEPT_FOLLOWER_HW
             )
         }
         "stale-epoch-obeyed"
@@ -44,14 +44,14 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
         }
         "logs-stay-different" | "replica-stays-out" => format!(
             "If a node keeps no log, give it `{}`. If replicas need not catch up, declare `{}`.",
-            setup.call(Call::NO_LOG),
-            setup.call(Call::EXCEPT_CATCH_UP)
+            Call::NO_LOG,
+            Call::EXCEPT_CATCH_UP
         ),
         "no-write-accepted" | "no-live-leader" | "committed-entry-lost" if limits_crashes => {
             format!(
                 "If a restarted node needs its peers to recover, let `{}` say so; it then counts against the limit of \
                  crashes.",
-                setup.call(Call::IS_RECOVERING)
+                Call::IS_RECOVERING
             )
         }
         _ => return None,

@@ -219,8 +219,7 @@ impl LogWatch {
         while let Some(node) = self.applying.pop_first() {
             let Some(applied) = self.logs.of(node.into()).applied() else { continue };
             let machine = simulator.state_machine.as_deref();
-            let machine =
-                machine.unwrap_or_else(|| panic!("{}", simulator.call(Call::WITH_STATE_MACHINE)));
+            let machine = machine.unwrap_or_else(|| panic!("{}", Call::WITH_STATE_MACHINE));
             if self.checks_applied {
                 findings.tested[APPLIED_STATE.index()] += u64::from(applied.entries > 0);
                 let evidence =
@@ -345,7 +344,7 @@ impl LogWatch {
                 let words = format!(
                     "an entry is committed, but no node has led; mark the leader by {}, or `except` this invariant \
                      if there is none",
-                    simulator.call(Call::LEADING)
+                    Call::LEADING
                 );
                 findings.violations.push(Violation {
                     property: LEADER_BEFORE_COMMIT,

@@ -22,7 +22,7 @@ pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_o
 
 use crate::call::Call;
 use crate::recovery::{Recovered, Unjudged};
-use crate::setup::{Part, Setup};
+use crate::setup::Part;
 use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, MessageName, Request, Step};
@@ -41,7 +41,7 @@ use own::{COMMITTED_VALUES, LINEARIZABLE};
 use situations::Situations;
 
 /// The kind of a violation that a program has found itself.
-const REPORTED: &str = "reported";
+pub(crate) const REPORTED: &str = "reported";
 
 /// An entry that is in no node's log. That is a violation only if it lasts until the end of recovery.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -230,7 +230,7 @@ impl Checks {
         }
     }
 
-    pub fn end_recovery(&mut self, setup: &Setup, recovered: Recovered, findings: &mut Findings) {
+    pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
         let Recovered { is_read, is_written, ticks, stall, stuck, .. } = recovered;
         let is_excused =
             recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
@@ -270,7 +270,7 @@ impl Checks {
                 "no-read-answered",
                 format!(
                     "{ticks} ticks after faults stopped no {request}; if the protocol has no reads, {}",
-                    setup.call(Call::WITHOUT_READS)
+                    Call::WITHOUT_READS
                 ),
             ),
             None if stuck.is_empty() => return,

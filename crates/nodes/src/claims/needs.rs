@@ -13,12 +13,12 @@ pub(crate) enum Need {
 }
 
 impl Need {
-    pub fn in_words(self, setup: &Setup) -> String {
+    pub fn in_words(self) -> String {
         match self {
             Self::Reads => "clients that read".into(),
-            Self::Claim(claim) => format!("the claim {}", setup.call(claim)),
+            Self::Claim(claim) => format!("the claim {claim}"),
             Self::ControllerAnd(claim) => {
-                format!("a controller, and the claim {}", setup.call(claim))
+                format!("a controller, and the claim {claim}")
             }
         }
     }
