@@ -376,6 +376,30 @@ fn a_record_has_its_writes_value_or_a_digest() {
 }
 
 #[test]
+fn a_digest_may_equal_its_number_by_chance() {
+    for (requested, stored, code) in [
+        ([1, 2, 3, 4], [1, 1, 1, 1], 0),
+        ([1, 2, 3, 4], [7, 4, 3, 9], 0),
+        ([1, 2, 3, 4], [1, 2, 4, 3], 1),
+        ([1, 2, 3, 1], [1, 7, 8, 9], 1),
+    ] {
+        let mut all = lines(
+            "write v1; write v2; write v3; write v4; append 1 0 1 v1; append 1 1 1 v2; append 1 2 1 v3; append 1 3 1 v4; hw 1 4",
+        );
+        for (line, value) in all.iter_mut().zip(requested.into_iter().chain(stored)) {
+            line["value"] = value.into();
+        }
+        let words = if code == 0 { "taken for a digest" } else { "but its write has" };
+        require_with(
+            "",
+            &[trace(json!({"nodes": [1], "min_insync_replicas": 1}), &all)],
+            code,
+            words,
+        );
+    }
+}
+
+#[test]
 fn each_member_has_had_each_committed_record() {
     let (second, lacks) = ("append 2 1 1 v2", "the file of 3, a member of the ISR");
     let joins = "isr 1 2; append 1 1 1 v2; hw 1 2; isr 1 2 3";

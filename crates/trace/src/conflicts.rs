@@ -57,17 +57,10 @@ pub(super) fn altered_record(
     for (part, name) in [(Part::Value, "value"), (Part::Key, "key")] {
         let texts = sorted_texts(files, part);
         let form = Form::of(&texts);
-        // A write has several texts if it is a batch, or if its number is used again.
-        let writes = texts.chunk_by(|one, next| one.write == next.write);
-        for write in writes.filter(|it| verbatim(it).next().is_none()) {
-            let first = |is_stored| {
-                write.iter().find(|it| it.is_stored == is_stored).map(|it| (it.text, it.place))
-            };
-            let Some(((requested, other), (stored, place))) = first(false).zip(first(true)) else {
-                continue;
-            };
+        for (write, record) in mismatches(&texts) {
+            let (requested, stored) = (write.text, record.text);
             if form.may_be_digest(requested, stored) {
-                first_digest.get_or_insert(place);
+                first_digest.get_or_insert(record.place);
                 continue;
             }
             let [requested, stored] = [requested, stored].map(|it| Bytes::to_text(it.as_bytes()));
@@ -75,8 +68,8 @@ pub(super) fn altered_record(
                 format!("the record has the {name} {stored}, but its write has {requested}");
             return Some(Contradiction {
                 property: PropertyId::AckedDurability,
-                place,
-                other,
+                place: record.place,
+                other: write.place,
                 words,
             });
         }
@@ -115,6 +108,18 @@ fn verbatim<'t>(sorted: &[Text<'t>]) -> impl Iterator<Item = &'t str> {
     same.filter(|it| it[0].is_stored != it[it.len() - 1].is_stored).map(|it| it[0].text)
 }
 
+/// Each write that shares no text with its record, and that record.
+fn mismatches<'s, 't>(
+    sorted: &'s [Text<'t>],
+) -> impl Iterator<Item = (&'s Text<'t>, &'s Text<'t>)> {
+    // A write has several texts if it is a batch, or if its number is used again.
+    let writes = sorted.chunk_by(|one, next| one.write == next.write);
+    writes.filter(|it| verbatim(it).next().is_none()).filter_map(|write| {
+        let first = |is_stored| write.iter().find(|it| it.is_stored == is_stored);
+        first(false).zip(first(true))
+    })
+}
+
 /// The evidence that records are logged in the same form as writes.
 struct Form<'t> {
     requested: HashSet<&'t str>,
@@ -125,10 +130,15 @@ struct Form<'t> {
 impl<'t> Form<'t> {
     fn of(texts: &[Text<'t>]) -> Self {
         // Many hash functions map these to themselves.
-        let verbatim = verbatim(texts).filter(|it| !matches!(*it, "" | "0"));
+        let mut same: HashSet<_> = verbatim(texts).filter(|it| !matches!(*it, "" | "0")).collect();
+        // A short digest maps a few other numbers to themselves by chance, but then always.
+        let altered: HashSet<_> = mismatches(texts).map(|(write, _)| write.text).collect();
+        if same.len() < altered.len() && same.is_disjoint(&altered) {
+            same.retain(|it| it.parse::<i64>().is_err());
+        }
         Self {
             requested: texts.iter().filter(|it| !it.is_stored).map(|it| it.text).collect(),
-            longest_verbatim: verbatim.map(str::len).max(),
+            longest_verbatim: same.into_iter().map(str::len).max(),
         }
     }
 
