@@ -173,9 +173,11 @@ impl Session {
             let code = if is_rust || !line.ends_with("--rust-test") { 0 } else { 2 };
             self.run(&line.replace("FILE", &file), &[code]);
         }
-        let (limits, broken) = (night_of(300), self.kind.broken);
+        let broken = self.kind.broken;
+        // A clean result must test every invariant, and one in about 400 sequences tests `never-back`.
+        let limits = night_of(if broken.is_empty() { 5000 } else { 300 });
         let (code, text) = self.output(&format!(
-            "nightly --out out --regression findings {limits} --shrink-for 1s {model} {broken}"
+            "nightly --out out --seed 0 --regression findings {limits} --shrink-for 1s {model} {broken}"
         ));
         assert!(code <= 1 && text.lines().count() <= LINES_MAX, "nightly: {code}, {text}");
     }

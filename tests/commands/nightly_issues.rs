@@ -93,7 +93,7 @@ fn issues_of_an_earlier_release_are_recognized() {
     let before = github::issues(&folder);
     summary(&folder, "isr", &[("b", &["b"], &[]), ("prevented-by-r", &["prevented-by-r"], &[])]);
     assert_eq!(issues_after(&folder), before);
-    night(&folder, &["--program", &raw("states throws")]);
+    night(&folder, &["--seed", "0", "--program", &raw("states throws")]);
     let after = issues_after(&folder);
     assert!(
         after.len() == 3 && after[2].contains("replica.py:12"),
