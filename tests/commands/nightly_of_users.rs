@@ -124,3 +124,10 @@ fn a_harmless_scenario_shows_no_need_for_a_rule() {
     fs::write(&file, json.to_string()).unwrap();
     assert!(night(&folder, "").code(0).text().contains("1 of 1 rules caught\n"));
 }
+
+#[test]
+fn a_night_with_too_few_sequences_asks_for_more() {
+    let line = format!("nightly --out out --seed 0 --model async {}", night_of(1));
+    let printed = Folder::new().run(&line, 3).text();
+    assert!(printed.contains("next: raise --sequences"), "{printed}");
+}

@@ -241,7 +241,7 @@ impl Nightly {
             }
             summary::write(&result, &self.out);
         }
-        let text = Text { result: &result };
+        let text = Text { result: &result, limits_sequences: self.sequences.is_some() };
         if self.json {
             print_json(&json!(result))?;
         } else {

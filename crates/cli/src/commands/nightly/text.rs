@@ -14,6 +14,7 @@ const LETTERS_MAX: usize = 200;
 /// A finished run.
 pub(super) struct Text<'r> {
     pub(super) result: &'r NightlyResult,
+    pub(super) limits_sequences: bool,
 }
 
 impl Text<'_> {
@@ -114,6 +115,9 @@ impl Text<'_> {
             }
             NightlyVerdict::Incomplete if has_failed => {
                 "see the stages marked NOT RUN, and run again"
+            }
+            NightlyVerdict::Incomplete if self.limits_sequences => {
+                "raise --sequences and --for, so that the searches test every invariant"
             }
             NightlyVerdict::Incomplete => "raise --for, so that the searches test every invariant",
             NightlyVerdict::Interrupted => "run again, to the end",
