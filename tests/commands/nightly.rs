@@ -229,7 +229,11 @@ fn fuzz_findings_become_scenarios() {
            fi
            echo 'stat::number_of_executed_units: 5' >&2"#,
     );
-    place.nightly(&["--variant", "published"]).assert().code(1);
+    // Neither the corpus nor a search may find the bug first.
+    std::fs::remove_dir_all(place.path("corpus/isr_ops")).unwrap();
+    std::fs::create_dir(place.path("corpus/isr_ops")).unwrap();
+    let options = ["--without", "fence-waiting-writes", "--shard", "2/2", "--sequences", "1"];
+    place.nightly(&options).assert().code(1);
     let result = place.result();
     let stage = |name: &str| result.stages.iter().find(|stage| stage.name == name).unwrap();
     assert!(stage("fuzz isr_ops").did.contains("1 artifact"));
@@ -245,6 +249,7 @@ fn fuzz_findings_become_scenarios() {
         .iter()
         .find(|one| one.signature == "prevented-by-fence-waiting-writes")
         .unwrap();
+    assert_eq!(durability.stage, "fuzz isr_ops");
     assert!(durability.scenario.is_some() && durability.count > 0);
     assert!(result.findings.iter().all(|one| !one.signature.starts_with("fuzz-isr_ops")));
 }
