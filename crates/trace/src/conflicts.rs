@@ -5,6 +5,7 @@ use crate::file::{FileLine, TraceFile};
 use crate::line::Line;
 use highwater_invariants::PropertyId;
 use highwater_sim::Bytes;
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 
 const DIGESTS: &str = "the record differs from its write, and is taken for a digest. To have them compared, log both \
@@ -56,7 +57,7 @@ pub(super) fn altered_record(
     let mut first_digest = None;
     for (part, name) in [(Part::Value, "value"), (Part::Key, "key")] {
         let texts = sorted_texts(files, part);
-        let form = Form::of(&texts);
+        let form = LazyCell::new(|| Form::of(&texts));
         for (write, record) in mismatches(&texts) {
             let (requested, stored) = (write.text, record.text);
             if form.may_be_digest(requested, stored) {
@@ -154,7 +155,7 @@ impl<'t> Form<'t> {
         {
             return false;
         }
-        // Some programs abbreviate only long values.
+        // Some programs abbreviate only some values, with or without dots.
         let is_abbreviation = |short: &str, long: &str| {
             ["...", "…"].iter().any(|dots| {
                 short
