@@ -11,7 +11,11 @@ use highwater_tests::files::{files, project};
 use rayon::prelude::*;
 
 /// Every command, option and possible value that `--help` of the released versions lists.
-const OPTIONS: &str = concat!(include_str!("options.txt"), include_str!("options-850572b8.txt"));
+const OPTIONS: &str = concat!(
+    include_str!("options.txt"),
+    include_str!("options-850572b8.txt"),
+    include_str!("options-4ea14d30.txt")
+);
 /// Short runs that name every parameter, invariant, operation, rule and profile of each model.
 const MODELS: &str = include_str!("models.txt");
 const JSON_FIELDS: &str = include_str!("json-fields.txt");
@@ -75,8 +79,20 @@ fn a_missing_json_field_is_reported() {
 /// Unlike a shrunk run, a long one passes through most of the protocol, and names hundreds of its messages.
 #[test]
 fn unshrunk_findings_keep_their_results() {
-    let findings = files(project("tests/released/unshrunk/ef290e4c"));
-    assert!(findings.len() >= 20);
+    assert_results_are_kept("tests/released/unshrunk/ef290e4c", 20);
+}
+
+/// These runs of revision 2 of `isr:distributed` end with various cases.
+#[test]
+fn findings_of_responsive_keep_their_results() {
+    assert_results_are_kept("tests/released/unshrunk/4ea14d30", 12);
+    assert_results_are_kept("tests/released/shrunk/4ea14d30", 4);
+}
+
+/// Replays the findings in the folder `path`, which must have at least `count`.
+fn assert_results_are_kept(path: &str, count: usize) {
+    let findings = files(project(path));
+    assert!(findings.len() >= count);
     // A night only judges these files. `replay` would also explain each, which takes seconds.
     let folder = Folder::new();
     std::fs::create_dir_all(folder.path("corpus/regressions")).unwrap();

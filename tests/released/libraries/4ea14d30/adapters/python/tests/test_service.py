@@ -1,0 +1,207 @@
+"""The claims that a cluster serves, on variants of the example `isr.py`."""
+
+import json
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+Run = Callable[..., str]
+
+PROGRAM = """
+from isr import *
+class Busy(Broker):
+    def start(self, disk):
+        super().start(disk)
+        self.ends = dict.fromkeys(self.peers, 0)
+    def on_fetch(self, sender, epoch, end, round):
+        super().on_fetch(sender, epoch, end, round)
+        if self.lead and epoch == self.epoch:
+            if end[1] >= self.ends[sender]:
+                self.lead.caught_up.add(sender)
+            self.ends[sender] = len(self.log)
+    def local_read(self, read):
+        self.answer_log(read, [value for _, value in self.log[: self.hw]])
+class LagsOnce(Busy):
+    def lag(self):
+        super().lag()
+        if not self.lead.proposed:
+            self.cancel_timer("lag")
+class LearnsLate(Busy):
+    def on_records(self, sender, records, hw, **rest):
+        super().on_records(sender, records=records, hw=hw if records else 0, **rest)
+class Tidy(Busy):
+    def start(self, disk):
+        super().start(disk)
+        self.tidy()
+    def tidy(self):
+        self.set_timer("tidy", 70)
+class TidyAndFull(Tidy):
+    def write(self, value):
+        assert len(self.log) < 150, "the log is full"
+        super().write(value)
+class Patient(Broker):
+    def set_timer(self, name, ticks):
+        super().set_timer(name, 70 if name == "lag" else ticks)
+class Loyal(Controller):
+    def session(self):
+        self.begin_epoch()
+serve({}, "test", controller={}, rules=RULES, options={{"min_insync": Option("", 2)}}, claims={})
+"""
+# The library hides `load`, so a filter turns it into an option.
+KNOWS_OF_LOAD = """
+import os, sys
+if len(sys.argv) == 1:
+    script = '''sed -u '/"load":1/s/"busy":0/"busy":1/' | "$0" "$1" filtered'''
+    os.execvp("sh", ["sh", "-c", script, sys.executable, __file__])
+from highwater import Option
+from fixed_leader import *
+class Eager(Replica):
+    def start(self, disk):
+        super().start(disk)
+        if self.config.busy and self.id == 1:
+            self.broadcast("append", log=self.log)
+serve(Eager, "test", rules={"sync_before_send": ""}, options={"busy": Option("", 0)},
+      claims=["serving-under-load"], excepted={"stale-epoch-rejection": "one leader"})
+"""
+SERVICE = ["serving-under-load", "failing-over"]
+READERS = ["catching-up-without-writes", "local-reads", "committed-reads"]
+
+
+@pytest.mark.parametrize(
+    ("broker", "controller", "claims", "code", "words"),
+    [
+        ("Busy", "Controller", SERVICE + READERS, 0, "load in 1 sequence, failover in 2"),
+        ("Broker", "Loyal", [], 0, 'failover (claim "serving-under-load", "failing-over")'),
+        ("Broker", "Controller", SERVICE, 1, "stops waiting for {node-"),
+        ("Patient", "Controller", SERVICE, 1, "stops waiting for {node-"),
+        ("Busy", "Loyal", SERVICE, 1, "the controller, which still names node-"),
+        ("LagsOnce", "Controller", SERVICE, 1, "is down, but stays in the ISR"),
+        ("LearnsLate", "Controller", READERS, 1, "wait for the HW of node-"),
+        ("Busy", "Controller", ["losses-in-turn"], 0, ",losses_in_turn"),
+        ("Busy", "Controller", ["clock-resets"], 2, "needs `clock_drift`"),
+    ],
+)
+def test_each_claim_finds_its_bug(
+    highwater: Run,
+    examples: Path,
+    tmp_path: Path,
+    broker: str,
+    controller: str,
+    claims: list[str],
+    code: int,
+    words: str,
+) -> None:
+    shutil.copy(examples / "isr.py", tmp_path)
+    (tmp_path / "nodes.py").write_text(PROGRAM.format(broker, controller, claims))
+    assert words in highwater(code, "search --sequences 20 --shrink-for 1ms", "nodes.py")
+
+
+def test_only_a_given_load_outlasts_an_idle_timer(
+    highwater: Run, examples: Path, tmp_path: Path
+) -> None:
+    shutil.copy(examples / "isr.py", tmp_path)
+    (tmp_path / "nodes.py").write_text(PROGRAM.format("TidyAndFull", "Controller", SERVICE))
+    assert "idle timer (give --stress load)" in highwater(0, "search --sequences 3", "nodes.py")
+    search = "search --sequences 1 --stress load --shrink-for 1ms"
+    assert "the log is full" in highwater(1, search, "nodes.py")
+
+
+def test_a_claim_of_service_keeps_the_default_claim(highwater: Run, tmp_path: Path) -> None:
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Forgetful(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def write(self, value): self.acknowledge(value)\n"
+        "    def read(self, read): self.answer_value(read, None)\n"
+        f"serve(Forgetful, 'test', claims={SERVICE})\n"
+    )
+    assert "VIOLATED client-linearizability" in highwater(1, "search --sequences 20", "nodes.py")
+
+
+def operations(highwater: Run, options: str, program: Path) -> int:
+    return int(json.loads(highwater(0, f"search --json {options}", program))["operations"])
+
+
+def test_shards_agree_if_a_node_knows_of_load(
+    highwater: Run, examples: Path, tmp_path: Path
+) -> None:
+    shutil.copy(examples / "fixed_leader.py", tmp_path)
+    program = tmp_path / "nodes.py"
+    program.write_text(KNOWS_OF_LOAD)
+    search = "--profile guided --ops 10..30 --sequences 128 --invariant hw-monotonicity"
+    whole, *parts = (
+        operations(highwater, f"{search} --keep-going --shard {it}", program)
+        for it in ("1/1", "1/2", "2/2")
+    )
+    assert whole == sum(parts)
+
+
+def test_given_lengths_hold_even_if_they_are_the_default(highwater: Run, examples: Path) -> None:
+    search = "--ops 20..600 --sequences 6 --profile calm --invariant no-panic"
+    assert operations(highwater, search, examples / "isr.py") > 6 * 200
+
+
+BATCHING = """
+from highwater import *
+class Batching(Node):
+    queue = ()
+    def start(self, disk): pass
+    def write(self, value):
+        if {} or not self.queue: self.set_timer("flush", 3)
+        self.queue += (value,)
+    def flush(self):
+        for value in self.queue: self.acknowledge(value)
+        self.queue = ()
+serve(Batching, "it", nodes=1, claims=["without-reads", "responsive"], responsive_within={})
+"""
+
+
+@pytest.mark.parametrize(
+    ("restarts", "bounds", "code", "parts"),
+    [
+        (False, None, 0, ["responsive in", "64 ticks for an answer"]),
+        (False, (10, 2), 1, ["stress lone-write", "2 ticks for an answer, after 10 to settle"]),
+        (True, None, 1, ["waits at node-1 since tick", 'restarts "flush"', "(3), and {queue: ["]),
+    ],
+)
+def test_a_stall_shows_its_request_and_the_fields(
+    highwater: Run,
+    tmp_path: Path,
+    restarts: bool,
+    bounds: tuple[int, int] | None,
+    code: int,
+    parts: list[str],
+) -> None:
+    (tmp_path / "nodes.py").write_text(BATCHING.format(restarts, bounds))
+    text = highwater(code, "search --sequences 8", "nodes.py")
+    assert all(part in text for part in parts), text
+
+
+@pytest.mark.parametrize(("answer", "code"), [("self.fail_write(value)", 0), ("pass", 1)])
+def test_a_failure_is_an_answer(highwater: Run, tmp_path: Path, answer: str, code: int) -> None:
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Unsure(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def write(self, value):\n"
+        f"        if value == 1: {answer}\n"
+        "        else: self.acknowledge(value)\n"
+        "serve(Unsure, 'it', nodes=1, claims=['without-reads', 'answering-every-request'])\n"
+    )
+    text = highwater(code, "search --sequences 30", "nodes.py")
+    assert ("earlier requests in" in text) == (code == 0), text
+
+
+def test_the_text_of_an_assertion_is_unchanged(highwater: Run, tmp_path: Path) -> None:
+    words = "expected an ALL_ISR write in epoch 3"
+    (tmp_path / "nodes.py").write_text(
+        "from highwater import *\n"
+        "class Failing(Node):\n"
+        "    def start(self, disk): pass\n"
+        "    def view(self): return Log(0, [], 0)\n"
+        f"    def write(self, value): raise ValueError({words[:12]!r} + {words[12:]!r})\n"
+        "serve(Failing, 'it', claims=['without-reads'], epoch='term')\n"
+    )
+    assert words in highwater(1, "search --sequences 8", "nodes.py")
