@@ -1,14 +1,15 @@
-//! Applies steps and faults to the nodes of `isr:distributed`, and checks all invariants. A violation is a bug.
+//! Applies steps and faults to the nodes of `isr:distributed`, and checks all invariants. An input also chooses its
+//! configuration and its test of progress. A violation is a bug.
 
 #![no_main]
 
 use highwater_fuzz::from_environment;
-use highwater_isr_distributed::{Broker, model};
+use highwater_isr_distributed::{Broker, registration};
 use highwater_nodes::Nodes;
 use libfuzzer_sys::fuzz_mutator;
 use std::sync::LazyLock;
 
-static MODEL: LazyLock<Nodes<Broker>> = LazyLock::new(|| from_environment(model()));
+static MODEL: LazyLock<Nodes<Broker>> = LazyLock::new(|| from_environment(registration().model));
 
 highwater_fuzz::protocol_target!(
     init: {

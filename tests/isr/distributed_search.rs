@@ -1,10 +1,7 @@
-//! The search and the mutator reach the other clusters and the late messages of `isr:distributed`.
+//! The search reaches the other clusters and the late messages of `isr:distributed`.
 
 use crate::support::command::{Folder, Printed, run};
 use crate::support::files::project;
-use highwater::isr_distributed::{Broker, model};
-use highwater::model::{Checked, without};
-use highwater::nodes::Nodes;
 
 #[test]
 fn only_parameters_that_are_not_given_vary() {
@@ -34,18 +31,6 @@ fn stragglers_find_a_message_of_an_earlier_epoch_or_process() {
         let search = "search --model isr:distributed --profile stragglers --sequences 20000";
         run(&format!("{search} --without {rule} --shrink-for 1ms --json"), 1);
     }
-}
-
-#[test]
-fn the_mutator_finds_a_race_without_any_feedback() {
-    let (model, codec) =
-        (without(&model(), "keep-proposal").unwrap(), Nodes::<Broker>::usual_codec());
-    let (mut data, mut size) = ([0; 4096], 0);
-    assert!((0..5000).any(|seed| {
-        size = model.mutate(&mut data, size, 1001, seed);
-        assert!(size <= 1001);
-        !codec.decode(&model, &data[..size]).unwrap().verdict().is_clean()
-    }));
 }
 
 #[test]

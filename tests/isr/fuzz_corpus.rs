@@ -262,6 +262,13 @@ fn mutants_are_canonical_inputs() {
 }
 
 #[test]
+fn some_mutants_of_an_empty_input_are_whole_runs() {
+    let mutant = |seed| mutate::mutant(&[], 4096, Rules::default(), &mut Dice::new(seed, 0));
+    let long = (0..1000).filter(|&seed| decode(&mutant(seed)).unwrap().operations.len() >= 20);
+    assert!((100..500).contains(&long.count()));
+}
+
+#[test]
 fn minimizing_keeps_coverage_in_any_order() {
     let mut inputs: Vec<_> =
         seeds().into_iter().map(|(_, bytes)| decode(&bytes).unwrap()).take(60).collect();

@@ -7,6 +7,7 @@ mod any_network;
 mod arbitrary;
 mod authoritative_reads;
 mod distributed;
+mod distributed_fuzzing;
 mod distributed_reports;
 mod distributed_search;
 mod equal_values;

@@ -79,6 +79,7 @@ pub(crate) struct Setup {
     pub response_bounds: Option<[u32; 2]>,
     pub sends_snapshots: bool,
     pub is_proved_nightly: bool,
+    pub fuzzes_parameters: bool,
     /// The test of progress at the end of this run.
     pub stress: Stress,
     /// A bit for each situation that the checks count. Only a search counts, and in all its configurations the same.

@@ -1,19 +1,35 @@
 //! Mutates the operations of inputs instead of their bytes.
 
 use super::{FUZZ_INPUT_VERSION, HEADER, OPERATIONS_MAX, RECORD, encode, header, scenario};
-use crate::{Operation, Rules, Settings};
+use crate::{Generator, Operation, Rules, Settings};
 use arbitrary::Unstructured;
 use highwater_base::dice::Dice;
+use highwater_engine::search::Source;
 
 type Input = highwater_fuzzing::Records<{ HEADER - 5 }>;
+
+/// One in so many mutants is a run of a search. Its operations fit each other, which small changes take long to achieve.
+const GENERATED_ONE_IN: u32 = 2;
 
 /// A mutant of `bytes` with at most `max_size` bytes and these `rules`. Invalid bytes are first replaced by an input
 /// without operations.
 pub fn mutant(bytes: &[u8], max_size: usize, rules: Rules, dice: &mut Dice) -> Vec<u8> {
+    if dice.chance(1, GENERATED_ONE_IN)
+        && let Some(input) = generated(rules, dice)
+    {
+        return canonical(input, max_size, rules);
+    }
     let input = split(bytes);
     let with_arbitrary_parts =
         dice.chance(1, 4).then(|| with_arbitrary_parts(&input, dice)).flatten();
     canonical(with_arbitrary_parts.unwrap_or_else(|| input.mutated(dice)), max_size, rules)
+}
+
+/// A run as a search draws it. `None` if it does not fit into an input.
+fn generated(rules: Rules, dice: &mut Dice) -> Option<Input> {
+    let generator = Generator { rules, ..Generator::default() };
+    let scenario = generator.draw(dice.below(u32::MAX).into(), 0, Vec::new());
+    Some(split(&encode(&scenario).ok()?))
 }
 
 /// Inserts a few arbitrary operations, or replaces the whole configuration. They reach the large numbers that changes

@@ -1,7 +1,9 @@
-//! Fuzz inputs: a byte for the initial state, then four for each step.
+//! Fuzz inputs: perhaps a [`header`], a byte for the initial state, then four for each step.
 //!
 //! They are the step's kind, its node, and in two bytes its index among the possible steps of that kind at that node.
 //! So a mutation changes one step, and the later ones keep their meaning.
+
+mod header;
 
 use crate::step::{self, OPTIONAL};
 use crate::world::{Effects, Simulator, World};
@@ -12,12 +14,19 @@ use highwater_engine::model::{Kind, Model, Operation, Outcome};
 use highwater_engine::run::{Scenario, caught};
 use highwater_engine::search::SequenceOptions;
 use highwater_fuzzing::{Records, variant};
+use std::borrow::Cow;
 
 /// Maximum number of steps in an input; the rest is ignored.
 const STEPS_MAX: usize = 1024;
 
 /// One in so many mutations changes single steps. Only those cut links, pause nodes and lose messages.
 const BLIND_ONE_IN: u32 = 5;
+
+/// One in so many of the other mutations begins a new run in another configuration, if inputs have parameters.
+const RECONFIGURED_ONE_IN: u32 = 6;
+
+/// A mutant ends with the stress that a search gives to one of so many first sequences.
+const STRESS_SEQUENCES: u32 = 1024;
 
 /// A step's first byte is taken modulo this. The low values name a kind each; the rest mean deliveries and timeouts.
 const CODES: usize = 3 * OPTIONAL.start;
@@ -41,24 +50,53 @@ fn split(bytes: &[u8]) -> Records<1> {
 /// Mutates whole steps of a fuzz input, for `libfuzzer_sys::fuzz_mutator!`. Returns the new size. It knows no model, so
 /// [`Nodes::mutate`] finds far more.
 pub fn mutate(data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
-    store(&split(&data[..size]).mutated(&mut Dice::new(seed.into(), 0)), data, max_size)
+    let (header, run) = header::split(&data[..size]);
+    let mutant = split(run).mutated(&mut Dice::new(seed.into(), 0));
+    store(header.to_vec(), &mutant, data, max_size)
 }
 
 impl<N: Node> Nodes<N> {
+    /// Lets each fuzz input store its parameters. [`Nodes::mutate`] then draws them as a search does: one of
+    /// [`Nodes::with_configurations`], and a test of the progress that the model claims. The fuzz target must use that
+    /// mutator, since a change of single bytes could choose any value. Inputs without parameters keep their meaning.
+    #[must_use]
+    pub const fn with_fuzzed_parameters(mut self) -> Self {
+        self.setup.fuzzes_parameters = true;
+        self
+    }
+
     /// Mutates a fuzz input of this model, for `libfuzzer_sys::fuzz_mutator!`. Usually it cuts the run, and continues
     /// as a search would. Returns the new size.
     pub fn mutate(&self, data: &mut [u8], size: usize, max_size: usize, seed: u32) -> usize {
-        let (mut input, mut dice) = (split(&data[..size]), Dice::new(seed.into(), 1));
+        let mut dice = Dice::new(seed.into(), 1);
         if dice.chance(1, BLIND_ONE_IN) {
             return mutate(data, size, max_size, seed);
         }
+        let target = variant(self);
+        let (mut model, mut run) =
+            header::read(&target, &data[..size]).unwrap_or((Cow::Borrowed(&target), &[]));
+        let mut header = Vec::new();
+        if self.setup.fuzzes_parameters {
+            // The target reports a node that panics at its start.
+            if dice.chance(1, RECONFIGURED_ONE_IN)
+                && let Ok(drawn) = caught(|| generate::configuration(&target, &mut dice))
+            {
+                model = Cow::Owned(drawn);
+                run = &[];
+            }
+            let sequence = dice.below(STRESS_SEQUENCES).into();
+            let setup = &mut model.to_mut().setup;
+            setup.stress = self.setup.stress.of_sequence(setup, &dice, sequence);
+            header = header::of(&model);
+        }
+        let mut input = split(run);
         let longest = (*self.setup.lengths.end()).min(STEPS_MAX as u32);
         // Half of the longest run of a search is kept at most, and half is new.
         let kept = dice.below((input.records.len() as u32).min(longest / 2) + 1);
         input.records.truncate(kept as usize);
         // The target reports a panic, with the steps up to there.
-        let _ = caught(|| continue_run(&variant(self), &mut input, dice));
-        store(&input, data, max_size)
+        let _ = caught(|| continue_run(&model, &mut input, dice));
+        store(header, &input, data, max_size)
     }
 }
 
@@ -93,8 +131,10 @@ fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dic
 }
 
 /// Copies the bytes that fit, and returns their number.
-fn store(input: &Records<1>, data: &mut [u8], max_size: usize) -> usize {
-    let bytes = [&input.settings[..], input.records.as_flattened()].concat();
+fn store(header: Vec<u8>, run: &Records<1>, data: &mut [u8], max_size: usize) -> usize {
+    let mut bytes = header;
+    bytes.extend(run.settings);
+    bytes.extend(run.records.as_flattened());
     let size = bytes.len().min(max_size).min(data.len());
     data[..size].copy_from_slice(&bytes[..size]);
     size
@@ -151,14 +191,15 @@ fn played<N: Node>(model: &Nodes<N>, input: &Records<1>) -> Option<(Scenario<Nod
 
 impl<N: Node> Codec<Nodes<N>> for StepBytes {
     fn decode(&self, model: &Nodes<N>, bytes: &[u8]) -> Result<Scenario<Nodes<N>>, String> {
-        Ok(played(model, &split(bytes)).ok_or("the model has no initial state")?.0)
+        let (model, run) = header::read(model, bytes)?;
+        Ok(played(&model, &split(run)).ok_or("the model has no initial state")?.0)
     }
 
     fn encode(&self, scenario: &Scenario<Nodes<N>>) -> Result<Vec<u8>, String> {
         let Scenario { model, start, operations } = scenario;
         let mut world = model.start(*start).ok_or("it has no such initial state")?.world;
-        let mut bytes =
-            vec![u8::try_from(*start).map_err(|_| "its initial state does not fit into a byte")?];
+        let mut bytes = if model.setup.fuzzes_parameters { header::of(model) } else { Vec::new() };
+        bytes.push(u8::try_from(*start).map_err(|_| "its initial state does not fit into a byte")?);
         if operations.len() > STEPS_MAX {
             return Err(format!("it has more than {STEPS_MAX} operations"));
         }
