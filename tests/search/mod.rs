@@ -6,3 +6,4 @@ mod explanations;
 mod regressions;
 mod shards;
 mod shrinking;
+mod stale;

@@ -1,7 +1,8 @@
 //! Replays every counterexample in `corpus/regressions/`: each has its expected violation at its expected operation,
 //! and none of its operations can be removed.
 
-use crate::support::files::regressions;
+use super::stale::{self, Stale};
+use crate::support::files::{files, project, regressions};
 use highwater::async_primary::AsyncPrimaryModel;
 use highwater::explore::Exploration;
 use highwater::invariants::{InvariantId, Selection};
@@ -18,19 +19,41 @@ use highwater_base::test_size::sized;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// The scenarios of one model, each with its file.
+/// The regressions of one model, each with its file.
 fn scenarios<M: Checked>(model: &M) -> Vec<(PathBuf, ScenarioFile<M>)> {
+    scenarios_among(model, &regressions())
+}
+
+fn scenarios_among<M: Checked>(model: &M, files: &[PathBuf]) -> Vec<(PathBuf, ScenarioFile<M>)> {
     let heading = |file: &PathBuf| Heading::of(&std::fs::read_to_string(file).unwrap());
-    let is_of_it = |file: &PathBuf| heading(file).model == Some(model.name().into());
-    let files = regressions().into_iter().filter(is_of_it);
-    files.map(|file| (file.clone(), ScenarioFile::read(model, &file).unwrap())).collect()
+    let own = files.iter().filter(|file| heading(file).model == Some(model.name().into()));
+    own.map(|file| (file.clone(), ScenarioFile::read(model, file).unwrap())).collect()
+}
+
+/// Calls a generic function for each model, and collects the results.
+macro_rules! for_all_models {
+    ($function:ident($($argument:expr),*)) => {{
+        let mut all = vec![$function(&IsrModel::default(), $($argument),*)];
+        all.extend(Preset::ALL.map(|preset| $function(&KipModel::of(preset), $($argument),*)));
+        all.push($function(&AsyncIsrModel::default(), $($argument),*));
+        all.push($function(&AsyncPrimaryModel::default(), $($argument),*));
+        all.push($function(&RaftModel::default(), $($argument),*));
+        all.extend(kraft::Preset::ALL.map(|it| $function(&KraftModel::of(it), $($argument),*)));
+        all.push($function(&WalModel::default(), $($argument),*));
+        all.push($function(&highwater::isr_distributed::model(), $($argument),*));
+        all.push($function(&highwater::isr_fetch::model(), $($argument),*));
+        all
+    }};
 }
 
 /// Checks the first scenario of a model and then one in `step`. Returns the number of all.
 fn each<M: Checked>(model: &M, step: usize, check: fn(&Path, &ScenarioFile<M>)) -> usize {
     let scenarios = scenarios(model);
     for (file, scenario) in scenarios.iter().step_by(step) {
-        check(file, scenario);
+        // `every_regression_has_its_expected_result` fails for the others.
+        if scenario.judge() == Some(true) {
+            check(file, scenario);
+        }
     }
     scenarios.len()
 }
@@ -41,28 +64,25 @@ macro_rules! with_all_scenarios {
         with_all_scenarios!($check; 1)
     };
     ($check:ident; $step:expr) => {
-        let mut models = vec![each(&IsrModel::default(), $step, $check)];
-        models.extend(Preset::ALL.map(|preset| each(&KipModel::of(preset), $step, $check)));
-        models.push(each(&AsyncIsrModel::default(), $step, $check));
-        models.push(each(&AsyncPrimaryModel::default(), $step, $check));
-        models.push(each(&RaftModel::default(), $step, $check));
-        models.extend(kraft::Preset::ALL.map(|preset| each(&KraftModel::of(preset), $step, $check)));
-        models.push(each(&WalModel::default(), $step, $check));
-        models.push(each(&highwater::isr_distributed::model(), $step, $check));
-        models.push(each(&highwater::isr_fetch::model(), $step, $check));
-        assert_eq!(models.iter().sum::<usize>(), regressions().len());
+        let counts = for_all_models!(each($step, $check));
+        assert_eq!(counts.iter().sum::<usize>(), regressions().len());
     };
 }
 
 #[test]
 fn every_regression_has_its_expected_result() {
-    fn replay<M: Checked>(file: &Path, scenario: &ScenarioFile<M>) {
-        assert!(scenario.expectation.is_some(), "{}", file.display());
-        let verdict = run(&scenario.scenario, scenario.usual());
-        assert_eq!(scenario.judge(), Some(true), "{}: {:?}", file.display(), verdict.failures);
+    fn judged<M: Checked>(model: &M, files: &[PathBuf]) -> Vec<Option<Stale>> {
+        let all = scenarios_among(model, files);
+        all.iter().map(|(file, content)| Stale::of(file, content, model)).collect()
     }
-    assert!(regressions().len() >= 55, "{} files", regressions().len());
-    with_all_scenarios!(replay);
+    let mut all = regressions();
+    assert!(all.len() >= 55, "{} files", all.len());
+    all.extend(files(project("models/isr-distributed/scenarios")));
+    all.extend(files(project("tests/isr")));
+    all.retain(|file| file.extension().is_some_and(|it| it == "json"));
+    let results: Vec<_> = for_all_models!(judged(&all)).into_iter().flatten().collect();
+    assert_eq!(results.len(), all.len());
+    stale::require_none(results.into_iter().flatten().collect());
 }
 
 #[test]
