@@ -6,12 +6,8 @@ mod five_invariants;
 mod five_invariants_distributed;
 mod isr;
 mod nodes;
+mod property_test;
 mod search;
 mod smoke;
 
 use highwater_tests as support;
-
-/// The folder for failing runs.
-fn findings() -> std::path::PathBuf {
-    support::files::project("findings")
-}

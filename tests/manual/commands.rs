@@ -17,8 +17,9 @@ use std::path::Path;
 const SCENARIO_FILES: &str = include_str!("../../docs/reference/scenario-files.md");
 
 const README: &[(Ends, &str)] = &[
-    // The jobs of `.ci/run` run these five.
+    // The jobs of `.ci/run` run these six.
     (Elsewhere, "cargo invariants"),
+    (Elsewhere, "cargo distributed"),
     (Elsewhere, "cargo test --release"),
     (Elsewhere, "cargo install cargo-fuzz --locked"),
     (Elsewhere, "cargo fuzz run isr_ops"),

@@ -1,0 +1,91 @@
+//! Runs the property tests of both ISR models, and reports their failures.
+
+use highwater::invariants::{InvariantId, Selection};
+use highwater::model::Checked;
+use highwater::picture::{Picture, TEXT_WIDTH};
+use highwater::run::{Scenario, run};
+use highwater::scenario::ScenarioFile;
+use highwater::strategy::persist;
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// A test without a violation passes only if it has exercised each of its invariants this often.
+const TESTED_MIN: u64 = 1000;
+
+/// Fails with the shrunk run of the first violation, which it saves in `findings/`.
+#[track_caller]
+pub fn require_clean<M: Checked>(
+    scenarios: &impl Strategy<Value = Scenario<M>>,
+    invariants: Selection,
+    cases: u32,
+) {
+    if let Some(case) = counterexample(scenarios, invariants, cases) {
+        panic!("{}", report(&case, invariants, &findings()));
+    }
+}
+
+/// Returns a violation of `invariant`. Fails unless there is one, and its report blames the lack of `rule`.
+#[track_caller]
+pub fn require_violation<M: Checked>(
+    scenarios: &impl Strategy<Value = Scenario<M>>,
+    invariant: InvariantId,
+    rule: &str,
+    cases: u32,
+) -> Scenario<M> {
+    let only = Selection::only(invariant);
+    let case = counterexample(scenarios, only, cases).expect("a violation");
+    let text = report(&case, only, tempfile::tempdir().unwrap().path());
+    for line in [format!("VIOLATED {}", invariant.name()), format!("PREVENTED BY {rule}")] {
+        assert!(text.contains(&line), "{line:?} is missing:\n{}", report(&case, only, &findings()));
+    }
+    case
+}
+
+/// The smallest violation that proptest finds. `PROPTEST_RNG_SEED` selects other cases, and `PROPTEST_CASES` more.
+fn counterexample<M: Checked>(
+    scenarios: &impl Strategy<Value = Scenario<M>>,
+    invariants: Selection,
+    cases: u32,
+) -> Option<Scenario<M>> {
+    let mut config = Config { failure_persistence: None, ..Config::default() };
+    config.cases = config.cases.max(cases);
+    if config.rng_seed == RngSeed::Random {
+        config.rng_seed = RngSeed::Fixed(0);
+    }
+    let tested = RefCell::new(BTreeMap::new());
+    let result = TestRunner::new(config).run(scenarios, |case| {
+        let verdict = run(&case, invariants);
+        for invariant in case.model.properties().into_iter().filter(|&it| invariants.contains(it)) {
+            *tested.borrow_mut().entry(invariant.name()).or_insert(0) +=
+                verdict.tested[invariant.index()];
+        }
+        prop_assert!(verdict.failures.is_empty());
+        Ok(())
+    });
+    let tested = tested.into_inner();
+    match result {
+        Ok(()) if tested.values().min() >= Some(&TESTED_MIN) => None,
+        Err(TestError::Fail(_, case)) => Some(case),
+        other => panic!("an invariant was tested too seldom: {tested:?}, {other:?}"),
+    }
+}
+
+/// Shrinks a counterexample, saves it as a scenario file in `folder`, and draws it.
+fn report<M: Checked>(case: &Scenario<M>, invariants: Selection, folder: &Path) -> String {
+    let verdict = run(case, invariants);
+    let path = persist(case, &verdict.failures[0], folder).unwrap();
+    let file = ScenarioFile::read(&case.model, &path).unwrap();
+    assert_eq!(file.judge(), Some(true), "the saved file must repeat the violation");
+    let run = Picture::of(&file).text_of_a_finding(TEXT_WIDTH);
+    // An installed `highwater` would lack the change that has caused this.
+    format!("{run}\ncargo run --release -- replay {}", path.display())
+}
+
+/// The folder `findings` of the repository.
+fn findings() -> PathBuf {
+    let mut folders = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    folders.find(|it| it.ends_with("tests")).unwrap().with_file_name("findings")
+}
