@@ -4,13 +4,14 @@ use highwater::invariants::{InvariantId, Selection};
 use highwater::model::Checked;
 use highwater::picture::{Picture, TEXT_WIDTH};
 use highwater::run::{Scenario, run};
-use highwater::scenario::ScenarioFile;
-use highwater::strategy::persist;
+use highwater::scenario::Finding;
+use highwater::search::shrink::{Shrinker, Target};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 /// A test without a violation passes only if it has exercised each of its invariants this often.
 const TESTED_MIN: u64 = 1000;
@@ -22,9 +23,16 @@ pub fn require_clean<M: Checked>(
     invariants: Selection,
     cases: u32,
 ) {
-    if let Some(case) = counterexample(scenarios, invariants, cases) {
-        panic!("{}", report(&case, invariants, &findings()));
+    static IS_DRAWN: AtomicBool = AtomicBool::new(false);
+    let Some(case) = counterexample(scenarios, invariants, cases) else { return };
+    let is_repetition = IS_DRAWN.swap(true, Relaxed) && invariants != case.model.usual();
+    let text = report(&case, invariants, &findings());
+    let mut lines: Vec<_> = text.lines().collect();
+    if is_repetition {
+        // One mistake often fails several tests. The violation and the command are enough for the later ones.
+        lines.drain(2..lines.len() - 1);
     }
+    panic!("{}", lines.join("\n"));
 }
 
 /// Returns a violation of `invariant`. Fails unless there is one, and its report blames the lack of `rule`.
@@ -76,10 +84,10 @@ fn counterexample<M: Checked>(
 /// Shrinks a counterexample, saves it as a scenario file in `folder`, and draws it.
 fn report<M: Checked>(case: &Scenario<M>, invariants: Selection, folder: &Path) -> String {
     let verdict = run(case, invariants);
-    let path = persist(case, &verdict.failures[0], folder).unwrap();
-    let file = ScenarioFile::read(&case.model, &path).unwrap();
-    assert_eq!(file.judge(), Some(true), "the saved file must repeat the violation");
-    let run = Picture::of(&file).text_of_a_finding(TEXT_WIDTH);
+    let shrunk = Shrinker::new(Target::of(&verdict.failures[0]), || true).shrink(case).unwrap();
+    let finding = Finding::new(&shrunk, None);
+    let path = finding.save(folder).expect("the saved file must repeat the violation");
+    let run = Picture::of(&finding.file).text_of_a_finding(TEXT_WIDTH);
     // An installed `highwater` would lack the change that has caused this.
     format!("{run}\ncargo run --release -- replay {}", path.display())
 }

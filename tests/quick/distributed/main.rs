@@ -2,7 +2,6 @@
 
 extern crate self as highwater;
 
-use highwater_cli::strategy;
 use highwater_engine::{model, run, scenario, search};
 use highwater_invariants as invariants;
 use highwater_isr_distributed as isr_distributed;
