@@ -49,3 +49,21 @@ fn a_file_of_another_programs_model_is_recognized() {
     let typos = error("raft", &json!({}), &json!([{"op": "tick"}, {"op": "tik"}, {"op": "tock"}]));
     assert!(typos.contains("unknown operation \"tik\""), "{typos}");
 }
+
+#[test]
+fn a_misspelt_message_gets_those_of_its_link() {
+    for op in ["deliver", "drop", "duplicate"] {
+        let folder = Folder::new();
+        let file = json!({
+            "format": "highwater-scenario/2", "model": "isr:distributed", "operations": [
+                {"op": "timeout", "node": "node-1", "timer": "lag"},
+                {"op": op, "from": "node-1", "to": "controller", "message": "AlterIsr"},
+                {"op": "write", "node": "node-1", "value": "v1"},
+            ],
+        });
+        folder.write("file.json", file.to_string());
+        let text = folder.run("replay file.json", 0).text();
+        let (_, hint) = text.split_once("no such message; expected").expect(&text);
+        assert!(hint.lines().next().unwrap().contains("Propose"), "{text}");
+    }
+}

@@ -5,6 +5,7 @@ mod clocks;
 mod context;
 mod disk_faults;
 mod down_log;
+mod hints;
 mod identity;
 mod input;
 mod limits;
