@@ -87,6 +87,8 @@ pub struct Rung {
     pub reached: Vec<&'static str>,
     /// Whether no request succeeds, although the bounds have some, and the model claims to serve them.
     pub is_idle: bool,
+    /// Each kind of requests within the bounds, as in `LOCAL read`, and whether one has succeeded.
+    pub requests: Vec<(&'static str, bool)>,
     /// The fields outside a node's `Hash` that have too many values for a complete audit.
     pub unaudited: Vec<String>,
 }
@@ -107,6 +109,7 @@ impl Default for Rung {
             settings: Vec::new(),
             reached: Vec::new(),
             is_idle: false,
+            requests: Vec::new(),
             unaudited: Vec::new(),
         }
     }

@@ -178,6 +178,10 @@ impl Clients {
         }
     }
 
+    pub fn is_open(&self, request: Request) -> bool {
+        self.open.iter().any(|&(open, _)| open == request)
+    }
+
     /// Whether some request has had no answer.
     pub const fn has_open(&self) -> bool {
         !self.open.is_empty()

@@ -42,7 +42,8 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
     match report.exit() {
         Exit::Clean => {
             let proved = report.sentence(report.largest()[0][0]);
-            return (journal.ending(), format!("{}. {proved}", report.effort()));
+            let unserved = report.unserved().map_or(String::new(), |it| format!(" {it}."));
+            return (journal.ending(), format!("{}. {proved}{unserved}", report.effort()));
         }
         // A short nightly run, or a large cluster, is no less complete than without this stage.
         Exit::Undecided => return (Ending::LeftOut, report.conclusion()),

@@ -88,6 +88,12 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         self.given().next().is_some() && self.given().all(|it| it.is_idle)
     }
 
+    /// A line with the kinds of requests that succeed in no proved rung of the given cluster, if there are any.
+    pub(crate) fn unserved(&self) -> Option<String> {
+        let kinds = never_succeeded(self.given());
+        (!kinds.is_empty()).then(|| format!("NEVER SUCCEEDED: any {}", kinds.join(", any ")))
+    }
+
     pub(crate) fn exit(&self) -> Exit {
         self.verdict().0
     }
@@ -241,6 +247,9 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         if let Some(growth) = self.ladder.rungs.iter().find_map(|it| it.growth.as_ref()) {
             text.push_str(&format!("{growth}. {ENDLESS}\n"));
         }
+        if let Some(unserved) = self.unserved() {
+            text.push_str(&format!("{unserved}\n"));
+        }
         if self.is_idle() {
             text.push_str(IDLE);
         }
@@ -286,6 +295,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
                 "growth": rung.growth,
                 "states": rung.states,
                 "reached": rung.reached,
+                "never_succeeded": never_succeeded([rung]),
             })
         });
         let mut json = json!({
@@ -299,6 +309,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
             "counterexample": finding.map(counterexample_json),
             "left_out": self.left_out(),
             "never_reached": self.situations()[2],
+            "never_succeeded": never_succeeded(self.given()),
             "not_tested": self.untested(false),
             "never_seen": self.untested(true),
             "not_checked": self.not_checked(),
@@ -345,6 +356,18 @@ fn add_furthest<'r>(shown: &mut Vec<&'r Rung>, rungs: &[&'r Rung], most: usize) 
         let best = rungs.iter().filter(|it| !shown.contains(it)).min_by_key(|it| Reverse(news(it)));
         shown.extend(best.filter(|it| added == 0 || news(it) > 0));
     }
+}
+
+/// The kinds of requests that some of these rungs have, and that succeed in none.
+fn never_succeeded<'r>(rungs: impl IntoIterator<Item = &'r Rung>) -> Vec<&'static str> {
+    let requests: Vec<_> = rungs.into_iter().flat_map(|it| &it.requests).copied().collect();
+    let mut kinds = Vec::new();
+    for &(kind, _) in &requests {
+        if !requests.contains(&(kind, true)) && !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
+    }
+    kinds
 }
 
 fn result_of(rung: &Rung) -> &'static str {

@@ -41,7 +41,7 @@ pub(super) struct LogWatch {
     applying: Set<Id>,
     /// The nodes that the controller may elect, if `electable-has-committed` is checked and holds so far.
     pub electable: Option<Electable>,
-    weak: WeakRequests,
+    pub(super) weak: WeakRequests,
     /// Those of `leader-writes` and `weak-reads` that are checked and hold so far.
     of_weak: Selection,
     /// The kinds of messages seen with a nonzero epoch. Needed only if a program's epoch 0 may mean "no epoch".

@@ -25,7 +25,7 @@ use crate::recovery::{Recovered, Unjudged};
 use crate::setup::Part;
 use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
-use crate::{Answer, Id, MessageName, Request, Step};
+use crate::{Answer, Id, Level, MessageName, Request, Step};
 use commits::Commits;
 use common::{COMMON, RECOVERY};
 use highwater_engine::model::Words;
@@ -97,6 +97,11 @@ impl Checks {
     #[inline]
     pub fn situations(&self) -> Option<&Situations> {
         self.situations.as_deref()
+    }
+
+    /// The level of an open request, if that is weak and the log is checked.
+    pub fn weak_level(&self, request: Request) -> Option<Level> {
+        self.log.as_ref()?.weak.level(request)
     }
 
     /// [`Situations::take`].

@@ -50,6 +50,10 @@ impl WeakRequests {
         self.all.iter().any(|it| it.request == request)
     }
 
+    pub fn level(&self, request: Request) -> Option<Level> {
+        self.all.iter().find(|it| it.request == request).map(|it| it.level)
+    }
+
     /// Notes which open writes a node has after a step. `has_led` tells whether it led before that step.
     pub fn read_view(&mut self, node: Id, log: &LogView, has_led: bool) {
         for weak in self.all.iter_mut().filter(|it| it.is_open && (log.leads || has_led)) {
