@@ -63,7 +63,7 @@ fn a_misspelt_message_gets_those_of_its_link() {
         });
         folder.write("file.json", file.to_string());
         let text = folder.run("replay file.json", 0).text();
-        let (_, hint) = text.split_once("no such message; expected").expect(&text);
-        assert!(hint.lines().next().unwrap().contains("Propose"), "{text}");
+        let (_, hint) = text.split_once("no such message;").expect(&text);
+        assert!(hint.lines().take(2).any(|it| it.contains("Propose")), "{text}");
     }
 }

@@ -76,6 +76,20 @@ fn a_rung_that_is_cut_short_proves_nothing() {
 }
 
 #[test]
+fn an_endless_rung_is_named_and_the_ladder_goes_on() {
+    let [one, many] = [1, 3].map(|threads| {
+        let options = "--nodes 2 --without match-answers --max-states 10000 --json";
+        let mut json = run(&format!("{EXPLORE} {options} --threads {threads}"), 1).json();
+        json["timing"].take();
+        json
+    });
+    assert_eq!(one, many);
+    let growth = one["rungs"][0]["growth"].as_str().unwrap();
+    assert!(growth.contains("keeps changing `replica.log.records`"), "{growth}");
+    assert_eq!(one["proved"], serde_json::json!([]));
+}
+
+#[test]
 fn the_sentence_claims_only_the_checked_invariants() {
     let line = |names| format!("{EXPLORE} {FIRST_RUNG} --nodes 2 --invariant {names}");
     assert!(

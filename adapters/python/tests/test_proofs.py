@@ -141,3 +141,14 @@ def test_assertions_are_proved_only_if_a_request_succeeds(
         "serve(One, 'one', nodes=1, claims=['clients', 'without-reads'])\n"
     )
     assert expected in highwater(code, "explore --any-network --operations write=1", "one.py")
+
+
+def test_a_proof_names_the_requests_that_never_succeed(highwater, tmp_path):
+    (tmp_path / "one.py").write_text(
+        "from highwater import *\nclass One(Node):\n"
+        "    def write(self, value): self.acknowledge(value)\n"
+        "    def read(self, read): pass\n"
+        "serve(One, 'one', nodes=1, claims=['clients'])\n"
+    )
+    text = highwater(0, "explore --any-network --operations write=1,read=1", "one.py")
+    assert "NEVER SUCCEEDED: any read\n" in text

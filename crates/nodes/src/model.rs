@@ -43,7 +43,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn offer(&self, cluster: &Cluster<N>, steps: &mut Vec<Step>) {
-        cluster.with_network().offer(self.simulator(), steps);
+        cluster.offer(self, steps);
     }
 
     fn apply(&self, cluster: &mut Cluster<N>, step: &Step) -> Outcome {

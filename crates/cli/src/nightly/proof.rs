@@ -46,7 +46,10 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>, time: Duration) -> (Endi
             return (journal.ending(), format!("{}. {proved}{unserved}", report.effort()));
         }
         // A short nightly run, or a large cluster, is no less complete than without this stage.
-        Exit::Undecided => return (Ending::LeftOut, report.conclusion()),
+        Exit::Undecided => {
+            let growth = report.growth().map_or(String::new(), |it| format!("; {it}"));
+            return (Ending::LeftOut, report.conclusion() + &growth);
+        }
         Exit::Nondeterministic => {
             journal.note(NightlyFinding::other("unsound".into(), STAGE, report.conclusion()));
         }

@@ -94,6 +94,11 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         (!kinds.is_empty()).then(|| format!("NEVER SUCCEEDED: any {}", kinds.join(", any ")))
     }
 
+    /// What keeps changing in the first rung that seems to be endless.
+    pub(crate) fn growth(&self) -> Option<&'r str> {
+        self.ladder.rungs.iter().find_map(|it| it.growth.as_deref())
+    }
+
     pub(crate) fn exit(&self) -> Exit {
         self.verdict().0
     }
@@ -244,7 +249,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
         if let more @ 1.. = self.ended(End::CutShort).count().saturating_sub(LISTED_MAX) {
             text.push_str(&format!("NOT PROVED: {more} more, which --html and --json list\n"));
         }
-        if let Some(growth) = self.ladder.rungs.iter().find_map(|it| it.growth.as_ref()) {
+        if let Some(growth) = self.growth() {
             text.push_str(&format!("{growth}. {ENDLESS}\n"));
         }
         if let Some(unserved) = self.unserved() {

@@ -2,12 +2,21 @@
 //!
 //! A rung is ready once all rungs directly below it are proved. Their work gives an estimate of its own, which exceeds
 //! their estimates. So the order of rungs is the same for any number of threads.
+//!
+//! The rungs above an endless one cannot be proved, but the nearest of them are searched for a violation.
 
 use super::budget::SWITCH;
 use highwater_base::parallel::{self, lock};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::{Condvar, Mutex, PoisonError};
+
+/// The most bounds that are raised, one by one, above an endless rung.
+const DISTANCE_MAX: u32 = 4;
+/// The estimate of a rung directly above an endless one. It is high, so that cheap proofs come first.
+const REFUTING_ESTIMATE: u64 = 50_000_000;
+/// The factor of that estimate for each further step of the distance.
+const REFUTING_GROWTH: u64 = 4;
 
 /// The rungs of one configuration.
 pub(super) struct Grid {
@@ -24,23 +33,32 @@ pub(super) enum Cluster {
     Variant,
 }
 
+impl Cluster {
+    const fn weight(self) -> u64 {
+        match self {
+            Self::Given => 1,
+            Self::Smaller => 4,
+            Self::Variant => 32,
+        }
+    }
+}
+
 impl Grid {
     fn first(&self, configuration: usize) -> Position {
         Position { configuration, numbers: self.ranges.iter().map(|it| *it.start()).collect() }
     }
 
+    fn has(&self, position: &Position) -> bool {
+        self.ranges.iter().zip(&position.numbers).all(|(range, number)| range.contains(number))
+    }
+
     /// The factor by which the work of a rung counts more, because other rungs show more for the same work.
     fn weight(&self, position: &Position) -> u64 {
-        let of_cluster = match self.cluster {
-            Cluster::Given => 1,
-            Cluster::Smaller => 4,
-            Cluster::Variant => 32,
-        };
         // A first step of any kind comes before a second one, and before the weak levels.
         let mut bounds = self.ranges.iter().zip(&position.numbers);
         let repeats = position.numbers.iter().any(|&it| it > 1);
         let has_weak = bounds.any(|(range, &number)| *range == SWITCH && number == 1);
-        of_cluster * if repeats { 3 } else { 1 } * if has_weak { 4 } else { 1 }
+        self.cluster.weight() * if repeats { 3 } else { 1 } * if has_weak { 4 } else { 1 }
     }
 }
 
@@ -56,16 +74,19 @@ pub(super) type Priority = (u64, Position);
 
 /// What follows from a rung.
 pub(super) enum NextRungs {
-    /// It is proved, with this much work.
+    /// It is exhausted, with this much work.
     Higher(u64),
+    /// It seems to be endless, so the rungs above it can only show a violation.
+    Refuting,
     /// The rungs above it are out of reach.
     Others,
     /// No later rung counts.
     End,
 }
 
-/// Explores a rung. Its second argument tells whether the result is still wanted.
-pub(super) type Explore<'e> = &'e (dyn Fn(&Priority, &dyn Fn() -> bool) -> NextRungs + Sync);
+/// Explores a rung. It gets the [distance](Schedule::distance), and a function that tells
+/// whether the result is still wanted.
+pub(super) type Explore<'e> = &'e (dyn Fn(&Priority, u32, &dyn Fn() -> bool) -> NextRungs + Sync);
 
 #[derive(Default)]
 struct Schedule {
@@ -73,7 +94,14 @@ struct Schedule {
     running: usize,
     /// The estimated and the real work of each proved rung.
     proved: BTreeMap<Position, (u64, u64)>,
+    endless: BTreeMap<Position, Endless>,
     last: Option<Priority>,
+}
+
+/// A rung that is endless, or above such a rung.
+struct Endless {
+    estimate: u64,
+    distance: u32,
 }
 
 /// Explores the first rung of each configuration, and those above up to an estimate. Returns the rung that has ended
@@ -93,11 +121,13 @@ pub(super) fn climb(grids: &[Grid], estimate_max: u64, explore: Explore<'_>) -> 
                 continue;
             }
             all.running += 1;
+            let distance = all.distance(&priority.1);
             drop(all);
-            let next_rungs = explore(&priority, &|| lock(&schedule).wants(&priority));
+            let next_rungs = explore(&priority, distance, &|| lock(&schedule).wants(&priority));
             let mut all = lock(&schedule);
             match next_rungs {
                 NextRungs::Higher(work) => all.prove(grids, &priority, work),
+                NextRungs::Refuting => all.give_up(grids, &priority),
                 NextRungs::End if all.wants(&priority) => all.last = Some(priority),
                 NextRungs::End | NextRungs::Others => {}
             }
@@ -115,6 +145,11 @@ impl Position {
         moved
     }
 
+    /// The positions directly below. Some may be outside the grid.
+    fn below(&self) -> impl Iterator<Item = Self> {
+        (0..self.numbers.len()).map(|bound| self.moved(bound, -1))
+    }
+
     /// The rungs directly above.
     pub fn above(&self) -> impl Iterator<Item = Self> {
         (0..self.numbers.len()).map(|bound| self.moved(bound, 1))
@@ -126,21 +161,54 @@ impl Schedule {
         self.last.as_ref().is_none_or(|last| priority < last)
     }
 
+    /// The most raised bounds between an endless rung and this one; 0 if none is below it.
+    fn distance(&self, position: &Position) -> u32 {
+        let endless = position.below().filter_map(|it| self.endless.get(&it));
+        endless.map(|it| it.distance + 1).max().unwrap_or(0)
+    }
+
     fn prove(&mut self, grids: &[Grid], (estimate, position): &Priority, work: u64) {
-        let (grid, work) = (&grids[position.configuration], work.max(1));
-        let first = grid.first(position.configuration);
+        let work = work.max(1);
         self.proved.insert(position.clone(), (*estimate, work));
-        let exists =
-            |it: &Position| grid.ranges.iter().zip(&it.numbers).all(|it| it.0.contains(it.1));
-        for higher in position.above().filter(exists) {
-            self.ready.extend(
-                self.estimate(&first, &higher, grid.weight(&higher)).map(|it| (it, higher)),
-            );
+        self.release(grids, position, 2 * work);
+    }
+
+    fn give_up(&mut self, grids: &[Grid], (estimate, position): &Priority) {
+        let endless = Endless { estimate: *estimate, distance: self.distance(position) };
+        self.endless.insert(position.clone(), endless);
+        self.release(grids, position, REFUTING_GROWTH * REFUTING_ESTIMATE);
+    }
+
+    /// Makes the rungs ready that have waited only for this one.
+    fn release(&mut self, grids: &[Grid], position: &Position, variant_estimate: u64) {
+        let grid = &grids[position.configuration];
+        let first = grid.first(position.configuration);
+        for higher in position.above().filter(|it| grid.has(it)) {
+            let estimate = match self.distance(&higher) {
+                0 => self.estimate(&first, &higher, grid.weight(&higher)),
+                1..=DISTANCE_MAX => self.refuting_estimate(grid, &higher),
+                _ => None,
+            };
+            if let Some(estimate) = estimate {
+                self.ready.insert((estimate, higher));
+            }
         }
         if grid.cluster == Cluster::Given && *position == first {
             let variants = grids.iter().enumerate().filter(|it| it.1.cluster == Cluster::Variant);
-            self.ready.extend(variants.map(|(number, it)| (2 * work, it.first(number))));
+            self.ready.extend(variants.map(|(number, it)| (variant_estimate, it.first(number))));
         }
+    }
+
+    /// The estimate of a rung above an endless one. `None` unless it is ready.
+    fn refuting_estimate(&self, grid: &Grid, position: &Position) -> Option<u64> {
+        let growth = REFUTING_GROWTH.pow(self.distance(position) - 1);
+        let mut estimate = REFUTING_ESTIMATE * growth * grid.cluster.weight();
+        for below in position.below().filter(|it| grid.has(it)) {
+            let of_proved = self.proved.get(&below).map(|it| it.0);
+            let earlier = of_proved.or(self.endless.get(&below).map(|it| it.estimate))?;
+            estimate = estimate.max(earlier + 1);
+        }
+        Some(estimate)
     }
 
     /// Assumes that raising a bound multiplies the work as it did one rung lower. `None` unless the rung is ready.

@@ -14,7 +14,11 @@ pub(super) enum Stop {
     Flaw(String),
     /// A property has looked at the messages in flight, which no state has.
     ReadsNetwork,
+    /// No state violates a property, but for this reason, one may depend on the messages in flight.
+    Untried(String),
 }
+
+pub(super) const ENDLESS: &str = "its states seem to be endless";
 
 /// Asks whether a rung may go on, after this much work and with this number of states.
 pub(super) type Proceed<'p> = &'p dyn Fn(u64, u64) -> Result<(), Stop>;
@@ -26,6 +30,10 @@ pub(super) struct Meter<'p> {
     pub states: u64,
     /// The states of one node in the latest search for components. They may be endless before the rung has a state.
     pub node_states: u64,
+    /// The steps that have run in another process.
+    pub hosted_steps: u64,
+    /// The [effort](Meter::effort) at which a rung ends, once it counts as endless.
+    pub effort_max: Option<u64>,
     proceed: Proceed<'p>,
 }
 
@@ -34,10 +42,16 @@ impl<'p> Meter<'p> {
     pub const REAL_STEP: u64 = 128;
     /// The work of computing a successor, and looking for its cover.
     pub const SUCCESSOR: u64 = 16;
+    const HOSTED_STEP: u64 = 16 * Self::REAL_STEP;
     const BETWEEN_CHECKS: u64 = 1 << 15;
 
     pub const fn new(proceed: Proceed<'p>) -> Self {
-        Self { work: 0, states: 0, node_states: 0, proceed }
+        Self { work: 0, states: 0, node_states: 0, hosted_steps: 0, effort_max: None, proceed }
+    }
+
+    /// The work, with the cost of asking another process.
+    pub const fn effort(&self) -> u64 {
+        self.work + self.hosted_steps * Self::HOSTED_STEP
     }
 
     #[inline]
@@ -54,9 +68,13 @@ impl<'p> Meter<'p> {
 
     pub fn lift_limits(&mut self) {
         self.proceed = &|_, _| Ok(());
+        self.effort_max = None;
     }
 
     pub fn check(&self) -> Result<(), Stop> {
+        if self.effort_max.is_some_and(|most| self.effort() > most) {
+            return Err(Stop::Limit(ENDLESS));
+        }
         (self.proceed)(self.work, self.states.max(self.node_states))
     }
 }

@@ -2,17 +2,20 @@
 
 use crate::checks::Checks;
 use crate::ghost::{Ghost, OwnGhost};
-use crate::world::{Simulator, World};
+use crate::world::{Effects, Simulator, World};
 use crate::{Cluster, Node, Nodes, Step};
 use highwater_engine::model::{Checked, Outcome, Words};
-use highwater_invariants::{Findings, Selection};
+use highwater_invariants::{Findings, PropertyId, Selection};
 use std::any::Any;
+use std::hash::Hash;
 
 /// A model, without the type of its nodes.
 pub(super) trait ErasedModel: Sync {
     fn simulator(&self) -> Simulator<'_>;
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_>;
+
+    fn own_properties(&self) -> Vec<PropertyId>;
 }
 
 impl<N: Node> ErasedModel for Nodes<N> {
@@ -22,6 +25,10 @@ impl<N: Node> ErasedModel for Nodes<N> {
 
     fn subject(&self, selection: Selection) -> Box<dyn Subject + '_> {
         Box::new(TypedSubject::new(self, selection))
+    }
+
+    fn own_properties(&self) -> Vec<PropertyId> {
+        OwnGhost::<N>::properties()
     }
 }
 
@@ -43,6 +50,10 @@ pub(super) trait Subject {
     fn has_state_properties(&self) -> bool;
 
     fn check_state(&mut self, findings: &mut Findings);
+
+    /// Checks only the user's properties, in a step or else in the state. Returns a digest of all that they conclude
+    /// and remember.
+    fn judge_properties(&mut self, step: Option<&Step>) -> u128;
 
     /// Whether any of the user's properties is selected.
     fn has_properties(&self) -> bool {
@@ -113,6 +124,26 @@ impl<N: Node> Subject for TypedSubject<'_, N> {
     fn check_state(&mut self, findings: &mut Findings) {
         let (model, selection) = (self.model, self.of_states);
         OwnGhost::<N>::watch(model, &self.run().0, selection, findings);
+    }
+
+    fn judge_properties(&mut self, step: Option<&Step>) -> u128 {
+        let mut findings = Findings::default();
+        let mut words = Words::default();
+        if let Some(step) = step {
+            let model = self.model;
+            let (cluster, ghost) = self.run();
+            let before = cluster.clone();
+            let outcome = cluster.apply(model, step, &mut Effects::default(), None);
+            if !outcome.is_refused() {
+                ghost.own.check(model, Some(&before), cluster, (step, &outcome), &mut findings);
+            }
+            ghost.own.identify(&mut words);
+        } else {
+            self.check_state(&mut findings);
+        }
+        findings.tested.hash(&mut words);
+        findings.violations.len().hash(&mut words);
+        words.wide_hash()
     }
 
     fn ghost(&mut self) -> Box<dyn Any> {

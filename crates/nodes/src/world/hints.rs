@@ -18,10 +18,10 @@ impl World {
         match step {
             Step::Timeout { timer, .. } => {
                 let timers = &self.hosts[simulator.host_index(node)].timers;
-                other_names(timer.as_str(), timers.set.iter().map(|it| it.name).collect())
+                other_names(timer.as_str(), timers.set.iter().map(|it| it.name))
             }
             Step::Act { action, .. } => {
-                other_names(action, simulator.actions(node).map(Action::name).collect())
+                other_names(action, simulator.actions(node).map(Action::name))
             }
             Step::Deliver { from, message, .. }
             | Step::Drop { from, message, .. }
@@ -42,7 +42,8 @@ impl World {
     }
 }
 
-fn other_names(name: &str, valid: Vec<&str>) -> Option<String> {
+fn other_names<'n>(name: &str, valid: impl Iterator<Item = &'n str>) -> Option<String> {
+    let valid: Vec<_> = valid.collect();
     (!valid.is_empty() && !valid.contains(&name)).then(|| expected(name, valid))
 }
 

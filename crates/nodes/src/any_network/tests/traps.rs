@@ -27,6 +27,8 @@ declare_model! {
         counts: bool,
         /// The second timer sends a note instead, which is fatal in one position.
         notes: bool,
+        /// The second timer sends a harmless note instead.
+        greets: bool,
     }
 }
 
@@ -111,6 +113,7 @@ impl Node for Trap {
                 self.dial = (self.dial + 1) % positions;
                 self.turns += u32::from(traps.counts);
             }
+            _ if traps.greets => io.send(io.id(), Note { is_fatal: false }),
             _ if traps.notes => {
                 io.send(io.id(), Note { is_fatal: std::mem::take(&mut self.dial) == 33 });
             }
@@ -219,7 +222,7 @@ fn equal_messages_with_different_effects_get_no_proof() {
 
 #[test]
 fn no_property_may_see_the_messages_in_any_way() {
-    let model = model(2, &[]);
+    let model = model(1, &["flags", "greets"]);
     for property in ["no-delivery", "none-shown"] {
         let task = Task::new(Selection::only(property_named(&model, property).unwrap()));
         assert!(model.explore_any_network(&task).unwrap_err().contains("sees the messages"));
