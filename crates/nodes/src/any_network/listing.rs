@@ -17,6 +17,8 @@ use highwater_invariants::{Findings, Selection};
 
 /// The most networks that one exploration tries.
 const TRIALS_MAX: u64 = 4_000_000;
+/// The most networks of one check. With more, the trials would run out after a few states.
+const NETWORKS_MAX: u64 = 200_000;
 
 /// A check whose networks are too many.
 #[derive(Clone, Copy)]
@@ -83,7 +85,7 @@ impl Trials {
         }
         let mut number = 1;
         while number < networks.count() {
-            if networks.count() - number > self.left {
+            if networks.count() - number > self.left.min(NETWORKS_MAX) {
                 return Ok(false);
             }
             self.left -= 1;

@@ -42,7 +42,7 @@ impl<'p> Meter<'p> {
     pub const REAL_STEP: u64 = 128;
     /// The work of computing a successor, and looking for its cover.
     pub const SUCCESSOR: u64 = 16;
-    const HOSTED_STEP: u64 = 16 * Self::REAL_STEP;
+    const HOSTED_STEP: u64 = 32 * Self::REAL_STEP;
     const BETWEEN_CHECKS: u64 = 1 << 15;
 
     pub const fn new(proceed: Proceed<'p>) -> Self {
