@@ -6,9 +6,11 @@ import sys
 import sysconfig
 from collections.abc import Iterable, Iterator
 from functools import cache
+from pathlib import Path
 from types import CodeType, FrameType
 
 from ._failure import LIBRARIES, is_ours, place
+from ._installed import SITES, is_library
 
 STANDARD = ("<frozen", sysconfig.get_path("stdlib"))
 INSTALLED = tuple(map(sysconfig.get_path, ("purelib", "platlib")))
@@ -17,7 +19,8 @@ INSTALLED = tuple(map(sysconfig.get_path, ("purelib", "platlib")))
 @cache
 def is_standard(file: str) -> bool:
     """Whether a file belongs to Python itself, or to this library."""
-    return is_ours(file) or (file.startswith(STANDARD) and not file.startswith(INSTALLED))
+    is_installed = file.startswith(INSTALLED) or not SITES.isdisjoint(Path(file).parts)
+    return is_ours(file) or (file.startswith(STANDARD) and not is_installed)
 
 
 def nested(code: CodeType) -> Iterator[CodeType]:
@@ -41,12 +44,18 @@ def definition(file: str, name: str) -> str:
 
 
 class Code:
-    """The user's modules: those of the roles, and all that are not installed."""
+    """The user's modules: those of the roles, and all that belong to no library."""
 
     def __init__(self, roles: Iterable[type], harmless: Iterable[str]) -> None:
         self.roles, self.harmless = list(roles), frozenset(harmless)
         self.modules: dict[str, str] = {}
         self.files: set[str] = set()
+        self.library_files: set[str] = set()
+        """The files of libraries outside Python's own environment."""
+        names = {"__main__", *(base.__module__ for role in self.roles for base in role.__mro__)}
+        files = (getattr(sys.modules.get(it), "__file__", None) for it in names)
+        self.entry_files = [it for it in files if it and not is_standard(it)]
+        """The script, and the files of the roles."""
         for name, module in list(sys.modules.items()):
             self.add(name, getattr(module, "__file__", None))
 
@@ -56,6 +65,9 @@ class Code:
             return False
         has_role = any(base.__module__ == name for role in self.roles for base in role.__mro__)
         if file.startswith(LIBRARIES) and not has_role:
+            return False
+        if not has_role and is_library(file, self.entry_files):
+            self.library_files.add(file)
             return False
         self.modules[name] = file
         self.files.add(file)

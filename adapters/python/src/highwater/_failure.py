@@ -3,6 +3,7 @@
 import re
 import sysconfig
 import traceback
+from collections.abc import Container
 from functools import cache
 from pathlib import Path
 
@@ -20,11 +21,12 @@ def place(file: str, line: int | None) -> str:
     return f"{Path(file).name}, line {line}"
 
 
-def failure(error: BaseException) -> dict[str, str | None]:
+def failure(error: BaseException, library_files: Container[str]) -> dict[str, str | None]:
     """Describes an exception at its innermost frame in the user's code."""
     traceback.print_exception(error)
     frames = [it for it in traceback.extract_tb(error.__traceback__) if not is_ours(it.filename)]
     frames = [it for it in frames if not it.filename.startswith(LIBRARIES)] or frames
+    frames = [it for it in frames if it.filename not in library_files] or frames
     at = place(frames[-1].filename, frames[-1].lineno) if frames else None
     if isinstance(error, UsageError):
         return {"error": f"{at}: {error}" if at else str(error)}

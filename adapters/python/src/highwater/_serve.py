@@ -169,6 +169,6 @@ def run(host: Host) -> None:
                 continue
             text = dumps(reply)
         except (Exception, SystemExit, UsageError) as error:  # noqa: BLE001
-            text = dumps(failure(error))
+            text = dumps(failure(error, host.guard.code.library_files))
         replies.write(f"{text}\n".encode())
         replies.flush()
