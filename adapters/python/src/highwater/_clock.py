@@ -33,12 +33,14 @@ class Clocks:
         self.outside = -IMPORTS
         """The time of the imports."""
         self.began, self.thread = time.monotonic_ns(), threading.get_ident()
+        self.has_ended = False
+        """Whether the last step is over. An exit handler may really wait for a deadline."""
         simulate_clocks(self.read)
 
     def read(self, frame: FrameType) -> Reading:
         if reading := self.in_step(frame):
             return reading
-        if threading.get_ident() != self.thread:
+        if self.has_ended or threading.get_ident() != self.thread:
             # A thread of an import runs beside the simulation, and really waits.
             return self.outside + time.monotonic_ns() - self.began, 0
         self.outside += 1000

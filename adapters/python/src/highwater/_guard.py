@@ -74,6 +74,12 @@ class Guard:
             if self.background.begun:
                 self.background.end_step()
 
+    def end(self) -> None:
+        """Lets the code after `serve`, and exit handlers, run as in any program."""
+        clocks().has_ended = True
+        if self.shared.reach:
+            self.shared.reach.stop_listening()
+
     def read_clock(self, frame: FrameType) -> Reading | None:
         if not self.process or not self.is_in_step():
             return None
@@ -91,6 +97,8 @@ class Guard:
             process = self.process if self.is_in_step() else None
             if process:
                 changes, self.process = self.shared.take_out(bool(self.background.begun)), None
+                # After the import, a missed change would pass for the original content.
+                self.shared.audit()
                 threads = threading.enumerate()
             try:
                 real(loader, module)
@@ -121,7 +129,6 @@ class Guard:
 
     def notes(self) -> dict[str, Any]:
         """What the result should say about the code, by heading."""
-        self.shared.check_unreached()
 
         def named(variables: Iterable[tuple[str, str]]) -> list[str]:
             return [f"`{name}` ({definition(file, name)})" for file, name in variables]

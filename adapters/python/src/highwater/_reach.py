@@ -2,28 +2,34 @@
 
 A function reaches its arguments, its closure and the globals that it names, with all that these
 hold. Of a module, it reaches only the attributes that it names, unless it passes the module on.
+That holds for libraries too. Of Python's own modules, only their reflection is followed.
 """
 
+import builtins
 import dis
 import gc
 import sys
 import weakref
 from collections import defaultdict
 from collections.abc import Container, Iterable
-from itertools import pairwise
+from itertools import chain, pairwise
 from threading import get_ident
 from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
 from ._cells import Cell, is_special
-from ._code import Code
+from ._code import Code, is_standard
 from ._encoding import RESOLVED, SCALARS
-
-ANYWHERE = frozenset(
-    {"eval", "exec", "import_module", "__import__", "resolve_name", "getmodule", "pickle", "patch"}
-    | {"__globals__", "f_globals", "f_locals", "get_objects", "get_referrers", "__subclasses__"}
+from ._reflection import (
+    ANYWHERE,
+    INTERNALS,
+    is_in_import,
+    is_our_call,
+    is_reflective,
+    is_reflective_module,
+    is_standard_lookup,
 )
-"""Code with these names can reach a value without naming it."""
+
 ATTRIBUTES = frozenset({"LOAD_ATTR", "LOAD_METHOD", "STORE_ATTR", "DELETE_ATTR"})
 TOOL = 4
 """A number of `sys.monitoring` that Python has assigned to no kind of tool."""
@@ -37,11 +43,13 @@ class Reach:
         self.code = code
         self.calls: dict[int, CodeType] = {}
         """The code that has run since the last import."""
-        self.own_calls: dict[int, tuple[CodeType, dict[str, Any]]] = {}
-        """All of the user's code that has run, with its globals."""
+        self.followed: dict[int, tuple[CodeType, dict[str, Any]]] = {}
+        """All code of the user and of libraries that has run, with its globals."""
         self.cells = dict.fromkeys(reached)
         """The cells that are reached."""
         self.is_everything = False
+        self.missed: tuple[str, str] | None = None
+        """The file and name of the first variable that has changed before it was reached."""
         self.tracer: Any = None
         self.begin(cells)
         self.add_registered()
@@ -63,8 +71,8 @@ class Reach:
         """The names that code looks up in a value, each with whether it passes the result on."""
         self.resolved = 0
         known = [getattr(it, "owner", it.live) for it in self.cells]
-        self.add([*self.code.roles, *(it for it in known if type(it) is not ModuleType)])
-        for code, namespace in list(self.own_calls.values()):
+        self.add([*self.code.roles, *(it for it in known if not issubclass(type(it), ModuleType))])
+        for code, namespace in list(self.followed.values()):
             self.add_code(code, namespace)
         # What ran during an import was not known to be the user's.
         self.calls.clear()
@@ -96,7 +104,7 @@ class Reach:
             if get_ident() in outsiders:
                 return None
             called(sys._getframe(1))
-            return monitoring.DISABLE
+            return monitoring.DISABLE if id(code) in calls else None
 
         if monitoring and monitoring.get_tool(TOOL) is None:
             monitoring.use_tool_id(TOOL, "highwater")
@@ -110,10 +118,17 @@ class Reach:
         else:
             self.is_everything = True
 
+    def stop_listening(self) -> None:
+        self.is_everything = True
+        if self.tracer and sys.gettrace() is self.tracer:
+            sys.settrace(None)
+        if monitoring and monitoring.get_tool(TOOL) == "highwater":
+            monitoring.set_events(TOOL, 0)
+
     def end_step(self, has_threads: bool) -> None:
         # A tracer sees one thread, and a debugger replaces it.
         if self.tracer and (has_threads or sys.gettrace() is not self.tracer):
-            self.is_everything = True
+            self.reach_everything()
         if self.is_everything and self.tracer and sys.gettrace() is self.tracer:
             sys.settrace(None)
         if len(RESOLVED) > self.resolved:
@@ -122,19 +137,27 @@ class Reach:
 
     def called(self, frame: FrameType) -> None:
         code, namespace = frame.f_code, frame.f_globals
-        if self.is_everything:
-            return
+        if not self.is_everything:
+            is_users = id(namespace) in self.cells_of
+            # A call that does not count is not recorded either, since the next one may count.
+            if is_users or not is_standard(code.co_filename):
+                if not is_users and is_in_import(frame):
+                    return
+                self.followed[id(code)] = code, namespace
+                self.add_code(code, namespace)
+                self.add(frame.f_locals.values())
+            elif is_standard_lookup(frame):
+                if is_our_call(frame) or is_in_import(frame):
+                    return
+                self.reach_everything()
         self.calls[id(code)] = code
-        if id(namespace) in self.cells_of:
-            self.own_calls[id(code)] = code, namespace
-            self.add_code(code, namespace)
-            self.add(frame.f_locals.values())
 
     def add_code(self, code: CodeType, namespace: dict[str, Any]) -> None:
         """Adds what code names."""
         self.watch(namespace)
         self.add(self.functions.get(id(code), ()))
-        self.is_everything |= not ANYWHERE.isdisjoint(code.co_names)
+        if not ANYWHERE.isdisjoint(code.co_names):
+            self.reach_everything()
         if "globals" in code.co_names:
             self.add([namespace])
         steps = (it for it in dis.get_instructions(code) if it.opname != "EXTENDED_ARG")
@@ -147,6 +170,17 @@ class Reach:
                 self.add_attribute(name, is_passed)
             elif step.opcode in dis.hasname:
                 self.add_named(namespace.get(name), is_passed)
+                if is_passed and is_reflective_module(namespace.get(name)):
+                    self.reach_everything()
+            elif step.opname == "LOAD_CONST" and type(name) is str:
+                self.add_string(name)
+
+    def add_string(self, text: str) -> None:
+        """Adds what a string names if it gets to `getattr` or `attrgetter`."""
+        for name in text.split("."):
+            if name in INTERNALS:
+                self.reach_everything()
+            self.add_attribute(name, True)
 
     def add_import(self, name: str, namespace: dict[str, Any], takes_parts: bool) -> None:
         # The name may be relative to any package above.
@@ -180,6 +214,8 @@ class Reach:
                 continue
             self.seen.add(id(value))
             self.watch(value)
+            if is_reflective(value):
+                self.reach_everything()
             is_users = id(value) in self.cells_of
             if kind is FunctionType:
                 todo += value.__closure__, value.__defaults__, value.__kwdefaults__, vars(value)
@@ -193,16 +229,35 @@ class Reach:
                 todo += gc.get_referents(value)
 
     def is_opaque(self, value: Any) -> bool:
-        """Whether a value belongs to Python or to a library, and leads only to more of that."""
+        """Whether a value belongs to Python or to this library, and leads only to more of that."""
         kind = type(value)
         if issubclass(kind, type):
-            return value.__module__ not in self.code.modules
+            package = str(getattr(value, "__module__", "")).partition(".")[0]
+            return package in sys.stdlib_module_names or package == "highwater"
         if kind is BuiltinFunctionType:
             return type(value.__self__) is ModuleType
-        return is_ours(value)
+        return is_ours(value) or value is vars(builtins)
 
     def watch(self, value: Any) -> None:
-        self.cells.update(dict.fromkeys(self.cells_of.get(id(value), ())))
+        self.add_cells(self.cells_of.get(id(value), ()))
+
+    def reach_everything(self) -> None:
+        if not self.is_everything:
+            self.is_everything = True
+            self.add_cells(chain.from_iterable(self.cells_of.values()))
+
+    def add_cells(self, cells: Iterable[Cell]) -> None:
+        for cell in cells:
+            if cell not in self.cells:
+                self.cells[cell] = None
+                # From here on, an earlier change would pass for one of the present step.
+                if (change := cell.change()) is not None:
+                    self.note_miss(cell, change)
+
+    def note_miss(self, cell: Cell, change: Any) -> None:
+        self.is_everything = True
+        if not self.missed:
+            self.missed = cell.file, next(iter(cell.names(change)), "")
 
 
 def is_ours(value: Any) -> bool:

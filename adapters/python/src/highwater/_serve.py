@@ -8,12 +8,14 @@ from dataclasses import asdict
 from typing import Literal, NoReturn
 
 from ._assignment import Assigning
+from ._audit import Audited
 from ._declarations import Claim, Option, Rule, UsageError
 from ._failure import failure
 from ._guard import Guard
 from ._host import Corrupt, Host, Tear
 from ._node import Node
 from ._pipes import pipes
+from ._script import register_script
 from ._twin import Json
 
 CALLS = {
@@ -145,8 +147,10 @@ def serve(
         hello["notes"] = True
     if os.environ.get("HIGHWATER_HIDDEN"):
         hello["reports_hidden"] = True
+    register_script(sys._getframe())
     guard = Guard(filter(None, (replica, controller)), harmless)
     run(Host(hello, replica, controller, options, tear, corrupt, guard))
+    guard.end()
 
 
 def role(node: type[Node]) -> Json:
@@ -162,9 +166,10 @@ def refuse(value: object) -> NoReturn:
 def run(host: Host) -> None:
     requests, replies = pipes()
     dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False, default=refuse).encode
+    audited = Audited(host)
     for line in requests:
         try:
-            reply = host.answer(json.loads(line.decode()))
+            reply = audited.answer(json.loads(line.decode()))
             if reply is None:
                 continue
             text = dumps(reply)

@@ -25,8 +25,7 @@ from types import (
 from typing import Any
 
 from ._cells import CONTAINERS, Cell, Count, Namespace, Slots, is_count, is_special
-from ._code import Code, definition, nested
-from ._declarations import UsageError
+from ._code import Code, nested
 from ._encoding import SCALARS, slots_of
 from ._reach import Reach
 from ._replace import replace_everywhere
@@ -56,7 +55,9 @@ class Shared:
         self.words = words
         """The attributes and global names that the code uses."""
         self.reach: Reach | None = None
-        self.steps = 0
+        self.unreached: list[Any] = []
+        """The dicts and other holders of the values that were outside the reach at the last audit."""
+        self.unreached_parts: list[Any] = []
         self.scan()
 
     def scan(self) -> None:
@@ -93,6 +94,7 @@ class Shared:
             # Nodes may hold what earlier steps have reached.
             self.reach = Reach(self.code, self.cells.values(), earlier)
             self.reach.listen(self.outsiders)
+        self.rebase_unreached()
         self.rebase()
 
     def parts(self, file: str, name: str, value: Any) -> Iterator[Part]:
@@ -179,21 +181,30 @@ class Shared:
         reach = self.reach
         return reach.cells if reach and not reach.is_everything else self.cells.values()
 
-    def check_unreached(self) -> None:
-        """Refuses the program if it has changed a value in a way that `Reach` does not know."""
-        known = set(self.suspects())
-        for cell in self.cells.values():
-            if cell not in known and (change := cell.change()) is not None:
-                if self.reach and self.outsiders:
-                    # A thread of an import may have changed it.
-                    self.reach.cells[cell] = None
-                    continue
-                name = next(iter(cell.names(change)), "")
-                raise UsageError(
-                    f"{definition(cell.file, name)}: `{name}` has changed, although no code that "
-                    "has run names it, so all nodes have shared it. Name it in the node's `start`, "
-                    f'or pass harmless=["{name}"] to serve'
-                )
+    def audit(self) -> None:
+        """Undoes the changes that `Reach` has missed. After one, every step compares all values."""
+        if not self.reach:
+            return
+        for cell in self.unreached_cells():
+            if (change := cell.change()) is not None:
+                self.reach.note_miss(cell, change)
+                cell.undo(change)
+        self.rebase_unreached()
+
+    def unreached_cells(self) -> list[Cell]:
+        known = {*self.reached(), *self.changing}
+        return [it for it in self.cells.values() if it not in known]
+
+    def rebase_unreached(self) -> None:
+        self.unreached = [holder_of(it) for it in self.unreached_cells()]
+        self.unreached_parts = gc.get_referents(*self.unreached)
+
+    def may_have_missed(self) -> bool:
+        """Whether an audit is worth its time. This test overlooks changes of keys and of bytes."""
+        parts = gc.get_referents(*self.unreached)
+        if len(parts) != len(self.unreached_parts):
+            return True
+        return not all(map(is_, parts, self.unreached_parts))
 
     def rebase(self) -> None:
         """Prepares the quick test of the values that no step has changed yet."""
@@ -223,10 +234,6 @@ class Shared:
         """Restores the original content of all values, and returns their changes."""
         if self.reach:
             self.reach.end_step(has_threads)
-            self.steps += 1
-            # So rarely that a step's share is constant.
-            if self.steps % self.size == 0:
-                self.check_unreached()
         is_steady = self.compared == len(self.reached()) and self.is_steady()
         changes = {}
         for cell in self.changing if is_steady else self.suspects():
@@ -260,6 +267,15 @@ def root(kind: type) -> str:
 
 def is_plain(kind: type) -> bool:
     return root(kind) in PLAIN or kind in (SimpleNamespace, Count)
+
+
+def holder_of(cell: Cell) -> Any:
+    """The object that directly refers to a cell's content."""
+    if isinstance(cell.live, Slots):
+        return cell.live.owner
+    if isinstance(getattr(cell, "owner", None), type):
+        return gc.get_referents(cell.live)[0]
+    return cell.live
 
 
 def held(cell: Cell) -> Any:
