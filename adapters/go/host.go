@@ -180,9 +180,18 @@ func (i *instance) reply(model *Model) []byte {
 			shown := it.Assignment()
 			shown.ISR, assignment = orEmpty(shown.ISR), &shown
 		}
+		if flaw := view.flaw(); flaw != "" {
+			return encode(object{"error": fmt.Sprintf("(%T).View: %s", i.node, flaw)})
+		}
+		if flaw := assignment.flaw(); flaw != "" {
+			return encode(object{"error": fmt.Sprintf("(%T).Assignment: %s", i.node, flaw)})
+		}
 		if encoded := view.encode(assignment); !bytes.Equal(encoded, i.lastView) {
 			i.lastView, line = encoded, fmt.Appendf(line, `,"view":%s`, encoded)
 		}
+	}
+	if i.io.step.flaw != "" {
+		return encode(object{"error": i.io.step.flaw})
 	}
 	return append(line, '}')
 }

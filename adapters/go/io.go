@@ -22,6 +22,7 @@ type stepState struct {
 	circumstances
 	effects []byte
 	stopped bool
+	flaw    string // describes the first number that is out of bounds
 }
 
 type object = map[string]any
@@ -113,6 +114,7 @@ func (io *IO) Send(to ID, message Message) {
 	if to > ID(io.nodes) || to == Controller && io.host.model.Controller == nil {
 		panic(fmt.Sprintf("there is no node %d", to))
 	}
+	io.noteFlaw(outside(epochBounds, "Message.Epoch", message.Epoch))
 	io.emit("send", struct {
 		To ID `json:"to"`
 		Message
@@ -146,23 +148,39 @@ func (io *IO) Stop() {
 }
 
 // Acknowledge tells the client that its write has succeeded.
-func (io *IO) Acknowledge(value Value) { io.emit("acknowledge", value) }
+func (io *IO) Acknowledge(value Value) {
+	io.noteFlaw(outside(valueBounds, "the value", value))
+	io.emit("acknowledge", value)
+}
 
 // RefuseWrite tells the client that its write will never take effect.
-func (io *IO) RefuseWrite(value Value) { io.emit("refuse_write", value) }
+func (io *IO) RefuseWrite(value Value) {
+	io.noteFlaw(outside(valueBounds, "the value", value))
+	io.emit("refuse_write", value)
+}
 
 // FailWrite tells the client that its write has failed, but may take effect.
-func (io *IO) FailWrite(value Value) { io.emit("fail_write", value) }
+func (io *IO) FailWrite(value Value) {
+	io.noteFlaw(outside(valueBounds, "the value", value))
+	io.emit("fail_write", value)
+}
 
 // RefuseRead tells the client that its read has failed.
-func (io *IO) RefuseRead(read Read) { io.emit("refuse_read", read) }
+func (io *IO) RefuseRead(read Read) {
+	io.noteFlaw(outside(readBounds, "the read", read))
+	io.emit("refuse_read", read)
+}
 
 // AnswerValue answers a read with the last written value, or 0 for none.
 func (io *IO) AnswerValue(read Read, value Value) {
+	io.noteFlaw(outside(readBounds, "the read", read))
+	io.noteFlaw(outside(valueOrNoneBounds, "the value", value))
 	io.emit("answer_value", object{"read": read, "value": value.orNull()})
 }
 
 // AnswerLog answers a read with all written values, in order.
 func (io *IO) AnswerLog(read Read, values []Value) {
+	io.noteFlaw(outside(readBounds, "the read", read))
+	io.noteFlaw(outside(valueBounds, "a value", values...))
 	io.emit("answer_log", object{"read": read, "values": orEmpty(values)})
 }

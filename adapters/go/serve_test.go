@@ -141,3 +141,31 @@ func TestEachLevelHasItsHandler(t *testing.T) {
 	expect(t, model, `{"refuse_read":1}`, start, `{"op":"read","read":1,"level":"leader"}`)
 	expect(t, model, `{"read":1,"value":2}`, start, `{"op":"read","read":1,"level":"local"}`)
 }
+
+func TestNumberOutOfBoundsNamesTheUsersLine(t *testing.T) {
+	_, _, line, _ := runtime.Caller(0)
+	for i, run := range []func(*hw.IO){
+		func(io *hw.IO) { io.Broadcast(hw.Message{Epoch: 1 << 32}) },
+		func(io *hw.IO) { io.Acknowledge(0) },
+		func(io *hw.IO) { io.RefuseWrite(60_001) },
+		func(io *hw.IO) { io.FailWrite(0) },
+		func(io *hw.IO) { io.RefuseRead(1 << 16) },
+		func(io *hw.IO) { io.AnswerValue(1, 60_001) },
+		func(io *hw.IO) { io.AnswerLog(1, []hw.Value{1, 0}) },
+	} {
+		expect(t, (&probe{receive: run}).model(), fmt.Sprintf(`{"error":"serve_test.go:%d: `, line+2+i), start, receive)
+	}
+}
+
+func TestNumberOutOfBoundsInViewNamesItsField(t *testing.T) {
+	for want, log := range map[string]hw.Log{
+		"probe).View: Log.Epoch is 4294967296, but must be from 0 to 4294967295": {Epoch: 1 << 32},
+
+		"Log.Quorum is -1":               {Quorum: -1},
+		"Log.ISR is 0":                   {ISR: []hw.ID{0}},
+		"Log.Entries is 60001":           {Entries: []hw.Entry{{Value: 60_001}}},
+		`"entries":[[4294967295,60000]]`: {Entries: []hw.Entry{{Epoch: 1<<32 - 1, Value: 60_000}}},
+	} {
+		expect(t, (&probe{view: hw.View{Log: &log}}).model(), want, start)
+	}
+}

@@ -1,6 +1,7 @@
 """Exceptions as answers."""
 
 import re
+import sys
 import sysconfig
 import traceback
 from collections.abc import Container
@@ -19,6 +20,14 @@ def is_ours(file: str) -> bool:
 
 def place(file: str, line: int | None) -> str:
     return f"{Path(file).name}, line {line}"
+
+
+def calling_place() -> str:
+    """The line that has called this library."""
+    frame = sys._getframe()
+    while frame.f_back and is_ours(frame.f_code.co_filename):
+        frame = frame.f_back
+    return place(frame.f_code.co_filename, frame.f_lineno)
 
 
 def failure(error: BaseException, library_files: Container[str]) -> dict[str, str | None]:

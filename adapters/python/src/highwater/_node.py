@@ -7,7 +7,8 @@ from typing import Any, ClassVar, Generic, NoReturn, TypeVar, cast
 
 from ._declarations import Action, UsageError
 from ._encoding import encode, order
-from ._failure import place
+from ._failure import calling_place, place
+from ._numbers import EPOCH, NODE, READ, TICKS, VALUE, VALUE_OR_NONE, Range
 from ._text import message_texts
 
 T = TypeVar("T")
@@ -55,6 +56,13 @@ class Step:
         self.effects: list[Any] = []
         self.choice: int = request.get("choice", 0)
         self.until_failure: int = request.get("failing", 0)
+        self.error: str | None = None
+        """Describes the first number that is out of its range."""
+
+    def check(self, name: str, value: object, allowed: Range) -> None:
+        # Raising here would hide a later failed assertion, and would cut a twin's step short.
+        if not allowed.has(value) and not self.error:
+            self.error = f"{calling_place()}: {allowed.error(name, value)}"
 
     def add(self, **effect: Any) -> None:
         self.effects.append(effect)
@@ -242,10 +250,17 @@ class Node:
                 # It may be written for the fields of its own role's messages only.
                 with suppress(LookupError, AttributeError):
                     own = receiver.epoch_of(kind, fields)
+            step.check("the receiver", to, NODE)
+            if own is not None:
+                step.check("the message's epoch, from `epoch_of`,", own, EPOCH)
             step.add(send={"to": to, "epoch": own, **message})
 
     def set_timer(self, name: str, ticks: int) -> None:
-        """Sets or restarts a timer, which fires once. Without clocks, it may fire at any moment."""
+        """Sets or restarts a timer, which fires once. Without clocks, it may fire at any moment.
+
+        `ticks` is an int from 0 to 65,535.
+        """
+        self._highwater.check(f"`ticks` of the timer `{name}`", ticks, TICKS)
         self._highwater.add(set_timer={"name": name, "ticks": ticks})
 
     def cancel_timer(self, name: str) -> None:
@@ -291,24 +306,35 @@ class Node:
 
     def acknowledge(self, value: int) -> None:
         """Tells the client that its write is committed."""
+        self._highwater.check("the value", value, VALUE)
         self._highwater.add(acknowledge=value)
 
     def refuse_write(self, value: int) -> None:
         """Tells the client that its write has no effect."""
+        self._highwater.check("the value", value, VALUE)
         self._highwater.add(refuse_write=value)
 
     def fail_write(self, value: int) -> None:
         """Tells the client that its write has failed, but may take effect."""
+        self._highwater.check("the value", value, VALUE)
         self._highwater.add(fail_write=value)
 
     def answer_log(self, read: int, values: Iterable[int]) -> None:
         """Answers a read with all committed values."""
-        self._highwater.add(answer_log={"read": read, "values": list(values)})
+        self._highwater.check("the read", read, READ)
+        listed = list(values)
+        for value in listed:
+            self._highwater.check("a value", value, VALUE)
+        self._highwater.add(answer_log={"read": read, "values": listed})
 
     def answer_value(self, read: int, value: int | None) -> None:
         """Answers a read with the last committed value, or None if there is none."""
+        self._highwater.check("the read", read, READ)
+        if value is not None:
+            self._highwater.check("the value", value, VALUE_OR_NONE)
         self._highwater.add(answer_value={"read": read, "value": value})
 
     def refuse_read(self, read: int) -> None:
         """Refuses a read."""
+        self._highwater.check("the read", read, READ)
         self._highwater.add(refuse_read=read)

@@ -10,10 +10,11 @@ from typing import Literal, NoReturn
 from ._assignment import Assigning
 from ._audit import Audited
 from ._declarations import Claim, Option, Rule, UsageError
-from ._failure import failure
+from ._failure import calling_place, failure
 from ._guard import Guard
 from ._host import Corrupt, Host, Tear
 from ._node import Node
+from ._numbers import first_error, numbers_of_hello
 from ._pipes import pipes
 from ._script import register_script
 from ._twin import Json
@@ -147,6 +148,8 @@ def serve(
         hello["notes"] = True
     if os.environ.get("HIGHWATER_HIDDEN"):
         hello["reports_hidden"] = True
+    if error := first_error(numbers_of_hello(hello)):
+        sys.exit(f"{calling_place()}: {error}")
     register_script(sys._getframe())
     guard = Guard(filter(None, (replica, controller)), harmless)
     run(Host(hello, replica, controller, options, tear, corrupt, guard))
