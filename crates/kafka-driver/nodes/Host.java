@@ -47,7 +47,8 @@ public final class Host {
             thrown.printStackTrace();
             Runtime.getRuntime().halt(1);
         }
-        Runtime.getRuntime().halt(0);
+        // Unlike a return, this waits for no thread of Kafka. Unlike a halt, it runs shutdown hooks, such as JaCoCo's.
+        System.exit(0);
     }
 
     private JsonNode answer(JsonNode line) {
