@@ -4,7 +4,7 @@ use super::journal::Journal;
 use crate::report::{Ending, NightlyFinding};
 use highwater_base::stop;
 use highwater_base::text::typed;
-use highwater_engine::model::{Checked, Rule, ablated, rules_off, rules_on};
+use highwater_engine::model::{Checked, Rule, Scope, ablated, rules_off, rules_on};
 use highwater_engine::run::Scenario;
 use highwater_engine::scenario::Found;
 use highwater_engine::search::{Campaign, Ended, SequenceOptions, Source, Stop, next_stop};
@@ -70,6 +70,10 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
     for search in searches {
         if search.sequences < SEQUENCES_MIN {
             out_of_time.push(search.rule.name());
+            // Programs and real code would need hours for so many sequences, in every nightly run.
+            if !search.source.is_slow() && !has_system_seed(&plan.model) {
+                ending = Ending::NotRun;
+            }
         } else if search.has_given_up {
             did +=
                 &format!("; without {} the checker gave up in some sequences", search.rule.name());
@@ -82,7 +86,14 @@ pub(super) fn run<M: Checked>(journal: &Journal<'_, M>) -> (Ending, String) {
         return (ending, did);
     }
     let remedy = "raise --for, or store their runs with `ablate --out corpus/regressions`";
-    (Ending::NotRun, format!("{did}; time ran out for {}; {remedy}", out_of_time.join(", ")))
+    let names = out_of_time.join(", ");
+    let mark = if ending == Ending::Ran { "NOT CHECKED: " } else { "" };
+    (ending, format!("{did}; {mark}time ran out for {names}; {remedy}"))
+}
+
+/// Whether the model is of real code, for which each sequence draws a seed.
+fn has_system_seed<M: Checked>(model: &M) -> bool {
+    model.own_parameters().iter().any(|it| it.name() == "system_seed" && it.scope() == Scope::Drawn)
 }
 
 /// Whether a scenario that lacks `rule` is clean with the rules of `model`, and fails without that one.
