@@ -2,6 +2,7 @@
 //!
 //! [`within`] sets the deadline. A loop over runs asks [`is_over`]. A run cannot be left unfinished without a wrong
 //! verdict, so each step calls [`check`], which unwinds to the innermost [`attempt`]: no caller sees half of a run.
+//! A program that hosts a model can [`fail`] in a step, which cuts off its run in the same way.
 
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -10,6 +11,7 @@ use std::sync::{Once, OnceLock};
 use std::time::{Duration, Instant};
 
 static REQUESTED: OnceLock<Instant> = OnceLock::new();
+static FAILURE: OnceLock<String> = OnceLock::new();
 
 /// After a request to stop, work that only improves results may continue this long.
 const GRACE: Duration = Duration::from_millis(400);
@@ -35,13 +37,18 @@ pub(crate) struct Limits {
     /// When the present attempt is cut off: at this time, or this long after a request to stop.
     cut_at: Option<Instant>,
     cut_after_request: Duration,
+    is_fallible: bool,
 }
 
-/// The payload with which [`check`] unwinds.
-pub(crate) struct CutOff;
+/// The payload with which [`check`] and [`fail`] unwind.
+pub(crate) enum CutOff {
+    ByTime,
+    ByFailure,
+}
 
 impl Limits {
-    const NONE: Self = Self { deadline: None, cut_at: None, cut_after_request: Duration::MAX };
+    const NONE: Self =
+        Self { deadline: None, cut_at: None, cut_after_request: Duration::MAX, is_fallible: false };
 
     pub(crate) fn present() -> Self {
         LIMITS.get()
@@ -123,7 +130,7 @@ pub fn for_another_thread<T>(work: impl FnOnce() -> T) -> impl FnOnce() -> T {
 
 /// Runs `work` to its end, whatever the time is.
 pub fn exempt<T>(work: impl FnOnce() -> T) -> T {
-    Limits::NONE.during(work)
+    Limits { is_fallible: LIMITS.get().is_fallible, ..Limits::NONE }.during(work)
 }
 
 /// Returns the result of `work`, or `None` if it takes a step once time [is over](is_over).
@@ -168,8 +175,32 @@ fn check_clock() {
     SEEN_TICKS.set(TICKS.load(Relaxed));
     let Limits { cut_at, cut_after_request, .. } = LIMITS.get();
     if cfg!(panic = "unwind") && has_passed(cut_at, cut_after_request) {
-        resume_unwind(Box::new(CutOff));
+        resume_unwind(Box::new(CutOff::ByTime));
     }
+}
+
+/// Returns the result of `work`, or `None` if it [fails](fail) outside of an [`attempt`]. The caller must look at
+/// [`failure`] before it calls a result clean.
+pub fn fallible<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let limits = Limits { is_fallible: true, ..LIMITS.get() };
+    match limits.during(|| catch_unwind(AssertUnwindSafe(work))) {
+        Ok(result) => Some(result),
+        Err(payload) if matches!(payload.downcast_ref(), Some(CutOff::ByFailure)) => None,
+        Err(payload) => resume_unwind(payload),
+    }
+}
+
+/// Within [`fallible`], leaves it or the present [`attempt`]. Elsewhere it returns, and the caller must end the process.
+pub fn fail(why: &str) {
+    if cfg!(panic = "unwind") && LIMITS.get().is_fallible {
+        FAILURE.get_or_init(|| why.into());
+        resume_unwind(Box::new(CutOff::ByFailure));
+    }
+}
+
+/// Why work has first [failed](fail), on any thread.
+pub fn failure() -> Option<&'static str> {
+    FAILURE.get().map(String::as_str)
 }
 
 #[cfg(test)]

@@ -15,6 +15,7 @@ use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Fixed, Kind, Model, Outcome, Parameter, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::recoveries::Recoveries;
+use highwater_engine::run::aftermath::{self, Aftermath};
 use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
@@ -49,6 +50,29 @@ impl<N: Node> Nodes<N> {
         }
         outcome
     }
+
+    /// The steps of the recovery after a run, up to the violation that the caller [awaits](aftermath::awaited).
+    pub(crate) fn steps_of_recovery(&self, start: usize, steps: &[Step]) -> Vec<Step> {
+        let awaited = aftermath::awaited().map_or(Selection::NONE, Selection::only);
+        let findings = &mut Findings::default();
+        let mut written = Vec::new();
+        // After a panic, the last step is the one that causes it.
+        let _ = caught(|| {
+            let mut cluster = self.start(start)?;
+            let ghost = &mut self.watch(&cluster, awaited.without(NO_PANIC), findings);
+            for step in steps {
+                self.apply_watched(&mut cluster, step, ghost, findings);
+            }
+            let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
+                written.push(step.clone());
+                Checking::new(self, cluster, ghost, findings).apply(step, effects)
+            };
+            let mut executor = (&mut cluster, apply);
+            recovery::stop_faults(self.simulator(), &mut executor).ok()?;
+            recovery::recover(self.simulator(), &mut executor).ok()
+        });
+        written
+    }
 }
 
 /// An [`Executor`] that checks each step of recovery.
@@ -58,6 +82,7 @@ struct Checking<'p, N: Node> {
     ghost: &'p mut Ghost<N>,
     findings: &'p mut Findings,
     known: Option<&'p mut Recoveries>,
+    aftermath: Aftermath,
 }
 
 impl<N: Node> Executor for Checking<'_, N> {
@@ -66,7 +91,14 @@ impl<N: Node> Executor for Checking<'_, N> {
     }
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
-        self.model.apply_checked(None, self.cluster, (step, effects), self.ghost, self.findings)
+        let Self { model, cluster, ghost, findings, aftermath, .. } = self;
+        let outcome = model.apply_checked(None, cluster, (step, effects), ghost, findings);
+        if !findings.violations.is_empty()
+            && let Err(limit) = aftermath.step(findings, model.setup.is_hosted)
+        {
+            return Outcome::Halted(limit);
+        }
+        outcome
     }
 
     fn storm(&mut self, evidence: String) {
@@ -84,7 +116,16 @@ impl<N: Node> Executor for Checking<'_, N> {
     }
 }
 
-impl<N: Node> Checking<'_, N> {
+impl<'p, N: Node> Checking<'p, N> {
+    fn new(
+        model: &'p Nodes<N>,
+        cluster: &'p mut Cluster<N>,
+        ghost: &'p mut Ghost<N>,
+        findings: &'p mut Findings,
+    ) -> Self {
+        Self { model, cluster, ghost, findings, known: None, aftermath: Aftermath::default() }
+    }
+
     fn recover(mut self) -> Option<&'static str> {
         let recovered = recovery::recover(self.model.simulator(), &mut self);
         let ended = recovered.map(|it| self.ghost.checks.end_recovery(it, self.findings));
@@ -168,7 +209,7 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
-        let mut executor = Checking { model: self, cluster, ghost, findings, known: None };
+        let mut executor = Checking::new(self, cluster, ghost, findings);
         recovery::stop_faults(self.simulator(), &mut executor).err()
     }
 
@@ -178,7 +219,7 @@ impl<N: Node> Checked for Nodes<N> {
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Option<&'static str> {
-        Checking { model: self, cluster, ghost, findings, known: None }.recover()
+        Checking::new(self, cluster, ghost, findings).recover()
     }
 
     fn recover_knowing(
@@ -187,7 +228,7 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
         known: &mut Recoveries,
     ) -> Option<&'static str> {
-        Checking { model: self, cluster, ghost, findings, known: Some(known) }.recover()
+        Checking { known: Some(known), ..Checking::new(self, cluster, ghost, findings) }.recover()
     }
 
     fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {

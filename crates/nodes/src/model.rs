@@ -5,7 +5,7 @@ use crate::step::{self, KINDS};
 use crate::stress::{STRESS, Stress};
 use crate::world::Effects;
 use crate::{
-    Cluster, Fault, MessageName, Node, Nodes, Step, generate, liveness, picture, recovery, simplify,
+    Cluster, Fault, MessageName, Node, Nodes, Step, generate, liveness, picture, simplify,
 };
 use highwater_base::text::expected;
 use highwater_engine::collections::Set;
@@ -15,7 +15,6 @@ use highwater_engine::model::{
     Scope, Words, check_parameters,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
-use highwater_engine::run::caught;
 use highwater_engine::symmetry::{self, Symmetry};
 use highwater_engine::system::seed_parameter;
 use highwater_invariants::{MAX_NODES, Renaming};
@@ -313,22 +312,7 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn written_out_recovery_after(&self, start: usize, steps: &[Step]) -> Vec<Step> {
-        let (simulator, mut written) = (self.simulator(), Vec::new());
-        // After a panic, the last step is the one that causes it.
-        let _ = caught(|| {
-            let mut cluster = self.start(start)?;
-            for step in steps {
-                self.apply(&mut cluster, step);
-            }
-            let mut executor =
-                (&mut cluster, |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
-                    written.push(step.clone());
-                    cluster.apply(self, step, effects, None)
-                });
-            recovery::stop_faults(simulator, &mut executor).ok()?;
-            recovery::recover(simulator, &mut executor).ok()
-        });
-        written
+        self.steps_of_recovery(start, steps)
     }
 
     fn legend() -> Legend {

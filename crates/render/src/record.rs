@@ -6,13 +6,13 @@ use crate::logs::Logs;
 use crate::parts::{Event, NoticePicture, PICTURE_FORMAT, Picture, Step, ViolationPicture};
 use crate::state::{ActorState, Change, State};
 use highwater_base::account::UNCHECKED;
-use highwater_base::sort;
 use highwater_base::text::typed;
 use highwater_base::verdict::UNDECIDED;
+use highwater_base::{sort, stop};
 use highwater_engine::model::{Checked, Model, Outcome, Scope};
 use highwater_engine::panel::{self, EventKind, Notice, Notices, Panel, Story};
 use highwater_engine::run::{
-    self, Failure, NO_PANIC, Phase, Run, Verdict, careful_if_it_panics, caught,
+    self, Failure, NO_PANIC, Phase, Run, Verdict, aftermath, careful_if_it_panics, caught,
 };
 use highwater_engine::scenario::{Expectation, ScenarioFile};
 use highwater_types::{Fact, NodeId, PropertyId, Selection};
@@ -41,9 +41,18 @@ impl Picture {
 
     fn shown<M: Checked>(file: &ScenarioFile<M>, selection: Selection, has_ended: bool) -> Self {
         let shown = Extent { has_ended, switch: None };
-        let (picture, verdict) =
-            careful_if_it_panics(|is_careful| record(file, selection, &shown, is_careful));
-        picture.explained(file, &verdict)
+        let draw = || {
+            let (picture, verdict) =
+                careful_if_it_panics(|is_careful| record(file, selection, &shown, is_careful));
+            picture.explained(file, &verdict)
+        };
+        match file.expectation {
+            // A program that fails in the recovery after its violation has shown that all the same.
+            Some(Expectation::Violated { property, .. }) => {
+                stop::fallible(draw).unwrap_or_else(|| aftermath::until(property, draw))
+            }
+            Some(Expectation::Clean) | None => draw(),
+        }
     }
 
     /// The picture of an unfinished run that follows the rules of another `model` from operation number `from` on.
@@ -121,6 +130,10 @@ fn record<M: Checked>(
                 run.recover();
             } else {
                 run.settle();
+            }
+            if aftermath::has_ended(&run) {
+                // Its events would need the whole phase.
+                traced = None;
             }
             if let Some(state) =
                 traced.as_ref().filter(|_| model.has_nodes() && is_stalled(run.failures()))

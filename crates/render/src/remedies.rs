@@ -42,8 +42,11 @@ impl Picture {
         verdict: &Verdict,
     ) -> Self {
         if stop::attempt_with_overtime(|| self.explain(file, verdict)).is_none() {
-            self.not_checked
-                .push("whether a rule prevents it (time ran out; `replay` finds out)".into());
+            let why = match stop::failure() {
+                Some(_) => "the program has failed",
+                None => "time ran out; `replay` finds out",
+            };
+            self.not_checked.push(format!("whether a rule prevents it ({why})"));
         }
         self
     }

@@ -80,7 +80,7 @@ pub use write::parameters_json;
 pub(crate) use write::plain_json;
 
 use crate::model::{Checked, Operation, Words};
-use crate::run::{Failure, Scenario, run};
+use crate::run::{Failure, Scenario, aftermath, run};
 use highwater_types::Selection;
 use serde_json::Value;
 
@@ -132,7 +132,11 @@ impl<M: Checked> ScenarioFile<M> {
     /// Runs the scenario. Returns whether the result is the expected one (clean by default); `None` if the run is
     /// undecided, as when the file expects a clean run and all operations are refused.
     pub fn judge(&self) -> Option<bool> {
-        let verdict = run(&self.scenario, self.usual());
+        let run = || run(&self.scenario, self.usual());
+        let verdict = match self.expectation {
+            Some(Expectation::Violated { property, .. }) => aftermath::until(property, run),
+            Some(Expectation::Clean) | None => run(),
+        };
         let is_met = self.expectation.unwrap_or(Expectation::Clean).judge(&verdict)?;
         let is_vacuous =
             is_met && self.expectation == Some(Expectation::Clean) && self.refuses_all();

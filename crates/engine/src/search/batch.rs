@@ -2,7 +2,9 @@
 
 use crate::model::{Checked, Kind, Model, Operation, Outcome};
 use crate::recoveries::STORM;
-use crate::run::{Breach, Run, RunBuffers, Scenario, careful_if_it_panics, caught, first_breach};
+use crate::run::{
+    Breach, Failure, Run, RunBuffers, Scenario, careful_if_it_panics, caught, first_breach,
+};
 use crate::search::groups::Groups;
 use crate::search::unseen::Recorder;
 use crate::search::{Answered, Tally, trial};
@@ -22,6 +24,15 @@ pub trait Source<M: Model>: Sync {
     /// Like [`Source::draw`], but ends the sequence where the model panics.
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {
         self.draw(seed, index, Vec::new())
+    }
+
+    /// The beginning of a sequence, with at most `length` operations. A later step may fail or never end, so a source
+    /// that checks a sequence while it draws it must take none.
+    #[doc(hidden)]
+    fn draw_beginning(&self, seed: u64, index: u64, length: usize) -> Scenario<M> {
+        let mut scenario = self.draw_carefully(seed, index);
+        scenario.operations.truncate(length);
+        scenario
     }
 
     /// Whether a sequence takes milliseconds. A search then looks more often whether it should stop.
@@ -206,20 +217,28 @@ impl<M: Checked> Runner<M> {
         sequence: u64,
         drawn: Result<(Scenario<M>, bool), String>,
     ) -> Option<Vec<M::Operation>> {
-        let drawn = drawn.map_err(Flaw::Panic).and_then(|drawn| {
-            let breach = || caught(|| first_breach(&drawn.0, self.job.selection)).ok()?;
-            // The run below reports a panic.
-            let breach = self.job.check_determinism.then(breach).flatten();
-            breach.map_or(Ok(drawn), |breach| Err(Flaw::Breach(breach)))
-        });
-        let (scenario, panics) =
-            drawn.map_err(|flaw| self.batch.unsound = Some(Unsound { sequence, flaw })).ok()?;
+        let (scenario, panics) = self.require_sound(sequence, drawn)?;
         // Careful mode lists the operations in each state, as drawing did, so that the same panic occurs.
         self.check(sequence, &scenario.model, panics, || {
             let mut operations = scenario.operations.iter();
             (scenario.start, move |_: &M::State| operations.next())
         });
         Some(scenario.operations)
+    }
+
+    /// Returns the result of [`drawn`], or notes how the model breaks its contract.
+    pub(super) fn require_sound(
+        &mut self,
+        sequence: u64,
+        drawn: Result<(Scenario<M>, bool), String>,
+    ) -> Option<(Scenario<M>, bool)> {
+        let drawn = drawn.map_err(Flaw::Panic).and_then(|drawn| {
+            let breach = || caught(|| first_breach(&drawn.0, self.job.selection)).ok()?;
+            // The checked run reports a panic.
+            let breach = self.job.check_determinism.then(breach).flatten();
+            breach.map_or(Ok(drawn), |breach| Err(Flaw::Breach(breach)))
+        });
+        drawn.map_err(|flaw| self.batch.unsound = Some(Unsound { sequence, flaw })).ok()
     }
 
     /// `begin` returns the number of the initial state, and the operations. After a panic it is called again.
@@ -254,7 +273,17 @@ impl<M: Checked> Runner<M> {
         let mut run = Run::new(model, start, job.selection).within(buffer);
         run.watch_for_panics(is_careful);
         let (kinds, mut operations) = (M::Operation::kinds().len(), 0);
+        // Any step may be the last, so a violation is noted before the next.
+        let mut noted = 0;
+        let mut note_new = |failures: &[Failure]| {
+            if failures.len() > noted {
+                noted = failures.len();
+                watch::note_violations(sequence, failures);
+            }
+        };
+        note_new(run.failures());
         while let Some((kind, outcome)) = step(&mut run) {
+            note_new(run.failures());
             operations += 1;
             if operations > *counted {
                 *counted = operations;
@@ -274,11 +303,10 @@ impl<M: Checked> Runner<M> {
         }
         let branches = M::reached(run.state());
         if !self.skips_later_phases {
-            // They may be cut off.
-            if !run.failures().is_empty() {
-                watch::note_violations(sequence, run.failures());
-            }
-            run.finish();
+            run.settle();
+            note_new(run.failures());
+            run.recover();
+            note_new(run.failures());
         }
         run.count(&mut tally.counted);
         let verdict = run.leave(buffer);
@@ -286,7 +314,6 @@ impl<M: Checked> Runner<M> {
         recorder.end(&mut tally.seen);
         if !verdict.failures.is_empty() {
             groups.count(sequence, &verdict.failures);
-            watch::note_violations(sequence, &verdict.failures);
         }
         *counted = 0;
     }

@@ -1,8 +1,8 @@
 //! Shrinks the violations of a search.
 
 use crate::model::Checked;
+use crate::run::caught;
 use crate::search::Source;
-use crate::search::batch::drawn;
 use crate::search::groups::{Candidate, Groups};
 use crate::search::shrink::{Case, Shrinker, Target};
 use highwater_base::parallel;
@@ -54,8 +54,9 @@ pub(super) fn shrink_each<M: Checked, S: Source<M>>(
         .collect();
     let shrunk = parallel::map(candidates.len(), |number| {
         let (target, candidate) = candidates[number];
-        let (scenario, _) =
-            drawn(source, seed, candidate.sequence, Vec::new()).map_err(|_| (target, candidate))?;
+        let scenario =
+            caught(|| source.draw_beginning(seed, candidate.sequence, candidate.operation));
+        let scenario = scenario.map_err(|_| (target, candidate))?;
         let mut shrinker = Shrinker::new(target, &proceed).keep_schedule(keep_schedule);
         let case = shrinker.shrink(&scenario).ok_or((target, candidate))?;
         on_shrunk();

@@ -1,11 +1,12 @@
 //! Sequences that are drawn while they are checked.
 
 use crate::model::{Checked, Model};
-use crate::run::{Scenario, caught};
+use crate::run::{Scenario, aftermath, caught};
 use crate::search::batch::{Runner, drawn};
 use crate::search::{Batch, Job, Source};
 use crate::watch;
 use highwater_base::dice::Dice;
+use highwater_base::panics::held;
 use highwater_types::Selection;
 use std::borrow::Cow;
 use std::ops::Range;
@@ -74,20 +75,25 @@ const REPEATED: u64 = 8;
 pub struct Guided<G>(pub G);
 
 impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
-    fn draw(&self, seed: u64, index: u64, mut operations: Vec<M::Operation>) -> Scenario<M> {
+    fn draw(&self, seed: u64, index: u64, _buffer: Vec<M::Operation>) -> Scenario<M> {
+        self.draw_beginning(seed, index, usize::MAX)
+    }
+
+    fn draw_beginning(&self, seed: u64, index: u64, length: usize) -> Scenario<M> {
         let mut dice = Dice::new(seed, self.0.ancestor(seed, index).unwrap_or(index));
         let model = &*self.0.model_of_sequence(&mut dice, index);
         let (start, mut next) = self.0.begin_sequence(model, dice, (seed, index));
-        operations.clear();
+        let mut operations = Vec::new();
         // After a panic, the last operation is the one that causes it. Running the scenario reports it.
         let _ = caught(|| {
             let mut state = model.start(start)?;
-            loop {
+            while operations.len() < length {
                 operations.push(next(&state)?);
                 if model.apply(&mut state, operations.last()?).is_halted() {
-                    return Some(());
+                    break;
                 }
             }
+            Some(())
         });
         Scenario { model: model.clone(), start, operations }
     }
@@ -106,23 +112,43 @@ impl<M: Model, G: Guide<M>> Source<M> for Guided<G> {
     {
         let any = self.0.model(&mut Dice::new(0, 0));
         let is_real = !any.facts().identity_is_complete;
-        let mut runner = Runner::new(&Job { check_determinism: true, ..*job });
-        runner.batch.tally.counted.resize(any.run_facts().counted.len().max(M::counted().len()), 0);
-        for sequence in watch::sequences(range) {
+        let counted = any.run_facts().counted.len().max(M::counted().len());
+        let new_runner = || {
+            let mut runner = Runner::new(&Job { check_determinism: true, ..*job });
+            runner.batch.tally.counted.resize(counted, 0);
+            runner
+        };
+        let check = |runner: &mut Runner<M>, sequence| {
             let ancestor = self.0.ancestor(job.seed, sequence);
             runner.recorder.is_dependent = ancestor.is_some();
             runner.skips_later_phases = self.0.skips_later_phases(sequence, job.selection);
-            if job.check_determinism || is_real && sequence < REPEATED {
-                let drawn = drawn(self, job.seed, sequence, Vec::new());
-                if runner.check_drawn(sequence, drawn).is_none() {
-                    return runner.batch;
-                }
-                continue;
-            }
             let mut dice = Dice::new(job.seed, ancestor.unwrap_or(sequence));
             let model = &*self.0.model_of_sequence(&mut dice, sequence);
             let begin = || self.0.begin_sequence(model, dice.clone(), (job.seed, sequence));
-            runner.check(sequence, model, false, begin);
+            aftermath::of_sequence(sequence, || runner.check(sequence, model, false, begin));
+        };
+        let mut runner = new_runner();
+        for sequence in watch::sequences(range) {
+            let is_repeated = job.check_determinism || is_real && sequence < REPEATED;
+            if !is_repeated {
+                check(&mut runner, sequence);
+                continue;
+            }
+            // The checked run comes first, so that its violations are seen. It counts only if it repeats.
+            let mut first = new_runner();
+            let checked = held(|| check(&mut first, sequence));
+            // Shrinking repeats a violation, and without its long recovery.
+            let is_shrunk = self.0.is_slow() && !first.batch.groups.is_empty();
+            if job.check_determinism || !is_shrunk {
+                let drawn = drawn(self, job.seed, sequence, Vec::new());
+                if runner.require_sound(sequence, drawn).is_none() {
+                    return runner.batch;
+                }
+            }
+            if let Err(panic) = checked {
+                panic.raise();
+            }
+            runner.batch.add(first.finish());
         }
         runner.finish()
     }

@@ -101,6 +101,10 @@ impl<M: Model> Source<M> for Tiers<M> {
         self.of(index).draw_carefully(seed, index)
     }
 
+    fn draw_beginning(&self, seed: u64, index: u64, length: usize) -> Scenario<M> {
+        self.of(index).draw_beginning(seed, index, length)
+    }
+
     fn run(&self, job: &Job, range: Range<u64>) -> Batch
     where
         M: Checked,

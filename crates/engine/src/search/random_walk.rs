@@ -219,7 +219,7 @@ impl<M: Model> Source<M> for Walks<'_, M> {
         // After a panic of the model, the next walk has new buffers.
         let buffers = last().take();
         let mut buffers = buffers.unwrap_or_else(|| Buffers::new(&self.walk.model));
-        let scenario = self.walk.walk(seed, index, operations, &mut buffers, false);
+        let scenario = self.walk.walk(seed, index, operations, &mut buffers, false, usize::MAX);
         *last() = Some(buffers);
         scenario
     }
@@ -231,11 +231,15 @@ impl<M: Model> Source<M> for Walks<'_, M> {
 
 impl<M: Model> Source<M> for Walk<M> {
     fn draw(&self, seed: u64, index: u64, operations: Vec<M::Operation>) -> Scenario<M> {
-        self.walk(seed, index, operations, &mut Buffers::new(&self.model), false)
+        self.walk(seed, index, operations, &mut Buffers::new(&self.model), false, usize::MAX)
     }
 
     fn draw_carefully(&self, seed: u64, index: u64) -> Scenario<M> {
-        self.walk(seed, index, Vec::new(), &mut Buffers::new(&self.model), true)
+        self.draw_beginning(seed, index, usize::MAX)
+    }
+
+    fn draw_beginning(&self, seed: u64, index: u64, length: usize) -> Scenario<M> {
+        self.walk(seed, index, Vec::new(), &mut Buffers::new(&self.model), true, length)
     }
 
     fn run(&self, job: &Job, range: Range<u64>) -> Batch
@@ -279,6 +283,7 @@ impl<M: Model> Walk<M> {
         mut operations: Vec<M::Operation>,
         buffers: &mut Buffers<M>,
         is_careful: bool,
+        length_max: usize,
     ) -> Scenario<M> {
         let mut walker = Walker::new(self, seed, index, buffers);
         walker.trail = watch::is_trailed().then(|| Trail::new(&self.model, walker.start));
@@ -292,7 +297,9 @@ impl<M: Model> Walk<M> {
             };
             taken.map(|(operation, outcome)| (operation, outcome.is_halted()))
         };
-        while let Some((operation, is_last)) = next() {
+        while operations.len() < length_max
+            && let Some((operation, is_last)) = next()
+        {
             operations.push(operation);
             if is_last {
                 break;

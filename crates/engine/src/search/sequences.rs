@@ -159,6 +159,10 @@ impl<M: Model, S: Source<M> + Send + ?Sized> Source<M> for Box<S> {
         (**self).draw_carefully(seed, index)
     }
 
+    fn draw_beginning(&self, seed: u64, index: u64, length: usize) -> Scenario<M> {
+        (**self).draw_beginning(seed, index, length)
+    }
+
     fn is_slow(&self) -> bool {
         (**self).is_slow()
     }

@@ -106,7 +106,9 @@ impl Progress {
     pub(crate) fn batch<T>(&self, first: u64, run: impl FnOnce() -> T) -> Option<T> {
         let (_batch, started) = (Batch::begin(self, first), Instant::now());
         let result = stop::attempt_with_overtime(run);
-        if let (None, Some(sightings)) = (&result, &self.sightings) {
+        if let (None, Some(sightings)) = (&result, &self.sightings)
+            && stop::failure().is_none()
+        {
             sightings
                 .note_cut_off(SLOT.with(|slot| slot.sequence.load(Relaxed)), started.elapsed());
         }

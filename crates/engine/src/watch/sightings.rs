@@ -1,4 +1,4 @@
-//! The violations that a search has seen, as soon as a run has ended. Its results have them only after a round.
+//! The violations that a search has seen, as soon as their step has ended. Its results have them only after a round.
 
 use crate::model::Checked;
 use crate::run::panics::PanicWords;

@@ -29,6 +29,10 @@ impl<M: Checked> Source<AnyModel> for AnySource<M> {
         self.wrap(self.0.draw_carefully(seed, index))
     }
 
+    fn draw_beginning(&self, seed: u64, index: u64, length: usize) -> Scenario<AnyModel> {
+        self.wrap(self.0.draw_beginning(seed, index, length))
+    }
+
     fn is_slow(&self) -> bool {
         self.0.is_slow()
     }
