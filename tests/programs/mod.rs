@@ -1,8 +1,10 @@
 //! Nodes in a child process. `raw.py` speaks the protocol without a library, and has a flaw on request.
 
 mod declared;
+mod drafts;
 mod misbehaviour;
 mod replayed_controller;
+mod seen_violation;
 mod unruly;
 mod verdicts;
 
@@ -17,6 +19,11 @@ const KINDS: [&str; 2] = ["states", "instances"];
 
 /// The shell command that starts `raw.py` with these arguments.
 pub(crate) fn raw(arguments: &str) -> String {
+    script("raw.py", arguments)
+}
+
+/// The same for any script of this folder.
+fn script(name: &str, arguments: &str) -> String {
     // The wrapper of a version manager takes ten times as long to start as the interpreter.
     static PYTHON: LazyLock<String> = LazyLock::new(|| {
         limited("python3")
@@ -25,7 +32,7 @@ pub(crate) fn raw(arguments: &str) -> String {
             .success()
             .text()
     });
-    let file = project("tests/programs/raw.py");
+    let file = project("tests/programs").join(name);
     format!(
         "{} -S {} {arguments}",
         shell_quoted(PYTHON.trim()),
@@ -38,4 +45,11 @@ fn hosted(folder: &Folder, line: &str, kind: &str, flaw: &str) -> Command {
     let mut command = folder.command(line);
     command.args(["--program", &raw(&format!("{kind} {flaw}"))]);
     command
+}
+
+/// The option that starts a script of this folder with the Python library.
+fn with_library(name: &str, arguments: &str) -> [String; 2] {
+    let [library, file] = [project("adapters/python/src"), project("tests/programs").join(name)]
+        .map(|it| shell_quoted(it.to_str().unwrap()));
+    ["--program".into(), format!("env PYTHONPATH={library} python3 -B {file} {arguments}")]
 }

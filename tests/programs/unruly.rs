@@ -1,15 +1,12 @@
 //! Every command ends, whatever work the nodes make, and keeps what it has found. See `unruly.py`.
 
 use crate::support::command::{Folder, Printed, executable, until};
-use crate::support::files::{files, project};
+use crate::support::files::files;
 use highwater_base::test_size::is_full;
-use highwater_base::text::shell_quoted;
 use std::process::{Command, Stdio};
 
 fn program(habit: &str) -> [String; 2] {
-    let [library, file] = ["adapters/python/src", "tests/programs/unruly.py"]
-        .map(|it| shell_quoted(project(it).to_str().unwrap()));
-    ["--program".into(), format!("env PYTHONPATH={library} python3 -B {file} {habit}")]
+    super::with_library("unruly.py", habit)
 }
 
 /// Runs a command in a new folder, which has a run without operations. Returns its output, and the number of steps.

@@ -15,7 +15,7 @@ use std::path::Path;
 use std::process::{ChildStderr, ChildStdin, ChildStdout, Stdio};
 use std::sync::{Arc, Mutex, Weak};
 use std::thread::{JoinHandle, sleep, spawn};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 const LINE_MAX: u64 = 16 << 20;
 const MEMORY_VARIABLE: &str = "HIGHWATER_PROGRAM_MIB";
@@ -25,6 +25,8 @@ const STDERR_VARIABLE: &str = "HIGHWATER_STDERR";
 /// Number of bytes of standard error that are kept.
 const ERRORS_MAX: usize = 2000;
 const LOOKS_PER_SECOND: u32 = 4;
+/// The time in which a process may exit by itself, and so save its coverage or its profile.
+const EXIT_TIME: Duration = Duration::from_secs(5);
 
 /// Why there is no answer.
 #[derive(Clone)]
@@ -81,6 +83,33 @@ impl Child {
             Ok(()) => Ok(child),
             Err(Silence::Died(why) | Silence::Limit(why) | Silence::Experiment(why)) => {
                 Err(format!("the program does not answer hello: it {why}{}", child.last_errors()))
+            }
+        }
+    }
+
+    /// Closes the input of each, and gives them all a moment before their groups are killed.
+    pub fn close_all(children: impl Iterator<Item = Self>) {
+        let mut closed = Vec::new();
+        for Self { input, mut output, watched, listener, scratch, .. } in children {
+            drop(input);
+            // A profiler may print more than a pipe holds.
+            spawn(move || std::io::copy(&mut output, &mut std::io::sink()));
+            closed.push((watched, listener, scratch));
+        }
+        let deadline = Instant::now() + EXIT_TIME;
+        let wait_until = |is_done: &dyn Fn() -> bool| {
+            while !is_done() && Instant::now() < deadline {
+                sleep(Duration::from_millis(1));
+            }
+        };
+        for (watched, listener, _scratch) in closed {
+            wait_until(&|| match &mut lock(&watched).group {
+                Ok(group) => !matches!(group.program().try_wait(), Ok(None)),
+                Err(_) => true,
+            });
+            drop(watched);
+            if std::env::var_os(STDERR_VARIABLE).is_some() {
+                wait_until(&|| listener.is_finished());
             }
         }
     }

@@ -1,20 +1,60 @@
-//! Failures after which no verdict holds.
+//! Failures of the program that are no violations. A violation that was seen before remains the verdict.
 
+use highwater_base::stop;
 use highwater_base::text::printable;
 use highwater_cli::lab::Exit;
+use serde_json::Value;
 use std::io::Write;
+use std::process::ExitCode;
+use std::sync::OnceLock;
+
+/// The first failure that has cut off a run, with its exit code.
+static FIRST: OnceLock<(Exit, String)> = OnceLock::new();
+
+/// Cuts off the present run, if the command may have a violation to report. Otherwise ends this process.
+pub(crate) fn fail(exit: Exit, why: &str) -> ! {
+    FIRST.get_or_init(|| (exit, why.into()));
+    stop::fail(why);
+    end(exit, why)
+}
+
+/// Ends this process if an error says that earlier answers are wrong, and so are their violations.
+pub(crate) fn end_if_retracted(answer: &str) {
+    let answer: Value = answer.parse().unwrap_or_default();
+    if answer["retracts"] == true {
+        end(Exit::BadInput, answer["error"].as_str().unwrap_or("the program retracts its answers"));
+    }
+}
+
+/// Reports the failure that has cut off a run, if there is one. Ends this process if the command has no result.
+pub(crate) fn report_first(of_command: ExitCode) {
+    match FIRST.get() {
+        Some((exit, why)) if of_command == Exit::BadInput.into() => end(*exit, why),
+        Some((_, why)) => mention(why),
+        None => {}
+    }
+}
+
+/// Reports a failure that leaves the verdict alone.
+pub(crate) fn mention(why: &str) {
+    print(&format!("the program has also failed: {why}"));
+}
 
 /// Ends this process. A panic would not do, because the engines take it for a violation.
 pub(crate) fn end(exit: Exit, why: &str) -> ! {
-    let lines: Vec<_> = why.lines().map(printable).collect();
     // The lock keeps other threads from reporting too.
-    let mut errors = std::io::stderr().lock();
-    let _ = writeln!(errors, "highwater: {}", lines.join("\n"));
+    let _errors = std::io::stderr().lock();
+    print(why);
     std::process::exit(match exit {
         Exit::Undecided => 3,
         Exit::Nondeterministic => 4,
         _ => 2,
     })
+}
+
+fn print(why: &str) {
+    let lines: Vec<_> = why.lines().map(printable).collect();
+    let _ = writeln!(std::io::stderr(), "highwater: {}", lines.join("\n"));
 }
 
 /// A part of a line that begins shortly before byte `place`.
@@ -26,23 +66,45 @@ pub(crate) fn excerpt(line: &str, place: usize) -> String {
     format!("{}{shown}{}", dots(first > 0), dots(rest.next().is_some()))
 }
 
-/// Ends this process unless two answers to the same step are equal.
-pub(crate) fn require_same(step: &str, first: &str, second: &str) {
-    if first != second {
-        // A program may give up at any step, also at one that it has answered before.
-        if let Some(why) = second.parse::<serde_json::Value>().unwrap_or_default()["error"].as_str()
-        {
-            end(Exit::BadInput, why);
-        }
-        let place =
-            first.bytes().zip(second.bytes()).take_while(|(one, other)| one == other).count();
-        let [step, first, second] =
-            [excerpt(step, 0), excerpt(first, place), excerpt(second, place)];
-        let why = format!(
-            "the program is not deterministic, so no result holds\n  step:   {step}\n  first:  {first}\n  \
-             second: {second}\nThe usual causes are the system's clock, random numbers without a seed, the order of \
-             a hash table, threads, and variables that nodes share."
-        );
-        end(Exit::Nondeterministic, &why);
+/// Returns only if two answers to the same step are equal, apart from the field `ignored`.
+pub(crate) fn require_same(step: &str, first: &str, second: &str, ignored: Option<&str>) {
+    if first == second {
+        return;
     }
+    end_if_retracted(second);
+    let answers = [first, second].map(|line| match line.parse() {
+        Ok(Value::Object(fields)) => Some(fields),
+        _ => None,
+    });
+    let [Some(mut one), Some(mut other)] = answers else {
+        // A death is no other answer, so what the program has answered holds.
+        fail(
+            Exit::Nondeterministic,
+            &difference(step, first, second, "the program does not always answer a step"),
+        )
+    };
+    // A program may give up at any step, also at one that it has answered before.
+    if let Some(why) = other.get("error").and_then(Value::as_str) {
+        fail(Exit::BadInput, why);
+    }
+    if let Some(ignored) = ignored {
+        one.shift_remove(ignored);
+        other.shift_remove(ignored);
+        // As texts, because the order of keys matters.
+        let [one, other] = [one, other].map(|it| Value::Object(it).to_string());
+        if one == other {
+            return;
+        }
+    }
+    let why =
+        difference(step, first, second, "the program is not deterministic, so no result holds");
+    let causes = "The usual causes are the system's clock, random numbers without a seed, the order of a hash \
+                  table, threads, and variables that nodes share.";
+    end(Exit::Nondeterministic, &format!("{why}\n{causes}"));
+}
+
+fn difference(step: &str, first: &str, second: &str, heading: &str) -> String {
+    let place = first.bytes().zip(second.bytes()).take_while(|(one, other)| one == other).count();
+    let [step, first, second] = [excerpt(step, 0), excerpt(first, place), excerpt(second, place)];
+    format!("{heading}\n  step:   {step}\n  first:  {first}\n  second: {second}")
 }

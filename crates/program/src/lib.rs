@@ -12,6 +12,7 @@ mod experiment;
 mod failure;
 mod form;
 mod hello;
+mod host;
 mod json;
 mod model;
 mod node;
@@ -47,15 +48,24 @@ fn run(Invocation { source, arguments }: Invocation) -> Result<ExitCode, String>
     let exit = lab()
         .register(Registration { strict, ..Registration::new(model) }.with_liveness())
         .main_with(arguments);
-    for note in program.notes()? {
-        eprintln!("NOTE: {}", highwater_base::text::printable(&note));
+    let notes = program.notes();
+    let limit = program.stop();
+    failure::report_first(exit);
+    match notes {
+        Ok(notes) => {
+            for note in notes {
+                eprintln!("NOTE: {}", highwater_base::text::printable(&note));
+            }
+        }
+        Err(why) if exit == Exit::Violated.into() => failure::mention(&why),
+        Err(why) => return Err(why),
     }
     if program.variants.is_incomplete() && exit == Exit::Clean.into() {
         eprintln!(
             "NOT CHECKED: some of the nodes that differ only in the order of a set or by `is` (they are too many; run `search` too)"
         );
     }
-    if let Some(why) = program.stop().filter(|_| exit == Exit::Clean.into()) {
+    if let Some(why) = limit.filter(|_| exit == Exit::Clean.into()) {
         failure::end(Exit::Undecided, &format!("undecided: a step that was only tried out {why}"));
     }
     Ok(exit)

@@ -3,27 +3,23 @@
 use crate::arguments::Source;
 use crate::cache::Cache;
 use crate::child::{Child, Silence};
-use crate::failure::{self, require_same};
+use crate::failure::{end_if_retracted, fail, require_same};
 use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
+use crate::host::Host;
 use crate::reply::Reply;
 use crate::variants::Variants;
 use highwater_base::panics::Panic;
 use highwater_base::parallel::lock;
+use highwater_base::stop;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
-use std::fmt::{Display, Write};
+use std::fmt::Display;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::ThreadId;
-
-/// Number of instances that a process keeps.
-const INSTANCES_MAX: usize = 48;
-
-/// Maximum number of bytes sent before the answers are read. They fit into a pipe's buffer, which prevents a deadlock.
-const UNREAD_MAX: usize = 4096;
 
 /// To ask for a step again, an instance repeats all earlier ones. After this many, that is done only once.
 const LONG_HISTORY: usize = 256;
@@ -47,6 +43,10 @@ pub(crate) struct Program {
     limit: OnceLock<String>,
     /// The texts of the failures so far.
     failures: Mutex<BTreeSet<String>>,
+    /// The first line that a process has answered after `hello`, and so one that any new process can answer.
+    pub first_request: OnceLock<String>,
+    /// Why no process answers any longer.
+    breakdown: OnceLock<String>,
 }
 
 /// A node's history, as a linked list from its latest step back.
@@ -84,14 +84,6 @@ pub(crate) struct Question<'q> {
 
 type Notes = BTreeMap<String, BTreeSet<String>>;
 
-/// A process with its instances.
-struct Host {
-    child: Child,
-    /// The key of each instance's last step, and its number. The one that was used last is at the back.
-    instances: VecDeque<(u128, u64)>,
-    started: u64,
-}
-
 pub(crate) fn program() -> &'static Program {
     PROGRAM.get().expect("the model is made after the program has started")
 }
@@ -121,6 +113,8 @@ impl Program {
             idle,
             limit,
             failures,
+            first_request: OnceLock::new(),
+            breakdown: OnceLock::new(),
         }))
     }
 
@@ -130,6 +124,7 @@ impl Program {
         for (_, host) in lock(&self.idle).iter_mut().filter(|_| self.hello.notes) {
             host.child.send("{\"op\":\"notes\"}\n");
             if host.child.receive().is_ok() {
+                end_if_retracted(&host.child.line);
                 if let Some(why) = host.child.parse::<serde_json::Value>("notes")?["error"].as_str()
                 {
                     return Err(why.into());
@@ -145,7 +140,7 @@ impl Program {
 
     /// Ends all processes. Returns the limit that a step has exceeded, if one has.
     pub fn stop(&self) -> Option<&String> {
-        lock(&self.idle).clear();
+        Child::close_all(lock(&self.idle).drain(..).map(|(_, host)| host.child));
         self.limit.get()
     }
 
@@ -156,11 +151,11 @@ impl Program {
     pub fn step(&self, question: Question<'_>) -> Arc<Reply> {
         let reply = self.answer(question);
         if let Some(why) = &reply.error {
-            failure::end(Exit::BadInput, why);
+            fail(Exit::BadInput, why);
         }
         if let Some(why) = &reply.limit {
-            abandon_step(why);
             self.limit.get_or_init(|| why.clone());
+            abandon_step(why);
         }
         if let Some(why) = reply.failed.as_ref().or(reply.limit.as_ref()) {
             Panic::foreign(why.replace('\n', ", "), reply.at.as_deref()).raise();
@@ -169,7 +164,7 @@ impl Program {
     }
 
     /// For a sample of paths, lets the program compare a step from a state with the same step of an instance that has
-    /// had the earlier ones. `path` is a digest of them all. A difference ends this process.
+    /// had the earlier ones. `path` is a digest of them all. A difference is a failure.
     pub fn compare(&self, question: Question<'_>, path: u128, reorders: bool) {
         let is_new = !self.cache.has(question.key);
         // Comparing is slow, so the sample thins out as the exploration grows.
@@ -189,7 +184,7 @@ impl Program {
         if let Some(why) =
             &self.answer(Question { key: !path, step, flaw: &|_| None, ..question }).error
         {
-            failure::end(Exit::BadInput, why);
+            fail(Exit::BadInput, why);
         }
     }
 
@@ -203,7 +198,7 @@ impl Program {
         let reply =
             self.ask(Question { key: 0, step, has_instance: false, before: None, flaw: &|_| None });
         if let Some(why) = &reply.error {
-            failure::end(Exit::BadInput, why);
+            fail(Exit::BadInput, why);
         }
         reply
     }
@@ -215,34 +210,81 @@ impl Program {
     }
 
     pub fn answer(&self, question: Question<'_>) -> Arc<Reply> {
-        let (reply, is_doubted) = self.cache.get(question.key).map_or_else(
-            || {
-                let reply = Arc::new(self.ask(question));
-                self.cache.insert(question.key, &reply);
-                // A process can also be killed from outside, so a new failure counts only if it happens again.
-                let has_failed =
-                    reply.failed.clone().is_some_and(|it| lock(&self.failures).insert(it));
-                (reply, has_failed)
-            },
-            |(reply, is_sampled)| {
-                let mut history = std::iter::successors(question.before, |it| it.before.as_deref());
-                let is_doubted = is_sampled
-                    && !(reply.is_confirmed.load(Relaxed) && history.nth(LONG_HISTORY).is_some());
-                (reply, is_doubted || self.repeats_all)
-            },
-        );
-        if is_doubted && reply.limit.is_none() {
-            let again = self.ask(question);
-            if again.limit.is_some() {
-                return Arc::new(again);
-            }
-            require_same(&question.step.to_string(), &reply.line, &again.line);
-            reply.is_confirmed.store(true, Relaxed);
+        let Some((reply, is_sampled)) = self.cache.get(question.key) else {
+            return self.first_answer(question);
+        };
+        let mut history = std::iter::successors(question.before, |it| it.before.as_deref());
+        let is_doubted = is_sampled
+            && !(reply.is_confirmed.load(Relaxed) && history.nth(LONG_HISTORY).is_some());
+        // The violations that were seen must then be saved without the program.
+        let has_failed = stop::failure().is_some() || self.limit.get().is_some();
+        if (is_doubted || self.repeats_all) && !has_failed {
+            self.confirmed(question, reply)
+        } else {
+            reply
         }
+    }
+
+    fn first_answer(&self, question: Question<'_>) -> Arc<Reply> {
+        let mut reply = Arc::new(self.ask(question));
+        // A process can also be killed from outside, so a death or a new failure counts only if it happens again.
+        if let Some(failed) = reply.failed.clone() {
+            let is_new = lock(&self.failures).insert(failed);
+            if is_new || reply.is_death {
+                reply = self.confirmed(question, reply);
+            }
+        }
+        if reply.is_death {
+            self.require_alive();
+        }
+        self.cache.insert(question.key, &reply);
         reply
     }
 
+    /// Asks again, and requires the same answer or a limit.
+    fn confirmed(&self, question: Question<'_>, reply: Arc<Reply>) -> Arc<Reply> {
+        if reply.limit.is_some() {
+            return reply;
+        }
+        let again = self.ask(question);
+        if again.limit.is_some() {
+            return Arc::new(again);
+        }
+        require_same(&question.step.to_string(), &reply.line, &again.line, self.shown_field());
+        reply.is_confirmed.store(true, Relaxed);
+        reply
+    }
+
+    /// The field of an answer on which no later step depends. It may differ, as by a random id for a logger.
+    pub fn shown_field(&self) -> Option<&'static str> {
+        self.form.has_instance().then_some("state")
+    }
+
+    /// A step is to blame for a death only if a new process answers another one.
+    fn require_alive(&self) {
+        let Some(request) = self.first_request.get() else { return };
+        let mut host = self.new_host();
+        host.child.send(request);
+        if let Err(Silence::Died(why) | Silence::Limit(why) | Silence::Experiment(why)) =
+            host.child.receive()
+        {
+            self.break_down(format!(
+                "the program {why}, even in a step that it has answered before"
+            ));
+        }
+        // The request may have used the first number of an instance.
+        host.started = 1;
+        lock(&self.idle).push((std::thread::current().id(), host));
+    }
+
+    fn break_down(&self, why: String) -> ! {
+        fail(Exit::BadInput, self.breakdown.get_or_init(|| why))
+    }
+
     fn ask(&self, question: Question<'_>) -> Reply {
+        if let Some(why) = self.breakdown.get() {
+            fail(Exit::BadInput, why);
+        }
         let thread = std::thread::current().id();
         let mut host = self.host_for(thread);
         match host.ask(question) {
@@ -250,11 +292,16 @@ impl Program {
                 lock(&self.idle).push((thread, host));
                 reply
             }
-            Err(Silence::Experiment(why)) => failure::end(Exit::BadInput, &why),
+            Err(Silence::Experiment(why)) => fail(Exit::BadInput, &why),
             Err(Silence::Limit(why)) => Reply { limit: Some(why), ..Reply::default() },
             Err(Silence::Died(why)) => {
                 let why = format!("the program {why}; HIGHWATER_STDERR=1 shows what it prints");
-                Reply { line: why.as_str().into(), failed: Some(why), ..Reply::default() }
+                Reply {
+                    line: why.as_str().into(),
+                    failed: Some(why),
+                    is_death: true,
+                    ..Reply::default()
+                }
             }
         }
     }
@@ -267,78 +314,12 @@ impl Program {
             return idle.remove(place.unwrap_or(0)).1;
         }
         drop(idle);
-        let child =
-            Child::start(&self.source).unwrap_or_else(|why| failure::end(Exit::BadInput, &why));
-        require_same("hello", &self.greeting, &child.line);
+        self.new_host()
+    }
+
+    fn new_host(&self) -> Box<Host> {
+        let child = Child::start(&self.source).unwrap_or_else(|why| self.break_down(why));
+        require_same("hello", &self.greeting, &child.line, None);
         Host::new(child)
-    }
-}
-
-impl Host {
-    fn new(child: Child) -> Box<Self> {
-        Box::new(Self { child, instances: VecDeque::new(), started: 0 })
-    }
-
-    fn ask(&mut self, question: Question<'_>) -> Result<Reply, Silence> {
-        let Question { key, step, has_instance, before, flaw } = question;
-        let mut lines = String::with_capacity(512);
-        if has_instance {
-            let instance = self.instance_after(before)?;
-            self.instances.push_back((key, instance));
-            if self.instances.len() > INSTANCES_MAX
-                && let Some((_, oldest)) = self.instances.pop_front()
-            {
-                let _ = writeln!(lines, r#"{{"op":"forget","instance":{oldest}}}"#);
-            }
-            let _ = writeln!(lines, r#"{{{step},"instance":{instance}}}"#);
-        } else {
-            let _ = writeln!(lines, "{{{step}}}");
-        }
-        self.child.send(&lines);
-        self.child.receive()?;
-        let line = lines.lines().next_back().unwrap_or_default();
-        let reply = self.child.parse::<Reply>(line).and_then(|reply| {
-            let flaw = flaw(&reply).filter(|_| reply.failed.is_none() && reply.error.is_none());
-            flaw.map_or(Ok(reply), |why| Err(self.child.complaint(line, &why, 0)))
-        });
-        let reply = reply.unwrap_or_else(|why| failure::end(Exit::BadInput, &why));
-        // `hidden` may depend on addresses, so a repeated answer need not have the same.
-        let line = match reply.hidden.as_ref().map(|it| format!(r#""hidden":{it}"#)) {
-            Some(field) => {
-                self.child.line.replace(&format!(",{field}"), "").replace(&field, "").into()
-            }
-            None => self.child.line.as_str().into(),
-        };
-        Ok(Reply { line, ..reply })
-    }
-
-    /// An instance with this history: takes the one with the longest prefix of it, or a new one, and replays the rest.
-    fn instance_after(&mut self, last: Option<&Link>) -> Result<u64, Silence> {
-        let mut missed = Vec::new();
-        let kept = std::iter::successors(last, |link| link.before.as_deref()).find_map(|link| {
-            let place = self.instances.iter().rposition(|&(key, _)| key == link.key);
-            missed.extend(place.is_none().then_some(link));
-            self.instances.remove(place?)
-        });
-        self.started += u64::from(kept.is_none());
-        let instance = kept.map_or(self.started, |(_, instance)| instance);
-        let line = |link: &Link| format!("{{{},\"instance\":{instance}}}\n", link.step);
-        let mut missed = missed.into_iter().rev().map(|link| (link, line(link))).peekable();
-        while let Some((first, mut lines)) = missed.next() {
-            let mut sent = vec![first];
-            while let Some((link, line)) =
-                missed.next_if(|(_, line)| lines.len() + line.len() <= UNREAD_MAX)
-            {
-                lines.push_str(&line);
-                sent.push(link);
-            }
-            self.child.send(&lines);
-            for (link, line) in sent.into_iter().zip(lines.lines()) {
-                self.child.receive()?;
-                require_same(line, &link.reply.line, &self.child.line);
-                link.reply.is_confirmed.store(true, Relaxed);
-            }
-        }
-        Ok(instance)
     }
 }

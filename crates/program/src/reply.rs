@@ -30,9 +30,14 @@ pub(crate) struct Reply {
     pub disks: Vec<Opaque>,
     /// The program cannot do what it is asked for. That is no violation.
     pub error: Option<String>,
+    /// Whether that error voids its earlier answers.
+    pub retracts: bool,
     /// The limit that the program has exceeded instead of answering.
     #[serde(skip)]
     pub limit: Option<String>,
+    /// Whether `failed` says that the process has ended instead of answering.
+    #[serde(skip)]
+    pub is_death: bool,
     /// The answer as it came, to compare it with a later one.
     #[serde(skip)]
     pub line: Box<str>,
@@ -49,6 +54,16 @@ fn features<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u64>, D::Error> {
     Vec::<String>::deserialize(from).map(|all| all.iter().map(|it| feature(it)).collect())
 }
 
+fn ticks<'de, D: Deserializer<'de>>(from: D) -> Result<u16, D::Error> {
+    let given = serde_json::Value::deserialize(from)?;
+    u16::deserialize(&given).map_err(|_| {
+        serde::de::Error::custom(format!(
+            "a timer takes a whole number of 0 to {} ticks, not {given}; round it, cap it, or scale all timers down",
+            u16::MAX
+        ))
+    })
+}
+
 fn shared_view<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Arc<View>>, D::Error> {
     Option::deserialize(from).map(|view| view.map(Arc::new))
 }
@@ -59,6 +74,7 @@ pub(crate) enum Effect {
     Send(Sent),
     SetTimer {
         name: Name,
+        #[serde(deserialize_with = "ticks")]
         ticks: u16,
     },
     CancelTimer(Name),

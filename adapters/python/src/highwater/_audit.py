@@ -79,7 +79,8 @@ class Audited:
         for request, expected in self.journal:
             reply = self.attempt(request) or {}
             if outcome(request, reply) != expected:
-                return reply if "error" in reply else refusal(file, name)
+                error = reply if "error" in reply else refusal(file, name)
+                return error | {"retracts": True}
         for number in self.host.instances.keys() - alive:
             del self.host.instances[number]
         return None

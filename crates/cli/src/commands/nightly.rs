@@ -15,6 +15,7 @@ use crate::report::unshrunk;
 use crate::report::{NightlyResult, NightlyVerdict, Stage};
 use clap::Args;
 use configuration::Configuration;
+use highwater_base::stop;
 use highwater_engine::model::{Model, rules_off};
 use highwater_engine::watch::{self, Unfinished};
 use highwater_registry::Registration;
@@ -25,6 +26,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::time::Duration;
+use summary::Summaries;
 use text::Text;
 
 /// Run all checks within a time budget, and summarize them
@@ -115,6 +117,7 @@ impl Nightly {
         let has_fuzz_crate = self.fuzz_dir.is_some() || fuzz_dir.join("Cargo.toml").is_file();
         let (pool, progress) = (thread_pool(self.threads)?, ProgressBar::new_spinner());
         let test = |file: &Path| stored::regression_test(lab, file, model);
+        let summaries = Summaries::new(&self.out);
         let project = Project {
             // Fuzz targets start from the corpus, so a project that has them must have one.
             is_corpus_optional: registered.targets.is_empty() || !has_fuzz_crate,
@@ -138,7 +141,7 @@ impl Nightly {
             },
             picture: &|file| lab.read(file).ok().as_ref().map(Picture::of),
             // The end of the nightly run reports a file that cannot be written.
-            publish: Some(&|result| drop(summary::write(result, &self.out))),
+            publish: Some(&|result| drop(summaries.write(result))),
             on_saved: &|invariant, file| {
                 progress.suspend(|| {
                     error(&unshrunk::announcement(invariant, file));
@@ -163,7 +166,8 @@ impl Nightly {
             fuzz: (has_fuzz_crate && !self.no_fuzz).then_some(fuzz),
         };
         interrupt::listen()?;
-        let journal = Journal::new(&plan, &project, &|| !interrupt::is_requested());
+        let proceed = || !interrupt::is_requested() && stop::failure().is_none();
+        let journal = Journal::new(&plan, &project, &proceed);
         error(&format!(
             "seed {}; the result so far is in {}",
             self.seed,
@@ -172,19 +176,19 @@ impl Nightly {
         progress.enable_steady_tick(Duration::from_millis(200));
         let end = || {
             progress.finish_and_clear();
-            self.report(&journal)
+            self.report(&journal, &summaries)
         };
         let noted = Once::new();
         let rescue = |step: &Unfinished, may_run: bool| {
             noted.call_once(|| journal.abandon(step));
             if may_run {
-                journal.rescue(step);
+                stop::fallible(|| journal.rescue(step));
             }
             Exit::code_of(end())
         };
         watch::trail_all_runs(true);
-        let night =
-            || pool.install(|| journal.run(&mut |stage| progress.set_message(stage.to_owned())));
+        let stages = || journal.run(&mut |stage| progress.set_message(stage.to_owned()));
+        let night = || pool.install(|| stop::fallible(stages)).transpose();
         watch::rescuing(night, &rescue).inspect_err(|_| progress.finish_and_clear())?;
         end()
     }
@@ -219,7 +223,15 @@ impl Nightly {
     }
 
     /// Ends the nightly run: writes the pages and the summaries, and prints the result.
-    fn report(&self, journal: &Journal<'_, AnyModel>) -> Result<Exit, Failed> {
+    fn report(
+        &self,
+        journal: &Journal<'_, AnyModel>,
+        summaries: &Summaries<'_>,
+    ) -> Result<Exit, Failed> {
+        if stop::failure().is_some() && !journal.has_finding() {
+            // The summaries say `incomplete`, and the host of the program reports its failure.
+            return Ok(Exit::BadInput);
+        }
         let mut result = journal.end();
         let mut errors = summary::write_pages(&mut result, journal, &self.out);
         // Totals are kept only in projects that have a fuzz folder.
@@ -233,13 +245,13 @@ impl Nightly {
         };
         note(&mut result, &errors);
         // If one summary cannot be written, the others must say so.
-        let errors = summary::write(&result, &self.out);
+        let errors = summaries.write(&result);
         if !errors.is_empty() {
             note(&mut result, &errors);
             for Failed(why, _) in &errors {
                 error(why);
             }
-            summary::write(&result, &self.out);
+            summaries.write(&result);
         }
         let text = Text { result: &result, limits_sequences: self.sequences.is_some() };
         if self.json {

@@ -11,7 +11,7 @@ use highwater_base::input;
 use highwater_base::stop;
 use highwater_base::text::counted;
 use highwater_engine::model::Checked;
-use highwater_engine::run::{NO_PANIC, run};
+use highwater_engine::run::{NO_PANIC, aftermath, run};
 use highwater_engine::scenario::{Expectation, ScenarioFile, text_in};
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_registry::Registration;
@@ -79,7 +79,12 @@ impl Shrink {
             Expectation::Violated { property, .. } => named.contains(property),
             Expectation::Clean => false,
         });
-        let verdict = run(&scenario.scenario, expected.map_or(named, |it| it.shown_by(named)));
+        let verdict = match expected {
+            Some(it @ Expectation::Violated { property, .. }) => {
+                aftermath::until(property, || run(&scenario.scenario, it.shown_by(named)))
+            }
+            _ => run(&scenario.scenario, named),
+        };
         let failure = match expected {
             Some(expected) => {
                 expected.failure_in(&verdict).or_else(|| verdict.failure_of(NO_PANIC))

@@ -100,6 +100,9 @@ impl<'p, M: Checked> Journal<'p, M> {
 
     /// Runs a stage, and notes how it ended and how long it took.
     pub(super) fn stage(&self, name: &str, run: impl FnOnce() -> (Ending, String)) {
+        if stop::failure().is_some() {
+            return;
+        }
         self.begin(name);
         let started = Instant::now();
         let (ending, did) = if (self.proceed)() {
@@ -115,6 +118,12 @@ impl<'p, M: Checked> Journal<'p, M> {
     /// The ending of a stage that runs until it is stopped: by its time limit (`Ran`) or by the user (`Interrupted`).
     pub(super) fn ending(&self) -> Ending {
         if (self.proceed)() { Ending::Ran } else { Ending::Interrupted }
+    }
+
+    /// Whether anything was found that makes the verdict `violated`.
+    pub(crate) fn has_finding(&self) -> bool {
+        let state = self.state();
+        !state.saved.is_empty() || state.others.iter().any(|(it, _)| it.is_certain())
     }
 
     /// The model with the widest bounds.
@@ -138,6 +147,11 @@ impl<'p, M: Checked> Journal<'p, M> {
     fn result(&self, state: &State<M>) -> NightlyResult {
         let (plan, model, mut stages) = (self.plan, self.widest(), state.stages.clone());
         stages.extend(state.unwritten.iter().map(|why| Stage::not_run("files", why)));
+        if let Some(why) = stop::failure() {
+            let why = why.lines().next().unwrap_or_default();
+            stages
+                .push(Stage::not_run("further stages", &format!("the program has failed: {why}")));
+        }
         if !state.has_ended {
             let why =
                 "this stage has not ended: the nightly run is running, was killed, or has failed";

@@ -76,6 +76,11 @@ impl<M: Checked> Journal<'_, M> {
         }
         let for_proof = proof::share(self);
         searches::run(self, for_proof.unwrap_or_default(), on_stage);
+        // A search that was cut off has not saved its last violations.
+        let cut_off = self.state().search.clone();
+        if let Some(search) = cut_off {
+            self.save_sighted(&search);
+        }
         if let Some(time) = for_proof {
             on_stage(proof::STAGE);
             self.stage(proof::STAGE, || proof::run(self, time));

@@ -4,7 +4,7 @@
 
 use crate::report::{Example, Finding, NightlyFinding, Symptoms, representatives, unshrunk};
 use highwater_engine::model::Checked;
-use highwater_engine::run::{Failure, Scenario};
+use highwater_engine::run::{Failure, Scenario, aftermath};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::{Case, Target};
 use highwater_engine::watch::Symptom;
@@ -129,7 +129,7 @@ pub(super) fn length<M: Checked>(finding: &Finding<M>) -> usize {
 
 /// `None` if the violation does not recur.
 pub(super) fn failure_mode_of<M: Checked>(finding: &Finding<M>) -> Option<FailureMode> {
-    let verdict = finding.file.scenario.verdict();
+    let verdict = aftermath::until(finding.property, || finding.file.scenario.verdict());
     let (first, own) = (verdict.failures.first()?, verdict.failure_of(finding.property)?);
     let own = Symptom::of(own, first);
     Some([if own.is_later { Symptom::of(first, first) } else { own.clone() }, own])

@@ -63,7 +63,7 @@ pub(super) fn run<M: Checked>(
                 };
                 overrun += time;
                 let did = format!(
-                    "{did}; sequence {sequence} was cut off after {} s, without a verdict",
+                    "{did}; sequence {sequence} was cut off after {} s, without a verdict on its rest",
                     time.as_secs()
                 );
                 (if 2 * time > of_mix { Ending::NotRun } else { ending }, did)

@@ -3,7 +3,10 @@
 use crate::report::{Finding, Symptoms};
 use highwater_base::sort;
 use highwater_engine::model::{Checked, with_rule};
-use highwater_engine::run::{Failure, NO_PANIC, Phase, Run, Scenario, careful_if_it_panics, run};
+use highwater_engine::run::{
+    Failure, NO_PANIC, Phase, Run, Scenario, aftermath, careful_if_it_panics, run,
+};
+use highwater_engine::scenario::Expectation;
 use highwater_engine::search::Groups;
 use highwater_engine::search::shrink::{Judge, Shrinker, Target};
 use highwater_render::Picture;
@@ -30,7 +33,7 @@ pub(crate) struct Example<M: Checked> {
 
 impl<M: Checked> Example<M> {
     pub(crate) fn of(finding: Finding<M>) -> Self {
-        let picture = Picture::of(&finding.file);
+        let picture = picture_of(&finding);
         let (signature, symptoms) = Symptoms::of(&picture).unwrap_or_else(|| {
             (finding.kind_of_violation(), Symptoms::named(&finding.kind_of_violation()))
         });
@@ -99,6 +102,17 @@ impl<M: Checked> Example<M> {
         };
         let is_new = |rule: &&str| !known.iter().any(|it| it.rules().eq([*rule]));
         self.rules().filter(|_| self.rules().count() > 1).filter(is_new).filter_map(part).collect()
+    }
+}
+
+/// The picture of a finding. A long recovery after its violation is left to `replay`.
+pub(crate) fn picture_of<M: Checked>(finding: &Finding<M>) -> Picture {
+    let draw = || Picture::of(&finding.file);
+    match finding.file.expectation {
+        Some(Expectation::Violated { property, phase: Phase::Operations, .. }) => {
+            aftermath::briefly_after(property, draw)
+        }
+        _ => draw(),
     }
 }
 

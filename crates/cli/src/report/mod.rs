@@ -21,7 +21,9 @@ mod symptoms;
 pub(crate) mod unshrunk;
 mod verdict;
 
-pub(crate) use causes::{Example, HIDDEN_SEQUENCES, corrected, representatives, worth_shrinking};
+pub(crate) use causes::{
+    Example, HIDDEN_SEQUENCES, corrected, picture_of, representatives, worth_shrinking,
+};
 pub use confidence::{Confidence, UnseenResult};
 pub(crate) use coverage::unmet_claims;
 pub(crate) use coverage::{SITUATIONS, has_applied};

@@ -1,6 +1,7 @@
 //! The commands that lead from a finding to its fix.
 
 use crate::lab::rules::{VARIANT, variant_of};
+use highwater_base::stop;
 use highwater_base::text::{shell_quoted, typed};
 use highwater_engine::model::{Checked, with_rule};
 use highwater_engine::run::{Scenario, run};
@@ -21,7 +22,8 @@ pub(crate) fn next_steps<M: Checked>(
     // The published variant is the default.
     let variant = variant_of(&finding.scenario.model).filter(|variant| variant != "published");
     let variant = variant.map_or(String::new(), |variant| format!(" --{VARIANT} {variant}"));
-    let fix = fixing_options(finding, picture)
+    let fix = stop::attempt_with_overtime(|| fixing_options(finding, picture))
+        .flatten()
         .map(|options| format!("see the fix work:\n  {replay} {file} {options}\n"));
     let fix = fix.unwrap_or_else(|| {
         format!("step through it in a page:\n  {replay} {file} --html finding.html\n")

@@ -15,8 +15,12 @@ pub(crate) fn drawn<M: Checked>(
     seed: u64,
     sighting: &Sighting,
 ) -> Option<Case<M>> {
-    let scenario = stop::exempt(|| caught(|| source.draw_carefully(seed, sighting.sequence)));
-    Some(up_to(&scenario.ok()?, &sighting.failure))
+    let Sighting { sequence, failure } = sighting;
+    let draw =
+        || stop::exempt(|| caught(|| source.draw_beginning(seed, *sequence, failure.operation)));
+    // Once a program has failed, its cache answers all steps that were taken before.
+    let scenario = stop::fallible(draw).unwrap_or_else(draw).ok()?;
+    Some(Case { scenario, failure: failure.clone() })
 }
 
 /// A scenario without the operations after its failure.
@@ -39,11 +43,9 @@ pub(crate) fn in_words<M: Checked>(model: &M, failure: &Failure) -> String {
     )
 }
 
-/// The report of a saved run that there was no time to draw.
+/// The report of a saved run that could not be drawn.
 pub(crate) fn not_drawn<M: Checked>(model: &M, failure: &Failure, file: &Path) -> String {
     let (words, file) = (in_words(model, failure), shell_quoted(&file.display().to_string()));
-    format!(
-        "{words}\n\nTime ran out before the run was drawn. To see it:\n  {} replay {file}\n",
-        typed()
-    )
+    let why = if stop::failure().is_some() { "The program failed" } else { "Time ran out" };
+    format!("{words}\n\n{why} before the run was drawn. To see it:\n  {} replay {file}\n", typed())
 }

@@ -37,16 +37,23 @@ impl<M: Checked> SearchRun<'_, M> {
         let partial = PartialResults::new::<M>(started, campaign.range.start);
         let whole = || {
             let mut found = Findings::new(self);
-            let results = match workers {
-                None => pool.install(|| self.search(&campaign, &partial, &mut found))?,
+            match workers {
+                None => pool.install(|| {
+                    let ended = stop::fallible(|| {
+                        let results = self.search(&campaign, &partial, &mut found)?;
+                        self.conclude(&results, started.elapsed(), found)
+                    });
+                    ended.unwrap_or_else(|| self.rescue(&partial, None, true))
+                }),
                 #[cfg(feature = "cluster")]
-                Some(workers) => self.search_distributed(&campaign, workers, started)?,
-            };
-            let searched = started.elapsed();
-            pool.install(|| self.conclude(&results, searched, found))
+                Some(workers) => {
+                    let results = self.search_distributed(&campaign, workers, started)?;
+                    pool.install(|| self.conclude(&results, started.elapsed(), found))
+                }
+            }
         };
         let ended = watch::rescuing(whole, &|step, may_run| {
-            Exit::code_of(self.rescue(&partial, step, may_run))
+            Exit::code_of(self.rescue(&partial, Some(step), may_run))
         });
         if let Err(Failed(_, Exit::Nondeterministic)) = ended {
             // They would not replay.
@@ -67,7 +74,8 @@ impl<M: Checked> SearchRun<'_, M> {
         let save = || self.sighted.save(self.search, campaign.source, &progress);
         let proceed = || {
             save();
-            !interrupt::is_requested() && !stop::is_over() && failed.get().is_none()
+            let has_failed = failed.get().is_some() || stop::failure().is_some();
+            !interrupt::is_requested() && !stop::is_over() && !has_failed
         };
         let on_round = |results: &Results| {
             save();

@@ -8,14 +8,13 @@ use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
     CandidateResult, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
-    coverage_json, not_covered, survey, unmet_claims, worth_shrinking,
+    coverage_json, not_covered, picture_of, survey, unmet_claims, worth_shrinking,
 };
 use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Ended, Group, Groups, Results, Shrunk};
 use highwater_engine::system::nondeterminism;
-use highwater_render::Picture;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -32,6 +31,10 @@ impl<M: Checked> SearchRun<'_, M> {
         mut found: Findings<'_, M>,
     ) -> Result<Exit, Failed> {
         let Self { search, source, .. } = self;
+        if stop::failure().is_some() && results.groups.is_empty() {
+            // The host of the program reports its failure.
+            return Ok(Exit::BadInput);
+        }
         let cut_off = self.sighted.sightings.cut_off();
         let has_result = cut_off.is_some()
             || !results.groups.is_empty()
@@ -88,10 +91,10 @@ impl<M: Checked> SearchRun<'_, M> {
         let Some(folder) = &self.search.html else { return Ok(()) };
         let mut pages = Pages::default();
         let add = |(file, finding): &(&Path, &Finding<M>)| {
-            let picture = in_time(self.search.shrink_for, || Picture::of(&finding.file));
+            let picture = in_time(self.search.shrink_for, || picture_of(finding));
             if picture.is_none() {
                 error(&format!(
-                    "{}: time ran out before its page was drawn; use `replay --html`",
+                    "{}: the search ended before its page was drawn; use `replay --html`",
                     file.display()
                 ));
             }
@@ -201,7 +204,9 @@ impl<M: Checked> SearchRun<'_, M> {
             error(&format!("sequence {sequence} of seed {seed}: {}", unsound.flaw));
             self.difference_in(sequence).inspect(|difference| error(difference));
         }
-        if let Some((time, sequence)) = self.sighted.sightings.cut_off() {
+        if let Some((time, sequence)) = self.sighted.sightings.cut_off()
+            && !self.sighted.has_sequence(sequence)
+        {
             error(&format!(
                 "sequence {sequence} was cut off after {} s, and has no verdict; to finish it, give --sequences {} in place of --for",
                 time.as_secs(),

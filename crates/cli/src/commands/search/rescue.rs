@@ -1,14 +1,16 @@
-//! Reports the violations of a search that a step has ended, because that step does not end.
+//! Reports the violations of a search that a step has ended, because it does not end or its program fails.
 
 use super::findings::Findings;
 use super::run::SearchRun;
 use crate::lab::output::error;
 use crate::lab::{Exit, Failed};
 use highwater_base::parallel::lock;
+use highwater_base::stop;
 use highwater_engine::model::Checked;
 use highwater_engine::search::shrink::{Shrinker, Target};
 use highwater_engine::search::{Candidate, Ended, Groups, Results, Shrunk, Tally};
 use highwater_engine::watch::Unfinished;
+use indicatif::ProgressBar;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
@@ -36,30 +38,45 @@ impl<M: Checked> SearchRun<'_, M> {
     pub(super) fn rescue(
         &self,
         partial: &PartialResults,
-        step: &Unfinished,
+        step: Option<&Unfinished>,
         may_run: bool,
     ) -> Result<Exit, Failed> {
         let mut results = lock(&partial.results).clone();
+        self.sighted.add_to(&mut results.groups);
+        if may_run
+            && let Some(ended) =
+                stop::fallible(|| self.conclude_early(results.clone(), partial, step))
+        {
+            return ended;
+        }
+        let seed = self.search.seed;
+        for (target, group) in results.groups.iter() {
+            let name = target.property.name();
+            error(&format!(
+                "{name} is violated in sequence {} of seed {seed}",
+                group.first_sequence
+            ));
+        }
+        Ok(if results.groups.is_empty() { without_violation(step) } else { Exit::Violated })
+    }
+
+    fn conclude_early(
+        &self,
+        mut results: Results,
+        partial: &PartialResults,
+        step: Option<&Unfinished>,
+    ) -> Result<Exit, Failed> {
+        self.sighted.save(self.search, &**self.source, &ProgressBar::hidden());
         let is_new =
             |groups: &Groups, failure| groups.iter().all(|(it, _)| it != Target::of(failure));
-        self.sighted.add_to(&mut results.groups);
-        if !may_run {
-            for (target, group) in results.groups.iter() {
-                let (name, sequence) = (target.property.name(), group.first_sequence);
-                error(&format!(
-                    "{name} is violated in sequence {sequence} of seed {}",
-                    self.search.seed
-                ));
-            }
-            return Ok(if results.groups.is_empty() { Exit::Undecided } else { Exit::Violated });
-        }
         let mut found = Findings::new(self);
-        if step.sequence.is_none() {
+        if step.is_none_or(|it| it.sequence.is_none()) {
             // Shrinking has led to the step, and would do so again.
             found.limit = Some(Duration::ZERO);
         }
-        // The sequence of the step cannot be drawn again, so its violations are shrunk here.
-        let before = step.sequence.zip(step.violations(&self.model, self.selection));
+        // A sequence that has blocked while it was drawn was never checked, and cannot be drawn again.
+        let before =
+            step.and_then(|it| it.sequence.zip(it.violations(&self.model, self.selection)));
         if let Some((sequence, (scenario, failures))) = &before {
             for failure in failures {
                 let (target, operation) = (Target::of(failure), failure.operation);
@@ -74,10 +91,15 @@ impl<M: Checked> SearchRun<'_, M> {
             }
         }
         if results.groups.is_empty() {
-            return Ok(Exit::Undecided);
+            return Ok(without_violation(step));
         }
         error("the search ends here; its counts leave out the round of that step");
         results.ended = Ended::Stopped;
         self.conclude(&results, partial.started.elapsed(), found)
     }
+}
+
+/// A step that has not ended may only be slow, but a failure is the fault of the program.
+const fn without_violation(step: Option<&Unfinished>) -> Exit {
+    if step.is_some() { Exit::Undecided } else { Exit::BadInput }
 }

@@ -6,7 +6,7 @@ use crate::lab::{Exit, Failed};
 use crate::report::{Finding, unshrunk};
 use highwater_base::{parallel, stop};
 use highwater_engine::model::{Checked, Scope};
-use highwater_engine::run::{caught, difference_of_runs};
+use highwater_engine::run::{aftermath, caught, difference_of_runs};
 use highwater_engine::scenario::Found;
 use highwater_engine::search::shrink::Target;
 use highwater_engine::search::{Candidate, Groups, SequenceOptions, Shrunk, Source, shrink_all};
@@ -87,10 +87,12 @@ impl<M: Checked> SearchRun<'_, M> {
             })?;
         // Real code may differ only now and then, and a finding that does not replay is worthless.
         for one in shrunk.iter().filter(|_| !self.model.facts().identity_is_complete) {
-            if let Some(difference) =
-                stop::attempt_with_overtime(|| difference_of_runs(&one.case.scenario, TRIES))
-                    .flatten()
-            {
+            let compare = || {
+                aftermath::until(one.target.property, || {
+                    difference_of_runs(&one.case.scenario, TRIES)
+                })
+            };
+            if let Some(difference) = stop::attempt_with_overtime(compare).flatten() {
                 return Err(self.not_deterministic(one.candidate.sequence, &difference));
             }
         }

@@ -31,9 +31,14 @@ impl UnshrunkRuns {
         source: &dyn Source<M>,
         bar: &ProgressBar,
     ) {
-        let new = self.sightings.filtered(&|it| lock(&self.claimed).insert((it.property, it.kind)));
-        for (_, sighting) in new {
+        let new =
+            self.sightings.filtered(&|it| !lock(&self.claimed).contains(&(it.property, it.kind)));
+        for (symptom, sighting) in new {
             let Some(case) = unshrunk::drawn(source, search.seed, &sighting) else { continue };
+            // Not sooner: if drawing blocks, another thread must save the run.
+            if !lock(&self.claimed).insert((symptom.property, symptom.kind)) {
+                continue;
+            }
             let finding =
                 Finding::new(&case, Some(Found { seed: search.seed, sequence: sighting.sequence }));
             let (stem, json) =
@@ -64,6 +69,11 @@ impl UnshrunkRuns {
                 groups.count(sequence, &[failure]);
             }
         }
+    }
+
+    /// Whether this sequence has shown a violation.
+    pub(super) fn has_sequence(&self, sequence: u64) -> bool {
+        self.sightings.filtered(&|_| true).iter().any(|(_, it)| it.sequence == sequence)
     }
 
     /// The sighting of a violation in this sequence.
