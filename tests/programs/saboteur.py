@@ -26,7 +26,7 @@ HELLO = {
     "nodes": 1,
     "reports_state": REPORTS_STATE,
     "steps": [3, 3],
-    "claims": ["log"],
+    "claims": ["log", "responsive"],
     "except": {"stale-epoch-rejection": "there is only one epoch"},
     "invariants": [{"name": "planted", "help": "No write is the fatal one"}],
     "notes": True,

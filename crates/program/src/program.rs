@@ -14,6 +14,7 @@ use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
+use highwater_engine::watch::is_rescuing;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::fmt::Display;
@@ -154,8 +155,8 @@ impl Program {
             fail(Exit::BadInput, why);
         }
         if let Some(why) = &reply.limit {
-            self.limit.get_or_init(|| why.clone());
             abandon_step(why);
+            self.limit.get_or_init(|| why.clone());
         }
         if let Some(why) = reply.failed.as_ref().or(reply.limit.as_ref()) {
             Panic::foreign(why.replace('\n', ", "), reply.at.as_deref()).raise();
@@ -217,7 +218,7 @@ impl Program {
         let is_doubted = is_sampled
             && !(reply.is_confirmed.load(Relaxed) && history.nth(LONG_HISTORY).is_some());
         // The violations that were seen must then be saved without the program.
-        let has_failed = stop::failure().is_some() || self.limit.get().is_some();
+        let has_failed = stop::failure().is_some() || is_rescuing();
         if (is_doubted || self.repeats_all) && !has_failed {
             self.confirmed(question, reply)
         } else {

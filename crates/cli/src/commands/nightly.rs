@@ -180,7 +180,10 @@ impl Nightly {
         };
         let noted = Once::new();
         let rescue = |step: &Unfinished, may_run: bool| {
-            noted.call_once(|| journal.abandon(step));
+            // Reading a scenario starts its nodes, which may block too.
+            let run =
+                if may_run { stop::fallible(|| step.scenario(model)).flatten() } else { None };
+            noted.call_once(|| journal.abandon(step, run.as_ref()));
             if may_run {
                 stop::fallible(|| journal.rescue(step));
             }

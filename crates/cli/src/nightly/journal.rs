@@ -6,7 +6,7 @@ use super::saved::SavedRuns;
 use super::sighted::Search;
 use crate::report::{
     Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
-    Stage, Symptoms, coverage_json,
+    Stage, Symptoms, coverage_with, not_applicable_json,
 };
 use highwater_base::parallel::lock;
 use highwater_base::stop;
@@ -23,6 +23,7 @@ pub(crate) struct Journal<'p, M: Checked> {
     pub(super) plan: &'p Plan<'p, M>,
     pub(super) project: &'p Project<'p, M>,
     pub(super) proceed: &'p (dyn Fn() -> bool + Sync),
+    not_applicable: Option<serde_json::Value>,
     /// No step of the model runs under this lock, because a step may never end.
     state: Mutex<State<M>>,
 }
@@ -61,7 +62,9 @@ impl<'p, M: Checked> Journal<'p, M> {
             unwritten: BTreeSet::new(),
             has_ended: false,
         };
-        let journal = Self { plan, project, proceed, state: Mutex::new(state) };
+        let mut journal =
+            Self { plan, project, proceed, not_applicable: None, state: Mutex::new(state) };
+        journal.not_applicable = not_applicable_json(journal.widest(), true);
         journal.change(|_| ());
         journal
     }
@@ -165,7 +168,12 @@ impl<'p, M: Checked> Journal<'p, M> {
             shards: vec![[plan.shard.0, plan.shard.1]],
             stages,
             findings: Vec::new(),
-            coverage: vec![coverage_json(model, &state.tally, model.usual())],
+            coverage: vec![coverage_with(
+                model,
+                &state.tally,
+                model.usual(),
+                self.not_applicable.clone(),
+            )],
             confidence: None,
             searched: state.has_ended.then(|| Searched::in_a_night(&state.tally)),
         };

@@ -34,6 +34,7 @@ pub use plan::{FuzzPlan, NightlyError, Plan, Replayed};
 
 use crate::report::{Ending, NightlyFinding, NightlyResult, Stage};
 use highwater_engine::model::Checked;
+use highwater_engine::run::Scenario;
 use highwater_engine::watch::Unfinished;
 use saved::FailingRun;
 
@@ -98,7 +99,7 @@ impl<M: Checked> Journal<'_, M> {
     }
 
     /// Notes a step that has not ended, and so ends the nightly run.
-    pub(crate) fn abandon(&self, step: &Unfinished) {
+    pub(crate) fn abandon(&self, step: &Unfinished, run: Option<&Scenario<M>>) {
         let (name, started) = self.state().running.clone();
         let (did, seconds) = (
             "a step has not ended, so the nightly run ends here, without the counts of this stage"
@@ -111,7 +112,7 @@ impl<M: Checked> Journal<'_, M> {
             did,
             seconds,
         });
-        self.note(NightlyFinding::unfinished(step, &self.plan.model, &name));
+        self.note(NightlyFinding::unfinished(step, run, &name));
     }
 
     /// After such a step: saves and shrinks what its search has seen, also in the run that leads there.

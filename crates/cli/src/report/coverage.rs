@@ -12,9 +12,19 @@ use serde_json::{Map, Value, json};
 /// Counts operations, reached branches, and how often each default or selected property was tested. All counts can be
 /// summed over shards.
 pub fn coverage_json<M: Checked>(model: &M, tally: &Tally, selection: Selection) -> Value {
+    coverage_with(model, tally, selection, not_applicable_json(model, true))
+}
+
+/// The same with the given [reasons](not_applicable_json). Only finding those can take a step of the model.
+pub(crate) fn coverage_with<M: Checked>(
+    model: &M,
+    tally: &Tally,
+    selection: Selection,
+    reasons: Option<Value>,
+) -> Value {
     let mut selected: Vec<_> = model.usual().or(selection).among(&model.properties()).collect();
     selected.extend(model.usual().contains(NO_PANIC).then_some(NO_PANIC));
-    let (reasons, counted) = (not_applicable_json(model, true), model.run_facts().counted);
+    let counted = model.run_facts().counted;
     let mut coverage = counts_json(&model.facts(), tally, &selected, reasons, counted);
     for kind in model.absent_kinds() {
         coverage["operations"][kind][ABSENT] = true.into();
@@ -90,7 +100,7 @@ pub(super) const ABSENT: &str = "absent";
 pub(super) const NOT_APPLICABLE: &str = "not_applicable";
 
 /// The invariants that cannot apply and whatever else is left open, each with its reason.
-pub(super) fn not_applicable_json<M: Checked>(model: &M, is_search: bool) -> Option<Value> {
+pub(crate) fn not_applicable_json<M: Checked>(model: &M, is_search: bool) -> Option<Value> {
     let reasons =
         model.not_applicable().into_iter().map(|(name, why)| (name.to_owned(), why.into()));
     let open = model.left_open(is_search).into_iter();

@@ -26,7 +26,7 @@ pub(crate) use causes::{
 };
 pub use confidence::{Confidence, UnseenResult};
 pub(crate) use coverage::unmet_claims;
-pub(crate) use coverage::{SITUATIONS, has_applied};
+pub(crate) use coverage::{SITUATIONS, coverage_with, has_applied, not_applicable_json};
 pub use coverage::{coverage_json, coverage_text, not_covered};
 pub use explore::ExploreReport;
 pub(crate) use explore::UNBOUNDED;

@@ -89,12 +89,16 @@ impl NightlyFinding {
         (Self::other(signature, stage, explanation).showing(finding, file), symptoms)
     }
 
-    /// A step of `model` that has not ended.
-    pub(crate) fn unfinished<M: Checked>(step: &Unfinished, model: &M, stage: &str) -> Self {
+    /// A step that has not ended, with the run that leads there if that could be read.
+    pub(crate) fn unfinished<M: Checked>(
+        step: &Unfinished,
+        run: Option<&Scenario<M>>,
+        stage: &str,
+    ) -> Self {
         let named = Self::other(UNFINISHED.into(), stage, step.words.clone())
             .saved_in(step.file.as_deref());
         Self {
-            operations: step.scenario(model).as_ref().map_or(Vec::new(), in_words),
+            operations: run.map_or(Vec::new(), in_words),
             scenario: step.json.as_ref().and_then(|json| json.parse().ok()),
             ..named
         }

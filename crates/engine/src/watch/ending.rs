@@ -11,7 +11,7 @@ use highwater_base::parallel::{self, lock};
 use highwater_types::Selection;
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::mpsc::{Sender, channel};
 use std::sync::{Mutex, OnceLock};
 
@@ -79,31 +79,33 @@ impl Unfinished {
     }
 }
 
-/// The command that waits for a step to be abandoned.
-struct Rescuer {
-    events: Sender<Event>,
-    has_begun: bool,
-}
-
 enum Event {
     Abandoned(Unfinished),
     /// The exit code; `None` after a panic, or another step that does not end.
     Rescued(Option<u8>),
 }
 
-static RESCUER: Mutex<Option<Rescuer>> = Mutex::new(None);
+/// The command that waits for a step to be abandoned.
+static RESCUER: Mutex<Option<Sender<Event>>> = Mutex::new(None);
+
+static IS_RESCUING: AtomicBool = AtomicBool::new(false);
+
+/// Whether a command concludes after a step that does not end. It should then take no step that it can do without.
+pub fn is_rescuing() -> bool {
+    IS_RESCUING.load(Relaxed)
+}
 
 /// Reports the first step that does not end. Returns only if a command concludes by itself.
 pub(super) fn end(report: &dyn Fn() -> Unfinished, is_of_rescuer: bool) {
     // The lock keeps other threads from reporting too.
-    let mut rescuer = lock(&RESCUER);
-    let Some(Rescuer { events, has_begun }) = &mut *rescuer else {
+    let rescuer = lock(&RESCUER);
+    let Some(events) = &*rescuer else {
         report();
         std::process::exit(UNDECIDED.into())
     };
     if is_of_rescuer {
         let _ = events.send(Event::Rescued(None));
-    } else if !std::mem::replace(has_begun, true) {
+    } else if !IS_RESCUING.swap(true, Relaxed) {
         let _ = events.send(Event::Abandoned(report()));
     }
 }
@@ -124,10 +126,10 @@ pub fn rescuing<T>(
     }
 
     let (events, received) = channel();
-    *lock(&RESCUER) = Some(Rescuer { events, has_begun: false });
+    *lock(&RESCUER) = Some(events);
     let wait = move || {
         let Ok(Event::Abandoned(unfinished)) = received.recv() else { return };
-        let events = lock(&RESCUER).as_ref().map(|it| it.events.clone());
+        let events = lock(&RESCUER).clone();
         let attempt = || {
             // The threads of the command's own pool may all be blocked.
             let code = parallel::alone(&|| {

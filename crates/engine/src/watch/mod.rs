@@ -13,7 +13,7 @@ mod trail;
 mod watchdog;
 
 pub use crate::run::panics::PanicWords;
-pub use ending::{Unfinished, rescuing, save_unfinished_in};
+pub use ending::{Unfinished, is_rescuing, rescuing, save_unfinished_in};
 pub(crate) use progress::{Progress, note_violations, sequences};
 pub use sightings::{Sighting, Sightings, Symptom};
 pub use trail::{Trail, is_trailed, trail_all_runs};
