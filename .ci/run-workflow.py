@@ -12,14 +12,17 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from typing import Any
 
 import yaml
 
 ROOT = Path(__file__).resolve().parents[1]
 
+Step = dict[str, Any]
+
 
 class Job:
-    def __init__(self, repository, temporary):
+    def __init__(self, repository: str, temporary: str) -> None:
         self.repository = repository
         self.has_failed = False
         self.path_file = Path(temporary, "path")
@@ -35,7 +38,7 @@ class Job:
             "RUNNER_TEMP": temporary,
         }
 
-    def run_steps(self, steps, context):
+    def run_steps(self, steps: list[Step], context: dict[str, str]) -> None:
         for step in steps:
             if step.get("uses", "").startswith("actions/"):
                 continue
@@ -47,7 +50,7 @@ class Job:
             else:
                 self.run_script(step, context)
 
-    def run_action(self, step):
+    def run_action(self, step: Step) -> None:
         assert step["uses"] == "OWNER/highwater@main", step
         action = yaml.safe_load((ROOT / "action.yml").read_text())
         assert step["with"].keys() <= action["inputs"].keys(), step
@@ -56,7 +59,7 @@ class Job:
             context[f"inputs.{name}"] = step["with"].get(name, declared["default"])
         self.run_steps(action["runs"]["steps"], context)
 
-    def run_script(self, step, context):
+    def run_script(self, step: Step, context: dict[str, str]) -> None:
         environment = self.environment.copy()
         folders = self.path_file.read_text().splitlines()
         environment["PATH"] = os.pathsep.join([*folders, environment["PATH"]])
@@ -67,7 +70,7 @@ class Job:
             self.has_failed = True
 
 
-def main(file, repository):
+def main(file: str, repository: str) -> int:
     workflow = yaml.safe_load(Path(file).read_text())
     [declared] = workflow["jobs"].values()
     permissions = workflow.get("permissions", {})
