@@ -13,9 +13,14 @@ static FIRST: OnceLock<(Exit, String)> = OnceLock::new();
 
 /// Cuts off the present run, if the command may have a violation to report. Otherwise ends this process.
 pub(crate) fn fail(exit: Exit, why: &str) -> ! {
+    cut_off(exit, why);
+    end(exit, why)
+}
+
+/// The same, but otherwise it returns.
+pub(crate) fn cut_off(exit: Exit, why: &str) {
     FIRST.get_or_init(|| (exit, why.into()));
     stop::fail(why);
-    end(exit, why)
 }
 
 /// Ends this process if an error says that earlier answers are wrong, and so are their violations.
@@ -28,7 +33,7 @@ pub(crate) fn end_if_retracted(answer: &str) {
 
 /// Reports the failure that has cut off a run, if there is one. Ends this process if the command has no result.
 pub(crate) fn report_first(of_command: ExitCode) {
-    match FIRST.get() {
+    match stop::failure().and(FIRST.get()) {
         Some((exit, why)) if of_command == Exit::BadInput.into() => end(*exit, why),
         Some((_, why)) => mention(why),
         None => {}

@@ -3,7 +3,7 @@
 use crate::arguments::Source;
 use crate::cache::Cache;
 use crate::child::{Child, Silence};
-use crate::failure::{end_if_retracted, fail, require_same};
+use crate::failure::{cut_off, end_if_retracted, fail, require_same};
 use crate::form::Form;
 use crate::hello::{Hello, PROTOCOL};
 use crate::host::Host;
@@ -14,7 +14,7 @@ use highwater_base::parallel::lock;
 use highwater_base::stop;
 use highwater_cli::lab::Exit;
 use highwater_engine::system::abandon_step;
-use highwater_engine::watch::is_rescuing;
+use highwater_engine::watch::{is_rescuing, is_trailed};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::fmt::Display;
@@ -157,6 +157,10 @@ impl Program {
         if let Some(why) = &reply.limit {
             abandon_step(why);
             self.limit.get_or_init(|| why.clone());
+            // Outside of a search's own runs, as in shrinking, nothing expects a known step to panic.
+            if is_trailed() {
+                cut_off(Exit::Undecided, &format!("a step that was only tried out {why}"));
+            }
         }
         if let Some(why) = reply.failed.as_ref().or(reply.limit.as_ref()) {
             Panic::foreign(why.replace('\n', ", "), reply.at.as_deref()).raise();
