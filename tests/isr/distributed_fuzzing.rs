@@ -1,7 +1,6 @@
 //! A fuzz input of `isr:distributed` chooses its configuration and its test of progress.
 
 use crate::support::files::{files, project};
-use highwater::invariants::InvariantId;
 use highwater::isr_distributed::{Broker, model, registration};
 use highwater::model::{Checked, without};
 use highwater::nodes::Nodes;
@@ -46,8 +45,8 @@ fn the_mutator_finds_a_race_without_any_feedback() {
 #[test]
 fn the_mutator_finds_a_stall_that_needs_a_case() {
     let broken = without(&registration().model, "drop-deaf-followers").unwrap();
-    let mut verdicts = mutants(broken).take(20_000).map(|it| it.verdict());
-    assert!(verdicts.any(|it| it.failure_of(InvariantId::Recovery).is_some()));
+    let mut failures = mutants(broken).take(20_000).flat_map(|it| it.verdict().failures);
+    assert_eq!(failures.next().expect("a violation").property().name(), "recovery");
 }
 
 #[test]
