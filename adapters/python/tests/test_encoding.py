@@ -50,6 +50,12 @@ def test_values_keep_their_types(value):
     assert " at 0x" not in Printer().text(value)
 
 
+@pytest.mark.parametrize("last", [(1, None), (1, (2,)), (1, b"a"), [1, 2], 3])
+def test_a_long_list_is_encoded_like_its_items(last):
+    items = [(1, 2)] * 100 + [last]
+    assert encode(items) == [encode(it) for it in items]
+
+
 @pytest.mark.parametrize("make", [set, frozenset, dict.fromkeys, Counter])
 @pytest.mark.parametrize("keys", [[0, 8, 16], "ab", [None, 1, "a", (1,), Entry(2), Flags.A]])
 def test_only_dicts_keep_their_order(make, keys):

@@ -11,6 +11,7 @@ from collections import Counter, OrderedDict, defaultdict, deque
 from datetime import date, datetime, time, timedelta, timezone
 from enum import Enum
 from functools import cache
+from itertools import chain
 from pkgutil import resolve_name
 from types import FunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
@@ -19,6 +20,7 @@ from zoneinfo import ZoneInfo
 from ._declarations import UsageError
 
 SCALARS = frozenset({int, str, bool, type(None)})
+LONG_LIST = 16
 MAPPINGS = {f"${it.__name__}": it for it in (dict, defaultdict, OrderedDict, Counter)}
 TIMES = frozenset({datetime, date, time, timedelta, timezone, ZoneInfo})
 RESOLVED: list[Any] = []
@@ -104,6 +106,16 @@ def parts_of_time(value: Any) -> list[Any]:
     return list(value.__getinitargs__())
 
 
+def is_long_log(items: Any) -> bool:
+    """Whether this is a long list of flat tuples. Under load, most of the time goes into those."""
+    return (
+        type(items) is list
+        and len(items) > LONG_LIST
+        and set(map(type, items)) == {tuple}
+        and SCALARS.issuperset(map(type, chain.from_iterable(items)))
+    )
+
+
 class Encoder:
     """Encodes one value, or the attributes of one node."""
 
@@ -121,6 +133,8 @@ class Encoder:
         return encoded
 
     def items(self, items: Any) -> list[Any]:
+        if is_long_log(items):
+            return [{"$tuple": list(it)} for it in items]
         return [it if type(it) in SCALARS else self.value(it) for it in items]
 
     def value(self, value: Any) -> Any:
