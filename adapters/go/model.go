@@ -40,6 +40,8 @@ type Model struct {
 	RecoveryTicks uint32 `json:"recovery_ticks,omitempty"`
 	// RecoveryBudget is the most steps of a recovery, and the messages in flight that can be a storm.
 	RecoveryBudget [2]uint32 `json:"recovery_budget,omitzero"`
+	// LongestTimeout is the longest timeout on which progress depends, if that is not the longest timer.
+	LongestTimeout uint32 `json:"longest_timeout,omitempty"`
 	// ResponsiveWithin claims [Responsive] with these ticks to settle and for an answer.
 	ResponsiveWithin [2]uint32 `json:"responsive_within,omitzero"`
 	// Epoch is the protocol's word for an epoch, such as "term".

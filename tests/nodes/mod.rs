@@ -5,6 +5,7 @@ mod clocks;
 mod contract;
 mod disks;
 mod levels;
+mod progress;
 mod recovery;
 mod responsive;
 mod views;

@@ -218,6 +218,8 @@ fn stated_bounds_and_waivers_are_obeyed() {
     let within = |answer| at_start(model(GroupCommit, "lone-write").responsive_within(20, answer));
     assert_eq!([11, 12].map(within), [Some("request-not-answered"), None]);
     assert_eq!(at_start(model(SecretHw, "busy").except("catch-up", "only the leader reads")), None);
+    let excepted = |case| at_start(model(SecretHw, case).except("hw-without-writes", "no readers"));
+    assert_eq!(["lone-write", "busy"].map(excepted), [None, Some("hw-not-learned")]);
 }
 
 #[test]
@@ -240,6 +242,10 @@ fn a_load_without_any_answer_has_failed() {
         [Debounce, GroupCommit].map(|it| at_start(model(it, "load"))),
         [Some("no-answer-under-load"), None]
     );
+    // It goes on beyond its usual limit, and is undecided at its last one.
+    let with_timeout = |ticks| model(Debounce, "load").with_longest_timeout(ticks);
+    assert_eq!(at_start(with_timeout(400)), Some("no-answer-under-load"));
+    assert!(!Scenario::new(with_timeout(5000), Vec::new()).verdict().undecided.is_empty());
 }
 
 #[test]

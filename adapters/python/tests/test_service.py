@@ -205,3 +205,44 @@ def test_the_text_of_an_assertion_is_unchanged(highwater: Run, tmp_path: Path) -
         "serve(Failing, 'it', claims=['without-reads'], epoch='term')\n"
     )
     assert words in highwater(1, "search --sequences 8", "nodes.py")
+
+
+COUNTING = """
+from highwater import *
+class Counting(Node):
+    queue, rounds = (), 0
+    def start(self, disk): self.set_timer("round", 10)
+    def write(self, value): self.queue += (value,)
+    def round(self):
+        self.set_timer("round", 10)
+        self.rounds += 1
+        if self.rounds >= 60:
+            for value in self.queue: self.acknowledge(value)
+            self.queue = ()
+serve(Counting, "it", nodes=1, claims=["without-reads", "responsive"], faults="none", {})
+"""
+
+
+@pytest.mark.parametrize("clients", ["lone-write", "steady-writes"])
+def test_a_report_says_when_a_counted_timeout_ends(
+    highwater: Run, tmp_path: Path, clients: str
+) -> None:
+    search = f"search --sequences 1 --ops 1..1 --stress {clients}"
+    (tmp_path / "nodes.py").write_text(COUNTING.format(""))
+    text = highwater(1, search, "nodes.py")
+    # While nobody is served, each of the 60 timers may take a quarter longer.
+    assert 600 <= int(text.split("ends by itself in tick ")[1].split(".")[0]) <= 750
+    assert "`longest_timeout`" in text
+    (tmp_path / "nodes.py").write_text(COUNTING.format("longest_timeout=600"))
+    highwater(0, search, "nodes.py")
+
+
+def test_a_stall_under_load_beside_an_idle_timer_does_not_end_by_itself(
+    highwater: Run, tmp_path: Path
+) -> None:
+    program = BATCHING.format(True, None).replace(
+        "disk): pass", 'disk): self.tidy()\n    def tidy(self): self.set_timer("tidy", 100)'
+    )
+    (tmp_path / "nodes.py").write_text(program)
+    text = highwater(1, "search --sequences 8 --shrink-for 1ms", "nodes.py")
+    assert "does not answer" in text and "by itself" not in text, text

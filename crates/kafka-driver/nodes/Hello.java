@@ -12,7 +12,7 @@ final class Hello {
             {"protocol": "highwater-node/1", "name": "apache-kafka", "nodes": 3, "steps": [40, 200], "seeds": 10,
              "faults": "drop,reorder,cut,pause,crash,power_loss", "files": ["checkpoints", "segments"],
              "untested_faults": ["io_error"],
-             "rereads_config": true, "counts_from_zero": true,
+             "rereads_config": true, "counts_from_zero": true, "few_cases": true,
              "claims": ["log", "electable", "assignment", "refusing-below-min-insync",
                         "leader-writes", "local-reads", "committed-reads", "responsive",
                         "serving-under-load", "failing-over"],

@@ -25,6 +25,9 @@ impl Call {
     pub const WITH_CORRUPTION: Self = Self("Nodes::with_corruption");
     pub const EXCEPT_EPOCH_ORDER: Self = Self(".except(\"epoch-order\", reason)");
     pub const EXCEPT_CATCH_UP: Self = Self(".except(\"catch-up\", reason)");
+    pub const EXCEPT_HW_WITHOUT_WRITES: Self = Self(".except(\"hw-without-writes\", reason)");
+    pub const LONGEST_TIMEOUT: Self = Self(".with_longest_timeout(ticks)");
+    pub const RESPONSIVE_WITHIN: Self = Self(".responsive_within(settle, answer)");
     pub const EXCEPT_FOLLOWER_HW: Self = Self(".except(\"follower-hw\", reason)");
 }
 

@@ -1,12 +1,13 @@
 //! Connects the checks of [`Nodes`] to the engines.
 
+use crate::checking::Checking;
 use crate::checks::{self, Checks, NodeNames};
 use crate::fuzz::StepBytes;
 use crate::ghost::{Ghost, OwnGhost};
 use crate::recovery::Executor;
 use crate::setup::Setup;
 use crate::stress::STRESS;
-use crate::world::{Effects, World, tell};
+use crate::world::{Effects, tell};
 use crate::{
     Cluster, Fault, Node, Nodes, Step, diagnosis, follow, generate, recovery, reschedule, step,
 };
@@ -15,7 +16,7 @@ use highwater_engine::bytes::Codec;
 use highwater_engine::model::{Checked, Fixed, Kind, Model, Outcome, Parameter, RunFacts, Words};
 use highwater_engine::panel::{Notices, Story};
 use highwater_engine::recoveries::Recoveries;
-use highwater_engine::run::aftermath::{self, Aftermath};
+use highwater_engine::run::aftermath;
 use highwater_engine::run::{NO_PANIC, caught};
 use highwater_engine::search::Sequences;
 use highwater_engine::search::shrink::Target;
@@ -26,7 +27,7 @@ use highwater_sim::losses;
 
 impl<N: Node> Nodes<N> {
     #[inline]
-    fn apply_checked(
+    pub(crate) fn apply_checked(
         &self,
         before: Option<&Cluster<N>>,
         cluster: &mut Cluster<N>,
@@ -72,67 +73,6 @@ impl<N: Node> Nodes<N> {
             recovery::recover(self.simulator(), &mut executor).ok()
         });
         written
-    }
-}
-
-/// An [`Executor`] that checks each step of recovery.
-struct Checking<'p, N: Node> {
-    model: &'p Nodes<N>,
-    cluster: &'p mut Cluster<N>,
-    ghost: &'p mut Ghost<N>,
-    findings: &'p mut Findings,
-    known: Option<&'p mut Recoveries>,
-    aftermath: Aftermath,
-}
-
-impl<N: Node> Executor for Checking<'_, N> {
-    fn world(&mut self) -> &mut World {
-        &mut self.cluster.world
-    }
-
-    fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
-        let Self { model, cluster, ghost, findings, aftermath, .. } = self;
-        let outcome = model.apply_checked(None, cluster, (step, effects), ghost, findings);
-        if !findings.violations.is_empty()
-            && let Err(limit) = aftermath.step(findings, model.setup.is_hosted)
-        {
-            return Outcome::Halted(limit);
-        }
-        outcome
-    }
-
-    fn storm(&mut self, evidence: String) {
-        self.ghost.checks.report_storm(evidence, self.findings);
-    }
-
-    fn knows_rest(&mut self, position: &dyn Fn(&mut Words)) -> bool {
-        let is_clean = self.findings.violations.is_empty();
-        let Some(known) = self.known.as_mut().filter(|_| is_clean) else { return false };
-        known.pass(self.findings, &|words| {
-            position(words);
-            self.cluster.world.identify_with_schedule(words);
-            self.model.identify_ghost(self.ghost, words);
-        })
-    }
-}
-
-impl<'p, N: Node> Checking<'p, N> {
-    fn new(
-        model: &'p Nodes<N>,
-        cluster: &'p mut Cluster<N>,
-        ghost: &'p mut Ghost<N>,
-        findings: &'p mut Findings,
-    ) -> Self {
-        Self { model, cluster, ghost, findings, known: None, aftermath: Aftermath::default() }
-    }
-
-    fn recover(mut self) -> Option<&'static str> {
-        let recovered = recovery::recover(self.model.simulator(), &mut self);
-        let ended = recovered.map(|it| self.ghost.checks.end_recovery(it, self.findings));
-        if ended == Err(recovery::NO_STEPS) {
-            self.ghost.checks.give_up_recovery(self.findings);
-        }
-        ended.err().filter(|&limit| limit != recovery::KNOWN)
     }
 }
 
@@ -210,7 +150,7 @@ impl<N: Node> Checked for Nodes<N> {
     ) -> Option<&'static str> {
         ghost.checks.begin_recovery(findings);
         let mut executor = Checking::new(self, cluster, ghost, findings);
-        recovery::stop_faults(self.simulator(), &mut executor).err()
+        recovery::stop_faults(self.simulator(), &mut executor).err()?.limit()
     }
 
     fn recover(
@@ -219,7 +159,7 @@ impl<N: Node> Checked for Nodes<N> {
         ghost: &mut Ghost<N>,
         findings: &mut Findings,
     ) -> Option<&'static str> {
-        Checking::new(self, cluster, ghost, findings).recover()
+        Checking::new(self, cluster, ghost, findings).recover(None)
     }
 
     fn recover_knowing(
@@ -228,14 +168,14 @@ impl<N: Node> Checked for Nodes<N> {
         findings: &mut Findings,
         known: &mut Recoveries,
     ) -> Option<&'static str> {
-        Checking { known: Some(known), ..Checking::new(self, cluster, ghost, findings) }.recover()
+        Checking::new(self, cluster, ghost, findings).recover(Some(known))
     }
 
     fn tell_settling(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
         let apply = |cluster: &mut Cluster<N>, step: &Step, effects: &mut Effects| {
             cluster.apply(self, step, effects, Some(story))
         };
-        recovery::stop_faults(self.simulator(), &mut (cluster, apply)).err()
+        recovery::stop_faults(self.simulator(), &mut (cluster, apply)).err()?.limit()
     }
 
     fn tell_recovery(&self, cluster: &mut Cluster<N>, story: &mut Story) -> Option<&'static str> {
@@ -249,7 +189,7 @@ impl<N: Node> Checked for Nodes<N> {
             tell::cause(&self.setup, step, story);
             cluster.apply(self, step, effects, Some(story))
         };
-        recovery::recover(self.simulator(), &mut (cluster, apply)).err()
+        recovery::recover(self.simulator(), &mut (cluster, apply)).err()?.limit()
     }
 
     /// A search for a continuation takes thousands of steps, which is too slow for nodes in another process.

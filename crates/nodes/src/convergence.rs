@@ -28,6 +28,11 @@ pub(crate) fn stuck(simulator: Simulator<'_>, world: &World) -> Set<Id> {
 /// A node, its epoch, whether it leads, and its ISR.
 pub(crate) type Role = (Id, LeaderEpoch, bool, NodeSet);
 
+/// What the replicas know of their roles, and what the controller has decided.
+pub(crate) fn roles(simulator: Simulator<'_>, world: &World) -> impl PartialEq + use<> {
+    (Replicas::of(simulator, world).roles(), world.assignment(simulator))
+}
+
 /// The nodes that must catch up, with their logs.
 #[derive(Clone)]
 pub(crate) struct Replicas(Vec<(Id, LogView)>);
@@ -45,6 +50,11 @@ impl Replicas {
         let members = final_members(logs.iter().map(|(_, log)| log));
         logs.retain(|&(node, _)| members.has(node));
         Self(logs)
+    }
+
+    #[cfg(test)]
+    pub fn with_logs<const N: usize>(logs: [LogView; N]) -> Self {
+        Self(Id::all(N).zip(logs).collect())
     }
 
     pub fn without(mut self, nodes: Set<Id>) -> Self {
@@ -80,11 +90,16 @@ impl Replicas {
         self.logs().map(|it| it.entries.len()).max()
     }
 
-    /// Whether there is a leader, and all have its log up to this number of entries.
-    pub fn follow_leader(&self, entries: usize) -> bool {
-        self.leader().is_some_and(|(_, leader)| {
-            self.logs().all(|it| it.has_prefix_of(leader, entries.min(leader.entries.len())))
-        })
+    /// The number of entries that they must drop or get, together, to have a leader's log up to `entries`.
+    pub fn distance_from(&self, leader: &LogView, entries: usize) -> usize {
+        let target = entries.min(leader.entries.len());
+        let distance = |log: &LogView| {
+            let end = log.entries.len();
+            let mut shown = log.compacted().max(leader.compacted())..end.min(target);
+            let common = shown.find(|&it| log.entries[it] != leader.entries[it]).unwrap_or(end);
+            (end - common) + target.saturating_sub(common)
+        };
+        self.logs().filter(|log| !log.has_prefix_of(leader, target)).map(distance).sum()
     }
 
     /// The number of committed entries, without blank ones at the end.

@@ -41,6 +41,8 @@ pub struct Hosted {
     pub only_assertions: bool,
     /// Whether reports count offsets from 0.
     pub counts_from_zero: bool,
+    /// Whether a search should draw few cases of `responsive`, because each takes long.
+    pub has_few_cases: bool,
 }
 
 pub(crate) type Draw = serde_json::Map<String, serde_json::Value>;

@@ -53,9 +53,13 @@ pub(crate) fn left_open(
         return open;
     }
     if let Some(world) = simulator.is_responsive.then(start).flatten() {
-        let bounds =
-            Bounds::new(&simulator, longest_timeout(&simulator, &world, simulator.all()), 0);
-        let source = if simulator.response_bounds.is_some() { "" } else { ", by the timers" };
+        let bounds = Bounds::new(
+            simulator.response_bounds,
+            longest_timeout(&simulator, &world, simulator.all()),
+            0,
+        );
+        let is_stated = simulator.response_bounds.is_some() || simulator.longest_timeout.is_some();
+        let source = if is_stated { "" } else { ", by the timers" };
         open.push(("tighter bounds".into(), format!("{bounds}{source}")));
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;

@@ -65,7 +65,7 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
             actor.log.write(Vec::new());
             // The disk of a program with real code has whole files.
             let hides_disk =
-                setup.is_slow() && host_index < logs.len() && shared.down.contains(&id);
+                setup.keeps_instances() && host_index < logs.len() && shared.down.contains(&id);
             actor.cells = vec![("", if hides_disk { "no log".into() } else { process.in_words() })];
         }
     }

@@ -22,6 +22,12 @@ const READ_MAX: usize = 2000;
 /// The default of [`Setup::copies`].
 pub(crate) const COPIES: u8 = 2;
 
+/// The default of [`Setup::recovery_ticks`].
+pub(crate) const RECOVERY_TICKS: u32 = 1024;
+
+/// Number of times that clients try again in recovery. Elections with random timeouts can fail many times in a row.
+pub(crate) const RECOVERY_ROUNDS: u64 = 64;
+
 #[derive(Clone, Debug)]
 pub(crate) struct Setup {
     pub name: &'static str,
@@ -40,6 +46,8 @@ pub(crate) struct Setup {
     pub weak: Weak,
     /// The minimum number of ticks before recovery fails.
     pub recovery_ticks: u32,
+    /// [`Nodes::with_longest_timeout`](crate::Nodes::with_longest_timeout).
+    pub longest_timeout: Option<u32>,
     /// The budget of a recovery with its stress: steps, and messages in flight.
     pub recovery_steps: u32,
     pub recovery_messages: u32,
@@ -144,11 +152,14 @@ pub(crate) enum Part {
     FollowerHw,
     /// Of `client-linearizability`: a read has all writes that were finished before it began.
     FreshReads,
+    /// Of `catch-up`: every replica learns the HW, even if no further write comes.
+    HwWithoutWrites,
 }
 
 impl Part {
     /// The names in `except` and in reports.
-    pub const NAMES: [&'static str; 3] = ["catch-up", "follower-hw", "fresh-reads"];
+    pub const NAMES: [&'static str; 4] =
+        ["catch-up", "follower-hw", "fresh-reads", "hw-without-writes"];
 }
 
 /// A type of nodes.
@@ -177,10 +188,21 @@ pub(crate) struct LogAccess {
 }
 
 impl Setup {
-    /// Whether most steps go to another process.
+    /// Whether the nodes are instances in another process, so that most steps go there.
     #[inline]
-    pub const fn is_slow(&self) -> bool {
+    pub const fn keeps_instances(&self) -> bool {
         self.is_hosted && self.replica.is_replayed
+    }
+
+    /// The longest timeout by the model's declarations alone.
+    #[inline]
+    pub fn stated_timeout(&self) -> u64 {
+        let round = u64::from(self.recovery_ticks).div_ceil(RECOVERY_ROUNDS).max(1);
+        round.max(self.longest_timeout.unwrap_or(0).into())
+    }
+
+    pub const fn must_catch_up(&self) -> bool {
+        self.log.is_some() && self.checks(Part::CatchUp)
     }
 
     /// Whether requests get answers even from too few replicas. Only a controller can tell them that they are too few.

@@ -45,6 +45,9 @@ pub(crate) struct Hello {
     pub files: Option<[Name; 2]>,
     pub steps: Option<[u32; 2]>,
     pub recovery_ticks: Option<u32>,
+    pub longest_timeout: Option<u32>,
+    #[serde(default)]
+    pub few_cases: bool,
     pub recovery_budget: Option<[u32; 2]>,
     pub responsive_within: Option<[u32; 2]>,
     pub epoch: Option<Text>,

@@ -25,6 +25,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     }
     model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
     model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
+    model = hello.longest_timeout.into_iter().fold(model, Nodes::with_longest_timeout);
     if let Some([steps, messages]) = hello.recovery_budget {
         model = model.with_recovery_budget(steps, messages);
     }
@@ -57,6 +58,7 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     hosted.wording = wording(&hello.calls).leak();
     hosted.keeps_rules = !hello.reports_state && !hello.rereads_config;
     hosted.features = Some(Remote::features);
+    hosted.has_few_cases = hello.few_cases;
     hosted.counts_from_zero = hello.counts_from_zero;
     hosted.situations = hello.situations.iter().map(|it| (feature(it.0), it.0)).collect();
     hosted.invariants = hello.invariants.iter().map(|it| (it.name.0, it.help.0)).collect();
@@ -246,6 +248,9 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::WITH_CORRUPTION, or(calls.corrupt, r#""claims": ["corruption"]"#)),
         (Call::EXCEPT_EPOCH_ORDER, except("epoch-order")),
         (Call::EXCEPT_CATCH_UP, except("catch-up")),
+        (Call::EXCEPT_HW_WITHOUT_WRITES, except("hw-without-writes")),
+        (Call::LONGEST_TIMEOUT, "longest_timeout"),
+        (Call::RESPONSIVE_WITHIN, "responsive_within"),
         (Call::EXCEPT_FOLLOWER_HW, except("follower-hw")),
     ];
     all.map(|(call, own)| (call.0, own)).into()

@@ -46,6 +46,7 @@ SETTINGS = {
     "seeds": SETTING,
     "recovery_ticks": SETTING,
     "recovery_budget": SETTING,
+    "longest_timeout": SETTING,
     "responsive_within": SETTING,
 }
 SEQUENCES = (list, tuple)

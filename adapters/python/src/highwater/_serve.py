@@ -63,6 +63,7 @@ def serve(
     recovery_ticks: int | None = None,
     recovery_budget: tuple[int, int] | None = None,
     responsive_within: tuple[int, int] | None = None,
+    longest_timeout: int | None = None,
     epoch: str | None = None,
     version: str | None = None,
     harmless: Sequence[str] = (),
@@ -94,6 +95,7 @@ def serve(
         recovery_budget: The most steps of a recovery, and the number of messages in flight beyond
             which they can be a storm; by default (4_000_000, 512).
         responsive_within: Claims "responsive" with these ticks to settle and for an answer.
+        longest_timeout: The longest timeout on which progress depends, if not the longest timer.
         epoch: The protocol's word for an epoch, such as "term".
         version: The version of the code, which findings record.
         harmless: Names that cannot affect a node, and are not checked: variables, which all nodes
@@ -142,6 +144,8 @@ def serve(
     }
     if recovery_budget:
         hello["recovery_budget"] = recovery_budget
+    if longest_timeout is not None:
+        hello["longest_timeout"] = longest_timeout
     if responsive_within:
         hello["responsive_within"] = responsive_within
     if os.environ.get("HIGHWATER_NOTES"):

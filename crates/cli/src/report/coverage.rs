@@ -154,8 +154,11 @@ pub(crate) fn unmet_claims(
 ) -> impl Iterator<Item = String> {
     let count = move |path: &str| path.split('.').fold(coverage, |it, name| &it[name]).as_u64();
     // Claims are parts of `recovery`. With too few nodes, no longer search could test a failover.
+    let recovery = &coverage["invariants"][PropertyId::Recovery.name()];
     let is_due = move |claim| {
-        coverage["invariants"][PropertyId::Recovery.name()]["tested"].as_u64() > Some(0)
+        recovery["tested"].as_u64() > Some(0)
+            // A violation counts for no claim.
+            && recovery["violated_sequences"] == 0
             && !(claim == Claim::Failover && count(Claim::NO_FAILOVER) > Some(0))
     };
     let faults = fields(&coverage[CLAIMED_FAULTS]).filter(|(_, count)| **count == 0);

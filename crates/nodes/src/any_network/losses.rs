@@ -97,6 +97,10 @@ impl Executor for Trial<'_> {
         if !outcome.is_refused() {
             self.checks.check(self.simulator, self.world, step, effects, &mut Findings::default());
         }
-        if self.checks.missing().is_some() { outcome } else { Outcome::Halted(recovery::KNOWN) }
+        if self.checks.missing().is_some() {
+            outcome
+        } else {
+            Outcome::Halted("no entry is missing")
+        }
     }
 }

@@ -47,6 +47,10 @@ pub(crate) fn hint(setup: &Setup, evidence: &Evidence) -> Option<String> {
             Call::NO_LOG,
             Call::EXCEPT_CATCH_UP
         ),
+        "hw-not-learned" if setup.checks(Part::HwWithoutWrites) => format!(
+            "If the HW travels only with new records, declare `{}`.",
+            Call::EXCEPT_HW_WITHOUT_WRITES
+        ),
         "no-write-accepted" | "no-live-leader" | "committed-entry-lost" if limits_crashes => {
             format!(
                 "If a restarted node needs its peers to recover, let `{}` say so; it then counts against the limit of \

@@ -21,9 +21,8 @@ pub(crate) use own::FREE;
 pub(crate) use situations::{SITUATIONS, situation_bits, situations, situations_of_proofs};
 
 use crate::call::Call;
-use crate::recovery::{Recovered, Unjudged};
+use crate::recovery::{Reason, Recovered};
 use crate::setup::Part;
-use crate::stress::Stress;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Level, MessageName, Request, Step};
 use commits::Commits;
@@ -228,7 +227,7 @@ impl Checks {
         }
     }
 
-    /// A recovery without steps left has most likely stalled, so its search must not be clean.
+    /// A recovery that ends at a limit has most likely stalled, so its search must not be clean.
     pub fn give_up_recovery(&self, findings: &mut Findings) {
         if self.checks_recovery {
             findings.undecided = findings.undecided.with(RECOVERY);
@@ -236,17 +235,23 @@ impl Checks {
     }
 
     pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
-        let Recovered { is_read, is_written, ticks, stall, stuck, .. } = recovered;
+        let Recovered { is_read, is_written, ticks, stuck, .. } = recovered;
+        let stall = recovered.stall();
         let is_excused =
             recovered.is_beyond_limits && self.log.as_ref().is_some_and(|log| log.has_reconfigured);
         if let Some(situations) = &mut self.situations {
+            situations.end(&recovered, is_excused);
             // A claim is a part of `recovery`.
-            let stress = if self.checks_recovery { recovered.stress } else { Stress::None };
-            situations.end(&Recovered { stress, ..recovered }, is_excused);
+            if self.checks_recovery {
+                situations.note_verdict(&recovered);
+            }
+        }
+        if recovered.unjudged() == Some(Reason::SuspectedStall) {
+            self.give_up_recovery(findings);
         }
         let (before, tested) = (findings.violations.len(), findings.tested[RECOVERY.index()]);
         // It has recovered before its load, in the middle of which nothing has to be settled.
-        if recovered.unjudged == Some(Unjudged::IdleTimer) {
+        if recovered.unjudged() == Some(Reason::IdleTimer) {
             findings.tested[RECOVERY.index()] += u64::from(self.checks_recovery);
             return;
         }

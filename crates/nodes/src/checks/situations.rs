@@ -1,8 +1,9 @@
 //! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
 
 use crate::checks::logs::Logs;
+use crate::effort::Effort;
 use crate::faults::Attribute;
-use crate::recovery::{Recovered, Unjudged};
+use crate::recovery::{Reason, Recovered, Verdict};
 use crate::setup::Setup;
 use crate::stress::{Stress, Workload};
 use crate::summary::{NodeSummary, Summaries};
@@ -44,7 +45,7 @@ enum Situation {
     LossAfterRepair = Self::Claimed as isize + Fault::count(Attribute::Reported) as isize,
     ClockReset,
     Load,
-    LongTimeout,
+    LongLoad,
     Failover,
     TooFewLeft,
     NotWhole,
@@ -54,10 +55,34 @@ enum Situation {
     ServedInOutage,
     ServedOneWay,
     SmallCore,
-    LongTrial,
+    LongWindow,
     Backlog,
     RestartedLeads,
     RestartedJoins,
+    OneWayLeader,
+    Damaged,
+    NotRecovered,
+    Saturated,
+    SuspectedStall,
+}
+
+impl From<Reason> for Situation {
+    fn from(reason: Reason) -> Self {
+        match reason {
+            Reason::SmallCore => Self::SmallCore,
+            Reason::OneWayLeader => Self::OneWayLeader,
+            Reason::Damaged => Self::Damaged,
+            Reason::NotRecovered => Self::NotRecovered,
+            Reason::Backlog => Self::Backlog,
+            Reason::Saturated => Self::Saturated,
+            Reason::LongWindow => Self::LongWindow,
+            Reason::SuspectedStall => Self::SuspectedStall,
+            Reason::NotWhole => Self::NotWhole,
+            Reason::TooFewLeft => Self::TooFewLeft,
+            Reason::LongLoad => Self::LongLoad,
+            Reason::IdleTimer => Self::IdleTimer,
+        }
+    }
 }
 
 /// The situations that need neither clocks nor recovery.
@@ -67,7 +92,7 @@ const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
     | 1 << Situation::RestartedJoins as u32;
 
 /// The counter's name for each [`Situation`], in order. The first three need no log.
-pub(crate) const SITUATIONS: [&str; Situation::RestartedJoins as usize + 1] = [
+pub(crate) const SITUATIONS: [&str; Situation::SuspectedStall as usize + 1] = [
     "situations.a message from before a restart arrives",
     "situations.a node crashes while a request is open",
     "situations.all nodes are down at once",
@@ -110,6 +135,11 @@ pub(crate) const SITUATIONS: [&str; Situation::RestartedJoins as usize + 1] = [
     "not_judged.service while a node is paused, because too many messages waited for it",
     "situations.a restarted node leads",
     "situations.a restarted node joins the ISR",
+    "not_judged.the success of requests, because a node with a one-way fault may lead",
+    "not_judged.a damaged node, because some node was absent",
+    "not_judged.a case, because the recovery among its events did not end",
+    "not_judged.steady clients, because they kept pausing for a trailing replica",
+    "not_judged.a likely stall under load; to see it, shorten the timers or state a shorter longest timeout",
 ];
 
 /// Each reported fault, after its index in [`SITUATIONS`].
@@ -132,6 +162,7 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
     let claimed = reported_faults().filter(move |&(_, fault)| simulator.faults.has(fault));
     let (load, failover) = (simulator.serves_under_load, simulator.fails_over);
     let sends_snapshots = simulator.sends_snapshots && simulator.state_machine.is_none();
+    let effort = Effort::of(&simulator);
     let optional = [
         (Situation::LossAfterRepair, simulator.faults.has(Fault::LossesInTurn)),
         (
@@ -139,25 +170,30 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
             simulator.faults.has(Fault::ClockReset) && simulator.drift().is_some(),
         ),
         (Situation::Load, load),
-        (Situation::LongTimeout, load),
+        (Situation::LongLoad, load),
         (Situation::Failover, failover),
         (Situation::TooFewLeft, failover),
         (Situation::NotWhole, load || failover),
-        (Situation::IdleTimer, load && simulator.is_slow()),
+        (Situation::IdleTimer, load && effort.skips_idle_timers),
         (Situation::Responsive, simulator.is_responsive),
         (Situation::EarlierRequests, simulator.answers_every_request),
         (Situation::ServedInOutage, simulator.is_responsive),
         (Situation::ServedOneWay, simulator.survives_one_way_faults),
         (Situation::SmallCore, simulator.is_responsive),
-        (Situation::LongTrial, simulator.is_responsive),
-        (Situation::Backlog, simulator.is_responsive && !simulator.faults.has(Fault::Drop)),
+        (Situation::LongWindow, simulator.is_responsive),
+        (Situation::Backlog, simulator.is_responsive),
         (Situation::RestartedLeads, simulator.log.is_some()),
         (Situation::RestartedJoins, simulator.log.is_some() && simulator.controller.is_some()),
+        (Situation::OneWayLeader, simulator.survives_one_way_faults),
+        (Situation::Damaged, simulator.is_responsive),
+        (Situation::NotRecovered, simulator.is_responsive),
+        (Situation::Saturated, simulator.is_responsive),
+        (Situation::SuspectedStall, simulator.is_responsive || load),
     ];
     (0..end as usize)
         .chain(sends_snapshots.then_some(Situation::CatchUpBySnapshot as usize))
         .chain(rest as usize..Situation::WithoutRecovery as usize)
-        .chain(simulator.is_slow().then_some(Situation::WithoutRecovery as usize))
+        .chain(effort.skips_recovery.then_some(Situation::WithoutRecovery as usize))
         .chain(claimed.map(|(number, _)| number))
         .chain(optional.into_iter().filter(|it| it.1).map(|it| it.0 as usize))
 }
@@ -248,31 +284,24 @@ impl Situations {
         self.reach(Situation::UnjudgedService, is_excused);
         self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
         self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
-        let Recovered { stress, unjudged, .. } = *recovered;
-        if let Some(case) = stress.case() {
-            let is_judged = matches!(unjudged, None | Some(Unjudged::LongTrial));
-            let is_served = is_judged && case.workload != Workload::NoClients;
-            self.reach(Situation::Responsive, is_served);
-            self.reach(Situation::EarlierRequests, is_judged);
-            self.reach(Situation::ServedInOutage, is_served && !recovered.outage.is_none());
-            self.reach(
-                Situation::ServedOneWay,
-                is_served && !recovered.outage.one_way().is_empty(),
-            );
-            self.reach(Situation::SmallCore, unjudged == Some(Unjudged::SmallCore));
-            self.reach(Situation::Backlog, unjudged == Some(Unjudged::Backlog));
-            return self.reach(Situation::LongTrial, unjudged == Some(Unjudged::LongTrial));
+    }
+
+    /// Counts a stress once: as a test of its claims, or under its reason.
+    pub fn note_verdict(&mut self, recovered: &Recovered) {
+        match (recovered.verdict, recovered.stress) {
+            (None | Some(Verdict::Violated(_)), _) | (_, Stress::None) => {}
+            (Some(Verdict::NotJudged(reason)), _) => self.reach(reason.into(), true),
+            (Some(Verdict::Held), stress) => {
+                self.reach(Situation::Load, stress.tests(Claim::Load));
+                self.reach(Situation::Failover, stress.tests(Claim::Failover));
+                self.reach(Situation::Responsive, stress.tests(Claim::Responsive));
+                self.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
+                if stress.case().is_some_and(|it| it.workload > Workload::Idle) {
+                    self.reach(Situation::ServedInOutage, !recovered.outage.is_none());
+                    self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
+                }
+            }
         }
-        let is_judged = stress != Stress::None
-            && matches!(unjudged, None | Some(Unjudged::LongTimeout | Unjudged::IdleTimer));
-        self.reach(
-            if stress == Stress::Load { Situation::Load } else { Situation::Failover },
-            is_judged,
-        );
-        self.reach(Situation::LongTimeout, unjudged == Some(Unjudged::LongTimeout));
-        self.reach(Situation::IdleTimer, unjudged == Some(Unjudged::IdleTimer));
-        self.reach(Situation::TooFewLeft, unjudged == Some(Unjudged::TooFewLeft));
-        self.reach(Situation::NotWhole, unjudged == Some(Unjudged::NotWhole));
     }
 
     #[inline]

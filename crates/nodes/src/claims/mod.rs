@@ -39,6 +39,14 @@ impl<N: Node> Nodes<N> {
         self.responsive()
     }
 
+    /// States the longest timeout on which progress depends, in ticks. Without this, it is the longest timer. State it
+    /// if your code counts a timeout in short timers or measures it by a clock, or if the longest timer is an idle one.
+    #[must_use]
+    pub const fn with_longest_timeout(mut self, ticks: u32) -> Self {
+        self.setup.longest_timeout = Some(ticks);
+        self
+    }
+
     /// Adds clients, and claims that a whole cluster keeps up with a write in every tick, for longer than its timeouts:
     /// each write succeeds, and nobody leaves the ISR. A search tests that after the recovery of some runs.
     #[must_use]

@@ -8,6 +8,7 @@ use crate::stress::{Case, Event, Harm, Stress, Target, Workload};
 #[derive(Clone, Copy)]
 pub(crate) enum Need {
     Reads,
+    CatchUp,
     Claim(Call),
     ControllerAnd(Call),
 }
@@ -16,6 +17,7 @@ impl Need {
     pub fn in_words(self) -> String {
         match self {
             Self::Reads => "clients that read".into(),
+            Self::CatchUp => "replicas that show their logs, and must catch up".into(),
             Self::Claim(claim) => format!("the claim {claim}"),
             Self::ControllerAnd(claim) => {
                 format!("a controller, and the claim {claim}")
@@ -44,6 +46,7 @@ impl Stress {
             Workload::NoClients if !setup.answers_every_request => {
                 Some(Need::Claim(Call::ANSWERING_EVERY_REQUEST))
             }
+            Workload::Idle if !setup.must_catch_up() => Some(Need::CatchUp),
             workload if workload.only_reads() && !setup.has_reads => Some(Need::Reads),
             _ => case.events().find_map(|it| it.lacks_claim(setup)),
         }

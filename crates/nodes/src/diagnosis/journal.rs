@@ -25,9 +25,14 @@ pub(crate) struct Stopwatch {
 impl Stopwatch {
     /// Call it before each step.
     pub fn read(&mut self, world: &World) -> u64 {
-        let now = world.shared.now;
-        self.ticks += now.saturating_sub(self.last.replace(now).unwrap_or(now));
+        self.ticks = self.at(world);
+        self.last = Some(world.shared.now);
         self.ticks
+    }
+
+    /// With the ticks since the last step.
+    pub fn at(&self, world: &World) -> u64 {
+        self.ticks + self.last.map_or(0, |last| world.shared.now.saturating_sub(last))
     }
 }
 

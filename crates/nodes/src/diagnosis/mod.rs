@@ -8,6 +8,7 @@ mod suspects;
 
 pub(crate) use journal::Stopwatch;
 
+use crate::call::Call;
 use crate::recovery;
 use crate::setup::Setup;
 use crate::world::{Effects, Simulator, World, tell};
@@ -25,13 +26,19 @@ use std::collections::BTreeMap;
 pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
     let mut journal = Journal::new(simulator, world.clone());
     let recovered = recovery::recover(simulator, &mut journal).ok();
-    let (waiting, waits) = suspects::waiting(&journal, recovered.as_ref());
-    let suspects = suspects::nodes(&journal, waiting, recovered.and_then(|it| it.stall));
+    let stall = recovered.and_then(|it| it.stall());
+    let (waiting, mut waits) = suspects::waiting(&journal, recovered.as_ref());
+    let suspects = suspects::nodes(&journal, waiting, stall);
     let period = selection::period(&journal, &suspects);
     let changes = selection::last_changes(&journal, waiting.map(|it| it.0), &period);
     let shown =
         changes.iter().chain(period.iter().flat_map(|it| it.samples.iter().chain([&it.index])));
     let effects = effects_of(&journal, world.clone(), shown.copied());
+    if let Some(ticks) =
+        stall.and_then(|it| recovery::ticks_until_wait_ends(simulator, &journal.world, it))
+    {
+        waits.push(late_end(&simulator, journal.clock.at(&journal.world) + ticks));
+    }
 
     for words in waits {
         story.happen(&events::STALL_WAITS, None, [words.into()]);
@@ -69,6 +76,22 @@ pub(crate) fn tell(simulator: Simulator<'_>, world: &World, story: &mut Story) {
             [fields(&simulator, &journal.world, node).into()],
         );
     }
+}
+
+/// Says that a wait is only too long, and how to allow it.
+fn late_end(setup: &Setup, tick: u64) -> String {
+    let remedy = if setup.response_bounds.is_some() {
+        format!("raise `{}`", Call::RESPONSIVE_WITHIN)
+    } else {
+        format!(
+            "state your longest timeout by `{}`, or the bounds by `{}`",
+            Call::LONGEST_TIMEOUT,
+            Call::RESPONSIVE_WITHIN
+        )
+    };
+    setup.translated(format!(
+        "The wait ends by itself in tick {tick}. If that is intended, {remedy}."
+    ))
 }
 
 /// Only a step that is told makes a program report its fields.

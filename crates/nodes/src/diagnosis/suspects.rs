@@ -18,7 +18,7 @@ pub(super) fn waiting(
     recovered: Option<&Recovered>,
 ) -> (Option<(Request, Id)>, Vec<String>) {
     let Some(recovered) = recovered else { return Default::default() };
-    let (named, world) = (recovered.stall.and_then(Stall::request), &journal.world);
+    let (named, world) = (recovered.stall().and_then(Stall::request), &journal.world);
     let is_unserved = |request: Request| recovered.lacks(request);
     let open: Vec<_> = world
         .shared

@@ -98,7 +98,7 @@ impl<'m> Coverage<'m> {
     pub fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
         let (simulator, wire) = (self.simulator, &world.shared.wire);
         // An ISR can change and change back within one scene of the prefix.
-        if simulator.is_slow() {
+        if simulator.keeps_instances() {
             self.summaries(world);
         }
         // Without logs, a node's summary depends on the answers of others.

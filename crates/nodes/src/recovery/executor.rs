@@ -18,9 +18,6 @@ pub(crate) trait Executor {
     fn storm(&mut self, _evidence: String) {}
 }
 
-/// Ends a recovery like a limit, because of [`Executor::knows_rest`].
-pub(crate) const KNOWN: Halted = "the rest of the recovery is known";
-
 impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Executor for (&mut S, F) {
     fn world(&mut self) -> &mut World {
         self.0.as_mut()
@@ -31,5 +28,29 @@ impl<S: AsMut<World>, F: FnMut(&mut S, &Step, &mut Effects) -> Outcome> Executor
     }
 }
 
-/// The limit that has ended the run.
-pub(super) type Halted = &'static str;
+/// Why a recovery has ended without a result.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Halt {
+    /// A step has reached this limit.
+    Limit(&'static str),
+    NoSteps,
+    NoNumbers,
+    Storm,
+    /// See [`Executor::knows_rest`].
+    Known,
+}
+
+impl Halt {
+    /// The limit that has ended the run, if one has.
+    pub const fn limit(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Limit(limit) => limit,
+            Self::NoSteps => {
+                "recovery has used up its steps; if it needs more, raise the model's recovery budget"
+            }
+            Self::NoNumbers => "the clients have no numbers left",
+            Self::Storm => "messages multiply without end",
+            Self::Known => return None,
+        })
+    }
+}

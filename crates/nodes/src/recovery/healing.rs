@@ -1,6 +1,6 @@
 //! Ends the faults of a run.
 
-use super::executor::{Executor, Halted};
+use super::executor::{Executor, Halt};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Limit, Step};
 use highwater_engine::collections::Set;
@@ -11,7 +11,7 @@ use highwater_engine::model::Outcome;
 pub(crate) fn stop_faults(
     simulator: Simulator<'_>,
     executor: &mut dyn Executor,
-) -> Result<(), Halted> {
+) -> Result<(), Halt> {
     if simulator.stress.keeps_faults() {
         return Ok(());
     }
@@ -27,7 +27,8 @@ pub(crate) fn stop_faults(
 
 /// The nodes that stay down: as many as `serving_while_down` allows.
 fn to_keep_down(simulator: Simulator<'_>, world: &World) -> Set<Id> {
-    let (limit, mut chosen) = (simulator.serves_without, Set::new());
+    let limit = simulator.serves_without;
+    let mut chosen = Set::new();
     let down = kept_down(world) - [Id::CONTROLLER].into();
     if simulator.has_writes && limit != Limit::AtMost(0) && !down.is_empty() {
         let impaired = impaired(simulator, world);
@@ -46,14 +47,14 @@ pub(super) fn impaired(simulator: Simulator<'_>, world: &World) -> Set<Id> {
     (world.shared.damaged() | world.recovering(&simulator)) - [Id::CONTROLLER].into()
 }
 
-pub(super) fn bring_up(executor: &mut dyn Executor, except: Set<Id>) -> Result<(), Halted> {
+pub(super) fn bring_up(executor: &mut dyn Executor, except: Set<Id>) -> Result<(), Halt> {
     let world = executor.world();
     let resumed = (world.shared.paused - except).into_iter().map(|node| Step::Resume { node });
     let restarted =
         (world.shared.down - except).into_iter().map(|node| Step::Restart { node, choice: 0 });
     for step in [Step::Heal].into_iter().chain(resumed).chain(restarted) {
         if let Outcome::Halted(limit) = executor.apply(&step, &mut Effects::default()) {
-            return Err(limit);
+            return Err(Halt::Limit(limit));
         }
     }
     Ok(())

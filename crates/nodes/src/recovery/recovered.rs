@@ -1,9 +1,10 @@
 //! The result of recovery.
 
-use super::outage::Outage;
-use super::stall::Stall;
-use crate::Id;
+use super::driver::Outage;
+use super::judge::Failure;
+use super::{Reason, Stall, Verdict};
 use crate::stress::Stress;
+use crate::{Id, Request};
 use highwater_engine::collections::Set;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -22,23 +23,39 @@ pub(crate) struct Recovered {
     pub is_beyond_limits: bool,
     /// Whether a failure of `serving_while_down` was excused, because further nodes were damaged or recovering.
     pub had_too_few_fit: bool,
-    /// The claim that has failed; recovery ends there.
-    pub stall: Option<Stall>,
     pub stress: Stress,
     /// The faults under which a case was judged.
     pub outage: Outage,
-    /// Why the stress has shown less than the model claims.
-    pub unjudged: Option<Unjudged>,
+    /// On the claims beyond the usual recovery; `None` without clients.
+    pub verdict: Option<Verdict>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Unjudged {
-    NotWhole,
-    TooFewLeft,
-    LongTimeout,
-    IdleTimer,
-    SmallCore,
-    LongTrial,
-    /// Too many messages wait for a paused node.
-    Backlog,
+impl Recovered {
+    /// The claim that has failed; recovery ends there.
+    pub const fn stall(&self) -> Option<Stall> {
+        if let Some(Verdict::Violated(stall)) = self.verdict { Some(stall) } else { None }
+    }
+
+    /// Why the stress has shown less than the model claims.
+    pub const fn unjudged(&self) -> Option<Reason> {
+        if let Some(Verdict::NotJudged(reason)) = self.verdict { Some(reason) } else { None }
+    }
+
+    /// Whether it has failed because no such request succeeds.
+    pub const fn lacks(&self, request: Request) -> bool {
+        let is_read = request.value().is_none();
+        match self.stall() {
+            Some(Stall::Unresponsive { failure: Failure::Refused(kind), .. }) => {
+                kind.is_read == is_read
+            }
+            None | Some(Stall::WhileDown(_) | Stall::NoFailover { .. }) => {
+                if is_read {
+                    self.is_written && !self.is_read
+                } else {
+                    !self.is_written
+                }
+            }
+            _ => false,
+        }
+    }
 }

@@ -59,6 +59,8 @@ pub(crate) enum Harm {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Workload {
     NoClients,
+    /// No requests either, but the replicas must catch up.
+    Idle,
     LoneWrite,
     LoneRead,
     /// These send in every tick, also while their requests are open.
@@ -84,8 +86,9 @@ impl Harm {
 }
 
 impl Workload {
-    const NAMED: [(&'static str, Self); 7] = [
+    const NAMED: [(&'static str, Self); 8] = [
         ("no-clients", Self::NoClients),
+        ("idle", Self::Idle),
         ("lone-write", Self::LoneWrite),
         ("lone-read", Self::LoneRead),
         ("steady-writes", Self::SteadyWrites),
@@ -93,6 +96,11 @@ impl Workload {
         ("steady", Self::Steady),
         ("busy", Self::Busy),
     ];
+
+    /// Whether requests overlap.
+    pub const fn is_load(self) -> bool {
+        matches!(self, Self::SteadyWrites | Self::SteadyReads | Self::Steady | Self::Busy)
+    }
 
     pub const fn only_reads(self) -> bool {
         matches!(self, Self::LoneRead | Self::SteadyReads)

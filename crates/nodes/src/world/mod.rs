@@ -30,7 +30,7 @@ pub(crate) use services::Service;
 pub(crate) use shared::{Local, Shared};
 pub(crate) use simulation::{AnySimulation, Output, Shown};
 pub(crate) use simulator::{Factories, Simulator};
-pub(crate) use timers::Timers;
+pub(crate) use timers::{Timer, Timers};
 pub(crate) use wire::{InFlight, Wire};
 
 use crate::step::OUTCOMES_MAX;

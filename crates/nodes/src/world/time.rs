@@ -43,6 +43,18 @@ impl World {
         is_due.then_some(until)
     }
 
+    /// The time until the next timer of a running node is due, in the unit of clocks.
+    pub fn time_until_timer(&self, setup: &Setup) -> u64 {
+        let until = |node, timer: &Timer| match self.shared.clocks {
+            Some(_) => self.until(node, timer),
+            None => timer.due.saturating_sub(self.shared.now) * TICK,
+        };
+        let waits = setup.ids().filter(|&node| self.runs(node)).flat_map(|node| {
+            self.hosts[setup.host_index(node)].timers.set.iter().map(move |it| until(node, it))
+        });
+        waits.min().unwrap_or(u64::MAX)
+    }
+
     /// The ticks since a timer was due.
     pub fn lateness(&self, node: Id, timer: &Timer) -> u64 {
         let by_clock = self.shared.clock(node).map(|it| it.saturating_sub(timer.deadline) / TICK);

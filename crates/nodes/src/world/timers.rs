@@ -5,7 +5,7 @@ use highwater_invariants::clone_in_place;
 use smallvec::SmallVec;
 use std::hash::{Hash, Hasher};
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Timer {
     pub name: &'static str,
     pub ticks: u16,

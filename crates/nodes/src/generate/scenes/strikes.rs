@@ -36,7 +36,7 @@ impl Scenes<'_> {
     pub fn with_some_strikes(mut self, sequence: u64) -> Self {
         let mut rng = Dice::new(self.style.salt.into(), 0);
         // Strikes interrupt the scenes that find shallow bugs, so the first runs have none.
-        let first = if self.simulator.is_slow() { 64 } else { 1536 };
+        let first = if self.simulator.keeps_instances() { 64 } else { 1536 };
         if sequence >= first && rng.chance(1, 3) {
             let is_lossy = self.simulator.faults.has(Fault::Drop) && rng.chance(1, 2);
             let silent_from = if is_lossy { self.length - self.length / 4 } else { u32::MAX };

@@ -25,7 +25,7 @@ pub(in crate::generate) enum Plot {
 /// A slow search has too few runs to meet a race by chance. In a fast one, splits find the same bugs sooner.
 #[inline]
 pub(in crate::generate) fn has_races(simulator: Simulator<'_>) -> bool {
-    simulator.is_slow() && simulator.controller.is_some() && simulator.log.is_some()
+    simulator.keeps_instances() && simulator.controller.is_some() && simulator.log.is_some()
 }
 
 #[derive(Default)]

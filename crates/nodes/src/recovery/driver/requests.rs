@@ -1,6 +1,6 @@
-//! The requests of a stress, and how long each has waited.
+//! The requests of a recovery, and how long each has waited.
 
-use super::{Halted, NO_NUMBERS, Recovery};
+use crate::clients::Clients;
 use crate::world::Effects;
 use crate::{Id, Level, Request, Step, Value};
 use std::fmt;
@@ -12,7 +12,7 @@ pub(crate) struct RequestKind {
     pub level: Option<Level>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Sent {
     pub request: Request,
     pub kind: RequestKind,
@@ -25,7 +25,7 @@ pub(crate) struct Sent {
 }
 
 #[derive(Clone)]
-pub(super) struct Requests {
+pub(in crate::recovery) struct Requests {
     /// The oldest first.
     pub open: Vec<Sent>,
     /// The answers that their clients have not looked at, each with whether it is a success.
@@ -37,12 +37,40 @@ pub(super) struct Requests {
     /// The time of the last success of a strong request.
     pub served_at: Option<u64>,
     /// The client of the next request.
-    sender: Option<usize>,
+    pub(super) sender: Option<usize>,
+}
+
+/// Whether a read and a write have succeeded since some moment.
+#[derive(Clone, Copy, Default, Hash)]
+pub(in crate::recovery) struct Service {
+    /// Numbers of requests before that moment. Answers to those prove nothing.
+    earlier_writes: u16,
+    earlier_reads: u16,
+    /// Also true if the protocol has no reads.
+    pub is_read: bool,
+    pub is_written: bool,
 }
 
 impl RequestKind {
     pub const WRITE: Self = Self { is_read: false, level: None };
     pub const READ: Self = Self { is_read: true, level: None };
+
+    /// The next request of this kind, unless the clients have no numbers left.
+    pub(super) fn step(self, node: Id, clients: &Clients) -> Option<Step> {
+        let choice = 0;
+        if self.is_read {
+            clients.next_read().map(|read| match self.level {
+                None => Step::Read { node, read, choice },
+                Some(Level::Leader) => Step::LeaderRead { node, read, choice },
+                Some(Level::Local) => Step::LocalRead { node, read, choice },
+            })
+        } else {
+            clients.next_value().map(|value| match self.level {
+                None => Step::Write { node, value, choice },
+                Some(_) => Step::LeaderWrite { node, value, choice },
+            })
+        }
+    }
 
     pub const fn level_in_words(self) -> &'static str {
         match self.level {
@@ -61,8 +89,14 @@ impl fmt::Display for RequestKind {
 
 impl Requests {
     pub fn new() -> Self {
-        let (open, answered) = (Vec::new(), Vec::new());
-        Self { open, answered, failed: None, writer: Id::new(0), served_at: None, sender: None }
+        Self {
+            open: Vec::new(),
+            answered: Vec::new(),
+            failed: None,
+            writer: Id::new(0),
+            served_at: None,
+            sender: None,
+        }
     }
 
     pub fn follow(&mut self, step: &Step, effects: &Effects, now: u64) {
@@ -75,7 +109,9 @@ impl Requests {
             let index = self.open.iter().position(|it| it.request == *request);
             self.open[index.unwrap_or(0)..].iter_mut().for_each(|it| it.waits_since = now);
             let Some(sent) = index.map(|index| self.open.remove(index)) else { continue };
-            self.answered.extend(sent.client.map(|_| (sent, answer.serves())));
+            if sent.client.is_some() {
+                self.answered.push((sent, answer.serves()));
+            }
             if answer.serves() && sent.kind.level.is_none() {
                 self.served_at = Some(now);
             }
@@ -98,28 +134,29 @@ impl Requests {
     }
 }
 
-impl Recovery<'_> {
-    /// Makes a new request.
-    pub(super) fn send(
-        &mut self,
-        kind: RequestKind,
-        node: Id,
-        client: Option<usize>,
-    ) -> Result<Effects, Halted> {
-        let (clients, choice) = (&self.executor.world().shared.clients, 0);
-        let step = if kind.is_read {
-            clients.next_read().map(|read| match kind.level {
-                None => Step::Read { node, read, choice },
-                Some(Level::Leader) => Step::LeaderRead { node, read, choice },
-                Some(Level::Local) => Step::LocalRead { node, read, choice },
-            })
-        } else {
-            clients.next_value().map(|value| match kind.level {
-                None => Step::Write { node, value, choice },
-                Some(_) => Step::LeaderWrite { node, value, choice },
-            })
-        };
-        self.requests.sender = client;
-        self.take(step.ok_or(NO_NUMBERS)?)
+impl Service {
+    pub const fn from_now(clients: &Clients, has_reads: bool) -> Self {
+        Self {
+            earlier_writes: clients.writes,
+            earlier_reads: clients.reads,
+            is_read: !has_reads,
+            is_written: false,
+        }
+    }
+
+    pub const fn is_complete(self) -> bool {
+        self.is_read && self.is_written
+    }
+
+    #[inline]
+    pub(super) fn follow(&mut self, effects: &Effects) {
+        for (_, request, _) in effects.answers.iter().filter(|(_, _, answer)| answer.serves()) {
+            match request {
+                Request::Write(value) => {
+                    self.is_written |= value.index() >= self.earlier_writes.into();
+                }
+                Request::Read(read) => self.is_read |= read.0 > self.earlier_reads,
+            }
+        }
     }
 }

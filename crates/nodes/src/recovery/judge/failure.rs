@@ -1,9 +1,9 @@
 //! The ways in which a core can fail its clients.
 
-use crate::recovery::requests::{RequestKind, Sent};
+use crate::recovery::driver::{RequestKind, Sent};
 use crate::{Id, Request};
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Failure {
     Unanswered(Sent),
     /// A request from before the core had settled has no answer.

@@ -1,0 +1,234 @@
+//! The laws of `responsive`, on a family of protocols with drawn timers.
+
+mod family;
+
+use family::Quirk::{self, *};
+use family::{Design, Replica};
+use highwater::model::{Checked, Model};
+use highwater::nodes::Nodes;
+use highwater::run::Scenario;
+use highwater::search::{Campaign, SequenceOptions, Stop};
+use highwater_base::dice::{Dice, seeds};
+use highwater_base::test_size::sized;
+use std::collections::BTreeMap;
+
+const CORRECT: [Quirk; 5] = [Plain, GroupCommit, TwoRecords, Clocked, ProbesBackwards];
+
+const OUTAGE: &str = "recover,follower-down,change,writes-12,wait-4";
+
+/// Each with a case that shows it.
+const BROKEN: [(Quirk, &str); 7] = [
+    (Debounce, "steady-writes"),
+    (StarvesBeat, "steady-writes"),
+    (KeepsAtEnd, "steady-writes"),
+    (JoinsAtEnd, "recover,follower-down,steady-writes"),
+    (KeepsDead, "recover,leader-down,lone-write"),
+    (FeedsOnlyIsr, "recover,follower-down,busy"),
+    (FeedsAfterWrite, "recover,follower-down,change,writes-2,wait-4,heal,idle"),
+];
+
+fn with_short_timers(quirk: Quirk, dice: &mut Dice) -> Design {
+    let beat = dice.within(&(3..=6)) as u16;
+    let session = beat * dice.within(&(3..=6)) as u16;
+    let lag = beat * dice.within(&(4..=8)) as u16;
+    Design { quirk: quirk as usize, beat, session, lag, idle: 0 }
+}
+
+/// With an idle timer, with Kafka's ratios, or on a longer scale.
+fn with_long_timers(quirk: Quirk, dice: &mut Dice) -> Design {
+    let mut design = with_short_timers(quirk, dice);
+    let factor = match dice.below(3) {
+        0 => return Design { idle: dice.pick(&[100, 200, 1000, 30_000]), ..design },
+        1 => {
+            design.session = 18 * design.beat;
+            design.lag = 60 * design.beat;
+            dice.pick(&[1, 100])
+        }
+        _ => dice.pick(&[10, 100, 1000]),
+    };
+    design.beat *= factor;
+    design.session *= factor;
+    design.lag *= factor;
+    design
+}
+
+fn with_case(design: Design, case: &str) -> Nodes<Replica> {
+    let mut model = design.model().responsive();
+    let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
+    stress.set_text(&mut model, case).unwrap();
+    model
+}
+
+/// The kind of the violation in a run without operations; or else `clean` or `undecided`.
+fn result(model: Nodes<Replica>) -> &'static str {
+    let verdict = Scenario::new(model, Vec::new()).verdict();
+    assert_eq!(verdict.halted, None);
+    match verdict.failures.first() {
+        Some(failure) => failure.violation.evidence.kind(),
+        None if verdict.undecided.is_empty() => "clean",
+        None => "undecided",
+    }
+}
+
+/// The counters of a search, with the number of `violated` and `undecided` runs.
+struct Counts(BTreeMap<&'static str, u64>);
+
+impl Counts {
+    fn of(model: &Nodes<Replica>, seed: u64, runs: std::ops::Range<u64>) -> Self {
+        let options = SequenceOptions { operations: 0..=60, ..SequenceOptions::default() };
+        let campaign = Campaign {
+            source: &Nodes::usual_sequences().source(model, &options),
+            seed,
+            range: runs,
+            selection: model.usual(),
+            stop: Stop::AtEnd,
+            check_determinism: false,
+        };
+        let tally = campaign.run(|| true, |_| ()).tally;
+        let names = model.run_facts().counted.iter().copied();
+        let mut counts: BTreeMap<_, _> = names.zip(tally.counted).collect();
+        counts.insert("violated", tally.violated.iter().sum());
+        counts.insert("undecided", tally.undecided.iter().sum());
+        Self(counts)
+    }
+
+    fn sum(&self, prefix: &str) -> u64 {
+        self.0.iter().filter(|(name, _)| name.starts_with(prefix)).map(|(_, count)| count).sum()
+    }
+}
+
+#[test]
+fn a_correct_protocol_is_clean_with_any_timers_and_each_case_is_counted_once() {
+    let mut held = 0;
+    let mut unjudged = 0;
+    for seed in seeds(sized(15, 500)) {
+        let dice = &mut Dice::new(seed, 0);
+        let quirk = dice.pick(&CORRECT);
+        let first = u64::from(dice.below(16));
+        for design in [with_short_timers(quirk, dice), with_long_timers(quirk, dice)] {
+            let counts =
+                Counts::of(&with_case(design.clone(), "responsive"), seed, first..first + 3);
+            let context = format!("seed {seed}: {quirk:?} in {design:?}");
+            assert_eq!(["violated", "undecided"].map(|it| counts.sum(it)), [0, 0], "{context}");
+            assert_eq!(counts.sum("claims") + counts.sum("not_judged"), 3, "{context}");
+            held += counts.sum("claims");
+            unjudged += counts.sum("not_judged");
+        }
+    }
+    assert!(held > 4 * unjudged, "{held} cases held, and {unjudged} were not judged");
+}
+
+#[test]
+fn long_timers_never_make_a_broken_protocol_clean() {
+    for seed in seeds(sized(14, 300)) {
+        let dice = &mut Dice::new(seed, 0);
+        let (quirk, case) = BROKEN[seed as usize % BROKEN.len()];
+        let short = result(with_case(with_short_timers(quirk, dice), case));
+        assert!(!["clean", "undecided"].contains(&short), "seed {seed}: {quirk:?} is {short}");
+        let design = with_long_timers(quirk, dice);
+        let long = result(with_case(design.clone(), case));
+        assert_ne!(long, "clean", "seed {seed}: {quirk:?} in {design:?}");
+        if design.lag.max(design.session).max(design.idle) <= 300 {
+            assert_ne!(long, "undecided", "seed {seed}: {quirk:?} in {design:?}");
+        }
+    }
+}
+
+#[test]
+fn a_load_that_ends_before_the_bounds_tests_nothing_until_the_timeout_is_stated() {
+    let model = |quirk| {
+        let design = Design { quirk: quirk as usize, beat: 4, session: 16, lag: 16, idle: 60_000 };
+        with_case(design, "recover,steady-writes")
+    };
+    let counts = |model| {
+        let counts = Counts::of(&model, 0, 0..1);
+        ["claims", "not_judged", "undecided", "violated"].map(|it| counts.sum(it))
+    };
+    assert_eq!(counts(model(Plain)), [0, 1, 0, 0]);
+    assert_eq!(counts(model(Debounce)), [0, 1, 1, 0]);
+    assert_eq!(counts(model(Plain).with_longest_timeout(16)), [1, 0, 0, 0]);
+    assert_eq!(counts(model(Debounce).with_longest_timeout(16)), [0, 0, 0, 1]);
+    assert_eq!(counts(model(CountsLag).with_longest_timeout(30 * 16)), [0, 1, 0, 0]);
+}
+
+#[test]
+fn a_further_claim_takes_no_tests_from_another() {
+    for seed in seeds(sized(1, 20)) {
+        let model = || with_short_timers(GroupCommit, &mut Dice::new(seed, 0)).model();
+        let all =
+            Counts::of(&model().responsive().serving_under_load().failing_over(), seed, 0..72);
+        for (claim, alone) in [
+            ("claims.responsive", model().responsive()),
+            ("claims.load", model().serving_under_load()),
+            ("claims.failover", model().failing_over()),
+        ] {
+            let tested = Counts::of(&alone, seed, 0..72).sum(claim);
+            assert!(tested > 0, "seed {seed}: {claim}");
+            assert_eq!(all.sum(claim), tested, "seed {seed}: {claim}");
+        }
+    }
+}
+
+#[test]
+fn a_whole_cluster_must_survive_the_loss_of_one_node() {
+    for seed in seeds(sized(6, 300)) {
+        let dice = &mut Dice::new(seed, 0);
+        let fault = dice.pick(&["down", "paused", "cut-off"]);
+        let case = format!("recover,leader-{fault},{}", dice.pick(&["lone-write", "busy"]));
+        let results =
+            [Plain, KeepsDead].map(|it| result(with_case(with_short_timers(it, dice), &case)));
+        assert_eq!(results, ["clean", "retries-never-succeed"], "seed {seed}");
+    }
+}
+
+#[test]
+fn a_stall_takes_few_more_steps_than_a_success() {
+    let case = "recover,follower-down,change,writes-200,heal,steady-writes";
+    for seed in seeds(sized(2, 100)) {
+        let within = |quirk, steps| {
+            let design = with_short_timers(quirk, &mut Dice::new(seed, 0));
+            let model = with_case(design, case).with_recovery_budget(steps, 512);
+            Scenario::new(model, Vec::new()).verdict()
+        };
+        let mut budgets = (1..100).map(|it| 500 * it);
+        let enough = budgets.find(|&it| within(Plain, it).halted.is_none()).unwrap();
+        assert_eq!(within(FeedsOnlyIsr, 3 * enough).failures.len(), 1, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_repair_that_no_log_shows_gets_its_time() {
+    for clients in ["idle", "lone-write", "steady-writes"] {
+        let design =
+            Design { quirk: ProbesBackwards as usize, beat: 4, session: 16, lag: 16, idle: 0 };
+        let case = format!("{OUTAGE},writes-250,heal,{clients}");
+        assert_eq!(result(with_case(design, &case)), "clean", "{clients}");
+    }
+}
+
+#[test]
+fn a_search_draws_a_long_outage_and_a_catch_up_without_writes() {
+    for seed in seeds(sized(1, 50)) {
+        for quirk in [FeedsShortGaps, FeedsAfterWrite] {
+            let design = Design { quirk: quirk as usize, beat: 4, session: 16, lag: 16, idle: 0 };
+            let counts = Counts::of(&design.model().responsive(), seed, 0..256);
+            assert!(counts.sum("violated") > 0, "seed {seed}: {quirk:?}");
+        }
+    }
+}
+
+#[test]
+fn a_declaration_ends_a_false_alarm_and_gives_up_nothing_else() {
+    let model = |quirk, case: &str| {
+        with_case(Design { quirk: quirk as usize, beat: 4, session: 16, lag: 16, idle: 0 }, case)
+    };
+    let counting = model(CountsLag, "recover,follower-down,lone-write");
+    assert_eq!(result(counting.clone()), "request-not-answered");
+    assert_eq!(result(counting.with_longest_timeout(30 * 16)), "clean");
+
+    let excepted = |model: Nodes<Replica>| result(model.except("hw-without-writes", "no readers"));
+    assert_eq!(result(model(Piggyback, "lone-write")), "hw-not-learned");
+    assert_eq!(excepted(model(Piggyback, "lone-write")), "clean");
+    let returning = format!("{OUTAGE},heal,idle");
+    assert_eq!(excepted(model(FeedsAfterWrite, &returning)), "healthy-replica-lags");
+}
