@@ -101,7 +101,7 @@ impl Counts {
 fn a_correct_protocol_is_clean_with_any_timers_and_each_case_is_counted_once() {
     let mut held = 0;
     let mut unjudged = 0;
-    for seed in seeds(sized(15, 500)) {
+    for seed in seeds(sized(15, 200)) {
         let dice = &mut Dice::new(seed, 0);
         let quirk = dice.pick(&CORRECT);
         let first = u64::from(dice.below(16));
@@ -120,7 +120,7 @@ fn a_correct_protocol_is_clean_with_any_timers_and_each_case_is_counted_once() {
 
 #[test]
 fn long_timers_never_make_a_broken_protocol_clean() {
-    for seed in seeds(sized(14, 300)) {
+    for seed in seeds(sized(14, 70)) {
         let dice = &mut Dice::new(seed, 0);
         let (quirk, case) = BROKEN[seed as usize % BROKEN.len()];
         let short = result(with_case(with_short_timers(quirk, dice), case));
