@@ -44,6 +44,10 @@ type Model struct {
 	LongestTimeout uint32 `json:"longest_timeout,omitempty"`
 	// ResponsiveWithin claims [Responsive] with these ticks to settle and for an answer.
 	ResponsiveWithin [2]uint32 `json:"responsive_within,omitzero"`
+	// Latency claims [Responsive] while healthy messages take up to these ticks, instead of one.
+	Latency uint16 `json:"latency,omitempty"`
+	// FewCases gives fewer runs a case of [Responsive], for code whose steps are very slow.
+	FewCases bool `json:"few_cases,omitempty"`
 	// Epoch is the protocol's word for an epoch, such as "term".
 	Epoch string `json:"epoch,omitempty"`
 	// Tear returns the disks that a torn write from before to after can leave.
@@ -124,6 +128,7 @@ const (
 	Responsive              Claim = "responsive"                 // while enough nodes are healthy, clients are served
 	AnsweringEveryRequest   Claim = "answering-every-request"    // also, no earlier request is forgotten
 	SurvivingOneWayFaults   Claim = "surviving-one-way-faults"   // also while a follower can only send, or only receive
+	SurvivingSlowFollowers  Claim = "surviving-slow-followers"   // and a slow follower does not slow the clients
 	ServingUnderLoad        Claim = "serving-under-load"         // steady writes succeed, and nobody leaves the ISR
 	FailingOver             Claim = "failing-over"               // a whole cluster serves again after one node dies
 	LossesInTurn            Claim = "losses-in-turn"             // a repaired replica does not count against the limits of losses

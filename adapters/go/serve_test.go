@@ -44,6 +44,22 @@ func expect(t *testing.T, model hw.Model, want string, lines ...string) {
 	}
 }
 
+func TestHelloHasTiming(t *testing.T) {
+	model := new(probe).model()
+	model.Latency = 3
+	model.FewCases = true
+	model.Claims = []hw.Claim{hw.SurvivingSlowFollowers}
+	var hello strings.Builder
+	if err := hw.ServeStreams(model, strings.NewReader(""), &hello); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`"latency":3`, `"few_cases":true`, `"surviving-slow-followers"`} {
+		if !strings.Contains(hello.String(), want) {
+			t.Errorf("got %s, want %s", hello.String(), want)
+		}
+	}
+}
+
 func TestStep(t *testing.T) {
 	show := func(io *hw.IO, values ...any) {
 		io.CancelTimer(fmt.Sprintf("[%s]", strings.TrimSpace(fmt.Sprintln(values...))))

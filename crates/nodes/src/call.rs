@@ -14,6 +14,8 @@ impl Call {
     pub const RESPONSIVE: Self = Self("`.responsive()`");
     pub const ANSWERING_EVERY_REQUEST: Self = Self("`.answering_every_request()`");
     pub const SURVIVING_ONE_WAY_FAULTS: Self = Self("`.surviving_one_way_faults()`");
+    pub const SURVIVING_SLOW_FOLLOWERS: Self = Self("`.surviving_slow_followers()`");
+    pub const LATENCY: Self = Self("`.with_latency(ticks)`");
     pub const LOSSES_IN_TURN: Self = Self("`Fault::LossesInTurn`");
     pub const CLOCK_RESET: Self = Self("`Fault::ClockReset`");
     pub const LEADING: Self = Self("`LogView::leading`");

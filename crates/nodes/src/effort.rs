@@ -2,6 +2,12 @@
 
 use crate::setup::Setup;
 
+/// The most rounds of accepted requests without a whole window of good service, and the most rounds of pauses.
+pub(crate) const ROUNDS_MAX: u64 = 8192;
+
+/// Number of rounds in a window of a thin load.
+pub(crate) const THIN_ROUNDS: u64 = 24;
+
 /// The shares of the stresses, and their limits. Periods are primes, so that each strategy gets each stress.
 pub(crate) struct Effort {
     /// Load, and each kind of failover, get one in this number of runs.
@@ -18,7 +24,8 @@ pub(crate) struct Effort {
     pub dense_window: u64,
     /// The steps for which a longer window is followed, or a wait after its bound.
     pub watched_steps: u32,
-    /// The rounds of requests, and the steps, that may go into confirming a suspected stall.
+    /// The rounds of requests, and the steps, that may go into confirming a suspected stall. Each run beside a slow
+    /// follower has as many steps.
     pub suspect_rounds: u64,
     pub suspect_steps: u32,
 }

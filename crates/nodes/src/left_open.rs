@@ -53,14 +53,20 @@ pub(crate) fn left_open(
         return open;
     }
     if let Some(world) = simulator.is_responsive.then(start).flatten() {
-        let bounds = Bounds::new(
-            simulator.response_bounds,
-            longest_timeout(&simulator, &world, simulator.all()),
-            0,
-        );
+        let latency = simulator.latency.unwrap_or(1);
+        let timeout = longest_timeout(&simulator, &world, simulator.all(), latency);
+        let bounds = Bounds::new(simulator.response_bounds, timeout, 0);
         let is_stated = simulator.response_bounds.is_some() || simulator.longest_timeout.is_some();
         let source = if is_stated { "" } else { ", by the timers" };
         open.push(("tighter bounds".into(), format!("{bounds}{source}")));
+    }
+    let can_delay = simulator.is_responsive && simulator.factories.simulation.is_none();
+    if can_delay && simulator.latency.is_none() && simulator.hosts() > 1 {
+        let remedy = format!("each healthy message takes one tick; state {}", Call::LATENCY);
+        open.push(("latency".into(), simulator.translated(remedy)));
+    }
+    if simulator.survives_slow_followers && !faults.has(Fault::Cut) {
+        open.push(("slow followers".into(), "add cut to --faults".into()));
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;
     open.extend(
@@ -83,6 +89,11 @@ pub(crate) fn left_open(
                 && !simulator.survives_one_way_faults
                 && faults.has(Fault::Cut)
                 && nodes > 1,
+        ),
+        (
+            "slow followers",
+            Call::SURVIVING_SLOW_FOLLOWERS,
+            can_delay && !simulator.survives_slow_followers && nodes > 1,
         ),
         (
             "losses in turn",

@@ -83,6 +83,9 @@ pub(crate) struct Setup {
     pub is_responsive: bool,
     pub answers_every_request: bool,
     pub survives_one_way_faults: bool,
+    pub survives_slow_followers: bool,
+    /// [`Nodes::with_latency`](crate::Nodes::with_latency).
+    pub latency: Option<u16>,
     /// The ticks to settle and for an answer, if the model states them.
     pub response_bounds: Option<[u32; 2]>,
     pub sends_snapshots: bool,
@@ -199,6 +202,11 @@ impl Setup {
     pub fn stated_timeout(&self) -> u64 {
         let round = u64::from(self.recovery_ticks).div_ceil(RECOVERY_ROUNDS).max(1);
         round.max(self.longest_timeout.unwrap_or(0).into())
+    }
+
+    /// Whether a case can have a slow follower. Its twin run cuts that follower off.
+    pub fn has_slow_followers(&self) -> bool {
+        self.survives_slow_followers && self.faults.has(Fault::Cut)
     }
 
     pub const fn must_catch_up(&self) -> bool {

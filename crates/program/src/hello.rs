@@ -46,6 +46,7 @@ pub(crate) struct Hello {
     pub steps: Option<[u32; 2]>,
     pub recovery_ticks: Option<u32>,
     pub longest_timeout: Option<u32>,
+    pub latency: Option<u64>,
     #[serde(default)]
     pub few_cases: bool,
     pub recovery_budget: Option<[u32; 2]>,
@@ -156,6 +157,7 @@ pub(crate) enum Claim {
     Responsive,
     AnsweringEveryRequest,
     SurvivingOneWayFaults,
+    SurvivingSlowFollowers,
     LossesInTurn,
     ClockResets,
 }
@@ -179,6 +181,7 @@ impl Claim {
                 | Self::Responsive
                 | Self::AnsweringEveryRequest
                 | Self::SurvivingOneWayFaults
+                | Self::SurvivingSlowFollowers
                 | Self::ClockResets
         )
     }

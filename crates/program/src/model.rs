@@ -26,6 +26,10 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
     model = hello.fewest_nodes.into_iter().fold(model, Nodes::with_sizes_from);
     model = hello.recovery_ticks.into_iter().fold(model, Nodes::with_recovery_ticks);
     model = hello.longest_timeout.into_iter().fold(model, Nodes::with_longest_timeout);
+    if let Some(ticks) = hello.latency {
+        let ticks = u16::try_from(ticks).ok().filter(|&it| it > 0);
+        model = model.with_latency(ticks.ok_or("latency: give 1 to 65535 ticks")?);
+    }
     if let Some([steps, messages]) = hello.recovery_budget {
         model = model.with_recovery_budget(steps, messages);
     }
@@ -194,6 +198,7 @@ fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
         Claim::Responsive => model.responsive(),
         Claim::AnsweringEveryRequest => model.answering_every_request(),
         Claim::SurvivingOneWayFaults => model.surviving_one_way_faults(),
+        Claim::SurvivingSlowFollowers => model.surviving_slow_followers(),
         // These must follow the reads, and the list of faults.
         Claim::CommittedReads | Claim::ClockResets => model,
         Claim::TornWrites => model.with_torn_writes(Limit::All, |before, disk| {
@@ -238,6 +243,8 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::RESPONSIVE, r#""responsive""#),
         (Call::ANSWERING_EVERY_REQUEST, r#""answering-every-request""#),
         (Call::SURVIVING_ONE_WAY_FAULTS, r#""surviving-one-way-faults""#),
+        (Call::SURVIVING_SLOW_FOLLOWERS, r#""surviving-slow-followers""#),
+        (Call::LATENCY, "`latency`"),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
         (Call::CLOCK_RESET, r#""clock-resets""#),
         (Call::LEADING, "`leads` in its log"),

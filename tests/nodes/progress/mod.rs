@@ -1,11 +1,13 @@
 //! The laws of `responsive`, on a family of protocols with drawn timers.
 
 mod family;
+mod latency;
+mod slow_followers;
 
 use family::Quirk::{self, *};
 use family::{Design, Replica};
 use highwater::model::{Checked, Model};
-use highwater::nodes::Nodes;
+use highwater::nodes::{Node, Nodes};
 use highwater::run::Scenario;
 use highwater::search::{Campaign, SequenceOptions, Stop};
 use highwater_base::dice::{Dice, seeds};
@@ -53,14 +55,17 @@ fn with_long_timers(quirk: Quirk, dice: &mut Dice) -> Design {
 }
 
 fn with_case(design: Design, case: &str) -> Nodes<Replica> {
-    let mut model = design.model().responsive();
+    with_stress(design.model().responsive(), case)
+}
+
+fn with_stress<N: Node>(mut model: Nodes<N>, case: &str) -> Nodes<N> {
     let stress = model.own_parameters().into_iter().find(|it| it.name() == "stress").unwrap();
     stress.set_text(&mut model, case).unwrap();
     model
 }
 
 /// The kind of the violation in a run without operations; or else `clean` or `undecided`.
-fn result(model: Nodes<Replica>) -> &'static str {
+fn result<N: Node>(model: Nodes<N>) -> &'static str {
     let verdict = Scenario::new(model, Vec::new()).verdict();
     assert_eq!(verdict.halted, None);
     match verdict.failures.first() {

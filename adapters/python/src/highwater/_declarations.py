@@ -19,6 +19,7 @@ Claim = Literal[
     "responsive",
     "answering-every-request",
     "surviving-one-way-faults",
+    "surviving-slow-followers",
     "serving-under-load",
     "failing-over",
     "losses-in-turn",

@@ -47,6 +47,7 @@ SETTINGS = {
     "recovery_ticks": SETTING,
     "recovery_budget": SETTING,
     "longest_timeout": SETTING,
+    "latency": Range(1, TICKS.most, "Give the ticks of the slowest healthy message"),
     "responsive_within": SETTING,
 }
 SEQUENCES = (list, tuple)

@@ -32,6 +32,7 @@ ADDITIONS = frozenset(
         "responsive",
         "answering-every-request",
         "surviving-one-way-faults",
+        "surviving-slow-followers",
         "serving-under-load",
         "failing-over",
         "clock-resets",
@@ -64,6 +65,8 @@ def serve(
     recovery_budget: tuple[int, int] | None = None,
     responsive_within: tuple[int, int] | None = None,
     longest_timeout: int | None = None,
+    latency: int | None = None,
+    few_cases: bool = False,
     epoch: str | None = None,
     version: str | None = None,
     harmless: Sequence[str] = (),
@@ -96,6 +99,8 @@ def serve(
             which they can be a storm; by default (4_000_000, 512).
         responsive_within: Claims "responsive" with these ticks to settle and for an answer.
         longest_timeout: The longest timeout on which progress depends, if not the longest timer.
+        latency: Claims "responsive" while healthy messages take up to these ticks, instead of one.
+        few_cases: Gives fewer runs a case of "responsive", for code whose steps are very slow.
         epoch: The protocol's word for an epoch, such as "term".
         version: The version of the code, which findings record.
         harmless: Names that cannot affect a node, and are not checked: variables, which all nodes
@@ -146,6 +151,10 @@ def serve(
         hello["recovery_budget"] = recovery_budget
     if longest_timeout is not None:
         hello["longest_timeout"] = longest_timeout
+    if latency is not None:
+        hello["latency"] = latency
+    if few_cases:
+        hello["few_cases"] = True
     if responsive_within:
         hello["responsive_within"] = responsive_within
     if os.environ.get("HIGHWATER_NOTES"):

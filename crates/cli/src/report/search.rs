@@ -82,6 +82,16 @@ pub struct FindingResult {
     pub scenario: Value,
 }
 
+impl FindingResult {
+    /// Its invariant. The stalls of `recovery` have little in common, so each kind stands for itself.
+    fn subject(&self) -> &str {
+        match self.signature.rsplit_once('-') {
+            Some((kind, _)) if self.invariant == "recovery" => kind,
+            _ => &self.invariant,
+        }
+    }
+}
+
 /// All violations of one invariant, of one kind, in one phase.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -236,13 +246,14 @@ impl SearchResult {
     fn findings_in_words(causes: &[Vec<&FindingResult>]) -> String {
         let causes = causes.iter().filter_map(|findings| findings.split_first());
         let causes = causes.map(|(first, others)| {
-            let FindingResult { signature, count, file, invariant, .. } = first;
+            let FindingResult { signature, count, file, .. } = first;
             let times = if *count == 1 { "once".into() } else { format!("in {count} sequences") };
             let file = shell_quoted(file);
             let mut text = format!("\nfound {signature} ({times})\n  {} replay {file}\n", typed());
             if !others.is_empty() {
-                let further: BTreeSet<_> = others.iter().map(|it| it.invariant.as_str()).collect();
-                let further: Vec<_> = further.into_iter().filter(|it| it != invariant).collect();
+                let further: BTreeSet<_> = others.iter().map(|it| it.subject()).collect();
+                let further: Vec<_> =
+                    further.into_iter().filter(|&it| it != first.subject()).collect();
                 let files = counted(others.len() as u64, "more file");
                 let of = if further.is_empty() { "" } else { ", also of " };
                 text.push_str(&format!("  alike: {files}{of}{}\n", further.join(", ")));

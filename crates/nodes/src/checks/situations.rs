@@ -63,6 +63,10 @@ enum Situation {
     Damaged,
     NotRecovered,
     Saturated,
+    ServedWithLatency,
+    KeptPace,
+    SlowLeader,
+    NotCompared,
     SuspectedStall,
 }
 
@@ -71,6 +75,8 @@ impl From<Reason> for Situation {
         match reason {
             Reason::SmallCore => Self::SmallCore,
             Reason::OneWayLeader => Self::OneWayLeader,
+            Reason::SlowLeader => Self::SlowLeader,
+            Reason::NotCompared => Self::NotCompared,
             Reason::Damaged => Self::Damaged,
             Reason::NotRecovered => Self::NotRecovered,
             Reason::Backlog => Self::Backlog,
@@ -139,6 +145,10 @@ pub(crate) const SITUATIONS: [&str; Situation::SuspectedStall as usize + 1] = [
     "not_judged.a damaged node, because some node was absent",
     "not_judged.a case, because the recovery among its events did not end",
     "not_judged.steady clients, because they kept pausing for a trailing replica",
+    "situations.clients are served while messages take several ticks",
+    "situations.a slow follower delays no client",
+    "not_judged.the success of requests, because a slow node may lead",
+    "not_judged.waits beside a slow follower, because the runs were too long or the twin did not serve",
     "not_judged.a likely stall under load; to see it, shorten the timers or state a shorter longest timeout",
 ];
 
@@ -188,6 +198,10 @@ fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
         (Situation::Damaged, simulator.is_responsive),
         (Situation::NotRecovered, simulator.is_responsive),
         (Situation::Saturated, simulator.is_responsive),
+        (Situation::ServedWithLatency, simulator.latency > Some(1)),
+        (Situation::KeptPace, simulator.survives_slow_followers),
+        (Situation::SlowLeader, simulator.survives_slow_followers),
+        (Situation::NotCompared, simulator.survives_slow_followers),
         (Situation::SuspectedStall, simulator.is_responsive || load),
     ];
     (0..end as usize)
@@ -296,7 +310,10 @@ impl Situations {
                 self.reach(Situation::Failover, stress.tests(Claim::Failover));
                 self.reach(Situation::Responsive, stress.tests(Claim::Responsive));
                 self.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
-                if stress.case().is_some_and(|it| it.workload > Workload::Idle) {
+                if let Some(case) = stress.case().filter(|it| it.workload > Workload::Idle) {
+                    let has_slow_node = recovered.outage.has_slow_node();
+                    self.reach(Situation::KeptPace, has_slow_node && case.workload.is_load());
+                    self.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
                     self.reach(Situation::ServedInOutage, !recovered.outage.is_none());
                     self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
                 }

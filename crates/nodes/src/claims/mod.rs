@@ -32,6 +32,32 @@ impl<N: Node> Nodes<N> {
         self.responsive()
     }
 
+    /// Claims [`Nodes::responsive`], also beside a follower whose messages take over twice the longest timeout. A client
+    /// that never pauses then waits at most twice as long as if that follower were cut off, plus a round trip.
+    ///
+    /// # Panics
+    /// For a [`Simulation`](crate::Simulation), which delays its messages itself.
+    #[must_use]
+    #[track_caller]
+    pub fn surviving_slow_followers(mut self) -> Self {
+        assert!(self.factories.simulation.is_none(), "a simulation delays its messages itself");
+        self.setup.survives_slow_followers = true;
+        self.responsive()
+    }
+
+    /// Claims [`Nodes::responsive`] while healthy messages take up to this number of ticks, instead of one.
+    ///
+    /// # Panics
+    /// For 0 ticks, and for a [`Simulation`](crate::Simulation), which delays its messages itself.
+    #[must_use]
+    #[track_caller]
+    pub fn with_latency(mut self, ticks: u16) -> Self {
+        assert!(ticks > 0, "a message takes at least one tick");
+        assert!(self.factories.simulation.is_none(), "a simulation delays its messages itself");
+        self.setup.latency = Some(ticks);
+        self.responsive()
+    }
+
     /// Claims [`Nodes::responsive`] with these bounds in ticks, instead of those that follow from the timers.
     #[must_use]
     pub const fn responsive_within(mut self, settle: u32, answer: u32) -> Self {

@@ -9,6 +9,7 @@ use crate::stress::{Case, Event, Harm, Stress, Target, Workload};
 pub(crate) enum Need {
     Reads,
     CatchUp,
+    Latency(u16),
     Claim(Call),
     ControllerAnd(Call),
 }
@@ -18,6 +19,7 @@ impl Need {
         match self {
             Self::Reads => "clients that read".into(),
             Self::CatchUp => "replicas that show their logs, and must catch up".into(),
+            Self::Latency(ticks) => format!("{} with at least {ticks} ticks", Call::LATENCY),
             Self::Claim(claim) => format!("the claim {claim}"),
             Self::ControllerAnd(claim) => {
                 format!("a controller, and the claim {claim}")
@@ -78,6 +80,12 @@ impl Event {
             }
             Self::Hit(_, harm) if harm.is_one_way() && !setup.survives_one_way_faults => {
                 Some(Need::Claim(Call::SURVIVING_ONE_WAY_FAULTS))
+            }
+            Self::Hit(_, Harm::Slow) if !setup.survives_slow_followers => {
+                Some(Need::Claim(Call::SURVIVING_SLOW_FOLLOWERS))
+            }
+            Self::Latency(latency) if latency.ticks > setup.latency.unwrap_or(1) => {
+                Some(Need::Latency(latency.ticks))
             }
             _ => None,
         }

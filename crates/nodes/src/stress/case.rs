@@ -2,6 +2,7 @@
 //!
 //! Events name nodes by their roles, so a case still fits its run when shrinking removes steps or nodes.
 
+use super::Latency;
 use crate::Fault;
 use highwater_base::text::expected;
 use std::fmt;
@@ -33,6 +34,8 @@ pub(crate) enum Event {
     /// Time passes until there is a new leader.
     Election,
     Hit(Target, Harm),
+    /// From now on, except in the usual recovery.
+    Latency(Latency),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -53,6 +56,8 @@ pub(crate) enum Harm {
     CutOff,
     SendsOnly,
     ReceivesOnly,
+    /// Its messages take over twice the longest timeout, in both directions.
+    Slow,
 }
 
 /// The clients, the simplest first.
@@ -76,7 +81,7 @@ impl Harm {
         match self {
             Self::Down | Self::Restarts => Fault::Crash,
             Self::Paused => Fault::Pause,
-            Self::CutOff | Self::SendsOnly | Self::ReceivesOnly => Fault::Cut,
+            Self::CutOff | Self::SendsOnly | Self::ReceivesOnly | Self::Slow => Fault::Cut,
         }
     }
 
@@ -113,9 +118,9 @@ impl Workload {
 
 impl Event {
     /// All but those with a number.
-    const NAMED: [(&'static str, Self); 24] = {
+    const NAMED: [(&'static str, Self); 26] = {
         use Event::Hit;
-        use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly};
+        use Harm::{CutOff, Down, Paused, ReceivesOnly, Restarts, SendsOnly, Slow};
         use Target::{Controller, Follower, Leader, OtherFollower};
         [
             ("heal", Self::Heal),
@@ -135,12 +140,14 @@ impl Event {
             ("follower-cut-off", Hit(Follower, CutOff)),
             ("follower-sends-only", Hit(Follower, SendsOnly)),
             ("follower-receives-only", Hit(Follower, ReceivesOnly)),
+            ("follower-slow", Hit(Follower, Slow)),
             ("other-follower-down", Hit(OtherFollower, Down)),
             ("other-follower-restarts", Hit(OtherFollower, Restarts)),
             ("other-follower-paused", Hit(OtherFollower, Paused)),
             ("other-follower-cut-off", Hit(OtherFollower, CutOff)),
             ("other-follower-sends-only", Hit(OtherFollower, SendsOnly)),
             ("other-follower-receives-only", Hit(OtherFollower, ReceivesOnly)),
+            ("other-follower-slow", Hit(OtherFollower, Slow)),
             ("controller-restarts", Hit(Controller, Restarts)),
         ]
     };
@@ -152,8 +159,12 @@ impl Event {
                 .map(if name == "wait" { Self::Wait } else { Self::Writes })
                 .map_err(|_| format!("{word:?}: give 0 to 255 ticks"));
         }
+        if let Some(latency) = Latency::parse(word) {
+            return latency.map(Self::Latency);
+        }
         named(&Self::NAMED, word).ok_or_else(|| {
-            let known = Self::NAMED.iter().map(|it| it.0).chain(["wait-10", "writes-10"]);
+            let numbered = ["wait-10", "writes-10", "latency-2", "links-2", "jitter-2"];
+            let known = Self::NAMED.iter().map(|it| it.0).chain(numbered);
             format!("unknown event {word:?}; {}", expected(word, known))
         })
     }
@@ -163,6 +174,7 @@ impl Event {
             Self::Wait(ticks) => ticks.into(),
             Self::Writes(ticks) => 2 * u64::from(ticks),
             Self::Hit(target, harm) => target as u64 + harm as u64,
+            Self::Latency(latency) => latency.complexity(),
             _ => 0,
         }
     }
@@ -173,6 +185,7 @@ impl Event {
             Self::Writes(ticks @ 1..) => {
                 vec![Self::Wait(ticks), Self::Writes(ticks / 2), Self::Writes(ticks - 1)]
             }
+            Self::Latency(latency) => latency.simpler().map(Self::Latency).collect(),
             Self::Hit(Target::Controller, _) => Vec::new(),
             Self::Hit(target, harm) => {
                 vec![Self::Hit(target, Harm::Down), Self::Hit(Target::Follower, harm)]
@@ -211,6 +224,14 @@ impl Case {
         self.events.into_iter().flatten()
     }
 
+    /// The latency that its clients meet.
+    pub fn latency(self) -> Latency {
+        self.events().fold(Latency::ONE_TICK, |earlier, event| match event {
+            Event::Latency(latency) => latency,
+            _ => earlier,
+        })
+    }
+
     pub fn has(self, event: Event) -> bool {
         self.events.contains(&Some(event))
     }
@@ -242,6 +263,7 @@ impl fmt::Display for Case {
             match event {
                 Event::Wait(ticks) => write!(f, "wait-{ticks},")?,
                 Event::Writes(ticks) => write!(f, "writes-{ticks},")?,
+                Event::Latency(latency) => write!(f, "{latency},")?,
                 _ => write!(f, "{},", name(&Event::NAMED, &event))?,
             }
         }
@@ -249,10 +271,10 @@ impl fmt::Display for Case {
     }
 }
 
-fn named<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
+pub(super) fn named<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
     table.iter().find(|it| it.0 == name).map(|it| it.1)
 }
 
-fn name<T: PartialEq>(table: &[(&'static str, T)], item: &T) -> &'static str {
+pub(super) fn name<T: PartialEq>(table: &[(&'static str, T)], item: &T) -> &'static str {
     table.iter().find(|it| it.1 == *item).expect("each has a name").0
 }

@@ -1,8 +1,10 @@
 //! The test of progress at the end of a run. It is a parameter, so scenarios keep it, and shrinking simplifies it.
 
 mod case;
+mod latency;
 
 pub(crate) use case::{Case, Event, Harm, Target, Workload};
+pub(crate) use latency::{Latency, Spread};
 
 /// The name of the parameter.
 pub(crate) const STRESS: &str = "stress";
@@ -46,9 +48,8 @@ impl Stress {
 
     /// Whether nothing heals at the end of the run.
     pub fn keeps_faults(self) -> bool {
-        self.case().is_some_and(|it| {
-            it.events().find(|&it| it != Event::BelowMinimum) != Some(Event::Recover)
-        })
+        let takes_steps = |it: &Event| !matches!(it, Event::BelowMinimum | Event::Latency(_));
+        self.case().is_some_and(|it| it.events().find(takes_steps) != Some(Event::Recover))
     }
 
     pub fn goes_below_minimum(self) -> bool {

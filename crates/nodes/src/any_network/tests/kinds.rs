@@ -29,7 +29,8 @@ const OF_PROGRESS: &str = "
     hw-not-learned isr-shrinks-under-load logs-stay-different no-answer-under-load no-catch-up-without-writes
     no-hw-without-writes no-live-leader no-read-answered no-write-accepted node-never-recovers
     not-served-after-follower-dies not-served-after-leader-dies not-served-while-down replica-stays-out
-    request-forgotten request-not-answered retries-never-succeed write-fails-under-load write-hangs-under-load";
+    request-forgotten request-not-answered retries-never-succeed slow-replica-delays-reads
+    slow-replica-delays-writes write-fails-under-load write-hangs-under-load";
 
 fn in_project(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)

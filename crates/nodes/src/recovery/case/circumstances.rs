@@ -76,6 +76,7 @@ fn find_candidate(driver: &mut Driver<'_>) -> Candidate {
     let world = &*driver.executor.world();
     let out = driver.state.outage.nodes() | impaired(simulator, world);
     let one_way = driver.state.outage.one_way();
+    let slow = driver.state.outage.slow();
     let assignment = world.assignment(simulator);
     let leader = match assignment {
         Some(assignment) => assignment.leader.map(|it| Id::new(it.index())),
@@ -83,6 +84,7 @@ fn find_candidate(driver: &mut Driver<'_>) -> Candidate {
     };
     match leader {
         Some(leader) if one_way.contains(&leader) => return Candidate::OneWay,
+        Some(leader) if slow.contains(&leader) => return Candidate::Slow,
         Some(leader) if !out.contains(&leader) => return Candidate::Healthy,
         _ => {}
     }
@@ -90,6 +92,7 @@ fn find_candidate(driver: &mut Driver<'_>) -> Candidate {
     match world.electable(simulator).or_else(assigned) {
         // A node that receives nothing does not show that it was elected.
         Some(nodes) if assignment.is_none() && !(nodes & one_way).is_empty() => Candidate::OneWay,
+        Some(nodes) if assignment.is_none() && !(nodes & slow).is_empty() => Candidate::Slow,
         Some(nodes) if nodes.is_subset(&out) => Candidate::Nobody,
         // The ISR may have shrunk unseen.
         None if !driver.state.quorum.unwrap_or_default().isr.is_empty() => Candidate::Nobody,

@@ -3,7 +3,7 @@
 use super::circumstances::is_whole;
 use crate::Id;
 use crate::convergence::roles;
-use crate::recovery::driver::{Driver, RequestKind, Snapshot};
+use crate::recovery::driver::{Delays, Driver, RequestKind, Snapshot};
 use crate::recovery::healing::bring_up;
 use crate::recovery::quorum::{can_spare, draw_victim};
 use crate::recovery::scripts::Recovery;
@@ -34,6 +34,7 @@ pub(super) fn play(
     for event in case.events() {
         match event {
             Event::BelowMinimum => {}
+            Event::Latency(latency) => driver.state.delays = Delays::new(latency),
             Event::Heal => driver.heal()?,
             Event::Recover => {
                 if !driver.state.outage.is_none() {

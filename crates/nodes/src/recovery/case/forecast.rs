@@ -6,7 +6,7 @@ use crate::Id;
 use crate::effort::Effort;
 use crate::recovery::Stall;
 use crate::recovery::clients::Streams;
-use crate::recovery::driver::{Sent, Snapshot};
+use crate::recovery::driver::{Delays, Snapshot};
 use crate::recovery::judge::Failure;
 use crate::stress::Workload;
 use crate::world::{Simulator, World};
@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 /// Number of timeouts for which a report follows a wait.
 const TIMEOUTS_MAX: u64 = 256;
 
-/// The further ticks that a wait may take to end under load.
+/// The further time that a wait may take to end under load, in delays of a message.
 const MARGIN: u64 = 8;
 
 /// The ticks until the repair of some log advances, without clients. `None` if the replicas only repeat their messages.
@@ -49,13 +49,17 @@ pub(crate) fn ticks_until_wait_ends(
     world: &World,
     stall: Stall,
 ) -> Option<u64> {
-    let Stall::Unresponsive { failure, outage, workload, bounds, .. } = stall else { return None };
-    if matches!(failure, Failure::LeavesIsr(_)) {
+    let Stall::Unresponsive { failure, outage, latency, workload, bounds, .. } = stall else {
+        return None;
+    };
+    // A longer timeout would only make a slow node slower.
+    if matches!(failure, Failure::LeavesIsr(_)) || outage.has_slow_node() {
         return None;
     }
     let run_on = |load, latest| {
         let mut snapshot = Snapshot::new(simulator, world.clone());
         snapshot.state.outage = outage;
+        snapshot.state.delays = Delays::new(latency);
         snapshot.state.budget.steps = Effort::of(&simulator).watched_steps;
         snapshot.play(simulator, |driver| {
             await_end(&mut Trial::new(driver, None), failure, load, latest)
@@ -64,7 +68,7 @@ pub(crate) fn ticks_until_wait_ends(
     let ticks = run_on(None, TIMEOUTS_MAX * bounds.timeout)?;
     if workload.is_load() && ticks <= bounds.answer {
         // It may have ended only because the load has.
-        return run_on(Some(workload), ticks + MARGIN);
+        return run_on(Some(workload), ticks + MARGIN * u64::from(latency.ticks));
     }
     Some(ticks)
 }
@@ -86,14 +90,12 @@ fn await_end(
         } else {
             trial.tick()?;
         }
-        let has_ended = match (failure, &streams) {
-            (Failure::Unanswered(Sent { request, .. }) | Failure::Forgotten(request, _), _) => {
-                !trial.driver.world().shared.clients.is_open(request)
-            }
-            (Failure::Refused(_), Some(streams)) => {
+        let has_ended = match (failure.request(), failure, &streams) {
+            (Some(request), ..) => !trial.driver.world().shared.clients.is_open(request),
+            (_, Failure::Refused(_), Some(streams)) => {
                 streams.attempts().all(|it| it.served.is_some())
             }
-            (Failure::Refused(kind), None) => {
+            (_, Failure::Refused(kind), None) => {
                 trial.driver.state.requests.abandon();
                 ask_each_node(trial, kind, true).is_ok()
             }

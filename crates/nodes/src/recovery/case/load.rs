@@ -1,24 +1,21 @@
 //! How often steady clients send, and for how long.
 
 use super::trial::{End, Trial};
+use crate::effort::{ROUNDS_MAX, THIN_ROUNDS};
 use crate::recovery::Reason;
 use crate::recovery::clients::{Saturation, Streams};
 use crate::recovery::judge::Window;
 
-/// The most rounds of accepted requests without a whole window of good service, and the most rounds of pauses.
-const ROUNDS_MAX: u64 = 8192;
-
 /// The ticks after its first success in which a thin load is dense, so that requests overlap.
 const BURST_TICKS: u64 = 48;
-
-/// Number of rounds in a window of a thin load.
-const THIN_ROUNDS: u64 = 24;
 
 /// With short timers, a load is dense. Otherwise a [rehearsal](super::rehearsal) chooses.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Plan {
-    /// In every tick.
+    /// Dense, until a long timer appears.
     #[default]
+    Unchosen,
+    /// In every tick.
     Dense,
     /// A few times in each timeout. That tests the claim only after a good rehearsal.
     Thin { is_rehearsed: bool },
@@ -29,7 +26,11 @@ pub(super) enum Plan {
 #[derive(Default)]
 pub(super) struct Load {
     pub plan: Plan,
+    /// Whether the clients send at most once in a round trip.
+    pub is_gentle: bool,
     saturation: Saturation,
+    /// The last time at which a replica has trailed.
+    trailed_at: Option<u64>,
     next_round: u64,
     first_success: Option<u64>,
     /// The time up to which the clients of each kind have been served.
@@ -47,17 +48,38 @@ struct Cost {
 }
 
 impl Load {
-    pub fn begin(&mut self, trial: &Trial<'_, '_>, plan: Plan) {
-        self.plan = plan;
+    pub fn new(plan: Plan) -> Self {
+        Self { plan, ..Self::default() }
+    }
+
+    /// Other clients have written meanwhile. Their entries must not look like one large batch.
+    pub fn resume(&mut self) {
+        self.saturation = Saturation::default();
+    }
+
+    pub fn begin(&mut self, trial: &Trial<'_, '_>) {
         self.cost = Cost { first_step: trial.driver.state.busy_steps, ..Cost::default() };
     }
 
     /// The ticks between two rounds of requests.
     fn pace(&self, trial: &Trial<'_, '_>) -> u64 {
+        self.planned_pace(trial).max(self.densest_pace(trial))
+    }
+
+    fn densest_pace(&self, trial: &Trial<'_, '_>) -> u64 {
+        if self.is_gentle { trial.driver.state.delays.latency.round_trip() } else { 1 }
+    }
+
+    /// Whether the clients send less often than they could, to save effort.
+    fn is_sparse(&self, trial: &Trial<'_, '_>) -> bool {
+        self.planned_pace(trial) > self.densest_pace(trial)
+    }
+
+    fn planned_pace(&self, trial: &Trial<'_, '_>) -> u64 {
         let bounds = trial.core.bounds;
         let is_burst = self.first_success.is_some_and(|it| trial.core.now < it + BURST_TICKS);
         match self.plan {
-            Plan::Dense => 1,
+            Plan::Unchosen | Plan::Dense => 1,
             Plan::Thin { .. } if is_burst => 1,
             Plan::Thin { .. } => bounds.window.div_ceil(THIN_ROUNDS),
             Plan::Suspect { settles_first } => {
@@ -67,11 +89,17 @@ impl Load {
         }
     }
 
+    /// With a latency, the clients pause too late for a trailing replica: a round trip of their writes is waiting by then.
+    pub fn may_have_overloaded(&self, trial: &Trial<'_, '_>) -> bool {
+        let is_recent = |time| trial.core.now <= time + trial.core.bounds.answer;
+        trial.driver.state.delays.latency.ticks > 1 && self.trailed_at.is_some_and(is_recent)
+    }
+
     /// What a whole window of good service leaves open.
     pub fn gap(&self, trial: &Trial<'_, '_>) -> Option<Reason> {
         match self.plan {
             Plan::Thin { is_rehearsed: false } => Some(Reason::LongWindow),
-            Plan::Suspect { .. } if self.pace(trial) > 1 => Some(Reason::SuspectedStall),
+            Plan::Suspect { .. } if self.is_sparse(trial) => Some(Reason::SuspectedStall),
             _ => None,
         }
     }
@@ -82,7 +110,7 @@ impl Load {
         let effort = trial.effort();
         if let Plan::Suspect { .. } = self.plan {
             // Such a load is unlikely to show the stall, and cannot refute it.
-            let is_futile = self.pace(trial) > 1 && served_rounds > effort.dense_window;
+            let is_futile = self.is_sparse(trial) && served_rounds > effort.dense_window;
             if is_futile || trial.driver.state.busy_steps - first_step > effort.suspect_steps {
                 return Some(Reason::SuspectedStall);
             }
@@ -102,7 +130,11 @@ impl Load {
     ) -> Result<(), End> {
         let now = trial.core.now;
         let pace = self.pace(trial);
-        self.saturation.observe(&trial.core, trial.driver.world().shared.clients.writes.into());
+        let writes = trial.driver.world().shared.clients.writes.into();
+        self.saturation.observe(&trial.core, writes, &trial.driver.state.delays);
+        if self.saturation.is_saturated() {
+            self.trailed_at = Some(now);
+        }
         if now >= self.next_round {
             self.next_round = now + pace;
             if self.saturation.is_saturated() {

@@ -9,6 +9,7 @@ mod rehearsal;
 mod short_timers;
 mod steady;
 mod trial;
+mod twin;
 
 pub(crate) use forecast::ticks_until_wait_ends;
 
@@ -52,7 +53,8 @@ pub(super) fn play(
             let bounds = trial.core.bounds;
             let outage = driver.state.outage;
             let wait = Wait::of(driver.simulator, driver.world(), outage.nodes());
-            let stall = Stall::Unresponsive { failure, outage, workload, bounds, wait };
+            let latency = case.latency();
+            let stall = Stall::Unresponsive { failure, outage, latency, workload, bounds, wait };
             recovery.ticks = driver.now();
             return Ok((Verdict::Violated(stall), outage));
         }

@@ -93,7 +93,7 @@ fn rehearse(
     };
     let simulator = Simulator { setup, ..real };
     let mut snapshot = trial.driver.snapshot();
-    let mut timers = ShortTimers::install(&mut snapshot.world, rate, lengths);
+    let mut timers = ShortTimers::install(&mut snapshot, rate, lengths);
     let verdict = snapshot.play_by(
         simulator,
         &mut |world, step, effects| timers.apply(simulator, world, step, effects),

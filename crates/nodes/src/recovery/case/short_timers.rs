@@ -1,5 +1,7 @@
 //! Shortens the timers in a copy of the cluster. Their order stays, and so do their ratios, except for large ones.
 
+use crate::recovery::driver::{Delays, Snapshot};
+use crate::stress::Latency;
 use crate::world::{Effects, Simulator, Timer, World};
 use crate::{Id, Step};
 use highwater_engine::model::Outcome;
@@ -34,11 +36,13 @@ pub(super) struct ShortTimers<'l> {
 }
 
 impl<'l> ShortTimers<'l> {
-    /// Shortens the timers that are set.
-    pub fn install(world: &mut World, rate: ClockRate, lengths: &'l mut BTreeSet<u16>) -> Self {
+    /// Shortens the timers that are set, and the latency.
+    pub fn install(copy: &mut Snapshot, rate: ClockRate, lengths: &'l mut BTreeSet<u16>) -> Self {
+        let Snapshot { world, state } = copy;
         lengths.extend(world.hosts.iter().flat_map(|host| &host.timers.set).map(|it| it.ticks));
         lengths.remove(&0);
-        let scale = Scale::new(lengths);
+        let (scale, ticks) = Scale::with_latency(lengths, state.delays.latency.ticks);
+        state.delays = Delays::new(Latency { ticks, ..state.delays.latency });
         let reference = match rate {
             ClockRate::OfLongest => lengths.last(),
             ClockRate::OfShortest => lengths.first(),
@@ -111,6 +115,24 @@ impl Scale {
         scale
     }
 
+    /// Also returns the new latency. A round trip keeps its place among the timers.
+    fn with_latency(lengths: &BTreeSet<u16>, latency: u16) -> (Self, u16) {
+        let round_trip = latency.saturating_mul(2);
+        match lengths.first() {
+            _ if latency == 1 => (Self::new(lengths), 1),
+            Some(&shortest) if round_trip < shortest => {
+                let scale = Self::new(lengths);
+                let factor = f64::from(scale.shorten(shortest)) / f64::from(shortest);
+                (scale, (f64::from(latency) * factor).max(1.0) as u16)
+            }
+            _ => {
+                let scale = Self::new(&(lengths | &[round_trip].into()));
+                let latency = scale.shorten(round_trip).div_ceil(2);
+                (scale, latency)
+            }
+        }
+    }
+
     fn shorten(&self, ticks: u16) -> u16 {
         ticks.min(self.place(ticks).round() as u16)
     }
@@ -141,6 +163,17 @@ mod tests {
         assert_eq!(shortened([50, 150, 300]), [4, 12, 24]);
         assert_eq!(shortened([5, 90, 300]), [4, 16, 40]);
         assert_eq!(shortened([500, 9000, 30_000]), [4, 16, 40]);
+    }
+
+    #[test]
+    fn a_round_trip_keeps_its_place_among_the_timers() {
+        let lengths = [500, 9000, 30_000];
+        for latency in [2, 200, 400, 2000] {
+            let (scale, new) = Scale::with_latency(&lengths.into(), latency);
+            for ticks in lengths {
+                assert_eq!((2 * new).cmp(&scale.shorten(ticks)), (2 * latency).cmp(&ticks));
+            }
+        }
     }
 
     #[test]

@@ -19,7 +19,7 @@ const RESTART_ROUNDS: u64 = 8;
 /// With long timers, the number of rounds in the time for an answer. Short ones have as many ticks.
 const ROUNDS_PER_ANSWER: u64 = 64;
 
-/// Maximum number of messages that wait for a paused node, if none may be lost.
+/// Maximum number of messages that wait for a paused node, if none may be lost; or that are in flight beside a slow one.
 const BACKLOG_MAX: usize = 1024;
 
 /// How clients end. `Ok` has the reason why they have shown less than the claim, if there is one.
@@ -48,6 +48,8 @@ pub(super) struct Trial<'t, 'r> {
     pub driver: &'t mut Driver<'r>,
     pub core: Core,
     pub history: History<'t>,
+    /// The gravest reason so far why it shows less than the claim. Only a violation overrides it.
+    pub gap: Option<Reason>,
 }
 
 /// What a trial remembers of earlier ticks.
@@ -76,7 +78,7 @@ impl Fork<'_> {
     /// As [`Snapshot::play`].
     pub fn play<T>(self, play: impl FnOnce(&mut Trial<'_, '_>) -> Result<T, End>) -> Option<T> {
         let Self { simulator, snapshot, core, history } = self;
-        snapshot.play(simulator, |driver| play(&mut Trial { driver, core, history }))
+        snapshot.play(simulator, |driver| play(&mut Trial { driver, core, history, gap: None }))
     }
 }
 
@@ -102,7 +104,7 @@ impl<'t, 'r> Trial<'t, 'r> {
             given_up: Set::new(),
             next_restart: now.next_multiple_of(RESTART_ROUNDS),
         };
-        let mut trial = Self { driver, core, history };
+        let mut trial = Self { driver, core, history, gap: None };
         trial.observe();
         trial
     }
@@ -115,6 +117,16 @@ impl<'t, 'r> Trial<'t, 'r> {
         self.core = core;
         self.history = History { settling, whole: None, roles, changed_at, given_up, next_restart };
         Ok(())
+    }
+
+    /// Gives the core its time to settle once more, after a change of the clients.
+    pub fn settle_anew(&mut self) {
+        let entries = self.core.replicas.longest().unwrap_or(self.history.settling.entries);
+        self.history.settling = Settling::new(self.core.now, entries);
+    }
+
+    pub fn leave_open(&mut self, reason: Option<Reason>) {
+        self.gap = self.gap.max(reason);
     }
 
     pub fn fork(&mut self) -> Fork<'t> {
@@ -138,7 +150,7 @@ impl<'t, 'r> Trial<'t, 'r> {
             Err(End::Failed(failure)) => Observation::Failed(failure, self.circumstances()),
             Err(End::Halted(halt)) => return Err(halt),
         };
-        Ok(judge::verdict(&observation))
+        Ok(judge::verdict(&observation).despite(self.gap))
     }
 
     fn circumstances(&mut self) -> Circumstances {
@@ -189,8 +201,8 @@ impl<'t, 'r> Trial<'t, 'r> {
         let is_serving = served_at.is_some_and(|it| before < it + self.core.bounds.timeout);
         let is_electing = self.core.replicas.leader().is_none() && !is_serving;
         self.driver.advance(most, is_electing)?;
-        if self.driver.world().shared.wire.len() > self.driver.deliverable() + BACKLOG_MAX {
-            return Err(End::Unjudged(Reason::Backlog));
+        if let Some(reason) = self.find_obstacle() {
+            return Err(End::Unjudged(reason));
         }
         self.observe();
         self.history.settling.pass(self.core.now - before, &self.core);
@@ -201,13 +213,33 @@ impl<'t, 'r> Trial<'t, 'r> {
         Ok(())
     }
 
+    /// The reason why the trial cannot go on, if there is one.
+    fn find_obstacle(&mut self) -> Option<Reason> {
+        let in_flight = self.driver.world().shared.wire.len();
+        if in_flight > BACKLOG_MAX && in_flight > self.driver.deliverable() + BACKLOG_MAX {
+            return Some(Reason::Backlog);
+        }
+        let outage = self.driver.state.outage;
+        if !outage.has_slow_node() {
+            return None;
+        }
+        // It may hand the lead to the core at any time, also after the time to settle.
+        if self.driver.shown_leader().is_some_and(|it| outage.slow().contains(&it)) {
+            return Some(Reason::SlowLeader);
+        }
+        (in_flight > BACKLOG_MAX).then_some(Reason::NotCompared)
+    }
+
     fn observe(&mut self) {
-        let Self { driver, core, history } = self;
+        let Self { driver, core, history, .. } = self;
         let simulator = driver.simulator;
         let timeout = driver.longest_timeout().max(core.bounds.timeout);
         let entries = history.settling.entries as u64;
         core.now = driver.now();
         core.bounds = Bounds::new(simulator.response_bounds, timeout, entries);
+        if driver.state.outage.has_slow_node() && simulator.response_bounds.is_none() {
+            core.bounds = core.bounds.beside_slow_follower();
+        }
 
         let world = &*driver.executor.world();
         history.given_up.extend(given_up(world));

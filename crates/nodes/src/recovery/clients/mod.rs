@@ -2,9 +2,11 @@
 
 mod saturation;
 mod streams;
+mod timed;
 
 pub(super) use saturation::Saturation;
 pub(super) use streams::Streams;
+pub(super) use timed::TimedClients;
 
 use super::driver::RequestKind;
 use super::judge::{Attempts, Core};
@@ -18,6 +20,7 @@ use highwater_engine::collections::Set;
 const PAUSE_MAX: usize = 4;
 
 /// After a refusal, a client backs off and asks the next node.
+#[derive(Clone)]
 pub(super) struct Client {
     pub attempts: Attempts,
     /// The node and the earliest time of its next request.

@@ -1,18 +1,23 @@
 //! Notices when replication is at its capacity. No replica could gain on clients that use all of it.
 
+use crate::Id;
+use crate::recovery::driver::Delays;
 use crate::recovery::judge::Core;
 use highwater_invariants::MAX_NODES;
+use std::collections::VecDeque;
 
 #[derive(Default)]
 pub(in crate::recovery) struct Saturation {
-    /// One and two ticks ago.
-    earlier: [Supply; 2],
+    /// The newest first, back to before any message in flight was sent.
+    earlier: VecDeque<Supply>,
     replicas: [Replica; MAX_NODES],
     is_saturated: bool,
 }
 
 #[derive(Clone, Copy, Default)]
 struct Supply {
+    at: u64,
+    leader: Option<Id>,
     /// The length of the leader's log.
     end: usize,
     /// Number of writes so far.
@@ -35,22 +40,36 @@ impl Saturation {
         self.is_saturated
     }
 
+    /// The least and the most entries that the leader had when it sent a message in this tick.
+    fn offered(&self, sent_at: u64) -> (usize, usize) {
+        let index = self.earlier.partition_point(|it| it.at >= sent_at).max(1);
+        let older = self.earlier.get(index).copied().unwrap_or_default();
+        let newer = self.earlier.get(index - 1).copied().unwrap_or_default();
+        // It was sent between these two, after the writes of that tick.
+        let written = newer.end.min(older.end + newer.writes - older.writes);
+        (older.end, written.max(older.end))
+    }
+
     /// Call it in each tick, with the number of writes so far.
-    pub fn observe(&mut self, core: &Core, writes: usize) {
-        let leader_end = core.replicas.leader().map_or(0, |(_, log)| log.entries.len());
-        let [newer, older] = self.earlier;
-        // What has just arrived was sent between these two, after the writes of that tick.
-        let offered = newer.end.min(older.end + newer.writes - older.writes);
+    pub fn observe(&mut self, core: &Core, writes: usize, delays: &Delays) {
+        let leader = core.replicas.leader();
+        let leader_end = leader.map_or(0, |(_, log)| log.entries.len());
+        let leader = leader.map(|&(node, _)| node);
+        let longest = delays.latency.ticks.into();
+        // Entries from two leaders may be under way, so it is unknown what their sender had.
+        let is_unknown = longest > 1 && self.earlier.iter().any(|it| it.leader != leader);
         self.is_saturated = false;
         for (node, log) in core.replicas.each() {
+            let delay = leader.map_or(longest, |leader| delays.last_delay(leader, *node));
+            let (least, most) = self.offered(core.now.saturating_sub(delay));
             let replica = &mut self.replicas[node.index()];
             let end = log.entries.len();
             let before = replica.end.unwrap_or(end);
             let batch = end.saturating_sub(before);
             // A leader may hold back its newest entries, so to lack only those counts only after a full batch.
-            let expected = if batch == replica.batch { offered.max(older.end) } else { older.end };
+            let expected = if batch == replica.batch { most } else { least };
             // A snapshot is never up to date.
-            let is_partial = end < expected && log.compacted() <= before;
+            let is_partial = end < expected && log.compacted() <= before && !is_unknown;
             if batch > 0 && (is_partial || replica.trailing.is_some()) {
                 replica.trailing = Some(core.now);
             }
@@ -64,6 +83,8 @@ impl Saturation {
             }
             self.is_saturated |= replica.trailing.is_some();
         }
-        self.earlier = [Supply { end: leader_end, writes }, newer];
+        let needed = self.earlier.partition_point(|it| it.at + longest > core.now) + 1;
+        self.earlier.truncate(needed);
+        self.earlier.push_front(Supply { at: core.now, leader, end: leader_end, writes });
     }
 }

@@ -47,7 +47,7 @@ impl Streams {
     pub fn send(&self, driver: &mut Driver<'_>, core: &Core) -> Result<(), Halt> {
         for (number, stream) in self.streams.iter().enumerate() {
             let Client { attempts, node, resumes_at } = stream.client;
-            for _ in 0..self.room(number, &driver.state.requests, core) {
+            for _ in 0..self.room(number, driver, core) {
                 let can_ask = core.serving.contains(&node) && driver.world().runs(node);
                 if core.now >= resumes_at && can_ask {
                     driver.send(attempts.kind, node, Some(number))?;
@@ -58,17 +58,19 @@ impl Streams {
     }
 
     /// The number of requests that a stream sends in this round.
-    fn room(&self, number: usize, requests: &Requests, core: &Core) -> usize {
+    fn room(&self, number: usize, driver: &Driver<'_>, core: &Core) -> usize {
         let Stream { client, fastest } = &self.streams[number];
-        let mut open = requests.open.iter().filter(|it| it.client == Some(number));
+        let mut open = driver.state.requests.open.iter().filter(|it| it.client == Some(number));
         if self.workload == Workload::Busy {
             return BUSY_CLIENTS.saturating_sub(open.count());
         }
+        let usual =
+            fastest.unwrap_or(core.bounds.timeout / 4) + driver.state.delays.latency.jitter();
         // A queue that moves, but grows, shows that the protocol is at its capacity.
         let is_queued = open.next().is_some_and(|oldest| {
             oldest.waits_since > oldest.at
                 && client.attempts.served <= Some(oldest.at)
-                && core.now - oldest.at > 2 * fastest.unwrap_or(core.bounds.timeout / 4)
+                && core.now - oldest.at > 2 * usual
         });
         usize::from(!is_queued)
     }

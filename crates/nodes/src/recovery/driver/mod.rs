@@ -1,11 +1,13 @@
 //! Takes the steps of a recovery: passes time, delivers messages, and keeps the lasting faults. It judges nothing.
 
 mod budget;
+mod delays;
 mod outage;
 mod requests;
 mod snapshot;
 mod time;
 
+pub(super) use delays::{Delays, slow_delay};
 pub(crate) use outage::Outage;
 pub(crate) use requests::{RequestKind, Sent};
 pub(super) use requests::{Requests, Service};
@@ -15,7 +17,7 @@ pub(crate) use time::longest_timeout;
 use super::healing::bring_up;
 use super::quorum::Quorum;
 use super::{Executor, Halt};
-use crate::stress::{Harm, Stress};
+use crate::stress::{Harm, Latency, Stress};
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use budget::Budget;
@@ -39,6 +41,7 @@ pub(super) struct State {
     /// Only a run with a stress follows them.
     pub requests: Requests,
     pub outage: Outage,
+    pub delays: Delays,
     pub quorum: Option<Quorum>,
     /// Number of steps so far, other than waits. Only a run with a stress counts them.
     pub busy_steps: u32,
@@ -56,6 +59,7 @@ impl State {
             service: Service::default(),
             requests: Requests::new(),
             outage: Outage::default(),
+            delays: Delays::new(Latency::ONE_TICK),
             quorum: None,
             busy_steps: 0,
             ticks: 0,
@@ -101,13 +105,17 @@ impl<'r> Driver<'r> {
         self.take(step)
     }
 
-    /// The node that the controller has elected, or that leads. Without one, the node that has served stands for it.
-    pub fn leader(&mut self) -> Id {
+    /// The node that the controller has elected, or that leads.
+    pub fn shown_leader(&mut self) -> Option<Id> {
         let world = &*self.executor.world();
         let elected = world.assignment(self.simulator).and_then(|it| it.leader);
         let elected = elected.map(|it| Id::new(it.index()));
-        let leader = elected.or_else(|| Some(world.leader(self.simulator)?.0));
-        leader.unwrap_or(self.state.requests.writer)
+        elected.or_else(|| Some(world.leader(self.simulator)?.0))
+    }
+
+    /// Without a shown one, the node that has served stands for it.
+    pub fn leader(&mut self) -> Id {
+        self.shown_leader().unwrap_or(self.state.requests.writer)
     }
 
     /// Starts nodes again that have stopped themselves, as a supervisor would.
@@ -123,6 +131,7 @@ impl<'r> Driver<'r> {
             Harm::Restarts => vec![Step::Crash { node }, Step::Restart { node, choice: 0 }],
             Harm::Paused => vec![Step::Pause { node }],
             Harm::CutOff => vec![Step::Partition { nodes: [node].into() }],
+            Harm::Slow => Vec::new(),
             Harm::SendsOnly => others.map(|from| Step::Cut { from, to: node }).collect(),
             Harm::ReceivesOnly => others.map(|to| Step::Cut { from: node, to }).collect(),
         };

@@ -28,6 +28,15 @@ impl Outage {
         self.each().map(|(node, _)| node).collect()
     }
 
+    #[inline]
+    pub fn has_slow_node(self) -> bool {
+        self.0.contains(&Some(Harm::Slow))
+    }
+
+    pub fn slow(self) -> Set<Id> {
+        self.each().filter(|&(_, harm)| harm == Harm::Slow).map(|(node, _)| node).collect()
+    }
+
     pub fn one_way(self) -> Set<Id> {
         self.each().filter(|(_, harm)| harm.is_one_way()).map(|(node, _)| node).collect()
     }
@@ -39,6 +48,7 @@ impl fmt::Display for Outage {
             Harm::Down | Harm::Restarts => format!("{node} is down"),
             Harm::Paused => format!("{node} is paused"),
             Harm::CutOff => format!("{node} is cut off"),
+            Harm::Slow => format!("{node} is slow"),
             Harm::SendsOnly => format!("{node} can only send"),
             Harm::ReceivesOnly => format!("{node} can only receive"),
         });

@@ -1,22 +1,31 @@
-//! Time in a healthy cluster: each message takes a tick, and timers are punctual.
+//! Time in a healthy cluster: each message takes its [delay](super::delays), and timers are punctual.
 
+use super::delays::{Schedule, slow_delay};
 use super::{Driver, Halt};
 use crate::setup::Setup;
 use crate::world::{InFlight, TICK, World};
 use crate::{Fault, Id, Step};
 use highwater_engine::collections::Set;
+use highwater_engine::sim::MessageId;
 
 /// Number of times that a timer of 0 ticks fires in one tick. It may stand for a sync, which would otherwise limit a node
 /// to one sync in a tick. But it may also set itself again forever.
 const TIMER_ROUNDS_MAX: u32 = 8;
 
+/// With a latency, the longest timeout counts as at least this number of messages in a row.
+const HOPS_PER_TIMEOUT: u64 = 8;
+
 /// The longest timeout of these nodes: that of their timers, unless the model states it.
-pub(crate) fn longest_timeout(setup: &Setup, world: &World, nodes: Set<Id>) -> u64 {
+pub(crate) fn longest_timeout(setup: &Setup, world: &World, nodes: Set<Id>, latency: u16) -> u64 {
+    let mut least = setup.stated_timeout();
+    if latency > 1 {
+        least = least.max(HOPS_PER_TIMEOUT * u64::from(latency));
+    }
     if setup.longest_timeout.is_some() {
-        return setup.stated_timeout();
+        return least;
     }
     let timers = nodes.into_iter().flat_map(|it| &world.hosts[setup.host_index(it)].timers.set);
-    timers.map(|it| it.ticks.into()).fold(setup.stated_timeout(), u64::max)
+    timers.map(|it| it.ticks.into()).fold(least, u64::max)
 }
 
 #[inline]
@@ -32,7 +41,8 @@ impl Driver<'_> {
     /// Of the core alone: a node that is cut off may back off for ever.
     pub fn longest_timeout(&mut self) -> u64 {
         let core = self.simulator.all() - self.state.outage.nodes();
-        longest_timeout(&self.simulator, self.executor.world(), core)
+        let latency = self.state.delays.latency.ticks;
+        longest_timeout(&self.simulator, self.executor.world(), core, latency)
     }
 
     pub fn end_drift(&mut self) -> Result<(), Halt> {
@@ -45,17 +55,22 @@ impl Driver<'_> {
     /// A late timer is a fault. But equal timers would split the votes for ever, so with `has_jitter`, a timer may take
     /// a quarter longer.
     pub fn tick(&mut self, has_jitter: bool) -> Result<(), Halt> {
+        let schedule = self.schedule();
         self.state.ticks += 1;
         if self.simulator.factories.simulation.is_some() {
             return self.take(Step::Tick).map(drop);
         }
-        let in_flight = self.deliverable();
         let shared = &mut self.executor.world().shared;
         shared.now += 1;
         if shared.clocks.is_some() {
             self.state.clock_lag += TICK;
         }
-        self.deliver(in_flight)?;
+        if let Some(schedule) = schedule {
+            self.deliver_each(&schedule.due)?;
+        } else {
+            let in_flight = self.deliverable();
+            self.deliver(in_flight)?;
+        }
         for round in 0..TIMER_ROUNDS_MAX {
             if !self.fire_due_timers(has_jitter, round)? {
                 break;
@@ -85,11 +100,45 @@ impl Driver<'_> {
 
     /// The number of ticks before the next one with a message or a timer.
     fn idle_ticks(&mut self) -> u64 {
-        if self.simulator.factories.simulation.is_some() || self.deliverable() > 0 {
+        if self.simulator.factories.simulation.is_some() {
             return 0;
         }
+        let without_messages = match self.schedule() {
+            Some(schedule) => schedule.idle_ticks,
+            None if self.deliverable() > 0 => return 0,
+            None => u64::MAX,
+        };
         let time = self.executor.world().time_until_timer(&self.simulator);
-        time.saturating_sub(self.state.clock_lag + 1) / TICK
+        without_messages.min(time.saturating_sub(self.state.clock_lag + 1) / TICK)
+    }
+
+    /// `None` if all messages arrive in the next tick.
+    fn schedule(&mut self) -> Option<Schedule> {
+        if self.state.outage.has_slow_node() {
+            // The longest timer may be set only later, as by a new leader.
+            let ticks = slow_delay(self.longest_timeout());
+            self.state.delays.slow_ticks = self.state.delays.slow_ticks.max(ticks);
+        } else if self.state.delays.latency.ticks == 1 {
+            return None;
+        }
+        let world = &*self.executor.world();
+        let messages = world.shared.wire.messages().filter(|it| can_arrive(world, it));
+        let state = &mut self.state;
+        Some(state.delays.schedule(messages, state.ticks, state.outage.slow(), &mut state.dice))
+    }
+
+    fn deliver_each(&mut self, messages: &[MessageId]) -> Result<(), Halt> {
+        for &id in messages {
+            let world = &*self.executor.world();
+            let message = world.shared.wire.messages().find(|it| it.id == id);
+            // A receiver may have stopped.
+            if let Some(message) = message.filter(|it| can_arrive(world, it)) {
+                self.state.delays.note_arrival(message, self.state.ticks);
+                let step = world.delivery(message);
+                self.take(step)?;
+            }
+        }
+        Ok(())
     }
 
     /// The number of messages in flight that can arrive.

@@ -1,5 +1,6 @@
 //! The times within which a responsive model must settle and answer.
 
+use crate::recovery::driver::slow_delay;
 use std::fmt;
 
 /// All are ticks.
@@ -25,6 +26,21 @@ impl Bounds {
         };
         Self { timeout, settle, settle_max, answer, window: 3 * timeout }
     }
+
+    /// A slow follower may join the ISR in a pause, and again by a fetch that was under way. So each bound gains its
+    /// round trip.
+    pub const fn beside_slow_follower(mut self) -> Self {
+        let round_trip = 2 * slow_delay(self.timeout);
+        self.settle += round_trip;
+        self.settle_max += round_trip;
+        self.answer += round_trip;
+        self
+    }
+}
+
+/// The longest wait of a client that never pauses. It waits for up to `usual` ticks if the follower is cut off.
+pub(crate) const fn wait_beside_slow_follower(usual: u64, round_trip: u64) -> u64 {
+    2 * usual + round_trip
 }
 
 impl fmt::Display for Bounds {

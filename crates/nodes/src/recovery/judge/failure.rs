@@ -15,9 +15,30 @@ pub(crate) enum Failure {
     LeavesIsr(Id),
     /// It does not learn the HW.
     Unaware(Id),
+    Delayed(Delay),
+}
+
+/// A client waits too long beside a slow follower.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Delay {
+    pub kind: RequestKind,
+    /// `None` after a refusal.
+    pub request: Option<Request>,
+    /// The longest wait in the twin run, and the bound that follows from it.
+    pub usual: u64,
+    pub bound: u64,
 }
 
 impl Failure {
+    /// The request that has no answer.
+    pub const fn request(self) -> Option<Request> {
+        match self {
+            Self::Unanswered(Sent { request, .. }) | Self::Forgotten(request, _) => Some(request),
+            Self::Delayed(delay) => delay.request,
+            _ => None,
+        }
+    }
+
     pub const fn node(self) -> Option<Id> {
         match self {
             Self::Unanswered(Sent { node, .. })
@@ -26,7 +47,7 @@ impl Failure {
             | Self::StaysOut(node)
             | Self::LeavesIsr(node)
             | Self::Unaware(node) => Some(node),
-            Self::Refused(_) => None,
+            Self::Refused(_) | Self::Delayed(_) => None,
         }
     }
 
@@ -52,6 +73,14 @@ impl Failure {
             Self::LeavesIsr(node) => {
                 ("healthy-replica-leaves-isr", format!("{node} leaves the ISR"))
             }
+            Self::Delayed(Delay { kind, bound, .. }) => (
+                if kind.is_read {
+                    "slow-replica-delays-reads"
+                } else {
+                    "slow-replica-delays-writes"
+                },
+                format!("a {kind} takes more than {bound} ticks"),
+            ),
             Self::Unaware(node) => ("hw-not-learned", format!("{node} does not learn the HW")),
         }
     }

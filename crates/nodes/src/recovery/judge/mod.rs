@@ -14,8 +14,8 @@ mod tests;
 mod window;
 
 pub(super) use self::core::{Attempts, Core};
-pub(crate) use bounds::Bounds;
-pub(crate) use failure::Failure;
+pub(crate) use bounds::{Bounds, wait_beside_slow_follower};
+pub(crate) use failure::{Delay, Failure};
 pub(super) use settling::Settling;
 pub(super) use window::Window;
 
@@ -31,6 +31,17 @@ pub(crate) enum Verdict<V = Stall> {
     NotJudged(Reason),
 }
 
+impl Verdict<Failure> {
+    /// The verdict on a case that has left something open on its way.
+    pub(super) fn despite(self, gap: Option<Reason>) -> Self {
+        match (self, gap) {
+            (Self::Held, Some(gap)) => Self::NotJudged(gap),
+            (Self::NotJudged(reason), Some(gap)) => Self::NotJudged(reason.max(gap)),
+            _ => self,
+        }
+    }
+}
+
 /// Why a stress has shown less than the model claims. Of several reasons, the last in this list counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Reason {
@@ -39,6 +50,8 @@ pub(crate) enum Reason {
     SmallCore,
     /// One-way faults are claimed only of followers.
     OneWayLeader,
+    /// So is slowness.
+    SlowLeader,
     /// A damaged node may need an absent one for its repair.
     Damaged,
 
@@ -51,6 +64,8 @@ pub(crate) enum Reason {
     Saturated,
     /// Service was good, but was not followed for as long as the timeouts need.
     LongWindow,
+    /// A run beside a slow follower was too long, or its twin did not serve.
+    NotCompared,
     /// Service fails, but the load has ended before the bounds. Such a run is undecided.
     SuspectedStall,
 
@@ -87,6 +102,7 @@ pub(super) struct Circumstances {
 pub(super) enum Candidate {
     Healthy,
     OneWay,
+    Slow,
     Nobody,
 }
 
@@ -114,6 +130,7 @@ pub(super) fn excuse(failure: Failure, circumstances: Circumstances) -> Option<R
     match candidate {
         _ if !circumstances.has_quorum => Some(Reason::SmallCore),
         Candidate::OneWay => Some(Reason::OneWayLeader),
+        Candidate::Slow => Some(Reason::SlowLeader),
         // Earlier faults may have shrunk the ISR. Without any, the protocol has done that to itself.
         Candidate::Nobody if !circumstances.has_lost_one_of_whole => Some(Reason::SmallCore),
         Candidate::Nobody | Candidate::Healthy => None,

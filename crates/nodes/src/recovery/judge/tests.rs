@@ -47,6 +47,15 @@ fn a_failure_is_a_violation_unless_it_is_excused() {
 }
 
 #[test]
+fn only_a_violation_overrides_a_suspected_stall() {
+    let gap = Some(Reason::SuspectedStall);
+    for later in [Verdict::Held, Verdict::NotJudged(Reason::SmallCore)] {
+        assert_eq!(later.despite(gap), Verdict::NotJudged(Reason::SuspectedStall));
+    }
+    assert_eq!(Verdict::Violated(REFUSED).despite(gap), Verdict::Violated(REFUSED));
+}
+
+#[test]
 fn too_few_nodes_must_answer_if_the_model_claims_that() {
     let small = Circumstances { has_quorum: false, answers_below_minimum: true, ..healthy() };
     assert_eq!(excuse(silence(), small), None);
