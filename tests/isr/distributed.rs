@@ -82,8 +82,8 @@ fn a_search_without_snapshots_says_so() {
 
 #[test]
 fn a_follower_that_dies_while_catching_up_blocks_no_write() {
-    for ticks in 5..20 {
-        let case = format!("follower-restarts,writes-{ticks},follower-down,lone-write");
+    for ticks in 1..20 {
+        let case = format!("follower-down,writes-30,heal,writes-{ticks},follower-down,lone-write");
         run(
             &format!(
                 "search --model isr:distributed --nodes 2 --min-insync 1 --sequences 4 --stress {case}"
@@ -135,6 +135,9 @@ fn a_stress_or_a_fault_without_effect_is_refused() {
         ("search --model isr:distributed --stress leader-down", "ends with its clients"),
         ("search --model isr:distributed --stress leader-dwon,busy", "leader-down"),
         ("search --model isr:distributed --stress wait-300,busy", "0 to 255"),
+        ("search --model isr:distributed --stress jitter-0,busy", "1 to 65535"),
+        ("search --model isr:distributed --stress latency-4,busy", "at least 4 ticks"),
+        ("search --model isr:distributed --stress follower-slow,busy --faults crash", "add cut"),
         (
             "search --model isr:distributed --stress follower-paused,busy --faults crash",
             "add pause",
@@ -210,7 +213,7 @@ fn only_the_keys_of_an_earlier_release_select_its_revision() {
         let file = parse(&parse(&json).to_json());
         let text = Picture::of(&file).text(400);
         assert_eq!(
-            text.contains("without keep-busy-followers, drop-deaf-followers, wait-for-catch-up, fence-old-heartbeats"),
+            text.contains("without judge-by-targets, keep-busy-followers, drop-deaf-followers, wait-for-catch-up, fence-old-heartbeats"),
             revision == 0,
             "{text}"
         );

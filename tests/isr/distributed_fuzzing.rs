@@ -50,9 +50,9 @@ fn the_mutator_finds_a_stall_that_needs_a_case() {
 }
 
 #[test]
-fn mutants_have_the_eight_configurations_of_a_search() {
+fn mutants_have_the_nine_configurations_of_a_search() {
     let varied = ["nodes", "min_insync", "retention", "leases"];
-    assert_eq!(combinations(registration().model, &varied), 8);
+    assert_eq!(combinations(registration().model, &varied), 9);
 }
 
 #[test]

@@ -23,6 +23,7 @@ fn whole_reports_are_as_in_their_files() {
     ];
     let mut all = files(project("models/isr-distributed/scenarios"));
     all.extend(rules.map(|rule| regression(&format!("isr-distributed-without-{rule}.json"))));
+    all.push(project("tests/isr/slow-outsider.json"));
     // No rule prevents this one.
     all.push(project("tests/isr/excess-losses.json"));
     for file in all {

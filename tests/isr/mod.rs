@@ -10,6 +10,7 @@ mod distributed;
 mod distributed_fuzzing;
 mod distributed_reports;
 mod distributed_search;
+mod distributed_timing;
 mod equal_values;
 mod fetch;
 mod fuzz_corpus;

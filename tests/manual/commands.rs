@@ -26,6 +26,10 @@ const README: &[(Ends, &str)] = &[
     (Elsewhere, "cargo install --path . --locked"),
     (Slow(&With(0)), "highwater nightly --out out --for 40m"),
     (Slow(&With(0)), "highwater explore --any-network --model isr:distributed"),
+    (
+        Slow(&With(0)),
+        "highwater explore --any-network --model isr:distributed --operations write=1,read=1,crash+power_loss+lose_disk=1,decision=1,weak=0",
+    ),
     (Excerpt(1), "highwater search --html pages"),
 ];
 
@@ -37,7 +41,7 @@ const TUTORIAL: &[(Ends, &str)] = &[
     (Excerpt(0), "highwater replay --regression findings --variant hardened"),
     (
         Excerpt(1),
-        "highwater search --model isr:distributed --without keep-proposal --seed 7 --out late",
+        "highwater search --model isr:distributed --without keep-proposal --seed 23 --out late",
     ),
     (
         Excerpt(1),

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// The ticks between two heartbeats, fetches or retries of a broker. A tick is a millisecond on its clock.
 pub const INTERVAL: u16 = 3;
-/// The ticks after which a follower that has not caught up leaves the ISR.
+/// The ticks after which a follower that has not reached its target leaves the ISR.
 pub const LAG: u16 = 12;
 /// The ticks after which the controller deposes a silent leader.
 pub const SESSION: u16 = 20;
@@ -37,11 +37,13 @@ declare_model! {
         pub(crate) fence_old_fetches: bool,
         /// A leader ignores a fetch of a follower's earlier process, which may have had records that are lost.
         pub(crate) fence_old_processes: bool,
-        /// A follower has caught up if it has what the leader had at its previous fetch, since writes may never pause.
+        /// A follower keeps its target until it reaches it or the lag timeout passes. Without this, revision 2 runs.
+        pub(crate) judge_by_targets: bool,
+        /// A follower keeps pace by reaching what the leader had at an earlier fetch, since writes may never pause.
         pub(crate) keep_busy_followers: bool,
-        /// A follower that only repeats its fetch blocks neither reads nor changes of the ISR, since it may hear nothing.
+        /// A follower keeps pace only if it also confirms reads, since it may hear nothing.
         pub(crate) drop_deaf_followers: bool,
-        /// The HW waits for a follower that gains records outside the ISR, or steady writes would keep it out for ever.
+        /// The HW waits for a follower that keeps pace outside the ISR, or steady writes would keep it out for ever.
         pub(crate) wait_for_catch_up: bool,
 
         /// A LINEARIZABLE read returns the value at the HW, not that at the log's end.
@@ -104,6 +106,7 @@ impl Default for Settings {
             keep_proposal: true,
             fence_old_fetches: true,
             fence_old_processes: true,
+            judge_by_targets: true,
             keep_busy_followers: true,
             drop_deaf_followers: true,
             wait_for_catch_up: true,

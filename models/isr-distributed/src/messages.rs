@@ -122,6 +122,18 @@ impl Partition {
     }
 }
 
+impl Proposal {
+    pub const fn shrink(partition: Partition, isr: Set<Id>) -> Self {
+        let Partition { controller_epoch, leader_epoch, .. } = partition;
+        Self { controller_epoch, leader_epoch, isr, joiner: None }
+    }
+
+    pub fn join(partition: Partition, joiner: Joiner) -> Self {
+        let Partition { controller_epoch, leader_epoch, isr, .. } = partition;
+        Self { controller_epoch, leader_epoch, isr: isr | [joiner.id].into(), joiner: Some(joiner) }
+    }
+}
+
 impl Registration {
     /// That of a broker's first process, which was there before the partition.
     pub const FIRST: Self = Self { incarnation: 0, broker_epoch: 0 };

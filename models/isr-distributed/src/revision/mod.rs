@@ -1,10 +1,13 @@
 //! Keeps the results of saved runs. Their files list only the rules that are off, so a later rule would be on in them.
 
+mod catch_ups;
+mod followers;
+
+pub use followers::{Followers, on_tick};
+
 use crate::config::Settings;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{Parameter, Rule, Scope};
-use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 type Field = fn(&mut Settings) -> &mut bool;
@@ -15,6 +18,7 @@ const ADDED: &[(u8, &str, Field)] = &[
     (1, "fence-old-heartbeats", |it| &mut it.fence_old_heartbeats),
     (2, "drop-deaf-followers", |it| &mut it.drop_deaf_followers),
     (2, "wait-for-catch-up", |it| &mut it.wait_for_catch_up),
+    (3, "judge-by-targets", |it| &mut it.judge_by_targets),
 ];
 
 const LATEST: u8 = ADDED[ADDED.len() - 1].0;
@@ -23,24 +27,9 @@ const LATEST: u8 = ADDED[ADDED.len() - 1].0;
 const FIRST_KEYS: &[&str] =
     &["nodes", "faults", "copies", "min_insync", "retention", "leases", "drift", "excess_losses"];
 
-/// A field that a later rule has added to a node. Until that rule uses it, states keep the fingerprints that checkpoints
-/// have stored.
-#[derive(Clone, PartialEq, Eq, Default)]
-pub struct Added<T>(pub T);
-
-impl<T: Hash + PartialEq + Default> Hash for Added<T> {
-    fn hash<H: Hasher>(&self, hasher: &mut H) {
-        if self.0 != T::default() {
-            // The mark tells it from the next field.
-            (u64::MAX, &self.0).hash(hasher);
-        }
-    }
-}
-
-impl<T: fmt::Debug> fmt::Debug for Added<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
+/// Up to revision 2, a controller without leases does not wait for the end of a session.
+pub const fn elects_at_once(rules: &Settings) -> bool {
+    !rules.judge_by_targets && !rules.has_leases()
 }
 
 /// The settings of one revision of the protocol.

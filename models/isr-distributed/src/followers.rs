@@ -1,0 +1,151 @@
+//! A fetch gives a follower a *target*, unless it has one: all that the answer brings. The follower *keeps pace* while it
+//! reaches its targets within the lag timeout. Those that keep pace belong in the ISR, and the HW waits for no other
+//! outsider.
+//!
+//! There is one lag timer for all followers, so a target lasts until the second timeout.
+
+use crate::broker::Replica;
+use crate::config::Settings;
+use crate::log::Offset;
+use crate::messages::{BrokerEpoch, Fetch, Joiner, Proposal, Round};
+use highwater_engine::collections::{Map, Set};
+use highwater_nodes::Id;
+
+/// What a leader knows of its followers.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Followers {
+    progress: Map<Id, Progress, 8>,
+    keeping_pace: Set<Id>,
+    /// Those that have got a target since the last lag timeout.
+    renewed: Set<Id>,
+}
+
+/// A follower as of its last fetch.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+struct Progress {
+    broker_epoch: Option<BrokerEpoch>,
+    confirmed: Mark,
+    target: Option<Mark>,
+}
+
+/// How far a broker is, with records and with reads.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Mark {
+    pub end: Offset,
+    pub round: Round,
+}
+
+/// The leader by which the followers are measured.
+pub struct LeaderView<'l> {
+    pub id: Id,
+    pub replica: &'l Replica,
+    pub rules: &'l Settings,
+    pub mark: Mark,
+    /// Its log's end at the election.
+    pub inherited: Offset,
+}
+
+impl LeaderView<'_> {
+    /// The records that a joiner needs: all that may be committed.
+    pub fn needed(&self) -> Offset {
+        let inherited = if self.rules.join_with_inherited { self.inherited } else { 0 };
+        self.replica.high_watermark.max(inherited)
+    }
+}
+
+impl Followers {
+    /// The ISR has until the first lag timeout to fetch.
+    pub const fn new(in_sync: Set<Id>) -> Self {
+        Self { progress: Map::new(), keeping_pace: in_sync, renewed: Set::new() }
+    }
+
+    pub fn broker_epoch(&self, id: Id) -> Option<BrokerEpoch> {
+        self.get(id).broker_epoch
+    }
+
+    /// Notes a fetch that gets records. Returns the change of the ISR that is due.
+    pub fn on_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) -> Option<Proposal> {
+        self.note(id, fetch, leader.mark, leader.rules);
+        if leader.replica.partition.isr.contains(&id) { None } else { self.next_change(leader) }
+    }
+
+    /// Notes a fetch that gets none. Below the log's start it gets the snapshot. Any other such log has diverged, so its
+    /// end confirms nothing.
+    pub fn on_refused_fetch(&mut self, id: Id, fetch: Fetch, leader: &LeaderView<'_>) {
+        let snapshot = Mark { end: leader.replica.log.start(), round: 0 };
+        if fetch.end.offset < snapshot.end {
+            self.note(id, fetch, snapshot, leader.rules);
+        }
+    }
+
+    /// Voids the old targets, so that it does not count to reach one late. Returns the change of the ISR that is due.
+    pub fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
+        let renewed = std::mem::take(&mut self.renewed);
+        self.keeping_pace = self.keeping_pace & renewed;
+        for (id, progress) in self.progress.iter_mut() {
+            if !renewed.contains(&id) {
+                progress.target = None;
+            }
+        }
+        self.next_change(leader)
+    }
+
+    /// How far the HW and the reads may advance, if these followers may be in the ISR.
+    pub fn limit(&self, members: Set<Id>, leader: &LeaderView<'_>) -> Mark {
+        let mut limit = leader.mark;
+        for confirmed in members.iter().map(|id| self.get(id).confirmed) {
+            limit.end = limit.end.min(confirmed.end);
+            limit.round = limit.round.min(confirmed.round);
+        }
+        // Under steady writes, a joiner would never reach a HW that moves.
+        let high_watermark = leader.replica.high_watermark;
+        let is_awaited = |id| self.get(id).confirmed.end < high_watermark;
+        if leader.rules.wait_for_catch_up && self.joiners(leader).any(is_awaited) {
+            limit.end = high_watermark;
+        }
+        limit
+    }
+
+    fn get(&self, id: Id) -> Progress {
+        self.progress.get(&id).copied().unwrap_or_default()
+    }
+
+    /// The answer to this fetch takes the follower to `offered`. One that is there already reaches its target at once.
+    fn note(&mut self, id: Id, fetch: Fetch, offered: Mark, rules: &Settings) {
+        let progress = self.progress.entry(id).or_default();
+        progress.broker_epoch = fetch.broker_epoch;
+        progress.confirmed = Mark { end: fetch.end.offset, round: fetch.round };
+
+        let target = if rules.keep_busy_followers { progress.target } else { Some(offered) };
+        let due = target.unwrap_or(offered);
+        let has_round = fetch.round >= due.round || !rules.drop_deaf_followers;
+        let has_reached = fetch.end.offset >= due.end && has_round;
+        if has_reached {
+            self.keeping_pace.insert(id);
+        }
+        if has_reached || target.is_none() {
+            progress.target = Some(offered);
+            self.renewed.insert(id);
+        }
+    }
+
+    /// Those outside the ISR that have fetched, and keep pace.
+    fn joiners(&self, leader: &LeaderView<'_>) -> impl Iterator<Item = Id> {
+        let outsiders = self.keeping_pace - leader.replica.partition.isr;
+        outsiders.into_iter().filter(|id| self.progress.contains_key(id))
+    }
+
+    /// The controller may refuse a joiner for ever, so a shrink goes first, and joiners take turns by the epoch.
+    fn next_change(&self, leader: &LeaderView<'_>) -> Option<Proposal> {
+        let partition = leader.replica.partition;
+        let kept = partition.isr & (self.keeping_pace | [leader.id].into());
+        if kept != partition.isr {
+            return Some(Proposal::shrink(partition, kept));
+        }
+        let is_ready = |&id: &Id| self.get(id).confirmed.end >= leader.needed();
+        let ready: Set<Id> = self.joiners(leader).filter(is_ready).collect();
+        let turn = (partition.controller_epoch as usize).checked_rem(ready.len())?;
+        let id = ready.iter().nth(turn)?;
+        Some(Proposal::join(partition, Joiner { id, broker_epoch: self.broker_epoch(id) }))
+    }
+}

@@ -1,0 +1,108 @@
+//! `isr:distributed` with messages that take time, with slow followers, and without clocks.
+
+use crate::support::command::{Printed, run};
+use highwater::isr_distributed::{Broker, model};
+use highwater::model::{Checked, Model, Operation, without};
+use highwater::nodes::{Cluster, LogNode, Nodes, Step};
+use highwater::run::Scenario;
+use highwater::search::SequenceOptions;
+use highwater_base::test_size::sized;
+
+/// The stalls of revision 2, each with parameters that show it.
+const STALLS: [(&str, &str); 4] = [
+    ("healthy-replica-leaves-isr", "stress=latency-2,steady-writes"),
+    (
+        "healthy-replica-stays-out",
+        "nodes=2 min_insync=1 stress=latency-2,follower-down,steady-writes",
+    ),
+    (
+        "slow-replica-delays-writes",
+        "retention=1000 leases=0 stress=recover,follower-slow,steady-writes",
+    ),
+    ("slow-replica-delays-reads", "leases=0 stress=follower-slow,steady-reads"),
+];
+
+fn revision_2() -> Nodes<Broker> {
+    without(&model(), "judge-by-targets").unwrap()
+}
+
+fn with(mut model: Nodes<Broker>, parameters: &str) -> Nodes<Broker> {
+    for (name, value) in parameters.split(' ').map(|it| it.split_once('=').unwrap()) {
+        let parameter = model.own_parameters().into_iter().find(|it| it.name() == name);
+        parameter.unwrap().set_text(&mut model, value).unwrap();
+    }
+    model
+}
+
+#[test]
+fn targets_end_the_four_stalls_of_revision_2() {
+    for (stall, parameters) in STALLS {
+        let kinds = [revision_2(), model()].map(|model| {
+            let verdict = Scenario::new(with(model, parameters), Vec::new()).verdict();
+            verdict.failures.first().map(|it| it.violation.evidence.kind())
+        });
+        assert_eq!(kinds, [Some(stall), None], "{parameters}");
+    }
+}
+
+#[test]
+fn a_latency_is_saved_and_shrinks() {
+    let search = "search --model isr:distributed --without judge-by-targets --json";
+    let json =
+        run(&format!("{search} --faults none --nodes 3 --min-insync 2 --retention 1000"), 1).json();
+    assert_eq!(json["findings"][0]["scenario"]["parameters"]["stress"], "latency-2,steady-writes");
+}
+
+#[test]
+fn a_default_search_names_each_kind_of_stall() {
+    let search = "search --model isr:distributed --without judge-by-targets --keep-going";
+    let text = run(&format!("{search} --sequences {}", sized(2000, 40_000)), 1).text();
+    for (stall, _) in &STALLS[..sized(2, 4)] {
+        assert!(text.contains(&format!("recovery-{stall}")), "{stall} is missing:\n{text}");
+    }
+}
+
+/// The step for a broker without a clock, whose heartbeats have no time.
+fn without_time(step: &Step) -> Step {
+    let mut json = step.to_json().to_string();
+    if let Some(start) = json.find("sent_at: Some(") {
+        let end = start + json[start..].find(')').unwrap();
+        json.replace_range(start..=end, "sent_at: None");
+    }
+    Step::from_json(&json.parse().unwrap()).unwrap()
+}
+
+/// The first of some random runs without reads in which a log, a HW, a leader or an ISR depends on the leases.
+fn first_difference(model: Nodes<Broker>) -> Option<u64> {
+    // Heartbeats without a time are equal, and must not be lost for that.
+    let leased = with(model, "copies=255");
+    let unleased = with(leased.clone(), "leases=0");
+    let options = SequenceOptions { operations: 20..=200, ..SequenceOptions::default() };
+    let source = Nodes::usual_sequences().source(&leased, &options);
+    let logs = |cluster: &Cluster<Broker>| -> Vec<_> {
+        cluster.nodes().map(|(id, broker)| (id, broker.log())).collect()
+    };
+    (0..sized(200, 5000)).find(|&sequence| {
+        let mut with_leases = leased.start(0).unwrap();
+        let mut without_leases = unleased.start(0).unwrap();
+        for step in source.draw(0, sequence, Vec::new()).operations {
+            if matches!(step, Step::Read { .. })
+                || leased.apply(&mut with_leases, &step).is_refused()
+            {
+                continue;
+            }
+            unleased.apply(&mut without_leases, &without_time(&step));
+            if logs(&with_leases) != logs(&without_leases) {
+                return true;
+            }
+        }
+        false
+    })
+}
+
+/// A proof has no leases, and must cover the same protocol as a search.
+#[test]
+fn leases_change_nothing_but_reads() {
+    assert_eq!(first_difference(model()), None);
+    assert_ne!(first_difference(revision_2()), None);
+}
