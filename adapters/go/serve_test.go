@@ -49,14 +49,8 @@ func TestHelloHasTiming(t *testing.T) {
 	model.Latency = 3
 	model.FewCases = true
 	model.Claims = []hw.Claim{hw.SurvivingSlowFollowers}
-	var hello strings.Builder
-	if err := hw.ServeStreams(model, strings.NewReader(""), &hello); err != nil {
-		t.Fatal(err)
-	}
 	for _, want := range []string{`"latency":3`, `"few_cases":true`, `"surviving-slow-followers"`} {
-		if !strings.Contains(hello.String(), want) {
-			t.Errorf("got %s, want %s", hello.String(), want)
-		}
+		expect(t, model, want, `{"op":"hello"}`)
 	}
 }
 
