@@ -83,10 +83,15 @@ pub struct FindingResult {
 }
 
 impl FindingResult {
+    /// Its signature, without the hash at the end.
+    fn kind(&self) -> Option<&str> {
+        self.signature.rsplit_once('-').map(|(kind, _)| kind)
+    }
+
     /// Its invariant. The stalls of `recovery` have little in common, so each kind stands for itself.
     fn subject(&self) -> &str {
-        match self.signature.rsplit_once('-') {
-            Some((kind, _)) if self.invariant == "recovery" => kind,
+        match self.kind() {
+            Some(kind) if self.invariant == "recovery" => kind,
             _ => &self.invariant,
         }
     }
@@ -265,8 +270,7 @@ impl SearchResult {
 
     /// The report in words, without the scenarios.
     pub fn text(&self) -> String {
-        let kind = |one: &FindingResult| one.signature.rsplit_once('-').map(|it| it.0.to_owned());
-        let kinds = self.findings.chunk_by(|one, other| kind(one) == kind(other));
+        let kinds = self.findings.chunk_by(|one, other| one.kind() == other.kind());
         let mut kinds: Vec<Vec<_>> = kinds.map(|findings| findings.iter().collect()).collect();
         for findings in &mut kinds {
             sort::by_key(findings, |finding| size(finding));

@@ -49,7 +49,7 @@ pub(super) struct Trial<'t, 'r> {
     pub core: Core,
     pub history: History<'t>,
     /// The gravest reason so far why it shows less than the claim. Only a violation overrides it.
-    pub gap: Option<Reason>,
+    gap: Option<Reason>,
 }
 
 /// What a trial remembers of earlier ticks.
