@@ -1,6 +1,7 @@
-//! A thread that knows the step of every other thread, and reports one that takes too long.
+//! A thread that knows the step of every other thread, and reports one that takes too long, or too much memory.
 
 use super::ending::{self, Unfinished};
+use highwater_base::memory;
 use highwater_base::parallel::lock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, Once, Weak};
@@ -9,6 +10,9 @@ use std::time::Duration;
 /// The environment variable with the seconds that a step may take.
 const LIMIT_VARIABLE: &str = "HIGHWATER_STEP_SECONDS";
 const SECONDS: u64 = 60;
+
+/// Bytes that a step may always take.
+const ALLOWED_BYTES: u64 = 1 << 30;
 
 /// Describes a step.
 pub(super) trait Report: Send {
@@ -34,6 +38,8 @@ struct Step {
     report: Box<dyn Report>,
     /// For how long it was seen.
     seconds: u64,
+    /// The bytes that the process used when it was first seen.
+    used: u64,
     /// Whether a step within it takes its place for good. The time between steps then counts for the earlier one.
     is_placeholder: bool,
 }
@@ -104,7 +110,9 @@ pub(super) fn begin(report: Box<dyn Report>, is_placeholder: bool) -> Watch {
     STARTED.call_once(|| _ = std::thread::Builder::new().name("watchdog".into()).spawn(watch_all));
     SLOT.with(|slot| {
         slot.beat();
-        Watch { outer: lock(&slot.step).replace(Step { report, seconds: 0, is_placeholder }) }
+        Watch {
+            outer: lock(&slot.step).replace(Step { report, seconds: 0, used: 0, is_placeholder }),
+        }
     })
 }
 
@@ -157,15 +165,43 @@ fn watch_all() {
     loop {
         std::thread::sleep(Duration::from_secs(1));
         let slots: Vec<_> = lock(&SLOTS).iter().filter_map(Weak::upgrade).collect();
+        let used = memory::used().unwrap_or(0);
         for slot in slots {
             let mut step = lock(&slot.step);
-            let is_late = step.as_mut().is_some_and(|step| {
-                step.seconds += 1;
-                step.seconds > limit
-            });
-            if is_late {
+            let Some(running) = step.as_mut() else { continue };
+            running.seconds += 1;
+            if running.seconds == 1 {
+                running.used = used;
+            }
+            let taken = used.saturating_sub(running.used);
+            if running.seconds > limit {
+                slot.abandon(&mut step, &why);
+            } else if fills_memory(taken, memory::available) {
+                let why = format!(
+                    "has not ended, and has taken {} MiB: it loops, or needs more memory",
+                    taken >> 20
+                );
                 slot.abandon(&mut step, &why);
             }
         }
+    }
+}
+
+/// Whether a step has taken a fifth of the free memory. It cannot be stopped, so the report needs the rest.
+fn fills_memory(taken: u64, available: impl Fn() -> Option<u64>) -> bool {
+    taken > ALLOWED_BYTES && available().is_some_and(|left| 4 * taken > left)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_great_share_of_known_memory_ends_a_step() {
+        const GIB: u64 = 1 << 30;
+        assert!(fills_memory(2 * GIB, || Some(7 * GIB)));
+        assert!(!fills_memory(2 * GIB, || Some(9 * GIB)));
+        assert!(!fills_memory(GIB / 2, || Some(GIB)));
+        assert!(!fills_memory(9 * GIB, || None));
     }
 }
