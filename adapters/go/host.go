@@ -105,6 +105,9 @@ func (h *host) checkOption(r *request) []byte {
 	var value string
 	Data(r.Value).Decode(&value)
 	for _, option := range h.model.Options {
+		if varied, ok := option.(variedText); ok {
+			option = varied.Text
+		}
 		if text, ok := option.(Text); ok && text.Name == r.Name && text.Check != nil {
 			if err := text.Check(value); err != nil {
 				return encode(object{"error": err.Error()})

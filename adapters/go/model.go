@@ -104,6 +104,23 @@ type Text struct {
 	Check func(value string) error `json:"-"`
 }
 
+// Values returns the option with the values that must work beside its default.
+// A search draws them, unless the option is given.
+func (n Number) Values(values ...uint32) Option { return variedNumber{n, values} }
+
+// Values is like [Number.Values].
+func (t Text) Values(values ...string) Option { return variedText{t, values} }
+
+type variedNumber struct {
+	Number
+	Drawn []uint32 `json:"values,omitempty"`
+}
+
+type variedText struct {
+	Text
+	Drawn []string `json:"values,omitempty"`
+}
+
 func (Number) isOption() {}
 func (Text) isOption()   {}
 

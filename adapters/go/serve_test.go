@@ -44,6 +44,18 @@ func expect(t *testing.T, model hw.Model, want string, lines ...string) {
 	}
 }
 
+func TestOptionsHaveValues(t *testing.T) {
+	model := new(probe).model()
+	refuse := func(string) error { return errors.New("unknown codec") }
+	model.Options = []hw.Option{
+		hw.Number{Name: "n", Default: 1}.Values(0, 8),
+		hw.Text{Name: "t", Check: refuse}.Values("zip"),
+	}
+	expect(t, model, `{"name":"n","help":"","default":1,"values":[0,8]}`, `{"op":"hello"}`)
+	expect(t, model, `{"name":"t","help":"","default":"","values":["zip"]}`, `{"op":"hello"}`)
+	expect(t, model, "unknown codec", `{"op":"option","name":"t","value":"x"}`)
+}
+
 func TestHelloHasTiming(t *testing.T) {
 	model := new(probe).model()
 	model.Latency = 3

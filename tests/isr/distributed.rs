@@ -74,10 +74,10 @@ fn a_clean_search_says_what_service_it_has_tested() {
 #[test]
 fn a_search_without_snapshots_says_so() {
     let text = run("search --model isr:distributed --sequences 300 --retention 1000", 0).text();
-    assert!(
-        text.contains("a node catches up by a snapshot") && !text.contains("torn_write"),
-        "{text}"
-    );
+    assert!(text.contains("a node catches up by a snapshot"), "{text}");
+    // A fault that the model does not claim is no missed situation.
+    let naming: Vec<_> = text.lines().filter(|line| line.contains("torn_write")).collect();
+    assert!(matches!(naming[..], [line] if line.starts_with("NOT CHECKED: disk faults")), "{text}");
 }
 
 #[test]

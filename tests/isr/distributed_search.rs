@@ -11,7 +11,7 @@ fn only_parameters_that_are_not_given_vary() {
     assert!(text.contains("; some runs vary nodes, retention, leases\n"), "{text}");
     let text =
         run(&format!("{search} --min-insync 1 --nodes 1 --leases 0 --retention 5"), 0).text();
-    assert!(!text.contains("vary"), "{text}");
+    assert!(!text.contains("runs vary"), "{text}");
 }
 
 #[test]

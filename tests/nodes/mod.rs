@@ -8,6 +8,7 @@ mod levels;
 mod progress;
 mod recovery;
 mod responsive;
+mod varying;
 mod views;
 mod waived_recovery;
 mod waived_steps;

@@ -16,6 +16,7 @@ impl Call {
     pub const SURVIVING_ONE_WAY_FAULTS: Self = Self("`.surviving_one_way_faults()`");
     pub const SURVIVING_SLOW_FOLLOWERS: Self = Self("`.surviving_slow_followers()`");
     pub const LATENCY: Self = Self("`.with_latency(ticks)`");
+    pub const VARYING: Self = Self("`.varying(option, values)`");
     pub const LOSSES_IN_TURN: Self = Self("`Fault::LossesInTurn`");
     pub const CLOCK_RESET: Self = Self("`Fault::ClockReset`");
     pub const LEADING: Self = Self("`LogView::leading`");

@@ -9,7 +9,8 @@ use crate::setup::Setup;
 use crate::stress::STRESS;
 use crate::world::{Effects, tell};
 use crate::{
-    Cluster, Fault, Node, Nodes, Step, diagnosis, follow, generate, recovery, reschedule, step,
+    Cluster, Fault, Node, Nodes, Step, diagnosis, follow, generate, left_open, recovery,
+    reschedule, step,
 };
 use highwater_engine::any_network::{Ladder, Task};
 use highwater_engine::bytes::Codec;
@@ -89,7 +90,14 @@ impl<N: Node> Checked for Nodes<N> {
 
     fn left_open(&self, is_search: bool) -> Vec<(String, String)> {
         let start = || Some(caught(|| self.start(0)).ok()??.world);
-        crate::left_open::left_open(self.simulator(), is_search, &start)
+        let mut open = left_open::left_open(self.simulator(), is_search, &start);
+        if is_search {
+            open.extend(left_open::never_varied(self));
+            open.extend(left_open::unclaimed_disk_faults(self));
+        } else {
+            open.extend(left_open::varied_by_search(self));
+        }
+        open
     }
 
     fn usual(&self) -> Selection {
@@ -225,9 +233,7 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn varied(&self, fixed: &Fixed) -> Vec<&'static str> {
-        let (others, mut all) = (self.configured(fixed), Self::parameters());
-        all.retain(|it| others.iter().any(|other| it.get(other) != it.get(self)));
-        all.iter().map(Parameter::name).collect()
+        self.varied_parameters(fixed)
     }
 
     fn has_nodes(&self) -> bool {

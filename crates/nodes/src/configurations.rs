@@ -2,8 +2,9 @@
 
 use crate::declarations::Draw;
 use crate::setup::{COPIES, Setup};
+use crate::varying::Varied;
 use crate::{Hosted, Node, Nodes};
-use highwater_engine::model::{Checked, Fixed, Model, rules_off};
+use highwater_engine::model::{Checked, Fixed, Model, Parameter, rules_off};
 use highwater_invariants::MAX_NODES;
 use std::sync::Arc;
 
@@ -66,8 +67,27 @@ impl<N: Node> Nodes<N> {
 
     /// The model with each of a program's [draws](Hosted::draws) that changes no fixed parameter.
     pub(crate) fn drawn(&self, fixed: &Fixed) -> Vec<Self> {
-        let is_free = |draw: &&Draw| !draw.keys().any(|name| fixed.contains(name));
-        let free = self.setup.declared.draws.iter().filter(is_free);
-        free.filter_map(|draw| Hosted::drawn(self, draw).ok()).collect()
+        self.free_draws(fixed).filter_map(|draw| Hosted::drawn(self, draw).ok()).collect()
+    }
+
+    fn free_draws(&self, fixed: &Fixed) -> impl Iterator<Item = &Draw> {
+        let draws = self.setup.declared.draws.iter();
+        draws.filter(|draw| !draw.keys().any(|name| fixed.contains(name)))
+    }
+
+    /// The parameters that differ in some runs of a search, by a configuration, a draw or declared values.
+    pub(crate) fn varied_parameters(&self, fixed: &Fixed) -> Vec<&'static str> {
+        let mut models = self.configured(fixed);
+        models.push(self.clone());
+        let by_values = Varied::of(self, fixed).changed(&models);
+        let mut all = Self::parameters();
+        all.retain(|it| {
+            let usual = it.get(self);
+            let mut of_draws = self.free_draws(fixed).filter_map(|draw| draw.get(it.name()));
+            by_values.contains(&it.name())
+                || models.iter().any(|other| it.get(other) != usual)
+                || of_draws.any(|value| *value != usual)
+        });
+        all.iter().map(Parameter::name).collect()
     }
 }

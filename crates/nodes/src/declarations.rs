@@ -29,7 +29,7 @@ pub struct Hosted {
     pub keeps_rules: bool,
     /// The coverage features of a node's last step, as digests.
     pub features: Option<Features>,
-    /// The features that reports count as situations, each with its name; at most 32.
+    /// The features that reports count as situations, each with its name; at most 64.
     pub situations: Vec<(u64, &'static str)>,
     /// The invariants that the nodes check themselves: names and statements.
     pub invariants: Vec<(&'static str, &'static str)>,

@@ -1,10 +1,11 @@
 //! What a clean result does not show.
 
-use crate::Fault;
 use crate::call::Call;
+use crate::faults::Attribute;
 use crate::recovery::{Bounds, longest_timeout};
 use crate::stress::Stress;
 use crate::world::{Simulator, World};
+use crate::{Fault, Node, Nodes, varying};
 use highwater_engine::vocabulary::Claim;
 
 /// The limits of losses that are below the size of the cluster, in words.
@@ -112,4 +113,57 @@ pub(crate) fn left_open(
         open.push((names.join(", "), simulator.translated(format!("claim {}", calls.join(", ")))));
     }
     open
+}
+
+/// The options that have their default in every run of a search, although the user has not asked for that.
+pub(crate) fn never_varied<N: Node>(model: &Nodes<N>) -> Option<(String, String)> {
+    let varied = model.varied_parameters(&model.fixed);
+    let mut options = varying::options::<N>();
+    options.retain(|it| !model.fixed.contains(it.name()) && !varied.contains(&it.name()));
+    if options.is_empty() {
+        return None;
+    }
+    let names: Vec<_> = options.iter().map(|it| format!("--{}", it.option())).collect();
+    let remedy = model.setup.translated(format!("give a value, or declare {}", Call::VARYING));
+    Some(("options".into(), format!("never varied: {}; {remedy}", names.join(", "))))
+}
+
+/// The options with declared values, which an exploration leaves at their defaults.
+pub(crate) fn varied_by_search<N: Node>(model: &Nodes<N>) -> Option<(String, String)> {
+    let free =
+        model.values.iter().filter(|(name, all)| all.len() > 1 && !model.fixed.contains(name));
+    let names: Vec<_> = free.map(|(name, _)| format!("--{}", name.replace('_', "-"))).collect();
+    let remedy = format!("`search` varies {}; here, give a value", names.join(", "));
+    (!names.is_empty()).then(|| ("options".into(), remedy))
+}
+
+/// The faults that could hit the model's disks, but that it does not claim to survive.
+pub(crate) fn unclaimed_disk_faults<N: Node>(model: &Nodes<N>) -> Option<(String, String)> {
+    let setup = &model.setup;
+    let damages_a_file = |fault| matches!(fault, Fault::TornWrite | Fault::Corruption);
+    let is_possible = |fault: Fault| {
+        let reasons_against = [
+            size_of::<N::Disk>() == 0,
+            fault.is(Attribute::InsideDisk) && model.factories.simulation.is_some(),
+            damages_a_file(fault) && setup.is_hosted && setup.storage.files.is_some(),
+            setup.declared.untested_faults.contains(&fault.name()),
+            setup.declared.refused_faults.iter().any(|(name, _)| *name == fault.name()),
+        ];
+        !reasons_against.contains(&true)
+    };
+    let is_claimed = |fault| setup.faults.has(fault) || setup.declared_faults.has(fault);
+    let of_disks = Fault::with(Attribute::HitsNodes).filter(|it| it.loses_data());
+    let open = of_disks.filter(|&it| is_possible(it) && !is_claimed(it));
+    let (with_function, plain): (Vec<_>, Vec<_>) = open.partition(|&it| damages_a_file(it));
+    let mut parts = Vec::new();
+    for (faults, remedy) in
+        [(plain, "which --faults can add"), (with_function, "whose damage the model must describe")]
+    {
+        let names: Vec<_> = faults.into_iter().map(Fault::name).collect();
+        if !names.is_empty() {
+            parts.push(format!("{}, {remedy}", names.join(" and ")));
+        }
+    }
+    (!parts.is_empty())
+        .then(|| ("disk faults".into(), format!("not claimed: {}", parts.join("; "))))
 }

@@ -11,8 +11,8 @@ use highwater_base::text::expected;
 use highwater_engine::collections::Set;
 use highwater_engine::machine::Declared;
 use highwater_engine::model::{
-    BadOperation, BadParameter, Class, Facts, Kind, Model, Operation, Outcome, Parameter, Rule,
-    Scope, Words, check_parameters,
+    BadOperation, BadParameter, Class, Facts, Fixed, Kind, Model, Operation, Outcome, Parameter,
+    Rule, Scope, Words, check_parameters,
 };
 use highwater_engine::panel::{Legend, Panel, Story};
 use highwater_engine::symmetry::{self, Symmetry};
@@ -98,6 +98,10 @@ impl<N: Node> Model for Nodes<N> {
         };
         let stress = Stress::parameter(&self.setup);
         Self::parameters().into_iter().map(scoped).chain(stress).collect()
+    }
+
+    fn fix_parameters(&mut self, fixed: Fixed) {
+        self.fixed = fixed;
     }
 
     fn complete(&mut self) -> Result<(), BadParameter> {
@@ -233,6 +237,7 @@ impl<N: Node> Model for Nodes<N> {
 
     fn complexity(&self, steps: &[Step]) -> u64 {
         self.setup.nodes as u64
+            + self.nearer_to_defaults().len() as u64
             + self.setup.stress.complexity()
             + steps.iter().map(simplify::complexity).sum::<u64>()
     }
@@ -255,6 +260,8 @@ impl<N: Node> Model for Nodes<N> {
             model.setup.stress = stress;
             simpler.push(model);
         }
+        let is_valid = |it: &Self| N::check_config(&it.config, it.setup.nodes).is_ok();
+        simpler.extend(self.nearer_to_defaults().into_iter().filter(is_valid));
         for nodes in self.fewest_nodes().unwrap_or(usize::MAX)..self.setup.nodes {
             let mut model = self.clone();
             model.setup.nodes = nodes;

@@ -113,15 +113,18 @@ fn rule(&hello::Rule { name, help, off, workaround, was_on }: &hello::Rule) -> R
 fn parameter(option: &'static Setting) -> Parameter<Config> {
     let name = option.name.0;
     let set = move |it: &mut Config, value: &Json| {
-        {
-            // On a command line, a text may look like a number.
-            let value = if option.default.is_string() && !value.is_string() {
-                value.to_string().into()
-            } else {
-                value.clone()
-            };
-            check(option, &value).map(|()| it.set(name, value))
+        // On a command line, a text may look like a number.
+        let value = if option.default.is_string() && !value.is_string() {
+            value.to_string().into()
+        } else {
+            value.clone()
+        };
+        // Those of the hello are checked already.
+        if value != option.default && !option.values.contains(&value) {
+            check(option, &value)?;
         }
+        it.set(name, value);
+        Ok(())
     };
     Parameter::new(name, option.help.0, move |it| it.get(name).clone(), set)
 }

@@ -132,6 +132,9 @@ pub(crate) struct Setting {
     #[serde(default)]
     pub min: u32,
     pub max: Option<u32>,
+    /// The values that must work beside the default, which a search draws.
+    #[serde(default)]
+    pub values: Vec<Json>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]

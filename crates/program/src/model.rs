@@ -2,7 +2,7 @@
 
 use crate::config::{self, Config};
 use crate::form::Form;
-use crate::hello::{Calls, Claim, Hello, Role};
+use crate::hello::{Calls, Claim, Hello, Role, Setting};
 use crate::json::Text;
 use crate::node::{Disk, Remote};
 use crate::program::{Question, program};
@@ -50,6 +50,9 @@ pub(crate) fn of(hello: &Hello) -> Result<Nodes<Remote>, String> {
         let unknown =
             |_| format!("except: there is no invariant {name:?}; `list invariants` names them");
         model = caught(|| model.except(name, reason.0)).map_err(unknown)?;
+    }
+    for option in hello.options.iter().filter(|it| !it.values.is_empty()) {
+        model = model.varying(option.name.0, option.values.clone());
     }
     let mut hosted = Hosted::default();
     hosted.roles = [Some(&hello.replica), hello.controller.as_ref()]
@@ -107,8 +110,8 @@ fn check(hello: &Hello) -> Result<(), String> {
     let demands = [
         (hello.invariants.len() <= 32, "invariants: give at most 32"),
         (
-            hello.situations.len() <= 32 && hello.situations.iter().all(|it| !it.0.contains('.')),
-            "situations: give at most 32, without a dot in their names",
+            hello.situations.len() <= 64 && hello.situations.iter().all(|it| !it.0.contains('.')),
+            "situations: give at most 64, without a dot in their names",
         ),
         (
             hello.untested_faults.iter().all(|it| reported.contains(&it.0)),
@@ -174,9 +177,20 @@ fn check(hello: &Hello) -> Result<(), String> {
     if let Some(&(_, why)) = demands.iter().find(|(holds, _)| !holds) {
         return Err(why.into());
     }
-    hello.options.iter().try_for_each(|it| {
-        config::check(it, &it.default).map_err(|why| format!("the default of {}: {why}", it.name.0))
-    })
+    hello.options.iter().try_for_each(check_values)
+}
+
+fn check_values(option: &Setting) -> Result<(), String> {
+    let name = option.name.0;
+    config::check(option, &option.default)
+        .map_err(|why| format!("the default of {name}: {why}"))?;
+    for value in &option.values {
+        if option.default.is_string() && !value.is_string() {
+            return Err(format!("the values of {name}: {value} is no text, as the default is"));
+        }
+        config::check(option, value).map_err(|why| format!("the values of {name}: {why}"))?;
+    }
+    Ok(())
 }
 
 fn claiming(model: Nodes<Remote>, claim: Claim) -> Nodes<Remote> {
@@ -245,6 +259,7 @@ fn wording(calls: &Calls) -> Vec<(&'static str, &'static str)> {
         (Call::SURVIVING_ONE_WAY_FAULTS, r#""surviving-one-way-faults""#),
         (Call::SURVIVING_SLOW_FOLLOWERS, r#""surviving-slow-followers""#),
         (Call::LATENCY, "`latency`"),
+        (Call::VARYING, "the option's `values`"),
         (Call::LOSSES_IN_TURN, r#""losses-in-turn""#),
         (Call::CLOCK_RESET, r#""clock-resets""#),
         (Call::LEADING, "`leads` in its log"),

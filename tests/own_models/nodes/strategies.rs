@@ -9,6 +9,7 @@ use highwater::search::{
 use highwater::{nodes::*, prelude::*};
 use own_models::courier;
 use own_models::examples::viewstamped;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 type Sequences<N> = Box<dyn Source<Nodes<N>> + Send>;
@@ -87,7 +88,7 @@ fn scenes_obey_lengths_weights_and_faults() {
     let all = raft::model().surviving(Fault::LoseDisk, Limit::Minority);
     let few = raft::model().without_faults([Fault::Duplicate, Fault::Reorder, Fault::PowerLoss]);
     let kind = |name| Kind(Step::NAMES.iter().position(|it| *it == name).unwrap());
-    for profile in ["scenes", "guided", "stragglers"] {
+    for profile in ["scenes", "guided", "stragglers", "comebacks"] {
         let kinds = |model: &Nodes<Replica>, weights: &[(&'static str, u32)]| {
             let weights = weights.iter().map(|&(name, weight)| (kind(name), weight)).collect();
             let options = SequenceOptions { operations: 30..=35, profile: None, weights };
@@ -111,6 +112,49 @@ fn scenes_obey_lengths_weights_and_faults() {
         assert!(!usual.contains(&"drop") && kinds(&all, &[("drop", 9)]).contains(&"drop"));
         assert!(!kinds(&few, &[]).iter().any(|it| ["duplicate", "power_loss"].contains(it)));
     }
+}
+
+/// The epoch in which a node leads. A view shows its fields only as text.
+fn led_epoch<N: LogNode>(node: &N) -> Option<u32> {
+    let log = format!("{:?}", node.log());
+    let (_, rest) = log.split_once(" epoch: ").unwrap();
+    let mut numbers = rest.split(|it: char| !it.is_ascii_digit()).filter_map(|it| it.parse().ok());
+    numbers.next().filter(|_| log.contains("leads: true"))
+}
+
+/// Number of runs, among 100, in which some node leads, then another does, and then the first does again.
+fn comebacks<N: LogNode>(model: &Nodes<N>, profile: &str) -> usize {
+    let source = usual(model, profile);
+    let has_comeback = |&index: &u64| {
+        let run = source.draw(0, index, Vec::new());
+        let mut cluster = run.model.start(run.start).unwrap();
+        let mut leader_of_epoch = BTreeMap::new();
+        for step in &run.operations {
+            run.model.apply(&mut cluster, step);
+            for id in Id::all(3) {
+                if let Some(epoch) = cluster.inspect(id, led_epoch).flatten() {
+                    leader_of_epoch.insert(epoch, id);
+                }
+            }
+        }
+        let mut leaders: Vec<_> = leader_of_epoch.into_values().collect();
+        leaders.dedup();
+        (1..leaders.len()).any(|turn| leaders[..turn].contains(&leaders[turn]))
+    };
+    (0..100).filter(has_comeback).count()
+}
+
+#[test]
+fn in_most_comebacks_a_node_leads_again() {
+    let counts = |profile| {
+        [
+            comebacks(&raft::model(), profile),
+            comebacks(&highwater::isr_fetch::model(), profile),
+            comebacks(&highwater::isr_distributed::model(), profile),
+        ]
+    };
+    let planned = counts("comebacks");
+    assert!(planned.iter().all(|&it| it > 50), "{planned:?}, but {:?} by chance", counts("scenes"));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 """The parts of a model's description."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -41,13 +41,17 @@ class Rule:
 
 @dataclass(frozen=True)
 class Option:
-    """A number from `min` to `max`, or a text, which `check` may refuse with a ValueError."""
+    """A number from `min` to `max`, or a text, which `check` may refuse with a ValueError.
+
+    `values` must work beside the default. A search draws them, unless the option is given.
+    """
 
     help: str
     default: int | str
     min: int = 0
     max: int | None = None
     check: Callable[[str], object] | None = None
+    values: Sequence[int] | Sequence[str] = ()
 
 
 @dataclass(frozen=True)

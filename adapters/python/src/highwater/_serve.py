@@ -132,10 +132,7 @@ def serve(
             {"name": key, **asdict(Rule(it) if isinstance(it, str) else it)}
             for key, it in (rules or {}).items()
         ],
-        "options": [
-            {"name": key, "help": it.help, "default": it.default, "min": it.min, "max": it.max}
-            for key, it in options.items()
-        ],
+        "options": [option(key, it) for key, it in options.items()],
         "claims": [*(claims or ()), *(claim for claim, holds in implied.items() if holds)],
         "except": dict(excepted or {}),
         "faults": faults,
@@ -167,6 +164,21 @@ def serve(
     guard = Guard(filter(None, (replica, controller)), harmless)
     run(Host(hello, replica, controller, options, tear, corrupt, guard))
     guard.end()
+
+
+def option(name: str, it: Option) -> Json:
+    fields: Json = {
+        "name": name,
+        "help": it.help,
+        "default": it.default,
+        "min": it.min,
+        "max": it.max,
+    }
+    if isinstance(it.values, str) or not isinstance(it.values, Sequence):
+        sys.exit(f"{calling_place()}: `values` of the option `{name}` must be a list")
+    if it.values:
+        fields["values"] = list(it.values)
+    return fields
 
 
 def role(node: type[Node]) -> Json:

@@ -541,7 +541,7 @@ pub trait Model: Clone + Debug + Send + Sync + 'static {
         Fixed::NONE
     }
 
-    /// Sets [`Model::fixed_parameters`].
+    /// Sets [`Model::fixed_parameters`]. `AnyModel` also tells its model, which may name the others in a report.
     #[doc(hidden)]
     fn fix_parameters(&mut self, fixed: Fixed) {
         drop(fixed);

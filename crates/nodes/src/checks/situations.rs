@@ -243,7 +243,7 @@ pub(crate) struct Situations {
     /// A bit for each built-in situation.
     reached: u64,
     /// A bit for each situation that a program has declared.
-    own: u32,
+    own: u64,
     /// A bit for each fault that has happened.
     faults: u32,
     /// The current abstract state.
@@ -267,7 +267,7 @@ pub(crate) struct Situations {
 
 impl Situations {
     pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
-        let own = (0..simulator.declared.situations.len()).map(|bit| u64::from(self.own >> bit));
+        let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
         let reached = self.reached | u64::from(!self.is_over) << Situation::WithoutRecovery as u32;
         let untested = &simulator.declared.untested_faults;
         let reached = reported_faults()
@@ -358,7 +358,7 @@ impl Situations {
         for (bit, (feature, _)) in setup.declared.situations.iter().enumerate() {
             let has =
                 |node| setup.declared.features_of(world, setup.host_index(node)).contains(feature);
-            self.own |= u32::from(step.node().is_some_and(has)) << bit;
+            self.own |= u64::from(step.node().is_some_and(has)) << bit;
         }
         self.reach(
             Situation::MinutePasses,

@@ -89,6 +89,7 @@ forward! {
         }
 
         fn fix_parameters(&mut self, fixed: Fixed) {
+            self.object().fix_parameters(fixed.clone());
             self.1 = fixed;
         }
     }

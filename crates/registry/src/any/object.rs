@@ -3,7 +3,7 @@
 use crate::any::AnyModel;
 use crate::any::values::{AnyOperation, AnyState, typed, untyped};
 use highwater_engine::explore::{Expand, Expander, Exploration};
-use highwater_engine::model::{BadOperation, BadParameter, Checked, Model, Parameter, Rule};
+use highwater_engine::model::{BadOperation, BadParameter, Checked, Fixed, Model, Parameter, Rule};
 use serde_json::Value;
 use std::any::Any;
 use std::fmt::Debug;
@@ -21,6 +21,7 @@ pub(super) trait ModelObject: DynModel + DynChecked + Any + Debug + Send + Sync 
     fn rules(&self) -> Vec<Rule<AnyModel>>;
     fn initial(&self) -> Vec<AnyState>;
     fn complete(&mut self) -> Result<(), BadParameter>;
+    fn fix_parameters(&mut self, fixed: Fixed);
     fn simpler(&self) -> Vec<AnyModel>;
     fn without_part(&self, operations: &[AnyOperation], part: usize) -> Option<Simplified>;
     fn renamed(&self, operations: &[AnyOperation]) -> Simplified;
@@ -49,6 +50,10 @@ impl<M: Checked> ModelObject for M {
 
     fn complete(&mut self) -> Result<(), BadParameter> {
         Model::complete(self)
+    }
+
+    fn fix_parameters(&mut self, fixed: Fixed) {
+        Model::fix_parameters(self, fixed);
     }
 
     fn simpler(&self) -> Vec<AnyModel> {

@@ -4,9 +4,11 @@
 //!
 //! So one part of the cluster makes progress, while the rest becomes stale.
 //!
-//! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`] or [`incidents`]. That draws each scene as a list of moves, and
-//! [`play`] turns those into steps. Some runs add [`strikes`].
+//! A run's [`style`] has a plot: [`splits`], [`stragglers`], [`races`], [`incidents`] or [`comebacks`]. That draws each
+//! scene as a list of moves, and [`play`] turns those into steps. Some runs add [`strikes`].
 
+mod comebacks;
+mod handover;
 mod holds;
 mod incidents;
 mod play;
@@ -22,6 +24,7 @@ use super::Strategy;
 use crate::summary::Summaries;
 use crate::world::{Simulator, World};
 use crate::{Action, Id, Request, Step, step};
+use comebacks::Comeback;
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
@@ -70,6 +73,8 @@ enum Move {
     Election { steps: u32, epoch: Option<LeaderEpoch> },
     /// This message arrives, however late.
     Late(MessageId),
+    /// All messages in flight are delayed, unless links keep their order.
+    Delay,
     /// Some held message arrives.
     Arrival,
     /// This very step, without a further copy of its message.
@@ -94,6 +99,7 @@ pub(super) struct Scenes<'m> {
     late: Vec<MessageId>,
     holds: Holds,
     race: Race,
+    comeback: Option<Comeback>,
     stragglers: Stragglers,
     strikes: Option<Box<Strikes>>,
     last_action: Option<Action>,
@@ -124,6 +130,14 @@ impl<'m> Scenes<'m> {
         // Its faults are far apart, so a longer run finds more than several short ones.
         (scenes.style.plot, scenes.length) = (Plot::Stragglers, *options.operations.end());
         scenes.moves.clear();
+        scenes
+    }
+
+    /// A run that ends once a node has led twice.
+    pub fn coming_back(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
+        let mut scenes = Self::new(simulator, options, rng);
+        scenes.style.plot = Plot::Comebacks;
+        scenes.length = *options.operations.end();
         scenes
     }
 
@@ -163,6 +177,7 @@ impl<'m> Scenes<'m> {
             late: Vec::new(),
             holds: Holds::default(),
             race: Race::default(),
+            comeback: None,
             stragglers: Stragglers::default(),
             strikes: None,
             last_action: None,
@@ -201,6 +216,7 @@ impl<'m> Scenes<'m> {
             Plot::Stragglers => self.plan_straggling(world, summaries),
             Plot::Races => self.plan_race(world, summaries),
             Plot::Incidents => self.plan_incident(world, summaries),
+            Plot::Comebacks => self.plan_comeback(world, summaries),
         }
     }
 

@@ -72,6 +72,12 @@ impl Scenes<'_> {
                 Some(world.timeout(&self.simulator, node, index))
             }
             Move::Arrival => self.late_message(world).map(|it| world.delivery(it)),
+            Move::Delay => {
+                if !self.simulator.is_fifo() {
+                    self.first_fresh = world.shared.wire.next_id();
+                }
+                None
+            }
             Move::Side(side) => {
                 self.side = side;
                 None

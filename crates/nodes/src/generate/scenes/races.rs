@@ -182,7 +182,8 @@ impl Scenes<'_> {
         let Participants { leader, victim } = participants;
         let alone = |node| Move::Side([node, Id::CONTROLLER].into());
         let of_restart = if self.can_lose(world, victim) { 6 } else { 1 };
-        match weighted(&mut self.rng, &[4, 2, of_restart, 1, 3]) {
+        let of_command = if self.simulator.actions(victim).count() > 0 { 2 } else { 0 };
+        match weighted(&mut self.rng, &[4, 2, of_restart, 1, 3, of_command]) {
             // Enough time passes for a retry.
             Some(0) => {
                 self.moves.extend((0..2 + self.rng.below(2)).map(|_| Move::ShortTimer(leader)));
@@ -195,7 +196,9 @@ impl Scenes<'_> {
                 self.moves.extend([alone(victim), Move::ShortTimer(victim), TALK]);
             }
             Some(3) => self.plan_leaving(participants),
-            _ => self.plan_action(participants),
+            Some(4) => self.plan_action(participants),
+            // The controller learns of a command, such as a shutdown, before the leader does.
+            _ => self.moves.extend([Move::Command(victim), alone(victim), TALK]),
         }
     }
 

@@ -20,6 +20,8 @@ pub(in crate::generate) enum Plot {
     Races,
     /// See [`super::incidents`].
     Incidents,
+    /// See [`super::comebacks`].
+    Comebacks,
 }
 
 /// A slow search has too few runs to meet a race by chance. In a fast one, splits find the same bugs sooner.

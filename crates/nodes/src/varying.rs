@@ -1,0 +1,139 @@
+//! The values of options that must work, and the combinations that a search draws from them.
+
+use crate::{Node, Nodes};
+use highwater_base::dice::Dice;
+use highwater_base::text::expected;
+use highwater_engine::machine::Declared;
+use highwater_engine::model::{Checked, Fixed, Parameter, Scope};
+use serde_json::Value;
+use std::sync::Arc;
+
+/// One in this number of runs keeps all options at their defaults.
+const DEFAULTS_ONE_IN: u32 = 4;
+
+/// Number of refused combinations after which a run keeps the defaults.
+const TRIES: u32 = 16;
+
+/// The name of each varied option, with its values.
+pub(crate) type Values = Vec<(&'static str, Vec<Value>)>;
+
+impl<N: Node> Nodes<N> {
+    /// Declares the values of an option that must work beside its default, as in `.varying("batch", [2, 8])`.
+    ///
+    /// A quarter of the runs of a search have the defaults. The others draw each such option, in any combination that
+    /// [`Node::check_config`] accepts. An option that is given on the command line stays as it is. A finding saves its
+    /// values, and shrinks towards the defaults.
+    ///
+    /// # Panics
+    /// If the configuration has no such option, or the option cannot have one of the values.
+    #[must_use]
+    #[track_caller]
+    pub fn varying<T: Into<Value>>(
+        mut self,
+        option: &str,
+        values: impl IntoIterator<Item = T>,
+    ) -> Self {
+        let options = options::<N>();
+        let Some(parameter) = options.iter().find(|it| it.option() == option.replace('_', "-"))
+        else {
+            let known = expected(option, options.iter().map(Parameter::name));
+            panic!("`varying`: {option:?} is no option, and a rule cannot vary; {known}");
+        };
+        let mut all = vec![parameter.get(&self.declared_config)];
+        for value in values.into_iter().map(Into::into) {
+            if let Err(why) = parameter.set(&mut self.config().clone(), &value) {
+                panic!("`varying`: {option}: {why}");
+            }
+            if !all.contains(&value) {
+                all.push(value);
+            }
+        }
+        let declared = Arc::make_mut(&mut self.values);
+        declared.retain(|(name, _)| *name != parameter.name());
+        declared.push((parameter.name(), all));
+        self
+    }
+
+    /// For each varied option that is not at its default, the model with that default.
+    pub(crate) fn nearer_to_defaults(&self) -> Vec<Self> {
+        let mut models = Vec::new();
+        for (option, _) in Varied::of(self, &Fixed::NONE).options {
+            let default = option.get(&self.declared_config);
+            let mut model = self.clone();
+            if option.get(&self.config) != default
+                && option.set(Arc::make_mut(&mut model.config), &default).is_ok()
+            {
+                models.push(model);
+            }
+        }
+        models
+    }
+}
+
+/// The options of the nodes themselves. A program's parameter `with` only lists rules.
+pub(crate) fn options<N: Node>() -> Vec<Parameter<N::Config>> {
+    let mut all = N::Config::declared_parameters();
+    all.retain(|it| it.scope() == Scope::Model && it.name() != "with");
+    all
+}
+
+/// The options that one search draws.
+pub(crate) struct Varied<N: Node> {
+    options: Vec<(Parameter<N::Config>, Vec<Value>)>,
+    has_given_faults: bool,
+}
+
+impl<N: Node> Varied<N> {
+    pub fn of(model: &Nodes<N>, fixed: &Fixed) -> Self {
+        let free = model.values.iter().filter(|(name, _)| !fixed.contains(name));
+        let with_parameters = free.filter_map(|(name, values)| {
+            let option = options::<N>().into_iter().find(|it| it.name() == *name)?;
+            Some((option, values.clone()))
+        });
+        Self { options: with_parameters.collect(), has_given_faults: fixed.contains("faults") }
+    }
+
+    pub const fn is_empty(&self) -> bool {
+        self.options.is_empty()
+    }
+
+    /// The model with a drawn combination; `None` for a run with the defaults. An option stays if the run's
+    /// configuration has changed it already.
+    pub fn draw(&self, model: &Nodes<N>, rng: &mut Dice) -> Option<Nodes<N>> {
+        if self.is_empty() || rng.chance(1, DEFAULTS_ONE_IN) {
+            return None;
+        }
+        (0..TRIES).find_map(|_| self.combination(model, rng))
+    }
+
+    fn combination(&self, model: &Nodes<N>, rng: &mut Dice) -> Option<Nodes<N>> {
+        let mut drawn = model.clone();
+        for (option, values) in &self.options {
+            if option.get(&model.config) == option.get(&model.declared_config) {
+                let value = &values[rng.below(values.len() as u32) as usize];
+                option.set(Arc::make_mut(&mut drawn.config), value).ok()?;
+            }
+        }
+        N::check_config(&drawn.config, drawn.setup.nodes).ok()?;
+        // An option can take the clocks away, which a given fault needs.
+        let disobeys = self.has_given_faults && drawn.ignores_option("faults").is_some();
+        (!disobeys).then_some(drawn)
+    }
+
+    /// The options that drawn runs of these models change. The given options may rule out all values of another.
+    pub fn changed(&self, models: &[Nodes<N>]) -> Vec<&'static str> {
+        const SAMPLES: usize = 256;
+        let rng = &mut Dice::new(0, 0);
+        let mut names = Vec::new();
+        for (option, _) in &self.options {
+            for model in models.iter().cycle().take(SAMPLES) {
+                let drawn = self.draw(model, rng);
+                if drawn.is_some_and(|it| option.get(&it.config) != option.get(&model.config)) {
+                    names.push(option.name());
+                    break;
+                }
+            }
+        }
+        names
+    }
+}
