@@ -85,6 +85,7 @@ final class BrokerChecks {
         isr.forEach(id -> lastSeen.put(id, broker.clock.milliseconds()));
         if (step.name.equals("Fetch")) {
             lastSeen.put(step.from(), broker.clock.milliseconds());
+            noteStoppingFollower(isr);
         }
         if (!inputs.equals(before) && isr.size() >= Math.max(formerMinimum, minimum)) {
             checkHw(partition);
@@ -102,6 +103,15 @@ final class BrokerChecks {
                                             "node-%d has lagged for replica.lag.time.max.ms, but %s keeps it in the ISR"
                                                     .formatted(id, name())));
         }
+    }
+
+    private void noteStoppingFollower(Collection<Integer> isr) {
+        int id = broker.step.from();
+        var registration = broker.image.cluster().broker(id);
+        boolean isStopping = registration.inControlledShutdown() && !registration.fenced();
+        boolean hasCaughtUp = inputs.followers.getOrDefault(id, -1L) == end;
+        broker.step.reach(
+                Situation.STOPPING_FETCHES, isStopping && hasCaughtUp && !isr.contains(id));
     }
 
     private void checkHw(Partition partition) {

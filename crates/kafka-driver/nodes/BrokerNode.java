@@ -180,7 +180,8 @@ final class BrokerNode implements Host.Node {
             case "roll" -> roll();
             case "Fetch" -> apis.serveFollower(step);
             case "ListOffsets" -> apis.listOffsets(step);
-            case "shut-down" -> {
+            case "shut-down", "shut-down-busy" -> {
+                if (!link.leaves) link.leadsOthers = step.name.equals("shut-down-busy");
                 // Kafka also stops cleanly if the controller has not consented in time.
                 link.mayStop = link.leaves && !settings.isPlain();
                 link.leaves = true;
@@ -199,6 +200,8 @@ final class BrokerNode implements Host.Node {
         var log = partition().localLogOrException();
         log.deleteOldSegments();
         if (log.activeSegment().size() > 0) invoke(log, "roll");
+        step.check("operator-requests", log.activeSegment().baseOffset() == log.logEndOffset(),
+            () -> "after a roll, the active segment of node-" + id() + " does not begin at the log's end");
         clock.pass(0);
     }
 
@@ -253,6 +256,8 @@ final class BrokerNode implements Host.Node {
             step.reach(Situation.MINIMUM_WITH_UNCOMMITTED, hasNewConfig);
             step.reach(Situation.REPLICAS_WITH_UNCOMMITTED, !Arrays.equals(former, assignment().replicas));
         }
+        step.reach(Situation.LEADS_AGAIN, former != null && assignment().leader == id()
+            && assignment().leaderEpoch > partition().getLeaderEpoch() + 1);
         if (settings.has("reset-followers")) resetFollowers();
         if (delta.topicsDelta() != null && !keepsPendingIsr()) replicas.applyDelta(delta.topicsDelta(), image);
         if (isFirst) replicas.startHighWatermarkCheckPointThread();

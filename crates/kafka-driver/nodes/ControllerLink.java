@@ -5,6 +5,7 @@ import static org.apache.kafka.controller.Reflection.proxy;
 import java.io.IOException;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AlterPartitionResponse;
 import org.apache.kafka.server.common.ControllerRequestCompletionHandler;
@@ -15,19 +16,19 @@ final class ControllerLink {
     long epoch = -1, previousEpoch = -1;
     /** What {@code previousEpoch} should be, by our own notes. */
     long stoppedIn = -1;
-    boolean serves, leaves, mayStop;
+    boolean serves, leaves, mayStop, leadsOthers;
     private final BrokerNode broker;
     /** The AlterPartition request in flight. */
     private AbstractRequest alter;
     private ControllerRequestCompletionHandler onAltered;
     private String awaited;
     private int age;
-    private boolean lacksEpoch;
+    private boolean lacksEpoch, hasFailed;
 
     final NodeToControllerChannelManager channel = proxy(NodeToControllerChannelManager.class, it -> {
         alter = ((AbstractRequest.Builder<?>) it[0]).build();
         onAltered = (ControllerRequestCompletionHandler) it[1];
-        sendAlter("");
+        sendAlter(hasFailed ? ", again after an error" : "");
     });
 
     ControllerLink(BrokerNode broker) { this.broker = broker; }
@@ -53,10 +54,11 @@ final class ControllerLink {
                 .put("lostIn", broker.disk.lostIn).put("stoppedIn", stoppedIn);
         } else {
             String summary = leaves ? "shutting down" : serves ? "running" : isCaughtUp() ? "ready" : "starting";
-            broker.step.send(Step.CONTROLLER, "BrokerHeartbeat", summary, incarnation + "@" + offset)
+            var body = broker.step.send(Step.CONTROLLER, "BrokerHeartbeat", summary, incarnation + "@" + offset)
                 .put("incarnation", incarnation)
                 .put("epoch", epoch).put("offset", offset).put("ready", isCaughtUp()).put("serves", serves)
                     .put("leaves", leaves);
+            if (leadsOthers) body.put("leadsOthers", true);
         }
     }
 
@@ -76,6 +78,7 @@ final class ControllerLink {
                 return;
             }
             alter = null;
+            hasFailed = step.body.get("error").asInt() == Errors.UNKNOWN_SERVER_ERROR.code();
             onAltered.onComplete(step.asResponse(new AlterPartitionResponse(Step.read(new AlterPartitionResponseData(),
                 step.body))));
         }
@@ -84,6 +87,7 @@ final class ControllerLink {
     private void sendAlter(String remark) {
         awaited = broker.nextCorrelation();
         age = 0;
+        broker.step.reach(Situation.FAILED_ISR_CHANGE, hasFailed);
         var it = ((AlterPartitionRequestData) alter.data()).topics().get(0).partitions().get(0);
         var isr = it.newIsrWithEpochs().stream().map(member -> member.brokerId()).toList();
         String summary = "ISR " + isr + ", partition epoch " + it.partitionEpoch();

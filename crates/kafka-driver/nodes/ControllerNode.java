@@ -38,6 +38,8 @@ final class ControllerNode implements Host.Node {
     private final int[][] latestRequest = new int[9][2];
     /** Number of records after the last change of the minimum. */
     int configured;
+    /** Whether the next AlterPartition request fails, without an effect. */
+    private boolean failsNext;
 
     ControllerNode(Settings settings) {
         this.settings = settings;
@@ -69,7 +71,9 @@ final class ControllerNode implements Host.Node {
                 log = new MetadataLog(log.records);
                 settings.ids().forEach(id -> step.setTimer(SESSION + id, SESSION_TICKS));
                 step.reach(Situation.FAILOVER, true);
+                step.check("operator-requests", log.partition().equals(former), () -> "a failover changes the partition");
             }
+            case "fail-isr-change" -> failsNext = true;
             default -> {
                 if (step.isAction()) operator.act(step);
                 else fence(Integer.parseInt(step.name.substring(SESSION.length())));
@@ -125,12 +129,17 @@ final class ControllerNode implements Host.Node {
         if (log.cluster.registration(id).inControlledShutdown() && !body.get("leaves").asBoolean()) {
             revived.add(body.get("epoch").asLong());
         }
+        log.leadsOthers = body.has("leadsOthers");
         try {
             var reply = log.heartbeat(new BrokerHeartbeatRequestData().setBrokerId(id).setBrokerEpoch(body.get("epoch")
                 .asLong())
                 .setCurrentMetadataOffset(offset).setWantFence(!body.get("ready").asBoolean())
                     .setWantShutDown(body.get("leaves").asBoolean()));
             step.setTimer(SESSION + id, SESSION_TICKS);
+            if (body.get("leaves").asBoolean()) {
+                step.check("operator-requests", !log.cluster.isActive(id),
+                    () -> "node-" + id + " asks to shut down, but stays active");
+            }
             // Other responses have no effect on a broker.
             if (reply.shouldShutDown() ? body.get("leaves").asBoolean() : !reply.isFenced() && !body.get("serves")
                     .asBoolean()) {
@@ -148,6 +157,10 @@ final class ControllerNode implements Host.Node {
         if (Arrays.compare(number, latestRequest[step.from()]) > 0) latestRequest[step.from()] = number;
         else if (settings.has("ordered-isr-requests")) return;
         try {
+            if (failsNext) {
+                failsNext = false;
+                throw Errors.UNKNOWN_SERVER_ERROR.exception();
+            }
             var request = Step.read(new AlterPartitionRequestData(), step.body);
             var data = log.commit(log.replication.alterPartition(MetadataLog.context(step.version()), request));
             var it = data.topics().get(0).partitions().get(0);
@@ -155,6 +168,9 @@ final class ControllerNode implements Host.Node {
             step.respond(step, it.errorCode() == 0 ? accepted : Errors.forCode(it.errorCode()).name(), data)
                 .put("error", it.errorCode()).put("configured", configured);
             step.reach(Situation.REFUSED_ISR, it.errorCode() != 0);
+            var proposed = request.topics().get(0).partitions().get(0).newIsrWithEpochs();
+            step.reach(Situation.STOPPING_PROPOSED, it.errorCode() == Errors.INELIGIBLE_REPLICA.code()
+                && proposed.stream().anyMatch(member -> log.cluster.inControlledShutdown(member.brokerId())));
             step.feature("error " + it.errorCode());
         } catch (ApiException refused) {
             Errors error = Errors.forException(refused);

@@ -94,7 +94,9 @@ final class Fetcher implements BlockingSend {
     @Override public ClientResponse sendRequest(AbstractRequest.Builder<? extends AbstractRequest> builder) {
         if (taken < responses.size()) return responses.get(taken++);
         ask(builder.build());
-        throw new NotLeaderOrFollowerException("there is no response yet");
+        var ours = new NotLeaderOrFollowerException("there is no response yet");
+        ours.setStackTrace(new Throwable().getStackTrace());
+        throw ours;
     }
 
     private void ask(AbstractRequest request) {
@@ -132,11 +134,21 @@ final class Fetcher implements BlockingSend {
         thread.doWork();
     }
 
+    /** The case of KIP-279: the leader's end of an epoch is not where the logs begin to differ. */
+    private void noteDivergence(Step step) {
+        var response = (FetchResponseData) responses.get(0).responseBody().data();
+        var diverging = response.responses().get(0).partitions().get(0).divergingEpoch();
+        Entries entries = broker.disk.entries;
+        long end = Math.min(diverging.endOffset(), entries.end);
+        step.reach(Situation.EARLIER_DIVERGENCE, end > 0 && entries.epochAt(end - 1) > diverging.epoch());
+    }
+
     void resume(Step step) throws IOException {
         if (!step.correlation().equals(awaited)) return;
         responses.add(step.asResponse(step.name.equals("FetchResponse")
             ? make(FetchResponse.class, Step.read(new FetchResponseData(), step.body))
             : new ListOffsetsResponse(Step.read(new ListOffsetsResponseData(), step.body))));
+        if (responses.size() == 1) noteDivergence(step);
         awaited = null;
         taken = 0;
         backsOff = step.body.get("error").asInt() != 0;

@@ -37,7 +37,8 @@ final class Hello {
                 "help": "the HW does not wait for a fenced, stopping or silent follower outside the ISR, and a \
             lagging member is removed"},
                {"name": "prompt-answers",
-                "help": "a waiting producer, follower or consumer is answered as soon as it can be"},
+                "help": "a waiting producer, follower or consumer is answered as soon as it can be, and acks=1 \
+            needs no minimum"},
                {"name": "active-leader",
                 "help": "the leader is neither fenced nor stopping, and there is one if any replica could lead"},
                {"name": "eligible-replicas",
@@ -46,6 +47,7 @@ final class Hello {
                {"name": "operator-requests",
                 "help": "a valid request of an operator has its effect, and an invalid one has none"}],
              "replica": {"actions": [{"name": "shut-down", "needs": "operator"},
+                                     {"name": "shut-down-busy", "needs": "operator"},
                                      {"name": "roll", "needs": "operator"},
                                      {"name": "delete-records", "needs": "operator"},
                                      {"name": "delete-one-record", "needs": "operator"},
@@ -57,6 +59,7 @@ final class Hello {
                                         {"name": "cancel-reassignment", "needs": "operator"},
                                         {"name": "change-min-insync", "needs": "operator"},
                                         {"name": "ask-wrongly", "needs": "operator"},
+                                        {"name": "fail-isr-change", "needs": "operator"},
                                         {"name": "fail-over", "needs": "operator"}]},
              "options": [
                {"name": "settings", "default": "varied",

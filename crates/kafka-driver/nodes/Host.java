@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.slf4j.LoggerFactory;
@@ -125,6 +126,11 @@ public final class Host {
     private JsonNode failure(Throwable thrown) {
         thrown.printStackTrace();
         thrown = rootCause(thrown);
+        String failed = thrown.toString().replaceAll(Pattern.quote(scratch.toString()) + ".\\d+", "");
+        // Kafka gives these no stack trace. Ours have one.
+        if (thrown instanceof ApiException && thrown.getStackTrace().length == 0) {
+            return Step.JSON.createObjectNode().put("failed", failed);
+        }
         var place = Arrays.stream(thrown.getStackTrace()).filter(it -> it.getClassName().contains("kafka."))
             .findFirst();
         if (thrown instanceof LinkageError || thrown instanceof VirtualMachineError
@@ -133,6 +139,6 @@ public final class Host {
         }
         ObjectNode answer = Step.JSON.createObjectNode()
             .put("at", place.get().getFileName() + ", line " + place.get().getLineNumber());
-        return answer.put("failed", thrown.toString().replaceAll(Pattern.quote(scratch.toString()) + ".\\d+", ""));
+        return answer.put("failed", failed);
     }
 }

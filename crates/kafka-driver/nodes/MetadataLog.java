@@ -57,6 +57,8 @@ final class MetadataLog {
     /** Whether to undo the election of a fenced broker, which is KAFKA-19522. */
     boolean electsUnfenced;
     boolean forgetsRemoved;
+    /** Whether the broker of the current heartbeat counts as the leader of some other partition. */
+    boolean leadsOthers;
 
     static MetadataLog initial(Settings settings) { return INITIAL.computeIfAbsent(settings, MetadataLog::new); }
 
@@ -74,6 +76,7 @@ final class MetadataLog {
         replication = new ReplicationControlManager.Builder().setSnapshotRegistry(registry)
             .setConfigurationControl(configs)
             .setClusterControl(cluster).setFeatureControl(features).build();
+        pretendOtherPartitions(registry);
         commit(ControllerResult.of(earlier, null));
         cluster.activate();
     }
@@ -101,6 +104,21 @@ final class MetadataLog {
         for (String name : List.of(Settings.MIN_INSYNC, Settings.UNCLEAN, Settings.FLUSH)) configure(name,
             settings.values().get(name));
     }
+
+    /** Only a broker that leads some partition enters a controlled shutdown. Any other is fenced at once. */
+    private void pretendOtherPartitions(SnapshotRegistry registry) {
+        try {
+            Reflection.set(replication, "brokersToIsrs", new BrokersToIsrs(registry) {
+                @Override boolean hasLeaderships(int id) {
+                    return super.hasLeaderships(id) || leadsOthers && !cluster.inControlledShutdown(id);
+                }
+            });
+        } catch (IllegalAccessException refused) {
+            throw new LinkageError(refused.toString());
+        }
+    }
+
+    int effectiveMinimum() { return call(replication, "getTopicEffectiveMinIsr", PARTITION.topic()); }
 
     static ControllerRequestContext context(short version) {
         return new ControllerRequestContext(new RequestHeaderData().setRequestApiVersion(version),

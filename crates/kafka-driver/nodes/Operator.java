@@ -46,8 +46,7 @@ final class Operator {
         var ids = controller.settings.ids();
         int peer = step.line.path("peer").asInt();
         switch (step.name) {
-            case "elect-preferred" ->
-                    ask(step, Situation.ELECTS, log.replication.maybeBalancePartitionLeaders());
+            case "elect-preferred" -> electPreferred(step);
             case "reassign" -> {
                 var replicas = new ArrayList<>(ids);
                 Collections.rotate(replicas, 1 - peer);
@@ -66,6 +65,27 @@ final class Operator {
         }
     }
 
+    private void electPreferred(Step step) {
+        MetadataLog log = controller.log;
+        var before = log.partition();
+        int first = before.replicas[0];
+        boolean canLead = Replicas.contains(before.isr, first) && log.cluster.isActive(first);
+        if (ask(step, Situation.ELECTS, log.replication.maybeBalancePartitionLeaders())
+                && canLead) {
+            var after = log.partition();
+            // The same record may complete a reassignment that removes it.
+            boolean isRemoved = !Replicas.contains(after.replicas, first);
+            require(
+                    step,
+                    after.leader == first || isRemoved,
+                    "node-" + first + " is preferred and in the ISR, but is not elected");
+        }
+    }
+
+    private static void require(Step step, boolean holds, String violation) {
+        step.check("operator-requests", holds, () -> violation);
+    }
+
     private void reassignWithout(Step step, List<Integer> all, int peer) {
         var others = all.stream().filter(id -> id != peer).toList();
         if (others.size() >= controller.settings.minimum()) {
@@ -78,6 +98,13 @@ final class Operator {
         boolean isAlone = !isMoving(controller.log.partition());
         if (ask(step, Situation.REASSIGNS, reassignment(replicas))) {
             target = isAlone ? replicas : null;
+            var after = controller.log.partition();
+            var staying =
+                    Replicas.toList(Replicas.copyWithout(after.replicas, after.removingReplicas));
+            require(
+                    step,
+                    !isAlone || staying.equals(replicas),
+                    "the reassignment to " + replicas + " leads to the replicas " + staying);
         }
     }
 
@@ -86,6 +113,13 @@ final class Operator {
         if (ask(step, List.of(), reassignment(null))) {
             boolean isCancelled = isMoving(before) && !isMoving(controller.log.partition());
             step.reach(Situation.CANCELLATION, isCancelled);
+            boolean isClean = Replicas.copyWithout(before.isr, before.addingReplicas).length > 0;
+            if (isMoving(before) && isClean) {
+                require(
+                        step,
+                        isCancelled,
+                        "a former replica is in the ISR, but the reassignment is not cancelled");
+            }
             if (isCancelled && target != null) {
                 target =
                         Replicas.toList(
@@ -111,6 +145,11 @@ final class Operator {
                     Situation.LOWERS_MINIMUM,
                     hasRaisedMinimum && log.partition().isr.length == other);
             hasRaisedMinimum = !hasRaisedMinimum;
+            int effective = log.effectiveMinimum();
+            require(
+                    step,
+                    effective == Math.min(other, log.partition().replicas.length),
+                    "the minimum is set to " + other + ", but the controller uses " + effective);
             controller.configured = log.records.size();
         }
     }
@@ -147,10 +186,7 @@ final class Operator {
     }
 
     private static void mustRefuse(Step step, String request, ControllerResult<?> result) {
-        step.check(
-                "operator-requests",
-                result.records().isEmpty(),
-                () -> "the controller accepts " + request);
+        require(step, result.records().isEmpty(), "the controller accepts " + request);
     }
 
     /** Null cancels the running one. */

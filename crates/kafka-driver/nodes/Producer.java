@@ -105,6 +105,15 @@ final class Producer {
                     Step step = broker.step;
                     waiting.remove((Integer) value);
                     step.feature("produce " + response.error);
+                    if (isWeak) {
+                        step.check(
+                                "prompt-answers",
+                                response.error != Errors.NOT_ENOUGH_REPLICAS,
+                                () ->
+                                        "v"
+                                                + value
+                                                + " has acks=1, but is refused for too few replicas");
+                    }
                     // After any other error, the record may be in the log.
                     boolean isRefused =
                             response.error == Errors.NOT_ENOUGH_REPLICAS

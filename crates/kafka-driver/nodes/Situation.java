@@ -31,7 +31,12 @@ enum Situation {
     REPLICAS_WITH_UNCOMMITTED("a leader with uncommitted records learns new replicas"),
     DELETION_OF_UNCOMMITTED("the deletion of uncommitted records is asked for"),
     WAITING_CONSUMER("a consumer that waits at a follower gets a record"),
-    CHANGED_RESPONSE("the records of a response are replaced before it is sent");
+    CHANGED_RESPONSE("the records of a response are replaced before it is sent"),
+    EARLIER_DIVERGENCE("a follower diverges before the leader's end of an epoch"),
+    LEADS_AGAIN("a leader learns that it leads again, after an epoch that it has missed"),
+    STOPPING_FETCHES("a stopping broker outside the ISR has caught up"),
+    STOPPING_PROPOSED("the controller refuses to add a stopping broker to the ISR"),
+    FAILED_ISR_CHANGE("a leader asks for a change of the ISR again, after an error");
 
     /** Each kind of request in the states of {@link Operator#ask}. */
     static final List<Situation> ELECTS =

@@ -1,5 +1,6 @@
 package org.slf4j.impl;
 
+import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.ILoggerFactory;
@@ -14,6 +15,12 @@ public final class StaticLoggerBinder {
 
     public String getLoggerFactoryClassStr() { return "highwater"; }
 
+    private static StackTraceElement[] framesAboveLogging() {
+        return Arrays.stream(new Throwable().getStackTrace())
+            .filter(frame -> !frame.getMethodName().startsWith("error"))
+            .toArray(StackTraceElement[]::new);
+    }
+
     public ILoggerFactory getLoggerFactory() {
         return name -> new SubstituteLogger(name, null, true) {
             @Override public boolean isErrorEnabled() { return true; }
@@ -24,6 +31,10 @@ public final class StaticLoggerBinder {
 
             @Override public void error(String text, Object... arguments) {
                 var line = MessageFormatter.arrayFormat(text, arguments);
+                // An ApiException has no stack trace, so it gets that of the code which logs it.
+                if (line.getThrowable() != null && line.getThrowable().getStackTrace().length == 0) {
+                    line.getThrowable().setStackTrace(framesAboveLogging());
+                }
                 if (line.getThrowable() == null) error(line.getMessage());
                 else ERRORS.add(line.getThrowable());
             }
