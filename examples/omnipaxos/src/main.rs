@@ -146,6 +146,8 @@ impl LogNode for Replica {
 
 fn main() -> ExitCode {
     let nodes = Nodes::<Replica>::replayed(3, Omni { snapshots: 1, batch: 1 })
+        .varying("snapshots", [0])
+        .varying("batch", [2, 4])
         .with_log_invariants()
         .without_reads()
         .serving_under_load()

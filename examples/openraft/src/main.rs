@@ -27,6 +27,10 @@ model! {
     pub struct Openraft {
         /// The storage delays a purge until the snapshot that replaces the entries is written.
         purge_after_snapshot: bool,
+        /// A node takes a snapshot after this number of entries; with 0, only on command.
+        snapshot_every: u64 = 0..=1000,
+        /// Number of entries that stay in the log although a snapshot has them.
+        kept_entries: u64 = 0..=1000,
     }
 }
 
@@ -74,8 +78,11 @@ impl Service for Replica {
             election_timeout_min: timeout,
             election_timeout_max: timeout + 1,
             max_payload_entries: [1, 2, 300][(seed >> 32) as usize % 3],
-            snapshot_policy: SnapshotPolicy::Never,
-            max_in_snapshot_log_to_keep: 0,
+            snapshot_policy: match rules.snapshot_every {
+                0 => SnapshotPolicy::Never,
+                entries => SnapshotPolicy::LogsSinceLast(entries),
+            },
+            max_in_snapshot_log_to_keep: rules.kept_entries,
             ..DEFAULTS.clone()
         };
         let (is_new, machine) = (disk.read(Stored::is_empty), Machine::on(disk.clone()));
@@ -178,8 +185,11 @@ impl LogService for Replica {
 }
 
 fn main() -> ExitCode {
-    let nodes = Nodes::<Tokio<Replica>>::replayed(7, Openraft { purge_after_snapshot: false })
+    let defaults = Openraft { purge_after_snapshot: false, snapshot_every: 0, kept_entries: 0 };
+    let nodes = Nodes::<Tokio<Replica>>::replayed(7, defaults)
         .with_sizes_from(3)
+        .varying("snapshot_every", [8])
+        .varying("kept_entries", [2])
         .with_state_machine(<[Value]>::to_vec)
         .catching_up_without_writes()
         .serving_under_load()

@@ -7,15 +7,15 @@
 //! cargo run --release -- search
 //! cargo run --release -- search --forward-reads-once 1
 //! cargo run --release -- search --forward-reads-once 1 --without sync-before-answering
-//! cargo run --release -- search --forward-reads-once 1 --members 2 --snapshots 1 --pre-vote 1 --check-quorum 1
+//! cargo run --release -- search --forward-reads-once 1 --members 2
 //! ```
 
 mod disk;
+mod members;
 
 use disk::{Applied, Disk};
 use highwater::{nodes::*, prelude::*};
-use protobuf::Message as _;
-use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message, MessageType};
+use raft::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft::{Config, RawNode, ReadOnlyOption, SnapshotStatus, StateRole};
 use slog::{Discard, Logger, o};
 
@@ -35,6 +35,10 @@ model! {
         check_quorum: u8 = 0..=1,
         /// 1: a leader reads without asking anybody, and clocks do not drift. It implies check-quorum.
         lease_reads: u8 = 0..=1,
+        /// 1: small limits of messages, of appends in flight and of uncommitted bytes; 2: appends are batched too.
+        limits: u8 = 0..=2,
+        /// 1: members change through a joint configuration.
+        joint: u8 = 0..=1,
     }
 }
 
@@ -59,8 +63,11 @@ fn id(number: &u64) -> Id {
     Id::new(*number as usize - 1)
 }
 
-/// A new leader's empty entry and a change of membership have fewer bytes.
+/// `None` for a change of members, and for a new leader's empty entry.
 fn value(entry: &Entry) -> Option<Value> {
+    if entry.entry_type != EntryType::EntryNormal {
+        return None;
+    }
     Some(Value::new(usize::from_le_bytes(entry.data.as_ref().try_into().ok()?)))
 }
 
@@ -83,12 +90,15 @@ impl Node for Replica {
         Action::WithPeer("transfer"),
         Action::WithPeer("toggle"),
         Action::Alone("snapshot"),
+        Action::WithPeer("unreachable"),
+        Action::WithPeer("throttle"),
     ];
 
     fn has_action(config: &RaftRs, action: &str) -> bool {
         match action {
             "toggle" => config.members > 0,
             "snapshot" => config.snapshots > 0,
+            "unreachable" | "throttle" => config.limits > 0,
             _ => true,
         }
     }
@@ -104,7 +114,7 @@ impl Node for Replica {
         });
         let (options, applied) = (io.config(), disk.snapshot.clone());
         let has_lease = options.lease_reads == 1;
-        let config = Config {
+        let mut config = Config {
             id: number(io.id()),
             heartbeat_tick: 1,
             election_tick: ELECTION_TICKS,
@@ -118,6 +128,12 @@ impl Node for Replica {
             },
             ..Config::default()
         };
+        if options.limits > 0 {
+            config.max_size_per_msg = 48;
+            config.max_inflight_msgs = 3;
+            config.max_uncommitted_size = 256;
+            config.batch_append = options.limits == 2;
+        }
         // The crate takes all that it reads for durable, and a crash may have left unsynced writes.
         io.sync();
         let raw = RawNode::new(&config, disk, &Logger::root(Discard, o!()))
@@ -187,6 +203,11 @@ impl Node for Replica {
             "transfer" => self.raw.transfer_leader(number(peer)),
             "toggle" if self.raw.raft.state == StateRole::Leader => self.toggle(peer, io),
             "snapshot" => self.compact(io),
+            "unreachable" => self.raw.report_unreachable(number(peer)),
+            "throttle" => {
+                let window = 2 + self.applied.index as usize % 3;
+                self.raw.raft.adjust_max_inflight_msgs(number(peer), window);
+            }
             _ => {}
         }
         self.advance(io);
@@ -194,19 +215,6 @@ impl Node for Replica {
 }
 
 impl Replica {
-    /// Takes a node's vote, or gives it back.
-    fn toggle(&mut self, node: Id, io: &Io<Self>) {
-        let (voters, node_id) = (&self.applied.members.voters, number(node));
-        let change_type = match io.config().members {
-            _ if !voters.contains(&node_id) => ConfChangeType::AddNode,
-            level if voters.len() == 1 || level == 1 && node == io.id() => return,
-            3 => ConfChangeType::RemoveNode,
-            _ => ConfChangeType::AddLearnerNode,
-        };
-        let change = ConfChange { node_id, change_type, ..ConfChange::default() };
-        let _ = self.raw.propose_conf_change(Vec::new(), change);
-    }
-
     fn compact(&mut self, io: &mut Io<Self>) {
         self.raw.mut_store().compact(self.applied.clone());
         io.save(self.raw.store().clone());
@@ -222,17 +230,8 @@ impl Replica {
 
     fn apply(&mut self, entry: &Entry, io: &mut Io<Self>) {
         (self.applied.index, self.applied.term) = (entry.index, entry.term);
-        if entry.entry_type == EntryType::EntryConfChange {
-            // A node that forgot this commit would count by voters that are two changes old.
-            io.sync();
-            let change =
-                ConfChange::parse_from_bytes(&entry.data).expect("the crate has written it");
-            self.applied.members = self.raw.apply_conf_change(&change).expect("a voter is left");
-            // A node ignores a snapshot in which it is no member.
-            if change.change_type == ConfChangeType::AddNode && self.raw.store().snapshot.index > 0
-            {
-                self.compact(io);
-            }
+        if entry.entry_type != EntryType::EntryNormal {
+            self.change_members(entry, io);
         } else if let Some(value) = value(entry) {
             self.applied.values.push(value);
             io.answer(Request::Write(value), Answer::Done);
@@ -288,12 +287,14 @@ impl LogNode for Replica {
         let (raft, Disk { snapshot, entries, .. }) = (&self.raw.raft, self.raw.store());
         let Applied { index, members, values, .. } = &self.applied;
         let entries = entries.iter().map(|entry| (entry.term, value(entry)));
-        LogView::new(raft.term, entries, raft.raft_log.committed as usize)
+        let view = LogView::new(raft.term, entries, raft.raft_log.committed as usize)
             .leading(raft.state == StateRole::Leader)
             .after_snapshot(snapshot.term, snapshot.index as usize)
             .with_applied(*index as usize, values.clone())
             .with_voters(members.voters.iter().map(id))
-            .with_learners(members.learners.iter().map(id))
+            .with_learners(members.learners.iter().map(id));
+        let outgoing = &members.voters_outgoing;
+        if outgoing.is_empty() { view } else { view.with_voters(outgoing.iter().map(id)) }
     }
 
     /// A forwarded read has no term.
@@ -311,9 +312,18 @@ fn main() -> ExitCode {
         pre_vote: 0,
         check_quorum: 0,
         lease_reads: 0,
+        limits: 0,
+        joint: 0,
     };
     let nodes = Nodes::<Replica>::replayed(5, rules)
         .with_sizes_from(3)
+        // Leases, and the other values of `members`, have known bugs.
+        .varying("members", [1])
+        .varying("joint", [1])
+        .varying("snapshots", [1])
+        .varying("pre_vote", [1])
+        .varying("check_quorum", [1])
+        .varying("limits", [1, 2])
         .with_state_machine(<[Value]>::to_vec)
         .serving_while_down(Limit::Minority)
         .catching_up_without_writes()
