@@ -28,7 +28,7 @@ func main() {
 			{Name: "sync_commit_of_change", Help: "A node syncs its commit index before it applies a change of members."},
 		},
 		Options: []highwater.Option{
-			highwater.Number{Name: "members", Max: 3, Help: "1: followers become learners and voters again; 2: leaders too; 3: nodes are removed"}.Values(1),
+			highwater.Number{Name: "members", Max: 4, Help: "1: followers become learners and voters again; 2: leaders too; 3: nodes are removed; 4: as 1, but two voters stay"}.Values(keepTwoVoters),
 			highwater.Number{Name: "spare_voters", Max: 2, Help: "A change leaves more voters than this"},
 			highwater.Number{Name: "joint", Max: 1, Help: "1: two nodes change at once"}.Values(1),
 			highwater.Number{Name: "step_down", Max: 1, Help: "1: StepDownOnRemoval"},

@@ -14,6 +14,7 @@ const (
 	demoteFollowers = 1 + iota
 	demoteAny
 	removeAny
+	keepTwoVoters // A sole voter has known bugs.
 )
 
 // toggle takes a node's vote, or gives it back. A removed node never returns, as the library demands.
@@ -27,6 +28,7 @@ func (n *node) toggle(peer uint64) {
 		case slices.Contains(n.applied.Learners, id):
 			text, voters = text+fmt.Sprintf(" v%d", id), voters+1
 		case !slices.Contains(n.applied.Voters, id) || level == demoteFollowers && id == n.id:
+		case level == keepTwoVoters && (id == n.id || voters <= 2):
 		case level == removeAny:
 			text, voters = text+fmt.Sprintf(" r%d", id), voters-1
 		default:

@@ -25,8 +25,9 @@ model! {
         sync_before_answering: bool,
         /// 1: a node ignores duplicates of forwarded reads, which works around a bug of the crate.
         forward_reads_once: u8 = 0..=1,
-        /// 1: followers become learners, and voters again; 2: leaders too; 3: nodes are removed instead.
-        members: u8 = 0..=3,
+        /// 1: followers become learners, and voters again; 2: leaders too; 3: nodes are removed instead; 4: as 1, but
+        /// two voters stay.
+        members: u8 = 0..=4,
         /// 1: nodes compact their logs.
         snapshots: u8 = 0..=1,
         /// 1: a candidate asks before it raises its term.
@@ -318,7 +319,7 @@ fn main() -> ExitCode {
     let nodes = Nodes::<Replica>::replayed(5, rules)
         .with_sizes_from(3)
         // Leases, and the other values of `members`, have known bugs.
-        .varying("members", [1])
+        .varying("members", [4])
         .varying("joint", [1])
         .varying("snapshots", [1])
         .varying("pre_vote", [1])

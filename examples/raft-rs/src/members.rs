@@ -15,7 +15,9 @@ impl Replica {
         let node_id = number(node);
         let change_type = match io.config().members {
             _ if !voters.contains(&node_id) => ConfChangeType::AddNode,
-            level if voters.len() == 1 || level == 1 && node == io.id() => return,
+            _ if voters.len() == 1 => return,
+            1 | 4 if node == io.id() => return,
+            4 if voters.len() == 2 => return,
             3 => ConfChangeType::RemoveNode,
             _ => ConfChangeType::AddLearnerNode,
         };
