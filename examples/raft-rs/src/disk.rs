@@ -1,8 +1,9 @@
-//! The disk of a node.
+//! The disk of a node, and how the crate reads it.
 
 use highwater::nodes::Value;
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
+use std::cell::{Cell, RefCell};
 
 /// The state machine after some entries.
 #[derive(Clone, Debug, Default)]
@@ -49,9 +50,20 @@ impl Disk {
     }
 }
 
-impl Storage for Disk {
+/// The disk, with the reads that it could not serve at once.
+#[derive(Default)]
+pub struct Store {
+    pub disk: Disk,
+    /// Whether committed entries are in memory. If not, a leader must wait for them.
+    pub has_cache: bool,
+    pub fetches: RefCell<Vec<GetEntriesContext>>,
+    /// Whether a follower needs a later snapshot than the disk has.
+    pub wants_snapshot: Cell<bool>,
+}
+
+impl Storage for Store {
     fn initial_state(&self) -> Result<RaftState> {
-        Ok(RaftState::new(self.hard_state.clone(), self.snapshot.members.clone()))
+        Ok(RaftState::new(self.disk.hard_state.clone(), self.disk.snapshot.members.clone()))
     }
 
     fn entries(
@@ -59,31 +71,40 @@ impl Storage for Disk {
         low: u64,
         high: u64,
         max_size: impl Into<Option<u64>>,
-        _context: GetEntriesContext,
+        context: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
-        let mut entries = self.entries[self.place(low)?..self.place(high)?].to_vec();
+        let places = self.disk.place(low)?..self.disk.place(high)?;
+        if !self.has_cache && low <= self.disk.hard_state.commit && context.can_async() {
+            self.fetches.borrow_mut().push(context);
+            return Err(Error::Store(StorageError::LogTemporarilyUnavailable));
+        }
+        let mut entries = self.disk.entries[places].to_vec();
         raft::util::limit_size(&mut entries, max_size.into());
         Ok(entries)
     }
 
     fn term(&self, index: u64) -> Result<u64> {
-        if index == self.snapshot.index {
-            return Ok(self.snapshot.term);
+        if index == self.disk.snapshot.index {
+            return Ok(self.disk.snapshot.term);
         }
-        let entry = self.entries.get(self.place(index)?);
+        let entry = self.disk.entries.get(self.disk.place(index)?);
         entry.map(|entry| entry.term).ok_or(Error::Store(StorageError::Unavailable))
     }
 
     fn first_index(&self) -> Result<u64> {
-        Ok(self.snapshot.index + 1)
+        Ok(self.disk.snapshot.index + 1)
     }
 
     fn last_index(&self) -> Result<u64> {
-        Ok(self.snapshot.index + self.entries.len() as u64)
+        Ok(self.disk.snapshot.index + self.disk.entries.len() as u64)
     }
 
-    fn snapshot(&self, _request_index: u64, _to: u64) -> Result<Snapshot> {
-        let Applied { index, term, members, values } = &self.snapshot;
+    fn snapshot(&self, request_index: u64, _to: u64) -> Result<Snapshot> {
+        let Applied { index, term, members, values } = &self.disk.snapshot;
+        if *index < request_index {
+            self.wants_snapshot.set(true);
+            return Err(Error::Store(StorageError::SnapshotTemporarilyUnavailable));
+        }
         let data = values.iter().flat_map(|value| (value.index() as u16).to_le_bytes()).collect();
         let mut snapshot = Snapshot { data, ..Snapshot::default() };
         let meta = snapshot.mut_metadata();

@@ -13,7 +13,7 @@
 mod disk;
 mod members;
 
-use disk::{Applied, Disk};
+use disk::{Applied, Disk, Store};
 use highwater::{nodes::*, prelude::*};
 use raft::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft::{Config, RawNode, ReadOnlyOption, SnapshotStatus, StateRole};
@@ -28,8 +28,8 @@ model! {
         /// 1: followers become learners, and voters again; 2: leaders too; 3: nodes are removed instead; 4: as 1, but
         /// two voters stay.
         members: u8 = 0..=4,
-        /// 1: nodes compact their logs.
-        snapshots: u8 = 0..=1,
+        /// 1: nodes compact their logs; 2: followers also ask for snapshots.
+        snapshots: u8 = 0..=2,
         /// 1: a candidate asks before it raises its term.
         pre_vote: u8 = 0..=1,
         /// 1: a leader without a quorum steps down, and its followers ignore candidates.
@@ -38,13 +38,21 @@ model! {
         lease_reads: u8 = 0..=1,
         /// 1: small limits of messages, of appends in flight and of uncommitted bytes; 2: appends are batched too.
         limits: u8 = 0..=2,
-        /// 1: members change through a joint configuration.
-        joint: u8 = 0..=1,
+        /// 1: members change through a joint configuration; 2: that lasts until the next command.
+        joint: u8 = 0..=2,
+        /// 1: a leader waits for its disk before it sends committed entries.
+        async_fetch: u8 = 0..=1,
+        /// 1: a commit needs two groups, and each node is one.
+        group_commit: u8 = 0..=1,
+        /// 1: a node with a higher number has a higher priority in elections; 2: only from term 1 on.
+        priorities: u8 = 0..=2,
+        /// 1: a leader sends no message only to announce a commit.
+        skip_bcast_commit: u8 = 0..=1,
     }
 }
 
 struct Replica {
-    raw: RawNode<Disk>,
+    raw: RawNode<Store>,
     /// The number that the crate has given to the last unsynced write, and the messages that wait for the sync.
     unsynced: Option<(u64, Vec<Message>)>,
     applied: Applied,
@@ -93,12 +101,14 @@ impl Node for Replica {
         Action::Alone("snapshot"),
         Action::WithPeer("unreachable"),
         Action::WithPeer("throttle"),
+        Action::Alone("request-snapshot"),
     ];
 
     fn has_action(config: &RaftRs, action: &str) -> bool {
         match action {
             "toggle" => config.members > 0,
             "snapshot" => config.snapshots > 0,
+            "request-snapshot" => config.snapshots == 2,
             "unreachable" | "throttle" => config.limits > 0,
             _ => true,
         }
@@ -127,6 +137,7 @@ impl Node for Replica {
             } else {
                 ReadOnlyOption::Safe
             },
+            skip_bcast_commit: options.skip_bcast_commit == 1,
             ..Config::default()
         };
         if options.limits > 0 {
@@ -137,7 +148,8 @@ impl Node for Replica {
         }
         // The crate takes all that it reads for durable, and a crash may have left unsynced writes.
         io.sync();
-        let raw = RawNode::new(&config, disk, &Logger::root(Discard, o!()))
+        let store = Store { disk, has_cache: options.async_fetch == 0, ..Store::default() };
+        let raw = RawNode::new(&config, store, &Logger::root(Discard, o!()))
             .expect("the configuration is valid");
         io.set_timer("tick", 6);
         let mut node = Self { raw, unsynced: None, applied, reads: Vec::new(), taken: Vec::new() };
@@ -161,20 +173,10 @@ impl Node for Replica {
     }
 
     fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
-        if timer == "tick" {
-            io.set_timer("tick", 6);
-            // The crate draws each timeout by `rand`. This one depends only on the seed and the term.
-            let drawn = (io.seed() ^ self.raw.raft.term).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
-            self.raw
-                .raft
-                .set_randomized_election_timeout(ELECTION_TICKS + drawn as usize % ELECTION_TICKS);
-            // The transport gives up on a snapshot after one tick.
-            for peer in io.peers().filter(|_| io.config().snapshots == 1) {
-                self.raw.report_snapshot(number(peer), SnapshotStatus::Failure);
-            }
-            self.raw.tick();
-        } else {
-            self.sync(io);
+        match timer {
+            "tick" => self.tick(io),
+            "fetch" => self.fetch(),
+            _ => self.sync(io),
         }
         self.advance(io);
     }
@@ -204,10 +206,12 @@ impl Node for Replica {
             "transfer" => self.raw.transfer_leader(number(peer)),
             "toggle" if self.raw.raft.state == StateRole::Leader => self.toggle(peer, io),
             "snapshot" => self.compact(io),
+            "request-snapshot" => _ = self.raw.request_snapshot(),
             "unreachable" => self.raw.report_unreachable(number(peer)),
             "throttle" => {
                 let window = 2 + self.applied.index as usize % 3;
                 self.raw.raft.adjust_max_inflight_msgs(number(peer), window);
+                self.raw.raft.maybe_free_inflight_buffers();
             }
             _ => {}
         }
@@ -216,9 +220,41 @@ impl Node for Replica {
 }
 
 impl Replica {
+    fn tick(&mut self, io: &mut Io<Self>) {
+        io.set_timer("tick", 6);
+        // The crate draws each timeout by `rand`. This one depends only on the seed and the term.
+        let drawn = (io.seed() ^ self.raw.raft.term).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+        self.raw
+            .raft
+            .set_randomized_election_timeout(ELECTION_TICKS + drawn as usize % ELECTION_TICKS);
+        // The transport gives up on a snapshot after one tick.
+        for peer in io.peers().filter(|_| io.config().snapshots > 0) {
+            self.raw.report_snapshot(number(peer), SnapshotStatus::Failure);
+        }
+        // A snapshot or a change of members makes the crate forget the groups.
+        if io.config().group_commit == 1 {
+            let groups: Vec<_> = io.nodes().map(|node| (number(node), number(node))).collect();
+            self.raw.raft.enable_group_commit(true);
+            self.raw.raft.assign_commit_groups(&groups);
+        }
+        if io.config().priorities == 1 || io.config().priorities == 2 && self.raw.raft.term > 0 {
+            self.raw.set_priority(number(io.id()) as i64);
+        }
+        self.raw.tick();
+    }
+
+    /// Completes the reads for which the crate waits.
+    fn fetch(&mut self) {
+        self.raw.mut_store().has_cache = true;
+        for context in self.raw.store().fetches.take() {
+            self.raw.on_entries_fetched(context);
+        }
+        self.raw.mut_store().has_cache = false;
+    }
+
     fn compact(&mut self, io: &mut Io<Self>) {
-        self.raw.mut_store().compact(self.applied.clone());
-        io.save(self.raw.store().clone());
+        self.raw.mut_store().disk.compact(self.applied.clone());
+        io.save(self.raw.store().disk.clone());
     }
 
     fn sync(&mut self, io: &mut Io<Self>) {
@@ -243,7 +279,8 @@ impl Replica {
     fn advance(&mut self, io: &mut Io<Self>) {
         while self.raw.has_ready() {
             let mut ready = self.raw.ready();
-            let (disk, has_snapshot) = (self.raw.mut_store(), !ready.snapshot().is_empty());
+            let disk = &mut self.raw.mut_store().disk;
+            let has_snapshot = !ready.snapshot().is_empty();
             if has_snapshot {
                 self.applied = ready.snapshot().into();
                 (disk.snapshot, disk.entries) = (self.applied.clone(), Vec::new());
@@ -272,6 +309,12 @@ impl Replica {
             committed.iter().for_each(|entry| self.apply(entry, io));
             self.raw.advance_apply();
         }
+        if self.raw.store().wants_snapshot.take() {
+            self.compact(io);
+        }
+        if !self.raw.store().fetches.borrow().is_empty() {
+            io.set_timer("fetch", 0);
+        }
         let applied = self.applied.index;
         for (read, _) in
             self.reads.extract_if(.., |(_, needed)| needed.is_some_and(|it| it <= applied))
@@ -285,7 +328,8 @@ impl LogNode for Replica {
     const EPOCH: &'static str = "term";
 
     fn log(&self) -> LogView {
-        let (raft, Disk { snapshot, entries, .. }) = (&self.raw.raft, self.raw.store());
+        let raft = &self.raw.raft;
+        let Disk { snapshot, entries, .. } = &self.raw.store().disk;
         let Applied { index, members, values, .. } = &self.applied;
         let entries = entries.iter().map(|entry| (entry.term, value(entry)));
         let view = LogView::new(raft.term, entries, raft.raft_log.committed as usize)
@@ -315,16 +359,24 @@ fn main() -> ExitCode {
         lease_reads: 0,
         limits: 0,
         joint: 0,
+        async_fetch: 0,
+        group_commit: 0,
+        priorities: 0,
+        skip_bcast_commit: 0,
     };
     let nodes = Nodes::<Replica>::replayed(5, rules)
         .with_sizes_from(3)
-        // Leases, and the other values of `members`, have known bugs.
+        // Leases, and the other values of `members`, `snapshots` and `priorities`, have known bugs.
         .varying("members", [4])
-        .varying("joint", [1])
+        .varying("joint", [1, 2])
         .varying("snapshots", [1])
         .varying("pre_vote", [1])
         .varying("check_quorum", [1])
         .varying("limits", [1, 2])
+        .varying("async_fetch", [1])
+        .varying("group_commit", [1])
+        .varying("priorities", [2])
+        .varying("skip_bcast_commit", [1])
         .with_state_machine(<[Value]>::to_vec)
         .serving_while_down(Limit::Minority)
         .catching_up_without_writes()

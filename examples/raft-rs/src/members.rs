@@ -11,6 +11,11 @@ use raft::eraftpb::{
 impl Replica {
     /// Takes a node's vote, or gives it back.
     pub fn toggle(&mut self, node: Id, io: &Io<Self>) {
+        if io.config().joint == 2 && !self.applied.members.voters_outgoing.is_empty() {
+            // An empty change ends the joint configuration.
+            let _ = self.raw.propose_conf_change(Vec::new(), ConfChangeV2::default());
+            return;
+        }
         let voters = &self.applied.members.voters;
         let node_id = number(node);
         let change_type = match io.config().members {
@@ -21,13 +26,14 @@ impl Replica {
             3 => ConfChangeType::RemoveNode,
             _ => ConfChangeType::AddLearnerNode,
         };
-        if io.config().joint == 1 {
+        if io.config().joint > 0 {
             let only = ConfChangeSingle { node_id, change_type, ..ConfChangeSingle::default() };
-            let change = ConfChangeV2 {
-                transition: ConfChangeTransition::Implicit,
-                changes: vec![only].into(),
-                ..ConfChangeV2::default()
+            let transition = match io.config().joint {
+                1 => ConfChangeTransition::Implicit,
+                _ => ConfChangeTransition::Explicit,
             };
+            let change =
+                ConfChangeV2 { transition, changes: vec![only].into(), ..ConfChangeV2::default() };
             let _ = self.raw.propose_conf_change(Vec::new(), change);
         } else {
             let change = ConfChange { node_id, change_type, ..ConfChange::default() };
@@ -50,7 +56,7 @@ impl Replica {
         let has_grown = members.voters.len() > self.applied.members.voters.len();
         self.applied.members = members;
         // A node ignores a snapshot in which it is no member.
-        if has_grown && self.raw.store().snapshot.index > 0 {
+        if has_grown && self.raw.store().disk.snapshot.index > 0 {
             self.compact(io);
         }
     }
