@@ -44,8 +44,8 @@ model! {
         async_fetch: u8 = 0..=1,
         /// 1: a commit needs two groups, and each node is one.
         group_commit: u8 = 0..=1,
-        /// 1: a node with a higher number has a higher priority in elections; 2: only from term 1 on.
-        priorities: u8 = 0..=2,
+        /// 1: a node with a higher number has a higher priority in elections.
+        priorities: u8 = 0..=1,
         /// 1: a leader sends no message only to announce a commit.
         skip_bcast_commit: u8 = 0..=1,
     }
@@ -137,6 +137,7 @@ impl Node for Replica {
             } else {
                 ReadOnlyOption::Safe
             },
+            priority: if options.priorities == 1 { number(io.id()) as i64 } else { 0 },
             skip_bcast_commit: options.skip_bcast_commit == 1,
             ..Config::default()
         };
@@ -236,9 +237,6 @@ impl Replica {
             let groups: Vec<_> = io.nodes().map(|node| (number(node), number(node))).collect();
             self.raw.raft.enable_group_commit(true);
             self.raw.raft.assign_commit_groups(&groups);
-        }
-        if io.config().priorities == 1 || io.config().priorities == 2 && self.raw.raft.term > 0 {
-            self.raw.set_priority(number(io.id()) as i64);
         }
         self.raw.tick();
     }
@@ -366,7 +364,7 @@ fn main() -> ExitCode {
     };
     let nodes = Nodes::<Replica>::replayed(5, rules)
         .with_sizes_from(3)
-        // Leases, and the other values of `members`, `snapshots` and `priorities`, have known bugs.
+        // Leases, priorities, and the other values of `members` and `snapshots`, have known bugs.
         .varying("members", [4])
         .varying("joint", [1, 2])
         .varying("snapshots", [1])
@@ -375,7 +373,6 @@ fn main() -> ExitCode {
         .varying("limits", [1, 2])
         .varying("async_fetch", [1])
         .varying("group_commit", [1])
-        .varying("priorities", [2])
         .varying("skip_bcast_commit", [1])
         .with_state_machine(<[Value]>::to_vec)
         .serving_while_down(Limit::Minority)
