@@ -53,7 +53,9 @@ final class LogDirectory {
         var values = new HashMap<>(Map.of(
             "process.roles", "broker", "node.id", "" + id, "log.dirs", path.toString(),
             "controller.listener.names", "CONTROLLER", "controller.quorum.voters", "0@controller.invalid:1",
-            "log.cleaner.enable", "false", "log.retention.ms", "-1", "log.index.size.max.bytes", "96",
+            "log.cleaner.enable", "false", "log.retention.ms", "-1",
+            // Each saved disk has the indexes, so they are small. As with Kafka's default size, no run must fill one.
+            "log.index.size.max.bytes", "4800",
             "num.recovery.threads.per.data.dir", "1",
             // The fetcher's backoff reads the system's clock, so Fetcher does the waiting.
             "replica.fetch.backoff.ms", "0"));
