@@ -63,7 +63,10 @@ fn a_clean_search_says_what_service_it_has_tested() {
         &search("--stress none --without keep-busy-followers", 0),
         &["NOT TESTED: load, failover"],
     );
-    let busy = search("--without keep-busy-followers", 1);
+    // Drawn cases show this bug too, and only `--keep-going` reports each kind.
+    let kinds = search("--without keep-busy-followers --keep-going --json", 1);
+    require_in_order(&kinds, &["\"groups\"", "\"isr-shrinks-under-load\""]);
+    let busy = search("--without keep-busy-followers --stress load", 1);
     require_in_order(&busy, &["leaves the ISR", "stress load", "PREVENTED BY keep-busy-followers"]);
     run(
         "explore --model isr:distributed --operations write=1 --without keep-busy-followers --stress load",
