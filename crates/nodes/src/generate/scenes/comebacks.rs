@@ -4,7 +4,7 @@
 //! and changes the logs. So whatever the first leader remembers of its followers is wrong when it comes back.
 
 use super::races::TALK;
-use super::{Move, PROGRESS_MAX, Scenes, handover};
+use super::{Move, PROGRESS_MAX, Scenes};
 use crate::generate::rng::pick;
 use crate::summary::Summaries;
 use crate::world::World;
@@ -177,7 +177,8 @@ impl Scenes<'_> {
 
     /// Makes the controller elect `to`, which hears only of that.
     fn plan_decision(&mut self, world: &World, from: Id, to: Id) {
-        let Some(steps) = handover::steps(self.simulator, world, from, to, &mut self.rng) else {
+        let Some(steps) = self.handover.steps(self.simulator, world, from, to, &mut self.rng)
+        else {
             self.plan_reunion(self.side, to);
             return self.moves.push_back(Move::LongTimer(Id::CONTROLLER));
         };

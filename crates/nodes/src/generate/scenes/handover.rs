@@ -5,45 +5,97 @@ use crate::world::{Effects, Simulator, World};
 use crate::{Assignment, Id, Step, step};
 use highwater_base::dice::Dice;
 use highwater_base::panics::caught;
+use std::borrow::Cow;
 
-/// Up to two steps after which the controller has `to` as leader; `None` if there are none, or it does not show its
-/// leader. It prefers steps that leave `from` in the ISR.
-pub(super) fn steps(
-    simulator: Simulator<'_>,
-    world: &World,
-    from: Id,
-    to: Id,
-    rng: &mut Dice,
-) -> Option<Vec<Step>> {
-    if assignment(simulator, world)?.leader == Some(to.into()) {
-        return Some(Vec::new());
-    }
-    let mut plans = plans(simulator, world, to);
-    let mut with_smaller_isr = None;
-    while !plans.is_empty() {
-        let plan = plans.swap_remove(rng.below(plans.len() as u32) as usize);
-        match caught(|| assignment_after(simulator, world, &plan)) {
-            // The search itself reports a panic.
-            Err(_) => return Some(plan),
-            Ok(Some(after)) if after.leader == Some(to.into()) => {
-                if after.isr.contains(from.into()) {
-                    return Some(plan);
-                }
-                with_smaller_isr = Some(plan);
-            }
-            Ok(_) => {}
-        }
-    }
-    with_smaller_isr
+/// The commands that help to elect a chosen node.
+///
+/// Each trial makes a program repeat its controller's steps. In a new cluster there are none, so all commands are tried
+/// there, and later only the useful ones.
+#[derive(Default)]
+pub(super) struct Handover {
+    /// If it is empty, any command may be useful.
+    commands: Vec<Cow<'static, str>>,
 }
 
-/// Each timer and command alone, and each command that names `to` before one that names nobody.
-fn plans(simulator: Simulator<'_>, world: &World, to: Id) -> Vec<Vec<Step>> {
+impl Handover {
+    pub fn of_new_cluster(simulator: Simulator<'_>, world: &World) -> Self {
+        let mut handover = Self::default();
+        let Some(Assignment { leader: Some(leader), isr, .. }) = assignment(simulator, world)
+        else {
+            return handover;
+        };
+        let is_follower = |&node: &Id| leader != node.into() && isr.contains(node.into());
+        let Some(to) = Id::all(simulator.nodes).find(is_follower) else { return handover };
+        for plan in plans(&offered(simulator, world, to)) {
+            let is_useful = match caught(|| assignment_after(simulator, world, &plan)) {
+                Ok(after) => after.is_some_and(|it| it.leader == Some(to.into())),
+                // The search itself must come to a panic, and report it.
+                Err(_) => true,
+            };
+            if is_useful {
+                handover.commands.extend(plan.iter().filter_map(command).cloned());
+            }
+        }
+        handover
+    }
+
+    /// Up to two steps after which the controller has `to` as leader; `None` if there are none, or it does not show its
+    /// leader. It prefers steps that leave `from` in the ISR.
+    pub fn steps(
+        &self,
+        simulator: Simulator<'_>,
+        world: &World,
+        from: Id,
+        to: Id,
+        rng: &mut Dice,
+    ) -> Option<Vec<Step>> {
+        if assignment(simulator, world)?.leader == Some(to.into()) {
+            return Some(Vec::new());
+        }
+        let mut plans = plans(&offered(simulator, world, to));
+        let mut with_smaller_isr = None;
+        while !plans.is_empty() {
+            let plan = plans.swap_remove(rng.below(plans.len() as u32) as usize);
+            if !self.is_useful(&plan) {
+                continue;
+            }
+            match caught(|| assignment_after(simulator, world, &plan)) {
+                // The search itself reports a panic.
+                Err(_) => return Some(plan),
+                Ok(Some(after)) if after.leader == Some(to.into()) => {
+                    if after.isr.contains(from.into()) {
+                        return Some(plan);
+                    }
+                    with_smaller_isr = Some(plan);
+                }
+                Ok(_) => {}
+            }
+        }
+        with_smaller_isr
+    }
+
+    fn is_useful(&self, plan: &[Step]) -> bool {
+        let mut commands = plan.iter().filter_map(command);
+        self.commands.is_empty() || commands.all(|it| self.commands.contains(it))
+    }
+}
+
+const fn command(step: &Step) -> Option<&Cow<'static, str>> {
+    if let Step::Act { action, .. } = step { Some(action) } else { None }
+}
+
+/// The controller's timers, and its commands that name `to` or nobody.
+fn offered(simulator: Simulator<'_>, world: &World, to: Id) -> Vec<Step> {
     let mut offered = Vec::new();
     world.offer_kind(simulator, step::TIMEOUT, &mut offered);
     world.offer_kind(simulator, step::ACT, &mut offered);
     offered.retain(|it| it.node() == Some(Id::CONTROLLER));
     offered.retain(|it| !matches!(it, Step::Act { peer: Some(other), .. } if *other != to));
+    offered
+}
+
+/// Each step alone, and each command that names a node before one that names nobody.
+fn plans(offered: &[Step]) -> Vec<Vec<Step>> {
     let mut plans: Vec<_> = offered.iter().map(|it| vec![it.clone()]).collect();
     for first in offered.iter().filter(|it| matches!(it, Step::Act { peer: Some(_), .. })) {
         for second in offered.iter().filter(|it| matches!(it, Step::Act { peer: None, .. })) {

@@ -25,6 +25,7 @@ use crate::summary::Summaries;
 use crate::world::{Simulator, World};
 use crate::{Action, Id, Request, Step, step};
 use comebacks::Comeback;
+use handover::Handover;
 use highwater_base::dice::Dice;
 use highwater_engine::collections::Set;
 use highwater_engine::model::Kind;
@@ -100,6 +101,7 @@ pub(super) struct Scenes<'m> {
     holds: Holds,
     race: Race,
     comeback: Option<Comeback>,
+    handover: Handover,
     stragglers: Stragglers,
     strikes: Option<Box<Strikes>>,
     last_action: Option<Action>,
@@ -178,6 +180,7 @@ impl<'m> Scenes<'m> {
             holds: Holds::default(),
             race: Race::default(),
             comeback: None,
+            handover: Handover::default(),
             stragglers: Stragglers::default(),
             strikes: None,
             last_action: None,
@@ -236,6 +239,9 @@ impl<'m> Scenes<'m> {
 
 impl Strategy for Scenes<'_> {
     fn next(&mut self, world: &World) -> Option<Step> {
+        if self.steps == 0 && self.plot() == Plot::Comebacks {
+            self.handover = Handover::of_new_cluster(self.simulator, world);
+        }
         while !self.is_over() {
             if let Some(step) = self.play(world) {
                 return Some(step);
