@@ -9,8 +9,8 @@ use std::borrow::Cow;
 
 /// The commands that help to elect a chosen node.
 ///
-/// Each trial makes a program repeat its controller's steps. In a new cluster there are none, so all commands are tried
-/// there, and later only the useful ones.
+/// Each trial makes a program repeat the steps that its controller has taken. A new controller has taken none, so all
+/// commands are tried on it, and later only the useful ones.
 #[derive(Default)]
 pub(super) struct Handover {
     /// If it is empty, any command may be useful.
@@ -26,7 +26,7 @@ impl Handover {
         };
         let is_follower = |&node: &Id| leader != node.into() && isr.contains(node.into());
         let Some(to) = Id::all(simulator.nodes).find(is_follower) else { return handover };
-        for plan in plans(&offered(simulator, world, to)) {
+        for plan in plans(simulator, world, to) {
             let is_useful = match caught(|| assignment_after(simulator, world, &plan)) {
                 Ok(after) => after.is_some_and(|it| it.leader == Some(to.into())),
                 // The search itself must come to a panic, and report it.
@@ -52,7 +52,7 @@ impl Handover {
         if assignment(simulator, world)?.leader == Some(to.into()) {
             return Some(Vec::new());
         }
-        let mut plans = plans(&offered(simulator, world, to));
+        let mut plans = plans(simulator, world, to);
         let mut with_smaller_isr = None;
         while !plans.is_empty() {
             let plan = plans.swap_remove(rng.below(plans.len() as u32) as usize);
@@ -84,18 +84,13 @@ const fn command(step: &Step) -> Option<&Cow<'static, str>> {
     if let Step::Act { action, .. } = step { Some(action) } else { None }
 }
 
-/// The controller's timers, and its commands that name `to` or nobody.
-fn offered(simulator: Simulator<'_>, world: &World, to: Id) -> Vec<Step> {
+/// Each timer and command alone, and each command that names `to` before one that names nobody.
+fn plans(simulator: Simulator<'_>, world: &World, to: Id) -> Vec<Vec<Step>> {
     let mut offered = Vec::new();
     world.offer_kind(simulator, step::TIMEOUT, &mut offered);
     world.offer_kind(simulator, step::ACT, &mut offered);
     offered.retain(|it| it.node() == Some(Id::CONTROLLER));
     offered.retain(|it| !matches!(it, Step::Act { peer: Some(other), .. } if *other != to));
-    offered
-}
-
-/// Each step alone, and each command that names a node before one that names nobody.
-fn plans(offered: &[Step]) -> Vec<Vec<Step>> {
     let mut plans: Vec<_> = offered.iter().map(|it| vec![it.clone()]).collect();
     for first in offered.iter().filter(|it| matches!(it, Step::Act { peer: Some(_), .. })) {
         for second in offered.iter().filter(|it| matches!(it, Step::Act { peer: None, .. })) {
