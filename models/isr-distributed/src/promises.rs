@@ -6,7 +6,8 @@ use crate::messages::{Message, Partition, Reply};
 
 /// `waited` and `waits` are the last waiting write, before and after new metadata.
 pub fn writes_survive_a_shrink(
-    (before, waited): (Partition, Option<Offset>),
+    before: Partition,
+    waited: Option<Offset>,
     replica: &Replica,
     waits: Option<Offset>,
 ) {

@@ -10,7 +10,9 @@ fn a_search_finds_no_mistake() {
     let model = registration().model;
     let source = &*Nodes::<Broker>::usual_sequences()
         .source(&model, &SequenceOptions { operations: 20..=300, ..Default::default() });
-    let (range, selection, stop) = (0..16_000, model.usual(), Stop::AtFirstViolation);
+    let range = 0..16_000;
+    let selection = model.usual();
+    let stop = Stop::AtFirstViolation;
     let campaign = Campaign { source, seed: 0, range, selection, stop, check_determinism: false };
     let results = campaign.run::<Nodes<Broker>>(|| true, |_| ());
     assert!(results.groups.is_empty(), "{:?}", results.groups);

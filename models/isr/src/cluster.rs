@@ -84,12 +84,13 @@ impl<const HARDENED: bool> Reference for GoldenGroup<HARDENED> {
             let answered = match fields.operation.as_str() {
                 "run_until_idle" => group.run_until_idle().map(|ticks| json!({ "ticks": ticks })),
                 "lease_read" => {
-                    let (node, Bytes(key)): (String, _) =
-                        (fields.take("node")?, fields.take("key")?);
+                    let node: String = fields.take("node")?;
+                    let Bytes(key) = fields.take("key")?;
                     group.lease_read(&node, key).map(|read| Served::from(read).into_golden())
                 }
                 "set_replica_slow" => {
-                    let (node, slow): (String, _) = (fields.take("node")?, fields.take("slow")?);
+                    let node: String = fields.take("node")?;
+                    let slow = fields.take("slow")?;
                     group.set_replica_slow(&node, slow).map(|()| json!({}))
                 }
                 "controller_elect" => {

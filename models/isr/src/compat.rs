@@ -369,7 +369,8 @@ impl Profile {
         }
     }
     pub const fn weights(self) -> Weights {
-        let (mut weights, mut kind) = ([0; Operation::NAMES.len()], 0);
+        let mut weights = [0; Operation::NAMES.len()];
+        let mut kind = 0;
         while kind < weights.len() {
             weights[kind] = Operation::ROWS[kind].mix[self as usize];
             kind += 1;
@@ -402,15 +403,19 @@ mod tests {
     fn an_old_program_configures_and_drives_a_partition() {
         let configuration =
             GroupConfiguration { leader: Some("node-2".into()), ..Default::default() };
-        let (rules, limits) = (Rules::of(Variant::Hardened), configuration.limits_for_engines());
+        let rules = Rules::of(Variant::Hardened);
+        let limits = configuration.limits_for_engines();
         let group = IsrGroup::with_rules(&configuration, rules, limits, Trace::default()).unwrap();
         assert_eq!(group.leader(), "node-2");
         assert_eq!(group.trace().records()[1].event.kind(), "isr_group_created");
         assert_eq!(rules.guards(), Guards::ALL);
         assert!(!Guards::PUBLISHED.has(Guard::from_name("retry-catch-up").unwrap()));
 
-        let (mut partition, out) = (group.partition().clone(), &mut Trace::recording());
-        let (key, value, node) = (KeyId(0), ValueId::from_index(0).unwrap(), NodeId::new(0));
+        let mut partition = group.partition().clone();
+        let out = &mut Trace::recording();
+        let key = KeyId(0);
+        let value = ValueId::from_index(0).unwrap();
+        let node = NodeId::new(0);
         assert!(partition.write(key, value, AckLevel::AllIsr, out).unwrap().accepted);
         partition.elect(node, out).unwrap();
         partition.crash(node, false, out).unwrap();

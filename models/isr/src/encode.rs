@@ -190,23 +190,28 @@ mod tests {
     fn digests_identify_the_same_states_as_full_encodings() {
         let mut model = IsrModel::default().for_exploration();
         model.settings.rules = Rules::of(Variant::Hardened);
-        let (mut by_all, mut by_parts, mut states) = (HashMap::new(), HashMap::new(), 0);
+        let mut by_all = HashMap::new();
+        let mut by_parts = HashMap::new();
+        let mut states = 0;
         for sequence in 0..600 {
-            let (mut dice, mut run) = (Dice::new(0, sequence), Run::new(&model, 0, GENERAL));
+            let mut dice = Dice::new(0, sequence);
+            let mut run = Run::new(&model, 0, GENERAL);
             for _ in 0..20 {
                 let offered: Vec<_> = model.operations(run.state()).into_iter().collect();
                 run.apply(&offered[dice.below(offered.len() as u32) as usize]);
                 if run.is_halted() {
                     break;
                 }
-                let (mut all, mut parts) = (Words::default(), Words::default());
+                let mut all = Words::default();
+                let mut parts = Words::default();
                 run.state().identify(&mut all);
                 run.ghost().encode(&mut all);
                 all.word(run.state().pending.submitted.into());
                 model.identify(run.state(), &mut parts);
                 run.ghost().encode(&mut parts);
                 assert!(parts.words().len() < all.words().len());
-                let (all, parts) = (all.wide_hash(), parts.wide_hash());
+                let all = all.wide_hash();
+                let parts = parts.wide_hash();
                 assert_eq!(*by_all.entry(all).or_insert(parts), parts, "one state has two digests");
                 assert_eq!(
                     *by_parts.entry(parts).or_insert(all),

@@ -77,8 +77,10 @@ impl Offers {
         let is_full = self.backlog_max < Self::ANY_BACKLOG
             && state.backlog(self.has_losses()) >= self.backlog_max;
         let values = if is_full { 0..0 } else { values }.filter_map(ValueId::from_index);
-        let (keys, nodes) = ((0..self.keys).map(KeyId), (0..state.settings.nodes).map(NodeId::new));
-        let (acks, messages) = ([AckLevel::Leader, AckLevel::AllIsr], 0..state.in_flight());
+        let keys = (0..self.keys).map(KeyId);
+        let nodes = (0..state.settings.nodes).map(NodeId::new);
+        let acks = [AckLevel::Leader, AckLevel::AllIsr];
+        let messages = 0..state.in_flight();
         offer! { all of Operation, unless self.left_out;
             Write { ack in acks, key in keys, value in values };
             Submit { ack in acks, key in keys, value in values };

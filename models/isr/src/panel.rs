@@ -14,7 +14,8 @@ const APPLIED: Mark = Mark {
 };
 
 pub(super) fn draw(partition: &Partition, names: &dyn Names, panel: &mut Panel) {
-    let (all, leader) = (partition.nodes(), partition.current_leader());
+    let all = partition.nodes();
+    let leader = partition.current_leader();
     let isr: Vec<_> = partition.isr().iter().map(|node| names.node(node)).collect();
     panel.tick = Some(partition.now().0);
     panel.facts = vec![

@@ -164,7 +164,8 @@ pub(super) fn rules() -> Vec<Rule<IsrModel>> {
         };
         let switch_off =
             move |model: &mut IsrModel| model.settings.rules = model.settings.rules.without(guard);
-        let (path, catcher) = (guard.place(), guard.catcher().name());
+        let path = guard.place();
+        let catcher = guard.catcher().name();
         let note = format!("models/isr/src/protocol/{path}; without it: {catcher}");
         Rule::of(guard.name(), guard.statement(), is_on, switch_off).noting(note)
     };

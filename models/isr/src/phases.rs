@@ -7,7 +7,8 @@ use highwater_invariants::{AckLevel, Event, Settled, View};
 impl Partition {
     /// Runs the partition until it is permanently idle, within a bound.
     pub fn settle(&mut self, out: &mut impl Recorder) {
-        let (bound, mut rest) = (self.idle_bound(), Rest::default());
+        let bound = self.idle_bound();
+        let mut rest = Rest::default();
         let settled = loop {
             if let Some(settled) = rest.look(bound, self.in_flight(), || self.has_pending_timer()) {
                 break settled;
@@ -39,11 +40,13 @@ impl Partition {
     pub fn recover(&mut self, out: &mut impl Recorder) {
         out.observe(Event::RecoveryStarted, self);
         self.stop_faults(out);
-        let (start, ticks_max) = (self.now(), self.settings.recovery_ticks_max());
+        let start = self.now();
+        let ticks_max = self.settings.recovery_ticks_max();
         let pause = 2 * self.settings.replication_delay_ticks + 2;
         // These writes may wait for the whole phase.
         self.settings.ack_timeout_ticks = ticks_max;
-        let (mut write_accepted, mut next_write) = (false, start);
+        let mut write_accepted = false;
+        let mut next_write = start;
         while !self.is_halted() && self.now().since(start) < ticks_max {
             if self.now() >= next_write {
                 let (key, value) = (Settings::PROBE_KEY, Settings::PROBE_VALUE);
@@ -65,7 +68,8 @@ impl Partition {
     /// Restarts every node, the leader first, heals every link, and ends all slowness. Refusals are ignored: a
     /// follower, for example, cannot catch up while the leader is down. Recovery must cope with that.
     fn stop_faults(&mut self, out: &mut impl Recorder) {
-        let (nodes, leader) = (self.nodes(), self.current_leader());
+        let nodes = self.nodes();
+        let leader = self.current_leader();
         let down = nodes.without(self.alive());
         let leader_first = [leader].into_iter().chain(self.peers(leader).iter());
         for node in leader_first.filter(|&node| down.contains(node)) {
@@ -83,7 +87,8 @@ impl Partition {
     }
 
     fn is_fully_replicated(&self) -> bool {
-        let (nodes, leader) = (self.nodes(), self.current_leader());
+        let nodes = self.nodes();
+        let leader = self.current_leader();
         self.isr() == nodes
             && self.alive() == nodes
             && nodes.iter().all(|node| self.log(node) == self.log(leader))

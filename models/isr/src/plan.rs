@@ -47,7 +47,8 @@ impl Playable for IsrModel {
                 stage.candidates = state.isr().iter().map(name).collect();
             }
         }
-        let (nodes, first) = (state.nodes(), model.settings.leader);
+        let nodes = state.nodes();
+        let first = model.settings.leader;
         let replicas = [first].into_iter().chain(state.peers(first).iter()).map(name);
         Ok(Plan {
             nodes: nodes.iter().map(name).collect(),
@@ -67,7 +68,8 @@ fn name(node: NodeId) -> String {
 
 fn view(state: &Partition, accepted: &BTreeSet<u64>) -> ClusterView {
     let leader = Some(state.current_leader()).filter(|&leader| state.alive().contains(leader));
-    let (leader, accepted) = (Some(leader.map(name)), accepted.clone());
+    let leader = Some(leader.map(name));
+    let accepted = accepted.clone();
     ClusterView { leader, accepted, ..ClusterView::default() }
 }
 
@@ -130,7 +132,9 @@ impl Clients<'_> {
             Operation::CutLink { node, peer } => self.cut(vec![(node, peer)]),
             Operation::HealLink { node, peer } => self.heal(vec![(node, peer)]),
             Operation::SetReplicaSlow { node, slow } => {
-                let (kind, from, to) = ("fetch".into(), name(node), name(leader));
+                let kind = "fetch".into();
+                let from = name(node);
+                let to = name(leader);
                 vec![if slow {
                     Action::Hold { kind, from, to }
                 } else {

@@ -117,7 +117,8 @@ impl<R> IsrGroup<R> {
 
     fn probe_node(&self, node: NodeId) -> NodeProbe {
         let Self { names, partition, .. } = self;
-        let (key, value) = (|it| names.key_bytes(it).to_vec(), |it| names.value_bytes(it).to_vec());
+        let key = |it| names.key_bytes(it).to_vec();
+        let value = |it| names.value_bytes(it).to_vec();
         let table = |it: &Table| it.iter().map(|(of, it)| (key(of), value(it))).collect();
         let replica = partition.replica(node);
         let entry = |(entry, offset): (&Entry, u32)| ProbeEntry {

@@ -149,7 +149,9 @@ pub(super) fn without_node(
 
 /// Renumbers nodes, keys and values in order of first use.
 pub(super) fn renamed(settings: &Settings, operations: &[Operation]) -> (Settings, Vec<Operation>) {
-    let (mut nodes, mut keys, mut values) = (vec![settings.leader], Vec::new(), Vec::new());
+    let mut nodes = vec![settings.leader];
+    let mut keys = Vec::new();
+    let mut values = Vec::new();
     let renamed = operations.iter().filter_map(|operation| {
         operation.renamed(
             |node| Some(NodeId::new(number_of(node, &mut nodes))),

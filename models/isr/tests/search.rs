@@ -8,7 +8,8 @@ use highwater_isr::{Generator, Hw, IsrModel, Reads, Rules, Variant};
 
 #[test]
 fn a_search_finds_no_broken_rule() {
-    let (hardened, all) = (Rules::of(Variant::Hardened), IsrModel::default().usual());
+    let hardened = Rules::of(Variant::Hardened);
+    let all = IsrModel::default().usual();
     let per_node = Rules { hw: Hw::KnownPerNode, ..hardened };
     for (rules, selection, sequences) in [
         (hardened, all, 20_000),
@@ -18,7 +19,8 @@ fn a_search_finds_no_broken_rule() {
         (Rules::of(Variant::Published), ISR_PROTOCOL, 2000),
     ] {
         let source = &Generator { rules, ..Generator::default() };
-        let (range, stop) = (0..sequences, Stop::AtFirstViolation);
+        let range = 0..sequences;
+        let stop = Stop::AtFirstViolation;
         let campaign =
             Campaign { source, seed: 0, range, selection, stop, check_determinism: false };
         let results = campaign.run::<IsrModel>(|| true, |_| ());

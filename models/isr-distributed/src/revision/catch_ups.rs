@@ -92,7 +92,8 @@ impl CatchUps {
 
     pub fn on_lag_timeout(&mut self, leader: &LeaderView<'_>) -> Option<Proposal> {
         let partition = leader.replica.partition;
-        let kept = partition.isr & (std::mem::take(&mut self.caught_up) | [leader.id].into());
+        let caught_up = std::mem::take(&mut self.caught_up);
+        let kept = partition.isr & (caught_up | [leader.id].into());
         (kept != partition.isr).then(|| Proposal::shrink(partition, kept))
     }
 

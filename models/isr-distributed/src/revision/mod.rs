@@ -54,17 +54,17 @@ impl Declared for Config {
         let revision = Parameter::new(
             "revision",
             "Revision of the protocol",
-            |it: &Self| it.revision.into(),
-            |it, value| {
+            |config: &Self| config.revision.into(),
+            |config, value| {
                 let known = (0..=LATEST).find(|known| value == known);
                 let revision = known
                     .ok_or_else(|| format!("this release has only the revisions 0 to {LATEST}"))?;
                 for &(since, _, field) in ADDED {
-                    if (it.revision >= since) != (revision >= since) {
-                        *field(it) = revision >= since;
+                    if (config.revision >= since) != (revision >= since) {
+                        *field(config) = revision >= since;
                     }
                 }
-                it.revision = revision;
+                config.revision = revision;
                 Ok(())
             },
         );
@@ -81,8 +81,12 @@ impl Declared for Config {
             };
             let statement = rule.statement();
             let is_on = move |it: &Self| rule.is_on(it).filter(|_| it.revision >= since);
-            Rule::of(name, statement, is_on, move |it| *field(it) = false)
-                .enabled_by(move |it| (*field(it), it.revision) = (true, it.revision.max(since)))
+            Rule::of(name, statement, is_on, move |config| *field(config) = false).enabled_by(
+                move |config| {
+                    *field(config) = true;
+                    config.revision = config.revision.max(since);
+                },
+            )
         };
         Settings::declared_rules().into_iter().map(revised).collect()
     }

@@ -40,7 +40,8 @@ impl<'b> Arbitrary<'b> for Operation {
         Ok(match bytes.choose_index(Self::NAMES.len())? {
             kind @ (0 | 1) => {
                 let levels = if bytes.ratio(15, 16)? { &ACK_LEVELS[..2] } else { &ACK_LEVELS };
-                let (ack, key) = (*bytes.choose(levels)?, key(bytes)?);
+                let ack = *bytes.choose(levels)?;
+                let key = key(bytes)?;
                 let value = ValueId::from_index(u8::arbitrary(bytes)?.into())
                     .unwrap_or(Settings::PROBE_VALUE);
                 if kind == 0 {

@@ -108,7 +108,9 @@ impl Names {
     pub fn operation(&mut self, [kind, one, two, three]: [u8; RECORD]) -> Operation {
         let number = |byte| fold(byte, 0, NUMBER_MAX, 4);
         let ack = ACK_LEVELS[usize::from(fold(one, 0, 3, 2))];
-        let (node, peer, message) = (self.node(one), self.node(two), number(one).into());
+        let node = self.node(one);
+        let peer = self.node(two);
+        let message = number(one).into();
         match usize::from(kind) % Operation::NAMES.len() {
             0 => Operation::Write { ack, key: self.key(two), value: self.value(three) },
             1 => Operation::Submit { ack, key: self.key(two), value: self.value(three) },
@@ -177,7 +179,8 @@ pub fn encode(scenario: &Scenario<IsrModel>) -> Result<Vec<u8>, String> {
     }
     let header = header(&model.settings).map_err(|error| format!("at parameters.{error}"))?;
     let mut bytes = header.to_vec();
-    let (mut keys, mut values) = (Vec::new(), Vec::new());
+    let mut keys = Vec::new();
+    let mut values = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
         let fields = fields(operation, &mut keys, &mut values);
         bytes.push(operation.kind().0 as u8);
@@ -200,7 +203,8 @@ fn fields(
     Ok(match *operation {
         Operation::Write { ack, key: of, value } | Operation::Submit { ack, key: of, value } => {
             // An input has at most 256 operations, so the distance fits a byte.
-            let (before, number) = (values.len(), number_of(value, values));
+            let before = values.len();
+            let number = number_of(value, values);
             [position_in(&ACK_LEVELS, &ack), key(of)?, before.saturating_sub(number) as u8]
         }
         Operation::Read { level, key: of, node } => {

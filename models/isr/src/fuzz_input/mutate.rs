@@ -21,7 +21,7 @@ pub fn mutant(bytes: &[u8], max_size: usize, rules: Rules, dice: &mut Dice) -> V
     }
     let input = split(bytes);
     let with_arbitrary_parts =
-        dice.chance(1, 4).then(|| with_arbitrary_parts(&input, dice)).flatten();
+        if dice.chance(1, 4) { with_arbitrary_parts(&input, dice) } else { None };
     canonical(with_arbitrary_parts.unwrap_or_else(|| input.mutated(dice)), max_size, rules)
 }
 

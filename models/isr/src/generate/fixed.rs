@@ -14,22 +14,28 @@ type Keep = fn(&mut Settings, &Settings);
 
 /// Each drawn parameter. Drawn numbers are adapted where they must fit it, so a given `nodes` comes last.
 const KEEP: [(&str, Keep); 8] = [
-    ("leader", |it, given| {
-        it.leader = given.leader;
-        it.nodes = it.nodes.max(given.leader.index() + 1);
+    ("leader", |settings, given| {
+        settings.leader = given.leader;
+        settings.nodes = settings.nodes.max(given.leader.index() + 1);
     }),
-    ("min_insync_replicas", |it, given| {
-        it.min_insync_replicas = given.min_insync_replicas;
-        it.nodes = it.nodes.max(given.min_insync_replicas);
+    ("min_insync_replicas", |settings, given| {
+        settings.min_insync_replicas = given.min_insync_replicas;
+        settings.nodes = settings.nodes.max(given.min_insync_replicas);
     }),
-    ("replica_lag_timeout", |it, given| {
-        it.replica_lag_timeout_ticks = given.replica_lag_timeout_ticks;
+    ("replica_lag_timeout", |settings, given| {
+        settings.replica_lag_timeout_ticks = given.replica_lag_timeout_ticks;
     }),
-    ("log_retention", |it, given| it.log_retention_entries = given.log_retention_entries),
-    ("replication_delay", |it, given| it.replication_delay_ticks = given.replication_delay_ticks),
-    ("ack_timeout", |it, given| it.ack_timeout_ticks = given.ack_timeout_ticks),
-    ("lease_duration", |it, given| it.lease_duration_ticks = given.lease_duration_ticks),
-    ("nodes", |it, given| it.nodes = given.nodes),
+    ("log_retention", |settings, given| {
+        settings.log_retention_entries = given.log_retention_entries;
+    }),
+    ("replication_delay", |settings, given| {
+        settings.replication_delay_ticks = given.replication_delay_ticks;
+    }),
+    ("ack_timeout", |settings, given| settings.ack_timeout_ticks = given.ack_timeout_ticks),
+    ("lease_duration", |settings, given| {
+        settings.lease_duration_ticks = given.lease_duration_ticks;
+    }),
+    ("nodes", |settings, given| settings.nodes = given.nodes),
 ];
 
 /// A [`Generator`] that takes the fixed parameters from a model.

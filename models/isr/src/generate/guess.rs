@@ -19,12 +19,17 @@ pub(super) fn draw(
     length: usize,
     operations: &mut Vec<Operation>,
 ) {
-    let (nodes, none) = (NodeSet::first(settings.nodes), NodeSet::EMPTY);
-    let (leader, keys) = (settings.leader, dice.pick(&[1, 1, 2, 3]));
-    let (alive, cut, slow) = (nodes, none, none);
+    let nodes = NodeSet::first(settings.nodes);
+    let none = NodeSet::EMPTY;
+    let leader = settings.leader;
+    let keys = dice.pick(&[1, 1, 2, 3]);
+    let alive = nodes;
+    let cut = none;
+    let slow = none;
     let mut guess = EstimatedState { dice, nodes, alive, cut, slow, leader, keys, values: 0 };
     // `ends` holds the cumulative weights, which divide the numbers below `total` among the kinds.
-    let (mut ends, mut total) = (*weights, 0);
+    let mut ends = *weights;
+    let mut total = 0;
     for end in &mut ends {
         total += *end;
         *end = total;
@@ -40,60 +45,64 @@ pub(super) fn draw(
 
 /// A function for each kind of operation, which draws one.
 const DRAWN: [fn(&mut EstimatedState<'_>) -> Operation; Operation::NAMES.len()] = [
-    |it| Operation::Write { ack: it.ack(), key: it.key(), value: it.value() },
-    |it| Operation::Submit { ack: it.ack(), key: it.key(), value: it.value() },
-    |it| {
-        let (level, node) = it.level();
-        Operation::Read { level, key: it.key(), node }
+    |state| Operation::Write { ack: state.ack(), key: state.key(), value: state.value() },
+    |state| Operation::Submit { ack: state.ack(), key: state.key(), value: state.value() },
+    |state| {
+        let (level, node) = state.level();
+        Operation::Read { level, key: state.key(), node }
     },
-    |it| Operation::LeaseRead { node: it.likely_leader(), key: it.key() },
+    |state| Operation::LeaseRead { node: state.likely_leader(), key: state.key() },
     |_| Operation::Tick,
     |_| Operation::RunUntilIdle,
-    |it| {
-        let slow = it.dice.chance(1, 2);
-        let (followers, are_slow) = (it.followers(), it.slow);
+    |state| {
+        let slow = state.dice.chance(1, 2);
+        let followers = state.followers();
+        let are_slow = state.slow;
         let likely = if slow { followers.without(are_slow) } else { followers.and(are_slow) };
-        let node = it.biased_node(likely);
+        let node = state.biased_node(likely);
         let change = if slow { NodeSet::insert } else { NodeSet::remove };
-        change(&mut it.slow, node);
+        change(&mut state.slow, node);
         Operation::SetReplicaSlow { node, slow }
     },
-    |it| Operation::Fsync { node: it.biased_node(it.alive) },
-    |it| {
-        let node = it.biased_node(it.alive);
-        it.alive.remove(node);
-        Operation::Crash { node, lose_unfsynced: it.dice.chance(2, 3) }
+    |state| Operation::Fsync { node: state.biased_node(state.alive) },
+    |state| {
+        let node = state.biased_node(state.alive);
+        state.alive.remove(node);
+        Operation::Crash { node, lose_unfsynced: state.dice.chance(2, 3) }
     },
-    |it| {
-        let node = it.biased_node(it.nodes.without(it.alive));
-        it.alive.insert(node);
-        it.cut.remove(node);
+    |state| {
+        let node = state.biased_node(state.nodes.without(state.alive));
+        state.alive.insert(node);
+        state.cut.remove(node);
         Operation::Restart { node }
     },
-    |it| {
-        let node = it.biased_node(it.alive.without(it.cut));
-        it.cut.insert(node);
+    |state| {
+        let node = state.biased_node(state.alive.without(state.cut));
+        state.cut.insert(node);
         Operation::Isolate { node }
     },
-    |it| {
-        let node = it.biased_node(it.cut.and(it.alive));
-        it.cut.remove(node);
+    |state| {
+        let node = state.biased_node(state.cut.and(state.alive));
+        state.cut.remove(node);
         Operation::Heal { node }
     },
-    |it| {
-        it.leader = it.biased_node(it.followers());
-        Operation::ControllerElect { node: it.leader }
+    |state| {
+        state.leader = state.biased_node(state.followers());
+        Operation::ControllerElect { node: state.leader }
     },
-    |it| Operation::DropMessage { message: it.message() },
-    |it| Operation::DuplicateMessage { message: it.message() },
-    |it| Operation::DelayMessage { ticks: it.dice.pick(&[1, 1, 2, 3, 5]), message: it.message() },
-    |it| Operation::ReorderMessage { message: it.message() },
-    |it| {
-        let (node, peer) = it.link();
+    |state| Operation::DropMessage { message: state.message() },
+    |state| Operation::DuplicateMessage { message: state.message() },
+    |state| Operation::DelayMessage {
+        ticks: state.dice.pick(&[1, 1, 2, 3, 5]),
+        message: state.message(),
+    },
+    |state| Operation::ReorderMessage { message: state.message() },
+    |state| {
+        let (node, peer) = state.link();
         Operation::CutLink { node, peer }
     },
-    |it| {
-        let (node, peer) = it.link();
+    |state| {
+        let (node, peer) = state.link();
         Operation::HealLink { node, peer }
     },
 ];
@@ -148,7 +157,8 @@ impl EstimatedState<'_> {
     }
 
     fn ack(&mut self) -> AckLevel {
-        let (all, leader) = (AckLevel::AllIsr, AckLevel::Leader);
+        let all = AckLevel::AllIsr;
+        let leader = AckLevel::Leader;
         if self.dice.chance(1, 64) {
             self.dice.pick(&[AckLevel::None, AckLevel::Quorum])
         } else {

@@ -74,11 +74,8 @@ impl Partition {
         let polls_left = self.settings.ack_timeout_ticks;
         let mut pending = PendingWrite { ticket, entry, polls_left };
         if ack == AckLevel::Leader {
-            return Ok(Submission::Answered(self.answer(
-                pending,
-                WriteReason::LeaderAppended,
-                out,
-            )));
+            let answer = self.answer(pending, WriteReason::LeaderAppended, out);
+            return Ok(Submission::Answered(answer));
         }
         if let Some(answer) = self.poll_write(&mut pending, out) {
             return Ok(Submission::Answered(answer));
@@ -88,7 +85,8 @@ impl Partition {
     }
 
     fn append_to_leader(&mut self, entry: Entry, out: &mut impl Recorder) -> Offset {
-        let (leader, leader_epoch) = (self.current_leader(), self.leader_epoch());
+        let leader = self.current_leader();
+        let leader_epoch = self.leader_epoch();
         self.replica_mut(leader).append(entry);
         self.compare_logs(self.nodes());
         self.catch_up_modes[leader.index()] = CatchUpMode::Streaming;
@@ -164,7 +162,8 @@ impl Partition {
         } else {
             let replica = self.replica(node);
             let data = if is_committed_only { &replica.committed_data } else { &replica.data };
-            let (offset, value) = (self.known_high_watermark(node), data.get(key));
+            let offset = self.known_high_watermark(node);
+            let value = data.get(key);
             return Ok(ReadAnswer { node, offset, value });
         };
         self.reach(refusal);

@@ -127,7 +127,9 @@ impl Partition {
         if let Some(lost) = lost.map_err(|_| IsrError::NoSuchMessage(nth))? {
             self.release(lost.payload.content);
         }
-        self.sent_by_operations += usize::from(matches!(fault, Duplicate(_)));
+        if matches!(fault, Duplicate(_)) {
+            self.sent_by_operations += 1;
+        }
         if let Some(branch) = branch {
             self.reach(branch);
         }

@@ -113,7 +113,8 @@ impl Partition {
 
     /// Whether a leader must refuse authoritative reads, because it may not know of all committed entries.
     pub(crate) fn may_have_stale_high_watermark(&self, leader: NodeId) -> bool {
-        let (known, log) = (self.known_high_watermark(leader).entries(), self.log(leader));
+        let known = self.known_high_watermark(leader).entries();
+        let log = self.log(leader);
         match self.settings.rules.reads {
             Reads::Settled => log.len() > known,
             Reads::OwnEpoch => epoch_at(log, known) != Some(self.leader_epoch()),

@@ -148,7 +148,9 @@ impl Partition {
         let answer = reason.at(offset);
         let is_leaders = reason == WriteReason::LeaderAppended;
         let ack = if is_leaders { AckLevel::Leader } else { AckLevel::AllIsr };
-        let (accepted, isr, high_watermark) = (answer.accepted, self.isr(), self.high_watermark());
+        let accepted = answer.accepted;
+        let isr = self.isr();
+        let high_watermark = self.high_watermark();
         self.trace(out, || IsrEvent::ClientWriteResult {
             ack_level: ack,
             accepted,

@@ -85,7 +85,9 @@ impl Partition {
         if self.has(Guard::CommitOnMinInsync) && !self.has_min_insync() {
             return;
         }
-        let (leader, isr, from) = (self.current_leader(), self.isr(), self.high_watermark());
+        let leader = self.current_leader();
+        let isr = self.isr();
+        let from = self.high_watermark();
         // The leader is in the ISR, so nothing beyond its log is committed.
         if self.log_end_offset(leader) <= from && !self.learns_by_packets() {
             return;

@@ -27,9 +27,13 @@ impl Partition {
     }
 
     fn send(&mut self, follower: NodeId, content: Content, out: &mut impl Recorder) {
-        let (source_leader, leader_epoch) = (self.current_leader(), self.leader_epoch());
-        let known = self.learns_by_packets().then(|| self.applied_high_watermark(source_leader));
-        let high_watermark = known.unwrap_or(Offset::ZERO);
+        let source_leader = self.current_leader();
+        let leader_epoch = self.leader_epoch();
+        let high_watermark = if self.learns_by_packets() {
+            self.applied_high_watermark(source_leader)
+        } else {
+            Offset::ZERO
+        };
         let payload = Payload { source_leader, leader_epoch, high_watermark, content };
         let shown = || payload.shown(&self.snapshots);
         let is_sent = self.network.send(source_leader, follower, payload, shown, out);
@@ -182,7 +186,8 @@ impl Partition {
         let never_back = self.has(Guard::SnapshotNeverBack);
         let cuts_durable = self.has(Guard::CutDurableImage);
         let snapshot = self.snapshots.get(slot);
-        let (held, sent) = (self.log(receiver).len(), snapshot.log.len());
+        let held = self.log(receiver).len();
+        let sent = snapshot.log.len();
         if never_back && held >= sent && self.is_prefix_of_leader(receiver) {
             return;
         }
@@ -227,7 +232,8 @@ mod tests {
     #[test]
     fn a_packet_needs_the_current_epoch_and_then_the_current_leader() {
         let partition = Partition::new(Settings::DEFAULTS, &mut Untraced);
-        let (stale, other) = (RejectReason::StaleLeaderEpoch, RejectReason::NonCurrentLeader);
+        let stale = RejectReason::StaleLeaderEpoch;
+        let other = RejectReason::NonCurrentLeader;
         for (source, source_leader, leader_epoch, reason) in [
             (NODE_1, NODE_1, 1, None),
             (NODE_2, NODE_2, 1, Some(other)),

@@ -27,13 +27,19 @@ state! {
 impl Controller {
     /// Returns whether `node` was not yet a member.
     pub fn join_isr(&mut self, node: NodeId) -> bool {
-        !self.isr.contains(node) && self.changed().isr.insert(node)
+        if self.isr.contains(node) {
+            return false;
+        }
+        self.changed().isr.insert(node)
     }
 
     /// Returns whether `node` was a member.
     pub fn leave_isr(&mut self, node: NodeId) -> bool {
         // Rust 1.95 miscompiles `revision += u64::from(left)` here (rust-lang/rust#158206).
-        self.isr.contains(node) && self.changed().isr.remove(node)
+        if !self.isr.contains(node) {
+            return false;
+        }
+        self.changed().isr.remove(node)
     }
 
     /// Counts a change, and returns the controller to be changed.
