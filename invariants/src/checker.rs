@@ -161,7 +161,8 @@ impl Checker {
     /// The invariants of specifications check only states, so any such event serves.
     #[inline(never)]
     fn check_specified<V: View>(&mut self, view: &V, findings: &mut Findings) {
-        let (Self { ledger, ghosts, active, .. }, event) = (self, Event::OperationEnded);
+        let Self { ledger, ghosts, active, .. } = self;
+        let event = Event::OperationEnded;
         ghosts.check::<V, { SPECIFIED.bits() }>(ledger, event, view, active, findings);
     }
 

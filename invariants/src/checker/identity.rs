@@ -32,7 +32,10 @@ fn after(before: impl FnOnce(&mut Run)) -> Run {
 }
 
 fn acknowledge(run: &mut Run, offset: u32, entry: Entry) {
-    let (write, ack, accepted, offset) = (WriteId(offset), AckLevel::AllIsr, true, Offset(offset));
+    let write = WriteId(offset);
+    let ack = AckLevel::AllIsr;
+    let accepted = true;
+    let offset = Offset(offset);
     run.tell(Event::WriteAnswered { write, ack, accepted, offset, entry });
 }
 

@@ -24,7 +24,7 @@ impl Player {
     }
 
     /// Whether the player breaks a rule now, which it does once in 12 times.
-    fn cheats(&mut self) -> bool {
+    fn draw_cheat(&mut self) -> bool {
         self.dice.one_in(12)
     }
 
@@ -61,28 +61,30 @@ impl Player {
     }
 
     fn write(&mut self) {
-        let (write, key) = (WriteId(self.writes), KeyId(self.dice.below(2) as u16));
+        let write = WriteId(self.writes);
+        let key = KeyId(self.dice.below(2) as u16);
         self.writes += 1;
         let ack = [AckLevel::AllIsr, AckLevel::Leader][self.dice.below(2)];
         let new = value(self.dice.below(3));
         self.run.tell(Event::WriteSubmitted { write, key, value: new, ack });
         let refuses = self.dice.one_in(4);
-        if !refuses || self.cheats() {
+        if !refuses || self.draw_cheat() {
             let epoch = self.run.partition.leader_epoch.0;
-            let new = entry(if self.cheats() { epoch - 1 } else { epoch }, key.0, new.index());
+            let new = entry(if self.draw_cheat() { epoch - 1 } else { epoch }, key.0, new.index());
             if let Some(leader) = self.run.partition.leader {
                 self.run.partition.append(leader.index(), new);
             }
         }
         let log = self.leader_log();
-        let (Some(&entry), offset) = (log.last(), Offset(log.len() as u32)) else { return };
+        let Some(&entry) = log.last() else { return };
+        let offset = Offset(log.len() as u32);
         if refuses {
             self.run.tell(Event::WriteRefused { write });
             return;
         }
         self.run.tell(Event::WriteAppended { write, offset, entry });
         let accepted = self.dice.one_in(2);
-        if accepted && ack == AckLevel::AllIsr && !self.cheats() {
+        if accepted && ack == AckLevel::AllIsr && !self.draw_cheat() {
             for follower in 0..self.run.partition.replicas.len() {
                 self.run.partition.set_log(follower, &log);
             }
@@ -92,14 +94,15 @@ impl Player {
     }
 
     fn replicate(&mut self) {
-        let (follower, mut log) = (self.any_node(), self.leader_log());
-        if self.cheats() {
+        let follower = self.any_node();
+        let mut log = self.leader_log();
+        if self.draw_cheat() {
             log.truncate(self.dice.below(4));
         }
         self.run.partition.set_log(follower, &log);
         let end = self.run.partition.high_watermark.entries().min(log.len());
         self.run.partition.apply(follower, end as u32);
-        if self.cheats() {
+        if self.draw_cheat() {
             self.run.partition.modify(|partition| {
                 let replica = &mut partition.replicas[follower];
                 let table = [&mut replica.data, &mut replica.committed_data];
@@ -112,7 +115,7 @@ impl Player {
         let isr = self.run.partition.isr;
         let ends = isr.iter().map(|member| self.run.partition.replicas[member.index()].log.len());
         let end = ends.min().unwrap_or(0) as u32;
-        let cheats = self.cheats();
+        let cheats = self.draw_cheat();
         if end > self.run.partition.high_watermark.0 || cheats {
             self.run.commit(if cheats { self.dice.below(5) as u32 } else { end });
         }
@@ -122,10 +125,10 @@ impl Player {
         let key = KeyId(self.dice.below(2) as u16);
         let mut found = self.run.checker().ledger().committed().get(key);
         let mut offset = self.run.partition.high_watermark;
-        if self.cheats() {
+        if self.draw_cheat() {
             found = Some(value(self.dice.below(3)));
         }
-        if self.cheats() {
+        if self.draw_cheat() {
             offset = offset.next();
         }
         let level = ReadLevel::Linearizable;
@@ -138,16 +141,17 @@ impl Player {
         let leader_epoch = LeaderEpoch(epoch - self.dice.below(2) as u32);
         let packet = Packet { source, receiver, source_leader: source, leader_epoch };
         self.run.tell(Event::PacketArrived(packet));
-        if self.cheats() {
+        if self.draw_cheat() {
             self.run.partition.append(receiver.index(), entry(epoch, 0, 0));
         }
         self.run.tell(Event::PacketHandled(packet));
     }
 
     fn fail(&mut self) {
-        let (index, lost_unfsynced) = (self.any_node(), self.dice.one_in(2));
+        let index = self.any_node();
+        let lost_unfsynced = self.dice.one_in(2);
         self.run.partition.crash(index, lost_unfsynced);
-        if !self.cheats() {
+        if !self.draw_cheat() {
             self.run.tell(Event::Crashed { node: node(index), lost_unfsynced });
         }
     }
@@ -162,7 +166,7 @@ impl Player {
     }
 
     fn end(&mut self) {
-        let busy = self.cheats();
+        let busy = self.draw_cheat();
         let settled = if busy {
             Settled::StillBusy { ticks: 9, in_flight: 1 }
         } else {
@@ -171,7 +175,7 @@ impl Player {
         self.run.tell(Event::Settled(settled));
         if self.dice.one_in(3) {
             self.run.tell(Event::RecoveryStarted);
-            let write_accepted = !self.cheats();
+            let write_accepted = !self.draw_cheat();
             self.run.tell(Event::RecoveryEnded { write_accepted, ticks: 9 });
         }
     }
@@ -198,7 +202,8 @@ fn no_change_is_overlooked() {
         }
     }
     for invariant in InvariantId::GENERAL {
-        let (violated, survived) = (violated[invariant.index()], survived[invariant.index()]);
+        let violated = violated[invariant.index()];
+        let survived = survived[invariant.index()];
         let name = invariant.name();
         assert!(violated > 40 && survived > 40, "{name}: {violated} violated, {survived} survived");
     }

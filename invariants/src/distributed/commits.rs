@@ -81,14 +81,16 @@ impl Commits {
     pub fn claim(&mut self, node: NodeId, end: Offset) -> bool {
         let is_new = end > self.high_watermark;
         if is_new {
-            (self.high_watermark, self.witness) = (end, Some(node));
+            self.high_watermark = end;
+            self.witness = Some(node);
         }
         is_new
     }
 
     /// Sets the HW, for an input that knows it by itself.
     pub const fn declare(&mut self, end: Offset) {
-        (self.high_watermark, self.witness) = (end, None);
+        self.high_watermark = end;
+        self.witness = None;
     }
 
     /// Notes that a node has lost the entries of `log` after its first `kept` in a crash.
@@ -177,8 +179,12 @@ pub trait Tracking: View + Sized {
     /// step.
     #[inline]
     fn judge_commits(&mut self, demands: [Demand; 2]) {
-        let (from, end) = (self.tracker().judged, self.high_watermark());
-        let Some(node) = self.witness().filter(|_| from < end) else { return };
+        let from = self.tracker().judged;
+        let end = self.high_watermark();
+        let Some(node) = self.witness() else { return };
+        if from >= end {
+            return;
+        }
         let mut weak = std::mem::take(&mut self.tracker().weak);
         weak.0.extend(WeakCommits::among(self, node, from, demands));
         self.tracker().weak = weak;

@@ -210,7 +210,8 @@ impl Ledger {
     /// can disappear when a log is rewritten or a node restarts, and reappear when a log changes or a node stops.
     #[inline]
     fn update_lost<V: View>(&mut self, view: &V) {
-        let (mut kept, mut unchanged) = (usize::MAX, usize::MAX);
+        let mut kept = usize::MAX;
+        let mut unchanged = usize::MAX;
         for node in self.changed.iter() {
             let replica = self.replica(node);
             if let Some(from) = replica.log_change().first_changed() {
@@ -221,7 +222,8 @@ impl Ledger {
             }
         }
         if view.alive() != self.alive {
-            (kept, unchanged) = (0, 0);
+            kept = 0;
+            unchanged = 0;
             self.alive = view.alive();
         }
         let Commitments { acknowledged, accepted_by_leader, .. } = &*self.commitments;
@@ -364,7 +366,9 @@ mod tests {
         ledger.record(Event::OperationEnded, &look(&partition));
         ledger.end_check();
         let mut answer = |ack, accepted| {
-            let (write, offset, entry) = (WriteId(0), Offset(2), LOG[1]);
+            let write = WriteId(0);
+            let offset = Offset(2);
+            let entry = LOG[1];
             let event = Event::WriteAnswered { write, ack, accepted, offset, entry };
             ledger.record(Event::OperationEnded, &look(&partition));
             ledger.record(event, &look(&partition));

@@ -101,8 +101,11 @@ mod tests {
     fn gone_after(changes: &[fn(&mut Partition)]) -> (Vec<(Offset, Entry)>, u32) {
         let mut partition = Partition::with_log(&LOG, 3);
         let mut ledger = Ledger::new(&look(&partition));
-        let (write, ack, accepted) = (WriteId(0), AckLevel::AllIsr, true);
-        let (offset, entry) = (Offset(2), LOG[1]);
+        let write = WriteId(0);
+        let ack = AckLevel::AllIsr;
+        let accepted = true;
+        let offset = Offset(2);
+        let entry = LOG[1];
         let answered = Event::WriteAnswered { write, ack, accepted, offset, entry };
         ledger.record(answered, &look(&partition));
         for change in changes {
@@ -151,7 +154,10 @@ mod tests {
         partition.set_log(0, &OTHER);
         let mut ledger = Ledger::new(&look(&partition));
         for entry in [LOG[1], OTHER[1], entry(3, 0, 0)] {
-            let (write, ack, accepted, offset) = (WriteId(0), AckLevel::Leader, true, Offset(2));
+            let write = WriteId(0);
+            let ack = AckLevel::Leader;
+            let accepted = true;
+            let offset = Offset(2);
             let event = Event::WriteAnswered { write, ack, accepted, offset, entry };
             ledger.record(event, &look(&partition));
         }

@@ -79,7 +79,9 @@ mod tests {
     const OTHER: Entry = entry(2, 0, 9);
 
     fn answer(run: &mut Run, ack: AckLevel, accepted: bool) {
-        let (write, offset, entry) = (WriteId(2), Offset(3), LOG[2]);
+        let write = WriteId(2);
+        let offset = Offset(3);
+        let entry = LOG[2];
         run.tell(Event::WriteAnswered { write, ack, accepted, offset, entry });
     }
 

@@ -294,7 +294,9 @@ mod tests {
     fn without_an_acknowledgement_nothing_is_tested() {
         let mut run = Run::new(InvariantId::AckedDurability, Partition::with_log(&LOG, 3));
         for (ack, accepted) in [(AckLevel::Leader, true), (AckLevel::AllIsr, false)] {
-            let (write, offset, entry) = (WriteId(0), Offset(1), OTHER);
+            let write = WriteId(0);
+            let offset = Offset(1);
+            let entry = OTHER;
             run.tell(Event::WriteAnswered { write, ack, accepted, offset, entry });
         }
         run.check();

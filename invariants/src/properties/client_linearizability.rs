@@ -256,8 +256,8 @@ impl Canonical for Linearizations {
             if register.is_untouched() {
                 continue;
             }
-            let (candidates, indeterminate) =
-                (register.candidates.len(), register.indeterminate.len());
+            let candidates = register.candidates.len();
+            let indeterminate = register.indeterminate.len();
             sink.word((candidates as u64) << 32 | (indeterminate as u64) << 16 | key as u64);
             let words = register.candidates.iter().map(|one| {
                 let value = one.value.map_or(0, |value| value.index() as u64 + 1);

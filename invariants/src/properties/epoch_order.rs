@@ -143,11 +143,11 @@ impl Invariant for EpochOrder {
 
 /// Checks several files. A record gives up its name if the only node that has had it has lost it in a crash.
 pub(crate) fn check_files(files: &Files, tally: &mut Tally) {
-    let is_forgotten = |it: &Record| {
-        it.copies.len() == 1
-            && it.losers == it.copies
-            && it.keepers.is_empty()
-            && files.commit_of(it).is_none()
+    let is_forgotten = |record: &Record| {
+        record.copies.len() == 1
+            && record.losers == record.copies
+            && record.keepers.is_empty()
+            && files.commit_of(record).is_none()
     };
     for records in files.written.values() {
         let mut records =
@@ -162,10 +162,13 @@ pub(crate) fn check_files(files: &Files, tally: &mut Tally) {
             .with("offset", Fact::Offset(first.offset))
             .with("entry", Fact::Entry(Some(other.entry)))
             .with("other", Fact::Entry(Some(first.entry)));
-        let may_be_lost = |it: &Record| {
-            it.copies.len() == 1
-                && it.keepers.is_empty()
-                && it.copies.iter().all(|node| files.overview.unseen_crashes(it.place.0, node) > 0)
+        let may_be_lost = |record: &Record| {
+            record.copies.len() == 1
+                && record.keepers.is_empty()
+                && record
+                    .copies
+                    .iter()
+                    .all(|node| files.overview.unseen_crashes(record.place.0, node) > 0)
         };
         let doubt = (may_be_lost(first) || may_be_lost(other)).then_some(UNLESS_CRASHED);
         tally.fail(EpochOrder::ID, [other.place, first.place], evidence, doubt);

@@ -72,7 +72,8 @@ impl Invariant for IsrMembership {
                 }
             }
             Step::Event(Event::Ticked) => {
-                (members.now, members.lag_limit) = (view.now_ticks(), lag_limit(view));
+                members.now = view.now_ticks();
+                members.lag_limit = lag_limit(view);
                 members.nodes = view.nodes().len();
             }
             Step::Answered(..) => return members.compare(view),
@@ -92,7 +93,8 @@ fn lag_limit(view: &impl ProtocolView) -> u64 {
 
 #[inline]
 fn is_caught_up(view: &impl ProtocolView, follower: NodeId) -> bool {
-    let (log, leaders) = (view.log(follower), view.log(view.elected()));
+    let log = view.log(follower);
+    let leaders = view.log(view.elected());
     if !view.follows(Clause::RejoinCaughtUp) {
         true
     } else if view.follows(Clause::MatchBeforeJoin) {
@@ -141,7 +143,8 @@ impl Members {
 
     #[cold]
     fn explain(&self, view: &impl ProtocolView, node: NodeId) -> Evidence {
-        let (lag, limit) = (self.lag(view, node), lag_limit(view));
+        let lag = self.lag(view, node);
+        let limit = lag_limit(view);
         let (kind, sentence) = match (view.isr().contains(node), is_caught_up(view, node)) {
             (true, _) if !view.alive().contains(node) => {
                 ("member-is-down", "{node} is down, but in the ISR {isr}")

@@ -29,7 +29,8 @@ impl Invariant for TruncationAboveOwnHw {
             return Ok(());
         }
         for node in view.nodes().iter() {
-            let (hw, end) = (ledger.replica(node).applied_before(), view.log_end_offset(node));
+            let hw = ledger.replica(node).applied_before();
+            let end = view.log_end_offset(node);
             *tested += u64::from(hw > Offset::ZERO);
             if end < hw {
                 return Err(Evidence::new(

@@ -79,7 +79,8 @@ mod tests {
     fn believing(isr: [usize; 2], high_watermark: u32, leads: bool) -> Partition {
         let mut partition = Partition::with_log(&LOG, 0);
         partition.set_log(2, &LOG[..1]);
-        let (isr, high_watermark) = (nodes(isr), Offset(high_watermark));
+        let isr = nodes(isr);
+        let high_watermark = Offset(high_watermark);
         partition.modify(|partition| {
             partition.beliefs[0] = Some(Belief { leads, isr, high_watermark });
         });

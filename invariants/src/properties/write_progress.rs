@@ -73,7 +73,8 @@ impl Invariant for WriteProgress {
         }
         match step {
             Step::Requested(Request::Write(_)) => {
-                (writes.submitted, writes.answer) = (None, None);
+                writes.submitted = None;
+                writes.answer = None;
                 Ok(())
             }
             Step::Event(Event::WriteSubmitted { write, key, value, ack }) => {
@@ -134,7 +135,10 @@ fn check_commit(view: &impl ProtocolView) -> Result<(), Finding> {
         let sentence = "every member of the ISR {isr} has offset {@offset}, but the leader has not committed it";
         return Err(evidence("hw-lags-behind-isr", sentence, next, view).into());
     }
-    for node in view.alive().iter().filter(|_| view.follows(Clause::SharedHw)) {
+    if !view.follows(Clause::SharedHw) {
+        return Ok(());
+    }
+    for node in view.alive().iter() {
         let applied = view.applied_high_watermark(node);
         if applied < high_watermark && applied < matching_end(view, node) {
             let sentence =
@@ -178,8 +182,8 @@ impl Writes {
             return Err(evidence.with("entry", Fact::Entry(Some(entry))).into());
         }
         let timeout = if ack == AckLevel::Leader { 0 } else { view.timing().ack_timeout_ticks };
-        let (leader_epoch, deadline) =
-            (view.leader_epoch(), view.now_ticks().saturating_add(timeout));
+        let leader_epoch = view.leader_epoch();
+        let deadline = view.now_ticks().saturating_add(timeout);
         self.waiting.push(Waiting { write, ack, offset, leader_epoch, deadline });
         Ok(())
     }

@@ -45,10 +45,12 @@ impl Run {
     }
 
     pub fn of(selection: Selection, partition: Partition) -> Self {
-        let checker =
+        let new_checker =
             |has_revisions| Checker::new(selection, &Look { partition: &partition, has_revisions });
-        let (checker, diligent) = (checker(true), checker(false));
-        let (findings, found_diligently) = (Findings::default(), Findings::default());
+        let checker = new_checker(true);
+        let diligent = new_checker(false);
+        let findings = Findings::default();
+        let found_diligently = Findings::default();
         Self { partition, checker, findings, diligent, found_diligently }
     }
 

@@ -50,7 +50,8 @@ pub(super) fn read(overview: Overview, lines: &[Vec<Logged>], tally: &mut Tally)
     // Of two records that contradict each other, the first one counts. That must not depend on the arguments.
     let mut order: Vec<_> = (0..lines.len()).collect();
     order.sort_by_key(|&it| (overview.owners[it].is_empty(), overview.owners[it].bits()));
-    let (mut files, mut isrs) = (Files { overview, ..Files::default() }, Isrs::default());
+    let mut files = Files { overview, ..Files::default() };
+    let mut isrs = Isrs::default();
     for file in order {
         FileReader::new(file, &mut files, &mut isrs, tally).read(&lines[file]);
     }
@@ -67,7 +68,8 @@ pub(super) fn read(overview: Overview, lines: &[Vec<Logged>], tally: &mut Tally)
 
 impl<'r> FileReader<'r> {
     fn new(file: usize, files: &'r mut Files, isrs: &'r mut Isrs, tally: &'r mut Tally) -> Self {
-        let (overview, cluster) = (&files.overview, files.overview.cluster);
+        let overview = &files.overview;
+        let cluster = files.overview.cluster;
         let replicas = NodeSet::first(cluster.nodes).iter().map(|node| {
             let unlogged_end = overview.initial_log_end(node);
             // After a rotation, the first line may have an old ISR.
@@ -130,7 +132,8 @@ impl<'r> FileReader<'r> {
     }
 
     fn take(&mut self, line: Logged) {
-        let (place, previous_isr) = (self.place, self.previous_isr);
+        let place = self.place;
+        let previous_isr = self.previous_isr;
         if matches!(
             line,
             Logged::Append { .. } | Logged::Fetch { .. } | Logged::Elect { .. } | Logged::Crash(_)
@@ -149,8 +152,10 @@ impl<'r> FileReader<'r> {
             Logged::Hw { node, end } => self.take_high_watermark(node, end),
             Logged::Crash(node) => {
                 let replica = &mut self.replicas[node.index()];
-                (replica.status, replica.has_resigned) = (Status::Down, true);
-                (replica.cut, replica.advance) = (None, None);
+                replica.status = Status::Down;
+                replica.has_resigned = true;
+                replica.cut = None;
+                replica.advance = None;
                 if self.owners.contains(node) {
                     self.commit = Offset::ZERO;
                 }
@@ -192,14 +197,17 @@ impl<'r> FileReader<'r> {
     }
 
     fn learn(&mut self, node: NodeId, epoch: LeaderEpoch) {
-        let (replica, overview) = (&mut self.replicas[node.index()], &self.files.overview);
+        let replica = &mut self.replicas[node.index()];
+        let overview = &self.files.overview;
         self.epoch = self.epoch.max(epoch);
         replica.resume();
         if epoch > replica.epoch {
-            (replica.epoch, replica.has_resigned) = (epoch, false);
+            replica.epoch = epoch;
+            replica.has_resigned = false;
             replica.weak_commits.clear();
             if overview.has_isr_lines {
-                (replica.isr, replica.earlier_isr) = (None, None);
+                replica.isr = None;
+                replica.earlier_isr = None;
             }
             if overview.cluster.waives_follower_hw {
                 self.excuses.enter_epoch(node);
@@ -243,7 +251,8 @@ impl<'r> FileReader<'r> {
         let replica = &mut self.replicas[node.index()];
         replica.has_resigned &= epoch < replica.epoch;
         if let Some(isr) = isr {
-            (replica.isr, replica.earlier_isr) = (Some(isr), Some(isr));
+            replica.isr = Some(isr);
+            replica.earlier_isr = Some(isr);
             self.isrs.of_leaders.insert(isr.bits());
         }
     }
@@ -258,7 +267,8 @@ impl<'r> FileReader<'r> {
         }
         for node in self.owners.iter() {
             let replica = &mut self.replicas[node.index()];
-            (replica.isr, replica.earlier_isr) = (Some(isr), replica.earlier_isr.or(Some(isr)));
+            replica.isr = Some(isr);
+            replica.earlier_isr = replica.earlier_isr.or(Some(isr));
             let Some(action) = self.leader_action(node) else { continue };
             self.isrs.of_leaders.insert(isr.bits());
             for &record in &self.replicas[node.index()].new_commits {
@@ -284,7 +294,8 @@ impl<'r> FileReader<'r> {
         // Within a step, a HW may fall and rise again.
         while let Some((node, (floor, place))) = self.hw_floors.pop_first() {
             let replica = &mut self.replicas[node.index()];
-            let (now, crashes) = (replica.high_watermark, &mut replica.unseen_crashes);
+            let now = replica.high_watermark;
+            let crashes = &mut replica.unseen_crashes;
             let doubt = (*crashes > 0).then_some(UNLESS_CRASHED);
             *crashes = crashes.saturating_sub((now < floor).into());
             hw_monotonicity::files::check_step(node, [floor, now], place, doubt, self.tally);
@@ -303,7 +314,8 @@ impl<'r> FileReader<'r> {
             return;
         }
         self.learn(node, packet.leader_epoch);
-        let (replica, overview) = (&mut self.replicas[node.index()], &self.files.overview);
+        let replica = &mut self.replicas[node.index()];
+        let overview = &self.files.overview;
         let shown = [replica.greatest_hw.is_some(), self.isr.is_some()];
         let receiver = Receiver {
             epoch: replica.epoch,

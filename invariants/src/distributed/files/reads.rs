@@ -11,7 +11,8 @@ const IF_ELECTIONS: &str = "That is a violation if the files show each election"
 
 /// Checks a read in the file of its node, against the log at that line.
 pub(super) fn check_own(line: ReadLine, replica: &Replica, overview: &Overview, tally: &mut Tally) {
-    let (ReadLine { read, level, place, .. }, Some(log)) = (line, &replica.values) else { return };
+    let ReadLine { read, level, place, .. } = line;
+    let Some(log) = &replica.values else { return };
     let last = log.last(read.key, read.end);
     let is_shown = line.has_value && last.map_or(Offset::ZERO, |it| it.0) >= replica.unlogged_end;
     let read = if is_shown { read } else { Read { value: last.map(|it| it.1), ..read } };
@@ -28,7 +29,8 @@ pub(super) fn check_own(line: ReadLine, replica: &Replica, overview: &Overview, 
 
 /// Checks the reads that others have logged. Their moment is unknown, so any record that the node has had will do.
 pub(super) fn check_foreign(files: &Files, tally: &mut Tally) {
-    let (overview, mut logs) = (&files.overview, BTreeMap::new());
+    let overview = &files.overview;
+    let mut logs = BTreeMap::new();
     for &ReadLine { read, level, place, has_value, .. } in &files.reads {
         if level == ReadLevel::Linearizable
             || overview.likely_hiding(Offset(1)).contains(read.node)

@@ -24,7 +24,8 @@ pub(super) fn owners(files: &[Vec<Logged>]) -> Vec<NodeSet> {
 
 /// The nodes whose state a file shows while they run. What a node has lost in a crash, a harness can know too.
 fn running_nodes(lines: &[Logged]) -> NodeSet {
-    let [mut nodes, mut down] = [NodeSet::EMPTY; 2];
+    let mut nodes = NodeSet::EMPTY;
+    let mut down = NodeSet::EMPTY;
     for &line in lines {
         match line {
             Logged::Crash(node) => down.insert(node),
@@ -45,7 +46,8 @@ pub(crate) const UNKNOWN_END: Offset = Offset(u32::MAX);
 /// The end of a node's log before the first line of its file. After a rotation it is not 0.
 pub(super) fn initial_log_end(lines: &[Logged], owner: NodeId) -> Offset {
     // Without an append, only a HW that is 0 from the start shows an empty log. After a crash, any node may have that.
-    let (mut starts_at_zero, mut has_records) = (None, false);
+    let mut starts_at_zero = None;
+    let mut has_records = false;
     for &line in lines {
         match line {
             Logged::Append { node, offset, .. } if node == owner => return Offset(offset.0 - 1),
@@ -68,7 +70,9 @@ pub(super) fn initial_log_end(lines: &[Logged], owner: NodeId) -> Offset {
 
 /// The nodes with a file in which nothing shows a rotation. A file with only the crashes of one node may be its own.
 pub(super) fn unrotated_nodes(files: &[Vec<Logged>], owners: &[NodeSet]) -> NodeSet {
-    let [mut shown, mut begun, mut rotated] = [NodeSet::EMPTY; 3];
+    let mut shown = NodeSet::EMPTY;
+    let mut begun = NodeSet::EMPTY;
+    let mut rotated = NodeSet::EMPTY;
     for (lines, owners) in files.iter().zip(owners) {
         let mut crashed = NodeSet::EMPTY;
         for &line in lines {

@@ -12,7 +12,8 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
     if files.reads.is_empty() {
         return;
     }
-    let (acknowledged, mut values) = (acknowledged(files), Values::default());
+    let acknowledged = acknowledged(files);
+    let mut values = Values::default();
     files.records.iter().for_each(|it| values.insert(it.offset, it.entry));
     for &ReadLine { read, level, has_value, place, .. } in &files.reads {
         let Some(answers) = acknowledged.get(&(place.0, read.key)) else { continue };

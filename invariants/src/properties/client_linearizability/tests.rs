@@ -183,7 +183,9 @@ fn keys_are_registers_of_their_own() {
 fn writes_alone_and_reads_of_other_levels_test_nothing() {
     let mut run = history(&[Submit(0, 0, 1), Accept(0), Submit(1, 0, 1), Refuse(1)]);
     for level in [ReadLevel::Local, ReadLevel::Leader] {
-        let (node, key, offset) = (node(0), KeyId(0), Offset(0));
+        let node = node(0);
+        let key = KeyId(0);
+        let offset = Offset(0);
         run.tell(Event::ReadServed { level, node, key, value: Some(value(9)), offset });
     }
     run.assert_untested();

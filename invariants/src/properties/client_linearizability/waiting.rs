@@ -57,7 +57,8 @@ pub(super) enum Accepted {
 impl WaitingWrites {
     /// Adds a write that no read needs yet.
     pub(super) fn submit(&mut self, write: WriteId, key: KeyId, value: ValueId, number: u32) {
-        let (dispensable, taken) = (true, false);
+        let dispensable = true;
+        let taken = false;
         self.writes.push(WaitingWrite { write, number, key, value, dispensable, taken });
     }
 

@@ -23,13 +23,19 @@ impl Compared {
                 self.0[node.index()] = self.0[node.index()].min(from as u32);
             }
         }
-        let (history, committed) = (ledger.history(), view.high_watermark().entries());
-        let (isr, leader) = (view.isr(), view.leader());
+        let history = ledger.history();
+        let committed = view.high_watermark().entries();
+        let isr = view.isr();
+        let leader = view.leader();
         // Counts the nodes that have entries to compare, and the pairs of such nodes.
-        let (mut members, mut appliers, mut checks, mut pairs_of_appliers) = (0, 0, 0, 0);
+        let mut members = 0;
+        let mut appliers = 0;
+        let mut checks = 0;
+        let mut pairs_of_appliers = 0;
         let mut applied_matters = view.alive() != view.live_isr();
         for node in view.alive().iter() {
-            let (log, applied) = (view.log(node), view.applied_high_watermark(node).entries());
+            let log = view.log(node);
+            let applied = view.applied_high_watermark(node).entries();
             applied_matters |= applied > committed;
             let mut needed = applied.min(log.len());
             if needed > 0 {

@@ -13,8 +13,8 @@ const IF_EMPTY: &str = "That is a violation if this is the whole file of that no
 
 /// All nodes commit the same record at an offset, and later leaders have it and keep it.
 pub(crate) fn check(files: &Files, tally: &mut Tally) {
-    if let Some(claim) =
-        files.highest.filter(|_| files.overview.likely_hiding(files.high_watermark).is_empty())
+    if let Some(claim) = files.highest
+        && files.overview.likely_hiding(files.high_watermark).is_empty()
     {
         let end = files.records.iter().map(|it| it.offset).max().unwrap_or_default();
         check_claim(claim, [files.high_watermark, end], false, tally);

@@ -38,7 +38,7 @@ impl Excuses {
         follows: impl FnOnce() -> bool,
     ) -> bool {
         let has_crashed = if is_up { self.crashed.remove(node) } else { self.has_crashed(node) };
-        let is_first_in_epoch = after != before && self.with_old_hw.remove(node);
+        let is_first_in_epoch = if after == before { false } else { self.with_old_hw.remove(node) };
         if !goes_back(before, after) {
             return true;
         }

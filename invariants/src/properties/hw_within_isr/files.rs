@@ -29,7 +29,10 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
         let members = action.members.without(files.removed_by_others).without(files.down_at_end);
         let lacking = members.without(copies[&(record.offset, record.entry.content())]);
         let member = lacking.iter().find(|it| files.snapshot_ends.get(it) < Some(&record.offset));
-        if let Some(member) = member.filter(|_| is_isr_known && is_own_hw) {
+        if let Some(member) = member
+            && is_isr_known
+            && is_own_hw
+        {
             let sentence = "{entry} is committed at offset {@offset}, but the file of {member}, a member of the ISR {isr}, never has it";
             let evidence = Evidence::new("isr-member-behind-hw", sentence)
                 .with("entry", Fact::Entry(Some(record.entry)))

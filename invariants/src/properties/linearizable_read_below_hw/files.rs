@@ -38,7 +38,9 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
             continue;
         } else if needed.is_some() && overview.tells_commits {
             Some(UNLESS_OTHERS_KNEW)
-        } else if let Some(needed) = needed.filter(|_| is_below(files.high_watermark)) {
+        } else if let Some(needed) = needed
+            && is_below(files.high_watermark)
+        {
             (!is_first_to_know(files, line, needed)).then_some(UNLESS_OTHERS_KNEW)
         } else if needed.is_none()
             && files.attempts.is_empty()
@@ -79,8 +81,8 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
 
 /// The committed values. Also, for each offset, the one after which the files show all commits up to it.
 fn committed_values(files: &Files) -> (Values, BTreeMap<Offset, Offset>) {
-    let (mut values, mut shown_after) =
-        (Values::default(), BTreeMap::from([(Offset::ZERO, Offset::ZERO)]));
+    let mut values = Values::default();
+    let mut shown_after = BTreeMap::from([(Offset::ZERO, Offset::ZERO)]);
     for (&offset, claims) in &files.claims {
         let first = &files.records[claims[0].record];
         values.insert(offset, first.entry);

@@ -17,7 +17,10 @@ pub(super) fn verdict_of_commit<V: View>(
     ledger: &Ledger,
     view: &V,
 ) -> Option<Result<(), Finding>> {
-    let weak = view.weak_commits().filter(|_| entry_at(ledger.history(), offset) == Some(entry))?;
+    let weak = view.weak_commits()?;
+    if entry_at(ledger.history(), offset) != Some(entry) {
+        return None;
+    }
     Some(weak.0.get(&offset).map_or(Ok(()), |&it| Err(weakly_committed(offset, it).into())))
 }
 

@@ -8,11 +8,12 @@ use crate::{Entry, NodeSet, Offset, View};
 /// Before a refusal arrives, the leader may append other writes, or be deposed.
 #[inline]
 pub(super) fn is_change_of_others<V: View>(log: LogBefore, view: &V) -> bool {
-    view.sight() == Sight::Trace && {
-        let [before, _] = log.lengths(view);
-        let mut new = view.log(log.leader).iter().skip(before);
-        new.all(|it| it.write() != Some(log.write))
+    if view.sight() != Sight::Trace {
+        return false;
     }
+    let [before, _] = log.lengths(view);
+    let mut new = view.log(log.leader).iter().skip(before);
+    new.all(|it| it.write() != Some(log.write))
 }
 
 /// The copies that count for an acknowledgement. Where the leader knows of each crash, only those of live members do.

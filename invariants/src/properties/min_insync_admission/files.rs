@@ -30,7 +30,8 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
         // A client and a node may both log one request.
         let may_be_final = attempts.open <= 0 || !attempts.is_retried && !attempts.is_accepted;
         let mut records = files.records_of(write);
-        if let Some(place) = attempts.refusal.filter(|_| may_be_final)
+        if let Some(place) = attempts.refusal
+            && may_be_final
             && let Some((record, other)) = records.find_map(|it| Some((it, files.commit_of(it)?)))
         {
             let evidence = refused_but_committed(record.offset, record.entry);
@@ -44,20 +45,24 @@ pub(crate) fn check(files: &Files, tally: &mut Tally) {
 /// A leader acknowledges a record that it has written only after its own commit, unless it passes on the answer of
 /// another leader.
 fn check_own_hw(files: &Files, answer: &Answer, tally: &mut Tally) {
-    let (overview, records) = (&files.overview, files.records_of(answer.write));
-    let Some((action, hw)) = answer.leader.filter(|_| !overview.cluster.lacks_hw) else { return };
+    let overview = &files.overview;
+    let records = files.records_of(answer.write);
+    let Some((action, hw)) = answer.leader else { return };
+    if overview.cluster.lacks_hw {
+        return;
+    }
     // The commit of a record may lie before a rotation, if its append does.
-    let mut shown = records.clone().filter(|it| {
-        it.copies.contains(action.node) || it.offset > overview.initial_log_end(action.node)
+    let mut shown = records.clone().filter(|record| {
+        record.copies.contains(action.node) || record.offset > overview.initial_log_end(action.node)
     });
     let Some(own) = shown.find(|it| it.epoch == action.epoch && !is_committed(it.offset, hw))
     else {
         return;
     };
-    let is_committed_by_others = records.clone().any(|it| {
-        it.commits.iter().any(|commit| commit.epoch != action.epoch)
-            || files.commit_of(it).is_some()
-                && (it.epoch != action.epoch || !overview.with_hw.contains(action.node))
+    let is_committed_by_others = records.clone().any(|record| {
+        record.commits.iter().any(|commit| commit.epoch != action.epoch)
+            || files.commit_of(record).is_some()
+                && (record.epoch != action.epoch || !overview.with_hw.contains(action.node))
     });
     if !is_committed_by_others {
         // A successor that has learned of the commit as a follower was elected after the answer.
@@ -79,7 +84,8 @@ fn check_own_hw(files: &Files, answer: &Answer, tally: &mut Tally) {
 
 /// Whoever has logged an answer, some HW reaches its record.
 fn check_any_hw(files: &Files, answer: &Answer, tally: &mut Tally) {
-    let (overview, hw) = (&files.overview, files.high_watermark);
+    let overview = &files.overview;
+    let hw = files.high_watermark;
     if let Some(record) = files.records_of(answer.write).min_by_key(|it| it.offset)
         && !is_committed(record.offset, hw)
         && !record.copies.and(overview.with_hw).is_empty()

@@ -46,8 +46,12 @@ impl Submissions {
     /// Forgets `write`, and returns whether it was an `ALL_ISR` write.
     #[inline]
     fn remove(&mut self, write: WriteId) -> bool {
-        self.last.take_if(|last| *last == write).is_some()
-            || self.earlier.as_mut().is_some_and(|earlier| earlier.remove(&write))
+        if self.last == Some(write) {
+            self.last = None;
+            return true;
+        }
+        let Some(earlier) = &mut self.earlier else { return false };
+        earlier.remove(&write)
     }
 }
 
@@ -85,10 +89,11 @@ struct LogIdentity {
 impl LogIdentity {
     #[inline]
     fn of<V: View>(view: &V, node: NodeId) -> Self {
-        let (log, mut digest) = (view.log(node), Digest::EMPTY);
-        match view.log_rewrites(node).filter(|_| log.len() >= LONG) {
-            Some(rewrites) => digest.word(rewrites),
-            None => log.encode(&mut digest),
+        let log = view.log(node);
+        let mut digest = Digest::EMPTY;
+        match view.log_rewrites(node) {
+            Some(rewrites) if log.len() >= LONG => digest.word(rewrites),
+            _ => log.encode(&mut digest),
         }
         Self { entries: log.len(), digest }
     }

@@ -154,7 +154,8 @@ fn a_refusal_is_checked_against_its_own_write() {
 
 #[test]
 fn an_appended_write_must_not_be_refused() {
-    let (offset, entry) = (Offset(3), entry(1, 0, 2));
+    let offset = Offset(3);
+    let entry = entry(1, 0, 2);
     let refused_after_append_of = |write| {
         let mut run = submitted(AckLevel::AllIsr);
         run.partition.append(0, entry);

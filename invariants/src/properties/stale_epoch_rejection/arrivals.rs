@@ -35,7 +35,8 @@ impl Receiver {
     /// A replica of a view. One without a belief of its own acts on the leader and the ISR of the partition.
     #[cold]
     pub fn of<V: View + ?Sized>(view: &V, node: NodeId) -> Self {
-        let (mut digest, nothing) = (Digest::EMPTY, Table::default());
+        let mut digest = Digest::EMPTY;
+        let nothing = Table::default();
         view.log(node).encode(&mut digest);
         view.durable(node).unwrap_or_default().encode(&mut digest);
         view.data(node).unwrap_or(&nothing).encode(&mut digest);

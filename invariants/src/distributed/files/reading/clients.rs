@@ -19,7 +19,8 @@ impl FileReader<'_> {
     }
 
     pub(super) fn take_read(&mut self, read: Read, level: ReadLevel, has_value: bool) {
-        let (replica, overview) = (&self.replicas[read.node.index()], &self.files.overview);
+        let replica = &self.replicas[read.node.index()];
+        let overview = &self.files.overview;
         let is_own = self.owners.contains(read.node);
         let has_hw = is_own && overview.with_hw.contains(read.node);
         // The `hw` line for the first reads of a rotated file is in the file before.

@@ -13,7 +13,8 @@ impl FileReader<'_> {
     pub(super) fn check_log_ends(&mut self, is_cut_off: bool) {
         for node in self.owners.iter() {
             let replica = &mut self.replicas[node.index()];
-            let (hw, end) = (replica.high_watermark, replica.end());
+            let hw = replica.high_watermark;
+            let end = replica.end();
             if let Some((place, had)) = replica.cut.take() {
                 hw_monotonicity::files::check_cut(node, [had.min(hw), end], place, self.tally);
             }
@@ -33,9 +34,10 @@ impl FileReader<'_> {
             let replica = &self.replicas[node.index()];
             let Some(action) = self.leader_action(node) else { continue };
             let Some(&append) = replica.log.get(&replica.high_watermark) else { continue };
-            let (record, claims) = (self.files.appends[append].0, &mut self.files.isr_claims);
-            if claims.last().is_none_or(|(last, it)| {
-                (*last, it.epoch, it.members) != (record, action.epoch, action.members)
+            let record = self.files.appends[append].0;
+            let claims = &mut self.files.isr_claims;
+            if claims.last().is_none_or(|(last, claim)| {
+                (*last, claim.epoch, claim.members) != (record, action.epoch, action.members)
             }) {
                 claims.push((record, action));
             }
@@ -121,7 +123,8 @@ impl FileReader<'_> {
     }
 
     pub(super) fn take_high_watermark(&mut self, node: NodeId, end: Offset) {
-        let (action, overview) = (self.leader_action(node), &self.files.overview);
+        let action = self.leader_action(node);
+        let overview = &self.files.overview;
         let replica = &mut self.replicas[node.index()];
         let may_be_behind = (replica.epoch < overview.last_epoch || !overview.is_complete())
             && !overview.with_fetches.contains(node);
@@ -154,18 +157,21 @@ impl FileReader<'_> {
             replica.advance = Some(self.place);
         }
         if end > self.files.high_watermark {
-            (self.files.high_watermark, self.files.highest) = (end, Some((node, self.place)));
+            self.files.high_watermark = end;
+            self.files.highest = Some((node, self.place));
         }
         for record in new_commits {
             let offset = self.files.records[record].offset;
             self.replicas[node.index()].claimed = offset;
             self.claim(node, record);
-            if let Some(action) = action.filter(|_| offset > known) {
+            if let Some(action) = action
+                && offset > known
+            {
                 self.files.records[record].commits.push(action);
                 self.replicas[node.index()].new_commits.push(record);
-                self.replicas[node.index()]
-                    .weak_commits
-                    .extend(self.files.overview.small_isr(action).map(|_| record));
+                if self.files.overview.small_isr(action).is_some() {
+                    self.replicas[node.index()].weak_commits.push(record);
+                }
             }
         }
     }
@@ -183,7 +189,9 @@ impl Files {
         let known = self.written.entry((epoch, offset)).or_default();
         let index = known.iter().copied().find(|&it| self.records[it].is(entry));
         let index = index.unwrap_or_else(|| {
-            let [copies, keepers, losers] = [NodeSet::EMPTY; 3];
+            let copies = NodeSet::EMPTY;
+            let keepers = NodeSet::EMPTY;
+            let losers = NodeSet::EMPTY;
             let commits = SmallVec::new();
             self.records.push(Record {
                 offset,
@@ -201,7 +209,9 @@ impl Files {
         if let Some(write) = entry.write() {
             self.records[index].entry = entry;
             let records = self.of_write.entry(write).or_default();
-            records.extend((!records.contains(&index)).then_some(index));
+            if !records.contains(&index) {
+                records.push(index);
+            }
         }
         index
     }

@@ -194,7 +194,7 @@ impl Author {
 /// Whether some read returns a value that two open writes have.
 fn has_open_duplicates(steps: &[Step]) -> bool {
     let mut open: Vec<(usize, u16, usize)> = Vec::new();
-    steps.iter().any(|&step| {
+    for &step in steps {
         match step {
             Submit(write, key, value) => open.push((write, key, value)),
             Accept(write) | Refuse(write) => open.retain(|&(other, ..)| other != write),
@@ -203,16 +203,21 @@ fn has_open_duplicates(steps: &[Step]) -> bool {
                 let is_alike = |&&(_, other, value): &&(usize, u16, usize)| {
                     (other, Some(value)) == (key, found)
                 };
-                return open.iter().filter(is_alike).count() > 1;
+                if open.iter().filter(is_alike).count() > 1 {
+                    return true;
+                }
             }
         }
-        false
-    })
+    }
+    false
 }
 
 #[test]
 fn the_checker_fails_at_the_step_of_exhaustive_search() {
-    let (mut reads, mut refusals, mut linearizable, mut duplicates) = (0, 0, 0, 0);
+    let mut reads = 0;
+    let mut refusals = 0;
+    let mut linearizable = 0;
+    let mut duplicates = 0;
     for seed in 0..50_000 {
         let steps = Author::new(seed).history();
         let mut run = history(&[]);
@@ -277,7 +282,8 @@ fn equal_encodings_have_equal_futures() {
     let mut merged = 0;
     for seed in 0..10_000 {
         let mut author = Author::new(seed);
-        (author.keys, author.values) = (1, 2);
+        author.keys = 1;
+        author.values = 2;
         let mut steps = author.history();
         steps.truncate(9);
         let run = history(&steps);

@@ -31,7 +31,8 @@ struct Store {
 
 impl Store {
     fn new(keys: usize) -> Self {
-        let (registers, open) = (vec![None; keys], Vec::new());
+        let registers = vec![None; keys];
+        let open = Vec::new();
         Self { dice: Dice(17), registers, open, submitted: 0, history: Vec::new() }
     }
 
