@@ -81,11 +81,11 @@ impl<N: Node> Nodes<N> {
         models.push(self.clone());
         let by_values = Varied::of(self, fixed).changed(&models);
         let mut all = Self::parameters();
-        all.retain(|it| {
-            let usual = it.get(self);
-            let mut of_draws = self.free_draws(fixed).filter_map(|draw| draw.get(it.name()));
-            by_values.contains(&it.name())
-                || models.iter().any(|other| it.get(other) != usual)
+        all.retain(|parameter| {
+            let usual = parameter.get(self);
+            let mut of_draws = self.free_draws(fixed).filter_map(|draw| draw.get(parameter.name()));
+            by_values.contains(&parameter.name())
+                || models.iter().any(|other| parameter.get(other) != usual)
                 || of_draws.any(|value| *value != usual)
         });
         all.iter().map(Parameter::name).collect()

@@ -95,7 +95,8 @@ impl<D> Disk<D> {
 
 /// The text of a struct without the name of its type, which is the same in every step.
 pub(crate) fn fields_of<T: Debug>(value: &T) -> String {
-    let (text, path) = (format!("{value:?}"), type_name::<T>());
+    let text = format!("{value:?}");
+    let path = type_name::<T>();
     let name = path.split('<').next().and_then(|path| path.rsplit("::").next()).unwrap_or(path);
     let inside = |open, close| text.strip_prefix(name)?.strip_prefix(open)?.strip_suffix(close);
     inside(" { ", " }").or_else(|| inside("(", ")")).unwrap_or(&text).to_owned()

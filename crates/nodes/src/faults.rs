@@ -117,7 +117,8 @@ impl Fault {
     }
 
     pub(crate) const fn count(attribute: Attribute) -> usize {
-        let (mut index, mut count) = (0, 0);
+        let mut index = 0;
+        let mut count = 0;
         while index < COUNT {
             count += NAMED[index].0.is(attribute) as usize;
             index += 1;
@@ -197,7 +198,8 @@ impl Faults {
 
     /// Reads a list such as `drop,crash,lose_disk=minority`, or `none`.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let (mut faults, mut is_given) = (Self::NONE, [false; COUNT]);
+        let mut faults = Self::NONE;
+        let mut is_given = [false; COUNT];
         for part in text.split(',').map(str::trim).filter(|part| !["", "none"].contains(part)) {
             let (name, limit) = part.split_once('=').unwrap_or((part, "all"));
             let name = name.trim().replace('-', "_");

@@ -24,7 +24,8 @@ pub(crate) fn follow<N: Node>(
     (start, given): (usize, &[Step]),
     index: u64,
 ) -> (Vec<Step>, usize) {
-    let (known, dice) = (given.iter().filter_map(label).collect(), Dice::new(2, index));
+    let known = given.iter().filter_map(label).collect();
+    let dice = Dice::new(2, index);
     let mut follower = Follower { model, known, index, dice, steps: Vec::new() };
     let mut missed = given.len();
     // After a panic, the last step is the one that causes it.
@@ -152,10 +153,10 @@ impl<N: Node> Follower<'_, N> {
         };
         let mut fired = Vec::new();
         for _ in 0..EAGER_MAX {
-            let is_due = |it: &Step| {
-                self.is_new(it)
-                    && !fired.contains(it)
-                    && label(it).is_some_and(|it| self.guesses(&it))
+            let is_due = |step: &Step| {
+                self.is_new(step)
+                    && !fired.contains(step)
+                    && label(step).is_some_and(|it| self.guesses(&it))
             };
             let Some(next) = self.possible(&cluster.world, among).into_iter().find(is_due) else {
                 return;

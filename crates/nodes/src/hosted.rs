@@ -18,11 +18,12 @@ impl Hosted {
             *role = Role { actions, chooses, is_replayed: !self.reports_state, ..*role };
         }
         if let Some(log) = &mut setup.log {
-            (log.epoch, log.is_zero_ambiguous) =
-                (self.epoch.unwrap_or(log.epoch), self.is_zero_ambiguous);
+            log.epoch = self.epoch.unwrap_or(log.epoch);
+            log.is_zero_ambiguous = self.is_zero_ambiguous;
         }
         setup.lengths = self.lengths.clone().unwrap_or(N::LENGTHS);
-        (setup.seeds, setup.is_hosted) = (self.seeds, true);
+        setup.seeds = self.seeds;
+        setup.is_hosted = true;
         // The leak is bounded, because a process runs only one program.
         setup.declared = Box::leak(Box::new(self));
     }
@@ -32,7 +33,8 @@ impl Hosted {
     /// # Errors
     /// The entry names no parameter, or a value that its parameter cannot have.
     pub fn drawn<N: Node>(model: &Nodes<N>, draw: &Draw) -> Result<Nodes<N>, String> {
-        let (mut model, parameters) = (model.clone(), Nodes::parameters());
+        let mut model = model.clone();
+        let parameters = Nodes::parameters();
         for (name, value) in draw {
             let parameter = parameters.iter().find(|it| it.name() == name);
             let parameter = parameter.ok_or_else(|| format!("there is no parameter {name:?}"))?;

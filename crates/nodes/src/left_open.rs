@@ -10,7 +10,8 @@ use highwater_engine::vocabulary::Claim;
 
 /// The limits of losses that are below the size of the cluster, in words.
 fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
-    let (faults, nodes) = (simulator.faults, simulator.nodes);
+    let faults = simulator.faults;
+    let nodes = simulator.nodes;
     let together = simulator.most_lossy(Fault::PowerLoss).unwrap_or(nodes);
     let [power, disk] = [Fault::PowerLoss, Fault::LoseDisk].map(|it| faults.most(it, nodes));
     let mut limits = vec![(power, "power"), (disk, "a disk")];
@@ -19,7 +20,9 @@ fn limits_of_losses(simulator: Simulator<'_>) -> Vec<String> {
     let shared: Vec<_> = limits.iter().map(|&(_, what)| what).collect();
     let shared = shared.join(" or ");
     limits.retain(|&(most, _)| most < if is_shared { together } else { nodes });
-    limits.extend(is_shared.then_some((together, &*shared)));
+    if is_shared {
+        limits.push((together, &*shared));
+    }
     limits.iter().map(|(most, what)| format!("{most} of {nodes} nodes may lose {what}")).collect()
 }
 
@@ -29,7 +32,9 @@ pub(crate) fn left_open(
     is_search: bool,
     start: &dyn Fn() -> Option<World>,
 ) -> Vec<(String, String)> {
-    let (faults, nodes, limits) = (simulator.faults, simulator.nodes, limits_of_losses(simulator));
+    let faults = simulator.faults;
+    let nodes = simulator.nodes;
+    let limits = limits_of_losses(simulator);
     let mut open = Vec::new();
     if !limits.is_empty() {
         let when = if faults.has(Fault::LossesInTurn) { "at a time" } else { "in a whole run" };
@@ -45,12 +50,14 @@ pub(crate) fn left_open(
             Stress::FollowerDies => "of the leader, and wherever too few nodes would be left",
             _ => remedy,
         };
-        open.extend(
-            simulator.fails_over.then(|| (Claim::Failover.name().into(), of_failover.into())),
-        );
+        if simulator.fails_over {
+            open.push((Claim::Failover.name().into(), of_failover.into()));
+        }
         let of_cases =
             simulator.stress.case().map_or(remedy.into(), |it| format!("in cases other than {it}"));
-        open.extend(simulator.is_responsive.then(|| (Claim::Responsive.name().into(), of_cases)));
+        if simulator.is_responsive {
+            open.push((Claim::Responsive.name().into(), of_cases));
+        }
         return open;
     }
     if let Some(world) = simulator.is_responsive.then(start).flatten() {
@@ -70,11 +77,9 @@ pub(crate) fn left_open(
         open.push(("slow followers".into(), "add cut to --faults".into()));
     }
     let lacks_progress = simulator.has_writes && !simulator.is_responsive;
-    open.extend(
-        lacks_progress.then(|| {
-            ("progress".into(), simulator.translated(format!("claim {}", Call::RESPONSIVE)))
-        }),
-    );
+    if lacks_progress {
+        open.push(("progress".into(), simulator.translated(format!("claim {}", Call::RESPONSIVE))));
+    }
     let claims = [
         ("load", Call::SERVING_UNDER_LOAD, lacks_progress && !simulator.serves_under_load),
         ("failover", Call::FAILING_OVER, lacks_progress && !simulator.fails_over && nodes > 1),

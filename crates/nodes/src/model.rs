@@ -67,10 +67,10 @@ impl<N: Node> Model for Nodes<N> {
             "faults",
             faults::HELP,
             |it: &Self| it.setup.faults.to_string().into(),
-            |it, value| {
-                it.setup.faults =
+            |model, value| {
+                model.setup.faults =
                     Faults::parse(value.as_str().ok_or("give a list, as in drop,crash=1")?)?;
-                it.check_faults()
+                model.check_faults()
             },
         );
         let copies =
@@ -158,7 +158,9 @@ impl<N: Node> Model for Nodes<N> {
     }
 
     fn excludes(&self, class: Class) -> Option<String> {
-        let (setup, kind, name) = (&self.setup, step::kind_of(class), step::CLASSES[class.0]);
+        let setup = &self.setup;
+        let kind = step::kind_of(class);
+        let name = step::CLASSES[class.0];
         if kind == step::WRITE && !setup.has_writes || kind == step::READ && !setup.has_reads {
             return Some(format!("the clients of {} make no {name}", self.name()));
         }
@@ -180,8 +182,8 @@ impl<N: Node> Model for Nodes<N> {
 
     fn read_operation(&mut self, json: &Value) -> Result<Step, BadOperation> {
         let mut step = Step::from_json(json)?;
-        let (mut named, from) =
-            (Set::from_iter(step.node()), step.message_mut().map(|(from, ..)| from));
+        let mut named = Set::from_iter(step.node());
+        let from = step.message_mut().map(|(from, ..)| from);
         match step {
             Step::Cut { from, .. } => _ = named.insert(from),
             Step::Partition { nodes } | Step::Drift { slow: nodes } => named = nodes,

@@ -139,7 +139,8 @@ impl<N: Node> Process for Replayed<N> {
             self.history = History::seeded(seed);
             Arc::new(Environment { setup: context.setup.clone(), id: context.id, seed })
         });
-        let (choice, local) = (context.choice, context.shared.local(context.id));
+        let choice = context.choice;
+        let local = context.shared.local(context.id);
         let step = Recorded { cause, config: Arc::clone(config), surroundings, choice, local };
         self.history.step(
             step,

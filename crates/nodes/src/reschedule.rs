@@ -34,8 +34,8 @@ pub(crate) fn shorter<N: Node>(
         return None;
     }
     let failing = |next: Next<'_>| {
-        let (mut run, mut taken) =
-            (Run::new(model, start, Selection::of(&[target.property])), Vec::new());
+        let mut run = Run::new(model, start, Selection::of(&[target.property]));
+        let mut taken = Vec::new();
         run.watch_for_panics(false);
         while run.failures().is_empty() && !run.is_halted() {
             let step = next(&run.state().world)?;
@@ -45,7 +45,8 @@ pub(crate) fn shorter<N: Node>(
         }
         (Target::of(run.failures().first()?) == *target).then_some(taken)
     };
-    let (simulator, dice) = (model.simulator(), Dice::new(0, 0));
+    let simulator = model.simulator();
+    let dice = Dice::new(0, 0);
     Search { simulator, failing: &failing, dice, spent: 0, candidates: Vec::new() }
         .run(steps, proceed)
 }
@@ -68,7 +69,8 @@ impl Search<'_> {
         let mut best = self.play(given.iter().cloned().map(Some).collect(), false)?;
         let effort = if self.simulator.replica.is_replayed { EFFORT / 8 } else { EFFORT };
         while self.spent < effort * best.len().min(LONG).pow(2) && proceed() {
-            let (plan, is_loose) = (self.changed(&best), self.dice.chance(1, 2));
+            let plan = self.changed(&best);
+            let is_loose = self.dice.chance(1, 2);
             let Some(mut other) = self.play(plan, is_loose) else { continue };
             // Most runs of the same length have only changed their order.
             if other.len() > best.len() || self.dice.chance(1, 16) {
@@ -101,7 +103,8 @@ impl Search<'_> {
 
     /// Removes, inserts or moves some steps, or gives them to another node, up to three times. Adds a few at the end.
     fn changed(&mut self, steps: &[Step]) -> Plan {
-        let (dice, nodes) = (&mut self.dice, self.simulator.nodes as u32);
+        let dice = &mut self.dice;
+        let nodes = self.simulator.nodes as u32;
         let mut plan: Plan = steps.iter().cloned().map(Some).collect();
         let mut at = 0;
         for round in 0..=dice.below(3) {
@@ -140,7 +143,8 @@ impl Search<'_> {
     /// Runs a plan. If `is_loose`, a new step takes the place of a delivery whose message is missing.
     fn play(&mut self, plan: Plan, is_loose: bool) -> Option<Vec<Step>> {
         self.spent += plan.len() + 1;
-        let (mut plan, failing) = (plan.into_iter(), self.failing);
+        let mut plan = plan.into_iter();
+        let failing = self.failing;
         let mut next = |world: &World| {
             plan.find_map(|planned| match planned {
                 None => self.new_step(world),

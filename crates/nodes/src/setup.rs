@@ -258,7 +258,10 @@ impl Setup {
 
     #[inline]
     pub fn role(&self, id: Id) -> &Role {
-        self.controller.as_ref().filter(|_| id == Id::CONTROLLER).unwrap_or(&self.replica)
+        match &self.controller {
+            Some(controller) if id == Id::CONTROLLER => controller,
+            _ => &self.replica,
+        }
     }
 
     /// Draws the choice of a step, if its node makes any.

@@ -35,7 +35,8 @@ pub(crate) fn shape(value: &impl Hash) -> u64 {
         }
 
         fn write_u8(&mut self, flag: u8) {
-            (self.digest, self.last) = (mixed(self.digest ^ u64::from(flag != 0)), None);
+            self.digest = mixed(self.digest ^ u64::from(flag != 0));
+            self.last = None;
         }
     }
 

@@ -99,7 +99,8 @@ pub(crate) fn without_nodes(
 
 /// The steps with their requests numbered in order. Messages keep their names, which may become inexact.
 pub(crate) fn with_new_numbers(mut steps: Vec<Step>) -> Vec<Step> {
-    let (mut values, mut reads) = (Value::all(Value::COUNT), (1..=u16::MAX).map(Read));
+    let mut values = Value::all(Value::COUNT);
+    let mut reads = (1..=u16::MAX).map(Read);
     for step in &mut steps {
         step.renumber(|| values.next(), || reads.next());
     }
@@ -109,14 +110,17 @@ pub(crate) fn with_new_numbers(mut steps: Vec<Step>) -> Vec<Step> {
 /// The same run with requests numbered without gaps, in which each step names exactly the message that it takes.
 pub(crate) fn renumbered(simulator: Simulator<'_>, steps: &[Step]) -> Option<Vec<Step>> {
     let mut old = World::start(simulator, 0, None)?;
-    let (mut new, mut renumbered) = (old.clone(), Vec::new());
+    let mut new = old.clone();
+    let mut renumbered = Vec::new();
     for step in steps {
-        let (before, mut effects) = (old.shared.wire.clone(), Effects::default());
+        let before = old.shared.wire.clone();
+        let mut effects = Effects::default();
         let outcome = caught(|| old.apply(simulator, step, &mut effects, None));
         if outcome.as_ref().is_ok_and(Outcome::is_refused) {
             continue;
         }
-        let (mut same, clients) = (effects.into_offered(step.clone()), &new.shared.clients);
+        let mut same = effects.into_offered(step.clone());
+        let clients = &new.shared.clients;
         same.renumber(|| clients.next_value(), || clients.next_read())?;
         if let Some((from, to, message)) = same.message_mut() {
             // Both runs send corresponding messages in the same order.

@@ -81,7 +81,8 @@ impl Summaries {
 
     #[inline]
     pub fn set(&mut self, node: Id, summary: NodeSummary) {
-        (self.all[node.index()], self.nodes) = (summary, self.nodes.max(node.index() + 1));
+        self.all[node.index()] = summary;
+        self.nodes = self.nodes.max(node.index() + 1);
     }
 
     /// A node's summary. The controller counts as having an empty log.
@@ -97,13 +98,15 @@ impl Summaries {
 
     /// Compares each node with the others.
     pub fn facts(&self) -> Facts {
-        let (mut most, mut outside_isr) = (NodeSummary::default(), 0);
+        let mut most = NodeSummary::default();
+        let mut outside_isr = 0;
         for it in self.all() {
-            (most.epoch, most.last) = (most.epoch.max(it.epoch), most.last.max(it.last));
-            (most.entries, most.committed) =
-                (most.entries.max(it.entries), most.committed.max(it.committed));
-            (most.compacted, most.voters) =
-                (most.compacted.max(it.compacted), most.voters | it.voters);
+            most.epoch = most.epoch.max(it.epoch);
+            most.last = most.last.max(it.last);
+            most.entries = most.entries.max(it.entries);
+            most.committed = most.committed.max(it.committed);
+            most.compacted = most.compacted.max(it.compacted);
+            most.voters = most.voters | it.voters;
             if !it.isr.is_empty() {
                 outside_isr |= !it.isr.bits();
             }

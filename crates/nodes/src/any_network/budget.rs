@@ -66,9 +66,9 @@ impl Classes {
         all.push(("weak", lacks(setup.weak.has_any(), "has no requests at weak levels")));
         // The limits of these faults do not hold for the controller.
         for (class, fault) in crash_classes().filter(|it| it.1.is(Attribute::HitsController)) {
-            all[class.0]
-                .1
-                .take_if(|_| setup.faults.has(fault) && setup.faults.has(Fault::Controller));
+            if setup.faults.has(fault) && setup.faults.has(Fault::Controller) {
+                all[class.0].1 = None;
+            }
         }
         Self { all, has_controller, epoch: setup.log.map_or("epoch", |it| it.epoch) }
     }
@@ -88,8 +88,8 @@ impl Classes {
 
     /// The bounds that a ladder raises, each with the range of its numbers.
     pub fn dimensions(&self) -> Vec<(String, RangeInclusive<u8>)> {
-        let (crashes, turn) =
-            (self.crashes().join("+"), if self.has_controller { "decision" } else { "epoch" });
+        let crashes = self.crashes().join("+");
+        let turn = if self.has_controller { "decision" } else { "epoch" };
         let other_faults = failure_classes()
             .filter(|it| !it.1.is(Attribute::Stops))
             .map(|it| (CLASSES[it.0.0], 0));
@@ -116,8 +116,11 @@ impl Classes {
         }
         let known: Vec<_> = self.all.iter().map(|it| it.0).collect();
         let mut free = vec!["deliver", "drop", "duplicate", "timeout", "restart", "weak"];
-        free.extend(self.has_controller.then_some("epoch"));
-        let (mut words, mut has_any_crash) = (Vec::new(), false);
+        if self.has_controller {
+            free.push("epoch");
+        }
+        let mut words = Vec::new();
+        let mut has_any_crash = false;
         for part in text.split(',').map(str::trim).filter(|it| !it.is_empty()) {
             let (names, number) =
                 part.split_once('=').map_or((part, None), |it| (it.0, Some(it.1)));
@@ -131,7 +134,9 @@ impl Classes {
             } else {
                 number.is_none() && is_free
             };
-            words.extend((!is_default).then(|| self.in_words(&names, number)));
+            if !is_default {
+                words.push(self.in_words(&names, number));
+            }
             has_any_crash |= !is_default && self.is_any_crash(&names);
             free.retain(|it| !names.contains(it));
         }

@@ -6,7 +6,8 @@ use super::table::Table;
 
 /// An upper bound of the writes and syncs in one step, and in the restarts that its node needs to be up again.
 pub(super) fn depth(table: &Table<'_>) -> Result<u8, Stop> {
-    let (mut of_step, mut of_restarts) = (0, 0);
+    let mut of_step = 0;
+    let mut of_restarts = 0;
     // Until an error strikes, its node does the same as without it.
     for state in table.states.ids().filter(|&it| table.view(it).counters.0 == 0) {
         if table.view(state).is_up {
@@ -22,7 +23,8 @@ pub(super) fn depth(table: &Table<'_>) -> Result<u8, Stop> {
 
 /// Each state counts once: a start that stops sends nothing, so a cycle of them can be skipped.
 fn in_restarts(table: &Table<'_>, first: NodeStateId) -> usize {
-    let (mut down, mut done) = (Interned::from_iter([first]), 0);
+    let mut down = Interned::from_iter([first]);
+    let mut done = 0;
     while let Some(&state) = down.get_index(done) {
         let steps = table.state(state).transitions().into_iter();
         let targets = steps.map(|it| table.transitions[it].to);

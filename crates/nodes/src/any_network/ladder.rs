@@ -109,8 +109,8 @@ struct Endless {
 pub(super) fn climb(grids: &[Grid], estimate_max: u64, explore: Explore<'_>) -> Option<Priority> {
     let first = grids.iter().enumerate().filter(|it| it.1.cluster != Cluster::Variant);
     let ready = first.map(|(number, it)| (0, it.first(number))).collect();
-    let (schedule, changed) =
-        (Mutex::new(Schedule { ready, ..Schedule::default() }), Condvar::new());
+    let schedule = Mutex::new(Schedule { ready, ..Schedule::default() });
+    let changed = Condvar::new();
     parallel::map(parallel::threads(), |_| {
         loop {
             let waited =

@@ -43,14 +43,20 @@ impl Losses {
     pub fn check(
         &mut self,
         space: &mut Space<'_>,
-        (number, state): (StateId, &State),
+        number: StateId,
+        state: &State,
     ) -> Result<bool, Stop> {
-        let (states, missing) =
-            (space.table.meter.states, space.monitors.all[state.monitor].missing);
-        if let Some(missing) = missing.filter(|_| missing > self.found.map(|it| it.missing))
+        let states = space.table.meter.states;
+        let missing = space.monitors.all[state.monitor].missing;
+        if let Some(missing) = missing
+            && Some(missing) > self.found.map(|it| it.missing)
             && let Some(nodes) = space.find_members(state, |table, monitors, nodes| {
                 let start = (state.monitor, nodes);
-                Ok(self.tried.insert(start) && !recovers(table, monitors, start)?)
+                if !self.tried.insert(start) {
+                    return Ok(false);
+                }
+                let has_recovered = try_recovery(table, monitors, start)?;
+                Ok(!has_recovered)
             })?
         {
             let deadline = if missing == Missing::Committed { states + EXTRA_STATES } else { 0 };
@@ -60,14 +66,15 @@ impl Losses {
     }
 }
 
-/// Whether recovery brings all entries back.
-fn recovers(
+/// Runs the recovery phase. Returns whether it brings all entries back.
+fn try_recovery(
     table: &mut Table<'_>,
     monitors: &mut Monitors<'_>,
     (monitor, nodes): (MonitorId, PerHost<NodeStateId>),
 ) -> Result<bool, Stop> {
     monitors.restore(table, monitor, &nodes);
-    let (simulator, checks) = (table.simulator, monitors.subject.checks().clone());
+    let simulator = table.simulator;
+    let checks = monitors.subject.checks().clone();
     let mut trial = Trial { simulator, world: monitors.subject.world(), checks, steps: 0 };
     // The replay reports a panic.
     let _ = caught(|| {

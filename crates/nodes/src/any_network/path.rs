@@ -41,7 +41,8 @@ pub(super) fn run_to(
 ) -> Result<(usize, Vec<Step>), Stop> {
     // No limit may lose a violation that is found.
     space.table.meter.lift_limits();
-    let (mut number, mut edges) = (last, Vec::new());
+    let mut number = last;
+    let mut edges = Vec::new();
     let start = loop {
         match visited.entries[number].predecessor {
             Predecessor::Start(start) => break start as usize,
@@ -71,10 +72,10 @@ pub(super) fn run_to(
     let mut steps = path.steps(&mut world);
     if let Suffix::DropAll(_) = suffix {
         let wire = &world.shared.wire;
-        steps.extend(wire.messages().map(|it| Step::Drop {
-            from: it.from,
-            to: it.to,
-            message: wire.name(it),
+        steps.extend(wire.messages().map(|message| Step::Drop {
+            from: message.from,
+            to: message.to,
+            message: wire.name(message),
         }));
     }
     Ok((start, steps))
@@ -98,8 +99,8 @@ impl Path<'_, '_> {
 
     fn take(&mut self, state: &State, step: TransitionId) -> Result<(), Stop> {
         let Space { table, monitors, .. } = &mut *self.space;
-        let (transition, verdict) =
-            (table.transitions[step], monitors.step(table, state.monitor, step)?);
+        let transition = table.transitions[step];
+        let verdict = monitors.step(table, state.monitor, step)?;
         let host_index = table.state(transition.from).host_index;
         self.go_to(transition.from, state.inboxes[host_index])?;
         self.taken.push((step, matches!(verdict, Verdict::Passed { has_lost: true, .. })));
@@ -111,13 +112,17 @@ impl Path<'_, '_> {
     fn go_to(&mut self, goal: NodeStateId, inbox: Inbox) -> Result<(), Stop> {
         let table = &mut self.space.table;
         let root = std::mem::replace(&mut self.nodes[table.state(goal).host_index], goal);
-        let (messages, mut queue) = (table.inboxes.inputs(inbox), VecDeque::from([root]));
+        let messages = table.inboxes.inputs(inbox);
+        let mut queue = VecDeque::from([root]);
         let mut parents = HashMap::default();
         while let Some(state) = queue.pop_front().filter(|&it| it != goal) {
-            each_network_step(table, state, &messages, |number, it| {
-                if it.is_invisible && it.to != root && !parents.contains_key(&it.to) {
-                    parents.insert(it.to, (state, (number, false)));
-                    queue.push_back(it.to);
+            each_network_step(table, state, &messages, |number, transition| {
+                if transition.is_invisible
+                    && transition.to != root
+                    && !parents.contains_key(&transition.to)
+                {
+                    parents.insert(transition.to, (state, (number, false)));
+                    queue.push_back(transition.to);
                 }
             })?;
         }
@@ -136,17 +141,27 @@ impl Path<'_, '_> {
             let Space { table, components, .. } = &mut *self.space;
             let component =
                 components.of(table, state.nodes[host_index], state.inboxes[host_index])?;
-            let (members, messages) =
-                (components.members(component), table.inboxes.inputs(state.inboxes[host_index]));
-            let (mut inner, mut sent) = (Vec::new(), state);
+            let members = components.members(component);
+            let messages = table.inboxes.inputs(state.inboxes[host_index]);
+            let mut inner = Vec::new();
+            let mut sent = state;
             for &member in members {
-                each_network_step(table, member, &messages, |number, it| {
-                    let is_inner = it.is_invisible && members.binary_search(&it.to).is_ok();
-                    inner.extend(is_inner.then_some((number, it.sent)));
+                each_network_step(table, member, &messages, |number, transition| {
+                    if transition.is_invisible && members.binary_search(&transition.to).is_ok() {
+                        inner.push((number, transition.sent));
+                    }
                 })?;
             }
-            inner.retain(|&(_, outbox)| self.space.send(&mut sent, outbox) != 0);
-            inner.into_iter().try_for_each(|(number, _)| self.take(&state, number))?;
+            let mut sending = Vec::new();
+            for (number, outbox) in inner {
+                let receivers = self.space.send(&mut sent, outbox);
+                if receivers != 0 {
+                    sending.push(number);
+                }
+            }
+            for number in sending {
+                self.take(&state, number)?;
+            }
         }
         Ok(())
     }
@@ -154,18 +169,20 @@ impl Path<'_, '_> {
     /// Adds the steps of the network: a message that is needed again is duplicated first.
     fn steps(&self, world: &mut World) -> Vec<Step> {
         let table = &self.space.table;
-        let (transition, mut steps) = (|it: TransitionId| table.transitions[it], Vec::new());
+        let transition = |it: TransitionId| table.transitions[it];
+        let mut steps = Vec::new();
         for (index, &(number, has_lost)) in self.taken.iter().enumerate() {
             let is_needed = |mut step: Step, must_be_outdated: bool| {
                 let mut later =
                     self.taken[index + 1..].iter().map(|it| table.input_of(transition(it.0)));
-                later.any(|it| {
-                    it.step.clone().message_mut() == step.message_mut()
-                        && (it.is_outdated || !must_be_outdated)
+                later.any(|input| {
+                    input.step.clone().message_mut() == step.message_mut()
+                        && (input.is_outdated || !must_be_outdated)
                 })
             };
-            let (step, first, wire) =
-                (table.step_of(transition(number)), steps.len(), &world.shared.wire);
+            let step = table.step_of(transition(number));
+            let first = steps.len();
+            let wire = &world.shared.wire;
             if let Some((from, to, message)) = step.clone().message_mut()
                 && step.kind() != crate::step::DUPLICATE
                 && !wire.has_copies(from, to, message, 2)
@@ -174,7 +191,9 @@ impl Path<'_, '_> {
                 steps.push(Step::Duplicate { from, to, message: message.clone() });
             }
             // An equal message of the next process would pass for one of these.
-            if let Some(from) = step.node().filter(|_| has_lost) {
+            if let Some(from) = step.node()
+                && has_lost
+            {
                 let all = wire.between(from, Id::CONTROLLER);
                 let drops = all.map(|it| Step::Drop { from, to: it.to, message: wire.name(it) });
                 steps.extend(drops.filter(|it| !is_needed(it.clone(), true)));

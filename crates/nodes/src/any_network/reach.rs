@@ -24,7 +24,9 @@ impl Reach {
             let (count, steps) =
                 self.suggested.entry(situations.trailing_zeros() as usize).or_default();
             *count += 1;
-            steps.extend(count.is_power_of_two().then_some((state, transition)));
+            if count.is_power_of_two() {
+                steps.push((state, transition));
+            }
             situations &= situations - 1;
         }
     }

@@ -109,7 +109,8 @@ impl<N: Node> Subject for TypedSubject<'_, N> {
     }
 
     fn apply(&mut self, step: &Step, findings: &mut Findings) -> Outcome {
-        let (model, (cluster, ghost)) = (self.model, self.run());
+        let model = self.model;
+        let (cluster, ghost) = self.run();
         model.apply_watched(cluster, step, ghost, findings)
     }
 
@@ -122,7 +123,8 @@ impl<N: Node> Subject for TypedSubject<'_, N> {
     }
 
     fn check_state(&mut self, findings: &mut Findings) {
-        let (model, selection) = (self.model, self.of_states);
+        let model = self.model;
+        let selection = self.of_states;
         OwnGhost::<N>::watch(model, &self.run().0, selection, findings);
     }
 

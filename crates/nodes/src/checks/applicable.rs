@@ -24,14 +24,14 @@ pub(crate) fn named(name: &str) -> Option<PropertyId> {
 /// The invariants that a model has asked for, each with the reason why it cannot apply, if there is one.
 fn asked_for(setup: &Setup) -> impl Iterator<Item = (PropertyId, Option<&'static str>)> {
     let is = |one: &PropertyId, other: PropertyId| one.index() == other.index();
-    let asked = ALL.iter().copied().filter(move |it| {
+    let asked = ALL.iter().copied().filter(move |property| {
         setup.log.is_some()
-            && (setup.state_machine.is_some() || !is(it, APPLIED_STATE))
-            && (setup.electable.is_some() || !is(it, ELECTABLE))
-            && (setup.weak.has(step::LEADER_WRITE) || !is(it, LEADER_WRITES))
-            && (setup.weak.has_reads() || !is(it, WEAK_READS))
-            || setup.is_linearizable && is(it, LINEARIZABLE)
-            || setup.has_writes && is(it, RECOVERY)
+            && (setup.state_machine.is_some() || !is(property, APPLIED_STATE))
+            && (setup.electable.is_some() || !is(property, ELECTABLE))
+            && (setup.weak.has(step::LEADER_WRITE) || !is(property, LEADER_WRITES))
+            && (setup.weak.has_reads() || !is(property, WEAK_READS))
+            || setup.is_linearizable && is(property, LINEARIZABLE)
+            || setup.has_writes && is(property, RECOVERY)
     });
     asked.map(move |invariant| {
         let needs_reads =

@@ -54,7 +54,8 @@ pub(super) struct Common {
 
 impl Common {
     const fn new(selection: Selection, known: &'static [PropertyId]) -> Self {
-        let (common, own) = (selection.bits(), Selection::of(&own::ALL).bits());
+        let common = selection.bits();
+        let own = Selection::of(&own::ALL).bits();
         let spare = !(common | own) & ((1 << FREE) - 1);
         assert!(common & own == 0, "append a new invariant at the end of the list");
         assert!(
@@ -133,10 +134,13 @@ mod tests {
         assert!(common.for_checker(others).is_empty());
 
         let mut findings = Findings::default();
-        (findings.tested[1], findings.tested[40]) = (2, 7);
-        common.check(&mut findings, |it| {
-            it.tested[NEW.index()] += 1;
-            it.violations.push(Violation { property: NEW, evidence: Evidence::new("broken", "") });
+        findings.tested[1] = 2;
+        findings.tested[40] = 7;
+        common.check(&mut findings, |findings| {
+            findings.tested[NEW.index()] += 1;
+            findings
+                .violations
+                .push(Violation { property: NEW, evidence: Evidence::new("broken", "") });
         });
         assert_eq!((findings.tested[1], findings.tested[40]), (3, 7));
         assert_eq!(findings.violations[0].property, new);

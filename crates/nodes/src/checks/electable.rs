@@ -49,7 +49,7 @@ impl Electable {
     /// Records which nodes have lost entries, and whether the controller has heard from them since. `logs` are those
     /// after the step.
     #[inline]
-    pub fn note(&mut self, world: &World, (step, effects): (&Step, &Effects), logs: &Logs) {
+    pub fn note(&mut self, world: &World, step: &Step, effects: &Effects, logs: &Logs) {
         if logs.commits.lost().len() == 0 {
             return self.lossy_nodes.clear();
         }
@@ -91,7 +91,8 @@ impl Electable {
         let before = (self.named, std::mem::take(&mut self.is_up));
         world.hosts[simulator.nodes].process.inspect(&mut |controller| {
             let nodes = ask(controller).expect("`with_electable` needs the type of the controller");
-            (self.named, self.is_up) = (nodes & Id::all(simulator.nodes).collect(), true);
+            self.named = nodes & Id::all(simulator.nodes).collect();
+            self.is_up = true;
         });
         for lossy_node in &mut self.lossy_nodes {
             lossy_node.is_readmitted |=
@@ -105,8 +106,8 @@ impl Electable {
     pub fn lacking(&self, logs: &Logs, history: &[Entry]) -> Option<Evidence> {
         let readmitted = self.lossy_nodes.iter().filter(|it| it.is_readmitted);
         let readmitted: NodeSet = readmitted.map(|it| NodeId::from(it.node)).collect();
-        let (nodes, has) =
-            (self.nodes(), |node, offset, entry| logs.entry(node, offset) == Some(entry));
+        let nodes = self.nodes();
+        let has = |node, offset, entry| logs.entry(node, offset) == Some(entry);
         let has_had = |node, offset, entry| logs.has_had(node, offset, entry);
         lacking(logs, history, nodes, has_had, ELECTABLE)
             .or_else(|| lacking(logs, history, nodes.and(readmitted), has, READMITTED))

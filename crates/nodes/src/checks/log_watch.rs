@@ -114,8 +114,9 @@ impl LogWatch {
         id: Id,
         findings: &mut Findings,
     ) {
-        let (node, mut log, is_up) =
-            (id.into(), log_of(simulator, world, id), !world.shared.down.contains(&id));
+        let node = id.into();
+        let mut log = log_of(simulator, world, id);
+        let is_up = !world.shared.down.contains(&id);
         if log.extras.is_some()
             && let Some(snapshot) =
                 snapshots::restore(id, &mut log, self.logs.of(node), self.ledger().history())
@@ -145,7 +146,8 @@ impl LogWatch {
 
     /// Updates the logs from a view that may have applied state or voters.
     fn update_with_extras(&mut self, id: Id, log: LogView, is_up: bool, findings: &mut Findings) {
-        let (Self { logs, applying, .. }, node) = (&mut *self, id.into());
+        let Self { logs, applying, .. } = &mut *self;
+        let node = id.into();
         let before = logs.of(node);
         let progress =
             |it: &LogView| (it.committed, it.entries.len(), it.applied().map(|it| it.entries));
@@ -156,7 +158,9 @@ impl LogWatch {
         if is_up && (log.applied() != before.applied() || !logs.alive.contains(node)) {
             applying.insert(id);
         }
-        let (members, from, revision) = (before.members(), logs.high_watermark(), logs.revision());
+        let members = before.members();
+        let from = logs.high_watermark();
+        let revision = logs.revision();
         logs.has_voters |= log.members().is_some();
         logs.update(node, log, is_up);
         if logs.has_voters && logs.revision() != revision {
@@ -203,7 +207,8 @@ impl LogWatch {
         }
         self.check_seen(Seen::Isr, findings);
         let Self { logs, checker, electable, .. } = self;
-        let (Some(known), history) = (&*electable, checker.ledger().history()) else { return };
+        let Some(known) = &*electable else { return };
+        let history = checker.ledger().history();
         findings.tested[ELECTABLE.index()] +=
             u64::from(!history.is_empty() && !known.nodes().is_empty());
         if let Some(evidence) = known.lacking(logs, history) {
@@ -235,7 +240,9 @@ impl LogWatch {
     pub fn end_recovery(&mut self, recovered: Recovered, findings: &mut Findings) {
         let Recovered { is_written, ticks, given_up, target, .. } = recovered;
         self.logs.target = target.unwrap_or(usize::MAX);
-        given_up.iter().for_each(|node| _ = self.logs.exempt.insert(node.into()));
+        for node in given_up {
+            self.logs.exempt.insert(node.into());
+        }
         self.observe(Event::RecoveryEnded { write_accepted: is_written, ticks }, findings);
         let logs = &self.logs;
         let lags = |&node: &NodeId| {
@@ -300,8 +307,8 @@ impl LogWatch {
                 if effects.answers.contains(&(id, Request::Write(value), Answer::Refused)) =>
             {
                 // The step may append other writes.
-                let (before, after) =
-                    (self.logs.log(id.into()), log_of(simulator, world, id).entries);
+                let before = self.logs.log(id.into());
+                let after = log_of(simulator, world, id).entries;
                 if after != before && after.iter().any(|&entry| value_in(entry) == Some(value)) {
                     let lengths = [before.len(), after.len()];
                     self.check_seen(Seen::RefusedEntry { node: id.into(), lengths }, findings);
@@ -315,7 +322,7 @@ impl LogWatch {
             self.read_view(simulator, world, id, findings);
         }
         if let Some(electable) = &mut self.electable {
-            electable.note(world, (step, effects), &self.logs);
+            electable.note(world, step, effects, &self.logs);
         }
         if step.node() == Some(Id::CONTROLLER) {
             self.read_controller(simulator, world);
@@ -363,8 +370,12 @@ impl LogWatch {
         message: Option<&MessageName>,
         findings: &mut Findings,
     ) -> Option<Packet> {
-        let message = message.filter(|_| to != Id::CONTROLLER || self.logs.assignment.is_some())?;
-        let (leader_epoch, source) = (epoch_of(self.epoch_of(simulator, message)?), from.into());
+        let message = message?;
+        if to == Id::CONTROLLER && self.logs.assignment.is_none() {
+            return None;
+        }
+        let leader_epoch = epoch_of(self.epoch_of(simulator, message)?);
+        let source = from.into();
         let packet = Packet { source, receiver: to.into(), source_leader: source, leader_epoch };
         (!packet.has_authority(&self.logs)).then(|| {
             self.observe(Event::PacketArrived(packet), findings);
@@ -384,7 +395,8 @@ impl LogWatch {
         }
         let committed = simulator.weak.reads_committed.then(|| {
             // The ledger gets the commits of this step only at its end.
-            let (history, end) = (self.ledger().history(), self.logs.high_watermark().entries());
+            let history = self.ledger().history();
+            let end = self.logs.high_watermark().entries();
             let latest = self.logs.witness().map(|witness| self.logs.log(witness));
             latest
                 .and_then(|log| log.get(..end))
@@ -404,7 +416,8 @@ impl LogWatch {
     }
 
     fn acknowledgement(&self, value: Value, ack: AckLevel) -> Event {
-        let (write, (offset, entry)) = (WriteId(value.index() as u32), self.entry_of(value));
+        let write = WriteId(value.index() as u32);
+        let (offset, entry) = self.entry_of(value);
         Event::WriteAnswered { write, ack, accepted: true, offset, entry }
     }
 
@@ -416,7 +429,8 @@ impl LogWatch {
         findings: &mut Findings,
     ) {
         let read = |value: Option<Value>| {
-            let (level, value) = (ReadLevel::Linearizable, value.map(value_id));
+            let level = ReadLevel::Linearizable;
+            let value = value.map(value_id);
             Event::ReadServed { level, node, key: KEY, value, offset: Offset::ZERO }
         };
         match (request, answer) {
@@ -435,7 +449,8 @@ impl LogWatch {
 
     /// The entry of a value: the committed one, or else one in a log, or else one that would follow the history.
     fn entry_of(&self, value: Value) -> (Offset, Entry) {
-        let (logs, history) = (&self.logs, self.ledger().history());
+        let logs = &self.logs;
+        let history = self.ledger().history();
         let nodes = logs.witness().into_iter().chain(logs.serving).chain(logs.nodes().iter());
         let found = [history].into_iter().chain(nodes.map(|node| logs.log(node))).find_map(|log| {
             let index = log.iter().position(|&entry| value_in(entry) == Some(value))?;
@@ -446,7 +461,8 @@ impl LogWatch {
 
     /// Adds this ghost state to a fingerprint. The caller must have activated `renaming`.
     pub fn identify(&self, renaming: Option<&Renaming>, words: &mut Words) {
-        let (commits, with_old_hw) = (&self.logs.commits, self.logs.commits.excuses.with_old_hw());
+        let commits = &self.logs.commits;
+        let with_old_hw = self.logs.commits.excuses.with_old_hw();
         let with_old_hw = renaming.map_or(with_old_hw, |it| it.set(with_old_hw));
         let epoch = self.logs.epoch.map_or(0, |epoch| u64::from(epoch.0) + 1);
         words.word(
@@ -456,13 +472,17 @@ impl LogWatch {
         let lost = commits.lost().map(|(node, offset, entry)| {
             digest(&(Id::new(node.index()), offset, entry.leader_epoch(), value_in(entry)))
         });
-        lost.reduce(u128::wrapping_add).into_iter().for_each(|sum| words.write_u128(sum));
+        if let Some(sum) = lost.reduce(u128::wrapping_add) {
+            words.write_u128(sum);
+        }
         if let Some(lossy_nodes) =
             self.electable.as_ref().and_then(|it| it.digest(renaming.is_some()))
         {
             words.write_u128(lossy_nodes);
         }
-        self.weak.digest().into_iter().for_each(|sum| words.write_u128(sum));
+        if let Some(sum) = self.weak.digest() {
+            words.write_u128(sum);
+        }
         commits.weak().0.keys().for_each(|offset| words.word(!u64::from(offset.0)));
         if self.logs.has_voters {
             let voted = commits.voted(commits.high_watermark());

@@ -84,14 +84,16 @@ impl Logs {
         let is_strong =
             |&entry: &Entry| value_in(entry).is_some_and(|it| !is_weak(Request::Write(it)));
         let index = before.entries.len() + new.iter().position(is_strong)?;
-        let (offset, entry) = (Offset(index as u32 + 1), log.entries[index]);
+        let offset = Offset(index as u32 + 1);
+        let entry = log.entries[index];
         Some(Seen::Append { node, offset, entry, demands: [before, log].map(|it| self.demand(it)) })
     }
 
     /// Tells the tracker of the HW in `log`, which a node shows after a step.
     #[inline]
     pub fn note_hw(&mut self, node: NodeId, log: &LogView, is_up: bool, waives_follower_hw: bool) {
-        let (before, excuses) = (&self.replicas[node.index()].log, &mut self.commits.excuses);
+        let before = &self.replicas[node.index()].log;
+        let excuses = &mut self.commits.excuses;
         if !is_up {
             excuses.crash(node);
         }
@@ -139,7 +141,8 @@ impl Logs {
 
     /// Tells the tracker which copies the commits of a step need. `before` is the node's view before the step.
     fn note_demands(&mut self, node: NodeId, before: &LogView) {
-        let (after, leader) = (self.of(node), self.leader.map(|it| self.of(it)));
+        let after = self.of(node);
+        let leader = self.leader.map(|it| self.of(it));
         let views = match (before.leads, after.leads) {
             (true, true) => [before, after],
             (true, false) => [before; 2],

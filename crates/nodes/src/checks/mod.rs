@@ -158,7 +158,9 @@ impl Checks {
         }
         for &(property, ref violation) in &effects.checks {
             findings.tested[property.index()] += u64::from(self.selection.contains(property));
-            if let Some(words) = violation.clone().filter(|_| self.selection.contains(property)) {
+            if let Some(words) = violation.clone()
+                && self.selection.contains(property)
+            {
                 self.selection = self.selection.without(property);
                 findings
                     .violations
@@ -197,9 +199,9 @@ impl Checks {
         let Self { log: Some(log), clients, commits, .. } = self else { return };
         while let Some(commit) = log.take_commit() {
             findings.tested[COMMITTED_VALUES.index()] += u64::from(commits.is_some());
-            check(commits, COMMITTED_VALUES, findings, |it| {
+            check(commits, COMMITTED_VALUES, findings, |checker| {
                 let shown = |offset| offset - usize::from(simulator.declared.counts_from_zero);
-                it.commit(commits::Commit { offset: shown(commit.offset), ..commit }, || {
+                checker.commit(commits::Commit { offset: shown(commit.offset), ..commit }, || {
                     log.earlier(commit).map(shown)
                 })
             });
@@ -249,14 +251,17 @@ impl Checks {
         if recovered.unjudged() == Some(Reason::SuspectedStall) {
             self.give_up_recovery(findings);
         }
-        let (before, tested) = (findings.violations.len(), findings.tested[RECOVERY.index()]);
+        let before = findings.violations.len();
+        let tested = findings.tested[RECOVERY.index()];
         // It has recovered before its load, in the middle of which nothing has to be settled.
         if recovered.unjudged() == Some(Reason::IdleTimer) {
             findings.tested[RECOVERY.index()] += u64::from(self.checks_recovery);
             return;
         }
         // A failed claim ends recovery early, so the last copy of an entry may still be in flight.
-        if let Some(log) = self.log.as_mut().filter(|_| stall.is_none() || is_excused) {
+        if let Some(log) = &mut self.log
+            && (stall.is_none() || is_excused)
+        {
             COMMON.check(findings, |findings| log.end_recovery(recovered, findings));
         }
         findings.tested[RECOVERY.index()] = tested + u64::from(self.checks_recovery && !is_excused);

@@ -67,7 +67,9 @@ impl WeakRequests {
     pub fn note_sources(&mut self, logs: &Logs) {
         for weak in self.all.iter().filter(|it| it.level == Level::Leader && it.applied.is_some()) {
             for leader in logs.alive().iter().filter(|&it| logs.of(it).leads) {
-                let (request, node, log) = (weak.request, Id::new(leader.index()), logs.of(leader));
+                let request = weak.request;
+                let node = Id::new(leader.index());
+                let log = logs.of(leader);
                 let applied = values_among(log, applied_entries(log));
                 let mut known =
                     self.sources.iter_mut().filter(|it| (it.request, it.node) == (request, node));
@@ -105,11 +107,12 @@ impl WeakRequests {
                 answer.serves().then(|| weak.wrong_write(value, node, logs))??
             }
             Request::Read(_) => {
-                let is_relayed = self.sources.iter().any(|it| {
-                    let prefix = || prefix_of(answer, it.values.iter().copied());
-                    it.request == request
-                        && it.node != node
-                        && weak_reads::flaw(ReadLevel::Leader, true, prefix(), it.applied).is_none()
+                let is_relayed = self.sources.iter().any(|source| {
+                    let prefix = || prefix_of(answer, source.values.iter().copied());
+                    source.request == request
+                        && source.node != node
+                        && weak_reads::flaw(ReadLevel::Leader, true, prefix(), source.applied)
+                            .is_none()
                 });
                 self.sources.retain(|it| it.request != request);
                 // A node without a log passes on the answer of another, whose log may have changed since.

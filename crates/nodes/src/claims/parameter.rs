@@ -15,13 +15,14 @@ impl Stress {
             Parameter::new(
                 STRESS,
                 HELP,
-                |it: &Nodes<N>| match it.setup.stress {
+                |model: &Nodes<N>| match model.setup.stress {
                     Self::Case(case) => case.to_string().into(),
                     stress => stress.name().into(),
                 },
-                |it, value| {
+                |model, value| {
                     let text = value.as_str().ok_or("give a text, as in leader-down,lone-read")?;
-                    Self::parse(text).map(|stress| it.setup.stress = stress)
+                    model.setup.stress = Self::parse(text)?;
+                    Ok(())
                 },
             )
         } else if setup.serves_under_load || setup.fails_over {

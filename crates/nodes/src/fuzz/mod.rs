@@ -106,12 +106,12 @@ fn continue_run<N: Node>(model: &Nodes<N>, input: &mut Records<1>, mut dice: Dic
     let length = dice.within(&model.setup.lengths).div_ceil(2);
     let options = SequenceOptions { operations: length..=length, ..SequenceOptions::default() };
     let last = scenario.operations.last().and_then(Step::node);
-    let (mut next, mut steps) =
-        (generate::continuation(model.simulator(), &options, last, dice), Vec::new());
+    let mut next = generate::continuation(model.simulator(), &options, last, dice);
+    let mut steps = Vec::new();
     while input.records.len() < STEPS_MAX {
         let mut step = next(&world)?;
-        let (kind, host_index) =
-            (step.kind(), step.node().map_or(0, |node| model.setup.host_index(node)));
+        let kind = step.kind();
+        let host_index = step.node().map_or(0, |node| model.setup.host_index(node));
         candidates(model.simulator(), &world, kind, host_index, &mut steps);
         // A search draws any byte as a choice, and longer waits than an input has.
         let choice = step.choice_mut().map_or(0, std::mem::take);
@@ -150,7 +150,8 @@ fn candidates(
     host_index: usize,
     steps: &mut Vec<Step>,
 ) {
-    let (setup, hosts) = (simulator.setup, simulator.hosts());
+    let setup = simulator.setup;
+    let hosts = simulator.hosts();
     steps.clear();
     world.offer_kind(simulator, kind, steps);
     let distance = |step: &Step| {
@@ -167,7 +168,8 @@ fn played<N: Node>(model: &Nodes<N>, input: &Records<1>) -> Option<(Scenario<Nod
         .into_iter()
         .find_map(|start| Some((start, model.start(start)?.world)));
     let (start, mut world) = started?;
-    let (mut operations, mut steps) = (Vec::new(), Vec::new());
+    let mut operations = Vec::new();
+    let mut steps = Vec::new();
     for &[code, node, low, high] in &input.records {
         let kind = match kind_of(model.simulator(), code) {
             step::DELIVER if world.simulation.is_some() => step::TICK,

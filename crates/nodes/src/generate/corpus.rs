@@ -76,9 +76,9 @@ impl Corpus {
         let entries = &mut self.entries[family];
         let candidates = (0..CANDIDATES).map(|_| rng.below(entries.len() as u32) as usize);
         // The offsets keep one hit or one step from making a great difference.
-        let cost = |it: &Entry| {
-            (u64::from(if takes_turns { it.uses } else { it.hits }) + 2)
-                * (u64::from(it.run.until) + 4)
+        let cost = |entry: &Entry| {
+            (u64::from(if takes_turns { entry.uses } else { entry.hits }) + 2)
+                * (u64::from(entry.run.until) + 4)
         };
         let best = candidates.min_by_key(|&index| cost(&entries[index]))?;
         entries[best].hits += HITS_PER_USE;

@@ -54,15 +54,23 @@ struct Input {
 
 impl<'m> Coverage<'m> {
     pub fn new(simulator: Simulator<'m>) -> Self {
-        let (summaries, nodes, arrived, input) = Default::default();
-        Self { simulator, summaries, changed: simulator.all(), looked: 0, nodes, arrived, input }
+        Self {
+            simulator,
+            summaries: Summaries::default(),
+            changed: simulator.all(),
+            looked: 0,
+            nodes: Default::default(),
+            arrived: Default::default(),
+            input: None,
+        }
     }
 
     /// Brings the summaries up to date, and returns them.
     pub fn summaries(&mut self, world: &World) -> &Summaries {
         for node in std::mem::take(&mut self.changed) - [Id::CONTROLLER].into() {
             let summary = NodeSummary::of_node(self.simulator, world, node);
-            let (before, watched) = (self.summaries.of(node), &mut self.nodes[node.index()]);
+            let before = self.summaries.of(node);
+            let watched = &mut self.nodes[node.index()];
             // A damaged disk may forget anything.
             if summary.epoch < before.epoch && !world.shared.damaged().contains(&node) {
                 watched.forgotten = (before.epoch, watched.settled, watched.sent);
@@ -96,7 +104,8 @@ impl<'m> Coverage<'m> {
     }
 
     pub fn before_step(&mut self, world: &World, step: &Step, is_new: bool) {
-        let (simulator, wire) = (self.simulator, &world.shared.wire);
+        let simulator = self.simulator;
+        let wire = &world.shared.wire;
         // An ISR can change and change back within one scene of the prefix.
         if simulator.keeps_instances() {
             self.summaries(world);
@@ -106,14 +115,17 @@ impl<'m> Coverage<'m> {
             self.changed = simulator.all();
         }
         let node = step.node().filter(|_| !matches!(step, Step::Duplicate { .. }));
-        let (Some(node), next) = (node, wire.next_id().0 as u32) else { return };
+        let Some(node) = node else { return };
+        let next = wire.next_id().0 as u32;
         self.changed.insert(node);
         self.nodes[node.index()].sent = next;
-        let (mut staleness, mut outdated) = (0, 0);
+        let mut staleness = 0;
+        let mut outdated = 0;
         let kind = match *step {
             Step::Deliver { from, to, ref message, .. } => {
                 if is_new && let Some(found) = wire.find(from, to, message, simulator.is_fifo()) {
-                    (staleness, outdated) = (self.staleness(found), self.outdated(found));
+                    staleness = self.staleness(found);
+                    outdated = self.outdated(found);
                 }
                 self.arrived[from.index()][to.index()] = next;
                 message.kind().into()
@@ -133,11 +145,14 @@ impl<'m> Coverage<'m> {
         let Some(Input { node, kind: input, staleness, outdated }) = self.input.take() else {
             return;
         };
-        let (before, after) = (self.summaries.of(node), self.summaries(world).of(node));
-        let (wire, shape) = (&world.shared.wire, self.shape(world, node));
+        let before = self.summaries.of(node);
+        let after = self.summaries(world).of(node);
+        let wire = &world.shared.wire;
+        let shape = self.shape(world, node);
         let watched = &mut self.nodes[node.index()];
         let reshaped = shape.wrapping_sub(std::mem::replace(&mut watched.shape, shape));
-        let (change, first_sent) = (change(&before, &after), u64::from(watched.sent));
+        let change = change(&before, &after);
+        let first_sent = u64::from(watched.sent);
         let kind = |it| u64::from(wire.content(it).kind());
         let sent = wire.newest().take_while(|it| it.id.0 >= first_sent);
         let sent = sent.fold(0, |kinds, it| kinds | 1 << (mixed(kind(it)) >> 58));
@@ -161,7 +176,8 @@ impl<'m> Coverage<'m> {
 
     /// Adds the features of the state after a scene.
     pub fn after_scene(&mut self, world: &World, hits: &mut Hits) {
-        let (facts, wire) = (self.summaries(world).facts().coarse(), &world.shared.wire);
+        let facts = self.summaries(world).facts().coarse();
+        let wire = &world.shared.wire;
         let Self { simulator, summaries, .. } = &*self;
         if summaries.all().iter().any(|it| !it.voters.is_empty()) {
             add_voters(summaries, facts, hits);
@@ -252,16 +268,17 @@ fn add_leases(coverage: &Coverage<'_>, world: &World, hits: &mut Hits) {
         let later = |holds: &dyn Fn(&NodeSummary) -> bool| {
             summaries.all().iter().filter(|it| it.epoch > leader.epoch && holds(it)).count()
         };
-        let (step, mut effects) = (Step::Read { node, read, choice: 0 }, Effects::default());
+        let step = Step::Read { node, read, choice: 0 };
+        let mut effects = Effects::default();
         if later(&|_| true) > 0 {
             let _ = caught(|| world.clone().apply(simulator, &step, &mut effects, None));
         }
         if effects.answers.iter().any(|(_, _, answer)| *answer != Answer::Refused) {
             // Such a follower may have forgotten its promise.
-            let has_restarted = |it: &Id| {
-                *it != node
-                    && summaries.of(*it).epoch == leader.epoch
-                    && nodes[it.index()].restarted >= arrived[node.index()][it.index()].max(1)
+            let has_restarted = |peer: &Id| {
+                *peer != node
+                    && summaries.of(*peer).epoch == leader.epoch
+                    && nodes[peer.index()].restarted >= arrived[node.index()][peer.index()].max(1)
             };
             let numbers = [
                 Id::all(simulator.nodes).filter(has_restarted).count(),

@@ -46,7 +46,8 @@ struct Lineage {
 
 impl Generations {
     fn lineage(&self, (seed, index): Sequence) -> Arc<Mutex<Lineage>> {
-        let (first, mut all) = (lineage_of(index), lock(&self.0));
+        let first = lineage_of(index);
+        let mut all = lock(&self.0);
         let known = all.iter().position(|(known, _)| *known == (seed, first));
         let new = || Arc::new(Mutex::new(Lineage { seed, first, ..Lineage::default() }));
         let lineage = known.map_or_else(new, |known| all.remove(known).1);
@@ -114,7 +115,8 @@ impl Lineage {
             hits.into_iter().flatten().for_each(|hit| self.corpus.add(sequence, hit));
         }
         let start = self.first + self.parents.len() as u64;
-        let (end, mut rng) = (end(start), Dice::new(self.seed, !start));
+        let end = end(start);
+        let mut rng = Dice::new(self.seed, !start);
         // `end` saturates, so the last generation must include `u64::MAX`.
         for sequence in (start..end).chain((end == u64::MAX).then_some(end)) {
             let mut parent = None;
@@ -127,7 +129,9 @@ impl Lineage {
         }
         // The lineage ends with this generation, so its feedback is not needed.
         if lineage_of(end) != self.first {
-            (self.hits, self.awaited, self.corpus) = Default::default();
+            self.hits = BTreeMap::new();
+            self.awaited = VecDeque::new();
+            self.corpus = Corpus::default();
         }
     }
 }

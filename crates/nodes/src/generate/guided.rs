@@ -56,7 +56,8 @@ impl<'m> GuidedRun<'m> {
                 self.coverage.end_prefix(world);
             }
             scenes.interrupt(script.rng(*segments));
-            (*segments, self.begun) = (*segments + 1, 0);
+            *segments += 1;
+            self.begun = 0;
         }
         *segments > script.prefix.len()
     }

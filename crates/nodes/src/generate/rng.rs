@@ -9,11 +9,15 @@ use highwater_engine::collections::Set;
 /// The index of a weight, drawn in proportion to it; `None` if all are 0.
 #[inline]
 pub(super) fn weighted(rng: &mut Dice, weights: &[u32]) -> Option<usize> {
-    let (drawn, mut sum) = (rng.below(weights.iter().sum()), 0);
-    weights.iter().position(|&weight| {
+    let drawn = rng.below(weights.iter().sum());
+    let mut sum = 0;
+    for (index, &weight) in weights.iter().enumerate() {
         sum += weight;
-        drawn < sum
-    })
+        if drawn < sum {
+            return Some(index);
+        }
+    }
+    None
 }
 
 /// A random element; `None` if the slice is empty.

@@ -26,7 +26,8 @@ fn count(all: &[u64], sequence: u64) -> usize {
 
 #[test]
 fn a_draw_follows_the_weights() {
-    let (mut rng, mut counts) = (Dice::new(0, 0), [0; 3]);
+    let mut rng = Dice::new(0, 0);
+    let mut counts = [0; 3];
     (0..4000).for_each(|_| counts[weighted(&mut rng, &[1, 0, 3]).unwrap()] += 1);
     assert!((850..1150).contains(&counts[0]) && counts[1] == 0, "{counts:?}");
     assert_eq!(weighted(&mut rng, &[0, 0]), None);

@@ -112,7 +112,9 @@ pub(crate) const fn is_weak(kind: Kind) -> bool {
 
 /// The class of each kind, and the number of classes.
 static CLASSIFIED: ([Class; KINDS], usize) = {
-    let (mut classes, mut count, mut kind) = ([Class(0); KINDS], 0, 0);
+    let mut classes = [Class(0); KINDS];
+    let mut count = 0;
+    let mut kind = 0;
     while kind < KINDS {
         (classes[kind], count) = match ROWS[kind].counts_as {
             Some(earlier) => (classes[earlier.0], count),
@@ -125,7 +127,8 @@ static CLASSIFIED: ([Class; KINDS], usize) = {
 
 /// The names in the bounds of an exploration.
 pub(crate) const CLASSES: [&str; CLASSIFIED.1] = {
-    let (mut names, mut class) = ([""; CLASSIFIED.1], 0);
+    let mut names = [""; CLASSIFIED.1];
+    let mut class = 0;
     while class < names.len() {
         names[class] = Step::NAMES[kind_of(Class(class)).0];
         class += 1;

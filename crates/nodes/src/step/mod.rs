@@ -162,7 +162,10 @@ impl Step {
             | Self::Drop { from, to, .. }
             | Self::Duplicate { from, to, .. }
             | Self::Cut { from, to } => (*from, *to) = (swapped(*from), swapped(*to)),
-            Self::Act { node, peer, .. } => (*node, *peer) = (swapped(*node), peer.map(swapped)),
+            Self::Act { node, peer, .. } => {
+                *node = swapped(*node);
+                *peer = peer.map(swapped);
+            }
             Self::Timeout { node, .. }
             | Self::Write { node, .. }
             | Self::Read { node, .. }

@@ -74,7 +74,9 @@ impl Effects {
         if let Some(choice) = step.choice_mut() {
             *choice = (usize::from(*choice) % self.outcomes) as u8;
         }
-        if let (Some((_, _, message)), Some(taken)) = (step.message_mut(), self.message) {
+        if let Some((_, _, message)) = step.message_mut()
+            && let Some(taken) = self.message
+        {
             *message = taken;
         }
         step
@@ -102,7 +104,9 @@ impl Context<'_> {
             return Err(io::Error::other("the node has stopped"));
         }
         self.effects.disk_operations += 1;
-        if !self.shared.disks.as_mut().is_some_and(|disks| disks.fails_now(self.id)) {
+        let Some(disks) = &mut self.shared.disks else { return Ok(()) };
+        let fails = disks.count_operation(self.id);
+        if !fails {
             return Ok(());
         }
         if let Some(story) = &mut self.story {
@@ -122,7 +126,8 @@ impl Context<'_> {
             sent.push((to, message.clone()));
         }
         assert!(setup.has(to), "{id} sends {message:?} to {to}, which does not exist");
-        let (from, wire) = (*id, &mut shared.wire);
+        let from = *id;
+        let wire = &mut shared.wire;
         let is_full = || wire.has_copies(from, to, &message, setup.copies.into());
         let lost = if wire.is_cut(from, to) {
             Some("the link is cut")
@@ -155,7 +160,11 @@ impl Context<'_> {
         if let Some(given) = &mut self.effects.given_answers {
             given.push((request, answer.clone()));
         }
-        if !self.effects.has_stopped && self.shared.clients.close(request) {
+        if self.effects.has_stopped {
+            return;
+        }
+        let was_open = self.shared.clients.close(request);
+        if was_open {
             if let Some(story) = &mut self.story {
                 tell::answer(self.setup.host_index(self.id), request, &answer, story);
             }

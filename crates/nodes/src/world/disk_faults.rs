@@ -16,17 +16,20 @@ pub(crate) const SUCCESSES_MAX: u8 = 3;
 
 fn damage_of(setup: &Setup, fault: Fault) -> Option<&dyn Damage> {
     let storage = &setup.storage;
-    if fault == Fault::TornWrite { &storage.torn_writes } else { &storage.corruption }.as_deref()
+    if fault == Fault::TornWrite {
+        storage.torn_writes.as_deref()
+    } else {
+        storage.corruption.as_deref()
+    }
 }
 
 impl World {
     /// Number of ways in which a fault can damage a disk.
     pub(super) fn ways(&self, setup: &Setup, fault: Fault, node: Id, keep: u16) -> u16 {
-        let host = self.hosts[..self.replicas].get(node.index());
-        let ways = damage_of(setup, fault)
-            .zip(host)
-            .map(|(it, host)| it.ways(host.process.disk(), keep.into()));
-        ways.unwrap_or(0).try_into().unwrap_or(u16::MAX)
+        let Some(host) = self.hosts[..self.replicas].get(node.index()) else { return 0 };
+        let Some(damage) = damage_of(setup, fault) else { return 0 };
+        let ways = damage.ways(host.process.disk(), keep.into());
+        ways.try_into().unwrap_or(u16::MAX)
     }
 
     /// Offers the steps of one kind at a node that its fault can hit.
@@ -57,10 +60,10 @@ impl World {
                 let versions = files.versions(process.disk());
                 for (&even, first) in versions.iter().zip(0..) {
                     let others = (0..versions.len()).filter(|&it| versions[it] == it && it != even);
-                    steps.extend(others.map(|it| Step::UnevenPowerLoss {
+                    steps.extend(others.map(|second| Step::UnevenPowerLoss {
                         node,
                         first,
-                        second: it as u16,
+                        second: second as u16,
                     }));
                 }
             }
@@ -91,7 +94,8 @@ impl World {
     /// The most writes and syncs of a step, and of the restarts that its node needs to be up again. Only trying them
     /// shows that.
     fn disk_operations(&self, simulator: Simulator<'_>, node: Id, step: &Step) -> usize {
-        let (mut trials, mut seen) = (vec![(self.clone(), step.clone(), 0)], Vec::new());
+        let mut trials = vec![(self.clone(), step.clone(), 0)];
+        let mut seen = Vec::new();
         let mut most = 0;
         while let Some((mut world, step, before)) = trials.pop() {
             let mut effects = Effects::default();
@@ -119,8 +123,10 @@ impl World {
     pub(super) fn damage(
         &mut self,
         simulator: Simulator<'_>,
-        (fault, node): (Fault, Id),
-        (keep, way): (u16, u16),
+        fault: Fault,
+        node: Id,
+        keep: u16,
+        way: u16,
         story: Option<&mut Story>,
     ) -> Possible {
         let damage = damage_of(simulator.setup, fault).ok_or(NOT_CLAIMED)?;
@@ -129,7 +135,8 @@ impl World {
             .checked_sub(1)
             .ok_or("there is nothing to damage")?;
         self.stop(simulator, fault, node, Loss::Nothing)?;
-        let (disk, mut words) = (self.hosts[node.index()].process.disk_mut(), String::new());
+        let disk = self.hosts[node.index()].process.disk_mut();
+        let mut words = String::new();
         damage.apply(
             disk,
             keep.into(),
@@ -148,8 +155,10 @@ impl World {
         node: Id,
         keep: [u16; 2],
     ) -> Possible {
-        let files = simulator.setup.storage.files.as_ref().filter(|_| node != Id::CONTROLLER);
-        let (_, files) = files.ok_or("the node has only one file")?;
+        let files = match &simulator.setup.storage.files {
+            Some((_, files)) if node != Id::CONTROLLER => files,
+            _ => return Err("the node has only one file"),
+        };
         self.stop(simulator, Fault::PowerLoss, node, Loss::Nothing)?;
         files.lose(self.hosts[node.index()].process.disk_mut(), keep.map(usize::from));
         Ok(())
@@ -167,7 +176,8 @@ impl World {
     pub(super) fn abort(
         &mut self,
         setup: &Setup,
-        (node, first): (Id, MessageId),
+        node: Id,
+        first: MessageId,
         effects: &mut Effects,
         mut story: Option<&mut Story>,
     ) {
@@ -180,7 +190,9 @@ impl World {
         if let Some(story) = story {
             tell::stop(setup.host_index(node), !effects.answers.is_empty(), story);
         }
-        effects.answers.drain(..).for_each(|(_, request, _)| self.shared.clients.reopen(request));
+        for (_, request, _) in effects.answers.drain(..) {
+            self.shared.clients.reopen(request);
+        }
         self.take_down(setup, node, Loss::Nothing);
         self.shared.disks.get_or_insert_default().stopped.insert(node);
     }

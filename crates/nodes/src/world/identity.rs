@@ -58,7 +58,8 @@ impl World {
     }
 
     fn encode(&self, reorders: bool, renamed_values: usize, purpose: Purpose, words: &mut Words) {
-        let (shared, is_renamed) = (&self.shared, purpose == Purpose::Renamed);
+        let shared = &self.shared;
+        let is_renamed = purpose == Purpose::Renamed;
         let digest = |host: &Host| host.process.digest(&host.timers);
         let mut digests = [0; MAX_NODES + 1];
         for (host_index, host) in self.hosts.iter().enumerate() {
@@ -76,7 +77,9 @@ impl World {
         let sets = [shared.down, shared.paused, shared.without_power, shared.without_disk];
         let mut flags = 0;
         for (set, shift) in sets.iter().zip([0, 16, 32, 48]) {
-            set.iter().for_each(|id| flags |= 1 << (shift + id.renamed().index()));
+            for id in *set {
+                flags |= 1 << (shift + id.renamed().index());
+            }
         }
         words.word(flags);
 
@@ -87,20 +90,25 @@ impl World {
         for host_index in 0..self.hosts.len() {
             let from =
                 if host_index < self.replicas { Id::new(host_index) } else { Id::CONTROLLER };
-            shared
-                .wire
-                .cut_from(from)
-                .for_each(|to| sum = sum.wrapping_add(FACTORS[link(from, to)]));
+            for to in shared.wire.cut_from(from) {
+                sum = sum.wrapping_add(FACTORS[link(from, to)]);
+            }
         }
         if let Some(disks) = &shared.disks {
-            let hit = Id::all(MAX_NODES + 1).map(|id| (id, disks.of(id))).filter(|it| it.1 > 0);
-            hit.for_each(|it| sum = sum.wrapping_add(symmetry::digest(&("disk", it))));
+            for id in Id::all(MAX_NODES + 1) {
+                let faults = disks.of(id);
+                if faults > 0 {
+                    sum = sum.wrapping_add(symmetry::digest(&("disk", (id, faults))));
+                }
+            }
         }
-        shared.clocks.iter().for_each(|clocks| clocks.hash(words));
+        if let Some(clocks) = &shared.clocks {
+            clocks.hash(words);
+        }
         let mut ordered = SmallVec::<[_; 8]>::new();
         for message in shared.wire.messages() {
-            let (link, digest) =
-                (link(message.from, message.to), shared.wire.content(message).digest(is_renamed));
+            let link = link(message.from, message.to);
+            let digest = shared.wire.content(message).digest(is_renamed);
             let is_copy = shared.wire.content(message).is_copy;
             // The position of a duplicate in its link is the number of messages that it waits for.
             let positioned = || (digest, shared.wire.ahead_of(message));

@@ -82,7 +82,10 @@ impl World {
     ) -> Option<Self> {
         let Factories { replica, controller, simulation } = *simulator.factories;
         let host = |id| {
-            let new = controller.filter(|_| id == Id::CONTROLLER).unwrap_or(replica);
+            let new = match controller {
+                Some(controller) if id == Id::CONTROLLER => controller,
+                _ => replica,
+            };
             Host { process: new(), timers: Timers::default(), down_log: DownLog::default() }
         };
         let hosts = simulator.ids().map(host).map(Stamped::new).collect();
@@ -114,12 +117,15 @@ impl World {
     fn handle_in_isolation(
         &self,
         Simulator { setup, config, .. }: Simulator<'_>,
-        (id, local): (Id, Local),
-        (input, choice): (Input<'_>, u8),
+        id: Id,
+        local: Local,
+        input: Input<'_>,
+        choice: u8,
         effects: &mut Effects,
     ) -> Box<dyn Process> {
         let mut process = self.hosts[setup.host_index(id)].process.clone();
-        let (timers, shared) = (&mut Timers::default(), &mut Shared::isolated(id, local));
+        let timers = &mut Timers::default();
+        let shared = &mut Shared::isolated(id, local);
         process.handle(
             input,
             config,
@@ -147,13 +153,14 @@ impl World {
     ) {
         let first = self.shared.wire.next_id();
         let Host { process, timers, .. } = &mut *self.hosts[simulator.host_index(id)];
-        let (setup, shared) = (simulator.setup, &mut self.shared);
+        let setup = simulator.setup;
+        let shared = &mut self.shared;
         let context =
             Context { id, choice, setup, timers, shared, effects, story: story.as_deref_mut() };
         process.handle(input, simulator.config, context);
         self.shared.has_saved = effects.has_saved;
         if effects.has_stopped {
-            self.abort(setup, (id, first), effects, story);
+            self.abort(setup, id, first, effects, story);
         }
     }
 
@@ -175,8 +182,9 @@ impl World {
             host.process.copy(shown);
         }
         for (id, request, answer) in answers {
-            let (timers, shared, story) =
-                (&mut Timers::default(), &mut self.shared, story.as_deref_mut());
+            let timers = &mut Timers::default();
+            let shared = &mut self.shared;
+            let story = story.as_deref_mut();
             Context { id: *id, choice: 0, setup, timers, shared, effects, story }
                 .answer(*request, answer.clone());
         }
@@ -189,7 +197,9 @@ impl World {
         if log.is_none() {
             log = self.log_at_restart(simulator, id);
         }
-        if let Some(log) = log.as_mut().filter(|_| self.shared.down.contains(&id)) {
+        if let Some(log) = &mut log
+            && self.shared.down.contains(&id)
+        {
             log.leads = false;
         }
         log
@@ -199,17 +209,17 @@ impl World {
     fn log_at_restart(&self, simulator: Simulator<'_>, id: Id) -> Option<LogView> {
         let view = simulator.log?.view;
         let start = |clock| {
-            let (local, mut effects) =
-                (Local { clock, failing: 0, ..self.shared.local(id) }, Effects::default());
+            let local = Local { clock, failing: 0, ..self.shared.local(id) };
+            let mut effects = Effects::default();
             // A start that panics is reported when the node really starts.
             let started = caught(|| {
-                self.handle_in_isolation(simulator, (id, local), (Input::Start, 0), &mut effects)
+                self.handle_in_isolation(simulator, id, local, Input::Start, 0, &mut effects)
                     .log(view)
             });
-            started
-                .ok()
-                .filter(|_| !effects.has_stopped)
-                .unwrap_or_else(|| Some(LogView::default()))
+            match started {
+                Ok(log) if !effects.has_stopped => log,
+                _ => Some(LogView::default()),
+            }
         };
         self.hosts[id.index()].down_log.get(start)
     }
@@ -218,11 +228,13 @@ impl World {
 /// The number of choices that cover all outcomes of a step. A later choice may depend on an earlier one, so each is
 /// tried. A panic is left to the real step.
 fn outcomes(try_step: impl Fn(u8, &mut Effects)) -> usize {
-    let (mut tried, mut outcomes) = (0, 1);
+    let mut tried = 0;
+    let mut outcomes = 1;
     while tried < outcomes {
         let mut effects = Effects::default();
         let _ = caught(|| try_step(tried as u8, &mut effects));
-        (tried, outcomes) = (tried + 1, outcomes.max(effects.outcomes).min(OUTCOMES_MAX));
+        tried += 1;
+        outcomes = outcomes.max(effects.outcomes).min(OUTCOMES_MAX);
     }
     outcomes
 }

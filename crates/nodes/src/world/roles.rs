@@ -14,14 +14,16 @@ impl World {
 
     /// The decisions of the controller, if it runs and shows them.
     pub fn assignment(&self, simulator: Simulator<'_>) -> Option<Assignment> {
-        let (ask, mut shown) = (simulator.assignment?, None);
+        let ask = simulator.assignment?;
+        let mut shown = None;
         self.hosts[simulator.nodes].process.inspect(&mut |controller| shown = ask(controller));
         shown
     }
 
     /// The nodes that the controller may elect, if it runs and shows them.
     pub fn electable(&self, simulator: Simulator<'_>) -> Option<Set<Id>> {
-        let (ask, mut shown) = (simulator.electable?, None);
+        let ask = simulator.electable?;
+        let mut shown = None;
         self.hosts[simulator.nodes].process.inspect(&mut |controller| shown = ask(controller));
         shown
     }
@@ -42,10 +44,10 @@ impl World {
                 .filter(|&node| assigned.is_some_and(|it| it.isr.contains(node.into())))
                 .collect();
         }
-        let Some((id, leader)) = (!lossy.is_empty()).then(|| self.leader(simulator)).flatten()
-        else {
+        if lossy.is_empty() {
             return;
-        };
+        }
+        let Some((id, leader)) = self.leader(simulator) else { return };
         let leader = leader.comparable(&simulator);
         // A leader that has lost its own data is no measure, so each log of its epoch must be a prefix of its own.
         let is_latest = |world: &Self| {

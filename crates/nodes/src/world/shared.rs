@@ -47,10 +47,12 @@ pub(crate) struct Disks {
 }
 
 impl Disks {
-    /// Counts a write or a sync.
-    pub fn fails_now(&mut self, node: Id) -> bool {
+    /// Counts a write or a sync. Returns whether it fails.
+    pub fn count_operation(&mut self, node: Id) -> bool {
         let failing = &mut self.failing[node.index()];
-        std::mem::replace(failing, failing.saturating_sub(1)) == 1
+        let fails = *failing == 1;
+        *failing = failing.saturating_sub(1);
+        fails
     }
 
     /// One node's disk faults and nonces, packed into a number; 0 if it has had none. Checkpoints store fingerprints of
@@ -58,7 +60,8 @@ impl Disks {
     pub fn of(&self, node: Id) -> u32 {
         const FIRST_NEW: usize = Fault::ClockReset as usize + 1;
         const { assert!(faults::COUNT <= FIRST_NEW + 4) };
-        let (Self { hit, stopped, failing, nonces, damaged: _ }, index) = (self, node.index());
+        let Self { hit, stopped, failing, nonces, damaged: _ } = self;
+        let index = node.index();
         let counts = u32::from(nonces[index]) << 8 | u32::from(failing[index]);
         let of_disk = [Fault::TornWrite, Fault::Corruption, Fault::IoError];
         let bits = of_disk.iter().fold(counts, |bits, &it| bits << 1 | hit[index] >> it as u32 & 1);
@@ -79,11 +82,14 @@ impl Shared {
     pub fn isolated(node: Id, Local { clock, failing, nonce }: Local) -> Self {
         let mut shared = Self { clients: Clients::all_served(), ..Self::default() };
         if let Some(clock) = clock {
-            shared.clocks.insert(Box::new(Clocks::new(0))).now[node.index()] = clock;
+            let mut clocks = Box::new(Clocks::new(0));
+            clocks.now[node.index()] = clock;
+            shared.clocks = Some(clocks);
         }
-        if (failing, nonce) != (0, 0) {
+        if failing != 0 || nonce != 0 {
             let disks = shared.disks.get_or_insert_default();
-            (disks.failing[node.index()], disks.nonces[node.index()]) = (failing, nonce);
+            disks.failing[node.index()] = failing;
+            disks.nonces[node.index()] = nonce;
         }
         shared
     }
@@ -137,7 +143,9 @@ impl Shared {
             _ => {
                 let disks = self.disks.get_or_insert_default();
                 disks.hit[node.index()] |= 1 << fault as u32;
-                disks.damaged.extend(damages.then_some(node));
+                if damages {
+                    disks.damaged.insert(node);
+                }
             }
         }
     }

@@ -92,6 +92,8 @@ impl Process for Shown {
     }
 
     fn copy(&mut self, other: &dyn Process) -> bool {
-        (other as &dyn Any).downcast_ref().map(|other| self.clone_from(other)).is_some()
+        let Some(other) = (other as &dyn Any).downcast_ref() else { return false };
+        self.clone_from(other);
+        true
     }
 }

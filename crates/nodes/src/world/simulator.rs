@@ -40,8 +40,10 @@ impl Simulator<'_> {
     /// [`Node::most_lossy`](crate::Node::most_lossy), if `fault` counts against it.
     #[inline]
     pub fn most_lossy(self, fault: Fault) -> Option<usize> {
-        matches!(fault, Fault::PowerLoss | Fault::LoseDisk)
-            .then(|| (self.setup.most_lossy)(self.config))?
+        match fault {
+            Fault::PowerLoss | Fault::LoseDisk => (self.setup.most_lossy)(self.config),
+            _ => None,
+        }
     }
 
     /// Whether the model has declared what an [optional](step::OPTIONAL) kind of steps needs.

@@ -120,7 +120,9 @@ impl World {
     pub(super) fn drift(&mut self, setup: &Setup, slow: Set<Id>) -> Possible {
         require(slow.is_subset(&setup.all()), "there is no such node")?;
         let clocks = self.shared.clocks.as_mut().ok_or(NO_CLOCKS)?;
-        require(std::mem::replace(&mut clocks.slow, slow) != slow, "these clocks are slow already")
+        require(clocks.slow != slow, "these clocks are slow already")?;
+        clocks.slow = slow;
+        Ok(())
     }
 
     /// The longest possible wait.

@@ -116,7 +116,9 @@ impl Wire {
     pub fn duplicate(&mut self, message: InFlight, is_fifo: bool) {
         self.inject(NetworkFault::Duplicate(message.position));
         let copy = self.messages().last().expect("the copy is in flight");
-        self.contents.get_mut(copy.slot).iter_mut().for_each(|name| name.is_copy = is_fifo);
+        if let Some(name) = self.contents.get_mut(copy.slot) {
+            name.is_copy = is_fifo;
+        }
     }
 
     /// The message that a step names: the oldest equal one, or else the newest of the most similar ones. If
@@ -141,16 +143,21 @@ impl Wire {
             let is_later = move |it: &InFlight| is_in_order && self.content(*it).is_copy;
             next().filter(move |it| !is_later(it)).chain(next().filter(is_later))
         };
-        candidates().find(|&it| is_in_order && self.content(it).is_message(name)).or_else(|| {
-            candidates().next()?;
-            let text = format!("{name:?}");
-            let alike =
-                candidates().filter_map(|it| Some((self.content(it).similarity(&text)?, it)));
-            let best = alike.max_by_key(|&(similarity @ (is_equal, ..), it)| {
-                (similarity, if is_equal { usize::MAX - it.position } else { it.position })
-            });
-            best.map(|(_, message)| message)
-        })
+        if is_in_order
+            && let Some(found) = candidates().find(|&it| self.content(it).is_message(name))
+        {
+            return Some(found);
+        }
+        // Without a candidate, the text is not needed.
+        candidates().next()?;
+        let text = format!("{name:?}");
+        let alike = candidates().filter_map(|it| Some((self.content(it).similarity(&text)?, it)));
+        let best = alike.max_by_key(|&(similarity, message)| {
+            let (is_equal, ..) = similarity;
+            let rank = if is_equal { usize::MAX - message.position } else { message.position };
+            (similarity, rank)
+        });
+        best.map(|(_, message)| message)
     }
 
     /// Whether a link has at least this number of messages that equal `message`.

@@ -106,7 +106,9 @@ impl Node for Quirky {
 
     fn request(&mut self, request: Request, io: &mut Io<Self>) {
         self.log = request.value();
-        self.log.into_iter().for_each(|value| io.save(value));
+        if let Some(value) = self.log {
+            io.save(value);
+        }
         if io.config().syncs_often {
             assert_ne!((1..=7).find(|_| io.try_sync().is_err()), Some(7));
         }
@@ -256,7 +258,8 @@ fn endless_states_beyond_the_bounds_do_not_matter() {
 #[test]
 fn the_limit_of_states_also_holds_for_one_node() {
     let mut task = Task::new(Selection::NONE);
-    (task.operations, task.states_max) = (Some("deliver"), 10);
+    task.operations = Some("deliver");
+    task.states_max = 10;
     assert_eq!(
         model(&["counts"]).explore_any_network(&task).unwrap().rungs[0].reason,
         "too many states"

@@ -57,8 +57,9 @@ fn invariant_of(module: &Path) -> String {
 fn every_kind_is_checked_or_named_as_left_out() {
     let mut all = modules(&in_project("invariants/src/properties"));
     // Nodes have their own check of linearizability.
-    all.retain(|it| {
-        crate::checks::named(&invariant_of(it)).is_some() && !it.ends_with("client_linearizability")
+    all.retain(|module| {
+        crate::checks::named(&invariant_of(module)).is_some()
+            && !module.ends_with("client_linearizability")
     });
     all.extend(
         ["crates/nodes/src/checks", "crates/nodes/src/recovery", "invariants/src/distributed"]
@@ -66,8 +67,8 @@ fn every_kind_is_checked_or_named_as_left_out() {
     );
     let code: String = all.iter().map(|it| code(it)).collect();
     let is_word = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_lowercase());
-    let is_kind = |it: &&str| {
-        it.contains('-') && it.split('-').all(is_word) && crate::checks::named(it).is_none()
+    let is_kind = |text: &&str| {
+        text.contains('-') && text.split('-').all(is_word) && crate::checks::named(text).is_none()
     };
     let found: BTreeSet<_> = code.split('"').filter(is_kind).collect();
     let listed =

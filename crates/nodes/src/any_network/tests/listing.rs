@@ -39,8 +39,8 @@ impl Node for Member {
     const PROPERTIES: &'static [Property<Nodes<Self>>] = &[
         always("has-timer", |model, it| timers(model, it) > 0),
         always("all-timers", |model: &Nodes<Self>, it| timers(model, it) == model.setup.nodes),
-        step("no-new-timer", |model, it: &Transition<'_, Nodes<Self>>| {
-            timers(model, it.after) <= timers(model, it.before)
+        step("no-new-timer", |model, transition: &Transition<'_, Nodes<Self>>| {
+            timers(model, transition.after) <= timers(model, transition.before)
         }),
         always("short-texts", |model, it| texts(model, it).iter().all(|it| it.len() < 3)),
         always("not-two", |model, it| deliveries(model, it).len() != 2),
@@ -48,11 +48,12 @@ impl Node for Member {
         always("premise", |_, _| false).when(|model, it| deliveries(model, it).len() == 2),
         always("past", |_, _| true).once(|model, it| deliveries(model, it).len() == 2),
         reachable("two", |model, it| deliveries(model, it).len() == 2),
-        step("no-copy", |model, it: &Transition<'_, Nodes<Self>>| {
-            !deliveries(model, it.after).contains(it.operation)
+        step("no-copy", |model, transition: &Transition<'_, Nodes<Self>>| {
+            !deliveries(model, transition.after).contains(transition.operation)
         }),
-        step("all-new", |model, it: &Transition<'_, Nodes<Self>>| {
-            let [before, after] = [it.before, it.after].map(|it| deliveries(model, it).len());
+        step("all-new", |model, transition: &Transition<'_, Nodes<Self>>| {
+            let [before, after] =
+                [transition.before, transition.after].map(|it| deliveries(model, it).len());
             after != before + 1
         }),
     ];

@@ -42,7 +42,8 @@ struct Keeper {
 
 impl Keeper {
     fn store(&mut self, value: Option<Value>, io: &mut Io<Self>) {
-        (self.stored, self.is_shown) = (value, true);
+        self.stored = value;
+        self.is_shown = true;
         io.save(value);
         if io.config().syncs {
             io.sync();
@@ -67,9 +68,11 @@ impl Node for Keeper {
     fn timeout(&mut self, timer: &'static str, io: &mut Io<Self>) {
         io.set_timer(timer, 1);
         self.is_shown = !io.config().moves || io.id().index() > 0;
-        if let Some(value) = self.stored.filter(|_| !self.is_shown) {
+        if let Some(value) = self.stored
+            && !self.is_shown
+        {
             io.send(Id::new(1), value);
-            self.store(Some(value).filter(|_| io.config().repeats), io);
+            self.store(io.config().repeats.then_some(value), io);
             self.is_shown = false;
         }
     }
@@ -101,7 +104,8 @@ fn counterexample(
     selection: Selection,
 ) -> Option<Case<Nodes<Keeper>>> {
     let mut task = Task::new(selection);
-    (task.operations, task.states_max) = (Some(bounds), STATES_MAX);
+    task.operations = Some(bounds);
+    task.states_max = STATES_MAX;
     let ladder = model.explore_any_network(&task).unwrap();
     assert!(matches!(ladder.rungs[0].end, End::Proved | End::Violated), "{:?}", ladder.rungs);
     ladder.counterexample
@@ -111,8 +115,10 @@ fn random_run<N: Node>(model: &Nodes<N>, bounds: &str, seed: u64) -> Scenario<No
     let bounds = format!("{bounds},restart,deliver,timeout,drop,duplicate=1");
     let bounds = Bounds::parse::<Nodes<N>>(&bounds).unwrap();
     let offering = model.offering_classes(&|class| bounds.offers(class));
-    let (mut cluster, mut used) = (model.start(0).unwrap(), Used::default());
-    let (mut dice, mut operations) = (Dice::new(2, seed), Vec::new());
+    let mut cluster = model.start(0).unwrap();
+    let mut used = Used::default();
+    let mut dice = Dice::new(2, seed);
+    let mut operations = Vec::new();
     for _ in 0..dice.below(20) {
         let mut steps: Vec<_> = offering.operations(&cluster).into_iter().collect();
         steps.retain(|it| bounds.allow(Nodes::<N>::class(it), &used));
@@ -126,12 +132,15 @@ fn random_run<N: Node>(model: &Nodes<N>, bounds: &str, seed: u64) -> Scenario<No
 
 /// Whether a client was told that its write is done, and no node shows it again, however long all steps go well.
 fn breaks_its_word<N: LogNode>(Scenario { model, start, operations }: &Scenario<Nodes<N>>) -> bool {
-    let (mut cluster, mut told) = (model.start(*start).unwrap(), Vec::new());
+    let mut cluster = model.start(*start).unwrap();
+    let mut told = Vec::new();
     let mut strong = Vec::new();
     for step in operations {
         let mut effects = Effects::default();
         cluster.apply(model, step, &mut effects, None);
-        strong.extend(step.request().filter(|it| it.1.is_none()).map(|it| it.0));
+        if let Some((request, None)) = step.request() {
+            strong.push(request);
+        }
         let done =
             effects.answers.iter().filter(|it| it.2 == Answer::Done && strong.contains(&it.1));
         told.extend(done.filter_map(|it| it.1.value()));
@@ -180,7 +189,8 @@ fn exactly_the_protocols_that_break_their_word_are_accused() {
 #[test]
 fn a_lost_entry_without_an_acknowledgement_violates_recovery() {
     let model = keepers(Habits { is_silent: true, ..Habits::default() });
-    let (bounds, both) = ("write=1,power_loss=1", DURABILITY.with(PropertyId::Recovery));
+    let bounds = "write=1,power_loss=1";
+    let both = DURABILITY.with(PropertyId::Recovery);
     assert!(counterexample(&model, bounds, DURABILITY).is_none());
     let kind =
         |model| counterexample(model, bounds, both).unwrap().failure.violation.evidence.kind();
@@ -191,7 +201,8 @@ fn a_lost_entry_without_an_acknowledgement_violates_recovery() {
 #[test]
 fn nothing_is_proved_that_a_run_with_recovery_violates() {
     for_protocols(sized(10, 300), |seed, model, bounds| {
-        let (all, mut violated) = (built_in(&model), Selection::NONE);
+        let all = built_in(&model);
+        let mut violated = Selection::NONE;
         for scenario in (0..20).map(|seed| random_run(&model, bounds, seed)) {
             for failure in run(&scenario, Selection::of(&all)).failures {
                 // The requests of recovery are beyond the bounds, so its other findings need not be within them.

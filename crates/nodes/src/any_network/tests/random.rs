@@ -52,8 +52,8 @@ pub struct Automaton {
 type Message = (u8, u8, Option<Value>);
 
 fn allows(model: &Nodes<Automaton>, cluster: &Cluster<Automaton>, more: impl Hash) -> bool {
-    let (nodes, waiting): (Vec<_>, BTreeSet<_>) =
-        (cluster.nodes().collect(), cluster.waiting().collect());
+    let nodes: Vec<_> = cluster.nodes().collect();
+    let waiting: BTreeSet<_> = cluster.waiting().collect();
     let seen = digest(&(nodes, cluster.controller::<Automaton>(), waiting, more));
     lock(&model.config.seen).insert(seen);
     seen != model.config.forbidden

@@ -68,19 +68,20 @@ impl Node for Trap {
 
     const PROPERTIES: &'static [Property<Nodes<Self>>] = &[
         always("not-all-flags", |_, it: &Cluster<Self>| !it.nodes().all(|it| it.1.flag)),
-        step("no-flag-before", |_, it: &Transition<'_, Nodes<Self>>| {
-            !it.before.nodes().all(|it| it.1.flag)
+        step("no-flag-before", |_, transition: &Transition<'_, Nodes<Self>>| {
+            !transition.before.nodes().all(|it| it.1.flag)
         }),
         always("few-turns", |_, it: &Cluster<Self>| it.nodes().all(|it| it.1.turns < 150)),
         always("in-range", |_, it: &Cluster<Self>| it.nodes().all(|it| it.1.dial < 40)),
-        always("no-delivery", |model: &Nodes<Self>, it: &Cluster<Self>| {
-            !model.operations(it).into_iter().any(|it| matches!(it, Step::Deliver { .. }))
+        always("no-delivery", |model: &Nodes<Self>, cluster: &Cluster<Self>| {
+            !model.operations(cluster).into_iter().any(|it| matches!(it, Step::Deliver { .. }))
         }),
         always("none-shown", |_, it: &Cluster<Self>| format!("{it:?}").ends_with(" 0 in flight")),
     ];
 
     fn start(disk: Option<u8>, io: &mut Io<Self>) -> Self {
-        let (traps, stage) = (io.config(), disk.unwrap_or(0));
+        let traps = io.config();
+        let stage = disk.unwrap_or(0);
         assert!(!traps.writes_twice || stage != 1);
         if traps.boots_late && io.id().index() > 0 {
             io.set_timer("retry", 1);

@@ -50,19 +50,23 @@ fn draw_read(order: &[Value], is_log: bool, dice: &mut Dice) -> Answer {
 
 /// Returns the kind of the history's violation, if it has one.
 fn compare(logs_in_two: u32, commits: bool, dice: &mut Dice) -> Option<&'static str> {
-    let (mut checker, mut calls, mut order) =
-        (Linearizability::default(), Vec::<Call>::new(), Vec::new());
+    let mut checker = Linearizability::default();
+    let mut calls = Vec::<Call>::new();
+    let mut order = Vec::new();
     let mut committed = Vec::new();
     for time in 0..22 {
         let is_refused = |value| {
-            calls.iter().any(|it| {
-                it.request == Request::Write(value)
-                    && matches!(it.answer, Some((_, Answer::Refused)))
+            calls.iter().any(|call| {
+                call.request == Request::Write(value)
+                    && matches!(call.answer, Some((_, Answer::Refused)))
             })
         };
         let next =
             order.iter().copied().find(|&value| !committed.contains(&value) && !is_refused(value));
-        if let Some(value) = next.filter(|_| commits && dice.chance(1, 3)) {
+        if let Some(value) = next
+            && commits
+            && dice.chance(1, 3)
+        {
             committed.push(value);
             let checked = checker.commit(value);
             assert_eq!(

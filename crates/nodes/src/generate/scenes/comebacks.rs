@@ -103,8 +103,10 @@ impl Scenes<'_> {
             self.moves.extend([Move::At(step::WRITE, first), TALK]);
         }
         // Followers that poll need a turn.
-        for node in informed.iter().filter(|_| has_controller) {
-            self.moves.extend([Move::ShortTimer(node), TALK]);
+        if has_controller {
+            for node in informed {
+                self.moves.extend([Move::ShortTimer(node), TALK]);
+            }
         }
         let voters = everyone - informed - [first].into();
         self.moves.push_back(Move::Side(voters));
@@ -126,7 +128,9 @@ impl Scenes<'_> {
             self.moves.push_back(Move::At(step::WRITE, successor));
         }
         self.plan_reunion(hearers, successor);
-        if let Some(node) = informed.first().filter(|_| self.rng.chance(1, 6)) {
+        if let Some(node) = informed.first()
+            && self.rng.chance(1, 6)
+        {
             let stop = self.any_stop();
             self.moves.extend([Move::At(stop, node), Move::At(step::RESTART, node)]);
         }

@@ -54,11 +54,13 @@ impl Holds {
         self.kinds.get(rng.below(self.kinds.len() as u32 + 2) as usize).copied()
     }
 
-    /// Whether a message that is about to arrive is the one to hold.
-    pub fn meets_hold_condition(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
+    /// Notes a message that is about to arrive. Returns whether it is the one to hold, which uses up the condition.
+    pub fn decide_hold(&mut self, wire: &Wire, message: InFlight, rng: &mut Dice) -> bool {
         let kind = wire.content(message).kind();
         let is_new = !self.kinds.contains(&kind);
-        self.kinds.extend(is_new.then_some(kind));
+        if is_new {
+            self.kinds.push(kind);
+        }
         let is_meant = |hold_condition: &mut HoldCondition| match *hold_condition {
             HoldCondition::Kind(wanted, node) => {
                 [message.from, message.to].contains(&node)

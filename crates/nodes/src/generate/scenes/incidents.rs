@@ -45,7 +45,9 @@ impl Scenes<'_> {
             Some(3) => self.plan_absence(summaries.of(leader).isr, leader),
             // The controller gives up on some node, which may be the leader, with a write that only it has.
             Some(4) => {
-                self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::WRITE, leader)));
+                if self.rng.chance(1, 2) {
+                    self.moves.push_back(Move::At(step::WRITE, leader));
+                }
                 self.moves.push_back(Move::LongTimer(Id::CONTROLLER));
             }
             Some(5) => {
@@ -60,7 +62,9 @@ impl Scenes<'_> {
             }
         }
         // Otherwise the next event comes before anyone knows of this one.
-        self.moves.extend(self.rng.chance(7, 8).then_some(TALK));
+        if self.rng.chance(7, 8) {
+            self.moves.push_back(TALK);
+        }
     }
 
     /// A member of the ISR falls silent, and the leader or the controller usually notices.
@@ -78,7 +82,9 @@ impl Scenes<'_> {
 
     fn plan_requests(&mut self, leader: Id, any: Id) {
         let read = self.rng.pick(&[step::READ, step::LOCAL_READ, step::LOCAL_READ]);
-        self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(read, any)));
+        if self.rng.chance(1, 2) {
+            self.moves.push_back(Move::At(read, any));
+        }
         let is_weak = self.simulator.declares(step::LEADER_WRITE) && self.rng.chance(1, 3);
         let write = if is_weak { step::LEADER_WRITE } else { step::WRITE };
         self.moves.push_back(Move::At(write, leader));

@@ -130,7 +130,8 @@ impl<'m> Scenes<'m> {
     pub fn straggling(simulator: Simulator<'m>, options: &'m SequenceOptions, rng: Dice) -> Self {
         let mut scenes = Self::new(simulator, options, rng);
         // Its faults are far apart, so a longer run finds more than several short ones.
-        (scenes.style.plot, scenes.length) = (Plot::Stragglers, *options.operations.end());
+        scenes.style.plot = Plot::Stragglers;
+        scenes.length = *options.operations.end();
         scenes.moves.clear();
         scenes
     }
@@ -153,7 +154,8 @@ impl<'m> Scenes<'m> {
         let begin = if rng.chance(1, 2) { Self::straggling } else { Self::new };
         let mut scenes = begin(simulator, options, rng);
         if let Some(node) = last {
-            (scenes.active, scenes.is_interrupted) = (node, true);
+            scenes.active = node;
+            scenes.is_interrupted = true;
             let ends = simulator.setup.ids().flat_map(|id| {
                 [step::HEAL, step::RESUME, step::RESTART].map(|it| Move::At(it, id))
             });

@@ -28,7 +28,8 @@ impl Scenes<'_> {
             if let Some(strikes) = &mut self.strikes {
                 strikes.note(&step, world);
             }
-            (self.steps, self.active) = (self.steps + 1, step.node().unwrap_or(self.active));
+            self.steps += 1;
+            self.active = step.node().unwrap_or(self.active);
             self.empty = 0;
             return Some(vary(&self.simulator, world, step, &mut self.rng));
         }
@@ -41,10 +42,10 @@ impl Scenes<'_> {
 
     /// The step that keeps a copy of a message before it is delivered.
     fn copy(&mut self, world: &World, step: &Step) -> Option<Step> {
-        let (&Step::Deliver { from, to, ref message, .. }, true) = (step, self.style.keeps_copies)
-        else {
+        let &Step::Deliver { from, to, ref message, .. } = step else { return None };
+        if !self.style.keeps_copies {
             return None;
-        };
+        }
         let wire = &world.shared.wire;
         if !self.allows(step::DUPLICATE) || wire.has_copies(from, to, message, 2) {
             return None;
@@ -90,7 +91,9 @@ impl Scenes<'_> {
                 if log.is_some_and(|log| log.leads && Some(log.epoch) > epoch) {
                     return None;
                 }
-                self.exchange_within_side(world).inspect(|_| self.moves.push_front(rest))
+                let step = self.exchange_within_side(world)?;
+                self.moves.push_front(rest);
+                Some(step)
             }
             Move::Late(id) => {
                 let is_meant =
@@ -99,12 +102,16 @@ impl Scenes<'_> {
             }
             Move::Talk(steps) => {
                 let rest = Move::Talk(steps.checked_sub(1)?);
-                self.exchange_within_side(world).inspect(|_| self.moves.push_front(rest))
+                let step = self.exchange_within_side(world)?;
+                self.moves.push_front(rest);
+                Some(step)
             }
             Move::Flow(steps) => {
-                let (rest, planned) = (Move::Flow(steps.checked_sub(1)?), self.moves.len());
-                let step = self.pending_work(world).or_else(|| self.deliver_oldest(world));
-                step.inspect(|_| self.moves.insert(self.moves.len() - planned, rest))
+                let rest = Move::Flow(steps.checked_sub(1)?);
+                let planned = self.moves.len();
+                let step = self.pending_work(world).or_else(|| self.deliver_oldest(world))?;
+                self.moves.insert(self.moves.len() - planned, rest);
+                Some(step)
             }
             Move::Progress { steps, mut write } => {
                 let steps = steps.checked_sub(1)?;
@@ -121,8 +128,8 @@ impl Scenes<'_> {
     fn timers(&self, world: &World, node: Id) -> impl Iterator<Item = Option<u32>> {
         let setup = self.simulator.setup;
         let timers = world.hosts[setup.host_index(node)].timers.set.iter();
-        timers.map(move |it| {
-            (world.runs(node) && world.can_fire(setup, node, it)).then_some(it.ticks.into())
+        timers.map(move |timer| {
+            (world.runs(node) && world.can_fire(setup, node, timer)).then_some(timer.ticks.into())
         })
     }
 
@@ -134,7 +141,8 @@ impl Scenes<'_> {
         write: &mut Option<(Request, Id)>,
     ) -> Option<Step> {
         let clients = &world.shared.clients;
-        let (has_log, services) = (self.simulator.log.is_some(), &world.shared.services);
+        let has_log = self.simulator.log.is_some();
+        let services = &world.shared.services;
         // Without a log, only a refusal shows that a node does not lead.
         if let Some((_, asked)) =
             write.take_if(|(write, _)| clients.waiting().all(|it| it != *write))
@@ -151,8 +159,11 @@ impl Scenes<'_> {
             && if has_log { steps < 2 * PROGRESS_MAX / 3 } else { self.rng.chance(2, 3) };
         let replicas = self.side - [Id::CONTROLLER].into();
         let any = replicas.iter().nth(self.rng.below(replicas.len() as u32) as usize);
-        match leader.or(any.filter(|_| is_overdue)).filter(|_| self.simulator.has_writes) {
-            Some(node) if write.is_none_or(|(_, asked)| asked != node) => {
+        let target = if is_overdue { leader.or(any) } else { leader };
+        match target {
+            Some(node)
+                if self.simulator.has_writes && write.is_none_or(|(_, asked)| asked != node) =>
+            {
                 *write = Some((Request::Write(clients.next_value()?), node));
                 self.at(world, step::WRITE, node)
             }
@@ -173,10 +184,11 @@ impl Scenes<'_> {
 
     fn command(&mut self, world: &World, node: Id) -> Option<Step> {
         let actions: Vec<_> = self.simulator.actions(node).filter(|_| world.runs(node)).collect();
-        let weight = |it: &Action| {
-            let of_peers = if matches!(it, Action::WithPeer(_)) { 2 } else { 1 };
+        let weight = |action: &Action| {
+            let of_peers = if matches!(action, Action::WithPeer(_)) { 2 } else { 1 };
             // A second command of the same kind undoes the first, or builds on it.
-            of_peers + if Some(*it) == self.last_action { 2 * actions.len() as u32 / 3 } else { 0 }
+            of_peers
+                + if Some(*action) == self.last_action { 2 * actions.len() as u32 / 3 } else { 0 }
         };
         let weights: Vec<_> = actions.iter().map(weight).collect();
         let action = actions[weighted(&mut self.rng, &weights)?];
@@ -220,7 +232,7 @@ impl Scenes<'_> {
             }
         }
         let &one = pick(rng, &ready)?;
-        if self.style.plot == Plot::Races && holds.meets_hold_condition(wire, one, rng) {
+        if self.style.plot == Plot::Races && holds.decide_hold(wire, one, rng) {
             holds.add(wire, one, late, rng);
             return self.exchange_within_side(world);
         }

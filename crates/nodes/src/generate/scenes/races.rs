@@ -90,7 +90,9 @@ impl Scenes<'_> {
                 if self.rng.chance(1, 4) { Phase::Disturb } else { Phase::Probe }
             }
             Phase::Probe => {
-                self.moves.extend(self.rng.chance(5, 6).then_some(Move::Arrival));
+                if self.rng.chance(5, 6) {
+                    self.moves.push_back(Move::Arrival);
+                }
                 self.plan_commit(participants);
                 self.rng.pick(&[Phase::Probe, Phase::Heal, Phase::Heal])
             }
@@ -205,8 +207,9 @@ impl Scenes<'_> {
     fn plan_healing(&mut self, world: &World, Participants { leader, .. }: Participants) {
         self.holds.end(&world.shared.wire, &mut self.late);
         self.late.clear();
-        (self.first_fresh, self.side, self.race.victim) =
-            (MessageId(0), self.simulator.all(), None);
+        self.first_fresh = MessageId(0);
+        self.side = self.simulator.all();
+        self.race.victim = None;
         let followers =
             Id::all(self.simulator.nodes).filter(|&it| it != leader || self.rng.chance(1, 2));
         self.moves.extend(followers.map(Move::ShortTimer).chain([TALK]));
@@ -218,14 +221,18 @@ impl Scenes<'_> {
         self.moves
             .push_back(Move::Side(replicas.filter(|&it| it != victim || it == leader).collect()));
         // A leader may wait for a follower that it has heard from lately.
-        self.moves.extend(self.rng.chance(2, 3).then_some(Move::LongTimer(leader)));
+        if self.rng.chance(2, 3) {
+            self.moves.push_back(Move::LongTimer(leader));
+        }
         self.moves.extend([Move::At(step::WRITE, leader), TALK]);
         if self.rng.chance(1, 2) {
             let node = self.rng.pick(&[leader, leader, victim]);
             self.moves.extend([Move::At(step::READ, node), TALK]);
         }
         // A held message may be harmful only after the commit.
-        self.moves.extend(self.rng.chance(1, 3).then_some(Move::Arrival));
+        if self.rng.chance(1, 3) {
+            self.moves.push_back(Move::Arrival);
+        }
     }
 
     fn plan_stop(&mut self, world: &World, node: Id) {

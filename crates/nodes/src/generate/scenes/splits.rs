@@ -17,7 +17,9 @@ const ELECTION_MAX: u32 = 60;
 impl Scenes<'_> {
     /// Redraws which messages are delayed, and plans a crash, a late message or a timeout at the node of the last step.
     fn plan_in_window(&mut self, world: &World, leader: Id) {
-        let (wire, node, rng) = (&world.shared.wire, self.active, &mut self.rng);
+        let wire = &world.shared.wire;
+        let node = self.active;
+        let rng = &mut self.rng;
         if !self.simulator.is_fifo() {
             self.first_fresh = MessageId(0);
             self.late = wire.messages().filter(|_| rng.chance(1, 2)).map(|it| it.id).collect();
@@ -42,7 +44,8 @@ impl Scenes<'_> {
 
     /// Draws the next scene.
     pub(super) fn plan_split(&mut self, world: &World, summaries: &Summaries) {
-        let (setup, wire) = (self.simulator.setup, &world.shared.wire);
+        let setup = self.simulator.setup;
+        let wire = &world.shared.wire;
         let leaders = self.leaders(summaries);
         self.holds.end(wire, &mut self.late);
         if self.is_interrupted || self.rng.chance(1, self.style.splits_one_in) {
@@ -75,8 +78,9 @@ impl Scenes<'_> {
                 ]);
             }
             step::WAIT if self.rng.chance(2, 3) => {
-                (0..=self.rng.below(3))
-                    .for_each(|_| self.moves.extend([Move::Timer, Move::Talk(60)]));
+                for _ in 0..=self.rng.below(3) {
+                    self.moves.extend([Move::Timer, Move::Talk(60)]);
+                }
             }
             step::TICK => self.moves.push_back(Move::Progress { steps: PROGRESS_MAX, write: None }),
             kind @ (step::WRITE | step::LEADER_WRITE) => {
@@ -99,7 +103,9 @@ impl Scenes<'_> {
         let leaders = self.leaders(summaries);
         let committed = summaries.all().iter().map(|it| it.committed).max();
         for &leader in leaders.iter().filter(|&&it| Some(summaries.of(it).committed) < committed) {
-            self.moves.extend(self.rng.chance(1, 2).then_some(Move::At(step::READ, leader)));
+            if self.rng.chance(1, 2) {
+                self.moves.push_back(Move::At(step::READ, leader));
+            }
         }
     }
 
@@ -123,7 +129,10 @@ impl Scenes<'_> {
         let minority = ((self.simulator.nodes - 1) / 2).max(1);
         for round in 0..if self.rng.chance(1, 4) { 0 } else { minority } {
             let any = self.any_node();
-            let out = leader.filter(|_| round == 0 && self.rng.chance(1, 2)).unwrap_or(any);
+            let out = match leader {
+                Some(leader) if round == 0 && self.rng.chance(1, 2) => leader,
+                _ => any,
+            };
             self.side.remove(&out);
         }
     }

@@ -57,7 +57,8 @@ impl Stragglers {
     /// Notes a step that is about to be taken.
     pub fn note(&mut self, step: &Step, wire: &Wire) {
         let sender = if let Step::Deliver { from, .. } = *step { Some(from) } else { None };
-        let (is_restart, first_sent) = (matches!(step, Step::Restart { .. }), wire.next_id());
+        let is_restart = matches!(step, Step::Restart { .. });
+        let first_sent = wire.next_id();
         let node =
             step.node().filter(|_| !matches!(step, Step::Duplicate { .. } | Step::Drop { .. }));
         self.last = node.map(|node| Taken { node, sender, is_restart, first_sent });
@@ -74,7 +75,8 @@ impl Scenes<'_> {
         self.stragglers.summaries.clone_from(summaries);
         let mut node = self.any_node();
         if std::mem::take(&mut self.is_interrupted) {
-            (node, self.side) = (self.active, self.simulator.all());
+            node = self.active;
+            self.side = self.simulator.all();
             let odds = self.rng.pick(&[2, 4]);
             for message in world.shared.wire.messages() {
                 if self.rng.chance(1, odds) {
@@ -104,7 +106,8 @@ impl Scenes<'_> {
     }
 
     fn end_forced_election(&mut self) {
-        (self.stragglers.election_deadline, self.side) = (0, self.simulator.all());
+        self.stragglers.election_deadline = 0;
+        self.side = self.simulator.all();
     }
 
     /// A node whose timer may begin an election.
@@ -113,7 +116,8 @@ impl Scenes<'_> {
     }
 
     fn plan_event(&mut self, world: &World, node: Id) {
-        let (leaders, wire) = (self.leaders(&self.stragglers.summaries), &world.shared.wire);
+        let leaders = self.leaders(&self.stragglers.summaries);
+        let wire = &world.shared.wire;
         let leader = pick(&mut self.rng, &leaders).copied().unwrap_or(node);
         // The cluster must go on working and changing, whatever else the style omits.
         let mut weights = self.style.weights;
@@ -146,7 +150,10 @@ impl Scenes<'_> {
             }
             kind if step::is_fault(kind, Attribute::Stops) => {
                 // Many bugs need a node that fails again before it has recovered.
-                let node = self.stragglers.victim.filter(|_| self.rng.chance(3, 4)).unwrap_or(node);
+                let node = match self.stragglers.victim {
+                    Some(victim) if self.rng.chance(3, 4) => victim,
+                    _ => node,
+                };
                 self.stragglers.victim = Some(node).filter(|&it| it != Id::CONTROLLER);
                 if self.rng.chance(1, 2) {
                     wire.messages().filter(|it| it.from == node).for_each(|it| self.hold(wire, it));
@@ -164,9 +171,11 @@ impl Scenes<'_> {
         else {
             return;
         };
-        let (wire, planned) = (&world.shared.wire, self.moves.len());
+        let wire = &world.shared.wire;
+        let planned = self.moves.len();
         let sent = wire.newest().take_while(|it| it.id >= first_sent).count();
-        let (before, mut after) = (self.stragglers.summaries.of(node), NodeSummary::default());
+        let before = self.stragglers.summaries.of(node);
+        let mut after = NodeSummary::default();
         if node != Id::CONTROLLER {
             after = NodeSummary::of_node(self.simulator, world, node);
             self.stragglers.summaries.set(node, after);
@@ -194,7 +203,7 @@ impl Scenes<'_> {
                 self.release(|[from, to]| to == node && (is_window || Some(from) == sender));
             }
             for message in wire.newest().take(sent) {
-                if self.is_straggler(wire, message) || is_window && self.rng.chance(1, 4) {
+                if self.draw_straggler(wire, message) || is_window && self.rng.chance(1, 4) {
                     self.hold(wire, message);
                 }
             }
@@ -211,7 +220,10 @@ impl Scenes<'_> {
     /// Begins a forced election near the end of the run, and sometimes after a decision.
     fn consider_forced_election(&mut self, has_decided: bool) {
         let is_last = self.steps + LAST_ELECTION_STEPS >= self.length.max(2 * LAST_ELECTION_STEPS)
-            && !std::mem::replace(&mut self.stragglers.has_forced_last_election, true);
+            && !self.stragglers.has_forced_last_election;
+        if is_last {
+            self.stragglers.has_forced_last_election = true;
+        }
         if (is_last || has_decided && self.rng.chance(1, 24))
             && let Some(leader) = self.leaders(&self.stragglers.summaries).pop()
         {
@@ -221,7 +233,7 @@ impl Scenes<'_> {
     }
 
     /// A style holds some kinds of messages far more often than the others, so that rare kinds straggle too.
-    fn is_straggler(&mut self, wire: &Wire, message: InFlight) -> bool {
+    fn draw_straggler(&mut self, wire: &Wire, message: InFlight) -> bool {
         let kind = mixed(u64::from(wire.content(message).kind() ^ self.style.salt));
         let is_favoured = kind >> 62 == 0;
         self.rng.chance(1, if is_favoured { 2 } else { 4 * self.style.holds_one_in })
@@ -248,12 +260,13 @@ impl Scenes<'_> {
 
     /// Delivers the oldest message within the side that is not held. Sometimes a copy of it straggles.
     pub(super) fn deliver_oldest(&mut self, world: &World) -> Option<Step> {
-        let (wire, Self { simulator, side, stragglers, .. }) = (&world.shared.wire, &mut *self);
-        let one = wire.messages().find(|&it| {
-            side.contains(&it.from)
-                && side.contains(&it.to)
-                && !stragglers.holds(it)
-                && world.can_deliver(simulator, it)
+        let wire = &world.shared.wire;
+        let Self { simulator, side, stragglers, .. } = &mut *self;
+        let one = wire.messages().find(|&message| {
+            side.contains(&message.from)
+                && side.contains(&message.to)
+                && !stragglers.holds(message)
+                && world.can_deliver(simulator, message)
         })?;
         // A delivery takes the oldest equal message. If that is held, this one takes its place.
         let taken = wire.find(one.from, one.to, wire.content(one), simulator.is_fifo())?;
@@ -261,7 +274,7 @@ impl Scenes<'_> {
         if self.style.keeps_copies
             && self.allows(step::DUPLICATE)
             && taken.id == one.id
-            && self.is_straggler(wire, one)
+            && self.draw_straggler(wire, one)
         {
             self.hold(wire, one);
             self.moves.push_front(Move::Exactly(world.delivery(one)));

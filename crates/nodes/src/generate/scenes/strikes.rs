@@ -53,13 +53,15 @@ impl Scenes<'_> {
     pub(super) fn strike(&mut self, world: &World) {
         let Some(strikes) = &mut self.strikes else { return };
         let Some((node, is_delivery, first_sent)) = strikes.last.take() else { return };
-        let (mut before, mut after) = Default::default();
+        let mut before = NodeSummary::default();
+        let mut after = NodeSummary::default();
         if node != Id::CONTROLLER {
-            (before, after) =
-                (strikes.summaries.of(node), NodeSummary::of_node(self.simulator, world, node));
+            before = strikes.summaries.of(node);
+            after = NodeSummary::of_node(self.simulator, world, node);
             strikes.summaries.set(node, after);
         }
-        let (has_saved, wire) = (world.shared.has_saved, &world.shared.wire);
+        let has_saved = world.shared.has_saved;
+        let wire = &world.shared.wire;
         if self.steps >= strikes.silent_from {
             if is_delivery && after.entries > before.entries {
                 for it in wire.newest().take_while(|it| it.id >= first_sent) {

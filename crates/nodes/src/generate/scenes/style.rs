@@ -49,7 +49,8 @@ impl Style {
     pub fn draw(simulator: Simulator<'_>, options: &SequenceOptions, rng: &mut Dice) -> Self {
         let weights = draw_weights(simulator, options, rng);
         let keeps_copies = simulator.faults.has(Fault::Duplicate) && rng.chance(1, 4);
-        let (holds_one_in, splits_one_in) = (rng.pick(&[1, 2, 4]), rng.pick(&[2, 4, 8]));
+        let holds_one_in = rng.pick(&[1, 2, 4]);
+        let splits_one_in = rng.pick(&[2, 4, 8]);
         // A race follows its phases, so it would ignore the user's weights.
         let is_race = has_races(simulator) && options.weights.is_empty() && rng.chance(3, 4);
         let has_operator = is_race && simulator.ids().any(|it| simulator.actions(it).count() > 0);
@@ -76,7 +77,8 @@ fn draw_weights(
     options: &SequenceOptions,
     rng: &mut Dice,
 ) -> [u32; KINDS] {
-    let (setup, mut weights) = (simulator.setup, [0; KINDS]);
+    let setup = simulator.setup;
+    let mut weights = [0; KINDS];
     let stops = [Fault::Crash, Fault::PowerLoss, Fault::LoseDisk].map(|it| setup.faults.has(it));
     let of_stop = 6 / stops.iter().filter(|&&it| it).count().max(1) as u32;
     let usual = [

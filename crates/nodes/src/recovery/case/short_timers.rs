@@ -71,7 +71,9 @@ impl<'l> ShortTimers<'l> {
             self.shorten(world, host, &earlier);
         }
         let gain = clock(world).saturating_sub(began) * (self.clock_rate - 1);
-        if let Some(clocks) = world.shared.clocks.as_mut().filter(|_| gain > 0) {
+        if let Some(clocks) = &mut world.shared.clocks
+            && gain > 0
+        {
             clocks.pass(gain);
             for timer in world.hosts.iter_mut().flat_map(|host| &mut host.timers.set) {
                 timer.deadline += gain;

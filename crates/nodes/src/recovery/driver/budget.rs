@@ -84,9 +84,9 @@ fn commonest(setup: &Setup, world: &World) -> String {
     }
     let mut kinds: Vec<_> = kinds.into_values().collect();
     sort::by_key(&mut kinds, |&(count, it)| (Reverse(count), it.position));
-    let lines = kinds.into_iter().take(KINDS_MAX).map(|(count, it)| {
-        let text = setup.message_in_words(wire.content(it));
-        format!("\n{count} like `{}` from {} to {}", cut(&text, 60), it.from, it.to)
+    let lines = kinds.into_iter().take(KINDS_MAX).map(|(count, message)| {
+        let text = setup.message_in_words(wire.content(message));
+        format!("\n{count} like `{}` from {} to {}", cut(&text, 60), message.from, message.to)
     });
     // A page shows them in one line.
     lines.collect::<Vec<_>>().join(";")

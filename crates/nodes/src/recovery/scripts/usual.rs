@@ -185,10 +185,12 @@ impl Recovery {
         if simulator.excepts(PropertyId::Recovery) || !kept_down(world).is_empty() {
             return true;
         }
-        let has_converged = !simulator.checks(Part::CatchUp) || {
+        let has_converged = if simulator.checks(Part::CatchUp) {
             let replicas = Replicas::of(simulator, world);
             let target = replicas.raise(&mut self.target);
             replicas.have_converged(target) && !doubt(&replicas, target)
+        } else {
+            true
         };
         has_converged && stuck(simulator, world).is_empty()
     }
