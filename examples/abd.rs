@@ -92,14 +92,13 @@ impl Replica {
         let Round { storing, newest, .. } = self.rounds[&request];
         if storing {
             self.store(newest, io);
-        }
-        io.broadcast(if storing {
-            Message::Store(request, newest)
+            io.broadcast(Message::Store(request, newest));
         } else {
-            Message::Query(request)
-        });
+            io.broadcast(Message::Query(request));
+        }
         io.set_timer("retry", 8);
-        self.hear(io.id(), request, storing, self.held.filter(|_| !storing), io);
+        let seen = if storing { None } else { self.held };
+        self.hear(io.id(), request, storing, seen, io);
     }
 
     fn hear(&mut self, from: Id, request: Request, storing: bool, seen: Tagged, io: &mut Io<Self>) {
@@ -113,14 +112,16 @@ impl Replica {
         }
         let answer = match request {
             Request::Write(value) if !storing => {
-                round.newest = Some((round.newest.map_or(1, |(version, _)| version + 1), value));
+                let version = round.newest.map_or(1, |(version, _)| version + 1);
+                round.newest = Some((version, value));
                 None
             }
             Request::Read(_) if !storing && io.config().write_back => None,
             Request::Write(_) => Some(Answer::Done),
             Request::Read(_) => Some(Answer::Value(round.newest.map(|(_, value)| value))),
         };
-        (round.storing, round.heard) = (true, Set::new());
+        round.storing = true;
+        round.heard = Set::new();
         let Some(answer) = answer else { return self.begin(request, io) };
         self.rounds.remove(&request);
         io.answer(request, answer);

@@ -85,7 +85,8 @@ impl Node for Peer {
         if timer == "heartbeat" {
             return self.propose_again(io);
         }
-        self.ballot = (self.ballot / 10 + 1) * 10 + io.id().index() as Ballot + 1;
+        let round = self.ballot / 10 + 1;
+        self.ballot = round * 10 + io.id().index() as Ballot + 1;
         self.saved.tried = self.ballot;
         self.save(true, io);
         self.proposer = Proposer::Preparing { promised: Set::new(), best: Votes::new() };
@@ -97,7 +98,8 @@ impl Node for Peer {
         let Proposer::Leading { slots } = &mut self.proposer else {
             return io.answer(request, Answer::Refused);
         };
-        let (slot, command) = (slots.len(), Some(request));
+        let slot = slots.len();
+        let command = Some(request);
         slots.push((command, Set::new()));
         send_to_all(&Message::Accept { ballot: self.ballot, slot, command }, io);
     }
@@ -156,7 +158,8 @@ impl Peer {
     }
 
     fn step_down(&mut self, ballot: Ballot, io: &mut Io<Self>) {
-        (self.ballot, self.proposer) = (ballot, Proposer::Idle);
+        self.ballot = ballot;
+        self.proposer = Proposer::Idle;
         io.cancel_timer("heartbeat");
         io.set_timer("election", 16);
     }
@@ -180,7 +183,8 @@ impl Peer {
     }
 
     fn propose_again(&self, io: &mut Io<Self>) {
-        let (Proposer::Leading { slots }, ballot) = (&self.proposer, self.ballot) else { return };
+        let Proposer::Leading { slots } = &self.proposer else { return };
+        let ballot = self.ballot;
         for (slot, &(command, _)) in slots.iter().enumerate().skip(self.chosen.len()) {
             send_to_all(&Message::Accept { ballot, slot, command }, io);
         }
@@ -194,9 +198,10 @@ impl Peer {
             accepted.insert(from);
         }
         let majority = io.majority();
-        for &(command, _) in
-            slots.iter().skip(self.chosen.len()).take_while(|it| it.1.len() >= majority)
-        {
+        for &(command, accepted) in slots.iter().skip(self.chosen.len()) {
+            if accepted.len() < majority {
+                break;
+            }
             let values = self.chosen.iter().filter_map(|&command| command?.value());
             match command {
                 Some(write @ Request::Write(_)) => io.answer(write, Answer::Done),
@@ -221,7 +226,8 @@ impl LogNode for Peer {
             }
         }
         for (slot, &command) in self.chosen.iter().enumerate() {
-            log.entry(slot).or_insert((self.ballot, command)).1 = command;
+            let (_, shown) = log.entry(slot).or_insert((self.ballot, command));
+            *shown = command;
         }
         let end = log.keys().next_back().map_or(0, |last| last + 1);
         let entries = (0..end).map(|slot| log.get(&slot).copied().unwrap_or_default());

@@ -113,7 +113,8 @@ impl Node for Replica {
             return;
         }
         if term > self.saved.term {
-            (self.saved.term, self.saved.vote) = (term, None);
+            self.saved.term = term;
+            self.saved.vote = None;
             self.follow(io);
         }
         match message {
@@ -181,7 +182,8 @@ impl Replica {
     }
 
     fn end_at(&self, index: usize) -> End {
-        (self.saved.log[..index].last().map_or(0, |&(term, _)| term), index)
+        let term = self.saved.log[..index].last().map_or(0, |&(term, _)| term);
+        (term, index)
     }
 
     fn save(&self, io: &mut Io<Self>) {
@@ -220,7 +222,8 @@ impl Replica {
 
     fn send_entries(&self, peer: Id, io: &mut Io<Self>) {
         let Role::Leader { sent, .. } = &self.role else { return };
-        let (after, entries) = (self.end_at(sent[&peer]), self.saved.log[sent[&peer]..].to_vec());
+        let after = self.end_at(sent[&peer]);
+        let entries = self.saved.log[sent[&peer]..].to_vec();
         io.send(
             peer,
             Message::Append { term: self.saved.term, after, entries, commit: self.commit },
@@ -234,7 +237,8 @@ impl Replica {
         commit: usize,
         rules: &Raft,
     ) -> Message {
-        let (term, (_, start)) = (self.saved.term, after);
+        let term = self.saved.term;
+        let (_, start) = after;
         if start > self.saved.log.len() || rules.match_previous && self.end_at(start) != after {
             return Message::Rejected { term, index: self.saved.log.len().min(start - 1) };
         }
@@ -250,7 +254,8 @@ impl Replica {
     }
 
     fn advance_commit(&mut self, io: &mut Io<Self>) {
-        let (Role::Leader { matched, .. }, log) = (&self.role, &self.saved.log) else { return };
+        let Role::Leader { matched, .. } = &self.role else { return };
+        let log = &self.saved.log;
         let counts =
             |index| self.end_at(index).0 == self.saved.term || !io.config().commit_own_term;
         let is_stored =
@@ -263,10 +268,11 @@ impl Replica {
             let (_, request) = log[index];
             let values =
                 || log[..index].iter().filter_map(|(_, request)| request.value()).collect();
-            io.answer(
-                request,
-                if request.value().is_some() { Answer::Done } else { Answer::Log(values()) },
-            );
+            let answer = match request {
+                Request::Write(_) => Answer::Done,
+                Request::Read(_) => Answer::Log(values()),
+            };
+            io.answer(request, answer);
         }
         self.commit = commit;
     }

@@ -112,8 +112,10 @@ impl Node for Replica {
     const BOUNDS: &'static str = "deliver,write=1,read=1";
 
     fn start(disk: Option<Saved>, io: &mut Io<Self>) -> Self {
-        let saved = disk
-            .map_or(Saved { restarts: 0, view: 0 }, |it| Saved { restarts: it.restarts + 1, ..it });
+        let saved = match disk {
+            Some(saved) => Saved { restarts: saved.restarts + 1, ..saved },
+            None => Saved { restarts: 0, view: 0 },
+        };
         let status = Status::Recovering { heard: Set::new(), latest: saved.view, of_primary: None };
         let mut replica = Self { saved, status, normal: 0, leads: false, log: Log::default() };
         replica.join(saved.view, io);
@@ -149,7 +151,8 @@ impl Node for Replica {
     }
 
     fn receive(&mut self, from: Id, message: Message, io: &mut Io<Self>) {
-        let (own, is_normal) = (self.saved.view, matches!(self.status, Status::Normal { .. }));
+        let own = self.saved.view;
+        let is_normal = matches!(self.status, Status::Normal { .. });
         let is_news = |view| view > own || view == own && !is_normal;
         match message {
             Message::RecoveryResponse { view, nonce, log } if nonce == self.saved.restarts => {
@@ -164,7 +167,11 @@ impl Node for Replica {
             Message::Prepare { view, op, entry, commit } if view == own => {
                 io.set_timer("tick", 14);
                 let Log { entries, commit: known } = &mut self.log;
-                entries.extend(entry.filter(|_| op == entries.len() + 1));
+                if let Some(entry) = entry
+                    && op == entries.len() + 1
+                {
+                    entries.push(entry);
+                }
                 *known = commit.min(entries.len()).max(*known);
                 if op > entries.len() {
                     io.send(from, Message::GetState { view });
@@ -209,29 +216,24 @@ impl Replica {
     }
 
     fn prepare(&self, entry: Option<Entry>, io: &mut Io<Self>) {
-        let (op, commit) = (self.log.entries.len(), self.log.commit);
+        let op = self.log.entries.len();
+        let commit = self.log.commit;
         io.broadcast(Message::Prepare { view: self.saved.view, op, entry, commit });
     }
 
     fn count_ok(&mut self, from: Id, op: usize, io: &mut Io<Self>) {
-        let (Status::Normal { confirmed }, Log { entries, commit }) =
-            (&mut self.status, &mut self.log)
-        else {
-            return;
-        };
+        let Status::Normal { confirmed } = &mut self.status else { return };
+        let Log { entries, commit } = &mut self.log;
         confirmed.insert(from, op);
         let holders = |index| 1 + confirmed.values().filter(|&&op| op > index).count();
         while *commit < op.min(entries.len()) && holders(*commit) >= io.majority() {
             let (_, request) = entries[*commit];
             let values = entries[..*commit].iter().filter_map(|(_, request)| request.value());
-            io.answer(
-                request,
-                if request.value().is_some() {
-                    Answer::Done
-                } else {
-                    Answer::Log(values.collect())
-                },
-            );
+            let answer = match request {
+                Request::Write(_) => Answer::Done,
+                Request::Read(_) => Answer::Log(values.collect()),
+            };
+            io.answer(request, answer);
             *commit += 1;
         }
     }
@@ -248,8 +250,9 @@ impl Replica {
 
     fn change_view(&mut self, view: View, io: &mut Io<Self>) {
         self.join(view, io);
-        let (started, done, best) = Default::default();
-        (self.status, self.leads) = (Status::ViewChange { started, done, best }, false);
+        self.status =
+            Status::ViewChange { started: Set::new(), done: Set::new(), best: (0, Log::default()) };
+        self.leads = false;
         io.set_timer("tick", 14);
     }
 
@@ -260,8 +263,10 @@ impl Replica {
             io.broadcast(Message::StartViewChange { view });
         }
         let Status::ViewChange { started, .. } = &mut self.status else { return };
-        if started.insert(from) && started.len() + 1 == io.majority() {
-            let (normal, log) = (self.normal, self.log.clone());
+        let is_new = started.insert(from);
+        if is_new && started.len() + 1 == io.majority() {
+            let normal = self.normal;
+            let log = self.log.clone();
             if primary(view, io) == io.id() {
                 self.count_log(io.id(), normal, log, io);
             } else {
@@ -280,7 +285,8 @@ impl Replica {
         }
         best.1.commit = commit;
         if done.len() >= io.majority() && done.contains(&io.id()) {
-            let (view, log) = (self.saved.view, best.1.clone());
+            let view = self.saved.view;
+            let log = best.1.clone();
             self.start_view(view, log, io);
             io.broadcast(Message::StartView { view, log: self.log.clone() });
         }
@@ -289,7 +295,8 @@ impl Replica {
     fn start_view(&mut self, view: View, log: Log, io: &mut Io<Self>) {
         self.join(view, io);
         self.log = Log { commit: self.log.commit.max(log.commit), ..log };
-        (self.normal, self.leads) = (view, primary(view, io) == io.id());
+        self.normal = view;
+        self.leads = primary(view, io) == io.id();
         self.status = Status::Normal { confirmed: Map::new() };
         io.set_timer("tick", if self.leads { 3 } else { 14 });
         if !self.leads && !self.log.entries.is_empty() {
@@ -307,11 +314,15 @@ impl Replica {
         let Status::Recovering { heard, latest, of_primary } = &mut self.status else { return };
         heard.insert(from);
         *latest = view.max(*latest);
-        if let Some(log) = log.filter(|_| view == *latest) {
+        if let Some(log) = log
+            && view == *latest
+        {
             *of_primary = Some((view, log));
         }
-        let is_enough = heard.len() >= io.majority();
-        if let Some((view, log)) = of_primary.take_if(|(view, _)| is_enough && view == latest) {
+        if heard.len() < io.majority() {
+            return;
+        }
+        if let Some((view, log)) = of_primary.take_if(|(view, _)| view == latest) {
             self.start_view(view, log, io);
         }
     }

@@ -133,7 +133,8 @@ impl LogNode for Replica {
     const EPOCH: &'static str = "ballot";
 
     fn log(&self) -> LogView {
-        let (promise, values) = (self.paxos.get_promise(), self.storage.0.borrow().values());
+        let promise = self.paxos.get_promise();
+        let values = self.storage.0.borrow().values();
         let epoch = u64::from(promise.n) * EPOCHS_PER_ROUND + promise.pid;
         let entries = values.into_iter().map(|value| (1, Some(Value::new(value))));
         LogView::new(epoch, entries, self.paxos.get_decided_idx()).leading(self.leads())

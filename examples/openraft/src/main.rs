@@ -85,7 +85,8 @@ impl Service for Replica {
             max_in_snapshot_log_to_keep: rules.kept_entries,
             ..DEFAULTS.clone()
         };
-        let (is_new, machine) = (disk.read(Stored::is_empty), Machine::on(disk.clone()));
+        let is_new = disk.read(Stored::is_empty);
+        let machine = Machine::on(disk.clone());
         if !is_new {
             // Openraft takes all that it reads for durable, and a crash may have left unsynced writes.
             disk.sync().await;
@@ -129,7 +130,8 @@ impl Service for Replica {
             EntryPayload::Normal(value) => value.to_string(),
             EntryPayload::Membership(members) => format!("voters {:?}", members.get_joint_config()),
         });
-        let (entries, leader) = (entries.collect::<Vec<_>>().join(", "), call.vote.leader_id);
+        let entries = entries.collect::<Vec<_>>().join(", ");
+        let leader = call.vote.leader_id;
         let [after, commit] = [call.prev_log_id, call.leader_commit].map(|it| it.next_index());
         Some(format!("Append {{ {leader}, after {after}: [{entries}], commit {commit} }}"))
     }
@@ -151,7 +153,8 @@ impl LogService for Replica {
     const EPOCH: &'static str = "term";
 
     fn log(disk: &Stored, running: Option<&Self>) -> LogView {
-        let (vote, snapshot) = (disk.vote.unwrap_or_default(), &disk.snapshot);
+        let vote = disk.vote.unwrap_or_default();
+        let snapshot = &disk.snapshot;
         let applied = running.map(|it| it.machine.applied());
         let applied = applied.as_deref().unwrap_or(snapshot);
         // The metrics would not do: they lag behind the disk.

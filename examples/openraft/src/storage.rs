@@ -74,8 +74,8 @@ impl RaftLogReader<Types> for Storage {
         &mut self,
         range: R,
     ) -> Result<Vec<Entry>> {
-        Ok(self.disk.read(|it| {
-            it.log.iter().filter(|entry| range.contains(&entry.log_id.index)).cloned().collect()
+        Ok(self.disk.read(|stored| {
+            stored.log.iter().filter(|entry| range.contains(&entry.log_id.index)).cloned().collect()
         }))
     }
 }
@@ -131,9 +131,9 @@ impl RaftLogStorage<Types> for Storage {
         while self.delays_purge && self.disk.read(|it| it.snapshot.last < Some(through)) {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
-        self.write(|it| {
-            it.log.retain(|entry| entry.log_id.index > through.index);
-            it.purged = Some(through);
+        self.write(|stored| {
+            stored.log.retain(|entry| entry.log_id.index > through.index);
+            stored.purged = Some(through);
         })
         .await
     }
@@ -159,9 +159,9 @@ impl Machine {
 
     /// A snapshot that was built slowly must not replace a later one.
     async fn keep(&self, applied: Applied) -> Result<()> {
-        let replace = |it: &mut Stored| {
-            if applied.last > it.snapshot.last {
-                it.snapshot = applied;
+        let replace = |stored: &mut Stored| {
+            if applied.last > stored.snapshot.last {
+                stored.snapshot = applied;
             }
         };
         self.storage.write(replace).await
@@ -169,7 +169,8 @@ impl Machine {
 }
 
 fn snapshot_of(Applied { last, membership, values }: &Applied) -> Snapshot<Types> {
-    let (last_membership, snapshot_id) = (membership.clone(), last.next_index().to_string());
+    let last_membership = membership.clone();
+    let snapshot_id = last.next_index().to_string();
     let data = values.iter().flat_map(|value| (value.index() as u16).to_le_bytes()).collect();
     Snapshot {
         meta: Meta { last_log_id: *last, last_membership, snapshot_id },
@@ -181,7 +182,8 @@ impl RaftSnapshotBuilder<Types> for Machine {
     async fn build_snapshot(&mut self) -> Result<Snapshot<Types>> {
         let applied = self.applied().clone();
         let snapshot = snapshot_of(&applied);
-        self.keep(applied).await.map(|()| snapshot)
+        self.keep(applied).await?;
+        Ok(snapshot)
     }
 }
 
@@ -197,14 +199,16 @@ impl RaftStateMachine<Types> for Machine {
 
     async fn apply<I: IntoIterator<Item = Entry> + Send>(&mut self, entries: I) -> Result<Vec<()>> {
         let mut applied = self.applied();
-        let apply = |entry: Entry| {
+        let mut replies = Vec::new();
+        for entry in entries {
             applied.last = Some(entry.log_id);
             applied.values.extend(value(&entry));
             if let EntryPayload::Membership(members) = entry.payload {
                 applied.membership = StoredMembership::new(applied.last, members);
             }
-        };
-        Ok(entries.into_iter().map(apply).collect())
+            replies.push(());
+        }
+        Ok(replies)
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {

@@ -16,7 +16,8 @@ pub struct Applied {
 
 impl From<&Snapshot> for Applied {
     fn from(snapshot: &Snapshot) -> Self {
-        let (meta, numbers) = (snapshot.get_metadata(), snapshot.data.as_chunks().0);
+        let meta = snapshot.get_metadata();
+        let numbers = snapshot.data.as_chunks().0;
         let values = numbers.iter().map(|&it| Value::new(u16::from_le_bytes(it).into())).collect();
         Self { index: meta.index, term: meta.term, members: meta.get_conf_state().clone(), values }
     }
@@ -108,7 +109,8 @@ impl Storage for Store {
         let data = values.iter().flat_map(|value| (value.index() as u16).to_le_bytes()).collect();
         let mut snapshot = Snapshot { data, ..Snapshot::default() };
         let meta = snapshot.mut_metadata();
-        (meta.index, meta.term) = (*index, *term);
+        meta.index = *index;
+        meta.term = *term;
         meta.set_conf_state(members.clone());
         Ok(snapshot)
     }

@@ -85,7 +85,9 @@ fn name(read: Request) -> Vec<u8> {
 }
 
 fn send(messages: Vec<Message>, io: &mut Io<Replica>) {
-    messages.into_iter().for_each(|message| io.send(id(&message.to), message));
+    for message in messages {
+        io.send(id(&message.to), message);
+    }
 }
 
 impl Node for Replica {
@@ -123,7 +125,8 @@ impl Node for Replica {
             let members = (io.nodes().map(number), []).into();
             Disk { snapshot: Applied { members, ..Applied::default() }, ..Disk::default() }
         });
-        let (options, applied) = (io.config(), disk.snapshot.clone());
+        let options = io.config();
+        let applied = disk.snapshot.clone();
         let has_lease = options.lease_reads == 1;
         let mut config = Config {
             id: number(io.id()),
@@ -229,8 +232,10 @@ impl Replica {
             .raft
             .set_randomized_election_timeout(ELECTION_TICKS + drawn as usize % ELECTION_TICKS);
         // The transport gives up on a snapshot after one tick.
-        for peer in io.peers().filter(|_| io.config().snapshots > 0) {
-            self.raw.report_snapshot(number(peer), SnapshotStatus::Failure);
+        if io.config().snapshots > 0 {
+            for peer in io.peers() {
+                self.raw.report_snapshot(number(peer), SnapshotStatus::Failure);
+            }
         }
         // A snapshot or a change of members makes the crate forget the groups.
         if io.config().group_commit == 1 {
@@ -264,7 +269,8 @@ impl Replica {
     }
 
     fn apply(&mut self, entry: &Entry, io: &mut Io<Self>) {
-        (self.applied.index, self.applied.term) = (entry.index, entry.term);
+        self.applied.index = entry.index;
+        self.applied.term = entry.term;
         if entry.entry_type != EntryType::EntryNormal {
             self.change_members(entry, io);
         } else if let Some(value) = value(entry) {
@@ -281,7 +287,8 @@ impl Replica {
             let has_snapshot = !ready.snapshot().is_empty();
             if has_snapshot {
                 self.applied = ready.snapshot().into();
-                (disk.snapshot, disk.entries) = (self.applied.clone(), Vec::new());
+                disk.snapshot = self.applied.clone();
+                disk.entries = Vec::new();
             }
             disk.append(ready.take_entries());
             disk.hard_state = ready.hs().unwrap_or(&disk.hard_state).clone();
@@ -296,7 +303,9 @@ impl Replica {
             }
             for state in ready.take_read_states() {
                 let read = self.reads.iter_mut().find(|(read, _)| name(*read) == state.request_ctx);
-                read.into_iter().for_each(|(_, needed)| *needed = Some(state.index));
+                if let Some((_, needed)) = read {
+                    *needed = Some(state.index);
+                }
             }
             let committed = ready.take_committed_entries();
             self.raw.advance_append_async(ready);
@@ -304,7 +313,9 @@ impl Replica {
             if has_snapshot {
                 self.sync(io);
             }
-            committed.iter().for_each(|entry| self.apply(entry, io));
+            for entry in &committed {
+                self.apply(entry, io);
+            }
             self.raw.advance_apply();
         }
         if self.raw.store().wants_snapshot.take() {

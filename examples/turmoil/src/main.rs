@@ -34,14 +34,17 @@ const OK: u8 = 3;
 const REFUSED: u8 = 4;
 
 async fn send(stream: &mut TcpStream, kind: u8, values: &[Value]) -> Result<()> {
-    let numbers = [values.len()].into_iter().chain(values.iter().map(|value| value.index()));
-    let frame: Vec<_> =
-        [kind].into_iter().chain(numbers.flat_map(|it| (it as u16).to_be_bytes())).collect();
+    let mut frame = vec![kind];
+    frame.extend((values.len() as u16).to_be_bytes());
+    for value in values {
+        frame.extend((value.index() as u16).to_be_bytes());
+    }
     stream.write_all(&frame).await
 }
 
 async fn receive(stream: &mut TcpStream) -> Result<(u8, Vec<Value>)> {
-    let (kind, mut values) = (stream.read_u8().await?, Vec::new());
+    let kind = stream.read_u8().await?;
+    let mut values = Vec::new();
     for _ in 0..stream.read_u16().await? {
         values.push(Value::new(stream.read_u16().await?.into()));
     }
@@ -61,7 +64,8 @@ struct Replica {
 
 impl Replica {
     async fn serve(&self, mut stream: TcpStream) -> Result<()> {
-        let (Host { id, disk, .. }, (kind, values)) = (&self.host, receive(&mut stream).await?);
+        let Host { id, disk, .. } = &self.host;
+        let (kind, values) = receive(&mut stream).await?;
         match kind {
             STORE => {
                 disk.write(|log| log.extend(values.iter().skip(log.len())));
@@ -104,7 +108,8 @@ impl Server for Replica {
     }
 
     async fn run(self: Rc<Self>) -> turmoil::Result {
-        let (listener, replica) = (TcpListener::bind(("0.0.0.0", PORT)).await?, Rc::clone(&self));
+        let listener = TcpListener::bind(("0.0.0.0", PORT)).await?;
+        let replica = Rc::clone(&self);
         spawn_local(async move {
             loop {
                 if replica.host.id == PRIMARY
@@ -116,7 +121,8 @@ impl Server for Replica {
             }
         });
         loop {
-            let ((stream, _), replica) = (listener.accept().await?, Rc::clone(&self));
+            let (stream, _) = listener.accept().await?;
+            let replica = Rc::clone(&self);
             spawn_local(async move { replica.serve(stream).await });
         }
     }
