@@ -1,0 +1,245 @@
+//! Coverage of a run: its abstract states, and the situations in which replicated logs usually fail.
+
+mod table;
+
+pub(crate) use table::{SITUATIONS, situation_bits, situations, situations_of_proofs};
+
+use crate::checks::logs::Logs;
+use crate::faults::Attribute;
+use crate::recovery::{Recovered, Verdict};
+use crate::setup::Setup;
+use crate::stress::{Stress, Workload};
+use crate::summary::{NodeSummary, Summaries};
+use crate::world::{Effects, Simulator, World};
+use crate::{Fault, Id, Step, step};
+use highwater_engine::collections::Set;
+use highwater_engine::model::Operation;
+use highwater_engine::sim::MessageId;
+use highwater_engine::vocabulary::Claim;
+use highwater_invariants::{LeaderEpoch, MAX_NODES, View};
+use std::mem::take;
+use table::{REPORTED_FAULTS, Situation};
+
+/// The situations that a run has reached. They are not part of a state's fingerprint.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Situations {
+    /// A bit for each built-in situation.
+    reached: u64,
+    /// A bit for each situation that a program has declared.
+    own: u64,
+    /// A bit for each fault that has happened.
+    faults: u32,
+    /// The current abstract state.
+    pub state: u64,
+    /// Whether recovery has begun, which is not counted.
+    pub is_over: bool,
+    summaries: Summaries,
+    /// The revision of the logs from which `summaries` was computed.
+    revision: Option<u64>,
+    /// For each host, the id of the first message after its last restart, and of the first in its current epoch.
+    restarted: [u64; MAX_NODES + 1],
+    advanced: [u64; MAX_NODES + 1],
+    /// The next message id before the step.
+    sent: u64,
+    /// The nodes that have counted against a limit of losses.
+    lossy: Set<Id>,
+    has_restarted: Set<Id>,
+    /// The HW, and the epoch of the node that has raised it last.
+    commit: (u32, LeaderEpoch),
+}
+
+impl Situations {
+    pub fn count(&self, simulator: Simulator<'_>, counts: &mut [u64]) {
+        let own = (0..simulator.declared.situations.len()).map(|bit| self.own >> bit);
+        let mut reached = self.reached;
+        if !self.is_over {
+            reached |= 1 << Situation::WithoutRecovery as u32;
+        }
+        for (fault, situation) in REPORTED_FAULTS {
+            let has_happened = self.faults >> fault as u32 & 1 == 1;
+            if has_happened && !simulator.declared.untested_faults.contains(&fault.name()) {
+                reached |= 1 << situation as u32;
+            }
+        }
+        let counted =
+            (0..SITUATIONS.len()).filter(|bit| simulator.counted_situations >> bit & 1 == 1);
+        for (bits, count) in counted.map(|bit| reached >> bit).chain(own).zip(counts) {
+            *count += bits & 1;
+        }
+    }
+
+    /// A bit for each situation since the last call.
+    pub fn take(&mut self) -> u128 {
+        u128::from(take(&mut self.own)) << 64 | u128::from(take(&mut self.reached))
+    }
+
+    #[inline]
+    fn reach(&mut self, situation: Situation, is_reached: bool) {
+        self.reached |= u64::from(is_reached) << situation as u32;
+    }
+
+    /// Notes what recovery has not judged.
+    pub fn end(&mut self, recovered: &Recovered, is_excused: bool) {
+        self.reach(Situation::BeyondLimits, is_excused);
+        self.reach(Situation::UnjudgedService, is_excused);
+        self.reach(Situation::UnjudgedCatchUp, !recovered.given_up.is_empty());
+        self.reach(Situation::UnjudgedWhileDown, recovered.had_too_few_fit);
+    }
+
+    /// Counts a stress once: as a test of its claims, or under its reason.
+    pub fn note_verdict(&mut self, recovered: &Recovered) {
+        match (recovered.verdict, recovered.stress) {
+            (None | Some(Verdict::Violated(_)), _) | (_, Stress::None) => {}
+            (Some(Verdict::NotJudged(reason)), _) => self.reach(reason.into(), true),
+            (Some(Verdict::Held), stress) => {
+                self.reach(Situation::Load, stress.tests(Claim::Load));
+                self.reach(Situation::Failover, stress.tests(Claim::Failover));
+                self.reach(Situation::Responsive, stress.tests(Claim::Responsive));
+                self.reach(Situation::EarlierRequests, stress.tests(Claim::EarlierRequests));
+                if let Some(case) = stress.case().filter(|it| it.workload > Workload::Idle) {
+                    let has_slow_node = recovered.outage.has_slow_node();
+                    self.reach(Situation::KeptPace, has_slow_node && case.workload.is_load());
+                    self.reach(Situation::ServedWithLatency, case.latency().ticks > 1);
+                    self.reach(Situation::ServedInOutage, !recovered.outage.is_none());
+                    self.reach(Situation::ServedOneWay, !recovered.outage.one_way().is_empty());
+                }
+            }
+        }
+    }
+
+    #[inline]
+    fn note_faults(&mut self, step: &Step, effects: &Effects) {
+        // The step of an I/O error only arms it.
+        self.faults |= u32::from(effects.has_io_error) << Fault::IoError as u32;
+        if let Some(fault) = step::fault_of(step.kind()).filter(|&it| it != Fault::IoError) {
+            let hits_controller =
+                fault.is(Attribute::HitsController) && step.node() == Some(Id::CONTROLLER);
+            self.faults |=
+                1 << fault as u32 | u32::from(hits_controller) << Fault::Controller as u32;
+        }
+    }
+
+    fn note_loss(&mut self, world: &World) {
+        let lossy =
+            (world.shared.without_power | world.shared.without_disk) - [Id::CONTROLLER].into();
+        self.reach(
+            Situation::LossAfterRepair,
+            !lossy.is_subset(&self.lossy) && !self.lossy.is_subset(&lossy),
+        );
+        self.lossy.extend(lossy);
+    }
+
+    /// Records the situations of a step that has been applied.
+    pub(super) fn note(
+        &mut self,
+        setup: &Setup,
+        world: &World,
+        (step, effects): (&Step, &Effects),
+        logs: Option<&Logs>,
+    ) {
+        if self.is_over {
+            return;
+        }
+        self.note_faults(step, effects);
+        for (bit, (feature, _)) in setup.declared.situations.iter().enumerate() {
+            let has =
+                |node| setup.declared.features_of(world, setup.host_index(node)).contains(feature);
+            self.own |= u64::from(step.node().is_some_and(has)) << bit;
+        }
+        self.reach(
+            Situation::MinutePasses,
+            world.shared.clocks.as_ref().is_some_and(|it| it.elapsed_ticks() >= 60_000),
+        );
+        let before = step.node().map(|node| self.summaries.of(node)).unwrap_or_default();
+        match *step {
+            Step::Deliver { from, to, .. } => {
+                let MessageId(number) = effects.delivered;
+                let from = setup.host_index(from);
+                let to = setup.host_index(to);
+                self.reach(
+                    Situation::MessageBeforeRestart,
+                    number < self.restarted[from].max(self.restarted[to]),
+                );
+                self.reach(Situation::MessageOfEarlierEpoch, number < self.advanced[from]);
+            }
+            Step::Write { .. } | Step::Read { .. } => {
+                self.reach(
+                    Situation::RequestAtDeposedLeader,
+                    before.leads && before.epoch < self.commit.1,
+                );
+            }
+            _ if step.is_crash() => {
+                self.note_loss(world);
+                let latest =
+                    self.summaries.all().iter().map(|it| it.epoch).max().filter(|it| it.0 > 0);
+                self.reach(
+                    Situation::CrashInElection,
+                    logs.is_some_and(|logs| latest > logs.epoch),
+                );
+                self.reach(
+                    Situation::CrashOfLeaderWithUncommitted,
+                    before.leads && before.entries > before.committed,
+                );
+                self.reach(Situation::CrashWithRequest, world.shared.clients.has_open());
+                self.reach(
+                    Situation::AllDown,
+                    Id::all(setup.nodes).all(|it| world.shared.down.contains(&it)),
+                );
+            }
+            Step::Restart { node, .. } => {
+                self.reach(Situation::ClockReset, world.shared.clocks.is_some());
+                self.restarted[setup.host_index(node)] = self.sent;
+                self.has_restarted.insert(node);
+                self.reach(Situation::RestartFromSnapshot, before.compacted > 0);
+            }
+            _ => {}
+        }
+        if logs.is_none_or(|logs| logs.revision() != self.revision) {
+            match logs {
+                Some(logs) => self.compare(setup, logs),
+                None => Id::all(setup.nodes)
+                    .for_each(|it| self.summaries.set(it, NodeSummary::without_log(world, it))),
+            }
+            self.state = self.summaries.facts().state();
+        }
+        self.sent = world.shared.wire.next_id().0;
+    }
+
+    /// Records the situations that a change of the logs shows.
+    fn compare(&mut self, setup: &Setup, logs: &Logs) {
+        self.revision = logs.revision();
+        for node in Id::all(setup.nodes) {
+            let now = NodeSummary::of(logs.of(node.into()), !logs.alive.contains(node.into()));
+            let before = self.summaries.of(node);
+            self.summaries.set(node, now);
+            if now.epoch > before.epoch {
+                self.advanced[node.index()] = self.sent;
+            }
+            if now.leads {
+                let restarted = self.has_restarted;
+                let joiners = now.isr.without(before.isr);
+                let joins = |it: Id| joiners.and(logs.alive).contains(it.into());
+                self.reach(Situation::RestartedLeads, restarted.contains(&node));
+                self.reach(Situation::RestartedJoins, before.leads && restarted.iter().any(joins));
+            }
+            self.reach(Situation::CatchUpBySnapshot, now.compacted > before.entries);
+            if now.committed > self.commit.0 {
+                let differs = |it: &NodeSummary| !it.voters.is_empty() && it.voters != now.voters;
+                self.reach(
+                    Situation::CommitWhileVotersDiffer,
+                    self.summaries.all().iter().any(differs),
+                );
+                self.reach(
+                    Situation::CommitInLaterEpoch,
+                    self.commit.0 > 0 && now.epoch > self.commit.1,
+                );
+                self.commit = (now.committed, now.epoch);
+            }
+        }
+        self.reach(Situation::Truncation, logs.has_truncated);
+        self.reach(
+            Situation::TwoLeaders,
+            self.summaries.all().iter().filter(|it| it.leads).count() > 1,
+        );
+    }
+}

@@ -1,0 +1,199 @@
+//! The built-in counters of a search of nodes, and the models that have each.
+
+use crate::Fault;
+use crate::effort::Effort;
+use crate::faults::Attribute;
+use crate::recovery::Reason;
+use crate::world::Simulator;
+use highwater_base::text::lasting;
+use highwater_engine::vocabulary::Claim;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+/// A row has a situation, the JSON path of its counter, and whether it applies to a model. Reports keep their order.
+macro_rules! situations {
+    ($($situation:ident: $counter:expr, $applies:expr;)*) => {
+        #[derive(Clone, Copy)]
+        pub(super) enum Situation {
+            $($situation),*
+        }
+
+        const COUNT: usize = [$(Situation::$situation),*].len();
+
+        /// The counter of each [`Situation`].
+        pub(crate) const SITUATIONS: [&str; COUNT] = [$($counter),*];
+
+        const APPLIES: [fn(Simulator<'_>) -> bool; COUNT] = [$($applies),*];
+    };
+}
+
+situations! {
+    MessageBeforeRestart: "situations.a message from before a restart arrives",
+        |_| true;
+    CrashWithRequest: "situations.a node crashes while a request is open",
+        |_| true;
+    AllDown: "situations.all nodes are down at once",
+        |_| true;
+    MessageOfEarlierEpoch: "situations.a message from an earlier epoch arrives",
+        |model| model.log.is_some();
+    TwoLeaders: "situations.two nodes lead at once",
+        |model| model.log.is_some();
+    RequestAtDeposedLeader: "situations.a request at a deposed leader, after a later commit",
+        |model| model.log.is_some();
+    CrashInElection: "situations.a node crashes during an election",
+        |model| model.log.is_some();
+    CrashOfLeaderWithUncommitted: "situations.a leader crashes with uncommitted entries",
+        |model| model.log.is_some();
+    Truncation: "situations.a running node truncates its log",
+        |model| model.log.is_some();
+    CommitInLaterEpoch: "situations.entries are committed in two epochs",
+        |model| model.log.is_some();
+    CatchUpBySnapshot: "situations.a node catches up by a snapshot",
+        |model| if model.state_machine.is_some() { model.log.is_some() } else { model.sends_snapshots };
+    RestartFromSnapshot: "situations.a node restarts from a snapshot",
+        |model| model.log.is_some() && model.state_machine.is_some();
+    CommitWhileVotersDiffer: "situations.a commit while nodes know different voters",
+        |model| model.log.is_some() && model.state_machine.is_some();
+    BeyondLimits: "situations.recovery is not checked: too few intact voters remain",
+        |model| model.log.is_some() && model.state_machine.is_some();
+    MinutePasses: "situations.a minute passes on the clocks",
+        |model| model.drift().is_some();
+    UnjudgedService: "not_judged.service in recovery, because a change of voters left too few intact ones",
+        |_| true;
+    UnjudgedCatchUp: "not_judged.the catch-up of a node that stopped over damaged data",
+        |_| true;
+    UnjudgedWhileDown: "not_judged.service while nodes are down, because further nodes became unfit",
+        |_| true;
+    WithoutRecovery: "not_judged.recovery, which most guided runs leave out to save time",
+        |model| Effort::of(&model).skips_recovery;
+    LostDisk: "claimed_faults.lose_disk",
+        |model| model.faults.has(Fault::LoseDisk);
+    ControllerFault: "claimed_faults.controller",
+        |model| model.faults.has(Fault::Controller);
+    TornWrite: "claimed_faults.torn_write",
+        |model| model.faults.has(Fault::TornWrite);
+    Corruption: "claimed_faults.corruption",
+        |model| model.faults.has(Fault::Corruption);
+    IoError: "claimed_faults.io_error",
+        |model| model.faults.has(Fault::IoError);
+    LossAfterRepair: "situations.a node loses data after another is repaired",
+        |model| model.faults.has(Fault::LossesInTurn);
+    ClockReset: "situations.a clock begins anew",
+        |model| model.faults.has(Fault::ClockReset) && model.drift().is_some();
+    Load: Claim::Load.counter(),
+        |model| model.serves_under_load;
+    LongLoad: "not_judged.load for longer than 1,024 ticks, although a timer needs that",
+        |model| model.serves_under_load;
+    Failover: Claim::Failover.counter(),
+        |model| model.fails_over;
+    TooFewLeft: Claim::NO_FAILOVER,
+        |model| model.fails_over;
+    NotWhole: "not_judged.load or failover, because the cluster did not stay whole",
+        |model| model.serves_under_load || model.fails_over;
+    IdleTimer: "not_judged.load that outlasts a long, idle timer (give --stress load)",
+        |model| model.serves_under_load && Effort::of(&model).skips_idle_timers;
+    Responsive: Claim::Responsive.counter(),
+        |model| model.is_responsive;
+    EarlierRequests: Claim::EarlierRequests.counter(),
+        |model| model.answers_every_request;
+    ServedInOutage: "situations.clients are served while a fault lasts",
+        |model| model.is_responsive;
+    ServedOneWay: "situations.clients are served despite a one-way fault",
+        |model| model.survives_one_way_faults;
+    SmallCore: "not_judged.the success of requests, because the healthy nodes were too few or not electable",
+        |model| model.is_responsive;
+    LongWindow: "not_judged.steady clients that outlast the longest timer",
+        |model| model.is_responsive;
+    Backlog: "not_judged.service while a node is paused, because too many messages waited for it",
+        |model| model.is_responsive;
+    RestartedLeads: "situations.a restarted node leads",
+        |model| model.log.is_some();
+    RestartedJoins: "situations.a restarted node joins the ISR",
+        |model| model.log.is_some() && model.controller.is_some();
+    OneWayLeader: "not_judged.the success of requests, because a node with a one-way fault may lead",
+        |model| model.survives_one_way_faults;
+    Damaged: "not_judged.a damaged node, because some node was absent",
+        |model| model.is_responsive;
+    NotRecovered: "not_judged.a case, because the recovery among its events did not end",
+        |model| model.is_responsive;
+    Saturated: "not_judged.steady clients, because they kept pausing for a trailing replica",
+        |model| model.is_responsive;
+    ServedWithLatency: "situations.clients are served while messages take several ticks",
+        |model| model.latency > Some(1);
+    KeptPace: "situations.a slow follower delays no client",
+        |model| model.survives_slow_followers;
+    SlowLeader: "not_judged.the success of requests, because a slow node may lead",
+        |model| model.survives_slow_followers;
+    NotCompared: "not_judged.waits beside a slow follower, because the runs were too long or the twin did not serve",
+        |model| model.survives_slow_followers;
+    SuspectedStall: "not_judged.a likely stall under load; to see it, shorten the timers or state a shorter longest timeout",
+        |model| model.is_responsive || model.serves_under_load;
+}
+
+const _: () = assert!(COUNT <= u64::BITS as usize, "each situation needs a bit");
+
+/// The situation that counts each [reported](Attribute::Reported) fault.
+pub(super) const REPORTED_FAULTS: [(Fault, Situation); Fault::count(Attribute::Reported)] = [
+    (Fault::LoseDisk, Situation::LostDisk),
+    (Fault::Controller, Situation::ControllerFault),
+    (Fault::TornWrite, Situation::TornWrite),
+    (Fault::Corruption, Situation::Corruption),
+    (Fault::IoError, Situation::IoError),
+];
+
+impl From<Reason> for Situation {
+    fn from(reason: Reason) -> Self {
+        match reason {
+            Reason::SmallCore => Self::SmallCore,
+            Reason::OneWayLeader => Self::OneWayLeader,
+            Reason::SlowLeader => Self::SlowLeader,
+            Reason::NotCompared => Self::NotCompared,
+            Reason::Damaged => Self::Damaged,
+            Reason::NotRecovered => Self::NotRecovered,
+            Reason::Backlog => Self::Backlog,
+            Reason::Saturated => Self::Saturated,
+            Reason::LongWindow => Self::LongWindow,
+            Reason::SuspectedStall => Self::SuspectedStall,
+            Reason::NotWhole => Self::NotWhole,
+            Reason::TooFewLeft => Self::TooFewLeft,
+            Reason::LongLoad => Self::LongLoad,
+            Reason::IdleTimer => Self::IdleTimer,
+        }
+    }
+}
+
+/// The situations that need neither clocks nor recovery.
+const OF_PROOFS: u64 = ((1 << Situation::BeyondLimits as u32) - 1)
+    | 1 << Situation::LossAfterRepair as u32
+    | 1 << Situation::RestartedLeads as u32
+    | 1 << Situation::RestartedJoins as u32;
+
+/// The indices into [`SITUATIONS`] that apply to a model.
+fn numbers(simulator: Simulator<'_>) -> impl Iterator<Item = usize> {
+    (0..COUNT).filter(move |&number| APPLIES[number](simulator))
+}
+
+/// A bit for each of [`numbers`].
+pub(crate) fn situation_bits(simulator: Simulator<'_>) -> u64 {
+    numbers(simulator).map(|number| 1 << number).sum()
+}
+
+/// The situations that a proof can reach, each after its bit in [`super::Situations::take`].
+pub(crate) fn situations_of_proofs(simulator: Simulator<'_>) -> Vec<(usize, &'static str)> {
+    let built_in = numbers(simulator).filter(|bit| OF_PROOFS >> bit & 1 == 1);
+    let built_in = built_in.filter_map(|bit| Some((bit, SITUATIONS[bit].split_once('.')?.1)));
+    built_in.chain((64..).zip(simulator.declared.situations.iter().map(|it| it.1))).collect()
+}
+
+/// The counters of a model.
+pub(crate) fn situations(simulator: Simulator<'_>) -> &'static [&'static str] {
+    // The engines need static lists. A process has only a few different ones.
+    static LISTS: Mutex<BTreeMap<(u64, usize), &[&str]>> = Mutex::new(BTreeMap::new());
+    let own = simulator.declared.situations.iter();
+    let key = (situation_bits(simulator), own.len());
+    let own = own.map(|(_, name)| lasting(format!("situations.{name}")));
+    let list = || {
+        &*numbers(simulator).map(|number| SITUATIONS[number]).chain(own).collect::<Vec<_>>().leak()
+    };
+    LISTS.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert_with(list)
+}
