@@ -1,6 +1,6 @@
 //! A search as a test in `cargo test`.
 
-use crate::report::{Finding, coverage_json, has_applied};
+use crate::report::{Coverage, Finding};
 use highwater_engine::model::{Checked, flaw};
 use highwater_engine::run::{Promise, caught, first_breach};
 use highwater_engine::scenario::Found;
@@ -62,7 +62,7 @@ pub(crate) fn search<M: Checked>(
         let found = Found { seed: SEED, sequence: shrunk.candidate.sequence };
         return Err(told(&Finding::new(&shrunk.case, Some(found)), folder));
     }
-    if !has_applied(&coverage_json(model, &results.tally, selection)) {
+    if !Coverage::of(model, &results.tally, selection).has_applied() {
         return Err(format!("{title}: no operation was applied in {sequences} sequences"));
     }
     Ok(results.tally)

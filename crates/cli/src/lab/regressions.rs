@@ -4,7 +4,7 @@ use crate::check;
 use crate::lab::rules::RuleOptions;
 use crate::lab::{Exit, Lab};
 use crate::regression::{Regression, scenarios_in};
-use crate::report::{coverage_json, not_covered, unmet_claims};
+use crate::report::Coverage;
 use anstream::adapter::strip_str;
 use highwater_engine::model::{Checked, Model};
 use highwater_engine::search::SequenceOptions;
@@ -33,11 +33,9 @@ impl Lab {
             let (title, min, max) = (model.title(), lengths.start(), lengths.end());
             assert!(!model.usual().is_empty(), "{title} has no property to check");
             assert!(tally.halted < tally.sequences, "a limit of {title} ended every sequence");
-            let coverage = coverage_json(model, &tally, model.usual());
-            let untested: Vec<_> = not_covered(&coverage)
-                .into_iter()
-                .chain(unmet_claims(&coverage, |_| true))
-                .collect();
+            let coverage = Coverage::of(model, &tally, model.usual());
+            let mut untested = coverage.not_covered();
+            untested.extend(coverage.unmet_claims(|_| true));
             assert!(
                 untested.is_empty(),
                 "{title}: NOT TESTED in {sequences} sequences, lengths {min} to {max}: {}",

@@ -5,8 +5,8 @@ use super::plan::{Plan, Project};
 use super::saved::SavedRuns;
 use super::sighted::Search;
 use crate::report::{
-    Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict, Searched,
-    Stage, Symptoms, coverage_with, not_applicable_json,
+    Coverage, Ending, Example, NIGHTLY_FORMAT, NightlyFinding, NightlyResult, NightlyVerdict,
+    Searched, Stage, Symptoms, not_applicable_json,
 };
 use highwater_base::parallel::lock;
 use highwater_base::stop;
@@ -168,12 +168,15 @@ impl<'p, M: Checked> Journal<'p, M> {
             shards: vec![[plan.shard.0, plan.shard.1]],
             stages,
             findings: Vec::new(),
-            coverage: vec![coverage_with(
-                model,
-                &state.tally,
-                model.usual(),
-                self.not_applicable.clone(),
-            )],
+            coverage: vec![
+                Coverage::with_reasons(
+                    model,
+                    &state.tally,
+                    model.usual(),
+                    self.not_applicable.as_ref(),
+                )
+                .to_json(),
+            ],
             confidence: None,
             searched: state.has_ended.then(|| Searched::in_a_night(&state.tally)),
         };

@@ -1,6 +1,6 @@
 //! Adds up the JSON of several searches as if one machine had run them.
 
-use crate::report::coverage::NOT_APPLICABLE;
+use crate::report::coverage::{Coverage, NOT_APPLICABLE};
 use crate::report::search::{GroupResult, SearchResult};
 use highwater_base::sort;
 use highwater_engine::run::Phase;
@@ -121,9 +121,9 @@ fn merge_groups(
     one: Vec<GroupResult>,
     other: Vec<GroupResult>,
 ) -> Vec<GroupResult> {
-    let invariants = coverage["invariants"].as_object();
+    let invariants = Coverage::read(coverage).invariants;
     let index_of = |name: &str| {
-        let index = invariants.and_then(|all| all.keys().position(|known| known == name));
+        let index = invariants.iter().position(|(known, _)| known == name);
         index.unwrap_or(usize::MAX)
     };
     let mut merged: BTreeMap<_, GroupResult> = BTreeMap::new();

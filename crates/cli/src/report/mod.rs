@@ -25,8 +25,7 @@ pub(crate) use causes::{
     Example, HIDDEN_SEQUENCES, corrected, picture_of, representatives, worth_shrinking,
 };
 pub use confidence::{Confidence, UnseenResult};
-pub(crate) use coverage::unmet_claims;
-pub(crate) use coverage::{SITUATIONS, coverage_with, has_applied, not_applicable_json};
+pub(crate) use coverage::{Coverage, SITUATIONS, not_applicable_json};
 pub use coverage::{coverage_json, coverage_text, not_covered};
 pub use explore::ExploreReport;
 pub(crate) use explore::UNBOUNDED;

@@ -1,7 +1,6 @@
 //! The result of a nightly run: one structure for JSON, for the Markdown summary and for merging shards.
 
-use crate::report::coverage::{SYMPTOMS, has_no_invariants, has_situations};
-use crate::report::coverage::{coverage_nonsense, not_covered, undecided_in, unmet_claims};
+use crate::report::coverage::{Coverage, SYMPTOMS, coverage_nonsense};
 use crate::report::{
     Confidence, NightlyFinding, NightlyVerdict, Searched, Symptoms, by_cause, released,
 };
@@ -92,7 +91,12 @@ impl Stage {
 
 impl NightlyResult {
     pub(crate) fn in_words(&self, confidence: &Confidence) -> String {
-        confidence.text_for(&[], self.coverage.iter().any(has_situations))
+        confidence.text_for(&[], self.counts().any(|it| it.has_situations()))
+    }
+
+    /// The coverage of each shard.
+    fn counts(&self) -> impl Iterator<Item = Coverage> {
+        self.coverage.iter().map(Coverage::read)
     }
 
     /// Adds a finding to the result of one shard.
@@ -172,9 +176,7 @@ impl NightlyResult {
     /// Keeps one finding of each signature, arranges them by cause, the gravest first, and sets the overall verdict.
     pub fn conclude(&mut self) {
         self.arrange();
-        if !self.findings.is_empty()
-            || self.coverage.iter().any(|one| !undecided_in(one).is_empty())
-        {
+        if !self.findings.is_empty() || self.counts().any(|it| !it.undecided().is_empty()) {
             self.searched = None;
         }
         self.confidence = self.searched.as_ref().and_then(Searched::confidence);
@@ -253,9 +255,9 @@ impl NightlyResult {
 
     /// Invariants that some shard's searches did not test, or gave up on.
     pub fn not_covered(&self) -> Vec<String> {
-        let mut open: Vec<_> = self.coverage.iter().flat_map(not_covered).collect();
-        open.extend(self.coverage.iter().flat_map(|it| unmet_claims(it, |_| true)));
-        if self.coverage.iter().any(has_no_invariants) {
+        let mut open: Vec<_> = self.counts().flat_map(|it| it.not_covered()).collect();
+        open.extend(self.counts().flat_map(|it| it.unmet_claims(|_| true)));
+        if self.counts().any(|it| it.invariants.is_empty()) {
             open.push("everything but panics: the model has no claims or properties".into());
         }
         sort::ascending(&mut open);

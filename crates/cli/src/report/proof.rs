@@ -2,7 +2,7 @@
 
 use crate::lab::Exit;
 use crate::report::Finding;
-use crate::report::coverage::{NOT_APPLICABLE, not_applicable_json, not_applicable_text};
+use crate::report::coverage::{NOT_APPLICABLE, Named, not_applicable_json, not_applicable_text};
 use crate::report::explore::{configuration_of, counterexample_json};
 use crate::report::survey::FindingPage;
 use highwater_base::account::UNCHECKED;
@@ -275,7 +275,7 @@ impl<'r, M: Checked> ProofReport<'r, M> {
                 text.push_str(&format!("{what}: {}\n", names.join(", ")));
             }
         }
-        text.push_str(&not_applicable_text(&self.not_applicable()));
+        text.push_str(&not_applicable_text(&Named::read(&self.not_applicable())));
         text.extend(self.ladder.terms.iter().map(|it| format!("{it}\n")));
         text.push_str(&format!("configuration: {}\n", self.configuration()));
         if !self.has_own_bounds {

@@ -1,14 +1,11 @@
 //! The result of a search: one structure for JSON files, the terminal and merging.
 
-use crate::report::coverage::{
-    coverage_in_short, coverage_nonsense, coverage_text, has_applied, has_no_invariants,
-    has_situations, undecided_in,
-};
+use crate::report::coverage::{Coverage, coverage_nonsense, coverage_text};
 use crate::report::summary::summary;
 use crate::report::{Confidence, SearchVerdict, fixed_in_words};
 use highwater_base::sort;
 use highwater_base::text::{counted, shell_quoted, typed};
-use highwater_engine::run::Phase;
+use highwater_engine::run::{NO_PANIC, Phase};
 use highwater_engine::scenario::ScenarioError;
 use highwater_engine::search::Seen;
 use serde::{Deserialize, Serialize};
@@ -149,7 +146,7 @@ impl SearchResult {
         } else if self.checked_nothing()
             || self.was_always_cut_off()
             || self.was_always_refused()
-            || !undecided_in(&self.coverage).is_empty()
+            || !self.counts().undecided().is_empty()
         {
             SearchVerdict::Undecided
         } else {
@@ -163,14 +160,18 @@ impl SearchResult {
         }
     }
 
+    pub(crate) fn counts(&self) -> Coverage {
+        Coverage::read(&self.coverage)
+    }
+
     /// The confidence, computed from the current counts.
     fn confidence_now(&self) -> Option<Confidence> {
         // A sequence that a limit ended early might have violated something later, so it does not count.
-        let halted = self.coverage["halted_sequences"].as_u64()?;
+        let halted = self.counts().halted_sequences?;
         let clean = self.sequences.checked_sub(halted).filter(|&clean| clean > 0)?;
         if !matches!(self.verdict, SearchVerdict::Clean | SearchVerdict::Interrupted)
             || self.checked_nothing()
-            || !undecided_in(&self.coverage).is_empty()
+            || !self.counts().undecided().is_empty()
         {
             return None;
         }
@@ -202,18 +203,18 @@ impl SearchResult {
     /// Whether the user deselected all invariants, or the model has none.
     fn checked_nothing(&self) -> bool {
         self.options["invariants"].as_array().is_some_and(|names| {
-            names.as_slice() == ["none"] || names.is_empty() && has_no_invariants(&self.coverage)
+            names.as_slice() == ["none"] || names.is_empty() && self.counts().invariants.is_empty()
         })
     }
 
     /// Whether a limit of the model has ended every sequence.
     fn was_always_cut_off(&self) -> bool {
-        self.sequences > 0 && self.coverage["halted_sequences"] == self.sequences
+        self.sequences > 0 && self.counts().halted_sequences == Some(self.sequences)
     }
 
     /// Whether operations were tried, and none was applied.
     fn was_always_refused(&self) -> bool {
-        self.operations > 0 && !has_applied(&self.coverage)
+        self.operations > 0 && !self.counts().has_applied()
     }
 
     /// The lengths of the sequences, as a part of the verdict.
@@ -224,19 +225,20 @@ impl SearchResult {
 
     /// A caveat to the verdict, in parentheses; may be empty.
     fn reservation(&self) -> String {
-        let undecided = undecided_in(&self.coverage);
+        let coverage = self.counts();
+        let undecided = coverage.undecided();
         if self.verdict == SearchVerdict::Undecided && self.was_always_cut_off() {
             return " (a limit of the model ended every sequence)".into();
         }
         if self.verdict == SearchVerdict::Undecided && self.was_always_refused() {
             return " (every operation was refused)".into();
         }
-        if self.checked_nothing() && has_no_invariants(&self.coverage) {
+        if self.checked_nothing() && coverage.invariants.is_empty() {
             let why = " (nothing was checked: give the model claims or properties, or pass --invariant no-panic)";
             if self.findings.is_empty() { why.into() } else { String::new() }
         } else if self.checked_nothing() {
             " (nothing was checked)".into()
-        } else if self.findings.is_empty() && self.coverage["invariants"]["no-panic"].is_object() {
+        } else if self.findings.is_empty() && coverage.invariants.get(NO_PANIC.name()).is_some() {
             " (only the program's own assertions were checked, as its empty claims ask)".into()
         } else if undecided.is_empty() {
             String::new()
@@ -295,31 +297,26 @@ impl SearchResult {
             self.lengths_in_words(),
             fixed_in_words(&self.options["fixed"]),
         );
-        let (configuration, asked_for) =
-            (self.configuration_in_words(), &self.options["invariants"]);
+        let configuration = self.configuration_in_words();
+        let asked_for = &self.options["invariants"];
+        let coverage = self.counts();
         if !self.findings.is_empty() {
             let found = Self::findings_in_words(causes);
             // A finding of nodes has its own settings, which may not be these.
-            if has_situations(&self.coverage) {
+            if coverage.has_situations() {
                 return format!("{found}\n{verdict}");
             }
-            return format!(
-                "{found}{}\n{configuration}{verdict}",
-                coverage_in_short(&self.coverage, asked_for)
-            );
+            return format!("{found}{}\n{configuration}{verdict}", coverage.in_short(asked_for));
         }
         let confidence =
-            self.confidence.as_ref().map(|it| it.text_for(&[], has_situations(&self.coverage)));
-        verdict
-            + &configuration
-            + &summary(&self.coverage, asked_for)
-            + &confidence.unwrap_or_default()
+            self.confidence.as_ref().map(|it| it.text_for(&[], coverage.has_situations()));
+        verdict + &configuration + &summary(&coverage, asked_for) + &confidence.unwrap_or_default()
     }
 
     /// What follows the report: the tables of `--show-coverage`, or else a pointer to that option.
     pub(crate) fn appendix(&self, shows_coverage: bool) -> String {
         if shows_coverage {
-            let is_due = !self.findings.is_empty() && has_situations(&self.coverage);
+            let is_due = !self.findings.is_empty() && self.counts().has_situations();
             let configuration = if is_due { self.configuration_in_words() } else { String::new() };
             configuration + &coverage_text(&self.coverage)
         } else if self.findings.is_empty() {

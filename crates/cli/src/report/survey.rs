@@ -1,6 +1,6 @@
 //! Pages about coverage, made from the JSON output of commands.
 
-use crate::report::coverage::{SITUATIONS, fields};
+use crate::report::coverage::{Coverage, Named, OperationCounts};
 use highwater_base::sort;
 use highwater_base::text::counted;
 use highwater_render::{Bar, Cell, Survey};
@@ -30,13 +30,10 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
     );
     let mut survey = Survey::new("Search coverage", &lead);
     survey.links("Found", pages.iter().map(|one| (&*one.name, &*one.page)));
-    let coverage = &result["coverage"];
-    let operations = fields(&coverage["operations"]).map(|(name, counts)| {
-        let number = |field: &str| counts[field].as_u64().unwrap_or(0);
-        let [applied, refused] = [number("applied"), number("refused")];
-        let mut reasons: Vec<_> = fields(&counts["refusals"])
-            .map(|(why, count)| (count.as_u64().unwrap_or(0), why))
-            .collect();
+    let coverage = Coverage::read(&result["coverage"]);
+    let operations = coverage.operations.iter().map(|(name, counts)| {
+        let &OperationCounts { applied, refused, .. } = counts;
+        let mut reasons: Vec<_> = counts.refusals.iter().map(|(why, count)| (count, why)).collect();
         sort::by(&mut reasons, |one, other| other.cmp(one));
         let reasons: Vec<_> =
             reasons.iter().map(|(count, why)| format!("{count}× {why}")).collect();
@@ -45,25 +42,25 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
         } else {
             format!("{refused} refused: {}", reasons.join(", "))
         };
-        Bar { name: name.clone(), number: applied, in_vain: refused, is_bad: applied == 0, words }
+        Bar { name: name.into(), number: applied, in_vain: refused, is_bad: applied == 0, words }
     });
     survey.bars(
         "Operations",
         "How often each was applied; the pale part of a bar was refused.",
         &operations.collect::<Vec<_>>(),
     );
-    let properties = fields(&coverage["invariants"]).map(|(name, counts)| {
-        let tested = counts["tested"].as_u64().unwrap_or(0);
-        let sequences = |field: &str, what: &str| {
-            let number = counts[field].as_u64().filter(|&number| number > 0)?;
-            Some(format!("{what} in {}", counted(number, "sequence")))
-        };
-        let notes = [
-            (tested == 0).then(|| "not tested".to_owned()),
-            sequences("violated_sequences", "violated"),
-            sequences("undecided_sequences", "undecided"),
-        ];
-        let notes: Vec<_> = notes.into_iter().flatten().collect();
+    let properties = coverage.invariants.iter().map(|(name, counts)| {
+        let tested = counts.tested;
+        let mut notes = Vec::new();
+        if tested == 0 {
+            notes.push("not tested".to_owned());
+        }
+        if counts.violated_sequences > 0 {
+            notes.push(format!("violated in {}", counted(counts.violated_sequences, "sequence")));
+        }
+        if let Some(undecided @ 1..) = counts.undecided_sequences {
+            notes.push(format!("undecided in {}", counted(undecided, "sequence")));
+        }
         Bar { is_bad: !notes.is_empty(), words: notes.join(", "), ..Bar::new(name, tested) }
     });
     survey.bars(
@@ -71,9 +68,8 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
         "How often the premise of each invariant held.",
         &properties.collect::<Vec<_>>(),
     );
-    let reached = |field: &str| {
-        let bars = fields(&coverage[field]).map(|(name, count)| {
-            let count = count.as_u64().unwrap_or(0);
+    let reached = |counts: &Named<u64>| {
+        let bars = counts.iter().map(|(name, &count)| {
             let words = if count == 0 { "never reached".into() } else { String::new() };
             Bar { is_bad: count == 0, words, ..Bar::new(name, count) }
         });
@@ -82,9 +78,13 @@ pub fn of_search(result: &Value, pages: &[FindingPage]) -> String {
     survey.bars(
         "Branches of the protocol",
         "Number of sequences that reached each branch.",
-        &reached("branches"),
+        &reached(&coverage.branches),
     );
-    survey.bars("Situations", "Number of sequences that reached each.", &reached(SITUATIONS));
+    survey.bars(
+        "Situations",
+        "Number of sequences that reached each.",
+        &reached(&coverage.situations()),
+    );
     survey.html()
 }
 
@@ -183,4 +183,8 @@ pub fn of_ablation(title: &str, result: &Value, pages: &[FindingPage]) -> String
 
 fn words(value: &Value) -> String {
     value.as_str().unwrap_or_default().to_owned()
+}
+
+fn fields(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    value.as_object().into_iter().flatten()
 }

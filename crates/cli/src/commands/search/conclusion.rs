@@ -8,7 +8,7 @@ use crate::lab::pages::Pages;
 use crate::lab::{Exit, Failed, interrupt};
 use crate::report::{
     CandidateResult, Finding, GRAVE, GroupResult, SEARCH_FORMAT, SearchResult, SearchVerdict,
-    coverage_json, not_covered, picture_of, survey, unmet_claims, worth_shrinking,
+    coverage_json, picture_of, survey, worth_shrinking,
 };
 use highwater_base::stop;
 use highwater_engine::model::Checked;
@@ -191,11 +191,12 @@ impl<M: Checked> SearchRun<'_, M> {
     /// The exit code. Prints the reasons that the result does not show.
     fn exit(&self, result: &SearchResult, results: &Results) -> Result<Exit, Failed> {
         let checked: Vec<_> = self.selection.among(&self.model.properties()).collect();
-        let mut open = not_covered(&result.coverage);
+        let coverage = result.counts();
+        let mut open = coverage.not_covered();
         open.retain(|name| checked.iter().any(|property| property.name() == name));
         // Like `--invariant`, `--stress` selects what must be tested.
         let fixed = self.model.fixed_parameters();
-        open.extend(unmet_claims(&result.coverage, |claim| self.model.can_test(claim, &fixed)));
+        open.extend(coverage.unmet_claims(|claim| self.model.can_test(claim, &fixed)));
         if result.verdict == SearchVerdict::Clean {
             warn_of_overflow(&self.model, self.search.json)?;
         }

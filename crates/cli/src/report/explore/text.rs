@@ -1,7 +1,7 @@
 //! The result of an exploration as text.
 
 use super::{ExploreReport, configuration_of};
-use crate::report::coverage::{not_applicable_json, not_applicable_text};
+use crate::report::coverage::{Named, not_applicable_json, not_applicable_text};
 use highwater_base::text::counted;
 use highwater_engine::explore::{Explored, Extent};
 use highwater_engine::model::Checked;
@@ -78,9 +78,8 @@ impl<M: Checked> ExploreReport<'_, M> {
                 text.push_str(&format!("{what}: {}\n", names.join(", ")));
             }
         }
-        text.push_str(&not_applicable_text(
-            &not_applicable_json(self.exploration.model, false).unwrap_or_default(),
-        ));
+        let reasons = not_applicable_json(self.exploration.model, false).unwrap_or_default();
+        text.push_str(&not_applicable_text(&Named::read(&reasons)));
         if self.exploration.model.run_facts().has_second_phase && !self.exploration.second_phase {
             text.push_str("quiescence and recovery were not checked\n");
         }

@@ -1,0 +1,62 @@
+//! A JSON object whose fields have one type.
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
+
+/// Rows with their names, in order.
+#[derive(Default)]
+pub(crate) struct Named<T>(Vec<(String, T)>);
+
+impl<T> Named<T> {
+    pub fn iter(&self) -> impl Iterator<Item = (&str, &T)> {
+        self.0.iter().map(|(name, row)| (name.as_str(), row))
+    }
+
+    pub fn get(&self, name: &str) -> Option<&T> {
+        self.iter().find(|&(other, _)| other == name).map(|(_, row)| row)
+    }
+
+    pub const fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn names_where(&self, condition: impl Fn(&T) -> bool) -> Vec<&str> {
+        self.iter().filter(|(_, row)| condition(row)).map(|(name, _)| name).collect()
+    }
+
+    /// The width of a column with the names, at least `least`.
+    pub fn width(&self, least: usize) -> usize {
+        self.iter().map(|(name, _)| name.len()).fold(least, usize::max)
+    }
+}
+
+impl<T: DeserializeOwned + Default> Named<T> {
+    /// A malformed row gets its defaults, so that it cannot hide the others.
+    pub fn read(object: &Value) -> Self {
+        let fields = object.as_object().into_iter().flatten();
+        fields.map(|(name, row)| (name, T::deserialize(row).unwrap_or_default())).collect()
+    }
+}
+
+impl<N: Into<String>, T> FromIterator<(N, T)> for Named<T> {
+    fn from_iter<I: IntoIterator<Item = (N, T)>>(rows: I) -> Self {
+        Self(rows.into_iter().map(|(name, row)| (name.into(), row)).collect())
+    }
+}
+
+impl<T: Serialize> Serialize for Named<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.iter())
+    }
+}
+
+impl<'de, T: DeserializeOwned + Default> Deserialize<'de> for Named<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Value::deserialize(deserializer).map(|object| Self::read(&object))
+    }
+}

@@ -1,0 +1,143 @@
+//! Coverage as text.
+
+use super::{
+    CLAIMED_FAULTS, CLAIMS, Coverage, NOT_JUDGED, Named, OperationCounts, SITUATIONS, SYMPTOMS,
+};
+use highwater_base::account::UNCHECKED;
+use highwater_base::text::counted;
+use serde_json::Value;
+
+/// Coverage as text, including properties that were not tested; a missing count is 0.
+pub fn coverage_text(coverage: &Value) -> String {
+    let coverage = Coverage::read(coverage);
+    let mut text = coverage.operations_text();
+    text += &coverage.invariants_text();
+    text += &not_applicable_text(&coverage.not_applicable);
+    if let Some(halted @ 1..) = coverage.halted_sequences {
+        text += &format!("\n{} ended early by a limit of the model\n", counted(halted, "sequence"));
+    }
+    text += &coverage.branches_text();
+    if coverage.has_situations() {
+        text += &coverage.situations_text();
+    }
+    text + &coverage.observations_text()
+}
+
+/// A line for each invariant that cannot apply.
+pub(in crate::report) fn not_applicable_text(reasons: &Named<String>) -> String {
+    let lines = reasons.iter().map(|(name, why)| match why.strip_prefix(UNCHECKED) {
+        Some(how) => format!("NOT CHECKED: {name} ({how})\n"),
+        None => format!("NOT APPLICABLE: {name} ({why})\n"),
+    });
+    lines.collect()
+}
+
+impl Coverage {
+    /// One or two lines, including requested properties that were not tested.
+    pub fn in_short(&self, asked_for: &Value) -> String {
+        let tested = self.invariants.len() - self.not_covered().len();
+        let mut text = format!("\n{} tested", counted(tested as u64, "invariant"));
+        if !self.branches.is_empty() {
+            let reached = self.branches.names_where(|&count| count > 0).len();
+            text +=
+                &format!(", {reached} of {} branches of the protocol reached", self.branches.len());
+        }
+        text.push('\n');
+        let open = self.not_covered_of(asked_for);
+        if !open.is_empty() {
+            text += &format!("NOT TESTED: {}\n", open.join(", "));
+        }
+        text + &not_applicable_text(&self.not_applicable)
+    }
+
+    fn operations_text(&self) -> String {
+        let width = self.operations.width(20);
+        let mut text =
+            format!("\n{:<width$}    generated    applied    refused   why\n", "operations");
+        let mut unused = Vec::new();
+        for (name, counts) in self.operations.iter() {
+            let OperationCounts { generated, applied, refused, refusals, .. } = counts;
+            // Most models of nodes use only some of their many kinds.
+            if self.has_situations() && *generated == 0 {
+                unused.push(name);
+                continue;
+            }
+            text += &format!("  {name:<width$} {generated:>10} {applied:>10} {refused:>10}");
+            if !refusals.is_empty() {
+                let why: Vec<_> =
+                    refusals.iter().map(|(why, count)| format!("{why} {count}")).collect();
+                text += &format!("   {}", why.join(", "));
+            }
+            text.push('\n');
+        }
+        if !unused.is_empty() {
+            text += &format!("  never: {}\n", unused.join(", "));
+        }
+        text
+    }
+
+    fn invariants_text(&self) -> String {
+        let width = self.invariants.width(28);
+        let mut text = format!("\n{:<width$}       tested   violated in sequences\n", "invariants");
+        for (name, counts) in self.invariants.iter() {
+            let tested =
+                if counts.tested == 0 { "NOT TESTED".into() } else { counts.tested.to_string() };
+            text += &format!("  {name:<width$} {tested:>10} {:>10}", counts.violated_sequences);
+            if let Some(undecided @ 1..) = counts.undecided_sequences {
+                text += &format!("   UNDECIDED in {undecided} (a limit of the checker)");
+            }
+            text.push('\n');
+        }
+        text
+    }
+
+    fn branches_text(&self) -> String {
+        let all = self.branches.len();
+        if all == 0 {
+            return String::new();
+        }
+        let missed = self.branches.names_where(|&count| count == 0);
+        let mut text =
+            format!("\nbranches of the protocol reached: {} of {all}\n", all - missed.len());
+        for name in missed {
+            text += &format!("  never reached: {name}\n");
+        }
+        text
+    }
+
+    fn situations_text(&self) -> String {
+        let situations = self.situations();
+        let width = situations.width(SITUATIONS.len());
+        let mut text = format!("\n{SITUATIONS:<width$}    sequences\n");
+        for (name, &count) in situations.iter() {
+            let count = if count == 0 { "never".into() } else { count.to_string() };
+            text += &format!("  {name:<width$} {count:>10}\n");
+        }
+        text
+    }
+
+    /// The counters that only the model knows; may be empty.
+    fn observations_text(&self) -> String {
+        let mut text = String::new();
+        for (group, rows) in Named::<Named<Named<u64>>>::read(&self.counters).iter() {
+            if [SITUATIONS, NOT_JUDGED, CLAIMED_FAULTS, CLAIMS, SYMPTOMS].contains(&group) {
+                continue;
+            }
+            let mut lines = String::new();
+            for (name, counts) in rows.iter() {
+                if counts.iter().any(|(_, &count)| count > 0) {
+                    let counts = counts
+                        .iter()
+                        .map(|(name, count)| format!("{} {count}", name.replace('_', " ")));
+                    lines += &format!("  {name:<10} {}\n", counts.collect::<Vec<_>>().join(", "));
+                }
+            }
+            if !lines.is_empty() {
+                text += &format!(
+                    "\n{group} at the end of sequences (an observation, not a violation)\n{lines}"
+                );
+            }
+        }
+        text
+    }
+}
