@@ -217,7 +217,10 @@ impl<N: Node> Checked for Nodes<N> {
         if parameter == STRESS {
             return self.setup.stress.lacks_fault(&self.setup);
         }
-        let faults = (parameter == "faults").then_some(self.setup.faults)?;
+        if parameter != "faults" {
+            return None;
+        }
+        let faults = self.setup.faults;
         if faults.has(Fault::Controller) && self.setup.controller.is_none() {
             return Some("the model has no controller; leave that fault out");
         }
@@ -282,7 +285,9 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn count(&self, _cluster: &Cluster<N>, ghost: &Ghost<N>, counts: &mut [u64]) {
-        ghost.checks.situations().into_iter().for_each(|it| it.count(self.simulator(), counts));
+        if let Some(situations) = ghost.checks.situations() {
+            situations.count(self.simulator(), counts);
+        }
     }
 
     fn counted() -> &'static [&'static str] {
@@ -329,7 +334,8 @@ impl<N: Node> Checked for Nodes<N> {
     }
 
     fn headings_at_defaults(&self) -> Vec<String> {
-        let (usual, mut all) = (self.at_defaults(), Self::parameters());
+        let usual = self.at_defaults();
+        let mut all = Self::parameters();
         all.retain(|it| {
             !["nodes", "min_insync"].contains(&it.name()) && it.get(self) == it.get(&usual)
         });

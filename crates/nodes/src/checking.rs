@@ -40,9 +40,11 @@ impl<N: Node> Executor for Checking<'_, N> {
         self.ghost.checks.report_storm(evidence, self.findings);
     }
 
-    fn knows_rest(&mut self, position: &dyn Fn(&mut Words)) -> bool {
-        let is_clean = self.findings.violations.is_empty();
-        let Some(known) = self.known.as_mut().filter(|_| is_clean) else { return false };
+    fn try_skip_rest(&mut self, position: &dyn Fn(&mut Words)) -> bool {
+        let Some(known) = &mut self.known else { return false };
+        if !self.findings.violations.is_empty() {
+            return false;
+        }
         known.pass(self.findings, &|words| {
             position(words);
             self.cluster.world.identify_with_schedule(words);

@@ -30,7 +30,8 @@ const COMMITTED: Mark = Mark {
 };
 
 pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
-    let (shared, setup) = (&world.shared, simulator.setup);
+    let shared = &world.shared;
+    let setup = simulator.setup;
     let logs: Vec<_> = Id::all(setup.nodes).filter_map(|node| world.log(simulator, node)).collect();
     let leader = logs.iter().filter(|log| log.leads).max_by_key(|log| log.epoch);
     let isr = leader.map_or(NodeSet::EMPTY, |leader| leader.isr);
@@ -61,7 +62,8 @@ pub(crate) fn draw(simulator: Simulator<'_>, world: &World, panel: &mut Panel) {
             actor.cells.extend(process.summary().map(|words| ("", words)));
         } else {
             // A node may have given up its log.
-            (actor.epoch, actor.marks) = Default::default();
+            actor.epoch = None;
+            actor.marks = Vec::new();
             actor.log.write(Vec::new());
             // The disk of a program with real code has whole files.
             let hides_disk =
@@ -80,7 +82,8 @@ fn draw_log(log: &LogView, access: LogAccess, actor: &mut Actor) {
     }
     actor.marks = vec![Some(log.committed.0.into())];
     let shown = |&entry: &Entry| {
-        let (epoch, name) = (entry.leader_epoch(), in_words(entry.leader_epoch()));
+        let epoch = entry.leader_epoch();
+        let name = in_words(epoch);
         let mut text = value_in(entry).map_or(NO_VALUE.into(), |value| value.to_string());
         if access.epoch != EPOCH || name != epoch.to_string() {
             text.push_str(&format!("{BEFORE_EPOCH}{} {name}", access.epoch));

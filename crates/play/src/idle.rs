@@ -14,13 +14,13 @@ const QUIET: Duration = Duration::from_secs(2);
 pub(super) struct IdleDetector(RefCell<Option<(ClusterView, u32, Instant)>>);
 
 impl IdleDetector {
-    /// Whether the system has been unchanged for long enough. `knows_rest`: whether its driver can report idleness.
-    pub(super) fn is_idle(&self, seen: &ClusterView, knows_rest: bool) -> bool {
+    /// Whether the system has been unchanged for long enough. `try_skip_rest`: whether its driver can report idleness.
+    pub(super) fn is_idle(&self, seen: &ClusterView, try_skip_rest: bool) -> bool {
         let mut last = self.0.borrow_mut();
         match &mut *last {
             Some((view, looks, since)) if view == seen => {
                 *looks += 1;
-                if knows_rest { since.elapsed() >= QUIET } else { *looks >= STILL }
+                if try_skip_rest { since.elapsed() >= QUIET } else { *looks >= STILL }
             }
             _ => {
                 *last = Some((seen.clone(), 0, Instant::now()));

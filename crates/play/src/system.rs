@@ -51,7 +51,7 @@ pub(super) struct System<'r> {
     pub(super) seen: ClusterView,
     /// Whether the driver reports that the system is idle.
     pub(super) is_at_rest: bool,
-    knows_rest: bool,
+    try_skip_rest: bool,
     /// The answer to the last step, if there is one.
     pub(super) answer: Option<Value>,
     /// Time limit for reaching a state.
@@ -76,7 +76,7 @@ impl<'r> System<'r> {
             base: BTreeMap::new(),
             seen: ClusterView::default(),
             is_at_rest: false,
-            knows_rest: false,
+            try_skip_rest: false,
             answer: None,
             patience: limit,
             down: BTreeSet::new(),
@@ -243,7 +243,7 @@ impl<'r> System<'r> {
     pub(super) fn settle(&mut self) -> Result<(), DriverError> {
         let idle = IdleDetector::default();
         self.until(|system| {
-            idle.is_idle(&system.seen, system.knows_rest) && system.not_up() <= system.down.len()
+            idle.is_idle(&system.seen, system.try_skip_rest) && system.not_up() <= system.down.len()
         })
     }
 
@@ -252,7 +252,7 @@ impl<'r> System<'r> {
         let Some(most) = self.down_max.filter(|_| !self.down.contains(node)) else { return Ok(()) };
         let idle = IdleDetector::default();
         self.until_within(self.limit, |system| {
-            idle.is_idle(&system.seen, system.knows_rest) && system.not_up() < most
+            idle.is_idle(&system.seen, system.try_skip_rest) && system.not_up() < most
         })
     }
 
@@ -263,7 +263,7 @@ impl<'r> System<'r> {
 
     /// Waits until the system is idle, if its driver can tell.
     pub(super) fn settle_if_known(&mut self) -> Result<(), DriverError> {
-        if self.knows_rest { self.settle() } else { Ok(()) }
+        if self.try_skip_rest { self.settle() } else { Ok(()) }
     }
 
     /// Observes the cluster. Log ends are relative to the start.
@@ -272,7 +272,7 @@ impl<'r> System<'r> {
         let answers: Option<Vec<Answer>> = self.take(&mut answer, "observe", "answers")?;
         answer.remove("note");
         let is_at_rest: Option<bool> = self.take(&mut answer, "observe", "at_rest")?;
-        self.knows_rest |= is_at_rest.is_some();
+        self.try_skip_rest |= is_at_rest.is_some();
         self.is_at_rest = is_at_rest.unwrap_or_default();
         if let Some(unknown) = answer.keys().find(|field| !OBSERVED.contains(&field.as_str())) {
             let known = OBSERVED[1..].join("`, `");

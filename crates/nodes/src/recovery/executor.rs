@@ -9,8 +9,9 @@ pub(crate) trait Executor {
     fn world(&mut self) -> &mut World;
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome;
 
-    /// Whether the rest of this recovery is known to be clean. `position` writes all that decides it, besides the state.
-    fn knows_rest(&mut self, _position: &dyn Fn(&mut Words)) -> bool {
+    /// Notes this point of the recovery, and returns whether the rest is known to be clean. `position` writes all that
+    /// decides it, besides the state.
+    fn try_skip_rest(&mut self, _position: &dyn Fn(&mut Words)) -> bool {
         false
     }
 
@@ -36,7 +37,7 @@ pub(crate) enum Halt {
     NoSteps,
     NoNumbers,
     Storm,
-    /// See [`Executor::knows_rest`].
+    /// See [`Executor::try_skip_rest`].
     Known,
 }
 

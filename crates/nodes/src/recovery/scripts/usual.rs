@@ -163,7 +163,7 @@ impl Recovery {
             (draws, state.service, state.budget.messages, client).hash(words);
             (self.target, self.had_too_few_fit).hash(words);
         };
-        if executor.knows_rest(&position) { Err(Halt::Known) } else { Ok(()) }
+        if executor.try_skip_rest(&position) { Err(Halt::Known) } else { Ok(()) }
     }
 
     /// Raises the target, and returns whether the cluster has recovered.
