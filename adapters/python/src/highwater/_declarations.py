@@ -31,6 +31,10 @@ class UsageError(BaseException):
     """A wrong use of this library. It is no violation, and `except Exception` does not hide it."""
 
 
+class UnrepeatableError(UsageError):
+    """A node is not deterministic, so the violations in its earlier answers do not count."""
+
+
 @dataclass(frozen=True)
 class Rule:
     """A guard that `--without` disables. With `off`, it is disabled unless `--with` names it."""

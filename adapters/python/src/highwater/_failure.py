@@ -8,7 +8,7 @@ from collections.abc import Container
 from functools import cache
 from pathlib import Path
 
-from ._declarations import UsageError
+from ._declarations import UnrepeatableError, UsageError
 
 LIBRARIES = ("<", *map(sysconfig.get_path, ("stdlib", "purelib", "platlib")))
 
@@ -30,7 +30,7 @@ def calling_place() -> str:
     return place(frame.f_code.co_filename, frame.f_lineno)
 
 
-def failure(error: BaseException, library_files: Container[str]) -> dict[str, str | None]:
+def failure(error: BaseException, library_files: Container[str]) -> dict[str, object]:
     """Describes an exception at its innermost frame in the user's code."""
     traceback.print_exception(error)
     frames = [it for it in traceback.extract_tb(error.__traceback__) if not is_ours(it.filename)]
@@ -38,7 +38,10 @@ def failure(error: BaseException, library_files: Container[str]) -> dict[str, st
     frames = [it for it in frames if it.filename not in library_files] or frames
     at = place(frames[-1].filename, frames[-1].lineno) if frames else None
     if isinstance(error, UsageError):
-        return {"error": f"{at}: {error}" if at else str(error)}
+        answer: dict[str, object] = {"error": f"{at}: {error}" if at else str(error)}
+        if isinstance(error, UnrepeatableError):
+            answer["retracts"] = True
+        return answer
     # An address would make the answer differ between runs.
     why = re.sub(r" at 0x[0-9a-fA-F]+", "", str(error)) or (frames[-1].line if frames else "")
     return {"failed": f"{type(error).__name__}: {why}", "at": at}

@@ -11,7 +11,7 @@ from zlib import crc32
 
 from ._code import definition
 from ._counters import numbers, raise_counters
-from ._declarations import UsageError
+from ._declarations import UnrepeatableError, UsageError
 from ._experiment import Notice
 from ._guard import Guard
 from ._node import Node
@@ -141,17 +141,17 @@ def refusal(cause: Cause) -> UsageError:
     )
 
 
-def unrepeatable(changes: Changes) -> UsageError:
+def unrepeatable(changes: Changes) -> UnrepeatableError:
     why = "a node acts differently when its steps are repeated"
     variables = sorted((name, cell.file) for cell, it in changes.items() for name in cell.names(it))
     if not variables:
-        return UsageError(
+        return UnrepeatableError(
             f"{why}. Look for random numbers without a seed, and for a cache, a file or an object "
             "of a library that nodes share"
         )
     name, file = variables[0]
     names = ", ".join(f'"{name}"' for name, _ in variables)
-    return UsageError(
+    return UnrepeatableError(
         f"{definition(file, name)}: {why} with a fresh `{name}`. Look for random numbers without "
         f"a seed. If the code can be set up only once, pass harmless=[{names}] to serve"
     )
