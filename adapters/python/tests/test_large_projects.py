@@ -110,6 +110,13 @@ def test_a_missed_variable_gets_the_full_comparison(
     assert "own copy of: `N`" in ticking(0, HIDING, tick, command=command)
 
 
+def test_too_many_steps_to_repeat_are_refused(ticking: Run) -> None:
+    module = f"{HIDING}\nTABLE = [0] * 2_000_000"
+    printed = ticking(2, module, f"if self.ticks == 3: {HIDDEN}.append(1)")
+    assert "HERE: `N` has changed" in printed
+    assert "too many steps" in printed
+
+
 def test_a_missed_variable_causes_no_violation(ticking: Run) -> None:
     ticking(0, HIDING, f"if self.ticks == 3: {HIDDEN}.append(1); assert {HIDDEN} == [1]")
 

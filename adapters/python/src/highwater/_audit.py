@@ -10,6 +10,9 @@ from ._failure import failure
 from ._host import Host
 from ._twin import Json, conduct
 
+COMPARISONS_MAX = 200_000_000
+"""The limit of repeated requests times values. They take seconds, and all delay a single answer."""
+
 
 class Audited:
     """A host, with the requests that it has answered since the last audit."""
@@ -70,7 +73,9 @@ class Audited:
             self.earlier_steps = [it for it in steps if it is not request]
 
     def repeat_journal(self, file: str, name: str) -> Json | None:
-        """Builds all instances anew. Returns an error if an earlier answer does not stand."""
+        """Builds all instances anew. Returns an error if an earlier answer is not confirmed."""
+        if (len(self.earlier_steps) + len(self.journal)) * self.shared.size > COMPARISONS_MAX:
+            return refusal(file, name, "for too many steps to repeat")
         alive = set(self.host.instances)
         self.host.instances.clear()
         self.host.plain_starts.clear()
@@ -79,8 +84,9 @@ class Audited:
         for request, expected in self.journal:
             reply = self.attempt(request) or {}
             if outcome(request, reply) != expected:
-                error = reply if "error" in reply else refusal(file, name)
-                return error | {"retracts": True}
+                if "error" in reply:
+                    return reply | {"retracts": True}
+                return refusal(file, name, "and have acted differently")
         for number in self.host.instances.keys() - alive:
             del self.host.instances[number]
         return None
@@ -94,8 +100,9 @@ def outcome(request: Json, reply: Json) -> object:
     return conduct(reply), state
 
 
-def refusal(file: str, name: str) -> Json:
+def refusal(file: str, name: str, consequence: str) -> Json:
     return {
         "error": f"{definition(file, name)}: `{name}` has changed, although no code that has run "
-        "names it, so nodes have shared it and have acted differently. Name it in the node's `start`"
+        f"names it, so nodes have shared it {consequence}. Name it in the node's `start`",
+        "retracts": True,
     }
