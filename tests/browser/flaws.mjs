@@ -12,7 +12,7 @@ export function flawsOf(picture) {
   for (const failure of all('#failure, #said .broken')) flaws.push(failure.textContent);
   if (!drawing) return [...flaws, 'there is no diagram'];
 
-  const texts = all('#diagram, .head, .side').map(({ innerHTML }) => innerHTML);
+  const texts = all('#diagram, #stall, .head, .side').map(({ innerHTML }) => innerHTML);
   say(!/\bNaN\b|\bundefined\b|\[object /.test(texts.join()), 'a value is missing in a text or a shape');
   say(!all('#eyebrow')[0].textContent.includes('as expected'), 'the run is said to be as expected');
   const { left, right } = drawing.getBoundingClientRect();
@@ -34,7 +34,7 @@ export function flawsOf(picture) {
     for (const { actor, log } of change.actors ?? []) logs[actor] = log ?? logs[actor];
   }
   const lengths = picture.actors.map((_, actor) => picture.entries[logs[actor] - 1]?.offset ?? 0);
-  const drawn = all('#logs tbody tr').map((row) => row.querySelectorAll('td.entry').length);
+  const drawn = all('#logs tbody tr').map((row) => row.querySelectorAll('td.entry').length + Number(row.querySelector('td.snapshot')?.dataset.entries ?? 0));
   // Of long logs, only a part is drawn.
   const isPart = all('#logs .part').length > 0;
   say(isPart || String(drawn) === String(lengths), `the logs have ${drawn} entries, not ${lengths}`);

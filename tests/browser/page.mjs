@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { flawsOf } from './flaws.mjs';
+import { flawsOfStall } from './stall.mjs';
 
 const [playwrightFolder, htmlFolder, screenshotFolder] = process.argv.slice(2);
 if (!htmlFolder) {
@@ -166,10 +167,12 @@ async function testReplay(page, say) {
   say(await isInSight(page, '#evidence'), 'the evidence is not in sight at first');
   if (violations.length > 0) {
     say(await isInSight(page, '#eyebrow .violated'), 'the verdict is not in sight at first');
+    const isStall = picture.kinds.some(({ name }) => name === 'stall_heading') && violations[0].phase === 'recovery';
     say(
-      await isInSight(page, '#violation-mark .rule, #violation-mark'),
+      await isInSight(page, isStall ? '#plot .violation' : '#violation-mark .rule, #violation-mark'),
       'the violation is not in sight at first',
     );
+    if (isStall) for (const flaw of await page.evaluate(flawsOfStall)) say(false, flaw);
   }
 
   for (const flaw of await page.evaluate(flawsOf, picture)) say(false, flaw);

@@ -303,7 +303,7 @@ impl<N: Node> Checked for Nodes<N> {
             phases[1] = "replicas catch up; then clients try a read and a write, until the cluster has recovered or time is up";
         }
         if self.setup.stress.keeps_faults() {
-            phases[0] = "faults last, as far as enough nodes are left";
+            phases[0] = "nodes and links stay as they are";
         }
         phases[1] = self.setup.stress.phase_in_words().unwrap_or(phases[1]);
         let counted = checks::situations(self.simulator());

@@ -10,7 +10,7 @@ const REPLAY: &str = include_str!("page/replay.html");
 const INDEX: &str = include_str!("page/index.html");
 
 /// The scripts of a page with one run. Each uses the scripts before it.
-pub(super) const RUN_SCRIPTS: [&str; 12] = [
+pub(super) const RUN_SCRIPTS: [&str; 13] = [
     include_str!("page/dom.js"),
     include_str!("page/states.js"),
     include_str!("page/model.js"),
@@ -21,6 +21,7 @@ pub(super) const RUN_SCRIPTS: [&str; 12] = [
     include_str!("page/view.js"),
     include_str!("page/legends.js"),
     include_str!("page/logs.js"),
+    include_str!("page/plot.js"),
     include_str!("page/head.js"),
     include_str!("page/replay.js"),
 ];

@@ -6,8 +6,10 @@ use crate::{Picture, RemedyPicture, ViolationPicture};
 use anstream::adapter::strip_str;
 use highwater_base::text::harmless;
 use highwater_base::verdict::{CLEAN, UNDECIDED};
+use highwater_engine::panel::Value;
 use highwater_engine::run::Phase;
 use highwater_engine::vocabulary::PLAIN_VIOLATION;
+use highwater_engine::vocabulary::events::STALL_SUMMARY;
 
 /// Number of events that a remedy lists.
 const INSTEAD_MAX: usize = 3;
@@ -169,6 +171,17 @@ impl Picture {
         text
     }
 
+    /// What has happened in the recovery, if the violation is a stall.
+    fn stall_in_words(&self, violation: &ViolationPicture) -> Option<String> {
+        let events = &self.steps.get(violation.step)?.events;
+        let event = events.iter().find(|it| *self.kind_of(it) == STALL_SUMMARY)?;
+        let [Value::Text(summary)] = &event.values[..] else { return None };
+        Some(match violation.operation {
+            0 => format!("From its start, {summary}"),
+            operation => format!("After operation {operation}, {summary}"),
+        })
+    }
+
     /// The violated property, its position, the evidence, and the property's statement.
     fn in_words(&self, violation: &ViolationPicture, width: usize) -> String {
         let ViolationPicture { statement, kind, evidence, .. } = violation;
@@ -184,11 +197,14 @@ impl Picture {
             format!("  ({})\n", wrap(&besides.join(": "), room).join("\n  "))
         };
         // A property may show its evidence on several lines.
-        let evidence: Vec<_> = evidence
+        let mut evidence: Vec<_> = evidence
             .split('\n')
             .filter(|&it| Some(it) != self.caption(Caption::Advice))
             .map(harmless)
             .collect();
+        if let Some(summary) = self.stall_in_words(violation) {
+            evidence.push(wrap(&summary, room).join("\n  ").into());
+        }
         format!("{}\n  {}\n{besides}", headline(violation), evidence.join("\n  "))
     }
 }

@@ -14,8 +14,15 @@ pub(super) fn with_vocabulary(script: &str) -> String {
 }
 
 fn values() -> Value {
-    let remarks =
-        [&remarks::HARM, &fields::CHANGED, &fields::DISK].into_iter().chain(events::STALL);
+    let remarks = [
+        &remarks::HARM,
+        &fields::CHANGED,
+        &fields::DISK,
+        &events::STALL_OMITTED,
+        &events::STALL_VIOLATES,
+    ]
+    .into_iter()
+    .chain(events::STALL);
     json!({
         "onlyState": vocabulary::ONLY_STATE,
         "beforeState": vocabulary::BEFORE_STATE,
@@ -30,6 +37,11 @@ fn values() -> Value {
         "stallHeading": events::STALL_HEADING.name,
         "stallWaits": events::STALL_WAITS.name,
         "stallFields": events::STALL_FIELDS.name,
+        "stallSummary": events::STALL_SUMMARY.name,
+        "stallPlot": events::STALL_PLOT.name,
+        "stallLooks": events::STALL_LOOKS.name,
+        "stallEffect": events::STALL_EFFECT.name,
+        "stallRepeated": events::STALL_REPEATED.name,
         "remarks": remarks.map(|it| it.name).collect::<Vec<_>>(),
     })
 }

@@ -112,7 +112,7 @@ fn converged<V: View>(
     let evidence = match longest {
         _ if !write_accepted => Evidence::new(
             "no-write-accepted",
-            "{ticks} ticks after faults stopped no write has been accepted",
+            "{ticks} ticks after faults stopped no write has been acknowledged",
         ),
         Some(longest) if !differing.is_empty() => Evidence::new(
             "logs-stay-different",
@@ -143,13 +143,16 @@ fn recovered<V: View>(
         .into());
     };
     if !write_accepted {
-        return Err(Evidence::new(
-            "no-write-accepted",
-            "{ticks} ticks after faults stopped no {strong_write} has been accepted; the ISR is {isr}",
-        )
-        .with("ticks", Fact::Count(ticks))
-        .with("isr", Fact::Nodes(view.isr()))
-        .into());
+        // A node may append and commit a write, and only fail to answer it.
+        let sentence = if V::IS_DISTRIBUTED {
+            "{ticks} ticks after faults stopped no {strong_write} has been acknowledged; the ISR is {isr}"
+        } else {
+            "{ticks} ticks after faults stopped no {strong_write} has been accepted; the ISR is {isr}"
+        };
+        return Err(Evidence::new("no-write-accepted", sentence)
+            .with("ticks", Fact::Count(ticks))
+            .with("isr", Fact::Nodes(view.isr()))
+            .into());
     }
     let outside = view.catching_up().without(view.isr());
     let differs = |log: &[Entry]| {

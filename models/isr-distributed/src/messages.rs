@@ -6,6 +6,9 @@ use highwater_nodes::Id;
 use std::fmt;
 use std::time::Duration;
 
+/// Number of records that the summary of a message lists.
+const LISTED_MAX: usize = 6;
+
 /// The number of a decision of the controller. Kafka calls it the partition epoch.
 pub type ControllerEpoch = u32;
 
@@ -199,11 +202,15 @@ impl fmt::Display for Message {
                 Reply { leader_epoch, after },
                 Records { records, high_watermark, .. },
             ) => {
-                let values: Vec<_> = records.iter().map(|record| record.value).collect();
+                let mut values: Vec<_> = records.iter().map(|it| it.value.to_string()).collect();
+                if values.len() > LISTED_MAX {
+                    values.splice(1..values.len() - 1, ["…".into()]);
+                }
+                let values = values.join(", ");
                 let after = after.offset;
                 write!(
                     f,
-                    "Records {values:?} after {after}, HW {high_watermark}, epoch {leader_epoch}"
+                    "Records [{values}] after {after}, HW {high_watermark}, epoch {leader_epoch}"
                 )
             }
             Self::Diverged(Reply { leader_epoch, .. }, keep) => {

@@ -33,6 +33,15 @@ pub fn brief(text: &str) -> String {
     if with_types.len() <= LINE { with_types } else { cut(&message.text(false), TWO_LINES) }
 }
 
+/// Whether a text is a name and its braces. A name in lower case, as in Python, would also pass for a field.
+fn is_struct(text: &str) -> bool {
+    Group::of(text).is_some_and(|it| {
+        it.open == '{'
+            && !it.head.contains(':')
+            && field(it.tail.trim_start_matches([',', ' '])).is_none()
+    })
+}
+
 /// The innermost message of a text.
 struct Message<'t> {
     name: String,
@@ -47,8 +56,8 @@ impl<'t> Message<'t> {
     fn open(text: &'t str, depth: usize) -> Option<Self> {
         let Group { head, open, inside, tail } = match field(text) {
             _ if depth > DEPTH_MAX => return None,
-            Some(_) => Group { head: "", open: '{', inside: text, tail: "" },
-            None => Group::of(text)?,
+            Some(_) if !is_struct(text) => Group { head: "", open: '{', inside: text, tail: "" },
+            _ => Group::of(text)?,
         };
         let (name, parts) = (head.to_owned(), parts(inside));
         let outer = Self { name, open, parts, tail, was_wrapped: false, had_envelope: false };
@@ -132,6 +141,10 @@ mod tests {
                 r#"MsgAppend { term: 2, entries: {term: 2, data: "}, \""}, commit: 1 }"#,
             ),
             ("Envelope { term: 4, body: Ping }", "Ping { term: 4 }"),
+            (
+                &format!("batch {{ epoch: 1, records: {:?} }}", (1..40).collect::<Vec<_>>()),
+                "batch { epoch: 1, records: [1, …, 39] }",
+            ),
             ("Ack(Ballot { n: 1 })", "Ack Ballot { n: 1 }"),
             (&format!("Append({:?})", (1..40).collect::<Vec<_>>()), "Append([1, …, 39])"),
         ];

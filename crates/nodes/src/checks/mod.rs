@@ -274,7 +274,8 @@ impl Checks {
             }
             return;
         }
-        let request = if is_written { "read has been answered" } else { "write has been accepted" };
+        let request =
+            if is_written { "read has been answered" } else { "write has been acknowledged" };
         let (kind, words) = match stall {
             _ if is_excused || !self.checks_recovery => return,
             Some(stall) => stall.evidence(ticks, request),

@@ -3,7 +3,9 @@
 use crate::world::{Effects, Simulator, World};
 use crate::{Id, Step};
 use highwater_base::debug_text;
+use highwater_engine::collections::Set;
 use highwater_engine::vocabulary::NodeText;
+use indexmap::IndexMap;
 
 /// Number of answers, and of different messages, that are named.
 const NAMED_MAX: usize = 3;
@@ -30,7 +32,8 @@ impl Before {
         world.shared.now = 1;
         let host = &mut *world.hosts[simulator.host_index(node)];
         host.timers.set.iter_mut().for_each(|it| it.due = 0);
-        let (fields, timers) = (host.fields(), host.timers.set.iter().map(|it| it.name).collect());
+        let fields = host.fields();
+        let timers = host.timers.set.iter().map(|it| it.name).collect();
         Self { node, fields, timers, view: view(simulator, world, node) }
     }
 
@@ -38,7 +41,8 @@ impl Before {
         &self,
         simulator: Simulator<'_>,
         world: &World,
-        (step, effects): (&Step, &Effects),
+        step: &Step,
+        effects: &Effects,
         notes: Vec<String>,
     ) -> Description {
         let host = &world.hosts[simulator.host_index(self.node)];
@@ -54,8 +58,12 @@ impl Before {
         let cancelled =
             self.timers.iter().filter(|&&it| it != fired && host.timers.get(it).is_none());
         parts.extend(cancelled.map(|it| format!("cancels {it:?}")));
-        parts.extend(effects.has_saved.then(|| "saves".into()));
-        parts.extend(effects.has_stopped.then(|| "stops".into()));
+        if effects.has_saved {
+            parts.push("saves".into());
+        }
+        if effects.has_stopped {
+            parts.push("stops".into());
+        }
         let sent = sent(simulator, effects);
         let is_idle =
             parts.is_empty() && effects.answers.is_empty() && (fired.is_empty() || sent.is_none());
@@ -78,8 +86,8 @@ fn view(simulator: Simulator<'_>, world: &World, node: Id) -> String {
     let log = log.map(|(log, access)| {
         let isr =
             if log.isr.is_empty() { String::new() } else { format!(", ISR {:?}", log.in_sync()) };
-        let (leads, epoch) =
-            (if log.leads { "leads " } else { "" }, (access.epoch_in_words)(log.epoch.0.into()));
+        let leads = if log.leads { "leads " } else { "" };
+        let epoch = (access.epoch_in_words)(log.epoch.0.into());
         format!(
             "{leads}{} {epoch}{isr}, log end {}, HW {}",
             access.epoch,
@@ -93,13 +101,25 @@ fn view(simulator: Simulator<'_>, world: &World, node: Id) -> String {
         .join(", ")
 }
 
+/// The names of the messages, each with all its receivers.
 fn sent(simulator: Simulator<'_>, effects: &Effects) -> Option<String> {
-    let all = effects.sent.iter().flatten().map(|(_, it)| simulator.message_in_words(it));
-    let name =
-        |words: String| debug_text::name(&words).split(' ').next().unwrap_or_default().to_owned();
-    let mut names: Vec<_> = all.map(name).collect();
-    names.dedup();
-    listed(names).map(|it| format!("sends {it}"))
+    let mut receivers = IndexMap::<String, Set<Id>>::new();
+    for (to, message) in effects.sent.iter().flatten() {
+        let words = simulator.message_in_words(message);
+        let name = debug_text::name(&words).split_whitespace().next();
+        let name = name.filter(|it| it.starts_with(char::is_alphanumeric)).unwrap_or(&words);
+        receivers.entry(name.to_owned()).or_default().insert(*to);
+    }
+    let each = receivers.into_iter().map(|(name, nodes)| format!("{name} to {}", names(nodes)));
+    listed(each.collect()).map(|it| format!("sends {it}"))
+}
+
+/// One node by its name, and several as a set.
+pub(super) fn names(nodes: Set<Id>) -> String {
+    match nodes.first() {
+        Some(only) if nodes.len() == 1 => only.to_string(),
+        _ => format!("{nodes:?}"),
+    }
 }
 
 fn listed(mut all: Vec<String>) -> Option<String> {

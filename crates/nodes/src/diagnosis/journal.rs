@@ -1,24 +1,29 @@
 //! The steps of a recovery, with what is cheap to note about each.
 
-use crate::recovery::Executor;
+use super::requests::Requests;
+use super::timeline::{Moment, Timeline};
+use crate::recovery::{Executor, Outage};
 use crate::setup::Setup;
 use crate::summary::NodeSummary;
 use crate::world::{Effects, Simulator, World};
 use crate::{Answer, Id, Step};
 use highwater_engine::model::{Operation, Outcome};
+use highwater_engine::sim::MessageId;
 use std::ops::Range;
 
 pub(super) struct Journal<'s> {
     pub simulator: Simulator<'s>,
     pub world: World,
     pub entries: Vec<Entry>,
-    pub clock: Stopwatch,
+    pub timeline: Timeline,
+    pub requests: Requests,
+    clock: Stopwatch,
 }
 
 /// The ticks since a recovery began. The world's own time begins anew in each part of it.
 #[derive(Default)]
 pub(crate) struct Stopwatch {
-    pub ticks: u64,
+    ticks: u64,
     last: Option<u64>,
 }
 
@@ -31,8 +36,9 @@ impl Stopwatch {
     }
 
     /// With the ticks since the last step.
-    pub fn at(&self, world: &World) -> u64 {
-        self.ticks + self.last.map_or(0, |last| world.shared.now.saturating_sub(last))
+    fn at(&self, world: &World) -> u64 {
+        let now = world.shared.now;
+        self.ticks + self.last.map_or(0, |last| now.checked_sub(last).unwrap_or(now))
     }
 }
 
@@ -65,14 +71,33 @@ impl Entry {
             return setup.message_in_words(message);
         }
         let mut step = self.step.clone();
-        step.choice_mut().into_iter().for_each(|it| *it = 0);
+        if let Some(choice) = step.choice_mut() {
+            *choice = 0;
+        }
         step.in_words()
     }
 }
 
 impl<'s> Journal<'s> {
     pub fn new(simulator: Simulator<'s>, world: World) -> Self {
-        Self { simulator, world, entries: Vec::new(), clock: Stopwatch::default() }
+        Self {
+            simulator,
+            timeline: Timeline::new(simulator, &world),
+            requests: Requests::new(&world),
+            world,
+            entries: Vec::new(),
+            clock: Stopwatch::default(),
+        }
+    }
+
+    pub fn now(&self) -> Moment {
+        Moment { tick: self.clock.at(&self.world), steps: self.entries.len() }
+    }
+
+    /// The step that has sent a message, unless the message is older than the recovery.
+    fn sender_of(&self, MessageId(number): MessageId) -> Option<usize> {
+        let index = self.entries.partition_point(|it| it.sent.end <= number);
+        self.entries.get(index)?.sent.contains(&number).then_some(index)
     }
 
     /// A node's role and its log, as far as they can change.
@@ -93,13 +118,15 @@ impl Executor for Journal<'_> {
     }
 
     fn apply(&mut self, step: &Step, effects: &mut Effects) -> Outcome {
-        let (before, first_sent) = (self.look(step.node()), self.world.shared.wire.next_id().0);
+        let (old_role, old_log) = self.look(step.node());
+        let first_sent = self.world.shared.wire.next_id().0;
         let tick = self.clock.read(&self.world);
         let (outcome, _) = super::apply(self.simulator, &mut self.world, step, effects);
         if outcome.is_refused() {
             return outcome;
         }
-        let (after, answers) = (self.look(step.node()), || effects.answers.iter().map(|it| &it.2));
+        let (role, log) = self.look(step.node());
+        let answers = || effects.answers.iter().map(|(_, _, answer)| answer);
         let change = match step {
             Step::Crash { .. }
             | Step::Restart { .. }
@@ -108,12 +135,10 @@ impl Executor for Journal<'_> {
             | Step::Cut { .. }
             | Step::Partition { .. }
             | Step::Heal => Change::Fault,
-            _ if before.0 != after.0
-                || step.node() == Some(Id::CONTROLLER) && effects.has_saved =>
-            {
+            _ if old_role != role || step.node() == Some(Id::CONTROLLER) && effects.has_saved => {
                 Change::Role
             }
-            _ if before.1 != after.1 => Change::Log,
+            _ if old_log != log => Change::Log,
             _ if self.simulator.log.is_none()
                 && (effects.has_saved || answers().any(Answer::serves)) =>
             {
@@ -121,18 +146,29 @@ impl Executor for Journal<'_> {
             }
             _ => Change::Nothing,
         };
-        let sender = self.entries.partition_point(|it| it.sent.end <= effects.delivered.0);
-        let has_sent = |&it: &usize| {
-            self.entries.get(it).is_some_and(|it| it.sent.contains(&effects.delivered.0))
+        let sender = match step {
+            Step::Deliver { .. } => self.sender_of(effects.delivered),
+            _ => None,
         };
         self.entries.push(Entry {
             step: step.clone(),
             tick,
             change,
-            sender: matches!(step, Step::Deliver { .. }).then_some(sender).filter(has_sent),
+            sender,
             refuses: !answers().all(Answer::serves),
             sent: first_sent..self.world.shared.wire.next_id().0,
         });
+        let now = Moment { tick, steps: self.entries.len() };
+        self.requests.follow(step, effects, now);
+        if change != Change::Nothing || effects.has_stopped || matches!(step, Step::Tick) {
+            self.timeline.observe(self.simulator, &self.world, now);
+        }
         outcome
+    }
+
+    fn note_outage(&mut self, outage: Outage) {
+        self.clock.read(&self.world);
+        self.timeline.outage = outage;
+        self.timeline.observe(self.simulator, &self.world, self.now());
     }
 }

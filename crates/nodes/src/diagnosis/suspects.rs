@@ -8,7 +8,7 @@ use highwater_base::text::counted;
 
 impl Journal<'_> {
     pub(super) fn step_of(&self, request: Request) -> Option<usize> {
-        self.entries.iter().position(|it| it.step.request().is_some_and(|it| it.0 == request))
+        Some(self.requests.0.get(&request)?.sent?.steps - 1)
     }
 }
 
@@ -18,7 +18,8 @@ pub(super) fn waiting(
     recovered: Option<&Recovered>,
 ) -> (Option<(Request, Id)>, Vec<String>) {
     let Some(recovered) = recovered else { return Default::default() };
-    let (named, world) = (recovered.stall().and_then(Stall::request), &journal.world);
+    let named = recovered.stall().and_then(Stall::request);
+    let world = &journal.world;
     let is_unserved = |request: Request| recovered.lacks(request);
     let open: Vec<_> = world
         .shared
@@ -45,8 +46,8 @@ pub(super) fn waiting(
     let late = journal.entries[journal.entries.len() / 2..].iter().rev();
     let mut refused =
         late.filter(|it| it.refuses).filter_map(|it| Some((it.step.request()?.0, it.tick)));
-    if let Some((request, tick)) =
-        refused.find(|it| is_unserved(it.0)).filter(|_| waiting.is_none())
+    if waiting.is_none()
+        && let Some((request, tick)) = refused.find(|it| is_unserved(it.0))
     {
         sentences.push(format!(
             "Clients keep trying, and are refused; the last is the {request:?} in tick {tick}."
@@ -69,10 +70,12 @@ pub(super) fn nodes(
         .or_else(|| stuck(*simulator, world).first())
         .or_else(|| replicas.outside_isr().first())
         .or_else(|| {
-            replicas
-                .lagging(leader.map_or(replicas.committed_values(), |it| it.1.entries.len()))?
-                .0
-                .first()
+            let target = leader.map_or(replicas.committed_values(), |(_, log)| log.entries.len());
+            let (lagging, _) = replicas.lagging(target)?;
+            // The others may only lack an entry that is in flight.
+            lagging
+                .iter()
+                .min_by_key(|&node| world.log(*simulator, node).map(|it| it.entries.len()))
         });
     let assignment = world.assignment(*simulator);
     let elected = assignment.and_then(|it| Some(Id::new(it.leader?.index())));
@@ -87,7 +90,11 @@ pub(super) fn nodes(
     for node in
         [waiting.map(|it| it.1), behind, leader.map(|it| it.0).or(elected).or(any), controller]
     {
-        all.extend(node.filter(|it| !all.contains(it)));
+        if let Some(node) = node
+            && !all.contains(&node)
+        {
+            all.push(node);
+        }
     }
     all
 }

@@ -1,5 +1,6 @@
 //! The state on which a recovery runs.
 
+use super::Outage;
 use crate::Step;
 use crate::world::{Effects, World};
 use highwater_engine::model::{Outcome, Words};
@@ -14,6 +15,9 @@ pub(crate) trait Executor {
     fn try_skip_rest(&mut self, _position: &dyn Fn(&mut Words)) -> bool {
         false
     }
+
+    /// Takes the lasting faults when they change. No step shows that a node is slow.
+    fn note_outage(&mut self, _outage: Outage) {}
 
     /// Takes the evidence of a storm, which ends the recovery like a limit.
     fn storm(&mut self, _evidence: String) {}

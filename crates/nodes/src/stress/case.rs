@@ -85,6 +85,18 @@ impl Harm {
         }
     }
 
+    /// What follows the node's name in a sentence.
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::Down | Self::Restarts => "is down",
+            Self::Paused => "is paused",
+            Self::CutOff => "is cut off",
+            Self::Slow => "is slow",
+            Self::SendsOnly => "can only send",
+            Self::ReceivesOnly => "can only receive",
+        }
+    }
+
     pub const fn is_one_way(self) -> bool {
         matches!(self, Self::SendsOnly | Self::ReceivesOnly)
     }

@@ -61,12 +61,19 @@ impl Stress {
     }
 
     /// The recovery phase in pictures, if it is not the usual one.
-    pub const fn phase_in_words(self) -> Option<&'static str> {
+    pub fn phase_in_words(self) -> Option<&'static str> {
         Some(match self {
             Self::None => return None,
-            Self::AnyCase | Self::Case(_) => {
-                "the stress follows: its last faults, and then its clients"
-            }
+            Self::AnyCase | Self::Case(_) => match self.case()?.workload {
+                Workload::NoClients | Workload::Idle => "time passes, and clients stop sending",
+                Workload::LoneWrite => "time passes, and a client sends one write at a time",
+                Workload::LoneRead => "time passes, and a client sends one read at a time",
+                Workload::SteadyWrites => "time passes, and clients keep writing",
+                Workload::SteadyReads => "time passes, and clients keep reading",
+                Workload::Steady | Workload::Busy => {
+                    "time passes, and clients keep writing and reading"
+                }
+            },
             Self::Load => {
                 "the cluster recovers; then clients write in every tick, without any fault"
             }

@@ -213,13 +213,31 @@ impl<'p> Lanes<'p> {
     }
 
     /// Whether an event is worth a line. A message that never arrives is not, unless a failed recovery may have got it.
+    /// A broadcast keeps all its receivers.
     fn matters(&self, step: &Step, event: &Event) -> bool {
-        let (picture, kind) = (self.picture, self.picture.kind_of(event));
+        let picture = self.picture;
+        let kind = picture.kind_of(event);
         let Some(message) = event.message.filter(|_| self.is_finding) else { return true };
+        let message = &picture.messages[message];
+        if *kind == EventKind::DUPLICATED {
+            return false;
+        }
         let is_stalled =
             picture.steps.get(picture.violations[0].step).is_none_or(|it| it.number.is_none());
-        let arrives = picture.messages[message].arrivals.iter().any(|it| it.fate != Fate::Dropped);
-        *kind != EventKind::DUPLICATED && (arrives || is_stalled && step.number != Some(0))
+        let arrives =
+            |message: &Message| message.arrivals.iter().any(|it| it.fate != Fate::Dropped);
+        if arrives(message) || is_stalled && step.number != Some(0) {
+            return true;
+        }
+        let sends = step.events.iter().filter(|it| *picture.kind_of(it) == EventKind::SENT);
+        let mut sent = sends.filter_map(|it| Some(&picture.messages[it.message?]));
+        *kind == EventKind::SENT
+            && sent.any(|it| {
+                it.from == message.from
+                    && it.to != message.to
+                    && it.words == message.words
+                    && arrives(it)
+            })
     }
 
     /// Adds a text in one lane.

@@ -4,22 +4,27 @@ use super::{BOLD, Lanes, RED};
 use crate::Step;
 use highwater_engine::panel::EventKind;
 use highwater_engine::vocabulary::events::{
-    STALL_EFFECT, STALL_FIELDS, STALL_HEADING, STALL_REPEATED, STALL_WAITS,
+    STALL_EFFECT, STALL_FIELDS, STALL_HEADING, STALL_OMITTED, STALL_REPEATED, STALL_VIOLATES,
+    STALL_WAITS,
 };
 
 impl Lanes<'_> {
     pub(super) fn stall(&mut self, step: &Step) {
-        let (picture, mut at) = (self.picture, String::new());
+        let picture = self.picture;
+        let mut at = String::new();
         let mut events = step.events.iter().peekable();
         while let Some(event) = events.next() {
-            let (kind, mut words) = (picture.kind_of(event), picture.words_of(event).into_owned());
+            let kind = picture.kind_of(event);
+            let mut words = picture.words_of(event).into_owned();
             at = event.tick.map_or(at, |tick| format!("@{tick}"));
             if let Some(message) = event.message.map(|it| &picture.messages[it]) {
                 let [from, to] = [message.from, message.to].map(|it| &picture.actors[it]);
                 words = format!("{from} → {to}: {}", message.words);
             }
             match event.actor {
-                _ if *kind == EventKind::SENT => {}
+                _ if *kind == EventKind::SENT || words.is_empty() => {}
+                _ if *kind == STALL_OMITTED => self.across("∞", "", &words),
+                _ if *kind == STALL_VIOLATES => self.across("✗", RED, &words),
                 _ if *kind == STALL_WAITS => self.across("", RED, &words),
                 _ if *kind == STALL_HEADING => {
                     self.text.push('\n');

@@ -5,12 +5,12 @@ const FONT = '11.5px system-ui, sans-serif';
 /** The widths of the columns in the available room. */
 function geometryOf({ steps, actors, cycle }, folds, room) {
   const isNarrow = room < 560;
-  const hasTicks = steps.some(({ tick }) => tick !== null);
+  const hasTicks = steps.some(({ tick, plot }) => tick !== null || plot);
   // Additional room for the numbers of a long run.
   const digits = (number) => Math.max(0, String(number).length - 3) * 9;
   const range = folds.some(({ isRepeat }) => isRepeat) ? `${steps.length}–`.length * 7 : 0;
   const number = 34 + digits(steps.length - 1) + range;
-  const tick = hasTicks ? (isNarrow ? 24 : 34) + digits(steps.at(-1).tick) : actors.length > 0 || cycle ? 10 : 0;
+  const tick = hasTicks ? (isNarrow ? 24 : 34) + digits(steps.at(-1).plot?.ticks ?? steps.at(-1).tick) : actors.length > 0 || cycle ? 10 : 0;
   const wide = actors.length > 4 ? 156 : Math.min(200, Math.max(150, room * 0.26));
   const besideLanes = isNarrow ? 100 : wide + number - 34;
   const words = actors.length > 0 ? besideLanes : Math.round(room * 0.42);
@@ -129,8 +129,11 @@ function ticksOf(picture, rows) {
       shown = now;
       own.push({ tick: now, y });
     };
+    const { tick, plot } = picture.steps[row.index];
     for (const { events, at, isHidden } of row.moments) {
-      if (events.length > 0 && !isHidden && picture.steps[row.index].tick !== null) say(events[0].tick, row.top + at);
+      // In a stall, only headings and single steps have a tick of their own.
+      const isTimed = plot ? events.some(({ looks, isRepeated, kind }) => kind.is_of_all || (looks && !isRepeated)) : tick !== null;
+      if (events.length > 0 && !isHidden && isTimed) say(events[0].tick, row.top + at);
     }
     say(picture.steps[row.index].tick, row.top + (row.moments.at(-1)?.at ?? ROW.first));
     ticks.set(row, own);
@@ -257,7 +260,24 @@ function tip(fate, isDuplicated, x, y, angle) {
 function drawEvents(picture, row, geometry, from, to) {
   return row.moments
     .filter(({ at, isHidden }) => !isHidden && row.top + at >= from - 40 && row.top + at <= to + 40)
-    .map((moment) => drawMoment(picture, row, moment, geometry));
+    .map((moment) => (moment.lines.length > 0 ? drawRemark : drawMoment)(picture, row, moment, geometry));
+}
+
+function drawRemark(picture, { index, top }, moment, { x, tick, width }) {
+  const { actor, events, lines, at } = moment;
+  const y = top + at;
+  const first = y + dropOf(moment);
+  const widest = Math.max(...lines.map((line) => measure(line, fontOf(moment))));
+  const start = actor === null ? tick + 6 : Math.min(x(actor) + 13, width - 6 - widest);
+  const kind = classes('label', isStrong(moment) && 'strong', events[0].kind.tone === 'bad' && 'harmful');
+  return svg(
+    'g',
+    { class: 'remark' },
+    events[0].kind.is_of_all && path('across', `M${tick},${y} H${width}`),
+    actor !== null && (start > x(actor) || first > y) && dot(picture, index, moment, x(actor), y),
+    svg('rect', { x: start - 3, y: first - 8, width: widest + 6, height: lines.length * ROW.line + 1, rx: 3 }),
+    lines.map((line, place) => svg('text', { class: kind, x: start, y: first + 4 + place * ROW.line }, line)),
+  );
 }
 
 /** Whether an event has no shorter text, and so may cross all lanes. */
@@ -278,11 +298,12 @@ function drawMoment(picture, { index, top }, moment, geometry) {
   const y = top + at;
   const isOverall = actor === null;
   const left = isOverall ? end + 6 : x(actor) + 13;
-  const [room, free] = events.some(isRemark) ? Array(2).fill(width - tick - 12) : roomOf(moment, geometry);
+  const [room, free] = roomOf(moment, geometry);
   const base = comesFromRight(picture, moment) ? y + ROW.below + 1 : y;
   const entry = entryOf(picture, index, moment);
   const labels = labelsOf(picture, moment, entry);
-  const [kind, font] = isOverall && events.length > 0 ? ['label strong', `650 ${FONT}`] : ['label', FONT];
+  const kind = isStrong(moment) ? 'label strong' : 'label';
+  const font = fontOf(moment);
   const drawn = entry && chip(picture, index, actor, entry, left, base, changes.length > 0 ? free : room);
   const taken = drawn ? Number(drawn.firstChild.getAttribute('width')) + 4 : 0;
   // Changes are the main information, so they may cross lanes.

@@ -71,26 +71,12 @@ function drawEnding(picture) {
 
 function endOf(picture, step) {
   const [leaders, down] = ['leads', 'down'].map((look) => thoseWho(step, look));
-  // An actor without marks and entries, such as a controller, has no log.
-  const logs = step.actors.filter(({ log, marks }) => log !== 0 || marks.length > 0).map(({ log }) => log);
-  const offset = firstDifference(picture, logs);
+  const offset = firstDifference(picture, logsIn(step));
   return [
     leaders.length === 0 ? 'no leader' : `${inNames(picture, leaders)} ${leaders.length > 1 ? 'lead' : 'leads'}`,
     down.length > 0 && `${inNames(picture, down)} ${down.length > 1 ? 'are' : 'is'} down`,
     offset > 0 && `the logs differ from offset ${shownOffset(picture, offset)} on`,
   ].filter(Boolean);
-}
-
-/** The first offset at which the logs differ, or 0. An entry in a snapshot differs from no other entry. */
-function firstDifference(picture, logs) {
-  const longest = Math.max(0, ...logs.map((log) => picture.logs.end(log)));
-  const all = logs.map((log) => picture.logs.between(log, 0, longest));
-  const differs = (_, index) => {
-    const entries = all.map((log) => log[index]);
-    const known = entries.find((entry) => entry && !isCompacted(entry)) ?? entries[0];
-    return entries.some((entry) => !sameEntry(known, entry));
-  };
-  return Array.from({ length: longest }).findIndex(differs) + 1;
 }
 
 /** A part of the summary of a recovery that is too long to be drawn in full. */
@@ -208,7 +194,7 @@ function drawStory(picture, go) {
   const spare = [...lines.keys()].filter((place) => lines[place].score < Infinity);
   spare.sort((one, other) => lines[one].score - lines[other].score || one - other);
   const most = parseFloat(getComputedStyle(document.querySelector('.what')).maxHeight);
-  const isTall = () => byId('story').offsetHeight + byId('story-title').offsetHeight + 2 > most;
+  const isTall = () => byId('story').offsetHeight + byId('stall-summary').offsetHeight + byId('story-title').offsetHeight + 2 > most;
   while (spare.length > LEAST_STORY_LINES && isTall()) items[spare.shift()].remove();
   const isCut = !isWhole || items.some(({ isConnected }) => !isConnected);
   fill('story-title', 'How it happened', isCut && html('small', {}, ' the steps that matter most'));

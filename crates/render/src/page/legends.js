@@ -9,9 +9,10 @@ function drawLegends(picture) {
   const { steps, messages, legend } = picture;
   const [main] = picture.violations;
   const isEver = (is) => steps.some(({ change }) => change.actors?.some(is));
-  const looks = (look) => isEver((actor) => actor.looks?.includes(look));
+  const inStall = steps.at(-1).events.flatMap((event) => event.looks ?? []).flat();
+  const looks = (look) => inStall.includes(look) || isEver((actor) => actor.looks?.includes(look));
   const fates = new Set(messages.flatMap(({ arrivals }) => arrivals.map(({ fate }) => fate)));
-  const isCut = steps.some(
+  const isCut = inStall.includes('cut_off') || steps.some(
     (step) => lonelyCuts(step).length > 0 || step.actors.some((actor) => isCutOff(step, actor)),
   );
   const across = (kind, ...parts) => svg('g', { class: kind }, ...parts, path('lane', 'M20,0 V16'));

@@ -29,10 +29,13 @@ function drawLogs(picture, index, redraw) {
     ...step.actors.flatMap(({ marks }) => marks),
     ...step.violations.map(({ offset }) => offset),
   );
-  if (redraw.isOfStep) firstColumn = columnsFrom(focusOf(context));
-  const isWhole = columns <= COLUMNS_MAX;
-  const from = isWhole ? 1 : Math.max(1, Math.min(firstColumn, columns - COLUMNS_OF_PART + 1));
+  context.focus = focusOf(context);
+  if (redraw.isOfStep) firstColumn = columnsFrom(context.focus);
+  const least = firstOwnColumn(context);
+  const isWhole = columns - least < COLUMNS_MAX;
+  const from = isWhole ? least : Math.max(least, Math.min(firstColumn, columns - COLUMNS_OF_PART + 1));
   const to = isWhole ? columns : from + COLUMNS_OF_PART - 1;
+  context.least = least;
   context.offsets = Array.from({ length: to - from + 1 }, (_, place) => from + place);
   const table = tableOf(
     `The logs after step ${index}, one row per actor, one column per offset`,
@@ -40,7 +43,7 @@ function drawLogs(picture, index, redraw) {
     step.actors.map((_, actor) => logRow(context, actor)),
   );
   table.classList.toggle('at-zero', step.committed === 0);
-  return isWhole ? [table] : [partOf(picture, from, to, columns, redraw.draw), table];
+  return isWhole ? [table] : [partOf(context, from, to, columns, redraw.draw), table];
 }
 
 const tableOf = (caption, head, rows) =>
@@ -52,10 +55,44 @@ const tableOf = (caption, head, rows) =>
     html('tbody', {}, rows),
   );
 
-/** The offset that a step is about: the offset of its violation, or else the first changed offset. */
+/** An actor without marks and entries, such as a controller, has no log. */
+const logsIn = ({ actors }) => actors.filter(({ log, marks }) => log !== 0 || marks.length > 0).map(({ log }) => log);
+
+/** The last offset that a snapshot has replaced, or 0. */
+function snapshotEnd({ logs }, log) {
+  let here = log;
+  while (here !== 0 && !isCompacted(logs.entries[here - 1])) here = logs.entries[here - 1].after;
+  return logs.end(here);
+}
+
+/** The last offset that all logs have in their snapshots. Its column stands for the earlier ones too. */
+function firstOwnColumn({ picture, step, before }) {
+  const logs = step.actors.map(({ log }, actor) => log || before.actors[actor].log).filter((log) => log !== 0);
+  if (logs.length === 0) return 1;
+  const violated = step.violations.map(({ offset }) => offset).filter((offset) => offset > 0);
+  return Math.max(1, Math.min(...logs.map((log) => snapshotEnd(picture, log)), ...violated));
+}
+
+/** The first offset at which the logs differ, or 0. An entry in a snapshot differs from no other entry. */
+function firstDifference(picture, logs) {
+  const longest = Math.max(0, ...logs.map((log) => picture.logs.end(log)));
+  const all = logs.map((log) => picture.logs.between(log, 0, longest));
+  const differs = (_, index) => {
+    const entries = all.map((log) => log[index]);
+    const known = entries.find((entry) => entry && !isCompacted(entry)) ?? entries[0];
+    return entries.some((entry) => !sameEntry(known, entry));
+  };
+  return Array.from({ length: longest }).findIndex(differs) + 1;
+}
+
+/**
+ * The offset that a step is about: the offset of its violation, or else the first changed offset. A later phase may
+ * change all, so there it is where the logs differ, or where they end.
+ */
 function focusOf({ picture, step, before }) {
   const offset = step.violations.find((violation) => violation.offset > 0)?.offset;
   if (offset !== undefined) return offset;
+  if (step.number === null) return firstDifference(picture, logsIn(step)) || picture.logs.end(logsIn(step)[0] ?? 0);
   const changed = step.actors.flatMap(({ log }, actor) =>
     runsOf(picture, before.actors[actor].log, log).map(({ from }) => from),
   );
@@ -70,7 +107,7 @@ function columnsFrom(focus) {
   return isShown ? firstColumn : Math.max(1, focus - COLUMNS_OF_PART / 2);
 }
 
-function partOf(picture, from, to, columns, draw) {
+function partOf({ picture, least }, from, to, columns, draw) {
   const move = (text, first, isOff) =>
     button(
       {
@@ -85,7 +122,7 @@ function partOf(picture, from, to, columns, draw) {
   return html(
     'p',
     { class: 'part' },
-    move('◀ earlier', from - COLUMNS_OF_PART + COLUMNS_AROUND, from === 1),
+    move('◀ earlier', from - COLUMNS_OF_PART + COLUMNS_AROUND, from === least),
     ` offsets ${shownOffset(picture, from)} to ${shownOffset(picture, to)} of ${columns} `,
     move('later ▶', from + COLUMNS_OF_PART - COLUMNS_AROUND, to === columns),
   );
@@ -116,17 +153,19 @@ function commitRow({ picture, step, before, offsets }) {
   );
 }
 
-function offsetRow({ picture, step, offsets, index }) {
+function offsetRow({ picture, step, offsets, index, focus, least }) {
   return html(
     'tr',
     {},
     html('th', { scope: 'col' }, 'offset →'),
     offsets.map((offset) => {
       const isViolated = step.violations.some((violation) => violation.offset === offset);
+      const isFocus = step.number === null && offset === Math.max(focus, least);
       return html(
         'th',
-        { scope: 'col', class: classes(offset === step.committed && 'edge', isViolated && 'violated') },
+        { scope: 'col', class: classes(offset === step.committed && 'edge', isViolated && 'violated', isFocus && 'focus') },
         isViolated && '✗ ',
+        offset === least && least > 1 && '… ',
         String(shownOffset(picture, offset)),
         picture.waits.at(offset, index) &&
           html('span', { class: 'tag', title: 'a write at this offset waits for its answer' }, '… waits'),
@@ -143,7 +182,9 @@ function logRow(context, actor) {
   const [old, now] = [before, step].map(({ actors }) =>
     picture.logs.between(actors[actor].log, from - 1, to),
   );
-  const { marks, cells } = step.actors[actor];
+  const { marks, cells, log } = step.actors[actor];
+  const snapshot = snapshotEnd(picture, log || before.actors[actor].log);
+  const rest = Math.max(from, Math.min(snapshot, to) + 1);
   const { marks: names } = picture.legend;
   const numbers = names.flatMap(({ name }, place) => ((marks[place] ?? null) === null ? [] : [`${name} ${marks[place]}`]));
   const facts = cells.map((cell) => cell.join(' ').trim());
@@ -152,7 +193,8 @@ function logRow(context, actor) {
     'tr',
     { class: classes(has(step.actors[actor], 'down') && 'is-down') },
     actorHeader(context, actor, span('numbers', [...numbers, ...facts.filter((fact) => !long.includes(fact))].join(' · '))),
-    offsets.map((offset) => entryCell(context, actor, old[offset - from], now[offset - from], offset)),
+    rest > from && snapshotCell(context, actor, snapshot, rest - from),
+    offsets.slice(rest - from).map((offset) => entryCell(context, actor, old[offset - from], now[offset - from], offset)),
     long.length > 0 && html('td', { class: 'long' }, long.map((fact) => span('numbers', fact))),
   );
 }
@@ -186,6 +228,28 @@ function badgesOf({ picture, step, before }, place) {
   });
 }
 
+/** One cell for all entries up to `end`. If the log is empty, the step has removed them. */
+function snapshotCell({ picture, step }, actor, end, columns) {
+  const isGone = step.actors[actor].log === 0;
+  const isViolating = step.violations.some(({ offset, actors }) => offset > 0 && offset <= end && actors.includes(actor));
+  return html(
+    'td',
+    { class: classes('cell', isGone ? 'gone' : 'snapshot', isViolating && 'violating'), colspan: columns, 'data-entries': end },
+    html(
+      'div',
+      {},
+      isViolating && span('flag', '✗ here'),
+      isGone ? ghost('snapshot') : span('text', 'snapshot'),
+      span('under', span('epoch', `up to ${shownOffset(picture, end)}`), marksAt(picture, step.actors[actor], end)),
+    ),
+  );
+}
+
+const marksAt = ({ legend }, { marks }, offset) =>
+  legend.marks.map(
+    ({ name, meaning }, place) => marks[place] === offset && html('span', { class: 'mark', title: meaning }, signOf(place) + name),
+  );
+
 function entryCell({ picture, step }, actor, before, entry, offset) {
   const change = entryChange(before, entry);
   const isViolating = step.violations.some((one) => one.offset === offset && one.actors.includes(actor));
@@ -196,11 +260,6 @@ function entryCell({ picture, step }, actor, before, entry, offset) {
     offset === step.committed && 'edge',
     isViolating && 'violating',
   );
-  const marks = picture.legend.marks.map(
-    ({ name, meaning }, place) =>
-      step.actors[actor].marks[place] === offset &&
-      html('span', { class: 'mark', title: meaning }, signOf(place) + name),
-  );
   return html(
     'td',
     { class: kinds },
@@ -210,9 +269,9 @@ function entryCell({ picture, step }, actor, before, entry, offset) {
     entry && html('span', { class: 'text', title: entry.text }, entry.text === '' ? '(empty)' : entry.text),
     span(
       'under',
-      entry && span('epoch', isCompacted(entry) ? 'snapshot' : shortEpoch(picture, entry.epoch)),
+      entry && span('epoch', shortEpoch(picture, entry.epoch)),
       (change === 'new' || change === 'replaced') && span('tag', 'new'),
-      marks,
+      marksAt(picture, step.actors[actor], offset),
     ),
   );
 }

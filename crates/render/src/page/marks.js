@@ -77,4 +77,29 @@ function fit(text, width, font) {
   return `${text.slice(0, low)}…`;
 }
 
+/** The lines of a remark, or of a message in a stall, which are shown whole; none for other moments. */
+function linesOf(picture, index, moment, { width, x }) {
+  const { actor, events } = moment;
+  const delivery = picture.steps[index].plot && events.find(isDelivery);
+  if (!delivery && !events.some(isRemark)) return [];
+  const font = fontOf(moment);
+  const roomBeside = (lane) => width - x(lane) - 19;
+  let text = delivery ? picture.messages[delivery.message].words : events.map((event) => wordsOf(picture, event)).join(' ');
+  // A text that begins beside another lane says whose it is.
+  const name = picture.actors[actor];
+  if (!delivery && actor > 0 && measure(text, font) > roomBeside(actor) && !text.endsWith(name)) text = `${name}: ${text}`;
+  const room = roomBeside(0);
+  const lines = [];
+  for (const word of text.split(' ')) {
+    const longer = `${lines.at(-1)} ${word}`;
+    if (lines.length > 0 && measure(longer, font) <= room) lines[lines.length - 1] = longer;
+    else lines.push(fit(word, room, font));
+  }
+  return lines;
+}
+
+const isStrong = ({ actor, events }) => actor === null && events.length > 0 && !events.some(isOf(VOCABULARY.stallFields));
+
+const fontOf = (moment) => (isStrong(moment) ? `650 ${FONT}` : FONT);
+
 const epochClass = (epoch) => `epoch-${((epoch % 6) + 6) % 6}`;

@@ -20,6 +20,7 @@ function openRun(run, step) {
   opened.clear();
   current = step ?? run.violations[0]?.step ?? run.cycle?.to ?? last;
   drawHead(run, go);
+  drawStall(run);
   drawStory(run, go);
   drawRemedies(run, go);
   drawScenario(run);
@@ -46,6 +47,8 @@ function stepInHash(most) {
 function go(index, isAsked = true) {
   current = Math.max(0, Math.min(last, index));
   unfold(current);
+  // A plot pushes the steps out of the first screen.
+  if (isAsked && !byId('stall').hidden) byId('diagram').scrollIntoView({ block: 'nearest' });
   drawStep();
   if (!isAsked) return;
   byId('live').textContent = spoken(current);
@@ -82,7 +85,7 @@ function drawRows() {
   const container = byId('diagram');
   room = container.clientWidth;
   const geometry = geometryOf(picture, folds, room);
-  const { rows, height } = rowsOf(picture, folds, opened, (row) =>
+  const { rows, height } = rowsOf(picture, folds, opened, geometry, (row) =>
     heightOfWords({ ...picture.steps[row.index], words: wordsOfRow(picture, row) }, geometry),
   );
   const { words, number, tick, lane: column, width } = geometry;
@@ -224,8 +227,10 @@ function drawState(isOfStep) {
   const redraw = { isOfStep, draw: () => drawState(false) };
   fill('logs', picture.hasLogs ? drawLogs(picture, current, redraw) : drawActors(picture, current));
   logs.scrollLeft = left;
-  const focus = logs.querySelector('td.violating, th.violated, td.new, td.gone, td.replaced');
-  if (focus) reveal(logs, focus, logs.querySelector('th').offsetWidth);
+  const focus = logs.querySelector('th.focus') ?? logs.querySelector('td.violating, th.violated, td.new, td.gone, td.replaced');
+  const column = logs.querySelector('th')?.offsetWidth;
+  if (focus?.matches('.focus')) logs.scrollLeft = focus.offsetLeft - (column + logs.clientWidth - focus.offsetWidth) / 2;
+  else if (focus) reveal(logs, focus, column);
   const table = drawTable(picture, current);
   byId('table').hidden = table.rows.length === 0;
   fill('table', table);
@@ -405,6 +410,7 @@ function startPage() {
   addEventListener('hashchange', () => go(stepInHash(last) ?? current));
   new ResizeObserver(() => {
     if (byId('diagram').clientWidth !== room) {
+      drawStall(picture);
       drawRows();
       markCurrent();
     } else view.fill();

@@ -1,6 +1,6 @@
 // The rows of the diagram: the visible steps and events, and their heights.
 
-const ROW = { first: 17, event: 22, below: 7, sends: 15, last: 11, fold: 30, mark: 22, least: 46 };
+const ROW = { first: 17, event: 22, below: 7, sends: 15, last: 11, fold: 30, mark: 22, least: 46, line: 15 };
 const LONGEST_STEP = 26;
 const ENDS_OF_LONG_STEP = 9;
 const LEAST_QUIET = 3;
@@ -140,7 +140,7 @@ const wordsOfRow = ({ steps }, { first, index }) =>
  * The rows, with their positions and heights. `open` has the keys of open folds, and `heightOf` returns the height of a
  * row's text.
  */
-function rowsOf(picture, folds, open, heightOf) {
+function rowsOf(picture, folds, open, geometry, heightOf) {
   const rows = [];
   let top = 0;
   const foldAt = new Map(folds.map((fold) => [fold.from, fold]));
@@ -162,7 +162,7 @@ function rowsOf(picture, folds, open, heightOf) {
         continue;
       }
     }
-    const row = { ...stepRow(picture, index, open), first };
+    const row = { ...stepRow(picture, index, open, geometry), first };
     add(row, Math.max(row.needed, picture.actors.length > 0 ? ROW.least : 0, heightOf(row)));
   }
   return { rows, height: top };
@@ -175,6 +175,9 @@ function comesFromRight({ messages }, { events: [first] }) {
   return from > to;
 }
 
+/** The whole text of a message stands below its arrow. */
+const dropOf = ({ events }) => (events.some(isDelivery) ? ROW.line : 0);
+
 /** The moments of a step. They are cached, because they do not depend on folds. */
 function momentsAt(picture, index) {
   const step = picture.steps[index];
@@ -182,13 +185,14 @@ function momentsAt(picture, index) {
   return (step.moments ??= isAtomic(step) ? momentsWithChanges(picture, index) : momentsOf(picture, step.events));
 }
 
-function stepRow(picture, index, open) {
+function stepRow(picture, index, open, geometry) {
   const heightOf = (moment) => {
     if (moment.height !== undefined) return moment.height;
     if (!moment.changes && moment.events.every(isSend)) return ROW.sends;
+    if (moment.lines.length > 0) return ROW.event + dropOf(moment) + (moment.lines.length - 1) * ROW.line;
     return ROW.event + (comesFromRight(picture, moment) ? ROW.below : 0);
   };
-  const moments = momentsAt(picture, index);
+  const moments = momentsAt(picture, index).map((moment) => ({ ...moment, lines: linesOf(picture, index, moment, geometry) }));
   const key = `events ${index}`;
   const isLong = moments.length > LONGEST_STEP && !picture.steps[index].events.some(isOf(VOCABULARY.stallHeading));
   const isCut = isLong && !open.has(key);

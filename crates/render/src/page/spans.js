@@ -15,7 +15,8 @@ function spansOf(picture, rows, height) {
   };
   const set = (actor, look, value, y) => turn(`${look} ${actor}`, actor, look, value, y);
 
-  const happen = ({ kind, actor }, { actors }, y) => {
+  const happen = ({ kind, actor, looks = [] }, { actors }, y) => {
+    looks.forEach((own, place) => LOOKS.forEach((look) => set(place, look, own.includes(look), y)));
     if (actor === null) return;
     for (const [look, value] of kind.turns) set(actor, look, value, y);
     if (has(actors[actor], 'down') && !has(actors[actor], 'leads') && kind.turns.some(([look, is]) => look === 'down' && is))
@@ -57,7 +58,7 @@ function spansOf(picture, rows, height) {
     }
     for (const { changes, actor, at } of row.moments) if (changes) last.set(actor, row.top + at);
     const end = row.top + (row.index === 0 ? 0 : (row.moments.at(-1)?.at ?? ROW.first));
-    settle(step, (actor) => last.get(actor) ?? end);
+    settle(step, (actor) => (step.plot ? end : (last.get(actor) ?? end)));
   }
   for (const span of open.values()) spans.push({ ...span, to: height });
   return spans.sort((one, other) => LOOKS.indexOf(one.look) - LOOKS.indexOf(other.look));

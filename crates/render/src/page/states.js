@@ -39,7 +39,7 @@ function developed(picture) {
     const told = (step.events ?? []).map((event) => events.read(event, clock));
     events.clock = null;
     const violations = picture.violations.filter((violation) => violation.step === index);
-    return { ...step, phase, operation, answer, refused, events: told, violations, ...state };
+    return { ...step, phase, operation, answer, refused, ...withStall(told), violations, ...state };
   });
   picture.eventCount = events.count;
   picture.cycle = cycleOf(picture);
@@ -47,6 +47,26 @@ function developed(picture) {
     picture.entries.length > 0 ||
     picture.steps.some(({ actors }) => actors.some(({ marks }) => marks.some((at) => at !== null)));
   return picture;
+}
+
+const isStallEffect = ({ kind }) => [VOCABULARY.stallEffect, VOCABULARY.stallRepeated].includes(kind.name);
+
+/** Takes the data of a stall out of a step's events. The looks of the actors go to the event that has changed them. */
+function withStall(told) {
+  const step = { events: [] };
+  for (const event of told) {
+    const [value] = event.values;
+    if (event.kind.name === VOCABULARY.stallSummary) step.summary = value;
+    else if (event.kind.name === VOCABULARY.stallPlot) step.plot = JSON.parse(value);
+    else if (event.kind.name === VOCABULARY.stallLooks) {
+      const cause = step.events.findLast((earlier) => !isStallEffect(earlier));
+      cause.looks = JSON.parse(value);
+    } else {
+      if (event.kind.name === VOCABULARY.stallRepeated) step.events.at(-1).isRepeated = true;
+      step.events.push(event);
+    }
+  }
+  return step;
 }
 
 /** The first and last step of the cycle, empty if nothing more happens; null if the run is finite. */

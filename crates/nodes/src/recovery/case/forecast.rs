@@ -59,6 +59,10 @@ pub(crate) fn ticks_until_wait_ends(
     let run_on = |load, latest| {
         let mut snapshot = Snapshot::new(simulator, world.clone());
         snapshot.state.outage = outage;
+        if let Failure::Unanswered(sent) = failure {
+            // If no leader is shown, the load must stay at this node.
+            snapshot.state.requests.writer = sent.node;
+        }
         snapshot.state.delays = Delays::new(latency);
         snapshot.state.budget.steps = Effort::of(&simulator).watched_steps;
         snapshot.play(simulator, |driver| {

@@ -137,12 +137,14 @@ impl<'r> Driver<'r> {
         };
         if harm != Harm::Restarts {
             self.state.outage.add(node, harm);
+            self.executor.note_outage(self.state.outage);
         }
         steps.into_iter().try_for_each(|step| self.take(step).map(drop))
     }
 
     pub fn heal(&mut self) -> Result<(), Halt> {
         self.state.outage = Outage::default();
+        self.executor.note_outage(self.state.outage);
         bring_up(self.executor, Set::new())
     }
 

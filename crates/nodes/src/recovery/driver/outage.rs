@@ -44,14 +44,7 @@ impl Outage {
 
 impl fmt::Display for Outage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let each = self.each().map(|(node, harm)| match harm {
-            Harm::Down | Harm::Restarts => format!("{node} is down"),
-            Harm::Paused => format!("{node} is paused"),
-            Harm::CutOff => format!("{node} is cut off"),
-            Harm::Slow => format!("{node} is slow"),
-            Harm::SendsOnly => format!("{node} can only send"),
-            Harm::ReceivesOnly => format!("{node} can only receive"),
-        });
+        let each = self.each().map(|(node, harm)| format!("{node} {}", harm.in_words()));
         match &each.collect::<Vec<_>>()[..] {
             [] => f.write_str("all nodes are healthy"),
             each => f.write_str(&each.join(" and ")),

@@ -1,0 +1,99 @@
+"""The report of a stall, and the data of its plot, say what has happened."""
+
+import json
+import re
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+Run = Callable[..., str]
+
+# Node 1 commits the writes, and answers none. Node 4 stores nothing.
+MUTE = """
+from highwater import *
+class Replica(Node):
+    def start(self, disk): self.log, self.hw = [], 0
+    def write(self, value):
+        if self.id != 1: return self.refuse_write(value)
+        self.log.append(value)
+        self.broadcast("append", log=self.log, padding=list(range(40)))
+    def on_append(self, sender, log, padding):
+        if self.id == 4: return
+        self.log += log[len(self.log):]
+        self.send(sender, "have", end=len(log))
+    def on_have(self, sender, end): self.hw = max(self.hw, end)
+    def view(self): return Log(1, [(1, it) for it in self.log], self.hw, leads=self.id == 1)
+claims = ["without-reads", "responsive"]
+serve(Replica, "it", nodes=4, claims=claims, faults="none", longest_timeout=32)
+"""
+
+# Each write postpones the answers of node 3, and the others refuse.
+POSTPONING = """
+from highwater import *
+class Replica(Node):
+    def start(self, disk): self.group = []
+    def write(self, value):
+        if self.id != 3: return self.refuse_write(value)
+        self.group.append(value)
+        self.set_timer("store", 3)
+    def store(self):
+        while self.group: self.acknowledge(self.group.pop())
+serve(Replica, "it", claims=["without-reads", "responsive"], faults="none")
+"""
+
+
+@pytest.fixture
+def stall(highwater: Run, tmp_path: Path) -> Run:
+    """Returns the report of a program's stall, on one line."""
+
+    def search(program: str, stress: str) -> str:
+        (tmp_path / "nodes.py").write_text(program)
+        options = f"--sequences 1 --ops 1..1 --invariant recovery --stress {stress}"
+        return " ".join(highwater(1, f"search {options} --html pages", "nodes.py").split())
+
+    return search
+
+
+def plot_of(picture: dict[str, Any]) -> dict[str, Any]:
+    kind = [it["name"] for it in picture["kinds"]].index("stall_plot")
+    (event,) = [it for it in picture["steps"][-1]["events"] if it["kind"] == kind]
+    return json.loads(event["values"][0])
+
+
+def test_committed_writes_without_an_answer_are_named(stall: Run) -> None:
+    text = stall(MUTE, "none")
+    assert "no write has been acknowledged" in text
+    assert "ticks without a fault. node-1 leads throughout" in text
+    hw = re.findall(r"hw: (\d+), log", text)[-2]
+    assert f". {hw} unanswered writes are committed" in text
+
+
+def test_a_long_broadcast_keeps_its_name_and_receivers(stall: Run) -> None:
+    text = stall(MUTE, "none")
+    assert "sends append to {node-2, node-3, node-4}" in text
+    assert re.search(r"node-1 → node-[23]: append \{[^∞]*; likewise node-[23]\)", text)
+
+
+def test_a_bounded_plot_accounts_for_every_write(stall: Run, tmp_path: Path) -> None:
+    stall(MUTE, "steady-writes")
+    (page,) = tmp_path.glob("pages/recovery-*.html")
+    (data,) = re.findall('id="picture">(.*?)</script>', page.read_text(encoding="utf-8"))
+    picture = json.loads(data)
+    plot = plot_of(picture)
+    appended = max(it["offset"] for it in picture["entries"])
+    waiting = [it for it in plot["requests"] if it["fate"] == "open"]
+    assert len(waiting) <= 256 + 1 < appended == sum(it["count"] for it in waiting)
+    assert {it["tick"] + it["wait"] for it in waiting} == {plot["ticks"]}
+    leader, follower, _, empty = plot["lanes"]
+    assert leader == {"roles": [[0, "leader"]], "faults": [[0, None]], "lag": [[0, 0]]}
+    # A message takes one tick, in which at most two clients write.
+    assert max(lag for _, lag in follower["lag"]) <= 2
+    assert empty["lag"][-1][1] == appended
+
+
+def test_a_wait_does_not_end_by_moving_the_load(stall: Run) -> None:
+    text = stall(POSTPONING, "steady-writes")
+    assert "waits at node-3" in text
+    assert "ends by itself" not in text
